@@ -100,8 +100,11 @@ export function oracle(home, port, ...args) {
   return result.stdout.trim();
 }
 
-/** Apache Kafka 4.3.0 with the same shape as `startSteplog`. Its jars are shared between homes. */
-export function startKafka({ port = 41092, settings = {} }) {
+/**
+ * Apache Kafka 4.3.0 with the same shape as `startSteplog`. Its jars are shared between homes. Its port, as everybody's who
+ * starts one, is below 32768: above, the kernel may give it to some client while the node is dead.
+ */
+export function startKafka({ port = 21092, settings = {} }) {
   const home = oracleHome();
   const started = performance.now();
   const set = Object.entries(settings).map(([key, value]) => `${key}=${value}`);
@@ -115,7 +118,7 @@ export function startKafka({ port = 41092, settings = {} }) {
  * A cluster of Apache Kafka's with the same shape as `startCluster`, with a separate controller if that is wanted. Its
  * nodes obey the same commands, but `start` is done when the port is open: who serves tells the metadata.
  */
-export function startKafkaCluster({ port = 41092, nodes = 3, controller = false, settings = {} }) {
+export function startKafkaCluster({ port = 21092, nodes = 3, controller = false, settings = {} }) {
   const home = oracleHome();
   const VERBS = { kill: "kill", start: "start", stop: "term", pause: "stop", continue: "cont" };
   const set = Object.entries(settings).map(([key, value]) => `${key}=${value}`);

@@ -13,7 +13,7 @@ import {
   waitedForCoreMs,
 } from "../processes.mjs";
 
-const KAFKA_PORT = 41092;
+const KAFKA_PORT = 21092;
 const median = (values) => values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)];
 const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 

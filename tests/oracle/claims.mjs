@@ -6,7 +6,7 @@ import * as install from "../install.mjs";
 import { java, oracle, oracleHome } from "../processes.mjs";
 
 const RUNS = 3;
-const PORT = 41292;
+const PORT = 21292;
 /** Around the versions at which books place the default's change. */
 const VERSIONS = ["0.11.0.3", "1.1.1", "2.0.1", "2.8.2", "3.0.0", "3.0.1", "3.6.1", "4.3.0"];
 

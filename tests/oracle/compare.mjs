@@ -11,7 +11,7 @@ import { oracle, oracleHome } from "../processes.mjs";
 import { cluster, unflushed } from "./kafka-client.mjs";
 import { record, recordable } from "./record.mjs";
 
-const PORT = Number(process.env.ORACLE_PORT ?? 42092);
+const PORT = Number(process.env.ORACLE_PORT ?? 22092);
 const SERVE_MS_MAX = 60_000;
 
 const { values, positionals } = parseArgs({ options: { record: { type: "string" } }, allowPositionals: true });

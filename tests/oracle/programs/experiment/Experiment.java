@@ -2,9 +2,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.File;
 import java.util.*;
+import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TopicExistsException;
 
 /**
  * Runs an experiment's programs with Kafka's own clients, as the step list of `steplog list --json` says.
@@ -42,7 +44,12 @@ public class Experiment {
         try (var admin = Admin.create(Map.of("bootstrap.servers", bootstrap)); var cluster = new Cluster(bootstrap)) {
             for (JsonNode topic : topics) {
                 String name = topic.get("name").asText();
-                admin.createTopics(List.of(newTopic(topic).configs(settings(topic.get("config"))))).all().get();
+                try {
+                    admin.createTopics(List.of(newTopic(topic).configs(settings(topic.get("config"))))).all().get();
+                } catch (ExecutionException error) {
+                    // The cluster is new: its own client has asked twice, because the first answer was slow.
+                    if (!(error.getCause() instanceof TopicExistsException)) throw error;
+                }
                 for (int partition = 0; partition < topic.get("partitions").asInt(); partition++) {
                     var of = new TopicPartition(name, partition);
                     for (;; Thread.sleep(100)) {
