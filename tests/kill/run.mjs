@@ -18,6 +18,7 @@ const PARTITIONS = 3;
 const READ_BACK_MS_MAX = 120_000;
 const ACKNOWLEDGED_MS_MAX = 60_000;
 const IN_SYNC_MS_MAX = 60_000;
+const VISIBLE_MS_MAX = 10_000;
 
 const { values } = parseArgs({
   options: {
@@ -100,6 +101,16 @@ function lost(acked) {
   return gone;
 }
 
+/** A new leader shows readers what is committed only once its followers have fetched from it. */
+async function lostForGood(acked) {
+  const deadline = Date.now() + VISIBLE_MS_MAX;
+  for (;;) {
+    const gone = lost(acked);
+    if (gone.length === 0 || Date.now() > deadline) return gone;
+    await sleep(200);
+  }
+}
+
 const ackLog = join(directory, "acknowledged");
 const output = openSync(ackLog, "w");
 const input = openSync(ackLog);
@@ -152,13 +163,13 @@ for (let round = 1; round <= rounds; round += 1) {
   }
   const { length } = acknowledged();
   await cluster.ask(`start ${node}`);
-  report(`round ${round}, node ${node}`, lost(known.slice(checked, length)), `${length} acknowledged`);
+  report(`round ${round}, node ${node}`, await lostForGood(known.slice(checked, length)), `${length} acknowledged`);
   checked = length;
 }
 producer.stdin.end();
 const code = await producerEnded;
 if (code !== 0) throw new Error(`the producer ended with ${code}; --seed ${seed}`);
-report("after the last", lost(acknowledged()), `${known.length} acknowledged`);
+report("after the last", await lostForGood(acknowledged()), `${known.length} acknowledged`);
 
 /** Whether every partition has all its replicas in sync. */
 function allInSync() {
