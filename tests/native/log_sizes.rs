@@ -112,6 +112,21 @@ fn a_file_that_ends_within_a_batch_shows_the_whole_ones_and_says_where_it_is_cut
 }
 
 #[test]
+fn an_empty_log_is_said_to_be_empty_and_has_zeros_for_its_numbers() {
+    let directory = tempfile::tempdir().unwrap();
+    let file = directory.path().join("00000000000000000000.log");
+    std::fs::write(&file, []).unwrap();
+    let text = stdout(&["log-sizes", file.to_str().unwrap()]);
+    assert!(text.starts_with("The log is empty.\n"), "{text}");
+    let sums: Vec<&str> = text.lines().filter_map(|line| line.trim().strip_prefix("in all")).collect();
+    assert_eq!(sums.len(), 2, "one of batches, one of fields: {text}");
+    for number in sums.iter().flat_map(|sum| sum.split_whitespace()) {
+        assert_eq!(number, "0", "{text}");
+    }
+    assert_eq!(sizes(&[file.to_str().unwrap()]), Value::Array(Vec::new()));
+}
+
+#[test]
 fn what_is_no_log_file_is_refused_at_its_byte() {
     let output = steplog(&["log-sizes", concat!(env!("CARGO_MANIFEST_DIR"), "/README.md")]);
     assert_eq!((output.status.code(), output.stdout.as_slice()), (Some(2), [].as_slice()));

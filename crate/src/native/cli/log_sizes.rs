@@ -74,8 +74,9 @@ pub fn execute(arguments: Arguments) -> Outcome {
     };
     if arguments.json {
         print(&format!("{}\n", to_json(&batches)));
-    } else if !batches.is_empty() {
-        let list = arguments.file.map(|_| format!("{}\n", batches_text(&batches)));
+    } else if !batches.is_empty() || broken.is_none() {
+        let empty = if batches.is_empty() { "The log is empty.\n\n" } else { "" };
+        let list = arguments.file.map(|_| format!("{empty}{}\n", batches_text(&batches)));
         print(&format!("{}{}", list.unwrap_or_default(), fields_text(&batches)));
     }
     broken.map_or(Outcome::Success, Outcome::Wrong)
@@ -236,7 +237,7 @@ fn batches_text(batches: &[(u64, BatchSizes)]) -> String {
             [position.to_string(), offsets, batch.record_count.to_string(), batch.compression.name().to_owned()];
         row(place, &[(*position, batch.clone())]);
     }
-    if batches.len() > 1 {
+    if batches.len() != 1 {
         row(["in all".to_string(), String::new(), records.to_string(), String::new()], batches);
     }
     table::text(&table)
