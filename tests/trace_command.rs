@@ -60,6 +60,21 @@ fn a_frame_is_told_alike_where_it_is_sent_and_where_it_ends() {
 }
 
 #[test]
+fn a_frame_to_a_stopped_broker_is_told_and_so_is_the_api_that_its_answer_belongs_to() {
+    // The producer turns to a broker that stands still until 1.55 s.
+    let events = events(&["trace", "acks-1-loss", "--json", "--until", "1.7s"]);
+    let sends: Vec<&Json> = events.iter().filter_map(|event| event["sends"].as_array()).flatten().collect();
+    assert!(
+        sends.iter().all(|frame| frame["api"].is_string()),
+        "{:?}",
+        sends.iter().find(|frame| frame["api"].is_null())
+    );
+    let to_stopped = |event: &&Json| event["us"].as_i64().is_some_and(|us| (1_500_000..1_550_000).contains(&us));
+    let frames = events.iter().filter(to_stopped).filter_map(|event| event["sends"].as_array()).flatten();
+    assert!(frames.clone().any(|frame| frame["to"] == "broker-2" && frame["api"] == "ApiVersions"));
+}
+
+#[test]
 fn the_table_tells_the_same_events() {
     let rows = text(&["trace", "hello"]);
     let ids = rows.lines().skip(1).filter_map(|row| row.get(..7)?.trim().parse::<usize>().ok());

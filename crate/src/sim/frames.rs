@@ -5,7 +5,7 @@ use super::fault::Fault;
 use super::frame_fault::{FrameAction, WriteId};
 use super::trace::{Cause, Event, LostIn, LostWhy, What};
 use crate::disk::Slice;
-use crate::node::{ConnId, EffectKind, EventId, Input, Instant, OpenedBy};
+use crate::node::{Address, ConnId, EffectKind, EventId, Input, Instant, OpenedBy};
 use crate::ordered::BTreeMap;
 
 /// A message from one process to another: one write, which in Kafka's protocol is one frame.
@@ -48,7 +48,7 @@ pub struct Header {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Wire {
     pub opener: ProcessId,
-    /// Who accepted, once it did.
+    /// Who accepted, or will.
     pub acceptor: Option<ProcessId>,
     pub opened_at: Instant,
     /// Each end's last event, in the order in which they came: a close of its own, or the news of one.
@@ -68,6 +68,8 @@ pub struct Frames {
     connecting: BTreeMap<Cause, ProcessId>,
     /// By connection number.
     wires: BTreeMap<u64, Wire>,
+    /// Who listens where.
+    listeners: Vec<(Address, ProcessId)>,
 }
 
 impl Frames {
@@ -147,8 +149,10 @@ impl Frames {
 
     fn input(&mut self, event: &Event, process: ProcessId, input: &Input) {
         match input {
-            Input::Opened { conn, by, .. } => {
+            Input::Listening { address, .. } => self.listeners.push((address.clone(), process)),
+            Input::Opened { conn, by, peer, .. } => {
                 let number = conn.0 / 2;
+                let listener = self.listeners.iter().rfind(|(address, _)| address == peer).map(|(_, process)| *process);
                 let opener = event.cause.and_then(|attempt| self.connecting.remove(&attempt)).unwrap_or(process);
                 let wire = self.wires.entry(number).or_insert(Wire {
                     opener,
@@ -158,7 +162,8 @@ impl Frames {
                 });
                 match by {
                     OpenedBy::Listener(_) => wire.acceptor = Some(process),
-                    OpenedBy::Connect(_) => wire.opener = process,
+                    // A stopped process has not accepted yet, but its kernel has: bytes are on their way to it.
+                    OpenedBy::Connect(_) => (wire.opener, wire.acceptor) = (process, wire.acceptor.or(listener)),
                 }
             }
             Input::Bytes { .. } => {
