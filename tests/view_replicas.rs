@@ -84,3 +84,34 @@ fn a_controller_that_is_not_in_focus_is_not_drawn() {
     let servers = viewer.story().lanes.iter().filter(|lane| lane.client.is_none());
     assert_eq!(servers.map(|lane| lane.name.as_str()).collect::<Vec<_>>(), ["1", "2", "3"]);
 }
+
+/// The chapter's worked example: two records, of which follower 3 fetches one, then a third. A follower is told a new high
+/// watermark with the answer after the one that raised it (`Partition.fetchRecords` reads first).
+#[test]
+fn a_reader_can_step_through_the_chapters_high_watermark() {
+    let mut viewer = at_end("high-watermark");
+    let end = viewer.ordinal();
+    viewer.seek(0).unwrap();
+    let mut seen = Vec::new();
+    while viewer.ordinal() < end {
+        let ends = [1, 2, 3].map(|node| {
+            let (ends, _) = viewer.replica(0, node).unwrap();
+            (ends.log_end_offset, ends.high_watermark)
+        });
+        if seen.last() != Some(&ends) {
+            seen.push(ends);
+        }
+        viewer.seek_event(viewer.ordinal()).unwrap();
+    }
+    let chapter = [
+        [(2, 0), (2, 0), (0, 0)],
+        [(2, 0), (2, 0), (1, 0)],
+        [(3, 1), (3, 0), (2, 0)],
+        [(3, 2), (3, 0), (3, 1)],
+        [(3, 3), (3, 3), (3, 3)],
+    ];
+    let mut steps = seen.iter();
+    for state in chapter {
+        assert!(steps.any(|ends| *ends == state), "{state:?} is not in its place in {seen:?}");
+    }
+}
