@@ -321,7 +321,7 @@ fn every_listed_difference_of_behaviour_is_there_and_no_other() {
         .map(|entry| entry["case"].as_str().expect("a case"))
         .collect();
     type Shown = (&'static str, fn() -> bool);
-    let shown: [Shown; 7] = [
+    let shown: [Shown; 8] = [
         ("a restarted lone node does not wait for its own dead session", || {
             let next = Shell::start_on(config(&[]), Shell::start(config(&[])).kill(), 2);
             next.listening && next.now.0 == 0
@@ -336,8 +336,16 @@ fn every_listed_difference_of_behaviour_is_there_and_no_other() {
             let refused = log.append_as_leader(&mut disk, &bomb::batch(1025), 0, 0);
             refused.is_err_and(|error| error.error_code() == ErrorCode::MESSAGE_TOO_LARGE.0)
         }),
-        ("an empty directory is formatted at the start", || {
+        ("the empty directories of a new node are formatted at the start", || {
             Shell::start(config(&[])).server.disk().exists("meta.properties")
+        }),
+        ("a log that was on its way to another directory stays where it was after a restart", || {
+            let copied = "orders-0.0123456789abcdef0123456789abcdef-future/00000000000000000000.log";
+            let mut disk = Shell::start(config(&[])).kill();
+            disk.open(copied, true).expect("created");
+            let mut shell = Shell::start_on(config(&[]), disk, 2);
+            shell.wait(Duration::from_ms(60_001));
+            !shell.server.disk().exists(copied)
         }),
         ("DescribeConfigs gives no documentation", || {
             let mut shell = Shell::start(config(&[]));

@@ -140,6 +140,20 @@ fn a_second_process_is_locked_out_of_a_directory() {
 }
 
 #[test]
+fn a_log_directory_that_is_gone_does_not_come_back_empty() {
+    let directory = tempfile::tempdir().unwrap();
+    let [root, other] = ["root", "other"].map(|name| directory.path().join(name));
+    let mut disk = FileDisk::open(&root).unwrap();
+    disk.hold(&other).unwrap();
+    let checkpoint = format!("{}/replication-offset-checkpoint", other.display());
+    disk.replace(&checkpoint, b"0").unwrap();
+    std::fs::remove_dir_all(&other).unwrap();
+    assert!(disk.replace(&checkpoint, b"0").is_err());
+    assert!(disk.open(&format!("{}/orders-0/0.log", other.display()), true).is_err());
+    assert!(!other.exists());
+}
+
+#[test]
 fn a_full_disk_keeps_what_it_had() {
     let mut disk = MemoryDisk::new();
     let file = disk.open("a", true).unwrap();

@@ -161,3 +161,62 @@ start_after = "1 s"
     let story = format!("{THREE_BROKERS}{THREE_RECORDS}{tool}{fault}");
     check(&story, &[("held.log_end", "[3, 3, 3]"), ("held.high_watermark", "[3, 3, 3]")]);
 }
+
+#[test]
+fn another_replica_leads_what_lay_in_a_failed_directory_and_nothing_acknowledged_is_lost() {
+    // Directory 1 of broker 1 holds one of the two partitions that it leads.
+    let story = r#"
+[cluster.config]
+"log.dirs" = "/one,/two"
+[[topic]]
+name = "both"
+assignment = [[1, 2, 3], [1, 2, 3]]
+config = { "min.insync.replicas" = 2 }
+[[client]]
+name = "producer"
+kind = "producer"
+program = """
+repeat 200 every 10 ms:
+  send(both, a{i}, partition 0)
+  send(both, b{i}, partition 1)
+flush
+reach sent
+close
+"""
+config = { acks = "all" }
+[[client]]
+name = "tool"
+kind = "admin"
+program = """
+wait until reached(sent)
+first = describe(both-0)
+second = describe(both-1)
+close
+"""
+[[client]]
+name = "reader"
+kind = "consumer"
+program = """
+wait for producer
+drain(both)
+close
+"""
+config = { "auto.offset.reset" = "earliest" }
+[[fault]]
+kind = "log-dir-fails"
+node = 1
+log_dir = 1
+at = "1 s"
+"#;
+    check(
+        &format!("{THREE_BROKERS}{story}"),
+        &[
+            ("count(lost)", "0"),
+            ("count(failed)", "0"),
+            ("first.leader", "2"),
+            ("first.isr", "[2, 3]"),
+            ("second.leader", "1"),
+            ("second.isr", "[1, 2, 3]"),
+        ],
+    );
+}

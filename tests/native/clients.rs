@@ -37,6 +37,27 @@ impl Producer {
     }
 }
 
+fn administer(bootstrap: &str, command: AdminCommand) -> Reply {
+    let config = AdminConfig::parse(&keys(bootstrap, &[])).expect("a valid configuration");
+    let mut admin = NativeClient::start(Client::admin("test", config, 1)).expect("a client can be started");
+    admin.ask(Command::Admin(command), PATIENCE).expect("an answer")
+}
+
+/// A topic of one partition on these brokers.
+pub fn create(bootstrap: &str, topic: &str, replicas: Vec<i32>) {
+    let topic = NewTopic { name: topic.to_owned(), assignment: vec![replicas], ..NewTopic::default() };
+    assert_eq!(administer(bootstrap, AdminCommand::CreateTopics { topics: vec![topic] }), Reply::Done);
+}
+
+/// Who leads partition 0.
+pub fn leader(bootstrap: &str, topic: &str) -> i32 {
+    let partition = TopicPartition { topic: topic.to_owned(), partition: 0 };
+    match administer(bootstrap, AdminCommand::DescribePartition { partition }) {
+        Reply::Partition(partition) => partition.leader,
+        other => panic!("{other:?}"),
+    }
+}
+
 /// The values of partition 0 from its beginning, `count` of them.
 pub fn read(bootstrap: &str, topic: &str, count: usize) -> Vec<Vec<u8>> {
     let config = ConsumerConfig::parse(&keys(bootstrap, &[])).expect("a valid configuration");

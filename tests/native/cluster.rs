@@ -92,7 +92,26 @@ fn every_command_is_answered_in_one_line() {
     assert_eq!(cluster.ask("stop 1"), "stopped 1");
     assert_eq!(cluster.ask("kill 7"), "error: there is no node 7, only 1");
     assert!(cluster.ask("explode").starts_with("error: \"explode\" is no command; there are: kill N, "));
+    cluster.stdin.write_all(b"\xff\n").expect("it reads what is no text, too");
+    assert!(cluster.next_line().contains("is no command"));
     assert!(cluster.ask("help").starts_with("kill N, start N, "));
+}
+
+#[test]
+fn nodes_that_are_cut_off_do_not_hear_each_other_until_they_are_healed() {
+    let mut cluster = Cluster::start(&["2", "--controllers", "1", "--links", "--topic", "orders:1"]);
+    let mut producer = Producer::start(&cluster.bootstrap, &[("acks", "all")]);
+    assert!(matches!(producer.send("orders", b"by both"), Some(Reply::Acked(_))));
+    assert_eq!(cluster.ask("cut 1 2"), "cut 1 2");
+    // The follower counts as in sync as long as it may be late, so nobody is told that it is written.
+    let config = [("acks", "all"), ("delivery.timeout.ms", "1500"), ("request.timeout.ms", "1000"), ("linger.ms", "0")];
+    let mut hasty = Producer::start(&cluster.bootstrap, &config);
+    assert!(matches!(hasty.send("orders", b"by one"), Some(Reply::Failed(_))));
+    assert_eq!(cluster.ask("heal 2 1"), "healed 2 1");
+    assert!(matches!(producer.send("orders", b"by both again"), Some(Reply::Acked(_))));
+    assert_eq!(cluster.ask("cut 1 1"), "error: node 1 always hears itself");
+    let mut without = Cluster::start(&["2", "--memory"]);
+    assert_eq!(without.ask("cut 1 2"), "error: start the cluster with --links to cut and heal them");
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! Several `steplog broker` over a `server.properties` each, with the same controller.quorum.voters: one cluster.
 
-use std::io::{BufRead, BufReader};
+use std::fs::File;
+use std::io::{BufRead, BufReader, Write};
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
 
@@ -9,8 +10,8 @@ use steplog::node::Reply;
 use tempfile::TempDir;
 use tokio::net::TcpSocket;
 
-use super::broker_process::{Broker, STEPLOG};
-use super::clients::{Producer, read};
+use super::broker_process::{Broker, STEPLOG, stderr, steplog};
+use super::clients::{Producer, create, leader, read};
 
 /// A directory with `N.properties` for nodes 1 to N, brokers that are controllers too.
 struct Files {
@@ -60,12 +61,15 @@ impl Files {
 
     /// All at once: none is ready before most of them run.
     fn start_all(&self, nodes: usize) -> Vec<Broker> {
-        std::thread::scope(|scope| {
-            let starting: Vec<_> =
-                (1..=nodes).map(|id| scope.spawn(move || Broker::spawn(self.command(&id.to_string())))).collect();
-            starting.into_iter().map(|starting| starting.join().expect("it gets ready")).collect()
-        })
+        start_all((1..=nodes).map(|id| self.command(&id.to_string())))
     }
+}
+
+fn start_all(commands: impl Iterator<Item = Command>) -> Vec<Broker> {
+    std::thread::scope(|scope| {
+        let starting: Vec<_> = commands.map(|command| scope.spawn(move || Broker::spawn(command))).collect();
+        starting.into_iter().map(|starting| starting.join().expect("it gets ready")).collect()
+    })
 }
 
 fn held_port() -> TcpSocket {
@@ -114,6 +118,62 @@ fn three_files_with_the_same_voters_are_one_cluster_that_survives_the_death_of_a
     for broker in &brokers {
         assert_eq!(read(&broker.address, "orders", sent.len()), sent);
     }
+}
+
+#[test]
+fn a_leader_whose_disk_is_full_gives_way_and_goes_on_with_its_other_directory() {
+    let files = Files::write(3);
+    for name in ["1", "2", "3"] {
+        let own = files.path().join(name).display().to_string();
+        let mut file = File::options().append(true).open(files.path().join(format!("{name}.properties"))).unwrap();
+        writeln!(file, "log.dirs={own}/one,{own}/two").unwrap();
+    }
+    // Preallocated indexes take 10 MiB, so the limit lies above; bash counts in 1024 bytes.
+    let mut limited = Command::new("bash");
+    limited.args(["-c", "trap '' XFSZ; ulimit -f 12288; exec \"$@\"", "bash", STEPLOG, "broker"]);
+    limited.arg(files.path().join("1.properties"));
+    let mut brokers = start_all([limited, files.command("2"), files.command("3")].into_iter());
+    // One partition in each directory, led by the first broker.
+    for topic in ["quiet", "busy"] {
+        create(&brokers[1].address, topic, vec![1, 2, 3]);
+    }
+    let mut producer = Producer::start(&brokers[1].address, &[("acks", "all")]);
+    let sent: Vec<Vec<u8>> = (0..20).map(|number| vec![number; 900_000]).collect();
+    for value in &sent {
+        let reply = producer.send("busy", value);
+        assert!(matches!(reply, Some(Reply::Acked(_))), "{reply:?}");
+        let reply = producer.send("quiet", &value[..10]);
+        assert!(matches!(reply, Some(Reply::Acked(_))), "{reply:?}");
+    }
+    assert!(read(&brokers[1].address, "busy", sent.len()) == sent, "every record that was acknowledged");
+    assert_eq!((leader(&brokers[1].address, "quiet"), leader(&brokers[1].address, "busy")), (1, 2));
+    let (status, said) = brokers[0].end(Some(Signal::TERM));
+    let failed = files.path().join("1/two").display().to_string();
+    let expected = format!(
+        "steplog: the log directory {failed} has failed: {failed}/busy-0/00000000000000000000.log: no space left (or the \
+         file-size limit is reached)\n"
+    );
+    assert_eq!((status.code(), said), (Some(0), expected));
+}
+
+#[test]
+fn a_broker_starts_without_a_failed_directory_and_refuses_an_empty_one() {
+    let directory = tempfile::tempdir().unwrap();
+    let (one, two) = (directory.path().join("one"), directory.path().join("two"));
+    let log_dirs = format!("log.dirs={},{}", one.display(), two.display());
+    let start = || Broker::start(&["--set", &log_dirs]);
+    start().end(Some(Signal::TERM));
+    std::fs::rename(&two, directory.path().join("away")).unwrap();
+    // Nothing can be read or written where a file is in the way.
+    std::fs::write(&two, "").unwrap();
+    let (status, said) = start().end(Some(Signal::TERM));
+    assert_eq!(status.code(), Some(0), "{said}");
+    assert!(said.starts_with(&format!("steplog: the log directory {} has failed: ", two.display())), "{said}");
+    std::fs::remove_file(&two).unwrap();
+    let output = steplog(&["broker", "--set", "listeners=PLAINTEXT://127.0.0.1:0", "--set", &log_dirs]);
+    let expected = format!("steplog: {}: there is no meta.properties, yet {} has one.", two.display(), one.display());
+    assert_eq!(output.status.code(), Some(1));
+    assert!(stderr(&output).starts_with(&expected), "{}", stderr(&output));
 }
 
 #[test]

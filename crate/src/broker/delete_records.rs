@@ -102,7 +102,10 @@ impl Broker {
         for (key, place) in std::mem::take(&mut delete.waiting) {
             let invalid = Some(INVALID_LOW_WATERMARK);
             match self.partitions.get(&key) {
-                None => delete.set(place, ErrorCode::UNKNOWN_TOPIC_OR_PARTITION, invalid),
+                None => {
+                    let error = self.log_dirs.error_for(key, ErrorCode::UNKNOWN_TOPIC_OR_PARTITION);
+                    delete.set(place, error, invalid);
+                }
                 Some(partition) if !partition.is_leader() => {
                     delete.set(place, ErrorCode::NOT_LEADER_OR_FOLLOWER, invalid);
                 }
@@ -149,8 +152,9 @@ impl Broker {
             .topic_configs(topic, &self.config)
             .effective("cleanup.policy")
             .is_some_and(|(value, _)| value == "compact");
+        let without_log = self.without_log(key);
         let partition = self.partitions.get_mut(&key).filter(|partition| partition.is_leader());
-        let partition = partition.ok_or(ErrorCode::NOT_LEADER_OR_FOLLOWER)?;
+        let partition = partition.ok_or(without_log)?;
         if only_compacted {
             return Err(ErrorCode::POLICY_VIOLATION);
         }
@@ -158,9 +162,15 @@ impl Broker {
         if offset < 0 || offset > partition.high_watermark() {
             return Err(ErrorCode::OFFSET_OUT_OF_RANGE);
         }
-        let failed = |_| ErrorCode::KAFKA_STORAGE_ERROR;
-        if partition.log.increment_log_start_offset(cx.disk, offset).map_err(failed)? {
-            partition.log.delete_segments_before_start(cx.disk).map_err(failed)?;
+        let moved = partition.log.increment_log_start_offset(cx.disk, offset).and_then(|moved| {
+            partition.log.delete_segments_before_start(cx.disk)?;
+            Ok(moved)
+        });
+        let moved = moved.map_err(|error| {
+            self.log_dirs.failed(error);
+            ErrorCode::KAFKA_STORAGE_ERROR
+        })?;
+        if moved {
             cx.out.note(Note::LogStart { partition: partition.name(), offset });
             self.purgatory.touch(key);
             self.checkpoints_are_behind(cx.now());

@@ -1,7 +1,7 @@
 //! Partitions whose topic is gone: their waiting requests are answered, their directory is put aside at once and removed
 //! after `log.segment.delete.delay.ms` (`LogManager.asyncDelete`).
 
-use crate::disk::DiskError;
+use crate::disk::Disk;
 use crate::log::{DELETE_SUFFIX, Log, log_directory_put_aside};
 use crate::node::{Duration, Instant};
 use crate::ordered::BTreeMap;
@@ -25,21 +25,42 @@ impl Deletions {
         let log = self.0.remove(&first)?;
         Some((first.1, log))
     }
+
+    /// What lay in a directory that has failed is left there.
+    pub fn forget(&mut self, disk: &mut dyn Disk, lay_there: impl Fn(&str) -> bool) {
+        self.0.retain(|(_, directory), log| {
+            let is_gone = lay_there(directory);
+            if let Some(log) = log.take_if(|_| is_gone) {
+                log.close(disk);
+            }
+            !is_gone
+        });
+    }
 }
 
 impl Broker {
-    pub(super) fn remove_partition(&mut self, cx: &mut Context<'_>, key: PartitionKey) -> Result<(), DiskError> {
-        let Some(partition) = self.partitions.remove(&key) else { return Ok(()) };
+    pub(super) fn remove_partition(&mut self, cx: &mut Context<'_>, key: PartitionKey) {
+        self.log_dirs.all.iter_mut().for_each(|log_dir| _ = log_dir.lost.remove(&key));
+        let Some(partition) = self.partitions.remove(&key) else { return };
         self.stop_following(key);
-        let aside = log_directory_put_aside(&partition.topic, partition.index, self.rng.bytes16(), DELETE_SUFFIX);
-        cx.disk.rename(partition.log.directory(), &aside)?;
-        self.delete_later(cx.now(), aside, Some(partition.log));
+        self.put_aside(cx, &partition.topic, partition.index, partition.log);
         for id in partition.waiting {
             self.look_again(cx, id);
         }
         // A topic of the same name must not begin with what the files say of this one.
-        self.checkpoint_high_watermarks(cx)?;
-        self.checkpoint_logs(cx)
+        self.checkpoint_high_watermarks(cx);
+        self.checkpoint_logs(cx);
+    }
+
+    /// The place of a log that is no partition's any more is free at once.
+    pub(super) fn put_aside(&mut self, cx: &mut Context<'_>, topic: &str, index: i32, log: Log) {
+        let aside = log_directory_put_aside(topic, index, self.rng.bytes16(), DELETE_SUFFIX);
+        self.log_dirs.remove(&log);
+        let aside = format!("{}{aside}", log.directory().strip_suffix(log.name()).unwrap_or_default());
+        match cx.disk.rename(log.directory(), &aside) {
+            Ok(()) => self.delete_later(cx.now(), aside, Some(log)),
+            Err(error) => self.log_dirs.failed(error),
+        }
     }
 
     pub(super) fn delete_later(&mut self, now: Instant, directory: String, log: Option<Log>) {
@@ -48,13 +69,14 @@ impl Broker {
         self.deletions.0.insert((now + delay, directory), log);
     }
 
-    pub(super) fn delete_due(&mut self, cx: &mut Context<'_>) -> Result<(), DiskError> {
+    pub(super) fn delete_due(&mut self, cx: &mut Context<'_>) {
         while let Some((directory, log)) = self.deletions.take_due(cx.now()) {
             if let Some(log) = log {
                 log.close(cx.disk);
             }
-            cx.disk.remove(&directory)?;
+            if let Err(error) = cx.disk.remove(&directory) {
+                self.log_dirs.failed(error);
+            }
         }
-        Ok(())
     }
 }

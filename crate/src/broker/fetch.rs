@@ -1,7 +1,8 @@
 //! Fetch: reading batches as they lie in the log, and waiting for more (`KafkaApis.handleFetchRequest`,
 //! `ReplicaManager.fetchMessages`, `DelayedFetch`).
 
-use crate::log::{OffsetMetadata, ReadError};
+use crate::disk::DiskError;
+use crate::log::{LogError, OffsetMetadata, ReadError};
 use crate::node::{Duration, EventId, Instant, Rules};
 use crate::wire::messages::fetch::{
     EpochEndOffset, FetchPartition, FetchRequest, FetchResponse, FetchableTopicResponse, LeaderIdAndEpoch,
@@ -83,6 +84,19 @@ struct ReadOne {
     bytes: u64,
     at_once: bool,
     start: Option<OffsetMetadata>,
+}
+
+/// Why a partition was not read.
+enum Unread {
+    Refused(ErrorCode),
+    /// Which takes the whole directory offline.
+    Disk(DiskError),
+}
+
+impl From<ErrorCode> for Unread {
+    fn from(error: ErrorCode) -> Unread {
+        Unread::Refused(error)
+    }
 }
 
 impl DelayedFetch {
@@ -193,7 +207,7 @@ impl Broker {
         nothing_yet: bool,
     ) -> ReadOne {
         let failed = |error| ReadOne::failed(asked.partition, error);
-        let Some(partition) = self.partitions.get(&key) else { return failed(ErrorCode::NOT_LEADER_OR_FOLLOWER) };
+        let Some(partition) = self.partitions.get(&key) else { return failed(self.without_log(key)) };
         let nearer = if reader.needs_leader() {
             None
         } else {
@@ -211,7 +225,11 @@ impl Broker {
         };
         let one = match read {
             Ok(one) => one,
-            Err(error) => return failed(error),
+            Err(Unread::Refused(error)) => return failed(error),
+            Err(Unread::Disk(error)) => {
+                self.log_dirs.failed(error);
+                return failed(ErrorCode::KAFKA_STORAGE_ERROR);
+            }
         };
         if reader.replica_id() >= 0 && !reader.again && one.start.is_some() {
             let fetch = FollowerFetch {
@@ -396,7 +414,7 @@ fn send_elsewhere(
     rules: Rules,
     asked: &FetchPartition,
     replica: i32,
-) -> Result<ReadOne, ErrorCode> {
+) -> Result<ReadOne, Unread> {
     may_read(partition, reader, rules, asked)?;
     let data = PartitionData {
         preferred_read_replica: replica,
@@ -414,13 +432,14 @@ fn read_partition(
     asked: &FetchPartition,
     left: u64,
     nothing_yet: bool,
-) -> Result<ReadOne, ErrorCode> {
+) -> Result<ReadOne, Unread> {
     may_read(partition, reader, rules, asked)?;
     let replica = reader.replica_id();
     if replica >= 0 && !partition.followers.contains_key(&replica) {
         // The metadata of one of the two is behind; without an epoch nobody knows whose.
         let knows_epoch = asked.current_leader_epoch >= 0;
-        return Err(if knows_epoch { ErrorCode::UNKNOWN_LEADER_EPOCH } else { ErrorCode::NOT_LEADER_OR_FOLLOWER });
+        let error = if knows_epoch { ErrorCode::UNKNOWN_LEADER_EPOCH } else { ErrorCode::NOT_LEADER_OR_FOLLOWER };
+        return Err(error.into());
     }
     let mut data = marks_of(partition, reader, asked.partition);
     if let Some(diverging) = diverging_epoch(partition, asked)? {
@@ -431,8 +450,9 @@ fn read_partition(
     let bound = upper_bound(partition, reader.body);
     let read =
         partition.log.read(&*cx.disk, asked.fetch_offset, max, bound, nothing_yet).map_err(|error| match error {
-            ReadError::OffsetOutOfRange { .. } => ErrorCode::OFFSET_OUT_OF_RANGE,
-            ReadError::Log(_) | ReadError::Records { .. } => ErrorCode::KAFKA_STORAGE_ERROR,
+            ReadError::OffsetOutOfRange { .. } => Unread::Refused(ErrorCode::OFFSET_OUT_OF_RANGE),
+            ReadError::Log(LogError::Disk(error)) => Unread::Disk(error),
+            ReadError::Log(_) | ReadError::Records { .. } => Unread::Refused(ErrorCode::KAFKA_STORAGE_ERROR),
         })?;
     // A first batch that does not fit behind another partition's data stays for the next fetch.
     let fits = nothing_yet || !read.first_entry_incomplete;

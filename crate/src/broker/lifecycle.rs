@@ -1,7 +1,6 @@
 //! The life of a broker: registering, heartbeats, unfencing, controlled shutdown (`BrokerLifecycleManager`), and what
 //! it asks of the controller.
 
-use crate::log::LogError;
 use crate::node::{CallId, Duration, EffectKind, EventId, Instant, ListenerId, Note};
 use crate::wire::messages::broker_lifecycle::{
     BrokerHeartbeatRequest, BrokerHeartbeatResponse, BrokerRegistrationRequest, BrokerRegistrationResponse,
@@ -62,6 +61,10 @@ pub(super) struct Lifecycle {
     pub previous_broker_epoch: i64,
     pub next_heartbeat: Option<Instant>,
     heartbeat_in_flight: bool,
+    /// How many log directories the last heartbeat said to be offline.
+    failures_told: usize,
+    /// When this broker ends, unless a controller has heard of its failed directories (`log.dir.failure.timeout.ms`).
+    pub failure_due: Option<Instant>,
     /// The controller has heard that this broker wants to go.
     is_shutdown_known: bool,
     /// The metadata of this life is known, and acted upon. Before, the log tells of the life before.
@@ -79,6 +82,8 @@ impl Lifecycle {
             previous_broker_epoch,
             next_heartbeat: None,
             heartbeat_in_flight: false,
+            failures_told: 0,
+            failure_due: None,
             is_shutdown_known: false,
             is_publishing: false,
             shutdown: None,
@@ -123,7 +128,7 @@ impl Broker {
             listeners: registered(advertised),
             features: supported_features(),
             rack: self.config.value("broker.rack").map(str::to_string),
-            log_dirs: vec![self.identity.directory_id],
+            log_dirs: self.log_dirs.online().filter_map(|log_dir| log_dir.id).collect(),
             previous_broker_epoch: self.lifecycle.previous_broker_epoch,
             ..Default::default()
         };
@@ -136,12 +141,15 @@ impl Broker {
         if self.lifecycle.heartbeat_in_flight {
             return;
         }
+        let offline_log_dirs: Vec<Uuid> = self.log_dirs.offline().filter_map(|log_dir| log_dir.id).collect();
+        self.lifecycle.failures_told = offline_log_dirs.len();
         let body = BrokerHeartbeatRequest {
             broker_id: self.config.node_id,
             broker_epoch: self.lifecycle.broker_epoch,
             current_metadata_offset: self.image.end_offset - 1,
             want_fence: false,
             want_shut_down: self.lifecycle.stage == LifeStage::ControlledShutdown,
+            offline_log_dirs,
             ..Default::default()
         };
         self.lifecycle.heartbeat_in_flight = true;
@@ -150,13 +158,13 @@ impl Broker {
         self.call_controller(&body, ControllerCall::Heartbeat, cause);
     }
 
-    pub(super) fn take_controller_answer(&mut self, cx: &mut Context<'_>, told: Told) -> Result<(), LogError> {
-        let Some(call) = self.calls.remove(&told.number) else { return Ok(()) };
+    pub(super) fn take_controller_answer(&mut self, cx: &mut Context<'_>, told: Told) {
+        let Some(call) = self.calls.remove(&told.number) else { return };
         let mut cx = cx.because([told.cause]);
         match call {
             ControllerCall::Registration => {
                 if let Some(body) = read(&told) {
-                    self.registered(&mut cx, &body)?;
+                    self.registered(&mut cx, &body);
                 }
             }
             ControllerCall::Heartbeat => {
@@ -177,27 +185,26 @@ impl Broker {
             ControllerCall::AlterPartition => self.isr_changes_answered(&mut cx, read(&told)),
             ControllerCall::AssignReplicasToDirs => self.directories_told(&mut cx, read(&told).as_ref()),
         }
-        Ok(())
     }
 
-    fn registered(&mut self, cx: &mut Context<'_>, response: &BrokerRegistrationResponse) -> Result<(), LogError> {
+    fn registered(&mut self, cx: &mut Context<'_>, response: &BrokerRegistrationResponse) {
         if response.error_code != ErrorCode::NONE.0 {
             // An old session of this id is still alive: Kafka tries again until it has run out.
             self.lifecycle.stage = LifeStage::Registering;
             self.lifecycle.next_heartbeat = Some(cx.now() + self.config.heartbeat_interval);
-            return Ok(());
+            return;
         }
         self.lifecycle.broker_epoch = response.broker_epoch;
         self.lifecycle.stage = LifeStage::Registered;
-        self.begin_publishing(cx)
+        self.begin_publishing(cx);
     }
 
     /// Once the log tells of this registration it tells of this life: the broker takes its partitions and asks to be let
     /// in.
-    pub(super) fn begin_publishing(&mut self, cx: &mut Context<'_>) -> Result<(), LogError> {
+    pub(super) fn begin_publishing(&mut self, cx: &mut Context<'_>) {
         let registered_at = self.lifecycle.broker_epoch;
         if self.lifecycle.is_publishing || registered_at < 0 || self.image.end_offset <= registered_at {
-            return Ok(());
+            return;
         }
         self.lifecycle.is_publishing = true;
         let node_id = self.config.node_id;
@@ -206,13 +213,19 @@ impl Broker {
             partitions.map(|(index, _)| (topic.id, *index))
         });
         let mine = mine.collect();
-        self.publish(cx, &mine)?;
+        self.publish(cx, &mine);
         self.send_heartbeat(cx);
-        Ok(())
     }
 
     fn heartbeat_answered(&mut self, cx: &mut Context<'_>, response: &BrokerHeartbeatResponse) {
         self.lifecycle.heartbeat_in_flight = false;
+        if response.error_code == ErrorCode::NONE.0 && self.lifecycle.failure_due.is_some() {
+            if self.lifecycle.failures_told == self.log_dirs.offline().filter(|log_dir| log_dir.id.is_some()).count() {
+                self.lifecycle.failure_due = None;
+            } else {
+                self.send_heartbeat(cx);
+            }
+        }
         if self.lifecycle.stage == LifeStage::ControlledShutdown {
             if response.error_code != ErrorCode::NONE.0 || response.should_shut_down {
                 self.lifecycle.stage = LifeStage::Stopping;
@@ -232,6 +245,28 @@ impl Broker {
             && !response.is_fenced
         {
             self.start_serving(cx);
+        }
+    }
+
+    /// A directory has failed: the controller is told at once, for others must lead what lies there. A broker that cannot
+    /// tell it in time ends in order.
+    pub(super) fn expect_failures_heard(&mut self, cx: &mut Context<'_>) {
+        let timeout = self.config.value("log.dir.failure.timeout.ms").and_then(|ms| ms.parse().ok());
+        let due = cx.now() + Duration::from_ms(timeout.unwrap_or_default());
+        self.lifecycle.failure_due.get_or_insert(due);
+        if self.lifecycle.broker_epoch >= 0 {
+            self.send_heartbeat(cx);
+        }
+    }
+
+    pub(super) fn check_failures_heard(&mut self, cx: &mut Context<'_>) {
+        if self.lifecycle.failure_due.is_some_and(|due| due <= cx.now()) {
+            let error =
+                "no controller has heard of it within log.dir.failure.timeout.ms, so the broker ends".to_string();
+            let log_dir = self.log_dirs.offline().next().map(|log_dir| log_dir.path.clone()).unwrap_or_default();
+            cx.out.note(Note::LogDirFailed { log_dir, error });
+            self.lifecycle.failure_due = None;
+            self.lifecycle.stage = LifeStage::Stopping;
         }
     }
 

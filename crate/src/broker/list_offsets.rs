@@ -80,7 +80,7 @@ impl Broker {
             return Err(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION);
         }
         let key = (id, asked.partition_index);
-        let partition = self.partitions.get(&key).ok_or(ErrorCode::NOT_LEADER_OR_FOLLOWER)?;
+        let partition = self.partitions.get(&key).ok_or_else(|| self.without_log(key))?;
         match partition.check_leadership(asked.current_leader_epoch, self.config.rules) {
             Err(ErrorCode::NOT_LEADER_OR_FOLLOWER) if body.replica_id == DEBUGGING => {}
             checked => checked?,

@@ -29,6 +29,7 @@ mod find_coordinator;
 mod init_producer_id;
 mod lifecycle;
 mod list_offsets;
+mod log_dirs;
 mod metadata;
 mod offset_for_leader_epoch;
 mod partition;

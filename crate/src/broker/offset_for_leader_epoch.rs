@@ -35,7 +35,7 @@ impl Broker {
             return EpochEndOffset { error_code: ErrorCode::UNKNOWN_TOPIC_OR_PARTITION.0, ..unknown };
         };
         let Some(partition) = self.partitions.get(&key) else {
-            return EpochEndOffset { error_code: ErrorCode::NOT_LEADER_OR_FOLLOWER.0, ..unknown };
+            return EpochEndOffset { error_code: self.without_log(key).0, ..unknown };
         };
         if let Err(error) = partition.check_leadership(asked.current_leader_epoch, self.config.rules) {
             return EpochEndOffset { error_code: error.0, ..unknown };

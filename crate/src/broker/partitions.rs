@@ -5,24 +5,18 @@ use std::sync::Arc;
 
 use crate::controller::{Change, MetadataImage, MetadataRecord, NO_LEADER, PartitionRegistration, TOPIC_RESOURCE};
 use crate::disk::DiskError;
-use crate::log::{Log, LogConfig, LogError, PartitionMetadata, log_directory_name, write_offset_checkpoint};
+use crate::log::{Log, LogConfig, LogError, PartitionMetadata, log_directory_name};
 use crate::node::{ConnId, EffectKind, FlushToken, Note, TopicPartition};
-use crate::ordered::{BTreeMap, BTreeSet};
+use crate::ordered::BTreeSet;
 use crate::record::TimestampType;
 
 use super::Broker;
 use super::config::TopicConfig;
 use super::context::Context;
 use super::lifecycle::LifeStage;
+use super::log_dirs::Checkpoint;
 use super::partition::{Partition, PartitionKey, Role};
 use super::purgatory::{Delayed, DelayedId};
-
-pub(super) const HIGH_WATERMARK_CHECKPOINT: &str = "replication-offset-checkpoint";
-pub(super) const RECOVERY_POINT_CHECKPOINT: &str = "recovery-point-offset-checkpoint";
-pub(super) const LOG_START_CHECKPOINT: &str = "log-start-offset-checkpoint";
-
-/// Offsets by topic and partition, as checkpoints hold them.
-pub(super) type Checkpoint = BTreeMap<(String, i32), i64>;
 
 /// An fsync of a partition's files.
 #[derive(Debug, Clone)]
@@ -33,13 +27,9 @@ pub(super) struct PartitionFlush {
 
 impl Broker {
     /// Applies committed records to the image, then acts on what changed.
-    pub(super) fn apply_committed(
-        &mut self,
-        cx: &mut Context<'_>,
-        records: Vec<(i64, Arc<MetadataRecord>)>,
-    ) -> Result<(), LogError> {
+    pub(super) fn apply_committed(&mut self, cx: &mut Context<'_>, records: Vec<(i64, Arc<MetadataRecord>)>) {
         if records.is_empty() {
-            return Ok(());
+            return;
         }
         let mut changed: BTreeSet<PartitionKey> = BTreeSet::new();
         for (offset, record) in &records {
@@ -68,16 +58,15 @@ impl Broker {
                 cx.out.note(Note::TopicCreated { topic: topic.name.clone(), partitions });
             }
         }
-        if self.lifecycle.is_publishing { self.publish(cx, &changed) } else { self.begin_publishing(cx) }
+        if self.lifecycle.is_publishing {
+            self.publish(cx, &changed);
+        } else {
+            self.begin_publishing(cx);
+        }
     }
 
     /// A snapshot of the metadata stands for all that was applied so far.
-    pub(super) fn apply_snapshot(
-        &mut self,
-        cx: &mut Context<'_>,
-        end_offset: i64,
-        records: &[Arc<MetadataRecord>],
-    ) -> Result<(), LogError> {
+    pub(super) fn apply_snapshot(&mut self, cx: &mut Context<'_>, end_offset: i64, records: &[Arc<MetadataRecord>]) {
         self.image = MetadataImage::of_snapshot(end_offset, records);
         if !self.lifecycle.is_publishing {
             return self.begin_publishing(cx);
@@ -85,11 +74,11 @@ impl Broker {
         let mut all: BTreeSet<PartitionKey> = self.partitions.keys().copied().collect();
         let topics = self.image.topics.values();
         all.extend(topics.flat_map(|topic| topic.partitions.keys().map(|index| (topic.id, *index))));
-        self.publish(cx, &all)
+        self.publish(cx, &all);
     }
 
     /// Brings partitions to what the image says of them.
-    pub(super) fn publish(&mut self, cx: &mut Context<'_>, changed: &BTreeSet<PartitionKey>) -> Result<(), LogError> {
+    pub(super) fn publish(&mut self, cx: &mut Context<'_>, changed: &BTreeSet<PartitionKey>) {
         let node_id = self.config.node_id;
         let registration = |(id, index): &PartitionKey| self.image.partition(*id, *index);
         let is_ours = |key: &PartitionKey| registration(key).is_some_and(|known| known.replicas.contains(&node_id));
@@ -97,18 +86,19 @@ impl Broker {
         // A new topic may have the name of one that goes: the old directory makes room first.
         for key in gone {
             self.tell_of_partition(cx, key);
-            self.remove_partition(cx, key)?;
+            self.remove_partition(cx, key);
         }
         let is_concerned = !ours.is_empty();
         for key in ours {
             self.tell_of_partition(cx, key);
-            self.publish_partition(cx, key)?;
+            if let Err(error) = self.publish_partition(cx, key) {
+                self.log_dirs.failed(error);
+            }
             self.purgatory.touch(key);
         }
         if is_concerned {
             self.tell_directories(cx);
         }
-        Ok(())
     }
 
     fn tell_of_partition(&self, cx: &mut Context<'_>, (topic_id, index): PartitionKey) {
@@ -128,8 +118,11 @@ impl Broker {
         let Some(topic) = self.image.topic_by_id(key.0) else { return Ok(()) };
         let Some(registration) = topic.partitions.get(&key.1).cloned() else { return Ok(()) };
         let name = topic.name.clone();
+        if self.log_dirs.has_lost(key) {
+            return Ok(());
+        }
         if !self.partitions.contains_key(&key) {
-            let partition = self.open_partition(cx, &name, key, registration.clone())?;
+            let Some(partition) = self.open_partition(cx, &name, key, registration.clone())? else { return Ok(()) };
             self.partitions.insert(key, partition);
         }
         let config = self.topic_config(&name);
@@ -172,31 +165,47 @@ impl Broker {
         Ok(())
     }
 
-    /// The log that was loaded at the start, or a new one.
+    /// The log that was loaded at the start, or a new one. `None` if its directory is offline, or may be.
     fn open_partition(
         &mut self,
         cx: &mut Context<'_>,
         topic: &str,
         key: PartitionKey,
         registration: PartitionRegistration,
-    ) -> Result<Partition, LogError> {
+    ) -> Result<Option<Partition>, LogError> {
         let config = self.topic_config(topic);
-        let directory = log_directory_name(topic, key.1);
-        let loaded = self.loaded_logs.remove(&directory);
-        let log = match loaded {
+        let log_config = self.log_config(&config);
+        let name = log_directory_name(topic, key.1);
+        let log = match self.loaded_logs.remove(&name) {
             Some(mut log) => {
-                log.update_config(self.log_config(&config));
+                log.update_config(log_config);
                 log
             }
             None => {
-                let now_ms = cx.wall_ms();
-                let log = Log::create(cx.disk, &directory, self.log_config(&config), now_ms)?;
-                PartitionMetadata { topic_id: key.0.to_string() }.write(cx.disk, &directory)?;
+                let place = self.place_for(registration.directory(self.config.node_id));
+                let Some(log_dir) = place.and_then(|place| self.log_dirs.all.get_mut(place)) else { return Ok(None) };
+                if log_dir.is_offline {
+                    log_dir.lost.insert(key);
+                    return Ok(None);
+                }
+                let directory = format!("{}{name}", log_dir.prefix);
+                let created = Log::create(cx.disk, &directory, log_config, cx.out.at().now.wall_ms).and_then(|log| {
+                    PartitionMetadata { topic_id: key.0.to_string() }.write(cx.disk, &directory)?;
+                    Ok(log)
+                });
+                if created.is_err() {
+                    log_dir.lost.insert(key);
+                }
+                let log = created?;
+                self.log_dirs.add(&log);
                 log
             }
         };
-        let high_watermark = self.high_watermarks.get(&(topic.to_string(), key.1)).copied().unwrap_or(0);
-        Ok(Partition::new(topic.to_string(), key.1, log, config, registration, self.config.node_id, high_watermark))
+        let log_dir = self.log_dirs.of(log.directory());
+        let high_watermark = log_dir.and_then(|log_dir| log_dir.high_watermarks.get(&(topic.to_string(), key.1)));
+        let high_watermark = high_watermark.copied().unwrap_or(0);
+        let node_id = self.config.node_id;
+        Ok(Some(Partition::new(topic.to_string(), key.1, log, config, registration, node_id, high_watermark)))
     }
 
     pub(super) fn topic_config(&self, topic: &str) -> TopicConfig {
@@ -260,8 +269,15 @@ impl Broker {
         }
     }
 
-    pub(super) fn partition_flushed(&mut self, token: FlushToken) {
+    pub(super) fn partition_flushed(&mut self, token: FlushToken, result: Result<(), DiskError>) {
         let Some(done) = self.flushes.remove(&token) else { return };
+        // What was closed meanwhile need not be flushed.
+        if let Err(error) = result {
+            if self.partitions.contains_key(&done.key) {
+                self.log_dirs.failed(error);
+            }
+            return;
+        }
         let pending = self.flushes.values().any(|flush| flush.key == done.key && flush.up_to <= done.up_to);
         if !pending && let Some(partition) = self.partitions.get_mut(&done.key) {
             partition.log.mark_flushed(done.up_to);
@@ -343,34 +359,26 @@ impl Broker {
         }
     }
 
-    /// `replication-offset-checkpoint`, if something moved.
-    pub(super) fn checkpoint_high_watermarks(&mut self, cx: &mut Context<'_>) -> Result<(), DiskError> {
-        let offsets = self.checkpoint_of(Partition::high_watermark);
-        if offsets != self.high_watermarks {
-            write_offset_checkpoint(cx.disk, HIGH_WATERMARK_CHECKPOINT, &offsets)?;
-            self.high_watermarks = offsets;
+    /// Writes down how far each partition is committed.
+    pub(super) fn checkpoint_high_watermarks(&mut self, cx: &mut Context<'_>) {
+        for place in 0..self.log_dirs.all.len() {
+            let offsets = self.checkpoint_of(place, Partition::high_watermark);
+            self.log_dirs.keep(place, |log_dir| log_dir.keep_high_watermarks(cx.disk, offsets));
         }
-        Ok(())
     }
 
-    /// `recovery-point-offset-checkpoint` and `log-start-offset-checkpoint`, if something moved.
-    pub(super) fn checkpoint_logs(&mut self, cx: &mut Context<'_>) -> Result<(), DiskError> {
-        let points = self.checkpoint_of(|partition| partition.log.recovery_point());
-        if points != self.recovery_points {
-            write_offset_checkpoint(cx.disk, RECOVERY_POINT_CHECKPOINT, &points)?;
-            self.recovery_points = points;
+    /// Writes down where each log begins, and from where on a crash would make it be read again.
+    pub(super) fn checkpoint_logs(&mut self, cx: &mut Context<'_>) {
+        for place in 0..self.log_dirs.all.len() {
+            let points = self.checkpoint_of(place, |partition| partition.log.recovery_point());
+            let starts = self.log_starts_to_keep(place);
+            self.log_dirs.keep(place, |log_dir| log_dir.keep_log_ends(cx.disk, points, starts));
         }
-        let starts = self.log_starts_to_keep();
-        if starts != self.log_starts {
-            write_offset_checkpoint(cx.disk, LOG_START_CHECKPOINT, &starts)?;
-            self.log_starts = starts;
-        }
-        Ok(())
     }
 
     /// Kafka leaves out logs that begin where their first segment does.
-    pub(super) fn log_starts_to_keep(&self) -> Checkpoint {
-        let mut starts = self.checkpoint_of(|partition| {
+    pub(super) fn log_starts_to_keep(&self, place: usize) -> Checkpoint {
+        let mut starts = self.checkpoint_of(place, |partition| {
             let start = partition.log.log_start_offset();
             if partition.log.segment_base_offsets().next() == Some(start) { -1 } else { start }
         });
@@ -378,9 +386,11 @@ impl Broker {
         starts
     }
 
-    fn checkpoint_of(&self, offset: impl Fn(&Partition) -> i64) -> Checkpoint {
+    /// Of the partitions in one of the directories.
+    fn checkpoint_of(&self, place: usize, offset: impl Fn(&Partition) -> i64) -> Checkpoint {
         self.partitions
             .values()
+            .filter(|partition| self.log_dirs.place_of(partition.log.directory()) == Some(place))
             .map(|partition| ((partition.topic.clone(), partition.index), offset(partition)))
             .collect()
     }

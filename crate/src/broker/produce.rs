@@ -202,14 +202,14 @@ impl Broker {
         let now_ms = cx.wall_ms();
         let cluster = self.replication.cluster(&self.image, &self.config, cx.now());
         let Some(partition) = self.partitions.get_mut(&key) else {
-            return Err(Refusal::of(ErrorCode::NOT_LEADER_OR_FOLLOWER));
+            return Err(Refusal::of(self.without_log(key)));
         };
         let log_start_offset = partition.log.log_start_offset();
         let appended = match partition.append(cx.disk, batch, acks, cluster.rules, now_ms) {
             Ok(appended) => appended,
             Err(error) => {
                 if let ProduceError::Log(AppendError::Storage(error)) = &error {
-                    self.storage_failed.get_or_insert_with(|| error.to_string());
+                    self.log_dirs.failed(error.clone());
                 }
                 return Err(Refusal::of_append(&error, log_start_offset));
             }
@@ -328,7 +328,7 @@ impl Broker {
         let DelayedProduce { response, waiting, causes, .. } = produce;
         waiting.retain(|key, place| {
             let error = match self.partitions.get(key) {
-                None => ErrorCode::UNKNOWN_TOPIC_OR_PARTITION,
+                None => self.log_dirs.error_for(*key, ErrorCode::UNKNOWN_TOPIC_OR_PARTITION),
                 Some(partition) if !partition.is_leader() => ErrorCode::NOT_LEADER_OR_FOLLOWER,
                 Some(partition) if partition.high_watermark() < place.required_offset => return true,
                 Some(partition) => {

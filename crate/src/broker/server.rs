@@ -30,8 +30,9 @@ use super::deletion::Deletions;
 use super::fetch_sessions::FetchSessions;
 use super::init_producer_id::ProducerIds;
 use super::lifecycle::{ControllerCall, LifeStage, Lifecycle};
+use super::log_dirs::LogDirs;
 use super::partition::{Partition, PartitionKey};
-use super::partitions::{Checkpoint, PartitionFlush};
+use super::partitions::PartitionFlush;
 use super::peers::{Channel, Done, Peers};
 use super::purgatory::Purgatory;
 use super::replication::Replication;
@@ -49,6 +50,9 @@ pub(super) struct Broker {
     pub config: Arc<ServerConfig>,
     pub rng: Rng,
     pub identity: Identity,
+    pub log_dirs: LogDirs,
+    #[cfg(feature = "administration")]
+    pub future_logs: super::administration::FutureLogs,
     pub lifecycle: Lifecycle,
     pub channel: ControllerChannel,
     /// Requests to the controller by their number.
@@ -74,15 +78,9 @@ pub(super) struct Broker {
     pub bound: BTreeMap<ListenerId, Address>,
     pub flushes: BTreeMap<FlushToken, PartitionFlush>,
     pub next_flush: u64,
-    /// What the checkpoint files hold.
-    pub high_watermarks: Checkpoint,
-    pub recovery_points: Checkpoint,
-    pub log_starts: Checkpoint,
     /// When the files are behind: the next time to write them.
     pub high_watermark_checkpoint_due: Option<Instant>,
     pub log_checkpoint_due: Option<Instant>,
-    /// A write has failed; the node cannot go on.
-    pub storage_failed: Option<String>,
 }
 
 #[derive(Clone)]
@@ -172,7 +170,8 @@ impl<D: Disk> Server<D> {
         let (config, seed) = (Arc::clone(&self.config), self.rng.clone());
         let cx = &mut Context { disk: &mut self.disk, out: Outbox::new(at, out) };
         let mut rng = seed.fork("broker");
-        let identity = identify(cx.disk, &config, &mut rng).map_err(super::startup::StartError::exit_reason)?;
+        let (identity, log_dirs) =
+            identify(cx.disk, &config, &mut rng).map_err(super::startup::StartError::exit_reason)?;
         let quorum = QuorumConfig::of(&config, &identity.cluster_id, identity.directory_id);
         let quorum = Quorum::open(cx.disk, quorum, seed.fork("quorum"), cx.out.at().now).map_err(failed)?;
         let ProcessRoles { broker, controller } = config.process_roles;
@@ -188,7 +187,7 @@ impl<D: Disk> Server<D> {
             registration: controller.is_some().then(|| ControllerRegistration::new(seed.fork("registration"))),
             controller,
             controller_listener: ControllerListener::new(connections.clone()),
-            broker: broker.then(|| Broker::new(config.clone(), rng, identity, connections, now)),
+            broker: broker.then(|| Broker::new(config.clone(), rng, identity, log_dirs, connections, now)),
             config: Arc::clone(&config),
             quorum_numbers: BTreeMap::new(),
             stops: false,
@@ -205,6 +204,7 @@ impl Broker {
         config: Arc<ServerConfig>,
         mut rng: Rng,
         identity: Identity,
+        log_dirs: LogDirs,
         connections: Connections,
         now: Instant,
     ) -> Broker {
@@ -216,6 +216,9 @@ impl Broker {
             config,
             rng,
             identity,
+            log_dirs,
+            #[cfg(feature = "administration")]
+            future_logs: super::administration::FutureLogs::new(),
             lifecycle,
             channel: ControllerChannel::default(),
             calls: BTreeMap::new(),
@@ -235,12 +238,8 @@ impl Broker {
             bound: BTreeMap::new(),
             flushes: BTreeMap::new(),
             next_flush: 0,
-            high_watermarks: Checkpoint::new(),
-            recovery_points: Checkpoint::new(),
-            log_starts: Checkpoint::new(),
             high_watermark_checkpoint_due: None,
             log_checkpoint_due: None,
-            storage_failed: None,
         }
     }
 }
@@ -351,11 +350,11 @@ impl Running {
                 self.controller_listener.connections.written(conn, up_to, now);
             }
             Input::Flushed { token, result } => {
-                result.map_err(|error| ExitReason::StorageFailed(error.to_string()))?;
                 if token.0 & FLUSH_TOKEN_BIT != 0 {
+                    result.map_err(|error| ExitReason::StorageFailed(error.to_string()))?;
                     self.quorum.flushed(cx.disk, &mut cx.out, token).map_err(failed)?;
                 } else if let Some(broker) = &mut self.broker {
-                    broker.partition_flushed(token);
+                    broker.partition_flushed(token, result);
                 }
             }
             Input::Slice(NEXT_TURN) => {
@@ -365,6 +364,12 @@ impl Running {
                 }
             }
             Input::Slice(SNAPSHOT_TURN) => self.quorum.tick(cx.disk, &mut cx.out).map_err(failed)?,
+            #[cfg(feature = "administration")]
+            Input::Slice(super::administration::MOVE_TURN) => {
+                if let Some(broker) = &mut self.broker {
+                    broker.continue_moves(cx);
+                }
+            }
             Input::Slice(_) => {
                 if let Some(broker) = &mut self.broker {
                     broker.continue_loading(cx).map_err(super::startup::StartError::exit_reason)?;
@@ -397,13 +402,16 @@ impl Running {
     /// Carries messages between quorum, controller, broker and other nodes, until nothing moves.
     fn pump(&mut self, cx: &mut Context<'_>) -> Result<(), ExitReason> {
         while self.advance(cx)? {}
-        let failure = self.broker.as_mut().and_then(|broker| broker.storage_failed.take());
-        failure.map_or(Ok(()), |text| Err(ExitReason::StorageFailed(text)))
+        Ok(())
     }
 
     /// Does one thing that can be done; false if there is none.
     fn advance(&mut self, cx: &mut Context<'_>) -> Result<bool, ExitReason> {
-        if let Some(event) = self.quorum.next_event() {
+        if let Some(broker) = &mut self.broker
+            && let Some(error) = broker.log_dirs.next_failure()
+        {
+            broker.log_dir_failed(cx, &error)?;
+        } else if let Some(event) = self.quorum.next_event() {
             self.take_event(cx, event)?;
         } else if let Some((token, frame)) = self.quorum.next_answer() {
             let cause = cx.event();
@@ -415,7 +423,7 @@ impl Running {
         } else if let Some((token, request, cause)) = self.controller_listener.next_request(cx) {
             self.decide(&mut cx.because([cause]), token, &request)?;
         } else if let Some((role, told)) = self.next_told() {
-            self.take_told(cx, role, told)?;
+            self.take_told(cx, role, told);
         } else if let Some((role, ask)) = self.next_ask(cx.now()) {
             self.ask(cx, role, ask)?;
         } else if let Some(broker) = &mut self.broker {
@@ -431,7 +439,6 @@ impl Running {
     }
 
     fn take_event(&mut self, cx: &mut Context<'_>, event: QuorumEvent) -> Result<(), ExitReason> {
-        let log_failed = |error: crate::log::LogError| ExitReason::StorageFailed(error.to_string());
         match event {
             QuorumEvent::Committed { records, mut causes } => {
                 let mut answers = Vec::new();
@@ -441,7 +448,7 @@ impl Running {
                 }
                 if let Some(broker) = &mut self.broker {
                     causes.extend(answers.iter().map(|answer| answer.cause));
-                    broker.apply_committed(&mut cx.because(causes), records).map_err(log_failed)?;
+                    broker.apply_committed(&mut cx.because(causes), records);
                 }
                 answers.into_iter().for_each(|answer| self.answer(cx, answer));
                 self.register_controller(cx);
@@ -452,7 +459,7 @@ impl Running {
                     controller.take_snapshot(end_offset, &records);
                 }
                 if let Some(broker) = &mut self.broker {
-                    broker.apply_snapshot(cx, end_offset, &records).map_err(log_failed)?;
+                    broker.apply_snapshot(cx, end_offset, &records);
                 }
                 self.register_controller(cx);
                 self.begin_loading(cx)?;
@@ -569,13 +576,10 @@ impl Running {
         Role::ALL.into_iter().find_map(|role| Some((role, self.channel(role)?.next_told()?)))
     }
 
-    fn take_told(&mut self, cx: &mut Context<'_>, role: Role, told: Told) -> Result<(), ExitReason> {
-        match (role, &mut self.broker) {
-            (Role::Broker, Some(broker)) => {
-                broker.take_controller_answer(cx, told).map_err(|error| ExitReason::StorageFailed(error.to_string()))
-            }
-            // That a controller is registered, the log tells.
-            _ => Ok(()),
+    fn take_told(&mut self, cx: &mut Context<'_>, role: Role, told: Told) {
+        // That a controller is registered, the log tells.
+        if let (Role::Broker, Some(broker)) = (role, &mut self.broker) {
+            broker.take_controller_answer(cx, told);
         }
     }
 
@@ -657,10 +661,10 @@ impl Running {
         if let Some(registration) = &mut self.registration {
             registration.channel.tick(cx.now());
         }
-        match &mut self.broker {
-            Some(broker) => broker.tick(cx).map_err(|error| ExitReason::StorageFailed(error.to_string())),
-            None => Ok(()),
+        if let Some(broker) = &mut self.broker {
+            broker.tick(cx);
         }
+        Ok(())
     }
 
     fn is_stopping(&self) -> bool {
@@ -690,6 +694,7 @@ impl Broker {
     fn next_timeout(&self) -> Option<Instant> {
         let timers = [
             self.lifecycle.next_heartbeat,
+            self.lifecycle.failure_due,
             self.channel.next_timeout(),
             self.purgatory.next_timeout(),
             self.replication.next_timeout(),
@@ -701,9 +706,10 @@ impl Broker {
         timers.into_iter().flatten().min()
     }
 
-    pub(super) fn tick(&mut self, cx: &mut Context<'_>) -> Result<(), crate::disk::DiskError> {
+    pub(super) fn tick(&mut self, cx: &mut Context<'_>) {
         let now = cx.now();
         self.channel.tick(now);
+        self.check_failures_heard(cx);
         if self.lifecycle.next_heartbeat.is_some_and(|due| due <= now) {
             self.lifecycle.next_heartbeat = None;
             if self.lifecycle.stage == LifeStage::Registering {
@@ -718,8 +724,8 @@ impl Broker {
             self.complete(cx, operation);
         }
         self.connections.close_idle(cx);
-        self.delete_due(cx)?;
-        self.write_due_checkpoints(cx)
+        self.delete_due(cx);
+        self.write_due_checkpoints(cx);
     }
 
     /// Serves a request, or closes its connection if its bytes are not what they should be, or nobody serves it.
@@ -824,16 +830,15 @@ impl Broker {
         self.log_checkpoint_due.get_or_insert(logs);
     }
 
-    fn write_due_checkpoints(&mut self, cx: &mut Context<'_>) -> Result<(), crate::disk::DiskError> {
+    fn write_due_checkpoints(&mut self, cx: &mut Context<'_>) {
         let now = cx.now();
         if self.high_watermark_checkpoint_due.is_some_and(|due| due <= now) {
             self.high_watermark_checkpoint_due = None;
-            self.checkpoint_high_watermarks(cx)?;
+            self.checkpoint_high_watermarks(cx);
         }
         if self.log_checkpoint_due.is_some_and(|due| due <= now) {
             self.log_checkpoint_due = None;
-            self.checkpoint_logs(cx)?;
+            self.checkpoint_logs(cx);
         }
-        Ok(())
     }
 }

@@ -6,9 +6,9 @@ use std::collections::VecDeque;
 use crate::controller::METADATA_TOPIC;
 use crate::disk::{Disk, DiskError};
 use crate::log::{
-    CheckpointError, DELETE_SUFFIX, DirectoryError, Log, LogError, MetaProperties, OpenOptions, PartitionMetadata,
-    Progress, Recovery, STRAY_SUFFIX, consume_clean_shutdown, log_directory_put_aside, parse_log_directory_name,
-    read_offset_checkpoint, write_clean_shutdown, write_offset_checkpoint,
+    CheckpointError, DELETE_SUFFIX, DirectoryError, FUTURE_SUFFIX, Loaded, Log, LogError, MetaProperties, OpenOptions,
+    PartitionMetadata, Progress, Recovery, STRAY_SUFFIX, consume_clean_shutdown, log_directory_put_aside, log_name,
+    parse_log_directory_name,
 };
 use crate::node::{EffectKind, ExitReason, Note, Rng, SliceToken, TopicPartition};
 use crate::wire::Uuid;
@@ -17,19 +17,19 @@ use super::Broker;
 use super::config::ServerConfig;
 use super::context::Context;
 use super::lifecycle::LifeStage;
-use super::partitions::{Checkpoint, HIGH_WATERMARK_CHECKPOINT, LOG_START_CHECKPOINT, RECOVERY_POINT_CHECKPOINT};
+use super::log_dirs::{Checkpoint, LogDir, LogDirs};
 
 /// How many batches are read again in one go after a crash, so that no `handle` takes long.
 const BATCHES_PER_SLICE: u32 = 1000;
 
-/// Who this node is, by its directory.
+/// Who this node is, by its directories.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Identity {
     pub cluster_id: String,
+    /// Of the directory where the metadata log lies.
     pub directory_id: Uuid,
     /// −1 if the last stop was no clean one.
     pub previous_broker_epoch: i64,
-    pub clean_shutdown: bool,
 }
 
 /// Why a node does not start.
@@ -89,58 +89,82 @@ fn of_log(directory: &str, error: LogError) -> StartError {
     }
 }
 
-/// Reads `meta.properties`; an empty directory is formatted, which Kafka leaves to `kafka-storage format`.
-pub(super) fn identify(disk: &mut dyn Disk, config: &ServerConfig, rng: &mut Rng) -> Result<Identity, StartError> {
-    let meta = match MetaProperties::read(disk)? {
-        Some(meta) => meta,
-        None => format(disk, config, rng)?,
-    };
-    let refuse = |what: &str, stored: &str, wanted: &str| {
-        StartError::NotOurs(format!(
-            "{}/meta.properties: stored {what} {stored} doesn't match {wanted}. Give this node the directory that was \
-             formatted for it, or {what}={stored}.",
-            config.log_dir
-        ))
-    };
-    if meta.node_id != config.node_id {
-        return Err(refuse("node.id", &meta.node_id.to_string(), &config.node_id.to_string()));
+/// Reads every directory's `meta.properties`. Those of a new node are written, which Kafka leaves to
+/// `kafka-storage format`.
+pub(super) fn identify(
+    disk: &mut dyn Disk,
+    config: &ServerConfig,
+    rng: &mut Rng,
+) -> Result<(Identity, LogDirs), StartError> {
+    let mut log_dirs = LogDirs::default();
+    let mut found: Vec<(LogDir, Option<MetaProperties>)> = Vec::new();
+    let metadata = &config.metadata_log_dir;
+    let is_apart = !config.log_dirs.contains(metadata);
+    for path in config.log_dirs.iter().chain(is_apart.then_some(metadata)) {
+        let prefix = if path == metadata { String::new() } else { format!("{path}/") };
+        let log_dir = LogDir { path: path.clone(), prefix, ..Default::default() };
+        match MetaProperties::read(disk, &log_dir.prefix) {
+            Err(error) if path != metadata => {
+                log_dirs.failed(of_disk(error));
+                log_dirs.all.push(log_dir);
+            }
+            meta => found.push((log_dir, meta?)),
+        }
     }
-    if let Some(wanted) = &config.cluster_id
-        && *wanted != meta.cluster_id
-    {
-        return Err(refuse("cluster.id", &meta.cluster_id, wanted));
+    #[cfg(feature = "administration")]
+    super::administration::check_log_dirs(disk, config, &found)?.map_err(StartError::NotOurs)?;
+    let known = found.iter().find_map(|(_, meta)| Some(meta.as_ref()?.cluster_id.clone()));
+    let cluster_id = known.or_else(|| config.cluster_id.clone()).unwrap_or_else(|| cluster_id(config, rng));
+    for (mut log_dir, meta) in found {
+        log_dir.id = meta.and_then(|meta| meta.directory_id?.parse().ok());
+        if log_dir.id.is_none() {
+            let id = random_uuid(rng);
+            MetaProperties {
+                cluster_id: cluster_id.clone(),
+                node_id: config.node_id,
+                directory_id: Some(id.to_string()),
+            }
+            .write(disk, &log_dir.prefix)?;
+            log_dir.id = Some(id);
+        }
+        log_dirs.all.push(log_dir);
     }
-    let directory_id = meta.directory_id.parse().map_err(|_| {
-        StartError::NotOurs(format!(
-            "{}/meta.properties: directory.id {} is not an id of 22 characters",
-            config.log_dir, meta.directory_id
-        ))
-    })?;
-    let clean = consume_clean_shutdown(disk)?;
-    Ok(Identity {
-        cluster_id: meta.cluster_id,
-        directory_id,
-        previous_broker_epoch: clean.unwrap_or(-1),
-        clean_shutdown: clean.is_some(),
-    })
+    let directory_id = log_dirs.of("").and_then(|log_dir| log_dir.id).unwrap_or_default();
+    if is_apart {
+        // It came last, and no partition lies there.
+        log_dirs.all.pop();
+    }
+    let previous_broker_epoch = take_clean_shutdowns(disk, &mut log_dirs)?;
+    Ok((Identity { cluster_id, directory_id, previous_broker_epoch }, log_dirs))
 }
 
-fn format(disk: &mut dyn Disk, config: &ServerConfig, rng: &mut Rng) -> Result<MetaProperties, StartError> {
-    let names = disk.list("")?;
-    if let Some(stray) = names.iter().find(|name| parse_log_directory_name(name).is_some()) {
-        return Err(StartError::NotOurs(format!(
-            "{}: there is no meta.properties, yet there is {stray}. A directory of logs must come with the \
-             meta.properties of its node.",
-            config.log_dir
-        )));
+/// Whether the logs of each directory were closed in order. Gives the epoch of the broker that did, if it closed them all
+/// (`LogManager.readBrokerEpochFromCleanShutdownFiles`).
+fn take_clean_shutdowns(disk: &mut dyn Disk, log_dirs: &mut LogDirs) -> Result<i64, StartError> {
+    let mut common = None;
+    let mut failure = None;
+    for log_dir in &mut log_dirs.all {
+        let epoch = match consume_clean_shutdown(disk, &log_dir.prefix) {
+            Err(error) if !log_dir.prefix.is_empty() => {
+                failure = Some(of_disk(error));
+                None
+            }
+            epoch => epoch?,
+        };
+        log_dir.clean_shutdown = epoch.is_some();
+        let epoch = epoch.unwrap_or(-1);
+        common = Some(if common.is_none_or(|common| common == epoch) { epoch } else { -1 });
     }
-    let meta = MetaProperties {
-        cluster_id: config.cluster_id.clone().unwrap_or_else(|| cluster_id(config, rng)),
-        node_id: config.node_id,
-        directory_id: random_uuid(rng).to_string(),
-    };
-    meta.write(disk)?;
-    Ok(meta)
+    failure.into_iter().for_each(|error| log_dirs.failed(error));
+    Ok(common.unwrap_or(-1))
+}
+
+/// To Kafka a directory that cannot say whose it is has failed, whatever the reason.
+fn of_disk(error: DirectoryError) -> DiskError {
+    match error {
+        DirectoryError::Disk(error) => error,
+        DirectoryError::Malformed { path, expected } => DiskError::Io { path, message: format!("expected {expected}") },
+    }
 }
 
 /// Nodes that are given the same voters and no id agree on one, in whatever order their files name them.
@@ -160,84 +184,108 @@ pub(super) fn random_uuid(rng: &mut Rng) -> Uuid {
     }
 }
 
-/// The logs of the directory, to be opened one after the other.
+/// The logs of all directories, to be opened one after the other.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Loading {
     directories: VecDeque<String>,
     opening: Option<(String, Recovery)>,
     started: bool,
-    recovery_points: Checkpoint,
-    log_starts: Checkpoint,
 }
 
 impl Broker {
     /// Once the metadata is there: which topics the directories belong to is known, and how they are configured.
     pub(super) fn begin_loading(&mut self, cx: &mut Context<'_>) -> Result<(), StartError> {
-        if self.loading.started {
+        if std::mem::replace(&mut self.loading.started, true) {
             return Ok(());
         }
-        self.high_watermarks = read_offset_checkpoint(cx.disk, HIGH_WATERMARK_CHECKPOINT)?;
-        self.recovery_points = read_offset_checkpoint(cx.disk, RECOVERY_POINT_CHECKPOINT)?;
-        self.log_starts = read_offset_checkpoint(cx.disk, LOG_START_CHECKPOINT)?;
-        let names = cx.disk.list("")?;
-        // The life before did not come to remove these.
-        for directory in names.iter().filter(|name| name.ends_with(DELETE_SUFFIX)) {
-            self.delete_later(cx.now(), directory.clone(), None);
+        for place in 0..self.log_dirs.all.len() {
+            match self.look_into(cx, place) {
+                Err(StartError::Disk(error) | StartError::Checkpoint(CheckpointError::Disk(error))) => {
+                    self.log_dirs.failed(error);
+                }
+                looked => looked?,
+            }
+        }
+        self.continue_loading(cx)
+    }
+
+    /// Reads a directory's checkpoints and which logs are in it.
+    fn look_into(&mut self, cx: &mut Context<'_>, place: usize) -> Result<(), StartError> {
+        let Some(log_dir) = self.log_dirs.all.get_mut(place).filter(|log_dir| !log_dir.is_offline) else {
+            return Ok(());
+        };
+        log_dir.read_checkpoints(cx.disk)?;
+        let names = log_dir.names(cx.disk)?;
+        let prefix = log_dir.prefix.clone();
+        // The life before did not come to remove these, or to complete them.
+        let is_left = |name: &&String| name.ends_with(DELETE_SUFFIX) || name.ends_with(FUTURE_SUFFIX);
+        for directory in names.iter().filter(is_left) {
+            self.delete_later(cx.now(), format!("{prefix}{directory}"), None);
         }
         let is_partition =
-            |name: &String| parse_log_directory_name(name).is_some_and(|(topic, _)| topic != METADATA_TOPIC);
-        self.loading = Loading {
-            directories: names.into_iter().filter(is_partition).collect(),
-            opening: None,
-            started: true,
-            recovery_points: self.recovery_points.clone(),
-            log_starts: self.log_starts.clone(),
-        };
-        self.continue_loading(cx)
+            |name: &&String| parse_log_directory_name(name).is_some_and(|(topic, _)| topic != METADATA_TOPIC);
+        self.loading.directories.extend(names.iter().filter(is_partition).map(|name| format!("{prefix}{name}")));
+        Ok(())
     }
 
     /// Loads until a slice's worth of batches was read; then registers.
     pub(super) fn continue_loading(&mut self, cx: &mut Context<'_>) -> Result<(), StartError> {
-        loop {
-            let (directory, mut recovery) = match self.loading.opening.take() {
-                Some(opening) => opening,
-                None => match self.loading.directories.pop_front() {
-                    Some(directory) => {
-                        match self.open_directory(cx, &directory).map_err(|error| of_log(&directory, error))? {
-                            Some(recovery) => (directory, recovery),
-                            None => continue,
-                        }
-                    }
-                    None => {
-                        self.register(cx);
-                        return Ok(());
-                    }
-                },
-            };
-            match recovery.step(cx.disk, BATCHES_PER_SLICE).map_err(|error| of_log(&directory, error))? {
-                Progress::More => {
+        while let Some((directory, mut recovery)) = self.next_to_load(cx)? {
+            match recovery.step(cx.disk, BATCHES_PER_SLICE) {
+                Ok(Progress::More) => {
                     self.loading.opening = Some((directory, recovery));
                     cx.out.emit(EffectKind::Slice(SliceToken(0)));
                     return Ok(());
                 }
-                Progress::Done(log, loaded) => {
-                    if let Some((topic, partition)) = parse_log_directory_name(&directory) {
-                        cx.out.note(Note::LogLoaded {
-                            partition: TopicPartition { topic: topic.to_string(), partition },
-                            log_start: log.log_start_offset(),
-                            log_end: log.log_end_offset(),
-                            truncated: loaded.truncated_bytes,
-                        });
-                    }
-                    self.loaded_logs.insert(directory, *log);
-                }
+                Ok(Progress::Done(log, loaded)) => self.loaded(cx, *log, loaded)?,
+                Err(LogError::Disk(error)) => self.log_dirs.failed(error),
+                Err(error) => return Err(of_log(&directory, error)),
             }
+        }
+        self.register(cx);
+        Ok(())
+    }
+
+    fn next_to_load(&mut self, cx: &mut Context<'_>) -> Result<Option<(String, Recovery)>, StartError> {
+        if let Some(opening) = self.loading.opening.take() {
+            return Ok(Some(opening));
+        }
+        while let Some(directory) = self.loading.directories.pop_front() {
+            match self.open_directory(cx, &directory) {
+                Ok(Some(recovery)) => return Ok(Some((directory, recovery))),
+                Ok(None) => {}
+                Err(LogError::Disk(error)) => self.log_dirs.failed(error),
+                Err(error) => return Err(of_log(&directory, error)),
+            }
+        }
+        Ok(None)
+    }
+
+    fn loaded(&mut self, cx: &mut Context<'_>, log: Log, loaded: Loaded) -> Result<(), StartError> {
+        let name = log.name().to_string();
+        if let Some((topic, partition)) = parse_log_directory_name(&name) {
+            cx.out.note(Note::LogLoaded {
+                partition: TopicPartition { topic: topic.to_string(), partition },
+                log_start: log.log_start_offset(),
+                log_end: log.log_end_offset(),
+                truncated: loaded.truncated_bytes,
+            });
+        }
+        let directory = log.directory().to_string();
+        self.log_dirs.add(&log);
+        match self.loaded_logs.insert(name, log) {
+            None => Ok(()),
+            Some(twin) => Err(StartError::NotOurs(format!(
+                "{directory} and {}: two logs of one partition. Remove the one that lay in a directory that has failed.",
+                twin.directory()
+            ))),
         }
     }
 
     /// A directory whose topic is gone, or is another one by now, is put aside as Kafka does.
     fn open_directory(&mut self, cx: &mut Context<'_>, directory: &str) -> Result<Option<Recovery>, LogError> {
-        let Some((topic, partition)) = parse_log_directory_name(directory) else { return Ok(None) };
+        let Some((topic, partition)) = parse_log_directory_name(log_name(directory)) else { return Ok(None) };
+        let Some(log_dir) = self.log_dirs.of(directory) else { return Ok(None) };
         let topic = topic.to_string();
         let stored = PartitionMetadata::read(cx.disk, directory).map_err(|error| match error {
             DirectoryError::Disk(error) => LogError::Disk(error),
@@ -249,46 +297,59 @@ impl Broker {
         let ours = known.is_some_and(|known| stored.as_ref().is_none_or(|s| s.topic_id == known.id.to_string()));
         if !ours {
             let aside = log_directory_put_aside(&topic, partition, self.rng.bytes16(), STRAY_SUFFIX);
-            cx.disk.rename(directory, &aside)?;
+            cx.disk.rename(directory, &format!("{}{aside}", log_dir.prefix))?;
             return Ok(None);
         }
         let config = self.topic_config(&topic);
         let log_config = self.log_config(&config);
         let key = (topic, partition);
         let options = OpenOptions {
-            clean_shutdown: self.identity.clean_shutdown,
-            recovery_point: self.loading.recovery_points.get(&key).copied().unwrap_or(0),
-            log_start_offset: self.loading.log_starts.get(&key).copied().unwrap_or(0),
+            clean_shutdown: log_dir.clean_shutdown,
+            recovery_point: log_dir.recovery_points.get(&key).copied().unwrap_or(0),
+            log_start_offset: log_dir.log_starts.get(&key).copied().unwrap_or(0),
             now_ms: cx.wall_ms(),
         };
         Log::open(cx.disk, directory, log_config, options).map(Some)
     }
 
-    /// Closes everything in order and leaves the proof of it.
+    /// Closes everything in order and leaves the proof of it in each directory. Gives the first error; the other directories
+    /// are closed all the same.
     pub(super) fn stop(&mut self, cx: &mut Context<'_>) -> Result<(), String> {
         self.connections.close_all(cx);
-        let complete = self.lifecycle.stage == LifeStage::Stopping && self.lifecycle.broker_epoch >= 0;
-        let text = |error: DiskError| error.to_string();
-        let (mut ends, mut high_watermarks) = (Checkpoint::new(), self.high_watermarks.clone());
-        let log_starts = self.log_starts_to_keep();
-        for partition in std::mem::take(&mut self.partitions).into_values() {
-            let key = (partition.topic.clone(), partition.index);
-            high_watermarks.insert(key.clone(), partition.high_watermark());
-            ends.insert(key, partition.log.close_clean(cx.disk).map_err(text)?);
+        for place in 0..self.log_dirs.all.len() {
+            let log_starts = self.log_starts_to_keep(place);
+            let Some(log_dir) = self.log_dirs.all.get_mut(place) else { break };
+            log_dir.log_starts = log_starts;
+            log_dir.recovery_points = Checkpoint::new();
         }
-        for (directory, log) in std::mem::take(&mut self.loaded_logs) {
-            let end = log.close_clean(cx.disk).map_err(text)?;
-            if let Some((topic, partition)) = parse_log_directory_name(&directory) {
-                ends.insert((topic.to_string(), partition), end);
+        let mut failure = None;
+        let partitions = std::mem::take(&mut self.partitions).into_values();
+        let partitions = partitions.map(|partition| (Some(partition.high_watermark()), partition.log));
+        let others = std::mem::take(&mut self.loaded_logs).into_values().map(|log| (None, log));
+        for (high_watermark, log) in partitions.chain(others) {
+            let place = self.log_dirs.place_of(log.directory());
+            let Some(log_dir) = place.and_then(|place| self.log_dirs.all.get_mut(place)) else { continue };
+            let Some((topic, partition)) = parse_log_directory_name(log.name()) else { continue };
+            let key = (topic.to_string(), partition);
+            match log.close_clean(cx.disk) {
+                Ok(end) => {
+                    log_dir.high_watermarks.extend(high_watermark.map(|offset| (key.clone(), offset)));
+                    log_dir.recovery_points.insert(key, end);
+                }
+                Err(error) => {
+                    log_dir.is_offline = true;
+                    failure.get_or_insert(error);
+                }
             }
         }
         // Stopped before it was registered: the log directories are as the life before left them.
-        if complete {
-            write_offset_checkpoint(cx.disk, RECOVERY_POINT_CHECKPOINT, &ends).map_err(text)?;
-            write_offset_checkpoint(cx.disk, LOG_START_CHECKPOINT, &log_starts).map_err(text)?;
-            write_offset_checkpoint(cx.disk, HIGH_WATERMARK_CHECKPOINT, &high_watermarks).map_err(text)?;
-            write_clean_shutdown(cx.disk, self.lifecycle.broker_epoch).map_err(text)?;
+        if self.lifecycle.stage == LifeStage::Stopping && self.lifecycle.broker_epoch >= 0 {
+            for log_dir in self.log_dirs.online() {
+                if let Err(error) = log_dir.close(cx.disk, self.lifecycle.broker_epoch) {
+                    failure.get_or_insert(error);
+                }
+            }
         }
-        Ok(())
+        failure.map_or(Ok(()), |error| Err(error.to_string()))
     }
 }

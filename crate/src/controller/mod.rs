@@ -48,6 +48,6 @@ pub use quorum::{
     SnapshotConfig,
 };
 pub use record::MetadataRecord;
-pub use registration::{BrokerRegistration, NO_LEADER, PartitionRegistration, RecoveryState};
+pub use registration::{BrokerRegistration, NO_LEADER, PartitionRegistration, RecoveryState, directory};
 pub use requests::not_controller;
 pub use topics::check_topic_name;

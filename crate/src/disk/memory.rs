@@ -22,6 +22,8 @@ pub struct MemoryDisk {
     next_inode: u32,
     next_file: u32,
     capacity: Option<u64>,
+    /// What is below this path fails.
+    failed: Option<Arc<str>>,
 }
 
 #[derive(Debug, Clone)]
@@ -69,8 +71,14 @@ impl MemoryDisk {
         self.capacity = bytes;
     }
 
+    /// Nothing below a directory can be read or written any more. Until the next process comes, somebody mends it.
+    pub fn fail(&mut self, directory: &str) {
+        self.failed = Some(directory.into());
+    }
+
     /// The process dies: its open files are gone, every written byte stays.
     pub fn process_kill(&mut self) {
+        self.failed = None;
         self.open.clear();
         self.forget_unnamed();
     }
@@ -84,12 +92,12 @@ impl MemoryDisk {
     }
 
     /// The machine loses power, but had written back some of what nobody had it flush: of the unflushed tail of each file
-    /// at a path, `kept` says how many bytes stay.
-    pub fn lose_tails(&mut self, kept: impl Fn(&str, Bytes) -> u64) {
-        for (path, inode) in &self.names {
+    /// whose name ends with `suffix`, `kept` says how many bytes stay. The others lose nothing.
+    pub fn lose_tails(&mut self, suffix: &str, kept: impl Fn(Bytes) -> u64) {
+        for (_, inode) in self.names.iter().filter(|(path, _)| path.ends_with(suffix)) {
             let Some(Inode { written, flushed }) = self.inodes.get_mut(inode) else { continue };
             let Some(unflushed) = written.len.checked_sub(flushed.len).filter(|len| *len > 0) else { continue };
-            let stays = kept(path, written.read(flushed.len, unflushed)).min(unflushed);
+            let stays = kept(written.read(flushed.len, unflushed)).min(unflushed);
             if stays < unflushed {
                 let len = flushed.len + stays;
                 Arc::make_mut(written).set_len(len);
@@ -110,8 +118,19 @@ impl MemoryDisk {
         self.inodes.values().map(|inode| inode.written.data_len()).sum()
     }
 
+    fn check(&self, path: &str) -> Result<(), DiskError> {
+        match &self.failed {
+            Some(failed) if path.starts_with(&**failed) => {
+                Err(DiskError::Io { path: path.to_owned(), message: "input/output error".to_owned() })
+            }
+            _ => Ok(()),
+        }
+    }
+
     fn handle(&self, file: FileId) -> Result<&OpenFile, DiskError> {
-        self.open.get(&file).ok_or_else(|| DiskError::NotFound { path: format!("file {}", file.0) })
+        let handle = self.open.get(&file).ok_or_else(|| DiskError::NotFound { path: format!("file {}", file.0) })?;
+        self.check(&handle.path)?;
+        Ok(handle)
     }
 
     fn content(&self, file: FileId) -> Result<&Arc<Content>, DiskError> {
@@ -121,9 +140,8 @@ impl MemoryDisk {
     }
 
     fn content_mut(&mut self, file: FileId) -> Result<&mut Content, DiskError> {
-        let handle = self.open.get(&file).ok_or_else(|| DiskError::NotFound { path: format!("file {}", file.0) })?;
-        let inode = self.inodes.get_mut(&handle.inode);
-        let inode = inode.ok_or_else(|| DiskError::NotFound { path: handle.path.to_string() })?;
+        let OpenFile { inode, path } = self.handle(file)?.clone();
+        let inode = self.inodes.get_mut(&inode).ok_or_else(|| DiskError::NotFound { path: path.to_string() })?;
         Ok(Arc::make_mut(&mut inode.written))
     }
 
@@ -166,6 +184,7 @@ impl MemoryDisk {
 
 impl Disk for MemoryDisk {
     fn open(&mut self, path: &str, create: bool) -> Result<FileId, DiskError> {
+        self.check(path)?;
         if !create && !self.names.contains_key(path) {
             return Err(DiskError::NotFound { path: path.to_owned() });
         }
@@ -217,9 +236,12 @@ impl Disk for MemoryDisk {
     }
 
     fn list(&self, directory: &str) -> Result<Vec<String>, DiskError> {
+        self.check(directory)?;
         let prefix = if directory.is_empty() { String::new() } else { format!("{directory}/") };
         let below = self.names.keys().filter_map(|name| name.strip_prefix(&prefix));
-        let children: BTreeSet<&str> = below.filter_map(|rest| rest.split('/').next()).collect();
+        let children = below.filter_map(|rest| rest.split('/').next());
+        // What begins with `/` lies in another directory.
+        let children: BTreeSet<&str> = children.filter(|name| !name.is_empty()).collect();
         Ok(children.into_iter().map(str::to_owned).collect())
     }
 
@@ -228,6 +250,7 @@ impl Disk for MemoryDisk {
     }
 
     fn remove(&mut self, path: &str) -> Result<(), DiskError> {
+        self.check(path)?;
         let names = self.names_under(path);
         for name in &names {
             self.names.remove(name);
@@ -239,6 +262,7 @@ impl Disk for MemoryDisk {
     }
 
     fn rename(&mut self, from: &str, to: &str) -> Result<(), DiskError> {
+        self.check(from)?;
         let names = self.names_under(from);
         if names.is_empty() {
             return Err(DiskError::NotFound { path: from.to_owned() });
@@ -253,6 +277,7 @@ impl Disk for MemoryDisk {
     }
 
     fn replace(&mut self, path: &str, bytes: &[u8]) -> Result<(), DiskError> {
+        self.check(path)?;
         let more = bytes.len() as u64;
         if self.capacity.is_some_and(|capacity| self.used().saturating_add(more) > capacity) {
             return Err(DiskError::Full { path: path.to_owned() });

@@ -15,7 +15,7 @@ pub use memory::MemoryDisk;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct FileId(pub u32);
 
-/// Why a disk operation failed. The path is relative to the disk's root.
+/// Why a disk operation failed, and at which path.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum DiskError {
     /// ENOSPC, and EFBIG, which a file-size limit gives.
@@ -33,6 +33,17 @@ pub enum DiskError {
         path: String,
         message: String,
     },
+}
+
+impl DiskError {
+    pub fn path(&self) -> &str {
+        match self {
+            DiskError::Full { path }
+            | DiskError::NotFound { path }
+            | DiskError::Locked { path }
+            | DiskError::Io { path, .. } => path,
+        }
+    }
 }
 
 impl std::fmt::Display for DiskError {
@@ -104,7 +115,8 @@ impl Slice {
     }
 }
 
-/// A directory tree of append-mostly files. Paths are relative to its root, with `/`.
+/// A directory tree of append-mostly files. Paths are relative to its root, with `/`. One that begins with `/` lies in
+/// another directory that the disk holds too, for nodes with several.
 ///
 /// What a call has written survives the death of the process. What survives a power cut is what was flushed since,
 /// and what went through [`Disk::replace`]; names (create, remove, rename) are taken as durable at once.
@@ -137,8 +149,8 @@ pub trait Disk {
     /// writes its checkpoints.
     fn replace(&mut self, path: &str, bytes: &[u8]) -> Result<(), DiskError>;
     fn close(&mut self, file: FileId);
-    /// Bytes in all, and bytes left, of what the files lie on; `None` if nobody knows.
-    fn space(&self) -> Option<(i64, i64)> {
+    /// Bytes in all, and bytes left, of what a directory lies on; `None` if nobody knows.
+    fn space(&self, _directory: &str) -> Option<(i64, i64)> {
         None
     }
 }

@@ -336,8 +336,11 @@ fn reads(text: &str, pattern: &str) -> bool {
     rest.is_empty()
 }
 
+/// Up to so many numbers are written out: most such lists are sets of replicas, which Kafka writes as `1, 2, 3`.
+const WRITTEN_OUT_MAX: usize = 5;
+
 impl std::fmt::Display for Value {
-    /// Lists as ranges of consecutive numbers, `0-141, 145-399`, as in the recorded facts.
+    /// A long list as ranges of consecutive numbers, `0-141, 145-399`, as in the recorded facts.
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         let list = match self {
             Value::Int(int) => return write!(f, "{int}"),
@@ -349,7 +352,10 @@ impl std::fmt::Display for Value {
         f.write_str("[")?;
         let mut rest = list.as_slice();
         while let Some(first) = rest.first() {
-            let run = (1..rest.len()).find(|n| rest[*n].checked_sub(*n as i64) != Some(*first)).unwrap_or(rest.len());
+            let run = match list.len() {
+                0..=WRITTEN_OUT_MAX => 1,
+                _ => (1..rest.len()).find(|n| rest[*n].checked_sub(*n as i64) != Some(*first)).unwrap_or(rest.len()),
+            };
             if rest.len() < list.len() {
                 f.write_str(", ")?;
             }
@@ -421,7 +427,8 @@ mod tests {
     }
 
     #[test]
-    fn lists_read_as_ranges() {
+    fn long_lists_read_as_ranges_and_sets_of_replicas_as_kafka_writes_them() {
+        assert_eq!(Value::List(vec![1, 2, 3]).to_string(), "[1, 2, 3]");
         assert_eq!(Value::List(vec![0, 1, 2, 5, 7, 8]).to_string(), "[0-2, 5, 7-8]");
         assert_eq!(Value::List(vec![]).to_string(), "[]");
         assert_eq!(Value::List(vec![72, 72, 72]).to_string(), "[72, 72, 72]");

@@ -383,6 +383,10 @@ impl Lab {
                 let (between, one_way) = ((self.party(one)?, self.party(other)?), *one_way);
                 (sim::Fault::CutLink { between, one_way }, Some(sim::Fault::MendLink { between, one_way }))
             }
+            Harm::LogDir { log_dir, .. } => {
+                let process = server(self.programs.whom(index))?;
+                (sim::Fault::FailLogDir { process, log_dir: *log_dir }, None)
+            }
             Harm::Frame(_) => return None,
         })
     }

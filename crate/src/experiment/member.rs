@@ -224,15 +224,18 @@ impl Machine for Member {
 
     fn lose(&mut self, loss: DiskLoss) {
         let Member::Server(server) = self else { return };
-        let disk = server.disk_mut();
         match loss {
-            DiskLoss::Everything => *disk = MemoryDisk::new(),
-            DiskLoss::Unflushed { batches: None } => disk.power_cut(),
+            DiskLoss::Everything => *server.disk_mut() = MemoryDisk::new(),
+            DiskLoss::Unflushed { batches: None } => server.disk_mut().power_cut(),
             DiskLoss::Unflushed { batches: Some(batches) } => {
-                disk.lose_tails(|path, unflushed| match path.ends_with(LOG_SUFFIX) {
-                    true => without_last_batches(unflushed, batches),
-                    false => unflushed.len() as u64,
-                });
+                server.disk_mut().lose_tails(LOG_SUFFIX, |unflushed| without_last_batches(unflushed, batches));
+            }
+            DiskLoss::LogDir(number) => {
+                let config = server.config();
+                let log_dir = config.log_dirs.get(number as usize);
+                // All that the disk holds lies below the one with the metadata log.
+                let log_dir = log_dir.filter(|log_dir| **log_dir != config.metadata_log_dir).cloned();
+                server.disk_mut().fail(&log_dir.unwrap_or_default());
             }
         }
     }

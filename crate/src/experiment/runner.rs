@@ -247,7 +247,9 @@ impl Programs {
 
     /// Which node a fault befalls, by its index. Once that is worked out it stays.
     pub fn whom(&mut self, index: usize) -> Option<i32> {
-        let (Harm::Down { node, .. } | Harm::Pause { node, .. }) = &self.experiment.faults.get(index)?.what else {
+        let (Harm::Down { node, .. } | Harm::Pause { node, .. } | Harm::LogDir { node, .. }) =
+            &self.experiment.faults.get(index)?.what
+        else {
             return None;
         };
         if let Whom::Node(node) = node {

@@ -165,6 +165,8 @@ pub enum Harm {
     CutLink { between: [Party; 2], one_way: bool, ends: Until },
     /// Something befalls one frame.
     Frame(FrameFault),
+    /// One of a node's log directories fails, counted from 0. It is mended before the node starts again.
+    LogDir { node: Whom, log_dir: u32 },
 }
 
 /// How a node goes down.
@@ -254,7 +256,9 @@ impl Harm {
     /// Whether it is certain before it begins whom it befalls. Frames are counted from when it does.
     pub fn is_known_before(&self) -> bool {
         match self {
-            Harm::Down { node, .. } | Harm::Pause { node, .. } => matches!(node, Whom::Node(_)),
+            Harm::Down { node, .. } | Harm::Pause { node, .. } | Harm::LogDir { node, .. } => {
+                matches!(node, Whom::Node(_))
+            }
             Harm::CutLink { .. } => true,
             Harm::Frame(_) => false,
         }
@@ -265,7 +269,7 @@ impl Harm {
         match self {
             Harm::Down { restart, .. } => restart.as_ref().map(|restart| &restart.when),
             Harm::Pause { ends, .. } | Harm::CutLink { ends, .. } => Some(ends),
-            Harm::Frame(_) => None,
+            Harm::Frame(_) | Harm::LogDir { .. } => None,
         }
     }
 }

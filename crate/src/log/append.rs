@@ -325,7 +325,7 @@ impl Log {
         self.leader_epochs.assign(disk, leader_epoch, first_offset)?;
         if summary.size > self.config.segment_bytes {
             return Err(AppendError::RecordBatchTooLarge {
-                topic_partition: self.directory.clone(),
+                topic_partition: self.name().to_owned(),
                 size: summary.size,
                 max: self.config.segment_bytes,
             });
@@ -344,7 +344,7 @@ impl Log {
                 });
             }
             let origin = Origin::Client;
-            producer = Some(self.producers.prepare(&self.directory, batch, first_offset, max_timestamp, origin)?);
+            producer = Some(self.producers.prepare(self.name(), batch, first_offset, max_timestamp, origin)?);
         }
         let header = batch.stored_header(first_offset, leader_epoch, timestamp_type, max_timestamp);
         self.append_parts(disk, &[&header, batch.packed_records()], &[summary])?;
@@ -375,7 +375,7 @@ impl Log {
             return Err(self.corrupt(batch));
         }
         if first_offset < self.log_end_offset || batch.last_offset_delta() < 0 {
-            return Err(AppendError::BaseOffset { topic_partition: self.directory.clone(), base_offset: first_offset });
+            return Err(AppendError::BaseOffset { topic_partition: self.name().to_owned(), base_offset: first_offset });
         }
         let summary = BatchSummary {
             last_offset: batch.last_offset(),
@@ -393,7 +393,7 @@ impl Log {
 
     /// Steps 12 and 13: the batch as a whole.
     fn check_batch(&self, batch: &Batch<Bytes>) -> Result<(), AppendError> {
-        let topic_partition = || self.directory.clone();
+        let topic_partition = || self.name().to_owned();
         if batch.base_offset() != 0 {
             let base_offset = batch.base_offset();
             return Err(AppendError::BaseOffset { topic_partition: topic_partition(), base_offset });
@@ -430,6 +430,6 @@ impl Log {
     }
 
     fn corrupt(&self, batch: &Batch<Bytes>) -> AppendError {
-        AppendError::CorruptRecord { topic_partition: self.directory.clone(), crc: batch.crc() }
+        AppendError::CorruptRecord { topic_partition: self.name().to_owned(), crc: batch.crc() }
     }
 }

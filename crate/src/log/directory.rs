@@ -55,33 +55,35 @@ fn value_of<'a>(text: &'a str, separator: char, key: &str) -> Option<&'a str> {
 pub struct MetaProperties {
     pub cluster_id: String,
     pub node_id: i32,
-    pub directory_id: String,
+    /// `None` in a file that leaves it to the node, as Kafka lets one.
+    pub directory_id: Option<String>,
 }
 
 impl MetaProperties {
-    /// `None` if the directory was never formatted.
-    pub fn read(disk: &mut dyn Disk) -> Result<Option<MetaProperties>, DirectoryError> {
-        let Some(text) = read_optional(disk, META_PROPERTIES)? else { return Ok(None) };
-        let malformed = |expected| DirectoryError::Malformed { path: META_PROPERTIES.to_owned(), expected };
+    /// `None` if the directory was never formatted. `prefix` is what stands before the names in it, as in all of these.
+    pub fn read(disk: &mut dyn Disk, prefix: &str) -> Result<Option<MetaProperties>, DirectoryError> {
+        let path = format!("{prefix}{META_PROPERTIES}");
+        let Some(text) = read_optional(disk, &path)? else { return Ok(None) };
+        let malformed = |expected| DirectoryError::Malformed { path: path.clone(), expected };
         if value_of(&text, '=', "version") != Some("1") {
             return Err(malformed("version=1"));
         }
         let cluster_id = value_of(&text, '=', "cluster.id").ok_or(malformed("cluster.id=…"))?;
         let node_id = value_of(&text, '=', "node.id").and_then(|id| id.parse().ok());
-        let directory_id = value_of(&text, '=', "directory.id").ok_or(malformed("directory.id=…"))?;
         Ok(Some(MetaProperties {
             cluster_id: cluster_id.to_owned(),
             node_id: node_id.ok_or(malformed("node.id=<a number>"))?,
-            directory_id: directory_id.to_owned(),
+            directory_id: value_of(&text, '=', "directory.id").map(str::to_owned),
         }))
     }
 
     /// Formats the directory. Keys are sorted and Kafka's comment with the time is left out, so that equal
     /// directories have equal bytes.
-    pub fn write(&self, disk: &mut dyn Disk) -> Result<(), DiskError> {
+    pub fn write(&self, disk: &mut dyn Disk, prefix: &str) -> Result<(), DiskError> {
         let MetaProperties { cluster_id, node_id, directory_id } = self;
+        let directory_id = directory_id.as_deref().unwrap_or_default();
         let text = format!("cluster.id={cluster_id}\ndirectory.id={directory_id}\nnode.id={node_id}\nversion=1\n");
-        disk.replace(META_PROPERTIES, text.as_bytes())
+        disk.replace(&format!("{prefix}{META_PROPERTIES}"), text.as_bytes())
     }
 }
 
@@ -111,15 +113,17 @@ impl PartitionMetadata {
 }
 
 /// Leaves the mark of a clean stop (CleanShutdownFileHandler), after all logs were closed.
-pub fn write_clean_shutdown(disk: &mut dyn Disk, broker_epoch: i64) -> Result<(), DiskError> {
-    disk.replace(CLEAN_SHUTDOWN, format!("{{\"version\":0,\"brokerEpoch\":{broker_epoch}}}").as_bytes())
+pub fn write_clean_shutdown(disk: &mut dyn Disk, prefix: &str, broker_epoch: i64) -> Result<(), DiskError> {
+    let text = format!("{{\"version\":0,\"brokerEpoch\":{broker_epoch}}}");
+    disk.replace(&format!("{prefix}{CLEAN_SHUTDOWN}"), text.as_bytes())
 }
 
 /// Tells whether the last stop was clean, and takes the mark away: a crash from now on is one. Gives the broker epoch
 /// of that stop, −1 if the file does not tell, as in Kafka.
-pub fn consume_clean_shutdown(disk: &mut dyn Disk) -> Result<Option<i64>, DirectoryError> {
-    let Some(text) = read_optional(disk, CLEAN_SHUTDOWN)? else { return Ok(None) };
-    disk.remove(CLEAN_SHUTDOWN)?;
+pub fn consume_clean_shutdown(disk: &mut dyn Disk, prefix: &str) -> Result<Option<i64>, DirectoryError> {
+    let path = format!("{prefix}{CLEAN_SHUTDOWN}");
+    let Some(text) = read_optional(disk, &path)? else { return Ok(None) };
+    disk.remove(&path)?;
     let epoch = text.split_once("\"brokerEpoch\":").map(|(_, rest)| rest.trim_start());
     let epoch = epoch.and_then(|rest| rest.split(|c: char| c != '-' && !c.is_ascii_digit()).next()?.parse().ok());
     Ok(Some(epoch.unwrap_or(-1)))
@@ -133,34 +137,34 @@ mod tests {
     #[test]
     fn meta_properties_come_back_and_kafkas_own_are_read() {
         let mut disk = MemoryDisk::new();
-        assert_eq!(MetaProperties::read(&mut disk), Ok(None));
+        assert_eq!(MetaProperties::read(&mut disk, ""), Ok(None));
         let meta = MetaProperties {
             cluster_id: "MkU3OEVBNTcwNTJENDM2Qk".into(),
             node_id: 1,
-            directory_id: "J8aAPcfLQt2bqs1JT_rMgQ".into(),
+            directory_id: Some("J8aAPcfLQt2bqs1JT_rMgQ".into()),
         };
-        meta.write(&mut disk).unwrap();
-        assert_eq!(MetaProperties::read(&mut disk), Ok(Some(meta.clone())));
+        meta.write(&mut disk, "").unwrap();
+        assert_eq!(MetaProperties::read(&mut disk, ""), Ok(Some(meta.clone())));
         let kafkas = "#\n#Mon Nov 30 00:00:00 UTC 2026\ncluster.id=MkU3OEVBNTcwNTJENDM2Qk\n\
                       directory.id=J8aAPcfLQt2bqs1JT_rMgQ\nnode.id=1\nversion=1\n";
         disk.replace("meta.properties", kafkas.as_bytes()).unwrap();
-        assert_eq!(MetaProperties::read(&mut disk), Ok(Some(meta)));
+        assert_eq!(MetaProperties::read(&mut disk, ""), Ok(Some(meta)));
     }
 
     #[test]
     fn a_wrong_meta_properties_says_what_is_expected() {
         let mut disk = MemoryDisk::new();
         disk.replace("meta.properties", b"version=1\ncluster.id=x\nnode.id=one\ndirectory.id=y\n").unwrap();
-        let error = MetaProperties::read(&mut disk).unwrap_err();
+        let error = MetaProperties::read(&mut disk, "").unwrap_err();
         assert_eq!(error.to_string(), "meta.properties: expected node.id=<a number>");
     }
 
     #[test]
     fn the_mark_of_a_clean_stop_is_good_for_one_start() {
         let mut disk = MemoryDisk::new();
-        write_clean_shutdown(&mut disk, 17).unwrap();
-        assert_eq!(consume_clean_shutdown(&mut disk), Ok(Some(17)));
-        assert_eq!(consume_clean_shutdown(&mut disk), Ok(None));
+        write_clean_shutdown(&mut disk, "", 17).unwrap();
+        assert_eq!(consume_clean_shutdown(&mut disk, ""), Ok(Some(17)));
+        assert_eq!(consume_clean_shutdown(&mut disk, ""), Ok(None));
     }
 
     #[test]

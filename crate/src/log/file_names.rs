@@ -11,6 +11,8 @@ pub(super) const LEFTOVER_SUFFIXES: [&str; 2] = [".cleaned", ".deleted"];
 /// Of a directory whose topic was deleted, and of one that belongs to no topic.
 pub const DELETE_SUFFIX: &str = "-delete";
 pub const STRAY_SUFFIX: &str = "-stray";
+/// Of one that will take the place of the partition's own.
+pub const FUTURE_SUFFIX: &str = "-future";
 /// What file systems allow.
 const NAME_BYTES_MAX: usize = 255;
 /// A compacted segment that is complete and takes the place of others.
@@ -33,7 +35,13 @@ pub fn log_directory_name(topic: &str, partition: i32) -> String {
     format!("{topic}-{partition}")
 }
 
-/// Where a partition's directory is put aside: to be deleted, or since nobody knows whose it is. Unique by its id, and as
+/// The same of a directory wherever it lies.
+pub fn log_name(directory: &str) -> &str {
+    directory.rsplit('/').next().unwrap_or(directory)
+}
+
+/// Where a directory is kept that is not the partition's own: to be deleted, since nobody knows whose it is, or while it is
+/// made. Unique by its id, and as
 /// long as a name may be (`LogManager.logDeleteDirName`).
 pub fn log_directory_put_aside(topic: &str, partition: i32, id: [u8; 16], suffix: &str) -> String {
     let id: String = id.iter().map(|byte| format!("{byte:02x}")).collect();

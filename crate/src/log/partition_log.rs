@@ -3,6 +3,7 @@
 use super::checkpoint::CheckpointError;
 use super::config::LogConfig;
 use super::epochs::LeaderEpochs;
+use super::file_names::log_name;
 use super::producers::ProducerStates;
 use super::recovery::{OpenOptions, Recovery};
 use super::segment::{BatchSummary, Segment};
@@ -82,7 +83,7 @@ pub struct OffsetMetadata {
 /// Kafka's UnifiedLog, without the high watermark, which belongs to the partition.
 #[derive(Debug, Clone)]
 pub struct Log {
-    /// The partition's directory, `topic-partition`, which is also how Kafka's texts name the partition.
+    /// The partition's directory, `topic-partition`, in whichever log directory.
     pub(super) directory: String,
     pub(super) config: LogConfig,
     /// By base offset; the last one is active. Never empty.
@@ -111,9 +112,13 @@ impl Log {
         Recovery::start(disk, directory, config, options)
     }
 
-    /// `topic-partition`
     pub fn directory(&self) -> &str {
         &self.directory
+    }
+
+    /// `topic-partition`, which is how Kafka's texts name a partition.
+    pub fn name(&self) -> &str {
+        log_name(&self.directory)
     }
 
     pub fn config(&self) -> &LogConfig {

@@ -52,7 +52,7 @@ impl Log {
         // Of batches that it may append as they came Kafka reads only what it needs, and then cannot rebuild them. Offsets
         // of records that are not packed it does not look at.
         if in_place && source.is_some() && offsets_are_wrong {
-            return Err(AppendError::InnerOffsets { topic_partition: self.directory.clone() });
+            return Err(AppendError::InnerOffsets { topic_partition: self.name().to_owned() });
         }
         let rebuilt = builder.map(|builder| self.close_rebuilt(batch, builder)).transpose()?;
         Ok(Validated { max_timestamp, rebuilt })
@@ -66,7 +66,7 @@ impl Log {
         };
         let bytes = builder.transactional(batch.is_transactional()).build(producer);
         let (size, max) = (bytes.len() as u64, self.config.max_message_bytes);
-        let topic_partition = || self.directory.clone();
+        let topic_partition = || self.name().to_owned();
         if size > max {
             return Err(AppendError::RebuiltTooLarge { topic_partition: topic_partition(), size, max });
         }
@@ -74,7 +74,7 @@ impl Log {
     }
 
     fn malformed(&self, error: RecordError) -> AppendError {
-        let topic_partition = self.directory.clone();
+        let topic_partition = self.name().to_owned();
         match error {
             RecordError::Packed { refused: Refused::TooLarge, .. } => {
                 let max = unpacked_bytes_max(self.config.max_message_bytes) as u64;
@@ -95,7 +95,7 @@ impl Log {
     fn check_record(&self, batch: &Batch<Bytes>, record: &Record<'_>, now_ms: i64) -> Option<(String, bool)> {
         if self.config.compact && record.key.is_none() {
             let text = "Compacted topic cannot accept message without key in topic partition";
-            return Some((format!("{text} {}", self.directory), false));
+            return Some((format!("{text} {}", self.name()), false));
         }
         self.check_timestamp(batch, record, now_ms).map(|message| (message, true))
     }

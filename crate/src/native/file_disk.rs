@@ -1,4 +1,4 @@
-//! The disk of a native node: files below a log directory, which it holds alone.
+//! The disk of a native node: files below its log directories, which it holds alone.
 
 use std::collections::BTreeMap;
 use std::fs::{File, OpenOptions};
@@ -23,8 +23,8 @@ pub struct FileDisk {
     open: BTreeMap<FileId, OpenFile>,
     next_file: u32,
     flush_log: Option<Arc<FlushLog>>,
-    /// Held, not used: the lock ends with it.
-    _lock: File,
+    /// The log directories. Each lock ends with its file.
+    held: Vec<(PathBuf, File)>,
 }
 
 #[derive(Debug)]
@@ -71,19 +71,14 @@ impl RangeSource for SharedFile {
 impl FileDisk {
     /// Opens a log directory, creating it if need be, and locks it. [`DiskError::Locked`] if another process has it.
     pub fn open(root: &Path) -> Result<FileDisk, DiskError> {
-        let name = root.display().to_string();
-        std::fs::create_dir_all(root).map_err(|error| disk_error(&name, error))?;
-        let lock_path = root.join(LOCK_FILE);
-        let lock = OpenOptions::new().write(true).create(true).truncate(false).open(lock_path);
-        let lock = lock.map_err(|error| disk_error(&name, error))?;
-        match lock.try_lock() {
-            Ok(()) => {
-                let (root, open) = (root.to_owned(), BTreeMap::new());
-                Ok(FileDisk { root, open, next_file: 0, flush_log: None, _lock: lock })
-            }
-            Err(std::fs::TryLockError::WouldBlock) => Err(DiskError::Locked { path: name }),
-            Err(std::fs::TryLockError::Error(error)) => Err(disk_error(&name, error)),
-        }
+        let held = vec![(root.to_owned(), lock(root)?)];
+        Ok(FileDisk { root: root.to_owned(), open: BTreeMap::new(), next_file: 0, flush_log: None, held })
+    }
+
+    /// The same for another directory, whose files go by their full paths.
+    pub fn hold(&mut self, directory: &Path) -> Result<(), DiskError> {
+        self.held.push((directory.to_owned(), lock(directory)?));
+        Ok(())
     }
 
     /// Writes down from now on what has been flushed.
@@ -113,11 +108,27 @@ impl FileDisk {
         File::open(parent).and_then(|directory| directory.sync_all()).map_err(|error| disk_error(path, error))
     }
 
+    /// Only a partition's directory: a log directory that is gone must not come back empty.
     fn create_parent(&self, path: &str) -> Result<(), DiskError> {
-        match self.root.join(path).parent() {
-            Some(parent) => std::fs::create_dir_all(parent).map_err(|error| disk_error(path, error)),
-            None => Ok(()),
+        let path_there = self.root.join(path);
+        let parent = path_there.parent().filter(|parent| !self.held.iter().any(|(log_dir, _)| log_dir == parent));
+        match parent.map(std::fs::create_dir) {
+            Some(Err(error)) if error.kind() != ErrorKind::AlreadyExists => Err(disk_error(path, error)),
+            _ => Ok(()),
         }
+    }
+}
+
+/// Creates a log directory if need be, and keeps other processes out of it.
+fn lock(directory: &Path) -> Result<File, DiskError> {
+    let name = directory.display().to_string();
+    std::fs::create_dir_all(directory).map_err(|error| disk_error(&name, error))?;
+    let lock = OpenOptions::new().write(true).create(true).truncate(false).open(directory.join(LOCK_FILE));
+    let lock = lock.map_err(|error| disk_error(&name, error))?;
+    match lock.try_lock() {
+        Ok(()) => Ok(lock),
+        Err(std::fs::TryLockError::WouldBlock) => Err(DiskError::Locked { path: name }),
+        Err(std::fs::TryLockError::Error(error)) => Err(disk_error(&name, error)),
     }
 }
 
@@ -264,8 +275,8 @@ impl Disk for FileDisk {
         self.rename(&beside, path)
     }
 
-    fn space(&self) -> Option<(i64, i64)> {
-        let space = rustix::fs::statvfs(&self.root).ok()?;
+    fn space(&self, directory: &str) -> Option<(i64, i64)> {
+        let space = rustix::fs::statvfs(self.root.join(directory)).ok()?;
         let bytes = |blocks: u64| i64::try_from(blocks.saturating_mul(space.f_frsize)).ok();
         Some((bytes(space.f_blocks)?, bytes(space.f_bavail)?))
     }

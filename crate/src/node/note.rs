@@ -183,6 +183,11 @@ pub enum Note {
         partition: TopicPartition,
         offset: i64,
     },
+    /// One of a broker's log directories is used no more until its next start, and why.
+    LogDirFailed {
+        log_dir: String,
+        error: String,
+    },
     /// What an earlier event makes true now, for chains that no effect carries.
     FollowsFrom {
         event: EventId,

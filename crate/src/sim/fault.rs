@@ -34,6 +34,9 @@ pub enum Fault {
     CutLink { between: (ProcessId, ProcessId), one_way: bool },
     /// What was sent in the meantime arrives as soon as its sender tries again.
     MendLink { between: (ProcessId, ProcessId), one_way: bool },
+    /// One of a server's log directories, counted from 0, cannot be read or written any more; it is mended before the next
+    /// start.
+    FailLogDir { process: ProcessId, log_dir: u32 },
 }
 
 impl Fault {
@@ -47,7 +50,8 @@ impl Fault {
             | Fault::Continue(process)
             | Fault::Shutdown(process)
             | Fault::PowerCut { process, .. }
-            | Fault::LoseDisk(process) => Some(*process),
+            | Fault::LoseDisk(process)
+            | Fault::FailLogDir { process, .. } => Some(*process),
             Fault::Frame { .. } | Fault::CutLink { .. } | Fault::MendLink { .. } => None,
         }
     }
@@ -93,6 +97,7 @@ impl<M: Machine> World<M> {
             Fault::MendLink { between, one_way } => {
                 each_way(between, one_way).for_each(|(from, to)| self.mend_link(from, to, stepped.event));
             }
+            Fault::FailLogDir { process, log_dir } => self.lose_of_disk(process, DiskLoss::LogDir(log_dir)),
         }
         stepped
     }

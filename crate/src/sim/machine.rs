@@ -14,11 +14,11 @@ pub trait Machine: Node + Clone {
     /// fsync: what is written to the file is now flushed.
     fn flush(&mut self, file: FileId) -> Result<(), DiskError>;
 
-    /// Something of the disk is gone, while no process runs.
+    /// Something of the disk is gone.
     fn lose(&mut self, loss: DiskLoss);
 }
 
-/// What a disk can lose.
+/// What a disk can lose, all but a single directory while no process runs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum DiskLoss {
     /// What was written and never flushed. With a number of batches only the last so many of each log: the kernel
@@ -27,4 +27,6 @@ pub enum DiskLoss {
         batches: Option<u32>,
     },
     Everything,
+    /// Of a server's log directories the one with this number.
+    LogDir(u32),
 }

@@ -42,6 +42,8 @@ pub(super) struct Meta<'a> {
 struct LaneMeta<'a> {
     name: &'a str,
     kind: &'static str,
+    /// When it takes part; with background traffic, and without.
+    spans: [Option<(i64, i64)>; 2],
 }
 
 #[derive(Serialize)]
@@ -110,9 +112,11 @@ impl<'a> Meta<'a> {
             lanes: story
                 .lanes
                 .iter()
-                .map(|lane| LaneMeta {
+                .enumerate()
+                .map(|(index, lane)| LaneMeta {
                     name: &lane.name,
                     kind: if lane.client.is_some() { "client" } else { "server" },
+                    spans: [false, true].map(|fold| story.span(index, fold)),
                 })
                 .collect(),
             programs: experiment.programs.iter().filter_map(|program| ProgramMeta::of(viewer, program)).collect(),

@@ -43,7 +43,7 @@ impl Broker {
             return refused(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION, None);
         }
         let partition = self.partitions.get(&(id, partition_index)).filter(|partition| partition.is_leader());
-        let Some(partition) = partition else { return refused(ErrorCode::NOT_LEADER_OR_FOLLOWER, None) };
+        let Some(partition) = partition else { return refused(self.without_log((id, partition_index)), None) };
         let producers = partition.log.producers().iter().map(|(producer_id, state)| ProducerState {
             producer_id,
             producer_epoch: i32::from(state.producer_epoch),

@@ -1,15 +1,20 @@
-//! What only people's tools ask a broker, and no experiment: producers, sizes of logs, features, quotas, and what Kafka
-//! says where no security is configured.
+//! What only people and their tools do to a broker, and no experiment: ask for producers, sizes of logs, features, quotas, and
+//! for security where none is configured; move logs, and swap directories.
 //!
 //! In: requests of the feature `administration`. Out: answers. What changes the metadata goes to the controller
 //! ([`crate::controller::administration`]).
 
 mod client_quotas;
 mod describe_producers;
+mod foreign_log_dirs;
+mod log_dir_moves;
 mod log_dirs;
 mod security;
 
 use crate::wire::{ApiKey, RequestFrame};
+
+pub(super) use foreign_log_dirs::check_log_dirs;
+pub(super) use log_dir_moves::{FutureLogs, MOVE_TURN};
 
 use super::Broker;
 use super::connections::RequestId;

@@ -78,7 +78,8 @@ fn check_requirements(changed: BrokerConfigs<'_>) -> Result<(), ConfigError> {
         return failed("log.retention.ms must be unlimited (-1) or, greater than or equal to 1".to_string());
     }
     let cordoned = value::list(changed.value("cordoned.log.dirs").unwrap_or_default());
-    let missing: Vec<&str> = cordoned.into_iter().filter(|dir| *dir != changed.server.log_dir && *dir != "*").collect();
+    let is_known = |dir: &str| dir == "*" || changed.server.log_dirs.iter().any(|log_dir| log_dir == dir);
+    let missing: Vec<&str> = cordoned.into_iter().filter(|dir| !is_known(dir)).collect();
     if !missing.is_empty() {
         return failed(format!(
             "All entries in cordoned.log.dirs must be present in log.dirs or log.dir. Missing entries : {}",

@@ -60,8 +60,10 @@ pub struct ServerConfig {
     pub quorum_request_timeout: Duration,
     /// All of them, but for lessons and tests.
     pub rules: Rules,
-    /// The first of `log.dirs`, relative to nothing: the shell roots the disk there.
-    pub log_dir: String,
+    /// Where partitions lie. All but that of the metadata log are known to the disk by these names.
+    pub log_dirs: Vec<String>,
+    /// Where the metadata log lies: the shell roots the disk there.
+    pub metadata_log_dir: String,
     pub heartbeat_interval: Duration,
     pub connections_max_idle: Duration,
     pub socket_request_max_bytes: i32,
@@ -137,15 +139,12 @@ impl ServerConfig {
             )));
         }
         let log_dirs = value::list(values.text("log.dirs").or(values.text("log.dir")).unwrap_or_default());
-        let log_dir = match log_dirs.as_slice() {
-            [] => {
-                return Err(ConfigError::Conflict(
-                    "At least one log directory must be defined via log.dirs or log.dir.".into(),
-                ));
-            }
-            [one] => (*one).to_string(),
-            _ => return Err(ConfigError::NotYet("more than one directory in log.dirs".into())),
+        let Some(first) = log_dirs.first() else {
+            return Err(ConfigError::Conflict(
+                "At least one log directory must be defined via log.dirs or log.dir.".into(),
+            ));
         };
+        let metadata_log_dir = values.text("metadata.log.dir").unwrap_or(first).to_string();
         let mut config = ServerConfig {
             node_id,
             process_roles,
@@ -158,7 +157,8 @@ impl ServerConfig {
             voters,
             quorum_request_timeout: values.millis("controller.quorum.request.timeout.ms"),
             rules: Rules::default(),
-            log_dir,
+            log_dirs: log_dirs.into_iter().map(str::to_string).collect(),
+            metadata_log_dir,
             heartbeat_interval: values.millis("broker.heartbeat.interval.ms"),
             connections_max_idle: values.millis("connections.max.idle.ms"),
             socket_request_max_bytes: values.int("socket.request.max.bytes"),
@@ -372,7 +372,10 @@ mod tests {
         assert!(config.auto_create_topics);
         assert_eq!(config.heartbeat_interval, Duration::from_ms(2000));
         assert_eq!(config.listeners.len(), 1, "the controller's listener is not one for clients");
-        assert_eq!(config.log_dir, "/tmp/kafka-logs");
+        assert_eq!(
+            (&config.log_dirs[..], config.metadata_log_dir.as_str()),
+            (&["/tmp/kafka-logs".into()][..], "/tmp/kafka-logs")
+        );
     }
 
     #[test]

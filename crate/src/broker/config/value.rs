@@ -5,6 +5,7 @@ use std::fmt;
 
 use super::decimal::Decimal;
 use super::key::{Key, Type};
+use crate::ordered::BTreeSet;
 
 /// Why a configuration is refused. Its text is Kafka's `ConfigException` message.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -55,7 +56,14 @@ pub(super) fn invalid(key: &str, value: impl Into<String>, why: impl Into<String
 
 /// Checks one value against its key, as `ConfigDef.parseType` and its validators do. Gives the value as Kafka shows it.
 pub fn check(key: &Key, value: &str) -> Result<String, ConfigError> {
-    let parsed = canonical(key.kind, value).map_err(|why| invalid(key.name, value, why))?;
+    let mut parsed = canonical(key.kind, value).map_err(|why| invalid(key.name, value, why))?;
+    if key.kind == Type::List && key.valid != "-" {
+        // Only the first of equal ones counts.
+        let mut elements = list(&parsed);
+        let mut seen = BTreeSet::new();
+        elements.retain(|element| seen.insert(*element));
+        parsed = elements.join(",");
+    }
     check_valid(key, &parsed)?;
     Ok(parsed)
 }
@@ -217,6 +225,7 @@ mod tests {
     #[test]
     fn a_list_is_checked_element_by_element() {
         assert_eq!(text("log.cleanup.policy", "compact , delete"), "compact,delete");
+        assert_eq!(text("log.dirs", "/a,/b,/a"), "/a,/b", "what is said twice counts once");
         assert_eq!(
             text("log.cleanup.policy", "compact,,delete"),
             "Configuration 'log.cleanup.policy' values must not be empty."

@@ -1,6 +1,6 @@
-//! Tells the controller in which directory this broker's replicas lie, where it has that wrong: after a disk was lost they
-//! lie in a new one, and until the controller knows, this broker is elected for none of them (KIP-858;
-//! `AssignmentsManager`).
+//! Tells the controller in which directories this broker's replicas lie, where it does not know or has that wrong: with
+//! several the broker chooses, and after a disk was lost they lie in a new one. Until the controller knows, this broker is
+//! elected for none of them (KIP-858; `AssignmentsManager`).
 
 use crate::node::{Duration, Instant};
 use crate::wire::ErrorCode;
@@ -23,21 +23,31 @@ pub(super) struct Assignments {
 }
 
 impl Broker {
-    /// Whether the metadata names another directory for any of this broker's replicas.
-    fn misplaced(&self) -> Vec<Topic> {
-        let node_id = self.config.node_id;
-        let mut topics: Vec<Topic> = Vec::new();
-        for ((topic_id, partition_index), partition) in &self.partitions {
-            if partition.registration.directory(node_id) == Some(self.identity.directory_id) {
+    /// The replicas for which the metadata names another directory, by the one where they lie. One that was lost before
+    /// the controller knew where it lay has to be told too, or nobody else would lead it.
+    fn misplaced(&self) -> Vec<Directory> {
+        let held = self.partitions.iter().map(|(key, partition)| (*key, self.log_dirs.of(partition.log.directory())));
+        let log_dirs = self.log_dirs.all.iter();
+        let lost = log_dirs.flat_map(|log_dir| log_dir.lost.iter().map(move |key| (*key, Some(log_dir))));
+        let mut directories: Vec<Directory> = Vec::new();
+        for ((topic_id, partition_index), log_dir) in held.chain(lost) {
+            let Some(id) = log_dir.and_then(|log_dir| log_dir.id) else { continue };
+            let registration = self.image.partition(topic_id, partition_index);
+            if registration.is_none_or(|known| known.directory(self.config.node_id) == Some(id)) {
                 continue;
             }
-            let partition = AssignedPartition { partition_index: *partition_index, ..Default::default() };
+            let at = directories.iter().position(|directory| directory.id == id).unwrap_or_else(|| {
+                directories.push(Directory { id, ..Default::default() });
+                directories.len() - 1
+            });
+            let topics = &mut directories[at].topics;
+            let partition = AssignedPartition { partition_index, ..Default::default() };
             match topics.last_mut() {
-                Some(last) if last.topic_id == *topic_id => last.partitions.push(partition),
-                _ => topics.push(Topic { topic_id: *topic_id, partitions: vec![partition], ..Default::default() }),
+                Some(last) if last.topic_id == topic_id => last.partitions.push(partition),
+                _ => topics.push(Topic { topic_id, partitions: vec![partition], ..Default::default() }),
             }
         }
-        topics
+        directories
     }
 
     pub(in crate::broker) fn tell_directories(&mut self, cx: &mut Context<'_>) {
@@ -45,15 +55,15 @@ impl Broker {
             return;
         }
         self.replication.assignments.retry = None;
-        let topics = self.misplaced();
-        if topics.is_empty() {
+        let directories = self.misplaced();
+        if directories.is_empty() {
             return;
         }
         self.replication.assignments.under_way = true;
         let body = AssignReplicasToDirsRequest {
             broker_id: self.config.node_id,
             broker_epoch: self.lifecycle.broker_epoch,
-            directories: vec![Directory { id: self.identity.directory_id, topics, ..Default::default() }],
+            directories,
             ..Default::default()
         };
         let cause = cx.event();

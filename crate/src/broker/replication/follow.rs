@@ -205,7 +205,7 @@ impl Broker {
             Err(ReplicationError::Corrupt) => Next::Later,
             Err(error) => {
                 if let Some(error) = error.disk() {
-                    self.storage_failed.get_or_insert_with(|| error.to_string());
+                    self.log_dirs.failed(error.clone());
                 }
                 Next::Never
             }
@@ -262,7 +262,7 @@ impl Broker {
         if partition.truncate_to(cx.disk, offset, now_ms)? {
             cx.out.note(Note::Truncated { partition: partition.name(), from, log_end: offset });
             // After a crash nothing behind the cut may count as flushed.
-            self.checkpoint_logs(cx)?;
+            self.checkpoint_logs(cx);
         }
         Ok(())
     }
@@ -300,7 +300,7 @@ impl Broker {
 }
 
 /// Up to where a log can be the same as its leader's, which says where the latest epoch ends that is not above ours.
-fn common_end(log: &Log, theirs: EpochEnd) -> i64 {
+pub(in crate::broker) fn common_end(log: &Log, theirs: EpochEnd) -> i64 {
     let end = log.log_end_offset();
     match log.leader_epochs().end_offset_for(theirs.epoch, end) {
         // We know only an earlier epoch: the leader is asked again about that one.

@@ -24,6 +24,8 @@ use directories::Assignments;
 use fetcher::Fetcher;
 use isr::IsrChanges;
 
+#[cfg(feature = "administration")]
+pub(in crate::broker) use follow::common_end;
 pub(in crate::broker) use followers::{Cluster, Follower, FollowerFetch};
 pub(in crate::broker) use isr::IsrChange;
 

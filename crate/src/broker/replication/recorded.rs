@@ -8,6 +8,7 @@ use bytes::Bytes;
 
 use crate::broker::connections::{Connections, RequestId};
 use crate::broker::context::Context;
+use crate::broker::log_dirs::{LogDir, LogDirs};
 use crate::broker::partition::PartitionKey;
 use crate::broker::peers::Peers;
 use crate::broker::startup::Identity;
@@ -102,14 +103,12 @@ impl Node {
     fn new(id: i32) -> Node {
         let address = Address { host: "127.0.0.1".to_string(), port: 9092 };
         let config = ServerConfig::from_properties(&ServerConfig::standalone_properties(id, &address)).expect("valid");
-        let identity = Identity {
-            cluster_id: String::new(),
-            directory_id: Uuid([1; 16]),
-            previous_broker_epoch: -1,
-            clean_shutdown: false,
-        };
+        let directory_id = Uuid([1; 16]);
+        let identity = Identity { cluster_id: String::new(), directory_id, previous_broker_epoch: -1 };
+        let mut log_dirs = LogDirs::default();
+        log_dirs.all.push(LogDir { id: Some(directory_id), ..Default::default() });
         let connections = Connections::new(i32::MAX, Duration::from_ms(600_000));
-        let mut broker = Broker::new(Arc::new(config), Rng::new(1), identity, connections, Instant::ZERO);
+        let mut broker = Broker::new(Arc::new(config), Rng::new(1), identity, log_dirs, connections, Instant::ZERO);
         broker.lifecycle.is_publishing = true;
         broker.lifecycle.broker_epoch = EPOCHS.iter().find(|(known, _)| *known == id).expect("known").1;
         let mut node = Node {
@@ -157,7 +156,7 @@ impl Node {
     fn commit(&mut self, record: impl Into<MetadataRecord>) {
         let record = (self.metadata_end, Arc::new(record.into()));
         self.metadata_end += 1;
-        self.during(|broker, _, cx| broker.apply_committed(cx, vec![record]).expect("applied"));
+        self.during(|broker, _, cx| broker.apply_committed(cx, vec![record]));
     }
 
     /// One event; then everything that follows from it, as the server does.
@@ -204,7 +203,7 @@ impl Node {
 
     fn tick(&mut self, now: Instant) {
         self.now = now;
-        self.during(|broker, _, cx| broker.tick(cx).expect("no disk fails"));
+        self.during(|broker, _, cx| broker.tick(cx));
     }
 
     /// The answer of a leader to the request before.

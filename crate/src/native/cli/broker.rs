@@ -94,6 +94,9 @@ pub fn execute(arguments: Arguments) -> Outcome {
     }
     config.features.extend(arguments.features);
     config.cluster_id = arguments.cluster_id;
+    if let Err(error) = name_in_full(&mut config) {
+        return Outcome::Failed(format!("cannot tell where log.dirs are: {error}"));
+    }
     // A broker tells the others where it listens before it does.
     let _held: Vec<_> = config.listeners.iter_mut().map(|listener| choose_port(&mut listener.address)).collect();
     let routes: Routes = arguments.routes.into_iter().collect();
@@ -103,14 +106,14 @@ pub fn execute(arguments: Arguments) -> Outcome {
         let server = Server::new(config, MemoryDisk::new(), seed);
         return serve(server, Box::new(|_, _| Box::new(|| Ok(()))), routes, promise);
     }
-    let mut disk = match FileDisk::open(Path::new(&config.log_dir)) {
+    let mut disk = match open_disk(&config) {
         Ok(disk) => disk,
         Err(DiskError::Locked { path }) => {
             return Outcome::Failed(format!(
                 "another process is using {path}; end it, or choose another directory with --set log.dirs=DIR"
             ));
         }
-        Err(error) => return Outcome::Failed(format!("cannot use log.dirs={}: {error}", config.log_dir)),
+        Err(error) => return Outcome::Failed(format!("cannot use log.dirs={}: {error}", config.metadata_log_dir)),
     };
     if let Some(file) = arguments.flushes {
         disk = match FlushLog::open(&file) {
@@ -135,6 +138,26 @@ fn follow(parent: i32) -> Result<(), String> {
         Some(Err(error)) => Err(format!("--parent {parent}: {error}")),
         Some(Ok(false)) | None => Err(format!("--parent {parent}: this is not the process that has started this one")),
     }
+}
+
+/// The core knows directories apart by their full names, which are also what tools are told.
+fn name_in_full(config: &mut ServerConfig) -> io::Result<()> {
+    for path in config.log_dirs.iter_mut().chain([&mut config.metadata_log_dir]) {
+        *path = std::path::absolute(&path)?.display().to_string();
+    }
+    Ok(())
+}
+
+/// Without the directory of the metadata log there is no broker. Any other may have failed: the node will see that, and go
+/// on without it.
+fn open_disk(config: &ServerConfig) -> Result<FileDisk, DiskError> {
+    let mut disk = FileDisk::open(Path::new(&config.metadata_log_dir))?;
+    for path in config.log_dirs.iter().filter(|path| **path != config.metadata_log_dir) {
+        if let Err(error @ DiskError::Locked { .. }) = disk.hold(Path::new(path)) {
+            return Err(error);
+        }
+    }
+    Ok(disk)
 }
 
 fn flush_on_file(server: &Server<FileDisk>, file: FileId) -> FlushJob {
@@ -192,6 +215,9 @@ fn until_serving(serving: oneshot::Sender<Address>, leads: watch::Sender<Option<
             if let (Some(serving), Some((_, address))) = (serving.take(), listening.pop_first()) {
                 let _ = serving.send(address);
             }
+        }
+        Report::Note { note: Note::LogDirFailed { log_dir, error }, .. } => {
+            eprintln!("steplog: the log directory {log_dir} has failed: {error}");
         }
         Report::Note { note: Note::QuorumLeader { leader, .. }, .. } => {
             leads.send_replace(leader);

@@ -21,9 +21,10 @@ enum Kind {
     Pause,
     CutLink,
     Frame,
+    LogDir,
 }
 
-const KINDS: [(&str, Kind); 7] = [
+const KINDS: [(&str, Kind); 8] = [
     ("kill", Kind::Kill),
     ("shutdown", Kind::Shutdown),
     ("power-cut", Kind::PowerCut),
@@ -31,6 +32,7 @@ const KINDS: [(&str, Kind); 7] = [
     ("pause", Kind::Pause),
     ("cut-link", Kind::CutLink),
     ("frame", Kind::Frame),
+    ("log-dir-fails", Kind::LogDir),
 ];
 
 impl<'a> Reader<'a> {
@@ -48,6 +50,11 @@ impl<'a> Reader<'a> {
                 let node = self.whom(&mut section, names)?;
                 let begins = self.when(&mut section, None, names)?;
                 (begins, Harm::Pause { node, ends: self.ends(&mut section, names)? })
+            }
+            Kind::LogDir => {
+                let node = self.whom(&mut section, names)?;
+                let log_dir = section.int("log_dir", None)?.value;
+                (self.when(&mut section, None, names)?, Harm::LogDir { node, log_dir })
             }
             Kind::Kill | Kind::Shutdown | Kind::PowerCut | Kind::DiskLost => {
                 let node = self.whom(&mut section, names)?;

@@ -3,8 +3,8 @@
 use tokio::sync::mpsc;
 
 use super::PlaceError;
-use super::proxy::Proxies;
 use crate::experiment::{ClientConfig, Experiment, Order, Party};
+use crate::native::proxy::Proxies;
 use crate::native::shell::{self, Clock, Handle, Parts, Report};
 use crate::node::{CallId, Instant, Reply, Rng};
 

@@ -6,9 +6,9 @@ use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::mpsc;
 
 use super::clients::{Answer, Clients};
-use super::proxy::{Met, Proxies};
 use super::{Action, Cluster, NodeEvent, PlaceError, Ran, Seen};
 use crate::experiment::{Death, Fault, Harm, Order, Programs, Turn, Until, When};
+use crate::native::proxy::{Met, Proxies};
 use crate::native::shell::Clock;
 use crate::node::{Duration, Instant};
 
@@ -204,6 +204,8 @@ fn steps_of(fault: &Fault) -> Vec<(Duration, Step)> {
         Harm::Pause { .. } => at_once(Action::Stop),
         Harm::CutLink { .. } => vec![(Duration::ZERO, Step::CutLink)],
         Harm::Frame(_) => vec![(Duration::ZERO, Step::Count)],
+        // The places refuse it.
+        Harm::LogDir { .. } => Vec::new(),
     }
 }
 
@@ -216,7 +218,7 @@ fn end_of(fault: &Fault, timing: Timing) -> Option<(Duration, Step)> {
         }
         Harm::Pause { .. } => Some((Duration::ZERO, Step::Act(Action::Continue))),
         Harm::CutLink { .. } => Some((Duration::ZERO, Step::MendLink)),
-        Harm::Frame(_) => None,
+        Harm::Frame(_) | Harm::LogDir { .. } => None,
     }
 }
 

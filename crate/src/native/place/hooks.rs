@@ -151,7 +151,7 @@ fn is_between_nodes(harm: &Harm) -> bool {
     match harm {
         Harm::CutLink { between, .. } => between.iter().all(|party| matches!(party, Party::Node(_))),
         Harm::Frame(fault) => matches!(fault.client, Party::Node(_)),
-        Harm::Down { .. } | Harm::Pause { .. } => false,
+        Harm::Down { .. } | Harm::Pause { .. } | Harm::LogDir { .. } => false,
     }
 }
 

@@ -2,7 +2,7 @@
 //!
 //! In: an [`Experiment`]. Out: what its programs measured. Both places share the `director`, which drives the programs
 //! and the clients and gives the faults at their instants; they differ in what a fault is done with: signals
-//! (`processes`) or the user's commands (`hooks`). What befalls single frames is done by a `proxy` between them.
+//! (`processes`) or the user's commands (`hooks`). What befalls single frames is done by a proxy between them.
 
 mod clients;
 mod comparison;
@@ -10,15 +10,14 @@ mod director;
 mod hooks;
 mod probe;
 mod processes;
-mod proxy;
-mod silence;
 
 use std::path::Path;
 use std::sync::Arc;
 
-use crate::experiment::{Experiment, Measures, Programs};
+use crate::experiment::{Experiment, Harm, Measures, Programs, Role};
+use crate::native::proxy::Proxies;
 use crate::native::shell::Clock;
-use crate::node::{Duration, Instant};
+use crate::node::{Address, Duration, Instant};
 
 pub use hooks::{BadHook, Hooks};
 
@@ -129,12 +128,12 @@ pub fn real(
     until: Option<Duration>,
     steplog: &Path,
 ) -> Result<Ran, PlaceError> {
+    refuse_failing_log_dirs(&experiment)?;
     let programs = Programs::new(Arc::clone(&experiment));
     block_on(async {
         let clock = Clock::starting_now();
         let ports = processes::ports(&experiment)?;
-        let address = |node, role| Some(ports.address(node, role));
-        let proxies = proxy::Proxies::start(&experiment, address, clock).await?;
+        let proxies = proxies(&experiment, |node, role| Some(ports.address(node, role)), clock).await?;
         let (mut cluster, mut events) = processes::Processes::start(&experiment, clock, steplog, ports, &proxies)?;
         let ran = async {
             cluster.wait_until_all_serve(&mut events).await?;
@@ -156,20 +155,39 @@ pub fn bootstrap(
     address: &str,
     hooks: Hooks,
 ) -> Result<Ran, PlaceError> {
+    refuse_failing_log_dirs(&experiment)?;
     let suffix = run_suffix();
     let programs = Programs::new(Arc::clone(&experiment)).with_topic_suffix(&suffix);
     block_on(async {
         let clock = Clock::starting_now();
         let ran = async {
             let (mut cluster, mut events) = hooks::Foreign::meet(&experiment, clock, address, hooks, &suffix).await?;
-            let address = |node, _| cluster.address(node);
-            let proxies = proxy::Proxies::start(&experiment, address, clock).await?;
+            let proxies = proxies(&experiment, |node, _| cluster.address(node), clock).await?;
             director::Director::new(programs, seed, clock, hooks::timing())
                 .run(&mut cluster, proxies, &mut events, until)
                 .await
         };
         director::unless_interrupted(ran).await
     })
+}
+
+async fn proxies(
+    experiment: &Experiment,
+    address: impl Fn(i32, Role) -> Option<Address>,
+    clock: Clock,
+) -> Result<Proxies, PlaceError> {
+    let cannot = |error| PlaceError::failed("cannot listen between two processes", error);
+    Proxies::for_faults(experiment, address, clock).await.map_err(cannot)
+}
+
+/// No signal makes a directory fail, and a node that runs has its files open.
+fn refuse_failing_log_dirs(experiment: &Experiment) -> Result<(), PlaceError> {
+    match experiment.faults.iter().any(|fault| matches!(fault.what, Harm::LogDir { .. })) {
+        true => {
+            Err(PlaceError::CannotDo("log directories fail only in the simulator: run it without --real".to_owned()))
+        }
+        false => Ok(()),
+    }
 }
 
 fn block_on<T>(run: impl Future<Output = Result<T, PlaceError>>) -> Result<T, PlaceError> {

@@ -9,11 +9,11 @@ use rustix::process::Signal;
 use tokio::sync::mpsc;
 
 use super::director::Timing;
-use super::proxy::Proxies;
 use super::{Action, Cluster, NodeEvent, PlaceError, Seen};
-use crate::experiment::{Death, Experiment, Fault, Harm, Measures, Party, Role, ServerNode};
+use crate::experiment::{Death, Experiment, Fault, Harm, Measures, Role, ServerNode};
 use crate::log::LOG_SUFFIX;
 use crate::native::nodes::{Life, NodeProcess, Ports, TemporaryDirectory};
+use crate::native::proxy::Proxies;
 use crate::native::shell::Clock;
 use crate::native::{power_cut, properties};
 use crate::node::{Address, TopicPartition};
@@ -77,11 +77,7 @@ impl Processes {
         let mut nodes = BTreeMap::new();
         for node in &experiment.cluster.nodes {
             let mut prepared = Node::prepare(experiment, node, &ports, directory.path())?;
-            for (to, way) in proxies.routes(&Party::Node(node.id)) {
-                prepared
-                    .arguments
-                    .extend(["--route".into(), format!("{}:{}={}:{}", to.host, to.port, way.host, way.port).into()]);
-            }
+            prepared.arguments.extend(proxies.arguments(node.id));
             nodes.insert(node.id, prepared.node(steplog));
         }
         let (events, receiver) = mpsc::unbounded_channel();

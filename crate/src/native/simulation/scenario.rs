@@ -38,6 +38,8 @@ enum Kind {
     /// Only with a pillar: of two machines that lose data at once Kafka promises nothing.
     PowerCut,
     Pause,
+    /// One of two log directories fails, and is mended before the broker starts again.
+    LogDir,
     CutLink,
     /// A message between two nodes comes late.
     Hold,
@@ -172,7 +174,7 @@ rules_off = [{rules_off}]
         if kinds.contains(&Kind::PowerCut) {
             self.pillar = Some(1 + self.rng.below(BROKERS));
         }
-        let restarts = [Kind::Kill, Kind::Shutdown, Kind::PowerCut];
+        let restarts = [Kind::Kill, Kind::Shutdown, Kind::PowerCut, Kind::LogDir];
         let in_flight = self.one_of(&[1, 5]);
         self.is_exact = in_flight == 1 || !kinds.iter().any(|kind| restarts.contains(kind));
         let combined = self.rng.below(2) == 0;
@@ -189,6 +191,8 @@ rules_off = [{rules_off}]
 "replica.fetch.max.bytes" = {fetched}
 "broker.session.timeout.ms" = {session}
 "broker.heartbeat.interval.ms" = {heartbeat}
+"log.dirs" = "/one,/two"
+"metadata.log.dir" = "/metadata"
 
 [links]
 delay = "{delay}"
@@ -230,8 +234,8 @@ jitter = "{jitter}"
     }
 
     fn kinds(&mut self) -> Vec<Kind> {
-        use Kind::{CutLink, CutProducer, Elections, Hold, Kill, Pause, PowerCut, Shutdown};
-        let all = [Kill, Kill, Shutdown, PowerCut, Pause, CutLink, CutLink, Hold, Hold, CutProducer, Elections];
+        use Kind::{CutLink, CutProducer, Elections, Hold, Kill, LogDir, Pause, PowerCut, Shutdown};
+        let all = [Kill, Kill, Shutdown, PowerCut, Pause, LogDir, CutLink, CutLink, Hold, Hold, CutProducer, Elections];
         let mut kinds: Vec<Kind> = (0..1 + self.rng.below(3)).map(|_| self.one_of(&all)).collect();
         if kinds == [Elections] {
             kinds.push(Hold);
@@ -354,6 +358,12 @@ close
             Kind::Kill => format!("kind = \"kill\"\n{down}\ndying_ms = {}", self.one_of(&[0, 0, 30])),
             Kind::Shutdown => format!("kind = \"shutdown\"\n{down}"),
             Kind::PowerCut => format!("kind = \"power-cut\"\n{down}"),
+            Kind::LogDir => format!(
+                "kind = \"log-dir-fails\"\nnode = {node}\nlog_dir = {}\nat = \"{at} ms\"\n\n[[fault]]\nkind = \
+                 \"kill\"\nnode = {node}\nat = \"{} ms\"\nstart_after = \"100 ms\"\nboot_ms = {boot}",
+                self.rng.below(2),
+                at + lasts
+            ),
             Kind::Pause => format!("kind = \"pause\"\nnode = {node}\nat = \"{at} ms\"\nlasts = \"{lasts} ms\""),
             Kind::CutLink => {
                 let other = match self.controller {

@@ -40,6 +40,7 @@ pub enum MarkKind {
     DiskLost = 46,
     LinkCut = 47,
     LinkMended = 48,
+    LogDirFailed = 49,
     Held = 50,
     CutBefore = 51,
     CutAfter = 52,
@@ -113,6 +114,7 @@ pub(super) fn tell(telling: &Telling<'_>, story: &mut Story) {
             What::Fault(Fault::Shutdown(_)) => mark(MarkKind::ShuttingDown, -1, -1, false),
             What::Fault(Fault::PowerCut { .. }) => mark(MarkKind::PowerCut, -1, -1, false),
             What::Fault(Fault::LoseDisk(_)) => mark(MarkKind::DiskLost, -1, -1, false),
+            What::Fault(Fault::FailLogDir { .. }) => mark(MarkKind::LogDirFailed, -1, -1, false),
             What::Fault(Fault::CutLink { between, .. }) => {
                 mark(MarkKind::LinkCut, telling.lane(between.1).map_or(-1, |lane| lane as i64), -1, false);
             }

@@ -202,6 +202,19 @@ impl Story {
         beats
     }
 
+    /// From when to when a lane takes part.
+    pub fn span(&self, lane: usize, fold: bool) -> Option<(i64, i64)> {
+        let shown = |background: bool| !(fold && background);
+        let frames =
+            self.frames.iter().filter(|frame| shown(frame.background) && [frame.from, frame.to].contains(&lane));
+        let marks = self.marks.iter().filter(|mark| shown(mark.background) && mark.lane == lane);
+        let instants = frames.flat_map(|frame| [frame.sent, frame.end]).chain(marks.map(|mark| mark.at));
+        instants.fold(None, |span, at| {
+            let (from, to) = span.unwrap_or((at, at));
+            Some((at.min(from), at.max(to)))
+        })
+    }
+
     /// Instants of what is rare and changes the story, ascending.
     pub fn moments(&self) -> Vec<i64> {
         let moments = self.marks.iter().filter(|mark| mark.kind.is_moment() && !mark.background);

@@ -10,10 +10,12 @@ use rustix::process::Signal;
 use tokio::sync::mpsc;
 
 use super::layout::{Properties, Roles};
-use crate::experiment::Role;
+use crate::experiment::{Party, Role};
 use crate::native::nodes::{Life, NodeProcess};
+use crate::native::proxy::Proxies;
 
-const HELP: &str = "kill N, start N, stop N (a controlled shutdown), pause N, continue N, nodes, help; Ctrl-C ends all";
+const HELP: &str = "kill N, start N, stop N (a controlled shutdown), pause N, continue N, cut N M (they do not hear each \
+                    other any more), heal N M, nodes, help; Ctrl-C ends all";
 
 /// What became of a node's process.
 pub struct Happened {
@@ -24,6 +26,8 @@ pub struct Happened {
 pub struct Nodes {
     nodes: BTreeMap<i32, Node>,
     happened: mpsc::UnboundedSender<Happened>,
+    /// What stands between the nodes, if something does.
+    proxies: Option<Proxies>,
 }
 
 struct Node {
@@ -62,12 +66,14 @@ impl Nodes {
         roles: &Roles,
         properties: &BTreeMap<i32, Properties>,
         memory: bool,
+        proxies: Option<Proxies>,
     ) -> (Nodes, mpsc::UnboundedReceiver<Happened>) {
         let (happened, receiver) = mpsc::unbounded_channel();
         let nodes = properties.iter().map(|(id, properties)| {
             let mut arguments = vec![properties.file.clone().into()];
             arguments.extend(memory.then(|| "--memory".into()));
             arguments.extend(properties.cluster_id.iter().map(|id| format!("--cluster-id={id}").into()));
+            arguments.extend(proxies.iter().flat_map(|proxies| proxies.arguments(*id)));
             let node = Node {
                 process: NodeProcess::new(steplog.to_owned(), arguments),
                 roles: roles.get(id).cloned().unwrap_or_default(),
@@ -77,7 +83,7 @@ impl Nodes {
             };
             (*id, node)
         });
-        (Nodes { nodes: nodes.collect(), happened }, receiver)
+        (Nodes { nodes: nodes.collect(), happened, proxies }, receiver)
     }
 
     /// Starts every node and waits until all serve.
@@ -135,6 +141,8 @@ impl Nodes {
             [] => return None,
             ["help"] => Ok(Some(HELP.to_owned())),
             ["nodes"] => Ok(Some(self.told())),
+            ["cut", one, other] => self.link([one, other], true),
+            ["heal", one, other] => self.link([one, other], false),
             [verb, node] => match Verb::ALL.iter().find(|(name, _)| name == verb) {
                 Some((_, verb)) => self.act(*verb, node),
                 None => Err(unknown(line)),
@@ -144,16 +152,32 @@ impl Nodes {
         answer.unwrap_or_else(|text| Some(format!("error: {text}")))
     }
 
-    fn act(&mut self, verb: Verb, name: &str) -> Result<Option<String>, String> {
+    /// The node of this name.
+    fn find(&mut self, name: &str) -> Result<(i32, &mut Node), String> {
         let ids: Vec<String> = self.nodes.keys().map(i32::to_string).collect();
         let found = name.parse().ok().and_then(|id| Some((id, self.nodes.get_mut(&id)?)));
-        let (id, node) = found.ok_or_else(|| format!("there is no node {name}, only {}", ids.join(", ")))?;
+        found.ok_or_else(|| format!("there is no node {name}, only {}", ids.join(", ")))
+    }
+
+    fn link(&mut self, ends: [&str; 2], is_cut: bool) -> Result<Option<String>, String> {
+        let [one, other] = [self.find(ends[0])?.0, self.find(ends[1])?.0];
+        if one == other {
+            return Err(format!("node {one} always hears itself"));
+        }
+        let proxies = self.proxies.as_ref().ok_or("start the cluster with --links to cut and heal them")?;
+        proxies.silences.set(&[Party::Node(one), Party::Node(other)], false, is_cut);
+        Ok(Some(format!("{} {one} {other}", if is_cut { "cut" } else { "healed" })))
+    }
+
+    fn act(&mut self, verb: Verb, name: &str) -> Result<Option<String>, String> {
+        let happened = self.happened.clone();
+        let (id, node) = self.find(name)?;
         match (verb, node.runs()) {
             // It starts as soon as it has ended.
             (Verb::Start, true) if node.asked.iter().any(|asked| matches!(asked, Verb::Kill | Verb::Stop)) => {}
             (Verb::Start, true) => return Err(format!("node {id} runs already")),
             (Verb::Start, false) => {
-                node.start(id, &self.happened).map_err(|error| format!("cannot start node {id}: {error}"))?;
+                node.start(id, &happened).map_err(|error| format!("cannot start node {id}: {error}"))?;
             }
             (_, false) => return Err(format!("node {id} does not run")),
             (Verb::Kill, true) => node.process.signal(Signal::KILL),

@@ -16,6 +16,7 @@ use tokio::sync::mpsc;
 use self::commands::{Happened, Nodes};
 use super::{Outcome, broker, print, topics};
 use crate::native::nodes::TemporaryDirectory;
+use crate::native::proxy::Proxies;
 use crate::node::NewTopic;
 
 /// Nodes that have not ended by then are killed.
@@ -46,6 +47,10 @@ pub struct Arguments {
     /// Where each node has its directory and its server.properties, to be started over again. Without it a temporary one.
     #[arg(long, value_name = "DIR")]
     directory: Option<PathBuf>,
+    /// Lead what the nodes tell each other through this process, so that `cut 1 3` can silence two of them. It costs
+    /// throughput.
+    #[arg(long)]
+    links: bool,
     /// The first broker's port; the others' follow, then the controllers'. Without it any free ones.
     #[arg(long, value_name = "PORT")]
     port: Option<u16>,
@@ -63,7 +68,7 @@ pub fn execute(arguments: Arguments) -> Outcome {
 }
 
 async fn start_and_run(arguments: Arguments) -> Outcome {
-    let Arguments { brokers, controllers, set, memory, mut topics, directory, port } = arguments;
+    let Arguments { brokers, controllers, set, memory, mut topics, directory, links, port } = arguments;
     for topic in topics.iter_mut().filter(|topic| topic.replication_factor == topics::DEFAULT_REPLICAS) {
         topic.replication_factor = i16::try_from(brokers).unwrap_or(REPLICAS).min(REPLICAS);
     }
@@ -93,7 +98,14 @@ async fn start_and_run(arguments: Arguments) -> Outcome {
         Ok(signals) => signals,
         Err(error) => return Outcome::Failed(format!("cannot wait for signals: {error}")),
     };
-    let (mut nodes, mut happened) = Nodes::new(&steplog, &roles, &properties, memory);
+    let mut proxies = None;
+    if links {
+        match Proxies::between_nodes(&roles, |id, role| ports.address(id, role)).await {
+            Ok(between) => proxies = Some(between),
+            Err(error) => return Outcome::Failed(format!("cannot listen between the nodes: {error}")),
+        }
+    }
+    let (mut nodes, mut happened) = Nodes::new(&steplog, &roles, &properties, memory, proxies);
     let outcome = tokio::select! {
         Err(text) = run(&mut nodes, &mut happened, topics) => Outcome::Failed(text),
         Some(()) = signals.recv() => Outcome::Success,
@@ -174,9 +186,9 @@ fn until_signalled() -> std::io::Result<mpsc::UnboundedReceiver<()>> {
 fn lines_of_stdin() -> mpsc::UnboundedReceiver<String> {
     let (sender, receiver) = mpsc::unbounded_channel();
     std::thread::spawn(move || {
-        let mut lines = std::io::stdin().lock().lines();
+        let mut lines = std::io::stdin().lock().split(b'\n');
         while let Some(Ok(line)) = lines.next()
-            && sender.send(line).is_ok()
+            && sender.send(String::from_utf8_lossy(&line).into_owned()).is_ok()
         {}
     });
     receiver

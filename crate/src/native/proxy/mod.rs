@@ -1,12 +1,15 @@
 //! A network that can do something to one frame, or carry nothing for a while: what stands between two processes when
-//! the experiment's faults ask for it, in real time.
+//! somebody wants to come between them, in real time.
 //!
-//! In: the faults, and where the nodes are. Out: for each client and node the way to the others ([`Routes`]), and which
-//! faults have met their frame. Only pairs that a fault names go through here; every pair has a listener of its own, so
-//! whose connection it is needs no guess. Frames are cut from the stream and passed on whole.
+//! In: who may connect to whom, the faults of frames, and where the nodes are. Out: for each client and node the way to
+//! the others ([`Routes`]), and which faults have met their frame. Every pair has a listener of its own, so whose
+//! connection it is needs no guess. Frames are cut from the stream and passed on whole.
+
+mod silence;
 
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
+use std::ffi::OsString;
 use std::io;
 use std::rc::Rc;
 use std::time::Duration;
@@ -16,9 +19,9 @@ use tokio::net::tcp::{OwnedReadHalf, OwnedWriteHalf};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::{Notify, mpsc};
 
-use super::PlaceError;
-use super::silence::Silences;
+pub use self::silence::Silences;
 use crate::experiment::{Direction, Experiment, FrameFault, Harm, Party, Role};
+use crate::native::nodes::HOST;
 use crate::native::shell::{Clock, Routes};
 use crate::node::{Address, Instant};
 use crate::sim::FrameAction;
@@ -61,27 +64,51 @@ struct Trap {
     seen: u64,
 }
 
+/// Who connects, to which node, and to which of its listeners.
+type Way = (Party, i32, Role);
+
 impl Proxies {
-    /// Listens for every pair that a fault names. `address` tells where a node listens in one of its roles.
-    pub async fn start(
+    /// Comes between every pair that a fault of the experiment names. `address` tells where a node listens in one of its
+    /// roles.
+    pub async fn for_faults(
         experiment: &Experiment,
         address: impl Fn(i32, Role) -> Option<Address>,
         clock: Clock,
-    ) -> Result<Proxies, PlaceError> {
+    ) -> io::Result<Proxies> {
         let faults = experiment.faults.iter().enumerate().filter_map(|(index, fault)| match &fault.what {
             Harm::Frame(fault) => Some(Trap { index, fault: fault.clone(), armed: false, seen: 0 }),
             _ => None,
         });
+        Proxies::listen(named(experiment), faults.collect(), address, clock).await
+    }
+
+    /// Comes between each node and every other.
+    pub async fn between_nodes(
+        nodes: &BTreeMap<i32, Vec<Role>>,
+        address: impl Fn(i32, Role) -> Address,
+    ) -> io::Result<Proxies> {
+        let others = |id| nodes.iter().filter(move |(other, _)| **other != id);
+        let ways = nodes.keys().flat_map(|id| {
+            others(*id).flat_map(|(other, roles)| roles.iter().map(|role| (Party::Node(*id), *other, *role)))
+        });
+        Proxies::listen(ways.collect(), Vec::new(), |id, role| Some(address(id, role)), Clock::starting_now()).await
+    }
+
+    async fn listen(
+        ways: BTreeSet<Way>,
+        faults: Vec<Trap>,
+        address: impl Fn(i32, Role) -> Option<Address>,
+        clock: Clock,
+    ) -> io::Result<Proxies> {
         let (sender, met) = mpsc::unbounded_channel();
-        let traps = Rc::new(Traps { faults: RefCell::new(faults.collect()), clock, met: sender });
+        let traps = Rc::new(Traps { faults: RefCell::new(faults), clock, met: sender });
         let silences = Rc::new(Silences::default());
         let mut routes: BTreeMap<Party, Routes> = BTreeMap::new();
-        for (client, node, listener) in pairs(experiment) {
+        for (client, node, listener) in ways {
             let Some(target) = address(node, listener) else { continue };
-            let cannot = |error| PlaceError::failed("cannot listen between two processes", error);
-            let socket = TcpListener::bind(("127.0.0.1", 0)).await.map_err(cannot)?;
-            let port = socket.local_addr().map_err(cannot)?.port();
-            let way = Address { host: "127.0.0.1".to_owned(), port };
+            let socket = TcpListener::bind((HOST, 0)).await?;
+            let port = socket.local_addr()?.port();
+            let way = Address { host: HOST.to_owned(), port };
             routes.entry(client.clone()).or_default().insert(target.clone(), way);
             let (traps, silences) = (Rc::clone(&traps), Rc::clone(&silences));
             let pair = Rc::new(Pair { client, node, listener, target, traps, silences });
@@ -95,6 +122,12 @@ impl Proxies {
         self.routes.get(who).cloned().unwrap_or_default()
     }
 
+    /// What tells a node's process its ways.
+    pub fn arguments(&self, node: i32) -> impl Iterator<Item = OsString> {
+        let routes = self.routes.get(&Party::Node(node)).into_iter().flatten();
+        routes.map(|(to, way)| format!("--route={}:{}={}:{}", to.host, to.port, way.host, way.port).into())
+    }
+
     /// From now on the fault, by its index, counts frames.
     pub fn arm(&self, index: usize) {
         for trap in self.traps.faults.borrow_mut().iter_mut().filter(|trap| trap.index == index) {
@@ -103,8 +136,8 @@ impl Proxies {
     }
 }
 
-/// Who connects, to which node and which of its listeners, where a fault may stand between them.
-fn pairs(experiment: &Experiment) -> BTreeSet<(Party, i32, Role)> {
+/// The ways on which something is to happen.
+fn named(experiment: &Experiment) -> BTreeSet<Way> {
     let mut pairs = BTreeSet::new();
     for fault in &experiment.faults {
         match &fault.what {
@@ -117,13 +150,13 @@ fn pairs(experiment: &Experiment) -> BTreeSet<(Party, i32, Role)> {
                     pairs.extend(roles.map(|role| (client.clone(), *id, *role)));
                 }
             }
-            Harm::Down { .. } | Harm::Pause { .. } => {}
+            Harm::Down { .. } | Harm::Pause { .. } | Harm::LogDir { .. } => {}
         }
     }
     pairs
 }
 
-/// Somebody who connects and a node, with a fault between them.
+/// Somebody who connects and a node, with us between them.
 struct Pair {
     client: Party,
     node: i32,
