@@ -66,36 +66,66 @@ test("acks=1 and acks=all lose nothing that was reported ok, and the patient pro
   expect(await figure("acks-0-prevented", "failed")).toBe("0");
 });
 
-test("a guess is compared with what happened, and the book's figures are uncovered", async ({ page }) => {
+test("a guess is compared with what happened, and the summary and the book's figures are uncovered", async ({
+  page,
+}) => {
   const reader = await Reader.opens(page);
   const question = reader.lab.locator("step-question");
+  const summary = reader.lab.locator(".summary");
+  await expect(summary, "it gives the answer away").toHaveCount(0);
   for (const field of await question.getByRole("textbox").all()) await field.fill("400");
   await question.getByRole("button", { name: "Run to the end" }).click();
-  await expect(question.getByRole("table")).toBeVisible({ timeout: 30_000 });
+  await expect(summary).toBeVisible({ timeout: 30_000 });
+  await expect(question.getByRole("definition")).toHaveCount(3, { timeout: 30_000 });
   await expect(question).toContainText("Not as you guessed");
-  await expect(question.locator(".off").first()).toHaveText("400");
+  await expect(question.locator(".off").first()).toHaveText("✗ you: 400");
   await expect(reader.lab.locator("step-facts .book").filter({ hasText: "393" }).first()).toBeVisible();
 });
 
 test("a list and a word can be guessed, and what is left empty is neither right nor wrong", async ({ page }) => {
+  test.slow();
   const guessed = async (experiment: string, ...guesses: string[]): Promise<Locator> => {
     const reader = await Reader.opens(page, `/?experiment=${experiment}`, experiment);
     const question = reader.lab.locator("step-question");
     for (const [index, guess] of guesses.entries()) await question.getByRole("textbox").nth(index).fill(guess);
     await question.getByRole("button", { name: "Run to the end" }).click();
-    await expect(question.getByRole("table")).toBeVisible({ timeout: 30_000 });
+    await expect(question.getByRole("definition").first()).toBeVisible({ timeout: 30_000 });
     return question;
   };
   const words = await guessed("min-insync", "not_enough_replicas", "NotEnoughReplicasException");
-  await expect(words.locator(".hit")).toHaveText("not_enough_replicas");
-  await expect(words.locator(".off")).toHaveText("NotEnoughReplicasException");
+  await expect(words.locator(".hit")).toHaveText("✓ you: not_enough_replicas");
+  await expect(words.locator(".off")).toHaveText("✗ you: NotEnoughReplicasException");
   const lists = await guessed("isr-shrink-expand", "[2,1]", "");
-  await expect(lists.locator(".hit")).toHaveText("[2,1]");
+  await expect(lists.locator(".hit")).toHaveText("✓ you: [2,1]");
   await expect(lists.locator(".off")).toHaveCount(0);
   await expect(lists.getByRole("status")).toHaveText("All as you guessed.");
   const nothing = await guessed("unflushed-leader", " ");
   await expect(nothing.locator(".hit, .off")).toHaveCount(0);
-  await expect(nothing.getByRole("status")).toBeEmpty();
+  await expect(nothing.getByRole("status")).toHaveText("You made no guess.");
+});
+
+test("who goes to the end without a guess is told the answer, and keeps it when stepping back", async ({ page }) => {
+  const reader = await Reader.opens(page, "/?experiment=isr-shrink-expand", "isr-shrink-expand");
+  const question = reader.lab.locator("step-question");
+  await expect(question.getByRole("textbox")).toHaveCount(2);
+  await reader.runsToTheEnd();
+  await expect(question.getByRole("textbox")).toHaveCount(0);
+  await expect(question.getByRole("definition")).toHaveText(["1, 2", "1, 2, 3"]);
+  await expect(question.getByRole("status")).toHaveText("You made no guess.");
+  await reader.button("To the beginning").click();
+  await expect(question.getByRole("definition")).toHaveText(["1, 2", "1, 2, 3"]);
+});
+
+test("replicas are written as Kafka writes them, and the book has a column only where it has a figure", async ({
+  page,
+}) => {
+  const replicated = await Reader.opens(page, "/?experiment=isr-shrink-expand", "isr-shrink-expand");
+  await replicated.runsToTheEnd();
+  expect((await replicated.facts()).get("AR of the busy topic")).toBe("1, 2, 3");
+  await expect(replicated.lab.locator("step-replicas").first()).toContainText("AR 1, 2, 3");
+  await expect(replicated.lab.locator("step-facts").getByRole("columnheader", { name: "book" })).toHaveCount(0);
+  const single = await Reader.opens(page);
+  await expect(single.lab.locator("step-facts").getByRole("columnheader", { name: "book" })).toHaveCount(1);
 });
 
 test("every opening question has an answer that a reader can type", async ({ page }) => {
@@ -143,6 +173,22 @@ test("a guess is right however it is written, and only then", () => {
     expect(isRight(guess, value), `${guess} for ${value}`).toBe(false);
 });
 
+test("what varies from run to run is guessed right anywhere in the range that was recorded", () => {
+  for (const [guess, value, expected, right] of [
+    ["396", 392, "396 … 397", true],
+    ["392", 392, "396 … 397", true],
+    ["391", 392, "396 … 397", false],
+    ["398", 392, "396 … 397", false],
+    ["50", 49, "≥ 1", true],
+    ["0", 49, "≥ 1", false],
+    ["400", 6, "≥ 1", false],
+    ["4,300", 4709, "4239 … 5179", true],
+    ["", 0, "0 … 1", false],
+    ["11", 10, "10", false],
+  ] as const)
+    expect(isRight(guess, value, expected), `${guess} for ${value} in ${expected}`).toBe(right);
+});
+
 test("an experiment that packs loads the codecs, and its question does not give the answer away", async ({ page }) => {
   const reader = await Reader.opens(page, "/book/en/experiments/compression.html", "compression");
   const question = reader.lab.locator("step-question");
@@ -152,7 +198,7 @@ test("an experiment that packs loads the codecs, and its question does not give 
   for (const field of await question.getByRole("textbox").all()) await field.fill("400");
   await question.getByRole("button", { name: "Run to the end" }).click();
   // What Kafka's own zstd makes of the same records is 1915 bytes; a tenth more or less is said to be right.
-  const zstd = question.getByRole("row", { name: "bytes with zstd" }).getByRole("cell").nth(1);
+  const zstd = question.getByRole("definition").first().locator("b");
   await expect(zstd).toBeVisible({ timeout: 30_000 });
   expect(Math.abs(parseInt((await zstd.innerText()).replace(/\D/g, ""), 10) - 1915)).toBeLessThanOrEqual(191);
 });

@@ -8,6 +8,9 @@ import { Reader, expect, test } from "./reader.js";
 test("the keyboard does everything, and the book does not turn its page", async ({ page }) => {
   const reader = await Reader.opens(page);
   const address = page.url();
+  await reader.lab.locator("step-question").getByRole("textbox").first().focus();
+  await page.keyboard.press("ArrowRight");
+  await page.keyboard.type("s/?");
   await reader.button("Play").focus();
   const start = await reader.standing();
   await page.keyboard.press("ArrowRight");
@@ -31,9 +34,6 @@ test("the keyboard does everything, and the book does not turn its page", async 
   await page.keyboard.press(" ");
   await expect(reader.button("Pause")).toBeVisible();
   await page.keyboard.press(" ");
-  await reader.lab.locator("step-question").getByRole("textbox").first().focus();
-  await page.keyboard.press("ArrowRight");
-  await page.keyboard.type("s/?");
   expect(page.url()).toBe(address);
 });
 
@@ -94,6 +94,41 @@ test("on a phone of 360 px nothing scrolls sideways, and diagram and controls ar
   for (const name of ["Back one event", "Play", "Forward one event"])
     await expect(reader.button(name)).toBeInViewport({ ratio: 1 });
   await expect(reader.lab.getByRole("slider")).toBeInViewport({ ratio: 1 });
+});
+
+test("on a laptop the question, what has just happened and the controls are in sight on arrival", async ({ page }) => {
+  await page.setViewportSize({ width: 1280, height: 800 });
+  const reader = await Reader.opens(page, "/?experiment=acks-1-loss", "acks-1-loss");
+  await expect(reader.lab.locator("step-question")).toBeInViewport({ ratio: 1 });
+  await expect(reader.button("Play")).toBeInViewport({ ratio: 1 });
+  const [now, controls] = await Promise.all(
+    [reader.lab.locator("step-diagram line.now"), reader.lab.locator(".drive")].map((part) => part.boundingBox()),
+  );
+  expect(now?.y ?? Infinity).toBeLessThan(controls?.y ?? 0);
+});
+
+test.describe("with a finger", () => {
+  test.use({ viewport: { width: 390, height: 780 }, hasTouch: true, isMobile: true });
+
+  test("everything that can be touched is large enough", async ({ page }) => {
+    const reader = await Reader.opens(page, "/?experiment=acks-0");
+    await reader.runsToTheEnd();
+    await reader.cells("lost").first().click();
+    const small = await reader.lab.evaluate((lab) => {
+      const found: string[] = [];
+      const walk = (root: ParentNode): void => {
+        for (const element of root.querySelectorAll("*")) {
+          if (element.shadowRoot) walk(element.shadowRoot);
+          if (!element.matches("button, select, summary, a, .cell[tabindex]") || element.closest(".unseen")) continue;
+          const { width, height } = element.getBoundingClientRect();
+          if (width > 0 && Math.min(width, height) < 24) found.push(`${element.outerHTML}: ${width} × ${height}`);
+        }
+      };
+      if (lab.shadowRoot) walk(lab.shadowRoot);
+      return found;
+    });
+    expect(small).toEqual([]);
+  });
 });
 
 test("the lab is light or dark as the reader's system is, and as the book's theme is", async ({ page }) => {

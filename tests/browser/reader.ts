@@ -56,8 +56,7 @@ export class Reader {
   /** Where the lab stands, as far as a reader can tell: instant, words, and the program's line. */
   async standing(): Promise<string> {
     const line = this.lab.locator("step-program").first().locator("[aria-current=step]");
-    const [caption, program] = [this.lab.locator(".caption").innerText(), line.allInnerTexts()];
-    return `${await caption} | ${(await program).join()}`;
+    return [await this.us(), await this.caption(), ...(await line.allInnerTexts())].join(" | ");
   }
 
   /** Clicks the scrubber at so many seconds. */

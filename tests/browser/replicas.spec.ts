@@ -30,7 +30,8 @@ test("a broken promise is named, leads to its event, and shows in one column wha
 test("elections and changes of the ISR stand above the scrubber, and each leads to its moment", async ({ page }) => {
   const reader = await Reader.opens(page, LOSS, "acks-1-loss");
   const decisions = reader.lab.getByRole("list", { name: "Elections and changes of the ISR" }).getByRole("button");
-  const election = decisions.filter({ hasText: /→[23]/ }).first();
+  const election = decisions.filter({ hasText: "2, 3" }).first();
+  await expect(election.locator("b")).toHaveText("2");
   const at = Number(/^(\d+\.\d+) s/.exec((await election.getAttribute("title")) ?? "")?.[1]);
   await election.click();
   expect(Math.abs((await reader.us()) / 1e6 - at)).toBeLessThan(0.001);
@@ -46,15 +47,19 @@ test("a broker that stands still is paused, one that was killed is down", async 
   await expect(brokers.first()).toHaveText("down");
 });
 
-test("brokers are told apart in the diagram, however many lanes it has", async ({ page }) => {
-  const reader = await Reader.opens(page, LOSS, "acks-1-loss");
+test("brokers are told apart in the diagram, however little room there is", async ({ page }) => {
+  const reader = await Reader.opens(page, "/?experiment=min-insync", "min-insync");
   const names = (): Promise<(string | undefined)[]> =>
     reader.lab
       .locator("step-diagram text.name")
       .evaluateAll((lanes) => lanes.slice(1, 4).map((lane) => lane.lastChild?.textContent?.trim()));
-  expect(await names()).toEqual(["broker 1", "broker 2", "broker 3"]);
-  await reader.runsToTheEnd();
-  await expect.poll(names).toEqual(["1", "2", "3"]);
+  for (const [width, brokers] of [
+    [1280, ["broker 1", "broker 2", "broker 3"]],
+    [360, ["1", "2", "3"]],
+  ] as const) {
+    await page.setViewportSize({ width, height: 800 });
+    await expect.poll(names).toEqual(brokers);
+  }
 });
 
 test("the keyboard moves among cells and through the offsets", async ({ page }) => {

@@ -12,7 +12,7 @@ test("a chapter opens paused, just before the fall, with the book's figures cove
   expect(await reader.us()).toBeGreaterThan(2_900_000);
   await expect(reader.button("Play")).toBeVisible();
   const book = await reader.lab.locator("step-facts tbody .book").allInnerTexts();
-  expect(new Set(book.map((text) => text.trim()))).toEqual(new Set(["?"]));
+  expect(new Set(book.map((text) => text.trim()))).toEqual(new Set(["?", "–"]));
   await page.waitForTimeout(300);
   expect(await reader.us(), "time stands still").toBeLessThan(3_000_000);
 });

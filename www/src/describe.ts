@@ -9,6 +9,7 @@ import {
   type Frame,
   type Mark,
   type Meta,
+  type View,
   type WhyLink,
 } from "./engine.js";
 import { clock, seconds, signed, span } from "./format.js";
@@ -43,6 +44,14 @@ export function frameLabel(meta: Meta, frame: Named, text: Messages): string {
       return text.request(apiName(meta, frame.apiKey), records);
     }
   }
+}
+
+/** The same for an arrow that is too short for it: `#149`; a reply's says enough without one. */
+export function frameShortLabel(meta: Meta, frame: Named, text: Messages): string {
+  if (frame.kind === FrameKind.Request && frame.firstRecord >= 0)
+    return text.records(String(frame.firstRecord), String(frame.lastRecord));
+  if (frame.kind === FrameKind.Response) return "";
+  return frame.kind === FrameKind.Request ? apiName(meta, frame.apiKey) : FrameKind[frame.kind].toUpperCase();
 }
 
 /** What the reader did: `Produce #149 held for 1.00 s`. */
@@ -127,12 +136,14 @@ export function markLabel(mark: Omit<Mark, "background">, text: Messages, previo
       return say.linkCut;
     case MarkKind.LinkMended:
       return say.linkMended;
+    case MarkKind.LogDirFailed:
+      return say.logDirFailed;
     case MarkKind.Dying:
       return say.dying;
     case MarkKind.Killed:
       return say.killed;
     case MarkKind.Started:
-      return say.started;
+      return mark.us < 0 ? say.startedFirst : say.started;
     case MarkKind.Continued:
       return say.continued;
     case MarkKind.Held:
@@ -154,8 +165,20 @@ export function markSentence(meta: Meta, mark: Mark, text: Messages): string {
   return exception ? `${sentence}. ${exception}` : sentence;
 }
 
+/** What has just happened, in one sentence: the event on which the lab stands. */
+export function caption(meta: Meta, view: View, text: Messages): string {
+  const mark = view.marks.findLast((known) => known.event === view.event);
+  if (mark) return markSentence(meta, mark, text).replace(`${seconds(mark.us)}, `, "");
+  const frame =
+    view.frames.findLast((known) => known.sentUs === view.us) ??
+    view.frames.findLast((known) => known.endUs === view.us);
+  if (frame) return frameSentence(meta, frame, view.us, text);
+  const last = view.marks.at(-1);
+  return last && last.us >= 0 ? text.quietSince(seconds(last.us)) : "";
+}
+
 export function whyText(meta: Meta, link: WhyLink, text: Messages): string {
-  const sentence = text.whyLink[link.mark](laneName(meta, link.lane, text), link.a, link.b);
+  const sentence = text.whyLink[link.mark](laneName(meta, link.lane, text), link.a);
   const exception = link.mark === "failed" ? meta.strings[link.b] : undefined;
   return exception ? `${sentence}: ${exception}` : sentence;
 }

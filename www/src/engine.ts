@@ -24,7 +24,11 @@ export interface LaneMeta {
   /** Node id for a server (1, 2, …); the program's name for a client. */
   name: string;
   kind: "client" | "server";
+  /** From when to when it takes part: with background traffic, and without. Null if never. */
+  spans: [all: Span | null, folded: Span | null];
 }
+
+export type Span = [fromUs: number, toUs: number];
 
 export interface ProgramLine {
   /** The line in the experiment's grammar, without indentation. */
@@ -229,6 +233,7 @@ export enum MarkKind {
   /** a: the lane at the other end, −1 if it is not drawn. */
   LinkCut = 47,
   LinkMended = 48,
+  LogDirFailed = 49,
   /** The network does something to a frame that this lane sent. a: for so many ms. */
   Held = 50,
   CutBefore = 51,
@@ -589,11 +594,11 @@ async function loadCodecs(): Promise<void> {
 }
 
 /** Loads the wasm once per page. Rejects with a sentence for the reader if the bytes are not an experiment of this version. */
-export async function loadLab(experiment: Uint8Array, seed?: bigint): Promise<Lab> {
+export async function loadLab(experiment: Promise<Uint8Array>, seed?: bigint): Promise<Lab> {
   ready ??= init({ module_or_path: wasmUrl });
-  await ready;
-  if (names_codec(experiment)) await (codecs ??= loadCodecs());
-  return new Lab(new WasmLab(experiment, seed));
+  const [bytes] = await Promise.all([experiment, ready]);
+  if (names_codec(bytes)) await (codecs ??= loadCodecs());
+  return new Lab(new WasmLab(bytes, seed));
 }
 
 /**

@@ -19,7 +19,7 @@ export async function figureOf(experiment: string, name: string): Promise<Figure
 }
 
 async function figures(experiment: string): Promise<Figure[]> {
-  const lab = await loadLab(await experimentBytes(experiment));
+  const lab = await loadLab(experimentBytes(experiment));
   lab.seek(lab.meta.endUs);
   const facts = lab.facts();
   const found = lab.meta.facts.map((meta) => ({

@@ -1,12 +1,12 @@
-// Which marks of a lane share a label: owns the rule that no two labels overlap. In: a lane's marks in order. Out: label lines.
+// Which marks of a lane share a label: those whose own would overlap. In: a lane's marks in order. Out: label lines.
 // The rule looks at the marks and the run's scale alone, so a label stays as it is while the diagram scrolls.
 
 import { MarkKind, type Mark } from "../engine.js";
 import { markLabel } from "../describe.js";
 import type { Messages } from "../messages/index.js";
 import type { Scale } from "../scale.js";
+import { LINE_PX } from "./labels.js";
 
-export const LINE_PX = 14;
 const LINES_MAX = 4;
 
 /** These say that something went wrong or stopped. */
@@ -21,20 +21,34 @@ const ALARMS: ReadonlySet<MarkKind> = new Set([
   MarkKind.Refused,
 ]);
 
+/** These change who leads, or what a log holds. */
+const TURNS: ReadonlySet<MarkKind> = new Set([
+  MarkKind.BecameLeader,
+  MarkKind.Truncated,
+  MarkKind.Started,
+  MarkKind.Continued,
+  MarkKind.Serving,
+]);
+
 export interface MarkLabel {
+  key: string;
+  lane: number;
   y: number;
   lines: string[];
   marks: Mark[];
   alarm: boolean;
+  turn: boolean;
 }
 
 export function markLabels(marks: Mark[], scale: Scale, text: Messages): MarkLabel[] {
-  const labels: MarkLabel[] = [];
-  for (const group of groups(marks, scale)) {
-    const lines = linesOf(group.marks, text);
-    labels.push({ y: group.y, lines, marks: group.marks, alarm: group.marks.some((mark) => ALARMS.has(mark.kind)) });
-  }
-  return labels;
+  return groups(marks, scale).map((group) => ({
+    ...group,
+    key: `mark ${group.marks[0]?.event} ${group.marks[0]?.lane}`,
+    lane: group.marks[0]?.lane ?? 0,
+    lines: linesOf(group.marks, text),
+    alarm: group.marks.some(({ kind }) => ALARMS.has(kind)),
+    turn: group.marks.some(({ kind }) => TURNS.has(kind)),
+  }));
 }
 
 /** A mark joins the label above it if its own would overlap that one's lines. */

@@ -54,6 +54,7 @@ export class StepBranches extends LitElement {
         border-top: 1px solid var(--_line);
       }
       tbody th {
+        min-width: 8em;
         color: var(--_soft);
       }
       button {

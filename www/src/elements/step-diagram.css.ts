@@ -8,12 +8,11 @@ export const diagramStyles = [
   shared,
   css`
     :host {
-      height: 100%;
+      height: var(--step-diagram-height, 460px);
     }
     .box {
       position: relative;
       height: 100%;
-      min-height: var(--step-diagram-height, 460px);
       overflow: clip;
       border-radius: 6px;
     }
@@ -23,21 +22,24 @@ export const diagramStyles = [
       user-select: none;
     }
     text {
-      font: 11.5px var(--_sans);
+      font: 12px var(--_sans);
       fill: var(--_ink);
       paint-order: stroke;
       stroke: var(--_bg);
-      stroke-width: 3.5px;
+      stroke-width: 5px;
       stroke-linejoin: round;
-    }
-    .small text {
-      font-size: 10.5px;
     }
     .head {
       fill: var(--_bg);
     }
     text.name {
       font: 600 13px var(--_sans);
+    }
+    .small text {
+      font-size: 11px;
+    }
+    .small text.name {
+      font-size: 12px;
     }
     text.tick {
       font: 10.5px var(--_mono);
@@ -88,10 +90,6 @@ export const diagramStyles = [
       stroke: var(--_accent);
       stroke-width: 1.5;
     }
-    text.now {
-      font: 600 11px var(--_mono);
-      fill: var(--_accent);
-    }
     .frame {
       cursor: pointer;
       --kind: var(--_meta);
@@ -129,8 +127,11 @@ export const diagramStyles = [
       stroke: var(--_lost);
       stroke-width: 2.5;
     }
-    .label {
+    text.label {
       font: 11px var(--_mono);
+    }
+    .small text.label {
+      font-size: 10px;
     }
     .lost .label {
       fill: var(--_lost);

@@ -5,31 +5,31 @@ import { LitElement, html, nothing, svg, type PropertyValues, type SVGTemplateRe
 import { customElement, property, state } from "lit/decorators.js";
 import { repeat } from "lit/directives/repeat.js";
 
+import { columnsOf, type Column } from "../columns.js";
 import { command } from "../commands.js";
-import { frameLabel, frameSentence, laneName, markSentence } from "../describe.js";
+import { frameLabel, frameSentence, frameShortLabel, laneName, markSentence } from "../describe.js";
 import { FrameKind, Outcome, type Frame, type Meta, type Outage, type View } from "../engine.js";
-import { clock, seconds, span } from "../format.js";
+import { seconds, span } from "../format.js";
 import type { Messages } from "../messages/index.js";
 import { QUIET_US, type Quiet, type Scale } from "../scale.js";
-import { LINE_PX, markLabels, type MarkLabel } from "./mark-labels.js";
+import { Labels, LINE_PX, widthOf, wrapped, type Box, type Spot, type Wanted } from "./labels.js";
+import { markLabels, type MarkLabel } from "./mark-labels.js";
 import { diagramStyles } from "./step-diagram.css.js";
 
 /** The lane names' height. */
 const HEAD_PX = 30;
 /** Where "now" stands once the diagram scrolls, as a share of its height. */
-const NOW_SHARE = 0.72;
+const NOW_SHARE = 0.84;
 /** Instants above the upper edge that still reach into the window: labels and long arrows. */
 const MARGIN_PX = 160;
 /** A lost frame is drawn as far as it would have flown in this time; then it waits, unread, for its loss. */
 const LOST_FLIGHT_US = 500;
-/** A shorter arrow goes without a label. */
-const LABEL_FROM_PX = 44;
-/** A letter on an arrow, roughly. */
-const LETTER_PX = 6.6;
-/** And one of a lane's name. */
-const NAME_LETTER_PX = 8;
-/** Between a lane and a label of its own or of its neighbour. */
-const LABEL_GAP_PX = 6;
+/** A label may be so much wider than its arrow. */
+const LABEL_OVER_PX = 20;
+/** Between a lane and a label of its own. */
+const LABEL_GAP_PX = 9;
+/** Between the names of two lanes. */
+const NAME_GAP_PX = 4;
 /** A quiet stretch is drawn so far below the beat that begins it: a label of two lines has room. */
 const QUIET_AFTER_PX = 27;
 /** Below this width the axis of instants gives way. */
@@ -37,9 +37,11 @@ const AXIS_FROM_PX = 560;
 /** And below this one the letters are smaller. */
 const SMALL_BELOW_PX = 420;
 const AXIS_PX = 64;
-/** Room for the labels beside the outermost lanes, however narrow the diagram. */
-const LABELS_PX = 114;
-const LABELS_CROWDED_PX = 84;
+const QUIET_PX = 22;
+/** What can be said of a lane's turn, and of frames, by how much it matters when there is no room for everything. */
+const WEIGHT = { name: 6, alarm: 5, turn: 4, lost: 3, mark: 2, data: 2, frame: 1 };
+/** Where on its arrow a label may stand, the best place first. */
+const SHARES = [0.42, 0.3, 0.6];
 
 @customElement("step-diagram")
 export class StepDiagram extends LitElement {
@@ -49,16 +51,17 @@ export class StepDiagram extends LitElement {
   @property({ attribute: false }) text!: Messages;
   @property({ attribute: false }) selected = -1;
   @property({ type: Boolean }) playing = false;
+  @property({ type: Boolean }) fold = true;
   @state() private width = 600;
   @state() private height = 440;
-  /** When each lane was first seen to take part. */
-  readonly #since = new Map<number, number>();
+  #columns: Column[] = [];
   #xs = new Map<number, number>();
-  readonly #labelled = new Set<number>();
+  #spots = new Labels();
   readonly #observer = new ResizeObserver(([entry]) => {
     if (!entry) return;
     this.width = Math.round(entry.contentRect.width);
     this.height = Math.round(entry.contentRect.height);
+    this.#spots = new Labels();
   });
 
   static override styles = diagramStyles;
@@ -74,7 +77,8 @@ export class StepDiagram extends LitElement {
   }
 
   protected override willUpdate(changed: PropertyValues<this>): void {
-    if (changed.has("meta")) this.#since.clear();
+    if (changed.has("meta") || changed.has("fold")) this.#columns = columnsOf(this.meta.lanes, this.fold);
+    if (changed.has("meta") || changed.has("fold") || changed.has("text")) this.#spots = new Labels();
   }
 
   protected override firstUpdated(): void {
@@ -116,65 +120,60 @@ export class StepDiagram extends LitElement {
   #picture(): SVGTemplateResult | TemplateResult {
     this.#lay();
     const { scale, view, height, width } = this;
-    const lanes = [...this.#xs.keys()];
     const nowY = scale.toY(view.us);
     const top = Math.max(0, nowY - (height - HEAD_PX) * NOW_SHARE);
     const fromUs = scale.toUs(top - MARGIN_PX);
     const frames = view.frames.filter((frame) => frame.endUs >= fromUs);
-    this.#placeLabels(frames);
     const shift = HEAD_PX + 12 - top;
     const bottom = top + height;
-    return html`<svg class=${width < SMALL_BELOW_PX ? "small" : ""} width=${width} height=${height} aria-hidden="true">
+    const marks = this.#marks();
+    const spots = this.#place(frames, marks, fromUs, top);
+    return html`<svg class=${this.#isSmall ? "small" : ""} width=${width} height=${height} aria-hidden="true">
       <g transform="translate(0 ${shift.toFixed(1)})">
-        ${this.#axis(fromUs)} ${lanes.map((lane) => this.#lane(lane, top, nowY, bottom))}
+        ${this.#axis(fromUs)} ${this.#columns.map((column) => this.#column(column, top, nowY, bottom))}
         ${this.meta.outages.map((outage) => this.#outage(outage, top, nowY))}
         ${scale.quietBetween(fromUs, view.us).map((quiet) => this.#quiet(quiet))}
-        <line class="now" x1="0" x2=${width} y1=${nowY} y2=${nowY} />
-        <text class="now" x=${width - 6} y=${nowY + 15} text-anchor="end">${clock(view.us)}</text>
+        <line
+          class="now"
+          x1=${Math.min(...this.#xs.values())}
+          x2=${Math.max(...this.#xs.values())}
+          y1=${nowY}
+          y2=${nowY}
+        />
         ${repeat(
           frames,
           (frame) => frame.id,
-          (frame) => this.#frame(frame, nowY),
+          (frame) => this.#frame(frame, nowY, spots.get(frameKey(frame))),
         )}
-        ${this.#labels()}
+        ${marks.map((mark) => this.#mark(mark, spots.get(mark.key)))}
+        ${[...this.#xs.keys()].map((lane) => written(spots.get(`name ${lane}`), "name"))}
       </g>
       <rect class="head" width=${width} height=${HEAD_PX} />
-      ${lanes.map(
-        (lane) =>
-          svg`<text class="name" x=${this.#laneX(lane)} y="20" text-anchor="middle">
-            <title>${laneName(this.meta, lane, this.text)}</title>
-            ${this.#name(lane)}</text>`,
-      )}
+      ${this.#headings(top)}
     </svg>`;
   }
 
-  /** Lanes from left to right: the first client, the servers, the other clients as soon as they take part. */
-  #lanes(): number[] {
-    const { meta, view } = this;
-    for (const { lane, us } of view.marks) this.#takesPart(lane, us);
-    for (const { from, to, sentUs } of view.frames) {
-      this.#takesPart(from, sentUs);
-      this.#takesPart(to, sentUs);
-    }
-    const all = meta.lanes.map((_, lane) => lane);
-    const clients = all.filter((lane) => meta.lanes[lane]?.kind === "client");
-    const joined = clients.slice(1).filter((lane) => (this.#since.get(lane) ?? Infinity) <= view.us);
-    return [...clients.slice(0, 1), ...all.filter((lane) => meta.lanes[lane]?.kind === "server"), ...joined];
+  get #axisPx(): number {
+    return this.width < AXIS_FROM_PX ? 0 : AXIS_PX;
   }
 
-  #takesPart(lane: number, us: number): void {
-    this.#since.set(lane, Math.min(us, this.#since.get(lane) ?? Infinity));
+  get #isSmall(): boolean {
+    return this.width < SMALL_BELOW_PX;
   }
 
-  /** Where the lanes stand, from left to right. */
+  /** Where the columns stand, from left to right: labels of the first have the margin to themselves. */
   #lay(): void {
-    const axis = this.width >= AXIS_FROM_PX ? AXIS_PX : 0;
+    const axis = this.#axisPx;
     const wide = this.width - axis;
-    const lanes = this.#lanes();
-    const room = lanes.length > 2 ? LABELS_CROWDED_PX : LABELS_PX;
-    const margin = Math.min(Math.max(room, wide * (lanes.length > 2 ? 0.23 : 0.27)), 190);
-    const step = lanes.length < 2 ? 0 : (wide - 2 * margin) / (lanes.length - 1);
-    this.#xs = new Map(lanes.map((lane, index) => [lane, axis + margin + step * index]));
+    const between = (least: number, share: number, most: number): number =>
+      Math.min(Math.max(least, wide * share), most);
+    const crowded = this.#columns.length > 2;
+    const left = axis + (crowded ? between(this.#isSmall ? 92 : 108, 0.21, 190) : between(112, 0.27, 190));
+    const right = crowded ? between(58, 0.17, 170) : between(112, 0.27, 190);
+    const step = (this.width - left - right) / Math.max(1, this.#columns.length - 1);
+    this.#xs = new Map(
+      this.#columns.flatMap((column, index) => column.map((lane): [number, number] => [lane, left + step * index])),
+    );
   }
 
   #laneX(lane: number): number {
@@ -182,16 +181,61 @@ export class StepDiagram extends LitElement {
   }
 
   #axis(fromUs: number): SVGTemplateResult[] {
-    if (this.width < AXIS_FROM_PX) return [];
+    if (this.#axisPx === 0) return [];
     return this.scale
       .ticksBetween(fromUs, this.view.us)
       .map((tick) => svg`<text class="tick" x="4" y=${tick.y + 4}>${seconds(tick.us)}</text>`);
   }
 
-  #lane(lane: number, top: number, nowY: number, bottom: number): SVGTemplateResult {
-    const x = this.#laneX(lane);
-    return svg`<line class="lane" x1=${x} x2=${x} y1=${Math.max(0, top - 20)} y2=${nowY} />
-      <line class="lane ahead" x1=${x} x2=${x} y1=${nowY} y2=${bottom} />`;
+  #column(column: Column, top: number, nowY: number, bottom: number): SVGTemplateResult {
+    const x = this.#laneX(column[0] ?? 0);
+    const turns = column.map((lane) => {
+      const [fromY, toY] = this.#turn(lane);
+      const [from, to] = [Math.max(fromY, top - 20), Math.min(toY, nowY)];
+      return from < to ? svg`<line class="lane" x1=${x} x2=${x} y1=${from} y2=${to} />` : nothing;
+    });
+    return svg`${turns}<line class="lane ahead" x1=${x} x2=${x} y1=${nowY} y2=${bottom} />`;
+  }
+
+  /** From where to where a lane is drawn: a server always, clients that share a column while it is theirs. */
+  #turn(lane: number): [fromY: number, toY: number] {
+    const column = this.#columns.find((lanes) => lanes.includes(lane)) ?? [];
+    const span = this.meta.lanes[lane]?.spans[this.fold ? 1 : 0];
+    if (column.length < 2 || !span) return [0, Infinity];
+    return [
+      lane === column[0] ? 0 : this.scale.toY(span[0]),
+      lane === column.at(-1) ? Infinity : this.scale.toY(span[1]),
+    ];
+  }
+
+  /** Above a column stands whose turn it is at the upper edge; who follows is named where it begins. */
+  #headings(top: number): SVGTemplateResult[] {
+    const [font, width] = [this.#nameFont, this.width];
+    const lanes = this.#columns.map((column) => this.#headed(column, top));
+    const xs = lanes.map((lane) => this.#laneX(lane));
+    const step = (xs[1] ?? width) - (xs[0] ?? 0);
+    const names = lanes.map((lane) => laneName(this.meta, lane, this.text));
+    const isServer = lanes.map((lane) => this.meta.lanes[lane]?.kind === "server");
+    // Brokers whose names have no room are called by their ids: cut off, all would be called alike.
+    const crowded = names.some((name, index) => isServer[index] && widthOf(name, font) > step - NAME_GAP_PX);
+    const calls = names.map((name, index) =>
+      crowded && isServer[index] ? (this.meta.lanes[lanes[index] ?? 0]?.name ?? "") : name,
+    );
+    let left = 2;
+    return xs.map((x, index) => {
+      const next = isServer[index + 1] ? widthOf(calls[index + 1] ?? "", font) / 2 : step / 2;
+      const right = index + 1 < xs.length ? x + step - next - NAME_GAP_PX : width - 2;
+      const call = cut(calls[index] ?? "", font, right - left);
+      const half = widthOf(call, font) / 2;
+      const middle = Math.min(Math.max(x, left + half), right - half);
+      left = middle + half + NAME_GAP_PX;
+      return svg`<text class="name" x=${middle} y="20" text-anchor="middle"><title>${names[index]}</title>${call}</text>`;
+    });
+  }
+
+  #headed(column: Column, top: number): number {
+    const begun = column.filter((lane) => this.#turn(lane)[0] <= this.scale.toY(this.view.us));
+    return begun.find((lane) => this.#turn(lane)[1] >= top) ?? begun.at(-1) ?? column[0] ?? 0;
   }
 
   #outage(outage: Outage, top: number, nowY: number): SVGTemplateResult | typeof nothing {
@@ -211,13 +255,13 @@ export class StepDiagram extends LitElement {
     const lasted = Math.min(quiet.toUs, this.view.us) - quiet.fromUs;
     const fade = Math.min(1, (lasted - QUIET_US) / QUIET_US);
     return svg`<g class="quiet" opacity=${fade.toFixed(2)}>
-      <rect x="0" width=${this.width} y=${y} height="22" />
-      <path d=${ripple(this.width, y)} /><path d=${ripple(this.width, y + 22)} />
+      <rect x="0" width=${this.width} y=${y} height=${QUIET_PX} />
+      <path d=${ripple(this.width, y)} /><path d=${ripple(this.width, y + QUIET_PX)} />
       <text x=${this.width / 2} y=${y + 15} text-anchor="middle">${this.text.quiet(span(lasted))}</text>
     </g>`;
   }
 
-  #frame(frame: Frame, nowY: number): SVGTemplateResult {
+  #frame(frame: Frame, nowY: number, spot: Spot | undefined): SVGTemplateResult {
     const arrow = this.#arrow(frame);
     const { x1, y1, x2, y2 } = arrow;
     const flown = y2 <= y1 ? 1 : Math.min(1, (nowY - y1) / (y2 - y1));
@@ -231,32 +275,11 @@ export class StepDiagram extends LitElement {
       <line class="hit" x1=${x1} y1=${y1} x2=${hx} y2=${hy} />
       <line class="shaft" x1=${x1} y1=${y1} x2=${hx} y2=${hy} />
       ${lost ? cross(hx, hy) : over ? arrowHead(x1, y1, x2, y2) : svg`<circle cx=${hx} cy=${hy} r="3.5" />`}
-      ${this.#frameLabel(frame, arrow, flown)}
+      ${
+        // It comes into sight as the arrow's head passes it.
+        spot ? written(spot, "label", Math.min(1, flown / (Math.abs(spot.x - x1) / Math.abs(x2 - x1)))) : nothing
+      }
     </g>`;
-  }
-
-  /** The label comes into sight as the arrow's head passes it. */
-  #frameLabel(frame: Frame, arrow: Arrow, flown: number): SVGTemplateResult | typeof nothing {
-    if (!this.#labelled.has(frame.id)) return nothing;
-    const { x, y, share } = labelPlace(arrow, frame);
-    const opacity = Math.min(1, Math.max(0, flown / share)).toFixed(2);
-    return svg`<text class="label" opacity=${opacity} x=${x} y=${y} text-anchor="middle">${frameLabel(this.meta, frame, this.text)}</text>`;
-  }
-
-  /** Which frames have room for their label: an earlier one keeps its place. */
-  #placeLabels(frames: Frame[]): void {
-    const placed: { x: number; y: number; half: number }[] = [];
-    this.#labelled.clear();
-    for (const frame of frames) {
-      const arrow = this.#arrow(frame);
-      if (Math.abs(arrow.x2 - arrow.x1) < LABEL_FROM_PX) continue;
-      const { x, y } = labelPlace(arrow, frame);
-      const half = (frameLabel(this.meta, frame, this.text).length * LETTER_PX) / 2;
-      if (placed.some((other) => Math.abs(other.y - y) < LINE_PX - 2 && Math.abs(other.x - x) < other.half + half))
-        continue;
-      placed.push({ x, y, half });
-      this.#labelled.add(frame.id);
-    }
   }
 
   #arrow(frame: Frame): Arrow {
@@ -266,42 +289,119 @@ export class StepDiagram extends LitElement {
     return { x1, y1: this.scale.toY(frame.sentUs), x2: lost ? (x1 + to) / 2 : to, y2: this.scale.toY(flownUs) };
   }
 
-  #labels(): SVGTemplateResult[] {
+  #marks(): MarkLabel[] {
     return [...this.#xs.keys()].flatMap((lane) =>
       markLabels(
         this.view.marks.filter((mark) => mark.lane === lane),
         this.scale,
         this.text,
-      ).map((label) => this.#label(lane, label)),
+      ),
     );
   }
 
-  #label(lane: number, label: MarkLabel): SVGTemplateResult {
-    const left = lane === 0;
-    const x = this.#laneX(lane);
+  #mark(label: MarkLabel, spot: Spot | undefined): SVGTemplateResult {
     const titles = label.marks.map((mark) => markSentence(this.meta, mark, this.text));
     return svg`<g class="mark ${label.alarm ? "alarm" : ""}">
       <title>${titles.join("\n")}</title>
-      <circle cx=${x} cy=${label.y} r="3" />
-      ${label.lines.map(
-        (line, index) =>
-          svg`<text x=${left ? x - 9 : x + 9} y=${label.y + 4 + index * LINE_PX} text-anchor=${left ? "end" : "start"}>${left ? line : this.#fitted(line, LETTER_PX)}</text>`,
-      )}
+      <circle cx=${this.#laneX(label.lane)} cy=${label.y} r="3" />
+      ${written(spot)}
     </g>`;
   }
 
-  /** A broker whose name has no room is called by its id: cut off, all would be called alike. */
-  #name(lane: number): string {
-    const name = this.#fitted(laneName(this.meta, lane, this.text), NAME_LETTER_PX);
-    const { kind, name: id = "" } = this.meta.lanes[lane] ?? {};
-    return kind === "server" && name.endsWith("…") ? id : name;
+  /** Finds a spot for everything that wants to be written. */
+  #place(frames: Frame[], marks: MarkLabel[], fromUs: number, top: number): Map<string, Spot> {
+    const { scale, width } = this;
+    const style = getComputedStyle(this);
+    const [sans, mono] = ["--_sans", "--_mono"].map((family) => style.getPropertyValue(family));
+    const px = this.#isSmall ? 11 : 12;
+    const breaks = scale.quietBetween(fromUs, Infinity).filter(({ toUs }) => toUs < Infinity);
+    const quiet = breaks.map(({ y }): Box => ({
+      left: 0,
+      right: width,
+      top: y + QUIET_AFTER_PX,
+      bottom: y + QUIET_AFTER_PX + QUIET_PX,
+    }));
+    const wanted = [
+      ...this.#columns.flatMap((column) => this.#namesWithin(column, top)),
+      ...marks.map((mark) => this.#markWanted(mark, `${px}px ${sans}`)),
+      ...frames.map((frame) => this.#frameWanted(frame, `${px - 1}px ${mono}`)),
+    ];
+    const dots = marks.map(({ key, lane, y }) => ({
+      key,
+      x1: this.#laneX(lane) - 3,
+      x2: this.#laneX(lane) + 3,
+      y1: y,
+      y2: y,
+    }));
+    const shafts = [...dots, ...frames.map((frame) => ({ key: frameKey(frame), ...this.#arrow(frame) }))];
+    return this.#spots.place(wanted, quiet, shafts, width);
   }
 
-  /** A text that stays clear of the next lane where many stand side by side; its title says all of it. */
-  #fitted(text: string, letterPx: number): string {
-    const [first = 0, second = this.width, ...more] = this.#xs.values();
-    const letters = Math.floor((second - first - 2 * LABEL_GAP_PX) / letterPx);
-    return more.length < 2 || text.length <= letters ? text : `${text.slice(0, Math.max(1, letters - 1))}…`;
+  /** Those whose turn in a column begins within the picture. */
+  #namesWithin(column: Column, top: number): Wanted[] {
+    const headed = this.#headed(column, top);
+    const begun = column.filter((lane) => lane !== headed && column.indexOf(lane) > column.indexOf(headed));
+    return begun
+      .filter((lane) => this.#turn(lane)[0] <= this.scale.toY(this.view.us))
+      .map((lane) => {
+        const [x, y, lines] = [this.#laneX(lane), this.#turn(lane)[0], [laneName(this.meta, lane, this.text)]];
+        return {
+          key: `name ${lane}`,
+          font: this.#nameFont,
+          weight: WEIGHT.name,
+          spots: [
+            { x, y: y - 12, anchor: "middle", lines },
+            { x: x + LABEL_GAP_PX, y, anchor: "start", lines },
+          ],
+        };
+      });
+  }
+
+  /** On the outer side if it is the first column's, else on the right; from its mark down, or up to it. */
+  #markWanted(mark: MarkLabel, font: string): Wanted {
+    const x = this.#laneX(mark.lane);
+    const sides = this.#columns[0]?.includes(mark.lane) ? (["end", "start"] as const) : (["start", "end"] as const);
+    const at = sides.map((anchor) => {
+      const room = (anchor === "end" ? x - this.#axisPx : this.width - x) - LABEL_GAP_PX - 2;
+      const texts = mark.lines.map((line) => wrapped(line, font, room));
+      return {
+        x: anchor === "end" ? x - LABEL_GAP_PX : x + LABEL_GAP_PX,
+        y: mark.y,
+        anchor,
+        lines: texts.flat(),
+        texts,
+      };
+    });
+    return {
+      key: mark.key,
+      font,
+      weight: mark.alarm ? WEIGHT.alarm : mark.turn ? WEIGHT.turn : WEIGHT.mark,
+      spots: at.flatMap((spot) => [spot, { ...spot, y: mark.y - LINE_PX * (spot.lines.length - 1) }]),
+      shorter: at.map(({ texts: [lines = []], ...spot }) => ({ ...spot, lines })),
+    };
+  }
+
+  #frameWanted(frame: Frame, font: string): Wanted {
+    const { x1, y1, x2, y2 } = this.#arrow(frame);
+    const texts = [frameLabel(this.meta, frame, this.text), frameShortLabel(this.meta, frame, this.text)];
+    const text = texts.find((label) => label !== "" && widthOf(label, font) <= Math.abs(x2 - x1) + LABEL_OVER_PX);
+    const at = (share: number): Spot => ({
+      x: x1 + (x2 - x1) * share,
+      y: y1 + (y2 - y1) * share - 10,
+      anchor: "middle",
+      lines: [text ?? ""],
+    });
+    const isData = frame.firstRecord >= 0 && frame.kind === FrameKind.Request;
+    return {
+      key: frameKey(frame),
+      font,
+      weight: frame.outcome === Outcome.Lost ? WEIGHT.lost : isData ? WEIGHT.data : WEIGHT.frame,
+      spots: text === undefined ? [] : SHARES.map(at),
+    };
+  }
+
+  get #nameFont(): string {
+    return `600 ${this.#isSmall ? 12 : 13}px ${getComputedStyle(this).getPropertyValue("--_sans")}`;
   }
 
   #keys(event: KeyboardEvent): void {
@@ -324,9 +424,25 @@ interface Arrow {
   y2: number;
 }
 
-function labelPlace({ x1, y1, x2, y2 }: Arrow, frame: Frame): { x: number; y: number; share: number } {
-  const share = frame.outcome === Outcome.Lost ? 0.55 : 0.42;
-  return { x: x1 + (x2 - x1) * share, y: y1 + (y2 - y1) * share - 7, share };
+function frameKey({ id }: Frame): string {
+  return `frame ${id}`;
+}
+
+/** The lines of a label. */
+function written(spot: Spot | undefined, style = "", opacity = 1): SVGTemplateResult | typeof nothing {
+  if (!spot) return nothing;
+  const { x, y, anchor, lines } = spot;
+  return svg`${lines.map(
+    (line, index) =>
+      svg`<text class=${style} opacity=${opacity.toFixed(2)} x=${x} y=${y + 4 + index * LINE_PX} text-anchor=${anchor}>${line}</text>`,
+  )}`;
+}
+
+/** As much of a text as has room, with a sign that there is more. */
+function cut(text: string, font: string, room: number): string {
+  if (widthOf(text, font) <= room) return text;
+  const letters = [...text].findIndex((_, end) => widthOf(`${text.slice(0, end + 1)}…`, font) > room);
+  return `${text.slice(0, Math.max(1, letters))}…`;
 }
 
 const PRODUCE = 0;

@@ -16,6 +16,9 @@ const IN_STATES: Partial<Record<string, readonly RecordState[]>> = {
   failed_but_landed: [RecordState.FailedButInLog],
 };
 
+/** So many letters have no room beside their label. */
+const LONG_FROM = 12;
+
 @customElement("step-facts")
 export class StepFacts extends LitElement {
   @property({ attribute: false }) metas!: FactMeta[];
@@ -73,47 +76,70 @@ export class StepFacts extends LitElement {
         color: var(--_lost);
         margin-inline-start: 4px;
       }
-      .text td.value {
+      .text .value {
         font: 12px var(--_mono);
+      }
+      /* An exception with its message stands below what it answers. */
+      td.long {
+        padding-inline-start: 0;
+        text-align: start;
         white-space: normal;
         overflow-wrap: anywhere;
+        color: var(--_soft);
+      }
+      .long .value {
+        color: var(--_ink);
       }
     `,
   ];
 
   override render(): TemplateResult {
     const { text } = this;
+    const told = this.metas.some(({ book }) => book !== null);
     return html`<table>
       <thead>
         <tr>
           <th scope="col"><span class="unseen">${text.fact}</span></th>
           <th scope="col">${this.ended ? text.here : text.soFar}</th>
-          <th scope="col">${text.book}</th>
+          ${told ? html`<th scope="col">${text.book}</th>` : nothing}
         </tr>
       </thead>
       <tbody>
-        ${this.metas.map((meta, index) => (isLaw(meta) ? nothing : this.#row(meta, this.facts[index])))}
+        ${this.metas.map((meta, index) => (isLaw(meta) ? nothing : this.#row(meta, this.facts[index], told)))}
       </tbody>
     </table>`;
   }
 
   /** Until the experiment's reader has read the log, what it will find is counted from the records' fates so far. */
-  #fromRecords(name: string): FactValue {
-    const states = IN_STATES[name];
+  #fromRecords({ name, unit }: FactMeta): FactValue {
+    const states = unit === "count" ? IN_STATES[name] : undefined;
     return states ? this.records.filter((record) => states.includes(record.state)).length : null;
   }
 
-  #row(meta: FactMeta, fact: Fact | undefined): TemplateResult {
+  /** `told`: whether the book has a figure for any of them. */
+  #row(meta: FactMeta, fact: Fact | undefined, told: boolean): TemplateResult {
     const { text, language } = this;
-    const value = fact?.value ?? this.#fromRecords(meta.name);
+    const value = fact?.value ?? this.#fromRecords(meta);
     const alarm = meta.name === "lost" && typeof value === "number" && value > 0;
+    const shown = factText(value, meta, text);
+    if (shown.length > LONG_FROM)
+      return html`<tr class="text" title=${factTitle(meta, text, language)}>
+        <td class="long" colspan=${told ? 3 : 2}>
+          ${meta.label[language]}
+          <div class="value">${shown}${verdict(fact, this.ended, text)}</div>
+        </td>
+      </tr>`;
     return html`<tr class=${classMap({ alarm, text: meta.unit === "text" })} title=${factTitle(meta, text, language)}>
       <th scope="row">${meta.label[language]}</th>
-      <td class="value">${factText(value, meta, text)}${verdict(fact, this.ended, text)}</td>
-      <td class="book">
-        ${this.covered ? html`<span title=${text.bookHidden} aria-label=${text.bookHidden} role="img">?</span>` : factText(meta.book, meta, text)}
-      </td>
+      <td class="value">${shown}${verdict(fact, this.ended, text)}</td>
+      ${told ? html`<td class="book">${this.#book(meta)}</td>` : nothing}
     </tr>`;
+  }
+
+  #book(meta: FactMeta): TemplateResult | string {
+    const { bookHidden } = this.text;
+    if (!this.covered || meta.book === null) return factText(meta.book, meta, this.text);
+    return html`<span title=${bookHidden} aria-label=${bookHidden} role="img">?</span>`;
   }
 }
 
@@ -145,5 +171,7 @@ export function factText(value: FactValue, meta: FactMeta, text: Messages): stri
   if (value === null) return text.nothingYet;
   if (typeof value === "boolean") return value ? text.yes : text.no;
   if (meta.unit === "ms" && typeof value === "number") return grouped(value);
-  return typeof value === "number" ? signed(value) : value;
+  if (typeof value === "number") return signed(value);
+  // A list comes in brackets; Kafka's tools write replicas without.
+  return /^\[.*\]$/.test(value) ? value.slice(1, -1) || text.none : value;
 }

@@ -21,14 +21,15 @@ export class StepIndex extends LitElement {
       }
       ul {
         list-style: none;
-        display: flex;
-        flex-wrap: wrap;
+        display: grid;
+        grid-template-columns: repeat(auto-fill, minmax(min(100%, 280px), 1fr));
         gap: 8px;
         margin: 0;
         padding: 0;
       }
       a {
         display: block;
+        height: 100%;
         padding: 6px 12px;
         border: 1px solid var(--_line);
         border-radius: 8px;

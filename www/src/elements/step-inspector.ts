@@ -46,12 +46,18 @@ export class StepInspector extends LitElement {
         font: 12px/1.65 var(--_mono);
       }
       .field {
+        position: relative;
         display: flex;
         gap: 1ch;
         padding: 0 6px;
         padding-inline-start: calc(6px + var(--depth) * 1.5ch);
         border-radius: 3px;
         cursor: default;
+      }
+      @media (pointer: coarse) {
+        .field {
+          padding-block: 3px;
+        }
       }
       .name {
         color: var(--_soft);
@@ -61,8 +67,12 @@ export class StepInspector extends LitElement {
         overflow-wrap: anywhere;
         min-width: 0;
       }
+      /* Over the end of a long value, which needs the line for itself. */
       .range {
-        margin-inline-start: auto;
+        position: absolute;
+        inset-inline-end: 0;
+        padding-inline: 6px;
+        background: var(--_mark);
         color: var(--_soft);
         font-size: 11px;
         white-space: nowrap;

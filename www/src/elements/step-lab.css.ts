@@ -1,5 +1,5 @@
-// How the parts of a lab lie: three columns where there is room, two, or one. On a phone the diagram and the controls are on
-// screen together, because the controls stick to the lower edge for as long as the lab is in sight.
+// How the parts of a lab lie: three columns where there is room, two, or one. What is watched and the controls are on screen
+// together, because the controls stick to the lower edge for as long as the lab is in sight.
 
 import { css } from "lit";
 
@@ -14,20 +14,17 @@ export const labStyles = [
       margin-block: 1.5em;
     }
     .lab {
-      display: grid;
-      grid-template:
-        "header header header"
-        "question question question"
-        "branches branches branches"
-        "left stage right"
-        "replicas replicas replicas"
-        "drive drive drive"
-        "below below below"
-        "footer footer footer" / minmax(230px, 0.8fr) minmax(0, 1.7fr) minmax(230px, 0.85fr);
-      grid-template-rows: auto;
+      /* Whatever has the focus stays clear of the controls at the lower edge. */
+      --_covered: 200px;
+      display: flex;
+      flex-direction: column;
       background: var(--_bg);
       border: 1px solid var(--_line);
       border-radius: 10px;
+    }
+    .main {
+      display: grid;
+      grid-template-columns: minmax(230px, 0.8fr) minmax(0, 1.7fr) minmax(230px, 0.85fr);
     }
     .note {
       display: block;
@@ -37,35 +34,37 @@ export const labStyles = [
       min-height: 420px;
       color: var(--_soft);
     }
-    .lab > * {
+    .lab > *,
+    .intro > *,
+    .main > * {
       padding: 12px 16px;
       min-width: 0;
     }
-    header {
-      grid-area: header;
+    .lab > .intro,
+    .lab > .main {
+      padding: 0;
+    }
+    .lab > .intro {
       border-bottom: 1px solid var(--_line);
     }
     h2 {
       margin: 0;
       font: 600 16.5px/1.4 var(--_sans);
     }
-    header p {
-      margin: 2px 0 0;
+    .summary {
+      margin: 0;
       color: var(--_soft);
       max-width: 96ch;
       text-wrap: pretty;
     }
-    .lab:lang(zh) header p {
+    .lab:lang(zh) .summary {
       max-width: 52em;
     }
     .question {
-      grid-area: question;
       background: var(--_panel);
-      border-bottom: 1px solid var(--_line);
     }
     .stale,
     .branches {
-      grid-area: branches;
       border-bottom: 1px solid var(--_line);
     }
     .stale {
@@ -73,13 +72,11 @@ export const labStyles = [
       background: var(--_mark);
     }
     .left {
-      grid-area: left;
       display: grid;
       gap: 14px;
       align-content: start;
     }
     .right {
-      grid-area: right;
       display: grid;
       gap: 14px;
       align-content: start;
@@ -89,28 +86,45 @@ export const labStyles = [
       gap: 14px;
     }
     .stage {
-      grid-area: stage;
       border-inline: 1px solid var(--_line);
       padding: 0;
-      --step-diagram-height: 520px;
+      /* What has just happened is to be seen above the controls when a reader arrives. */
+      --step-diagram-height: clamp(400px, calc(100svh - 440px), 640px);
+    }
+    /* It stays beside what is read in the other columns. */
+    .stage step-diagram {
+      position: sticky;
+      top: 0;
     }
     .logs {
       --step-cells-height: 276px;
     }
-    .replicas {
-      grid-area: replicas;
+    .main > .replicas {
+      grid-column: 1 / -1;
       border-top: 1px solid var(--_line);
       display: grid;
       gap: 16px;
     }
     .drive {
-      grid-area: drive;
+      --_covered: 0px;
+      position: sticky;
+      bottom: 0;
+      z-index: 1;
       background: var(--_panel);
       border-block: 1px solid var(--_line);
       display: grid;
-      gap: 10px;
+      grid-template-columns: minmax(0, 1fr);
+      gap: 8px 24px;
+      align-items: center;
+    }
+    /* A phone on its side has no room for both. */
+    @media (max-height: 480px) {
+      .drive {
+        position: static;
+      }
     }
     .caption {
+      order: -1;
       margin: 0;
       display: flex;
       gap: 14px;
@@ -124,6 +138,10 @@ export const labStyles = [
       white-space: nowrap;
       flex: none;
     }
+    .caption button {
+      flex: none;
+      margin-inline-start: auto;
+    }
     .caption span {
       min-width: 0;
       overflow: hidden;
@@ -131,7 +149,6 @@ export const labStyles = [
       white-space: nowrap;
     }
     .lab > .below {
-      grid-area: below;
       display: grid;
       grid-template-columns: minmax(0, 1fr) minmax(0, 1.7fr);
       padding: 0;
@@ -145,7 +162,6 @@ export const labStyles = [
       border-inline-start: 1px solid var(--_line);
     }
     footer {
-      grid-area: footer;
       border-top: 1px solid var(--_line);
       color: var(--_soft);
       font-size: 13px;
@@ -178,26 +194,48 @@ export const labStyles = [
       margin: 0;
     }
 
+    @container lab (min-width: 1100px) {
+      .halves {
+        display: grid;
+        grid-template: auto 1fr / minmax(0, 1fr) minmax(0, 1fr);
+      }
+      .halves > .question {
+        grid-area: 1 / 2 / span 2;
+        border-inline-start: 1px solid var(--_line);
+        border-start-end-radius: 9px;
+      }
+      .halves > .summary {
+        padding-top: 0;
+      }
+      .drive {
+        grid-template-columns: 710px minmax(0, 1fr);
+      }
+      .drive step-scrubber {
+        grid-column: 1 / -1;
+      }
+      .caption {
+        order: 0;
+      }
+    }
+
     @container lab (max-width: 940px) {
-      .lab {
-        grid-template:
-          "header header"
-          "question question"
-          "branches branches"
-          "stage left"
-          "replicas replicas"
-          "drive drive"
-          "right right"
-          "below below"
-          "footer footer" / minmax(0, 1.35fr) minmax(240px, 1fr);
+      .main {
+        grid-template-columns: minmax(0, 1.35fr) minmax(240px, 1fr);
       }
       .stage {
+        order: -1;
         border-inline-start: 0;
       }
       .right {
+        order: 1;
+        grid-column: 1 / -1;
         grid-template-columns: minmax(0, 1.35fr) minmax(240px, 1fr);
-        border-bottom: 1px solid var(--_line);
+        border-top: 1px solid var(--_line);
         gap: 24px;
+      }
+      .aside:only-child {
+        grid-column: 1 / -1;
+        grid-template-columns: repeat(auto-fit, minmax(240px, 1fr));
       }
       .logs {
         --step-cells-height: 176px;
@@ -216,22 +254,21 @@ export const labStyles = [
     }
 
     @container lab (max-width: 620px) {
-      .lab {
-        display: flex;
-        flex-direction: column;
-      }
+      .main,
       .left,
       .right {
         display: contents;
       }
       .lab > *,
+      .intro > *,
+      .replicas,
       .logs,
       .aside,
       .facts,
       .program {
         padding: 10px 12px;
       }
-      .lab > .stage {
+      .main > .stage {
         padding: 0;
         border: 0;
         --step-diagram-height: clamp(250px, calc(100svh - 330px), 420px);
@@ -241,16 +278,13 @@ export const labStyles = [
       }
       .drive {
         order: 2;
-        position: sticky;
-        bottom: 0;
-        z-index: 1;
         gap: 8px;
       }
-      .replicas {
+      .replicas,
+      .logs {
         order: 3;
       }
       .logs {
-        order: 3;
         --step-cells-height: 152px;
       }
       .below {

@@ -5,7 +5,7 @@ import { LitElement, html, nothing, type PropertyValues, type TemplateResult } f
 import { customElement, property, state } from "lit/decorators.js";
 
 import { CommandEvent, type Command } from "../commands.js";
-import { frameFate, frameLabel, frameSentence, markSentence } from "../describe.js";
+import { caption, frameFate, frameLabel } from "../describe.js";
 import {
   FrameKind,
   loadLab,
@@ -21,7 +21,7 @@ import {
   type WhyLink,
 } from "../engine.js";
 import { experimentBytes } from "../experiments.js";
-import { clock, seconds } from "../format.js";
+import { clock } from "../format.js";
 import { commandOf } from "../keyboard.js";
 import { Address, fits, fragmentOf, linkTo } from "../link.js";
 import { languageOf, messages, type Language, type Messages } from "../messages/index.js";
@@ -65,6 +65,8 @@ export class StepLab extends LitElement implements PlaybackHost {
   @state() private revealed = false;
   @state() private inspected: Inspected | undefined;
   @state() private asked: Asked | undefined;
+  /** Where the answer to the reader's last choice stands, which may be out of sight. */
+  @state() private answer: "why" | "inspector" | undefined;
   /** The courses of the run, once there are several. */
   @state() private branches: Branch[] = [];
   @state() private stale = false;
@@ -143,7 +145,7 @@ export class StepLab extends LitElement implements PlaybackHost {
     try {
       const link = linkTo(experiment);
       const wanted = /^\d+$/.test(link?.seed ?? "") ? (link?.seed ?? seed) : seed;
-      const lab = await loadLab(await experimentBytes(experiment), wanted === "" ? undefined : BigInt(wanted));
+      const lab = await loadLab(experimentBytes(experiment), wanted === "" ? undefined : BigInt(wanted));
       if (this.experiment !== experiment || this.seed !== seed || !this.isConnected) {
         lab.free();
         return;
@@ -170,6 +172,7 @@ export class StepLab extends LitElement implements PlaybackHost {
     this.revealed = false;
     this.inspected = undefined;
     this.asked = undefined;
+    this.answer = undefined;
     this.branches = [];
     this.stale = false;
     this.refused = undefined;
@@ -181,6 +184,7 @@ export class StepLab extends LitElement implements PlaybackHost {
     this.branches = lab.branches();
     this.asked = undefined;
     this.inspected = undefined;
+    this.answer = undefined;
     this.#view = undefined;
     this.#look(lab);
     this.#hasMoved();
@@ -261,6 +265,7 @@ export class StepLab extends LitElement implements PlaybackHost {
         const partition = lab.meta.partitions[what.partition];
         const segment = partition ? this.#text.log(partition.topic, partition.partition) : "";
         this.inspected = { content: lab.segment(what.partition), segment };
+        this.answer = "inspector";
         return;
       }
       case "step-by":
@@ -279,7 +284,9 @@ export class StepLab extends LitElement implements PlaybackHost {
 
   #ask(lab: Lab, record: number): void {
     const cell = this.#view?.records.find((known) => known.record === record);
-    if (cell) this.asked = { cell, links: lab.why(record) };
+    if (!cell) return;
+    this.asked = { cell, links: lab.why(record) };
+    this.answer = "why";
   }
 
   #inspectFrame(lab: Lab, id: number): void {
@@ -288,6 +295,7 @@ export class StepLab extends LitElement implements PlaybackHost {
     // Opening and closing a connection moves no bytes of Kafka's.
     const content = frame.kind >= FrameKind.Syn ? { bytes: new Uint8Array(), fields: [] } : lab.frame(id);
     this.inspected = { content, frame };
+    this.answer = "inspector";
   }
 
   #hasMoved(): void {
@@ -336,25 +344,27 @@ export class StepLab extends LitElement implements PlaybackHost {
     const covered = meta.question !== null && !this.revealed && !this.guesses;
     return html`
       <section class="lab" lang=${language} aria-label=${text.labLabel(meta.title[language])} @keydown=${this.#keys}>
-        <header>
+        <div class=${meta.question && !covered ? "intro halves" : "intro"}>
           <h2>${meta.title[language]}</h2>
-          <p>${meta.summary[language]}</p>
-        </header>
-        ${
-          meta.question
-            ? html`<step-question
-                class="question"
-                .question=${meta.question}
-                .metas=${meta.facts}
-                .facts=${this.#facts}
-                .guesses=${this.guesses}
-                .telling=${view.records.find((record) => record.state === RecordState.Lost)?.record}
-                .text=${text}
-                language=${language}
-                ?ended=${view.atEnd}
-              ></step-question>`
-            : nothing
-        }
+          ${
+            meta.question
+              ? html`<step-question
+                  class="question"
+                  .question=${meta.question}
+                  .metas=${meta.facts}
+                  .answers=${this.revealed ? this.branches[0]?.ends : undefined}
+                  .guesses=${this.guesses}
+                  .telling=${this.branches[0]?.fates.indexOf(RecordState.Lost) ?? -1}
+                  .text=${text}
+                  language=${language}
+                ></step-question>`
+              : nothing
+          }
+          ${
+            // It gives the answer away.
+            covered ? nothing : html`<p class="summary">${meta.summary[language]}</p>`
+          }
+        </div>
         ${this.stale ? html`<p class="stale" role="status">${text.linkStale}</p>` : nothing}
         ${
           this.branches.length > 1
@@ -369,75 +379,79 @@ export class StepLab extends LitElement implements PlaybackHost {
               ></step-branches>`
             : nothing
         }
-        <div class="left">
-          <div class="program">${this.#programs(lab, view, text, 0, 1)}</div>
-          <step-facts
-            class="facts"
-            .metas=${meta.facts}
-            .facts=${this.#facts}
-            .records=${view.records}
-            ?covered=${covered}
-            .text=${text}
-            language=${language}
-            ?ended=${view.atEnd}
-          ></step-facts>
-        </div>
-        <div class="stage">
-          <step-diagram
-            .meta=${meta}
-            .view=${view}
-            .scale=${this.scale}
-            .text=${text}
-            .selected=${this.inspected && "frame" in this.inspected ? this.inspected.frame.id : -1}
-            ?playing=${playing}
-          ></step-diagram>
-        </div>
-        <div class="right">
-          <div class="logs">
-            ${single.map(
-              (index) =>
-                html`<step-log
-                  .meta=${meta}
-                  .partition=${index}
-                  .state=${view.partitions[index]}
-                  .records=${view.records}
-                  .selected=${this.asked?.cell.record}
-                  .text=${text}
-                ></step-log>`,
-            )}
-          </div>
-          <div class="aside">
-            <step-laws
+        <div class="main">
+          <div class="left">
+            <div class="program">${this.#programs(lab, view, text, 0, 1)}</div>
+            <step-facts
+              class="facts"
               .metas=${meta.facts}
               .facts=${this.#facts}
+              .records=${view.records}
+              ?covered=${covered}
               .text=${text}
               language=${language}
               ?ended=${view.atEnd}
-            ></step-laws>
-            ${this.#programs(lab, view, text, 1)}
+            ></step-facts>
           </div>
+          <div class="stage">
+            <step-diagram
+              .meta=${meta}
+              .view=${view}
+              .scale=${this.scale}
+              .text=${text}
+              .selected=${this.inspected && "frame" in this.inspected ? this.inspected.frame.id : -1}
+              ?playing=${playing}
+              ?fold=${this.fold}
+            ></step-diagram>
+          </div>
+          <div class="right">
+            ${
+              single.length > 0
+                ? html`<div class="logs">
+                    ${single.map(
+                      (index) =>
+                        html`<step-log
+                          .meta=${meta}
+                          .partition=${index}
+                          .state=${view.partitions[index]}
+                          .records=${view.records}
+                          .selected=${this.asked?.cell.record}
+                          .text=${text}
+                        ></step-log>`,
+                    )}
+                  </div>`
+                : nothing
+            }
+            <div class="aside">
+              <step-laws
+                .metas=${meta.facts}
+                .facts=${this.#facts}
+                .text=${text}
+                language=${language}
+                ?ended=${view.atEnd}
+              ></step-laws>
+              ${this.#programs(lab, view, text, 1)}
+            </div>
+          </div>
+          ${
+            replicated.length > 0
+              ? html`<div class="replicas">
+                  ${replicated.map(
+                    (index) =>
+                      html`<step-replicas
+                        .meta=${meta}
+                        .partition=${index}
+                        .view=${view}
+                        .selected=${this.asked?.cell.record}
+                        .text=${text}
+                      ></step-replicas>`,
+                  )}
+                  <step-promises .meta=${meta} .event=${view.event} .text=${text}></step-promises>
+                </div>`
+              : nothing
+          }
         </div>
-        ${
-          replicated.length > 0
-            ? html`<div class="replicas">
-                ${replicated.map(
-                  (index) =>
-                    html`<step-replicas
-                      .meta=${meta}
-                      .partition=${index}
-                      .view=${view}
-                      .selected=${this.asked?.cell.record}
-                      .text=${text}
-                    ></step-replicas>`,
-                )}
-                <step-promises .meta=${meta} .event=${view.event} .text=${text}></step-promises>
-              </div>`
-            : nothing
-        }
         <div class="drive">
-          <p class="caption" aria-live=${playing ? "off" : "polite"}>
-            <time>${clock(view.us)}</time> <span>${playing ? this.#lineNow(lab, view) : caption(lab, view, text)}</span>
-          </p>
           <step-scrubber .meta=${meta} .us=${view.us} .text=${text}></step-scrubber>
           <step-controls
             .text=${text}
@@ -447,6 +461,17 @@ export class StepLab extends LitElement implements PlaybackHost {
             ?playing=${playing}
             ?fold=${this.fold}
           ></step-controls>
+          <p class="caption" aria-live=${playing ? "off" : "polite"}>
+            <time>${clock(view.us)}</time>
+            <span>${(playing ? "" : caption(meta, view, text)) || this.#lineNow(lab, view)}</span>
+            ${
+              this.answer && !playing
+                ? html`<button class="link" @click=${this.#toAnswer}>
+                    ${this.answer === "why" ? text.toWhy : text.toBytes}
+                  </button>`
+                : nothing
+            }
+          </p>
         </div>
         <div class="below">
           <step-why
@@ -502,6 +527,10 @@ export class StepLab extends LitElement implements PlaybackHost {
       );
   }
 
+  readonly #toAnswer = (): void => {
+    this.renderRoot.querySelector(`.${this.answer}`)?.scrollIntoView({ block: "center" });
+  };
+
   /** While it plays the caption names the program's line: it changes seldom and keeps its width. */
   #lineNow(lab: Lab, view: View): string {
     const line = view.programs[0]?.line ?? -1;
@@ -514,14 +543,4 @@ export class StepLab extends LitElement implements PlaybackHost {
     const version = frame.apiVersion < 0 ? "" : ` v${frame.apiVersion}`;
     return `${frameLabel(lab.meta, frame, text)}${version} · ${frameFate(frame, view.us, text)}`;
   }
-}
-
-/** What has just happened, in one sentence: the event on which the lab stands. */
-function caption(lab: Lab, view: View, text: Messages): string {
-  const mark = view.marks.findLast((known) => known.event === view.event);
-  if (mark) return markSentence(lab.meta, mark, text).replace(`${seconds(mark.us)}, `, "");
-  const frame =
-    view.frames.findLast((known) => known.sentUs === view.us) ??
-    view.frames.findLast((known) => known.endUs === view.us);
-  return frame ? frameSentence(lab.meta, frame, view.us, text) : "";
 }

@@ -80,12 +80,19 @@ export class StepLog extends LitElement {
         scrollbar-width: thin;
         padding: 2px;
       }
+      @media (pointer: coarse) {
+        .cells {
+          grid-auto-rows: 26px;
+        }
+      }
       .cell {
         position: relative;
         padding: 0;
         border: 1.5px solid transparent;
         border-radius: 4px;
-        font: 11px/18px var(--_mono);
+        font: 11px/1 var(--_mono);
+        display: grid;
+        place-items: center;
         color: var(--_ink);
         background: none;
         text-align: center;

@@ -40,6 +40,10 @@ export class StepPromises extends LitElement {
       .holds {
         color: var(--_data);
       }
+      li {
+        display: flex;
+        gap: 0.4em;
+      }
       .broken,
       .broken button {
         color: var(--_lost);

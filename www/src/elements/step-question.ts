@@ -1,4 +1,5 @@
-// The question before the answer: the reader guesses, runs to the end, and sees the guess beside what happened.
+// The question before the answer: the reader guesses, runs to the end, and sees the guess beside what happened. An answer stands
+// where its guess was typed, so that the rest of the page stays where it is.
 
 import { LitElement, css, html, nothing, type TemplateResult } from "lit";
 import { customElement, property } from "lit/decorators.js";
@@ -14,14 +15,14 @@ import { shared } from "./theme.js";
 export class StepQuestion extends LitElement {
   @property({ attribute: false }) question!: Question;
   @property({ attribute: false }) metas!: FactMeta[];
-  @property({ attribute: false }) facts!: Fact[];
+  /** How the run ended, once its end was seen: it stays when the reader steps back. */
+  @property({ attribute: false }) answers: Fact[] | undefined;
   /** As typed, by the fact's name; undefined until the reader has answered. What was left empty is not among them. */
   @property({ attribute: false }) guesses: Record<string, string> | undefined;
-  /** A record whose fate explains the answer, if there is one. */
-  @property({ attribute: false }) telling: number | undefined;
+  /** A record whose fate explains the answer; −1 if there is none. */
+  @property({ attribute: false }) telling = -1;
   @property({ attribute: false }) text!: Messages;
   @property() language: Language = "en";
-  @property({ type: Boolean }) ended = false;
 
   static override styles = [
     shared,
@@ -38,46 +39,51 @@ export class StepQuestion extends LitElement {
       .answer {
         display: flex;
         flex-wrap: wrap;
-        gap: 8px 18px;
-        align-items: center;
+        gap: 8px 24px;
+        align-items: end;
         margin-top: 8px;
       }
-      label {
+      dl {
+        display: contents;
+      }
+      label,
+      dl > div {
+        display: grid;
+        gap: 2px;
+        color: var(--_soft);
+      }
+      dd {
         display: flex;
-        gap: 8px;
+        flex-wrap: wrap;
+        gap: 0 12px;
         align-items: center;
+        min-height: 34px;
+        margin: 0;
+        font-variant-numeric: tabular-nums;
+        overflow-wrap: anywhere;
+      }
+      dd b {
+        color: var(--_ink);
+        font-size: 17px;
       }
       input {
-        width: 5.5em;
+        width: 7em;
+        min-height: 34px;
         padding: 3px 8px;
         border: 1px solid var(--_soft);
         border-radius: 6px;
         background: var(--_bg);
+        color: var(--_ink);
         font-variant-numeric: tabular-nums;
       }
       input.text {
         width: 13em;
       }
-      table {
-        border-collapse: collapse;
-        font-variant-numeric: tabular-nums;
+      button {
+        min-height: 34px;
       }
-      th {
-        font-weight: 400;
-        color: var(--_soft);
-        text-align: start;
-      }
-      td,
-      thead th + th {
-        text-align: end;
-        padding-inline-start: 18px;
-        overflow-wrap: anywhere;
-      }
-      thead th {
-        white-space: nowrap;
-      }
-      tbody th {
-        min-width: 5em;
+      .answer p {
+        flex-basis: 100%;
       }
       .off {
         color: var(--_lost);
@@ -93,8 +99,8 @@ export class StepQuestion extends LitElement {
   override render(): TemplateResult {
     const { question, text, language } = this;
     return html`
-      <p><strong>${text.ask}: </strong>${question.text[language]}</p>
-      ${this.guesses && this.ended ? this.#answer(this.guesses) : this.#form()}
+      <p><strong>${this.answers ? text.asked : text.ask}: </strong>${question.text[language]}</p>
+      ${this.answers ? this.#answer(this.answers, this.guesses ?? {}) : this.#form()}
     `;
   }
 
@@ -125,47 +131,45 @@ export class StepQuestion extends LitElement {
     </form>`;
   }
 
-  #answer(guesses: Record<string, string>): TemplateResult {
+  #answer(answers: Fact[], guesses: Record<string, string>): TemplateResult {
     const { text, telling } = this;
     const rows = this.#asked().map(({ label, meta }) => {
-      const value = this.facts.find((fact) => fact.name === meta.name)?.value ?? null;
+      const value = answers.find((fact) => fact.name === meta.name)?.value ?? null;
       const guess = guesses[meta.name];
-      return { label, meta, value, guess, hit: guess === undefined ? undefined : isRight(guess, value) };
+      const hit = guess === undefined ? undefined : isRight(guess, value, meta.expected);
+      return { label, meta, value, guess, hit, exact: guess === undefined || isRight(guess, value) };
     });
-    const hits = rows.flatMap(({ hit }) => hit ?? []);
     return html`<div class="answer">
-      <table>
-        <thead>
-          <tr>
-            <th><span class="unseen">${text.fact}</span></th>
-            <th scope="col">${text.yours}</th>
-            <th scope="col">${text.here}</th>
-            <th scope="col">${text.book}</th>
-          </tr>
-        </thead>
-        <tbody>
-          ${rows.map(
-            ({ label, meta, value, guess, hit }) =>
-              html`<tr>
-                <th scope="row">${label}</th>
-                <td class=${hit === undefined ? "" : hit ? "hit" : "off"}>${guess ?? text.nothingYet}</td>
-                <td>${factText(value, meta, text)}</td>
-                <td>${factText(meta.book, meta, text)}</td>
-              </tr>`,
-          )}
-        </tbody>
-      </table>
-      <p role="status">
-        ${hits.length === 0 ? nothing : hits.every(Boolean) ? text.allRight : text.notAsGuessed(telling !== undefined)}
-      </p>
+      <dl>
+        ${rows.map(
+          ({ label, meta, value, guess, hit }) =>
+            html`<div>
+              <dt>${label}</dt>
+              <dd title=${factText(value, meta, text)}>
+                <b>${shortly(factText(value, meta, text))}</b>
+                ${hit === undefined ? nothing : html`<span class=${hit ? "hit" : "off"}>${hit ? "✓" : "✗"} ${text.yours(guess ?? "")}</span>`}
+                ${meta.book === null ? nothing : html`<span>${text.inBook(factText(meta.book, meta, text))}</span>`}
+              </dd>
+            </div>`,
+        )}
+      </dl>
       ${
-        telling === undefined
+        telling < 0
           ? nothing
-          : html`<button @click=${() => command(this, { do: "select-record", record: telling })}>
+          : html`<button @click=${() => command(this, { do: "switch", branch: 0, record: telling })}>
               ${text.seeWhy(telling)}
             </button>`
       }
+      <p role="status">${this.#verdict(rows)}</p>
     </div>`;
+  }
+
+  #verdict(rows: { hit: boolean | undefined; exact: boolean }[]): string {
+    const { text } = this;
+    const hits = rows.flatMap(({ hit }) => hit ?? []);
+    if (hits.length === 0) return text.noGuess;
+    if (!hits.every(Boolean)) return text.notAsGuessed(this.telling >= 0);
+    return rows.every(({ exact }) => exact) ? text.allRight : `${text.allRight} ${text.aboutRight}`;
   }
 
   #submit(event: SubmitEvent): void {
@@ -177,6 +181,11 @@ export class StepQuestion extends LitElement {
     }
     command(this, { do: "guess", guesses });
   }
+}
+
+/** An exception by its class: its message stands among the facts. */
+function shortly(value: string): string {
+  return value.replace(/^(\w+Exception): .*$/s, "$1");
 }
 
 /** A phone's keypad has digits only: no word, no list, no minus sign. */

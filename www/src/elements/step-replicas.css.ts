@@ -15,6 +15,12 @@ export const copyStyles = css`
     font: 11px/19px var(--_mono);
     text-align: center;
   }
+  @media (pointer: coarse) {
+    .cell {
+      height: 26px;
+      line-height: 23px;
+    }
+  }
   .ok,
   .committed {
     background: var(--_data-fill);
@@ -90,10 +96,24 @@ export const replicasStyles = [
       display: flex;
       gap: 4px;
     }
+    header.narrow {
+      align-items: center;
+      gap: 2px 8px;
+    }
+    .narrow .sets {
+      column-gap: 9px;
+    }
+    .narrow .sets,
+    .narrow .link {
+      order: 1;
+    }
     .move button {
       min-width: 32px;
       line-height: 20px;
       padding: 1px 8px;
+    }
+    .narrow .move button {
+      min-width: 28px;
     }
     .move button:disabled {
       opacity: 0.4;

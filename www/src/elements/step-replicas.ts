@@ -10,6 +10,7 @@ import { RecordState, type Meta, type ReplicaState, type View } from "../engine.
 import type { Messages } from "../messages/index.js";
 import { logFileButton } from "./log-file-button.js";
 import { replicasStyles } from "./step-replicas.css.js";
+import { Width } from "./width.js";
 
 const IN_SYNC = 1;
 const ELIGIBLE = 2;
@@ -32,26 +33,13 @@ export class StepReplicas extends LitElement {
   @property({ attribute: false }) view!: View;
   @property({ attribute: false }) selected: number | undefined;
   @property({ attribute: false }) text!: Messages;
-  @state() private width = 1000;
+  readonly #width = new Width(this, 1000);
   /** The first column, if the reader does not follow the end. */
   @state() private from: number | undefined;
   /** Where the roving tab stop is: row and offset. */
   #focus: [row: number, offset: number] | undefined;
-  readonly #observer = new ResizeObserver(([entry]) => {
-    if (entry) this.width = entry.contentRect.width;
-  });
 
   static override styles = replicasStyles;
-
-  override connectedCallback(): void {
-    super.connectedCallback();
-    this.#observer.observe(this);
-  }
-
-  override disconnectedCallback(): void {
-    super.disconnectedCallback();
-    this.#observer.disconnect();
-  }
 
   get #replicas(): ReplicaState[] {
     return this.view.replicas.filter(({ partition }) => partition === this.partition);
@@ -63,7 +51,7 @@ export class StepReplicas extends LitElement {
   }
 
   get #columns(): number {
-    const room = this.width < NARROW_PX ? this.width : this.width - NAMES_PX;
+    const room = this.#width.px < NARROW_PX ? this.#width.px : this.#width.px - NAMES_PX;
     return Math.max(COLUMNS_MIN, Math.floor(room / CELL_PX));
   }
 
@@ -90,9 +78,9 @@ export class StepReplicas extends LitElement {
     const first = this.#first();
     const offsets = Array.from({ length: this.#columns }, (_, column) => first + column);
     const leader = replicas.find(({ node }) => node === state?.leaderNode);
-    const narrow = this.width < NARROW_PX;
+    const narrow = this.#width.px < NARROW_PX;
     return html`
-      <header>
+      <header class=${narrow ? "narrow" : ""}>
         <h3>${text.log(topic, partition)}</h3>
         <span>${text.leads(state?.leaderNode ?? -1, state?.leaderEpoch ?? 0)}</span>
         ${this.#sets(replicas)} ${logFileButton(this, this.partition, text)}
@@ -109,7 +97,7 @@ export class StepReplicas extends LitElement {
         @keydown=${this.#keys}
       >
         <div class="offsets" role="row">
-          <span role="columnheader" class="name">offset</span>
+          <span role="columnheader" class="name">${text.offset}</span>
           ${offsets.map((offset) =>
             offset % 5 === 0
               ? html`<span role="columnheader">${offset}</span>`
@@ -134,7 +122,7 @@ export class StepReplicas extends LitElement {
       replicas
         .filter(is)
         .map(({ node }) => node)
-        .join(" ") || "–";
+        .join(", ") || text.nothingYet;
     const sets: [keyof Messages["replicaSets"], string][] = [
       ["AR", of(() => true)],
       ["ISR", of(({ standing }) => (standing & IN_SYNC) > 0)],

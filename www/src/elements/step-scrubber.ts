@@ -1,5 +1,5 @@
-// The whole run as one track, painted with outages and moments; dragging and keys seek. Above it stand elections and changes of the
-// ISR, each a link to its moment.
+// The whole run as one track, painted with moments and, one below the other, with the nodes that were away; dragging and keys seek.
+// Above it stand elections and changes of the ISR, each a link to its moment.
 
 import { LitElement, css, html, nothing, type TemplateResult } from "lit";
 import { customElement, property } from "lit/decorators.js";
@@ -10,15 +10,26 @@ import type { Meta, Outage } from "../engine.js";
 import { clock, seconds } from "../format.js";
 import type { Messages } from "../messages/index.js";
 import { shared } from "./theme.js";
+import { Width } from "./width.js";
 
-/** Marks that would stand closer are one. */
-const APART_PX = 30;
+/** A letter above the track, and what is around the text there. */
+const LETTER_PX = 6.7;
+const PADDING_PX = 12;
+/** Beside the track, for the names of its rows. */
+const NAMES_PX = 26;
+
+/** Who leads and who is in sync from some moment on. */
+interface Standing {
+  leader: number;
+  inSync: number[];
+}
 
 /** What stands at one place above the track. */
 interface Decided {
   event: number;
   us: number;
-  signs: string[];
+  /** By partition: how it stands afterwards. */
+  after: Map<number, Standing>;
   says: string[];
 }
 
@@ -30,13 +41,30 @@ export class StepScrubber extends LitElement {
   @property({ attribute: false }) meta!: Meta;
   @property({ attribute: false }) us = 0;
   @property({ attribute: false }) text!: Messages;
+  readonly #width = new Width(this, 320);
 
   static override styles = [
     shared,
     css`
+      .all {
+        display: grid;
+        grid-template-columns: var(--names) minmax(0, 1fr);
+      }
+      .name {
+        font: 11px/26px var(--_mono);
+        color: var(--_soft);
+      }
+      .names {
+        display: grid;
+      }
+      .names .name {
+        line-height: 1;
+        align-self: center;
+      }
       .track {
+        grid-column: 2;
         position: relative;
-        height: 30px;
+        height: max(30px, var(--rows) * 13px);
         border-radius: 6px;
         background: var(--_data-fill);
         cursor: pointer;
@@ -49,30 +77,32 @@ export class StepScrubber extends LitElement {
         background: var(--_data);
         border-radius: 0 0 0 6px;
       }
-      .away {
+      .away,
+      .dying,
+      .start,
+      .tag {
         position: absolute;
-        inset: 0 auto 0 0;
+        top: calc(100% * var(--row, 0) / var(--rows));
+        height: calc(100% / var(--rows));
+      }
+      .away {
         overflow: clip;
         background: repeating-linear-gradient(135deg, var(--_lost-fill) 0 6px, transparent 6px 11px), var(--_bg);
         border-inline: 1px solid var(--_lost);
       }
+      /* As in the diagram. */
       .dying {
-        position: absolute;
-        inset: 0 auto 0 0;
-        background: var(--_lost);
-        min-width: 2px;
+        background: repeating-linear-gradient(90deg, var(--_warn) 0 3px, transparent 3px 5px), var(--_bg);
+        min-width: 3px;
       }
       .start {
-        position: absolute;
-        inset: 0 auto 0 0;
         border-inline-start: 1px dashed var(--_warn);
       }
       .tag {
-        position: absolute;
-        top: 6px;
+        display: flex;
+        align-items: center;
         padding-inline: 5px;
         font-size: 11.5px;
-        line-height: 18px;
         white-space: nowrap;
         color: var(--_ink);
         pointer-events: none;
@@ -88,7 +118,7 @@ export class StepScrubber extends LitElement {
       }
       ol {
         position: relative;
-        height: 26px;
+        height: 28px;
         margin: 0;
         padding: 0;
         list-style: none;
@@ -97,11 +127,13 @@ export class StepScrubber extends LitElement {
         position: absolute;
         translate: -50% 0;
       }
+      li b {
+        color: var(--_accent);
+      }
       li button {
-        min-width: 26px;
-        padding: 0 4px;
+        padding: 0 5px;
         border-radius: 5px;
-        font: 11px/20px var(--_mono);
+        font: 11px/22px var(--_mono);
         white-space: nowrap;
       }
       li button::after {
@@ -135,23 +167,34 @@ export class StepScrubber extends LitElement {
   override render(): TemplateResult {
     const { meta, us, text } = this;
     const decided = this.#decided();
-    return html`${
+    const away = [...new Set(meta.outages.map(({ lane }) => lane))].sort((a, b) => a - b);
+    const named = decided.length > 0 || away.length > 1;
+    return html`<div class="all" style="--names:${named ? NAMES_PX : 0}px;--rows:${Math.max(away.length, 1)}">
+      ${
         decided.length === 0
           ? nothing
-          : html`<ol aria-label=${text.decisions}>
-              ${decided.map(
-                ({ event, us, signs, says }) =>
-                  html`<li style="left:clamp(13px, ${this.#percent(us)}, calc(100% - 13px))">
-                    <button
-                      title=${says.join("\n")}
-                      aria-label=${says.join("; ")}
-                      @click=${() => command(this, { do: "seek-event", event, frame: -1 })}
-                    >
-                      ${signs.slice(0, 2).join(" ")}${signs.length > 2 ? "…" : nothing}
-                    </button>
-                  </li>`,
-              )}
-            </ol>`
+          : html`<span class="name" title=${text.decisions}>ISR</span>
+              <ol aria-label=${text.decisions}>
+                ${decided.map(
+                  (one) =>
+                    html`<li style="left:${this.#middle(one).toFixed(1)}px">
+                      <button
+                        title=${one.says.join("\n")}
+                        aria-label=${one.says.join("; ")}
+                        @click=${() => command(this, { do: "seek-event", event: one.event, frame: -1 })}
+                      >
+                        ${differing(one).map((standing, index) => [index > 0 ? " | " : "", this.#standing(standing)])}
+                      </button>
+                    </li>`,
+                )}
+              </ol>`
+      }
+      ${
+        away.length > 1
+          ? html`<div class="names" aria-hidden="true">
+              ${away.map((lane) => html`<span class="name">${meta.lanes[lane]?.name}</span>`)}
+            </div>`
+          : nothing
       }
       <div
         class="track"
@@ -167,55 +210,74 @@ export class StepScrubber extends LitElement {
         @pointermove=${this.#drag}
         @keydown=${this.#keys}
       >
-        ${meta.outages.map((outage) => this.#outage(outage))}
-        ${meta.moments.filter((at) => at >= 0).map((at) => html`<span class="moment" style="left:${this.#percent(at)}"></span>`)}
+        ${meta.outages.map((outage) => this.#outage(outage, away))}
+        ${meta.moments
+          .filter((at) => at >= 0)
+          .map((at) => html`<span class="moment" style="left:${this.#percent(at)}"></span>`)}
         <span class="done" style="width:${this.#percent(us)}"></span>
         <span class="now" style="left:${this.#percent(us)}"></span>
-      </div>`;
+      </div>
+    </div>`;
   }
 
-  /** Who leads now (→2), who left the ISR (−3), who came back (+3). */
+  /** The in-sync set, in which the leader stands out. */
+  #standing({ leader, inSync }: Standing): unknown[] {
+    if (leader < 0) return [this.text.noLeader];
+    return inSync.map((node, index) => [index > 0 ? ", " : "", node === leader ? html`<b>${node}</b>` : node]);
+  }
+
+  /** Elections and changes of the ISR; what would overlap is one. */
   #decided(): Decided[] {
     const { meta, text } = this;
     const found: Decided[] = [];
-    const before = new Map<number, { leader: number; inSync: number[] }>();
-    const closeUs = (APART_PX / Math.max(this.clientWidth, 320)) * meta.endUs;
+    const before = new Map<number, Standing>();
     for (const [event, us, partition, leader, epoch, ...inSync] of meta.decisions) {
       const was = before.get(partition);
       before.set(partition, { leader, inSync });
-      if (!was || us < 0) continue;
-      const signs = [
-        ...(was.leader === leader ? [] : [`→${leader < 0 ? "∅" : leader}`]),
-        ...was.inSync.filter((node) => !inSync.includes(node)).map((node) => `−${node}`),
-        ...inSync.filter((node) => !was.inSync.includes(node)).map((node) => `+${node}`),
-      ];
-      if (signs.length === 0) continue;
+      if (!was || us < 0 || (was.leader === leader && was.inSync.join() === inSync.join())) continue;
       const log = meta.partitions[partition];
       const name = log ? text.log(log.topic, log.partition) : "";
-      const says = `${seconds(us)}, ${text.decision(name, text.leads(leader, epoch), inSync.join(" ") || "–")}`;
-      const last = found.at(-1);
-      if (last && us - last.us < closeUs) {
-        last.signs = [...new Set([...last.signs, ...signs])];
-        last.says.push(says);
-      } else found.push({ event, us, signs, says: [says] });
+      const says = `${seconds(us)}, ${text.decision(name, text.leads(leader, epoch), inSync.join(", ") || text.none)}`;
+      let next: Decided = { event, us, after: new Map([[partition, { leader, inSync }]]), says: [says] };
+      for (let last = found.at(-1); last && this.#touch(last, next); last = found.at(-1)) {
+        next = { ...last, after: new Map([...last.after, ...next.after]), says: [...last.says, ...next.says] };
+        found.pop();
+      }
+      found.push(next);
     }
     return found;
   }
 
-  #outage(outage: Outage): TemplateResult {
+  #touch(a: Decided, b: Decided): boolean {
+    return this.#middle(b) - this.#middle(a) < (this.#widthOf(a) + this.#widthOf(b)) / 2 + 4;
+  }
+
+  /** Above its moment, as far as the edges allow. */
+  #middle(decided: Decided): number {
+    const [half, width] = [this.#widthOf(decided) / 2, this.#width.px - NAMES_PX];
+    return Math.max(half, Math.min((width * decided.us) / Math.max(this.meta.endUs, 1), width - half));
+  }
+
+  #widthOf(decided: Decided): number {
+    const texts = differing(decided).map(({ leader, inSync }) => (leader < 0 ? this.text.noLeader : inSync.join(", ")));
+    return texts.join(" | ").length * LETTER_PX + PADDING_PX;
+  }
+
+  #outage(outage: Outage, away: number[]): TemplateResult {
     const end = outage.servingUs ?? this.meta.endUs;
-    const width = (from: number, to: number): string => `left:${this.#percent(from)};width:${this.#share(to - from)}`;
+    const place = (from: number, to: number): string =>
+      `--row:${away.indexOf(outage.lane)};left:${this.#percent(from)};width:${this.#share(to - from)}`;
+    const tag = (text: string): TemplateResult | typeof nothing =>
+      away.length > 1 ? nothing : html`<span class="tag">${text}</span>`;
     return html`
-      <span class="away" style=${width(outage.dyingUs, end)} title=${this.#outageText(outage)}
-        ><span class="tag">${this.text.away}</span></span
+      <span class="away" style=${place(outage.dyingUs, end)} title=${this.#outageText(outage)}
+        >${tag(this.text.away)}</span
       >
-      <span class="dying" style=${width(outage.dyingUs, outage.deadUs)}></span>
+      <span class="dying" style=${place(outage.dyingUs, outage.deadUs)}></span>
       ${
         outage.startUs === null || outage.startUs === outage.servingUs
           ? nothing
-          : html`<span class="start" style=${width(outage.startUs, end)}
-              ><span class="tag">${this.text.starting}</span></span
-            >`
+          : html`<span class="start" style=${place(outage.startUs, end)}>${tag(this.text.starting)}</span>`
       }
     `;
   }
@@ -253,4 +315,9 @@ export class StepScrubber extends LitElement {
     event.stopPropagation();
     command(this, { do: "seek", us: Math.min(Math.max(this.us + leap, 0), this.meta.endUs) });
   }
+}
+
+/** Several partitions often stand alike. */
+function differing({ after }: Decided): Standing[] {
+  return [...new Map([...after.values()].map((standing) => [JSON.stringify(standing), standing])).values()];
 }

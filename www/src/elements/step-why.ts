@@ -38,6 +38,8 @@ export class StepWhy extends LitElement {
       }
       time {
         flex: none;
+        min-width: 12.5ch;
+        text-align: end;
         font: 11.5px/1.83 var(--_mono);
         color: var(--_soft);
         white-space: nowrap;

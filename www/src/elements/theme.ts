@@ -92,6 +92,15 @@ export const shared = css`
   :focus-visible {
     outline: 2px solid var(--_accent);
     outline-offset: 1px;
+    scroll-margin-block-end: var(--_covered, 0px);
+  }
+  /* A finger needs more than a pointer. */
+  @media (pointer: coarse) {
+    button,
+    summary {
+      min-height: 28px;
+      min-width: 28px;
+    }
   }
   .unseen {
     position: absolute;

@@ -11,7 +11,6 @@ export const en = {
   loading: "Loading the experiment…",
   failed: "The experiment could not be loaded.",
   node: (name: string): string => `broker ${name}`,
-  facts: "Facts",
   keys: "Keys",
   keysHelp: [
     ["Space", "play or pause"],
@@ -52,9 +51,6 @@ export const en = {
   positionOf: (now: string, end: string): string => `${now} of ${end}`,
   outage: (node: string, from: string, to: string): string => `${node} is away from ${from} to ${to}`,
   outageOpen: (node: string, from: string): string => `${node} is away from ${from} on`,
-  scrubDying: "stops",
-  scrubStart: "started",
-  scrubServing: "serves",
 
   // program
   program: (name: string): string => `${name}, the program`,
@@ -64,18 +60,13 @@ export const en = {
   settingHint: "Another setting from this moment on",
   whatIf: "what if …",
   fromHereOn: "From here on",
-  currentLine: "now here",
   waiting: "waiting",
-  programBefore: "not begun",
-  programAfter: "ended",
 
   // diagram
   diagram: "Space and time",
   diagramHelp: "Time runs down, one lane per node. Up and down arrow keys choose a frame.",
   quiet: (span: string): string => `${span} of quiet`,
-  now: "now",
-  stopped: "stopped",
-  dead: "dead",
+  quietSince: (at: string): string => `nothing new since ${at}`,
   starting: "starting",
   away: "away",
 
@@ -126,10 +117,12 @@ export const en = {
     shuttingDown: "shuts down",
     powerCut: "power lost",
     diskLost: "disk lost",
+    logDirFailed: "a log directory fails",
     linkCut: "link cut",
     linkMended: "link mended",
     dying: "stops reading",
     killed: "killed",
+    startedFirst: "started",
     started: "started again",
     continued: "goes on",
     held: (span: string): string => `frame held for ${span}`,
@@ -190,6 +183,7 @@ export const en = {
   },
   copy: (offset: number, record: number | undefined, state: string): string =>
     `Offset ${offset}${record === undefined ? "" : `, record ${record}`}: ${state}`,
+  offset: "offset",
   earlierOffsets: "Earlier offsets",
   laterOffsets: "Later offsets",
   promises: "What the cluster promises",
@@ -220,13 +214,18 @@ export const en = {
   laws: "What holds in every run",
   notYet: "known at the end",
   nothingYet: "–",
+  none: "none",
 
   // question
   ask: "Before you run it",
+  asked: "The question was",
   guessOf: (fact: string): string => `Your guess: ${fact}`,
   runToEnd: "Run to the end",
-  yours: "your guess",
+  yours: (guess: string): string => `you: ${guess}`,
+  inBook: (value: string): string => `book: ${value}`,
+  noGuess: "You made no guess.",
   allRight: "All as you guessed.",
+  aboutRight: "What varies from run to run need not be exact.",
   notAsGuessed: (lost: boolean): string =>
     lost ? "Not as you guessed: the red cells in the log say where." : "Not as you guessed.",
   seeWhy: (record: number): string => `Why record ${record}?`,
@@ -254,7 +253,7 @@ export const en = {
     held: (_node: string, ms: number): string => `the network held the frame for ${ms} ms`,
     cut: (): string => "the network cut the connection",
     "sent-again": (): string => "the network sent the frame again",
-    appended: (node: string, _record: number, offset: number): string => `${node} wrote it at offset ${offset}`,
+    appended: (node: string, first: number): string => `${node} wrote its batch at offset ${first}`,
     "new-leader": (node: string, epoch: number): string => `${node} became leader without it, in epoch ${epoch}`,
     dying: (node: string): string => `${node} stopped reading, while its kernel went on taking bytes`,
     killed: (node: string): string => `${node} was killed`,
@@ -294,13 +293,14 @@ export const en = {
   coursesCovered: "How each of them ends is told once you have run to the end.",
   linkStale: "This link was made for another version of the experiment or of the engine. Here is the run as it is now.",
   segmentTitle: (name: string): string => `Segment file of ${name}`,
+  toWhy: "Why ↓",
+  toBytes: "Bytes ↓",
   fields: "Fields",
   bytes: "Bytes",
   byteCount: (n: number): string => plural(n, "byte", "bytes"),
   byteRange: (start: number, end: number): string =>
     end - start === 1 ? `byte ${start}` : `bytes ${start}–${end - 1}`,
   moreBytes: (n: number): string => `Show ${n} more`,
-  close: "Close",
 
   // index
   experiments: "Experiments",
