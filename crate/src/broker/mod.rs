@@ -38,7 +38,9 @@ mod peers;
 mod produce;
 mod purgatory;
 mod replication;
+mod running;
 mod server;
+mod serving;
 mod startup;
 mod state;
 
@@ -46,4 +48,4 @@ pub use config::{ConfigError, Listener, ProcessRoles, ServerConfig};
 pub use server::Server;
 pub use state::{BatchState, PartitionEnds, PartitionState, SegmentState, ServerState, TopicState};
 
-use server::Broker;
+use serving::Broker;
