@@ -154,6 +154,15 @@ fn a_log_directory_that_is_gone_does_not_come_back_empty() {
 }
 
 #[test]
+fn directories_fail_each_for_itself_however_alike_their_names_are() {
+    let mut disk = MemoryDisk::new();
+    disk.fail("/disk1");
+    disk.fail("/disk2");
+    let works = ["/disk1/a", "/disk2/a", "/disk10/a"].map(|path| disk.open(path, true).is_ok());
+    assert_eq!(works, [false, false, true]);
+}
+
+#[test]
 fn a_full_disk_keeps_what_it_had() {
     let mut disk = MemoryDisk::new();
     let file = disk.open("a", true).unwrap();

@@ -138,6 +138,11 @@ fn mistakes_in_what_several_nodes_need_are_named_with_what_would_be_right() {
             "[[fault]]\nkind = \"kill\"\nnode = 1\nat = \"1 s\"\nstart_at = \"2 s\"\nstart_after = \"2 s\"",
             "a fault starts its node once: by `start_at`, `start_after` or `start_when`",
         ),
+        (
+            "[cluster.config]\n\"log.dirs\" = \"/one,/two\"",
+            "[[fault]]\nkind = \"log-dir-fails\"\nnode = 1\nlog_dir = 2\nat = \"1 s\"",
+            "`log_dir` counts from 0, and `log.dirs` of node 1 names 2",
+        ),
     ];
     for (cluster, rest, wanted) in cases {
         let error = experiment(cluster, &[TOPIC, &producer, rest].concat()).expect_err(wanted);

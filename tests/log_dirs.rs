@@ -8,6 +8,7 @@ use steplog::broker::ServerConfig;
 use steplog::disk::{Disk, MemoryDisk, Slice, read_file};
 use steplog::node::{Duration, ExitReason, Note};
 use steplog::record::{BatchBuilder, ProducerIdentity};
+use steplog::wire::ErrorCode;
 use steplog::wire::messages::administration::log_dirs::{
     AlterReplicaLogDir, AlterReplicaLogDirTopic, AlterReplicaLogDirsRequest, AlterReplicaLogDirsResponse,
     DescribeLogDirsRequest, DescribeLogDirsResponse, DescribeLogDirsResult,
@@ -15,32 +16,14 @@ use steplog::wire::messages::administration::log_dirs::{
 use steplog::wire::messages::create_topics::{CreatableTopic, CreateTopicsRequest};
 use steplog::wire::messages::fetch::{FetchPartition, FetchRequest, FetchResponse, FetchTopic};
 use steplog::wire::messages::produce::{PartitionProduceData, ProduceRequest, ProduceResponse, TopicProduceData};
-use steplog::wire::schema::Message;
-use steplog::wire::{ErrorCode, RequestHeader, decode_response, encode_request};
 
 fn three() -> ServerConfig {
     config(&[("log.dirs", "/one,/two,/three")])
 }
 
-fn ask<Q: Message, A: Message>(shell: &mut Shell, version: i16, body: &Q) -> A {
-    let header = RequestHeader {
-        request_api_key: Q::SCHEMA.kind.key(),
-        request_api_version: version,
-        client_id: Some("test".to_string()),
-        ..Default::default()
-    };
-    let chunks = encode_request(&header, body).expect("a request");
-    let frame: Vec<u8> = chunks.iter().flat_map(|chunk| chunk.to_bytes().expect("in memory")).collect();
-    let conn = shell.connect();
-    shell.send(conn, frame);
-    let answer = shell.next_frame(conn).expect("an answer");
-    decode_response(&answer, version).expect("readable").1
-}
-
 fn create(shell: &mut Shell, name: &str, num_partitions: i32) {
     let topic = CreatableTopic { name: name.to_string(), num_partitions, replication_factor: 1, ..Default::default() };
-    ask::<_, steplog::wire::messages::create_topics::CreateTopicsResponse>(
-        shell,
+    shell.ask::<steplog::wire::messages::create_topics::CreateTopicsResponse>(
         7,
         &CreateTopicsRequest { topics: vec![topic], ..Default::default() },
     );
@@ -54,7 +37,7 @@ fn produce(shell: &mut Shell, topic: &str, index: i32) -> ErrorCode {
     let partition = PartitionProduceData { index, records, ..Default::default() };
     let topic = TopicProduceData { name: topic.to_string(), partition_data: vec![partition], ..Default::default() };
     let body = ProduceRequest { acks: -1, timeout_ms: 1000, topic_data: vec![topic], ..Default::default() };
-    let answer: ProduceResponse = ask(shell, 11, &body);
+    let answer: ProduceResponse = shell.ask(11, &body);
     ErrorCode(answer.responses[0].partition_responses[0].error_code)
 }
 
@@ -62,7 +45,7 @@ fn produce(shell: &mut Shell, topic: &str, index: i32) -> ErrorCode {
 fn fetch(shell: &mut Shell, topic: &str, partition: i32) -> Result<Bytes, ErrorCode> {
     let partition = FetchPartition { partition, partition_max_bytes: 1 << 20, ..Default::default() };
     let topic = FetchTopic { topic: topic.to_string(), partitions: vec![partition], ..Default::default() };
-    let answer: FetchResponse = ask(shell, 12, &FetchRequest { topics: vec![topic], ..Default::default() });
+    let answer: FetchResponse = shell.ask(12, &FetchRequest { topics: vec![topic], ..Default::default() });
     let data = &answer.responses[0].partitions[0];
     match ErrorCode(data.error_code) {
         ErrorCode::NONE => Ok(data.records.as_ref().expect("records").to_bytes().expect("in memory")),
@@ -71,7 +54,7 @@ fn fetch(shell: &mut Shell, topic: &str, partition: i32) -> Result<Bytes, ErrorC
 }
 
 fn describe(shell: &mut Shell) -> Vec<DescribeLogDirsResult> {
-    let answer: DescribeLogDirsResponse = ask(shell, 4, &DescribeLogDirsRequest { topics: None, ..Default::default() });
+    let answer: DescribeLogDirsResponse = shell.ask(4, &DescribeLogDirsRequest { topics: None, ..Default::default() });
     answer.results
 }
 
@@ -161,7 +144,7 @@ fn a_log_moves_to_another_directory_while_it_is_written_and_read() {
             AlterReplicaLogDirTopic { name: name.to_string(), partitions: vec![partition], ..Default::default() };
         let dir = AlterReplicaLogDir { path: path.to_string(), topics: vec![topic], ..Default::default() };
         let body = AlterReplicaLogDirsRequest { dirs: vec![dir], ..Default::default() };
-        let answer: AlterReplicaLogDirsResponse = ask(shell, 2, &body);
+        let answer: AlterReplicaLogDirsResponse = shell.ask(2, &body);
         ErrorCode(answer.results[0].partitions[0].error_code)
     };
     assert_eq!(alter(&mut shell, "/two", "a", 1), ErrorCode::NONE, "it is there");
@@ -198,7 +181,7 @@ fn the_broker_ends_with_the_directory_of_its_metadata_and_with_the_last_one() {
             other => panic!("{other:?}"),
         }
     };
-    let text = ends(three(), &["a-"]);
+    let text = ends(three(), &["a-0"]);
     assert!(text.starts_with("/one/a-0/"), "{text}");
     let apart = config(&[("log.dirs", "/one,/two"), ("metadata.log.dir", "/metadata")]);
     let text = ends(apart, &["/one", "/two"]);

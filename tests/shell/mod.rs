@@ -11,12 +11,20 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use bytes::Bytes;
 use steplog::broker::{Server, ServerConfig};
+use steplog::controller::SUPPORTED_FEATURES;
 use steplog::disk::{MemoryDisk, Slice};
 use steplog::node::{
     Address, At, CallId, CloseReason, Command, ConnId, Duration, Effect, EffectKind, EventId, ExitReason, Input,
     Instant, ListenerId, Node, Note, Now, OpenedBy,
 };
+use steplog::wire::messages::broker_lifecycle::{
+    BrokerHeartbeatRequest, BrokerHeartbeatResponse, BrokerRegistrationRequest, BrokerRegistrationResponse, Feature,
+    Listener,
+};
+use steplog::wire::{Message, RequestHeader, Uuid, decode_response, encode_request};
 
+/// It is numbered behind the one for clients.
+pub const CONTROLLER_LISTENER: ListenerId = ListenerId(1);
 pub const WALL_MS: i64 = 1_795_988_550_000;
 
 pub struct Shell {
@@ -54,6 +62,23 @@ pub fn config(more: &[(&str, &str)]) -> ServerConfig {
     let mut config = ServerConfig::from_properties(&properties).expect("a valid configuration");
     config.cluster_id = Some("AAAAAAAAAAAAAAAAAAAAAA".to_string());
     config
+}
+
+/// A request as it goes over the wire, with its size in front.
+pub fn frame<M: Message>(version: i16, correlation_id: i32, body: &M) -> Bytes {
+    frame_from("test", version, correlation_id, body)
+}
+
+pub fn frame_from<M: Message>(client_id: &str, version: i16, correlation_id: i32, body: &M) -> Bytes {
+    let header = RequestHeader {
+        request_api_key: M::SCHEMA.kind.key(),
+        request_api_version: version,
+        correlation_id,
+        client_id: Some(client_id.to_string()),
+        ..Default::default()
+    };
+    let chunks = encode_request(&header, body).expect("a request");
+    chunks.iter().flat_map(|chunk| chunk.to_bytes().expect("in memory")).collect()
 }
 
 impl Shell {
@@ -195,6 +220,51 @@ impl Shell {
                 return Seen::Nothing;
             }
         }
+    }
+
+    /// The answer to a request, which must come at once.
+    pub fn ask<A: Message>(&mut self, version: i16, body: &impl Message) -> A {
+        self.ask_at(ListenerId(0), version, body)
+    }
+
+    pub fn ask_at<A: Message>(&mut self, listener: ListenerId, version: i16, body: &impl Message) -> A {
+        let conn = self.connect_to(listener);
+        self.send(conn, frame(version, 1, body));
+        decode_response(&self.next_frame(conn).expect("an answer"), version).expect("readable").1
+    }
+
+    /// Tells the controller what another broker would that joins the cluster. Its session lasts nine seconds.
+    pub fn register_broker(&mut self, broker_id: i32, port: u16) {
+        let features = SUPPORTED_FEATURES.iter().map(|feature| Feature {
+            name: feature.name.to_string(),
+            min_supported_version: feature.min,
+            max_supported_version: feature.max,
+            ..Default::default()
+        });
+        let id = Uuid([broker_id as u8; 16]);
+        let registration = BrokerRegistrationRequest {
+            broker_id,
+            cluster_id: self.server.config().cluster_id.clone().expect("a given id"),
+            incarnation_id: id,
+            listeners: vec![Listener {
+                name: "PLAINTEXT".into(),
+                host: "127.0.0.1".into(),
+                port,
+                ..Default::default()
+            }],
+            features: features.collect(),
+            log_dirs: vec![id],
+            ..Default::default()
+        };
+        let BrokerRegistrationResponse { broker_epoch, .. } = self.ask_at(CONTROLLER_LISTENER, 4, &registration);
+        let heartbeat = BrokerHeartbeatRequest {
+            broker_id,
+            broker_epoch,
+            current_metadata_offset: broker_epoch,
+            ..Default::default()
+        };
+        let answer: BrokerHeartbeatResponse = self.ask_at(CONTROLLER_LISTENER, 1, &heartbeat);
+        assert!(!answer.is_fenced, "{answer:?}");
     }
 
     /// Goes to the next timer, at most to `until`; false if there is none before it.

@@ -22,8 +22,8 @@ pub struct MemoryDisk {
     next_inode: u32,
     next_file: u32,
     capacity: Option<u64>,
-    /// What is below this path fails.
-    failed: Option<Arc<str>>,
+    /// What is below one of these directories fails.
+    failed: Vec<String>,
 }
 
 #[derive(Debug, Clone)]
@@ -73,12 +73,12 @@ impl MemoryDisk {
 
     /// Nothing below a directory can be read or written any more. Until the next process comes, somebody mends it.
     pub fn fail(&mut self, directory: &str) {
-        self.failed = Some(directory.into());
+        self.failed.push(directory.to_owned());
     }
 
     /// The process dies: its open files are gone, every written byte stays.
     pub fn process_kill(&mut self) {
-        self.failed = None;
+        self.failed.clear();
         self.open.clear();
         self.forget_unnamed();
     }
@@ -119,11 +119,13 @@ impl MemoryDisk {
     }
 
     fn check(&self, path: &str) -> Result<(), DiskError> {
-        match &self.failed {
-            Some(failed) if path.starts_with(&**failed) => {
-                Err(DiskError::Io { path: path.to_owned(), message: "input/output error".to_owned() })
-            }
-            _ => Ok(()),
+        let lies_in = |directory: &String| {
+            let rest = path.strip_prefix(directory.as_str());
+            directory.is_empty() || rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+        };
+        match self.failed.iter().any(lies_in) {
+            true => Err(DiskError::Io { path: path.to_owned(), message: "input/output error".to_owned() }),
+            false => Ok(()),
         }
     }
 

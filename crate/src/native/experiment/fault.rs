@@ -2,6 +2,7 @@
 
 use super::read::{Read, Reader};
 use super::section::Section;
+use crate::broker::config::list;
 use crate::experiment::expression::{self, Expr};
 use crate::experiment::syntax::did_you_mean;
 use crate::experiment::{
@@ -53,7 +54,7 @@ impl<'a> Reader<'a> {
             }
             Kind::LogDir => {
                 let node = self.whom(&mut section, names)?;
-                let log_dir = section.int("log_dir", None)?.value;
+                let log_dir = self.log_dir(&mut section, &node, nodes)?;
                 (self.when(&mut section, None, names)?, Harm::LogDir { node, log_dir })
             }
             Kind::Kill | Kind::Shutdown | Kind::PowerCut | Kind::DiskLost => {
@@ -92,6 +93,24 @@ impl<'a> Reader<'a> {
             true => Ok(node.value),
             false => Err(self.source.error_at(node.byte, format!("there is no node {}", node.value))),
         }
+    }
+
+    /// The number of a directory that the node has; every broker must, if the run decides who it is.
+    fn log_dir(&self, section: &mut Section<'a>, whom: &Whom, nodes: &[ServerNode]) -> Read<u32> {
+        let log_dir = section.int::<u32>("log_dir", None)?;
+        let may_befall = |node: &&ServerNode| match whom {
+            Whom::Node(id) => node.id == *id,
+            Whom::Told(_) => node.roles.contains(&Role::Broker),
+        };
+        for node in nodes.iter().filter(may_befall) {
+            let log_dirs = node.config.get("log.dirs").or(node.config.get("log.dir"));
+            let count = log_dirs.map_or(1, |log_dirs| list(log_dirs).len());
+            if log_dir.value as usize >= count {
+                let message = format!("`log_dir` counts from 0, and `log.dirs` of node {} names {count}", node.id);
+                return Err(self.source.error_at(log_dir.byte, message));
+            }
+        }
+        Ok(log_dir.value)
     }
 
     /// `between = [1, "producer"]`.

@@ -183,9 +183,9 @@ async fn proxies(
 /// No signal makes a directory fail, and a node that runs has its files open.
 fn refuse_failing_log_dirs(experiment: &Experiment) -> Result<(), PlaceError> {
     match experiment.faults.iter().any(|fault| matches!(fault.what, Harm::LogDir { .. })) {
-        true => {
-            Err(PlaceError::CannotDo("log directories fail only in the simulator: run it without --real".to_owned()))
-        }
+        true => Err(PlaceError::CannotDo(
+            "log directories fail only in the simulator: run it without --real or --bootstrap".to_owned(),
+        )),
         false => Ok(()),
     }
 }
