@@ -2,15 +2,17 @@
 
 mod shell;
 
-use shell::{Seen, Shell, config};
+use shell::{CONTROLLER_LISTENER, Seen, Shell, config, frame};
+use steplog::controller::not_controller;
 use steplog::disk::{Disk, MemoryDisk};
-use steplog::node::{ConnId, Duration, ListenerId};
+use steplog::node::{ConnId, Duration};
 use steplog::record::{BatchBuilder, ProducerIdentity};
 use steplog::wire::messages::administration::client_quotas::{
     AlterClientQuotasRequest, AlterClientQuotasResponse, DescribeClientQuotasRequest, DescribeClientQuotasResponse,
     QuotaAlteration, QuotaEntity, QuotaOperation,
 };
 use steplog::wire::messages::administration::log_dirs::{DescribeLogDirsRequest, DescribeLogDirsResponse};
+use steplog::wire::messages::administration::raft_voters::{RemoveRaftVoterRequest, RemoveRaftVoterResponse};
 use steplog::wire::messages::administration::scram::{
     AlterUserScramCredentialsRequest, AlterUserScramCredentialsResponse, DescribeUserScramCredentialsRequest,
     DescribeUserScramCredentialsResponse, ScramCredentialUpsertion,
@@ -26,10 +28,11 @@ use steplog::wire::messages::delete_records::{
     DeleteRecordsPartition, DeleteRecordsRequest, DeleteRecordsResponse, DeleteRecordsTopic,
 };
 use steplog::wire::messages::describe_cluster::{DescribeClusterRequest, DescribeClusterResponse};
+use steplog::wire::messages::envelope::{EnvelopeRequest, EnvelopeResponse};
 use steplog::wire::messages::fetch::{FetchPartition, FetchRequest, FetchResponse, FetchTopic};
 use steplog::wire::messages::produce::{PartitionProduceData, ProduceRequest, ProduceResponse, TopicProduceData};
 use steplog::wire::schema::Message;
-use steplog::wire::{ErrorCode, RequestHeader, decode_response, encode_request};
+use steplog::wire::{ErrorCode, RequestFrame, Uuid, decode_response};
 
 /// A broker with somebody who talks to it.
 struct Talk {
@@ -43,18 +46,10 @@ impl Talk {
         Talk { shell, conn }
     }
 
-    fn call<Response: Message>(&mut self, key: i16, version: i16, body: &impl Message) -> Response {
-        let header = RequestHeader {
-            request_api_key: key,
-            request_api_version: version,
-            correlation_id: 1,
-            ..Default::default()
-        };
-        let chunks = encode_request(&header, body).expect("encodable");
-        let bytes: Vec<u8> = chunks.iter().flat_map(|chunk| chunk.to_bytes().expect("in memory").to_vec()).collect();
-        match self.shell.exchange(self.conn, bytes, Duration::from_ms(5000)) {
+    fn call<Response: Message>(&mut self, version: i16, body: &impl Message) -> Response {
+        match self.shell.exchange(self.conn, frame(version, 1, body), Duration::from_ms(5000)) {
             Seen::Reply(frame) => decode_response(&frame, version).expect("an answer").1,
-            other => panic!("key {key}: {other:?}"),
+            other => panic!("{other:?}"),
         }
     }
 
@@ -72,7 +67,7 @@ impl Talk {
             ..Default::default()
         };
         let body = CreateTopicsRequest { topics: vec![topic], ..Default::default() };
-        let response: CreateTopicsResponse = self.call(19, 7, &body);
+        let response: CreateTopicsResponse = self.call(7, &body);
         assert_eq!(response.topics[0].error_code, 0, "{:?}", response.topics[0].error_message);
     }
 
@@ -83,7 +78,7 @@ impl Talk {
         let data = PartitionProduceData { records: Some(records), ..Default::default() };
         let topic = TopicProduceData { name: topic.to_string(), partition_data: vec![data], ..Default::default() };
         let body = ProduceRequest { acks: -1, timeout_ms: 1000, topic_data: vec![topic], ..Default::default() };
-        let response: ProduceResponse = self.call(0, 11, &body);
+        let response: ProduceResponse = self.call(11, &body);
         assert_eq!(response.responses[0].partition_responses[0].error_code, 0);
     }
 
@@ -91,7 +86,7 @@ impl Talk {
         let asked = DeleteRecordsPartition { offset, ..Default::default() };
         let topic = DeleteRecordsTopic { name: topic.to_string(), partitions: vec![asked], ..Default::default() };
         let body = DeleteRecordsRequest { topics: vec![topic], timeout_ms: 1000, ..Default::default() };
-        let response: DeleteRecordsResponse = self.call(21, 2, &body);
+        let response: DeleteRecordsResponse = self.call(2, &body);
         let partition = &response.topics[0].partitions[0];
         (partition.error_code, partition.low_watermark)
     }
@@ -101,14 +96,14 @@ impl Talk {
         let partition = FetchPartition { fetch_offset, partition_max_bytes: 1 << 20, ..Default::default() };
         let topic = FetchTopic { topic: topic.to_string(), partitions: vec![partition], ..Default::default() };
         let body = FetchRequest { min_bytes: 1, topics: vec![topic], ..Default::default() };
-        let response: FetchResponse = self.call(1, 12, &body);
+        let response: FetchResponse = self.call(12, &body);
         let data = &response.responses[0].partitions[0];
         (data.error_code, data.log_start_offset)
     }
 
     fn log_size(&mut self) -> i64 {
         let response: DescribeLogDirsResponse =
-            self.call(35, 4, &DescribeLogDirsRequest { topics: None, ..Default::default() });
+            self.call(4, &DescribeLogDirsRequest { topics: None, ..Default::default() });
         response.results[0].topics[0].partitions[0].partition_size
     }
 
@@ -171,7 +166,7 @@ fn quotas_and_scram_credentials_are_metadata_and_survive_a_restart() {
     let op = QuotaOperation { key: "consumer_byte_rate".into(), value: 1024.0, ..Default::default() };
     let alteration = QuotaAlteration { entity: vec![entity], ops: vec![op], ..Default::default() };
     let body = AlterClientQuotasRequest { entries: vec![alteration], ..Default::default() };
-    let altered: AlterClientQuotasResponse = talk.call(49, 1, &body);
+    let altered: AlterClientQuotasResponse = talk.call(1, &body);
     assert_eq!(altered.entries[0].error_code, 0);
     let upsertion = ScramCredentialUpsertion {
         name: "alice".into(),
@@ -182,14 +177,14 @@ fn quotas_and_scram_credentials_are_metadata_and_survive_a_restart() {
         ..Default::default()
     };
     let body = AlterUserScramCredentialsRequest { upsertions: vec![upsertion], ..Default::default() };
-    let altered: AlterUserScramCredentialsResponse = talk.call(51, 0, &body);
+    let altered: AlterUserScramCredentialsResponse = talk.call(0, &body);
     assert_eq!(altered.results[0].error_code, 0);
     let mut talk = talk.restart();
-    let quotas: DescribeClientQuotasResponse = talk.call(48, 1, &DescribeClientQuotasRequest::default());
+    let quotas: DescribeClientQuotasResponse = talk.call(1, &DescribeClientQuotasRequest::default());
     let entries = quotas.entries.expect("entries");
     assert_eq!((entries[0].entity[0].entity_name.as_deref(), entries[0].values[0].value), (None, 1024.0));
     let users: DescribeUserScramCredentialsResponse =
-        talk.call(50, 0, &DescribeUserScramCredentialsRequest { users: None, ..Default::default() });
+        talk.call(0, &DescribeUserScramCredentialsRequest { users: None, ..Default::default() });
     let alice = &users.results[0];
     assert_eq!((alice.user.as_str(), alice.credential_infos[0].mechanism), ("alice", 2));
     assert_eq!(alice.credential_infos[0].iterations, 8192);
@@ -202,7 +197,7 @@ fn a_feature_goes_down_only_when_that_is_asked_for_and_not_where_metadata_would_
         let update =
             FeatureUpdateKey { feature: feature.into(), max_version_level: level, upgrade_type, ..Default::default() };
         let body = UpdateFeaturesRequest { feature_updates: vec![update], ..Default::default() };
-        let response: UpdateFeaturesResponse = talk.call(57, 2, &body);
+        let response: UpdateFeaturesResponse = talk.call(2, &body);
         (response.error_code, response.error_message)
     };
     let (code, text) = update(&mut talk, "transaction.version", 1, 1);
@@ -225,7 +220,7 @@ fn a_feature_goes_down_only_when_that_is_asked_for_and_not_where_metadata_would_
         client_software_version: "1".into(),
         ..Default::default()
     };
-    let versions: ApiVersionsResponse = talk.call(18, 4, &body);
+    let versions: ApiVersionsResponse = talk.call(4, &body);
     let level = versions.finalized_features.iter().find(|feature| feature.name == "transaction.version");
     assert_eq!(level.map(|feature| feature.max_version_level), Some(1));
 }
@@ -234,10 +229,10 @@ fn a_feature_goes_down_only_when_that_is_asked_for_and_not_where_metadata_would_
 #[test]
 fn a_controller_tells_who_the_controllers_are_and_sends_who_asks_for_brokers_away() {
     let mut shell = Shell::start(config(&[]));
-    let conn = shell.connect_to(ListenerId(1));
+    let conn = shell.connect_to(CONTROLLER_LISTENER);
     let mut talk = Talk { shell, conn };
     let mut describe = |endpoint_type: i8| -> DescribeClusterResponse {
-        talk.call(60, 2, &DescribeClusterRequest { endpoint_type, ..Default::default() })
+        talk.call(2, &DescribeClusterRequest { endpoint_type, ..Default::default() })
     };
     let controllers = describe(2);
     assert_eq!((controllers.error_code, controllers.controller_id, controllers.endpoint_type), (0, 1, 2));
@@ -247,4 +242,38 @@ fn a_controller_tells_who_the_controllers_are_and_sends_who_asks_for_brokers_awa
     assert_eq!(brokers.error_code, ErrorCode::MISMATCHED_ENDPOINT_TYPE.0);
     let text = "The request was sent to an endpoint of type CONTROLLER, but we wanted an endpoint of type BROKER";
     assert_eq!(brokers.error_message.as_deref(), Some(text));
+}
+
+#[test]
+fn an_envelope_around_what_no_broker_forwards_is_refused() {
+    let mut shell = Shell::start(config(&[]));
+    for inner in [frame(0, 1, &ApiVersionsRequest::default()), frame(12, 1, &FetchRequest::default())] {
+        let envelope = EnvelopeRequest { request_data: inner.slice(4..), ..Default::default() };
+        let answer: EnvelopeResponse = shell.ask_at(CONTROLLER_LISTENER, 0, &envelope);
+        assert_eq!(ErrorCode(answer.error_code), ErrorCode::INVALID_REQUEST);
+    }
+}
+
+#[test]
+fn a_voter_is_not_removed_and_the_tool_is_told_why() {
+    let mut shell = Shell::start(config(&[]));
+    let good = RemoveRaftVoterRequest { voter_id: 1, voter_directory_id: Uuid([7; 16]), ..Default::default() };
+    for (request, error) in [
+        (
+            RemoveRaftVoterRequest { cluster_id: Some("other".into()), ..good.clone() },
+            ErrorCode::INCONSISTENT_CLUSTER_ID,
+        ),
+        (RemoveRaftVoterRequest { voter_directory_id: Uuid::ZERO, ..good.clone() }, ErrorCode::INVALID_REQUEST),
+        (good, ErrorCode::UNSUPPORTED_VERSION),
+    ] {
+        assert_eq!(ErrorCode(shell.ask::<RemoveRaftVoterResponse>(0, &request).error_code), error);
+    }
+}
+
+#[test]
+fn a_controller_that_is_not_the_active_one_tells_a_tool_so() {
+    let request = RequestFrame::new(frame(2, 1, &UpdateFeaturesRequest::default()).slice(4..)).expect("a request");
+    let answer = not_controller(&request).expect("an answer");
+    let (_, answer) = decode_response::<UpdateFeaturesResponse>(&answer, 2).expect("readable");
+    assert_eq!(ErrorCode(answer.error_code), ErrorCode::NOT_CONTROLLER);
 }

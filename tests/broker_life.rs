@@ -3,7 +3,7 @@
 mod shell;
 
 use bytes::Bytes;
-use shell::{Shell, bomb, config};
+use shell::{Shell, bomb, config, frame};
 use steplog::broker::{ConfigError, ServerConfig};
 use steplog::disk::{Disk, MemoryDisk, read_file};
 use steplog::log::{Log, LogConfig};
@@ -14,26 +14,13 @@ use steplog::wire::messages::configs::{DescribeConfigsRequest, DescribeConfigsRe
 use steplog::wire::messages::create_topics::{CreatableTopic, CreateTopicsRequest};
 use steplog::wire::messages::fetch::{FetchPartition, FetchRequest, FetchResponse, FetchTopic};
 use steplog::wire::messages::produce::{PartitionProduceData, ProduceRequest, TopicProduceData};
-use steplog::wire::schema::Message;
-use steplog::wire::{ErrorCode, RequestHeader, decode_response, encode_request, record_type};
-
-fn frame<M: Message>(key: i16, version: i16, correlation_id: i32, body: &M) -> Bytes {
-    let header = RequestHeader {
-        request_api_key: key,
-        request_api_version: version,
-        correlation_id,
-        client_id: Some("test".to_string()),
-        ..Default::default()
-    };
-    let chunks = encode_request(&header, body).expect("a request");
-    chunks.iter().flat_map(|chunk| chunk.to_bytes().expect("in memory")).collect::<Vec<u8>>().into()
-}
+use steplog::wire::{ErrorCode, decode_response, record_type};
 
 fn create_topic(shell: &mut Shell, name: &str) {
     let topic =
         CreatableTopic { name: name.to_string(), num_partitions: 1, replication_factor: 1, ..Default::default() };
     let conn = shell.connect();
-    shell.send(conn, frame(19, 7, 1, &CreateTopicsRequest { topics: vec![topic], ..Default::default() }));
+    shell.send(conn, frame(7, 1, &CreateTopicsRequest { topics: vec![topic], ..Default::default() }));
     assert!(shell.next_frame(conn).is_some());
 }
 
@@ -44,7 +31,7 @@ fn produce(acks: i16) -> Bytes {
     let partition = PartitionProduceData { index: 0, records, ..Default::default() };
     let topic = TopicProduceData { name: "orders".to_string(), partition_data: vec![partition], ..Default::default() };
     let body = ProduceRequest { acks, timeout_ms: 1000, topic_data: vec![topic], ..Default::default() };
-    frame(0, 11, 7, &body)
+    frame(11, 7, &body)
 }
 
 fn fetch(offset: i64, max_wait_ms: i32) -> Bytes {
@@ -52,7 +39,7 @@ fn fetch(offset: i64, max_wait_ms: i32) -> Bytes {
         FetchPartition { partition: 0, fetch_offset: offset, partition_max_bytes: 1 << 20, ..Default::default() };
     let topic = FetchTopic { topic: "orders".to_string(), partitions: vec![partition], ..Default::default() };
     let body = FetchRequest { max_wait_ms, min_bytes: 1, topics: vec![topic], ..Default::default() };
-    frame(1, 12, 9, &body)
+    frame(12, 9, &body)
 }
 
 fn orders() -> TopicPartition {
@@ -229,7 +216,7 @@ fn a_waiting_request_holds_back_those_behind_it_and_no_other_connection() {
     let mut shell = Shell::start(config(&[]));
     create_topic(&mut shell, "orders");
     let (conn, other) = (shell.connect(), shell.connect());
-    let behind = frame(18, 0, 10, &steplog::wire::messages::api_versions::ApiVersionsRequest::default());
+    let behind = frame(0, 10, &steplog::wire::messages::api_versions::ApiVersionsRequest::default());
     shell.send(conn, [fetch(0, 500), behind.clone()].concat());
     assert_eq!(shell.next_frame(conn), None);
     shell.send(other, behind);
@@ -358,7 +345,7 @@ fn every_listed_difference_of_behaviour_is_there_and_no_other() {
             let body =
                 DescribeConfigsRequest { resources: vec![broker], include_documentation: true, ..Default::default() };
             let conn = shell.connect();
-            shell.send(conn, frame(32, 4, 1, &body));
+            shell.send(conn, frame(4, 1, &body));
             let answer = shell.next_frame(conn).expect("an answer");
             let (_, body) = decode_response::<DescribeConfigsResponse>(&answer, 4).expect("valid");
             let described = body.results.iter().flat_map(|result| &result.configs);

@@ -12,7 +12,7 @@ use steplog::node::{ConnId, Duration};
 use steplog::record::{put_varlong, size_of_varlong};
 use steplog::wire::messages::api_versions::{ApiVersionsRequest, ApiVersionsResponse};
 use steplog::wire::messages::create_topics::{
-    CreatableTopic, CreatableTopicConfig, CreateTopicsRequest, CreateTopicsResponse,
+    CreatableReplicaAssignment, CreatableTopic, CreatableTopicConfig, CreateTopicsRequest, CreateTopicsResponse,
 };
 use steplog::wire::messages::delete_records::{
     DeleteRecordsPartition, DeleteRecordsRequest, DeleteRecordsResponse, DeleteRecordsTopic,
@@ -25,7 +25,7 @@ use steplog::wire::messages::produce::{
     PartitionProduceData, PartitionProduceResponse, ProduceRequest, ProduceResponse, TopicProduceData,
 };
 use steplog::wire::schema::Message;
-use steplog::wire::{ErrorCode, RequestHeader, Uuid, decode_response, encode_request};
+use steplog::wire::{ErrorCode, Uuid, decode_response};
 
 const ATTRIBUTE_LOG_APPEND_TIME: i16 = 0x08;
 const ATTRIBUTE_TRANSACTIONAL: i16 = 0x10;
@@ -170,21 +170,13 @@ impl Case<'_> {
         self.shell.as_mut().expect("running")
     }
 
-    fn frame<M: Message>(&mut self, key: i16, version: i16, body: &M) -> Bytes {
+    fn frame<M: Message>(&mut self, version: i16, body: &M) -> Bytes {
         self.correlation_id += 1;
-        let header = RequestHeader {
-            request_api_key: key,
-            request_api_version: version,
-            correlation_id: self.correlation_id,
-            client_id: Some(self.client_id.clone()),
-            ..Default::default()
-        };
-        let chunks = encode_request(&header, body).expect("a request");
-        chunks.iter().flat_map(|chunk| chunk.to_bytes().expect("in memory")).collect::<Vec<u8>>().into()
+        shell::frame_from(&self.client_id, version, self.correlation_id, body)
     }
 
-    fn call<Q: Message, R: Message>(&mut self, key: i16, version: i16, body: &Q) -> R {
-        let request = self.frame(key, version, body);
+    fn call<Q: Message, R: Message>(&mut self, version: i16, body: &Q) -> R {
+        let request = self.frame(version, body);
         let conn = self.conn;
         match self.shell().exchange(conn, request, Duration::from_ms(5000)) {
             Seen::Reply(frame) => decode_response::<R>(&frame, version).expect("an answer").1,
@@ -198,15 +190,23 @@ impl Case<'_> {
             value: Some(value.to_string()),
             ..Default::default()
         });
+        // The brokers take turns, from broker 1 up to this one.
+        let brokers = (1..=self.shell().server.config().node_id).cycle();
+        let assignments = (0..partitions).zip(brokers).map(|(partition_index, broker)| CreatableReplicaAssignment {
+            partition_index,
+            broker_ids: vec![broker],
+            ..Default::default()
+        });
         let topic = CreatableTopic {
             name: name.to_string(),
-            num_partitions: partitions,
-            replication_factor: 1,
+            num_partitions: -1,
+            replication_factor: -1,
+            assignments: assignments.collect(),
             configs: configs.collect(),
             ..Default::default()
         };
         let body = CreateTopicsRequest { topics: vec![topic], ..Default::default() };
-        let response: CreateTopicsResponse = self.call(19, 7, &body);
+        let response: CreateTopicsResponse = self.call(7, &body);
         assert_eq!(response.topics[0].error_code, 0, "{:?}", response.topics[0].error_message);
         response.topics[0].topic_id
     }
@@ -214,7 +214,7 @@ impl Case<'_> {
     fn new_producer_id(&mut self) -> i64 {
         let body = InitProducerIdRequest { transaction_timeout_ms: 60_000, ..Default::default() };
         for _ in 0..50 {
-            let response: InitProducerIdResponse = self.call(22, 5, &body);
+            let response: InitProducerIdResponse = self.call(5, &body);
             if response.error_code == 0 {
                 return response.producer_id;
             }
@@ -297,7 +297,7 @@ impl Case<'_> {
         let topic_data = if topic.partition_data.is_empty() { Vec::new() } else { vec![topic] };
         let transactional_id = transactional_id.map(str::to_string);
         let body = ProduceRequest { transactional_id, acks, timeout_ms, topic_data, ..Default::default() };
-        let request = self.frame(0, version, &body);
+        let request = self.frame(version, &body);
         let conn = self.conn;
         let wait = Duration::from_ms(if acks == 0 { 0 } else { 5000 });
         let response = match self.shell().exchange(conn, request, wait) {
@@ -353,7 +353,7 @@ impl Case<'_> {
     }
 
     fn connection_state(&mut self) -> &'static str {
-        let request = self.frame(18, 0, &ApiVersionsRequest::default());
+        let request = self.frame(0, &ApiVersionsRequest::default());
         let conn = self.conn;
         let state = match self.shell().exchange(conn, request, Duration::from_ms(5000)) {
             Seen::Reply(frame) => {
@@ -373,7 +373,7 @@ impl Case<'_> {
         let asked = DeleteRecordsPartition { offset, ..Default::default() };
         let topic = DeleteRecordsTopic { name: self.topic.clone(), partitions: vec![asked], ..Default::default() };
         let body = DeleteRecordsRequest { topics: vec![topic], timeout_ms: 1000, ..Default::default() };
-        let response: DeleteRecordsResponse = self.call(21, 2, &body);
+        let response: DeleteRecordsResponse = self.call(2, &body);
         let partition = &response.topics[0].partitions[0];
         assert_eq!((partition.error_code, partition.low_watermark), (0, offset));
     }
@@ -382,13 +382,19 @@ impl Case<'_> {
         let asked = ListOffsetsPartition { timestamp: -1, ..Default::default() };
         let topic = ListOffsetsTopic { name: self.topic.clone(), partitions: vec![asked], ..Default::default() };
         let body = ListOffsetsRequest { replica_id: -1, topics: vec![topic], ..Default::default() };
-        let response: ListOffsetsResponse = self.call(2, 7, &body);
+        let response: ListOffsetsResponse = self.call(7, &body);
         let partition = &response.topics[0].partitions[0];
         if partition.error_code == 0 { json!(partition.offset) } else { Value::Null }
     }
 
     fn described(&mut self, frame: &Bytes, version: i16) -> Value {
         let (_, response) = decode_response::<ProduceResponse>(frame, version).expect("a Produce response");
+        let endpoints = response.node_endpoints.iter().map(|node| {
+            assert_eq!(node.port, i32::from(OTHER_PORT));
+            json!({"node_id": node.node_id, "host": node.host, "port": "{port}"})
+        });
+        let recorded = self.steps[self.next_step]["node_endpoints"].as_array().cloned().unwrap_or_default();
+        assert_eq!(endpoints.collect::<Vec<Value>>(), recorded, "{}, step {}", self.name, self.next_step);
         let partitions = response.responses.iter().flat_map(|topic| &topic.partition_responses);
         let mut described: Vec<Value> = partitions.map(|partition| self.described_partition(partition)).collect();
         match described.as_mut_slice() {
@@ -415,6 +421,10 @@ impl Case<'_> {
             json!({"batch_index": error.batch_index, "message": message})
         });
         described["record_errors"] = errors.collect();
+        let leader = &partition.current_leader;
+        if leader.leader_id >= 0 {
+            described["current_leader"] = json!(format!("{}/{}", leader.leader_id, leader.leader_epoch));
+        }
         described
     }
 
@@ -475,6 +485,7 @@ impl Case<'_> {
 }
 
 const UNKNOWN_ID: Uuid = Uuid([0, 0, 0, 0, 0, 0, 0, 7, 0, 0, 0, 0, 0, 0, 0, 7]);
+const OTHER_PORT: u16 = 25192;
 const NO_AUTO_CREATE: [(&str, &str); 1] = [("auto.create.topics.enable", "false")];
 
 /// Kafka's order of partitions in an answer varies.
@@ -541,11 +552,8 @@ fn each_hand_made_produce_request_gets_kafkas_answer() {
     names_and_partitions(&mut run);
     transactions(&mut run);
     restarts(&mut run);
-    // Needs a second broker.
-    for case in run.recorded.clone().iter().filter(|case| !run.done.iter().any(|done| case["case"] == *done)) {
-        let name = case["case"].as_str().expect("a name");
-        run.differences.compare(name, &case["steps"], &json!("not sent"));
-    }
+    second_broker(&mut run);
+    assert_eq!(run.done.len(), run.recorded.len(), "all recorded cases");
     run.differences.finish();
 }
 
@@ -992,4 +1000,25 @@ fn restarts(run: &mut Run) {
             }
         });
     }
+}
+
+/// Ours is broker 2. Of broker 1 there is only what the controller hears.
+fn second_broker(run: &mut Run) {
+    let mut shell = Shell::start(config(&[("node.id", "2")]));
+    shell.register_broker(1, OTHER_PORT);
+    run.shell = Some(shell);
+    run.case("not-leader", |c| {
+        // That is broker 1's to tell.
+        c.steps.iter_mut().for_each(|step| step["log_end_offset_after"] = Value::Null);
+        for version in [9, 10, 11, 13] {
+            let what = format!("version {version} to broker 2; leader of partition 0 is broker 1");
+            c.step_batch(&what, version, -1, 0, b().n(1));
+        }
+        c.step_batch("acks=1", 11, 1, 0, b().n(1));
+        c.step_batch("acks=0", 11, 0, 0, b().n(1));
+        c.step_batch("partition 1, led by broker 2", 11, -1, 1, b().n(1));
+        let both = [0, 1].map(|index| (index, Some(c.bytes(&b().n(1)))));
+        let topic = (c.topic.clone(), c.topic_id);
+        c.multi("both partitions in one request to broker 2", 11, -1, None, topic, both.to_vec(), 3000);
+    });
 }

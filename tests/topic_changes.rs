@@ -3,8 +3,7 @@
 
 mod shell;
 
-use bytes::Bytes;
-use shell::{Shell, config};
+use shell::{Shell, config, frame};
 use steplog::disk::{Disk, Slice};
 use steplog::node::{ConnId, Duration};
 use steplog::record::{BatchBuilder, Batches, ProducerIdentity, TimestampType};
@@ -16,39 +15,21 @@ use steplog::wire::messages::create_topics::{CreatableTopic, CreateTopicsRequest
 use steplog::wire::messages::delete_topics::{DeleteTopicState, DeleteTopicsRequest, DeleteTopicsResponse};
 use steplog::wire::messages::fetch::{FetchPartition, FetchRequest, FetchResponse, FetchTopic};
 use steplog::wire::messages::produce::{PartitionProduceData, ProduceRequest, ProduceResponse, TopicProduceData};
-use steplog::wire::{ErrorCode, Message, RequestHeader, Uuid, decode_response, encode_request};
+use steplog::wire::{ErrorCode, Message, Uuid, decode_response};
 
 const TOPIC: i8 = 2;
 const BROKER: i8 = 4;
-
-fn frame<M: Message>(key: i16, version: i16, body: &M) -> Bytes {
-    let header = RequestHeader {
-        request_api_key: key,
-        request_api_version: version,
-        correlation_id: 1,
-        client_id: Some("test".to_string()),
-        ..Default::default()
-    };
-    let chunks = encode_request(&header, body).expect("a request");
-    chunks.iter().flat_map(|chunk| chunk.to_bytes().expect("in memory")).collect::<Vec<u8>>().into()
-}
 
 fn answer<M: Message>(shell: &mut Shell, conn: ConnId, version: i16) -> M {
     let frame = shell.next_frame(conn).expect("an answer");
     decode_response::<M>(&frame, version).expect("a valid answer").1
 }
 
-fn call<M: Message, R: Message>(shell: &mut Shell, key: i16, version: i16, body: &M) -> R {
-    let conn = shell.connect();
-    shell.send(conn, frame(key, version, body));
-    answer(shell, conn, version)
-}
-
 fn create(shell: &mut Shell, name: &str) -> Uuid {
     let topic =
         CreatableTopic { name: name.to_string(), num_partitions: 1, replication_factor: 1, ..Default::default() };
     let body = CreateTopicsRequest { topics: vec![topic], ..Default::default() };
-    let response: CreateTopicsResponse = call(shell, 19, 7, &body);
+    let response: CreateTopicsResponse = shell.ask(7, &body);
     assert_eq!(response.topics[0].error_code, 0, "{response:?}");
     response.topics[0].topic_id
 }
@@ -56,7 +37,7 @@ fn create(shell: &mut Shell, name: &str) -> Uuid {
 fn delete(shell: &mut Shell, name: &str) -> i16 {
     let topic = DeleteTopicState { name: Some(name.to_string()), ..Default::default() };
     let body = DeleteTopicsRequest { topics: vec![topic], ..Default::default() };
-    let response: DeleteTopicsResponse = call(shell, 20, 6, &body);
+    let response: DeleteTopicsResponse = shell.ask(6, &body);
     response.responses[0].error_code
 }
 
@@ -70,7 +51,7 @@ fn set(shell: &mut Shell, kind: i8, resource: &str, key: &str, value: &str) {
         ..Default::default()
     };
     let body = IncrementalAlterConfigsRequest { resources: vec![resource], ..Default::default() };
-    let response: IncrementalAlterConfigsResponse = call(shell, 44, 1, &body);
+    let response: IncrementalAlterConfigsResponse = shell.ask(1, &body);
     assert_eq!(response.responses[0].error_code, 0, "{response:?}");
 }
 
@@ -84,7 +65,7 @@ fn produce_request(topic: &str, value: &[u8], timeout_ms: i32) -> ProduceRequest
 }
 
 fn produce(shell: &mut Shell, topic: &str, value: &[u8]) -> (i16, i64) {
-    let response: ProduceResponse = call(shell, 0, 11, &produce_request(topic, value, 1000));
+    let response: ProduceResponse = shell.ask(11, &produce_request(topic, value, 1000));
     let partition = &response.responses[0].partition_responses[0];
     (partition.error_code, partition.base_offset)
 }
@@ -153,10 +134,10 @@ fn deleting_and_creating_in_one_breath_leaves_the_new_topic() {
     create(&mut shell, "orders");
     produce(&mut shell, "orders", b"one");
     let topic = DeleteTopicState { name: Some("orders".to_string()), ..Default::default() };
-    let gone = frame(20, 6, &DeleteTopicsRequest { topics: vec![topic], ..Default::default() });
+    let gone = frame(6, 1, &DeleteTopicsRequest { topics: vec![topic], ..Default::default() });
     let topic =
         CreatableTopic { name: "orders".to_string(), num_partitions: 2, replication_factor: 1, ..Default::default() };
-    let again = frame(19, 7, &CreateTopicsRequest { topics: vec![topic], ..Default::default() });
+    let again = frame(7, 1, &CreateTopicsRequest { topics: vec![topic], ..Default::default() });
     let conn = shell.connect();
     shell.send(conn, [gone, again].concat());
     let deleted: DeleteTopicsResponse = answer(&mut shell, conn, 6);
@@ -170,7 +151,7 @@ fn a_waiting_fetch_hears_of_its_topics_end() {
     let mut shell = Shell::start(config(&[]));
     create(&mut shell, "orders");
     let conn = shell.connect();
-    shell.send(conn, frame(1, 12, &fetch_request("orders", 30_000)));
+    shell.send(conn, frame(12, 1, &fetch_request("orders", 30_000)));
     assert_eq!(shell.next_frame(conn), None);
     assert_eq!(delete(&mut shell, "orders"), 0);
     let response: FetchResponse = answer(&mut shell, conn, 12);
@@ -204,7 +185,7 @@ fn a_topic_changes_over_to_log_append_time() {
     produce(&mut shell, "orders", b"one");
     set(&mut shell, TOPIC, "orders", "message.timestamp.type", "LogAppendTime");
     produce(&mut shell, "orders", b"two");
-    let response: FetchResponse = call(&mut shell, 1, 12, &fetch_request("orders", 0));
+    let response: FetchResponse = shell.ask(12, &fetch_request("orders", 0));
     let records = response.responses[0].partitions[0].records.as_ref().expect("records").to_bytes().expect("read");
     let kinds: Vec<TimestampType> = Batches::new(records).map(|batch| batch.expect("whole").timestamp_type()).collect();
     assert_eq!(kinds, [TimestampType::CreateTime, TimestampType::LogAppendTime]);

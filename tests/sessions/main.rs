@@ -14,13 +14,12 @@ use bytes::Bytes;
 use serde::Deserialize;
 use serde_json::{Value, json};
 use shell::recorded::Differences;
-use shell::{Shell, config, fields};
-use steplog::node::{ConnId, Duration};
+use shell::{CONTROLLER_LISTENER, Shell, config, fields, frame};
+use steplog::node::{ConnId, Duration, ListenerId};
 use steplog::wire::api::ListenerKind;
 use steplog::wire::messages::find_coordinator::FindCoordinatorRequest;
 use steplog::wire::messages::init_producer_id::InitProducerIdRequest;
-use steplog::wire::schema::Message;
-use steplog::wire::{ApiKey, ErrorCode, RequestHeader, encode_request};
+use steplog::wire::{ApiKey, ErrorCode};
 
 use ids::Ids;
 use shape::shape;
@@ -128,17 +127,10 @@ impl Replay {
     fn warm_up(&mut self) {
         let conn = self.shell.connect();
         for key_type in [0, 1] {
-            self.ask(conn, 10, 1, &FindCoordinatorRequest { key_type, ..Default::default() });
+            self.shell.send(conn, frame(1, 0, &FindCoordinatorRequest { key_type, ..Default::default() }));
         }
-        self.ask(conn, 22, 0, &InitProducerIdRequest::default());
+        self.shell.send(conn, frame(0, 0, &InitProducerIdRequest::default()));
         self.shell.close(conn);
-    }
-
-    fn ask(&mut self, conn: ConnId, key: i16, version: i16, body: &impl Message) {
-        let header = RequestHeader { request_api_key: key, request_api_version: version, ..Default::default() };
-        let chunks = encode_request(&header, body).expect("encodable");
-        let bytes: Vec<u8> = chunks.iter().flat_map(|chunk| chunk.to_bytes().expect("in memory")).collect();
-        self.shell.send(conn, bytes);
     }
 
     fn run(&mut self, client: &'static str, differences: &mut Differences) {
@@ -187,13 +179,12 @@ impl Replay {
 
     fn request(&mut self, line: &Line, differences: &mut Differences) {
         let frame = hex(&line.hex);
-        if line.conn.starts_with('c') {
-            differences.compare("the controller's listener", &json!("answered"), &json!("not opened"));
-            self.skipped.insert((line.conn.clone(), correlation_id(&frame, 4)));
-            return;
-        }
+        let (kind, listener) = match line.conn.starts_with('c') {
+            true => (ListenerKind::Controller, CONTROLLER_LISTENER),
+            false => (ListenerKind::Broker, ListenerId(0)),
+        };
         let api = ApiKey(line.key).api();
-        if api.is_some_and(|api| api.served(ListenerKind::Broker).is_none() && api.is_on(ListenerKind::Broker)) {
+        if api.is_some_and(|api| api.served(kind).is_none() && api.is_on(kind)) {
             let case = format!("API {}", ApiKey(line.key).name());
             differences.compare(&case, &json!("answered"), &json!("not served"));
             self.skipped.insert((line.conn.clone(), correlation_id(&frame, 4)));
@@ -206,7 +197,7 @@ impl Replay {
             return;
         }
         let shell = &mut self.shell;
-        let conn = *self.conns.entry(line.conn.clone()).or_insert_with(|| shell.connect());
+        let conn = *self.conns.entry(line.conn.clone()).or_insert_with(|| shell.connect_to(listener));
         if self.shell.closed.contains(&conn) {
             return;
         }

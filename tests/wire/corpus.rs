@@ -7,8 +7,8 @@ use bytes::Bytes;
 use serde_json::Value;
 use steplog::disk::Slice;
 use steplog::wire::messages::administration::{
-    acls, client_quotas, delegation_tokens, describe_producers, log_dirs, sasl, scram, telemetry, unregister_broker,
-    update_features,
+    acls, client_quotas, delegation_tokens, describe_producers, log_dirs, raft_voters, sasl, scram, telemetry,
+    unregister_broker, update_features,
 };
 use steplog::wire::messages::{
     alter_partition, api_versions, assign_replicas_to_dirs, broker_lifecycle, configs, controller_registration,
@@ -210,6 +210,10 @@ macro_rules! for_api {
             }
             ApiKey::END_QUORUM_EPOCH => $then!(quorum::EndQuorumEpochRequest, quorum::EndQuorumEpochResponse),
             ApiKey::FETCH_SNAPSHOT => $then!(quorum::FetchSnapshotRequest, quorum::FetchSnapshotResponse),
+            ApiKey::ADD_RAFT_VOTER => $then!(raft_voters::AddRaftVoterRequest, raft_voters::AddRaftVoterResponse),
+            ApiKey::REMOVE_RAFT_VOTER => {
+                $then!(raft_voters::RemoveRaftVoterRequest, raft_voters::RemoveRaftVoterResponse)
+            }
             ApiKey::UPDATE_RAFT_VOTER => $then!(quorum::UpdateRaftVoterRequest, quorum::UpdateRaftVoterResponse),
             other => panic!("no messages of key {}", other.0),
         }

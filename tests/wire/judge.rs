@@ -6,8 +6,8 @@ use kafka_protocol::protocol::{Decodable, Encodable, Message as TheirMessage};
 use steplog::disk::Slice;
 use steplog::node::Rng;
 use steplog::wire::messages::administration::{
-    acls, client_quotas, delegation_tokens, describe_producers, log_dirs, sasl, scram, telemetry, unregister_broker,
-    update_features,
+    acls, client_quotas, delegation_tokens, describe_producers, log_dirs, raft_voters, sasl, scram, telemetry,
+    unregister_broker, update_features,
 };
 use steplog::wire::messages::{
     api_versions, broker_lifecycle, configs, create_partitions, create_topics, delete_records, delete_topics,
@@ -209,6 +209,10 @@ fn another_implementation_agrees_on_what_administrators_send() {
         agree::<describe_cluster::DescribeClusterResponse, theirs::DescribeClusterResponse>(rng),
         agree::<describe_producers::DescribeProducersRequest, theirs::DescribeProducersRequest>(rng),
         agree::<describe_producers::DescribeProducersResponse, theirs::DescribeProducersResponse>(rng),
+        agree::<raft_voters::AddRaftVoterRequest, theirs::AddRaftVoterRequest>(rng),
+        agree::<raft_voters::AddRaftVoterResponse, theirs::AddRaftVoterResponse>(rng),
+        agree::<raft_voters::RemoveRaftVoterRequest, theirs::RemoveRaftVoterRequest>(rng),
+        agree::<raft_voters::RemoveRaftVoterResponse, theirs::RemoveRaftVoterResponse>(rng),
         agree::<unregister_broker::UnregisterBrokerRequest, theirs::UnregisterBrokerRequest>(rng),
         agree::<unregister_broker::UnregisterBrokerResponse, theirs::UnregisterBrokerResponse>(rng),
         agree::<telemetry::GetTelemetrySubscriptionsRequest, theirs::GetTelemetrySubscriptionsRequest>(rng),
@@ -220,10 +224,10 @@ fn another_implementation_agrees_on_what_administrators_send() {
             rng,
         ),
     ];
-    // All of ours but DescribeLogDirs 5, which it does not know.
+    // All of ours but DescribeLogDirs 5 and AddRaftVoter 1, which it does not know.
     let expected = [
         7, 7, 2, 2, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 2, 2, 4, 4, 3, 3, 3, 3, 2, 2, 2, 2, 3, 3, 3, 3, 2, 2, 1, 1, 2, 2, 2,
-        2, 1, 1, 1, 1, 3, 3, 3, 3, 3, 3, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1,
+        2, 1, 1, 1, 1, 3, 3, 3, 3, 3, 3, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1,
     ];
     assert_eq!(versions, expected);
 }

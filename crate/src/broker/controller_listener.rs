@@ -60,6 +60,9 @@ impl ControllerListener {
             } else {
                 let inner = request.read::<EnvelopeRequest>().map(|envelope| envelope.request_data);
                 match inner.and_then(|inner| RequestFrame::new(inner).ok()) {
+                    Some(inner) if !inner.api_key().is_forwardable() => {
+                        self.refuse_envelope(cx, id, ErrorCode::INVALID_REQUEST)
+                    }
                     Some(inner) => return Some((self.token(Asker::Envelope(id)), inner, id.cause)),
                     None => self.connections.refuse(cx, id.conn),
                 }
@@ -125,11 +128,12 @@ impl ControllerListener {
         match self.askers.remove(&token)? {
             Asker::Here(role, number) => return Some((role, number)),
             Asker::Peer(id, request) => self.connections.respond_frame(cx, id, not_controller(&request)),
-            Asker::Envelope(id) => {
-                let error_code = ErrorCode::NOT_CONTROLLER.0;
-                self.connections.respond(cx, id, &EnvelopeResponse { error_code, ..Default::default() });
-            }
+            Asker::Envelope(id) => self.refuse_envelope(cx, id, ErrorCode::NOT_CONTROLLER),
         }
         None
+    }
+
+    fn refuse_envelope(&mut self, cx: &mut Context<'_>, id: RequestId, error: ErrorCode) {
+        self.connections.respond(cx, id, &EnvelopeResponse { error_code: error.0, ..Default::default() });
     }
 }

@@ -29,13 +29,15 @@ impl ControllerRegistration {
         }
     }
 
-    /// Registers once the log tells the cluster's features, and does not tell of this life.
+    /// Registers whenever the log tells the cluster's features, and does not tell of this life.
     pub fn take_image(&mut self, config: &ServerConfig, image: &MetadataImage, cause: EventId) {
         let known = image.controllers.get(&config.node_id);
-        if self.is_asked
-            || image.features.is_empty()
-            || known.is_some_and(|known| known.incarnation_id == self.incarnation_id)
-        {
+        if known.is_some_and(|known| known.incarnation_id == self.incarnation_id) {
+            // A late request of the life before may still take its place.
+            self.is_asked = false;
+            return;
+        }
+        if self.is_asked || image.features.is_empty() {
             return;
         }
         let body = ControllerRegistrationRequest {

@@ -16,12 +16,14 @@ const CONTROLLERS: i8 = 2;
 /// `computeDescribeClusterResponse`: for nodes of the type `here`, of which `nodes` gives the controller's id and all.
 fn describe(
     body: &DescribeClusterRequest,
+    version: i16,
     here: i8,
     cluster_id: &str,
     nodes: impl FnOnce() -> (i32, Vec<DescribeClusterBroker>),
 ) -> DescribeClusterResponse {
     let refused = |error: ErrorCode, text: String| DescribeClusterResponse {
-        error_code: error.0,
+        // Version 0 is older than these codes.
+        error_code: if version == 0 { ErrorCode::INVALID_REQUEST.0 } else { error.0 },
         error_message: Some(text),
         ..Default::default()
     };
@@ -59,7 +61,7 @@ impl Broker {
         request: RequestId,
         body: &DescribeClusterRequest,
     ) {
-        let response = describe(body, BROKERS, &self.identity.cluster_id, || {
+        let response = describe(body, request.api_version, BROKERS, &self.identity.cluster_id, || {
             let known = self.image.brokers.values().filter(|broker| !broker.fenced || body.include_fenced_brokers);
             let brokers = known.filter_map(|broker| {
                 let address = self.endpoint(broker, request.listener)?;
@@ -91,7 +93,7 @@ pub(super) fn describe_controllers(
     // Controllers' listeners are numbered behind the brokers'.
     let listener = usize::try_from(listener.0).ok()?.checked_sub(config.listeners.len())?;
     let name = &config.controller_listeners.get(listener)?.name;
-    let response = describe(&request.read()?, CONTROLLERS, controller.cluster_id(), || {
+    let response = describe(&request.read()?, request.version(), CONTROLLERS, controller.cluster_id(), || {
         let controllers = controller.image().controllers.iter().filter_map(|(id, controller)| {
             let at = controller.end_points.iter().find(|end_point| end_point.name == *name)?;
             Some(DescribeClusterBroker {

@@ -1,7 +1,8 @@
 //! DescribeConfigs and ListConfigResources: what is configured, and by whom (`kafka.server.ConfigHelper`).
 
 use crate::controller::{
-    BROKER_LOGGER_RESOURCE, BROKER_RESOURCE, CLIENT_METRICS_RESOURCE, GROUP_RESOURCE, TOPIC_RESOURCE, check_topic_name,
+    BROKER_LOGGER_RESOURCE, BROKER_RESOURCE, CLIENT_METRICS_RESOURCE, GROUP_RESOURCE, MetadataImage, TOPIC_RESOURCE,
+    check_topic_name,
 };
 use crate::wire::ErrorCode;
 use crate::wire::messages::configs::{
@@ -10,7 +11,6 @@ use crate::wire::messages::configs::{
     ListConfigResourcesResponse,
 };
 
-use super::Broker;
 use super::alter_configs::ROOT_LOGGER;
 use super::config::{
     BROKER_KEYS, BrokerConfigs, CLIENT_METRICS_KEYS, ConfigSource, GROUP_KEYS, Key, QUOTA_KEYS, Synonym, TOPIC_KEYS,
@@ -18,6 +18,7 @@ use super::config::{
 };
 use super::connections::RequestId;
 use super::context::Context;
+use super::{Broker, ServerConfig};
 
 /// Kafka's text for INVALID_REQUEST, which it gives where it has no better one.
 const MALFORMED: &str = "This most likely occurs because of a request being malformed by the client library or the \
@@ -34,13 +35,15 @@ const LISTED: [(i8, i16); 5] = [
 type Described = Vec<DescribeConfigsResourceResult>;
 type Refusal = (ErrorCode, String);
 
-impl Broker {
-    pub(super) fn handle_describe_configs(
-        &mut self,
-        cx: &mut Context<'_>,
-        request: RequestId,
-        body: &DescribeConfigsRequest,
-    ) {
+/// All that a node tells its configuration from, as a broker or as a controller.
+pub(super) struct Configured<'a> {
+    pub config: &'a ServerConfig,
+    pub image: &'a MetadataImage,
+    pub log_level: &'a str,
+}
+
+impl Configured<'_> {
+    pub fn describe_configs(&self, body: &DescribeConfigsRequest) -> DescribeConfigsResponse {
         // One resource of a kind that nobody knows spoils the whole request.
         let is_known =
             |resource: &DescribeConfigsResource| LISTED.iter().any(|(kind, _)| *kind == resource.resource_type);
@@ -64,7 +67,7 @@ impl Broker {
             }
         };
         let results = body.resources.iter().map(describe).collect();
-        self.respond(cx, request, &DescribeConfigsResponse { results, ..Default::default() });
+        DescribeConfigsResponse { results, ..Default::default() }
     }
 
     fn describe(&self, resource: &DescribeConfigsResource, with_synonyms: bool) -> Result<Described, Refusal> {
@@ -96,7 +99,7 @@ impl Broker {
                 }
                 vec![DescribeConfigsResourceResult {
                     name: ROOT_LOGGER.to_string(),
-                    value: Some(self.log_level.clone()),
+                    value: Some(self.log_level.to_string()),
                     config_source: ConfigSource::Logger as i8,
                     documentation: Some(String::new()),
                     ..Default::default()
@@ -127,11 +130,11 @@ impl Broker {
     }
 
     fn broker_configs(&self) -> BrokerConfigs<'_> {
-        self.image.broker_configs(&self.config)
+        self.image.broker_configs(self.config)
     }
 
     fn describe_topic(&self, topic: &str) -> Described {
-        let layers = self.image.topic_configs(topic, &self.config);
+        let layers = self.image.topic_configs(topic, self.config);
         let all = layers.all().filter_map(|(name, value, source)| {
             let key = TOPIC_KEYS.find(name)?;
             let own =
@@ -192,6 +195,18 @@ impl Broker {
             entry(&key, value.as_deref(), set.into_iter().chain(default).collect())
         });
         keys.collect()
+    }
+}
+
+impl Broker {
+    pub(super) fn handle_describe_configs(
+        &mut self,
+        cx: &mut Context<'_>,
+        request: RequestId,
+        body: &DescribeConfigsRequest,
+    ) {
+        let configured = Configured { config: &self.config, image: &self.image, log_level: &self.log_level };
+        self.respond(cx, request, &configured.describe_configs(body));
     }
 
     pub(super) fn handle_list_config_resources(

@@ -4,6 +4,7 @@ use bytes::Bytes;
 
 use crate::node::Now;
 use crate::wire::messages::alter_partition::AlterPartitionResponse;
+use crate::wire::messages::assign_replicas_to_dirs::AssignReplicasToDirsResponse;
 use crate::wire::messages::broker_lifecycle::{
     AllocateProducerIdsResponse, BrokerHeartbeatResponse, BrokerRegistrationResponse,
 };
@@ -97,7 +98,8 @@ fn register_controller(
     ControllerRegistrationResponse::default()
 }
 
-/// What a controller answers that is not the active one; `None` where the API has no word for it but a closed connection.
+/// What a controller answers that is not the active one; `None`, a closed connection, for what neither nodes nor
+/// Kafka's tools send to a controller themselves.
 pub fn not_controller(request: &RequestFrame) -> Option<Bytes> {
     let error_code = ErrorCode::NOT_CONTROLLER.0;
     match request.api_key() {
@@ -112,6 +114,12 @@ pub fn not_controller(request: &RequestFrame) -> Option<Bytes> {
             request.response(&ControllerRegistrationResponse { error_code, ..Default::default() })
         }
         ApiKey::ALTER_PARTITION => request.response(&AlterPartitionResponse { error_code, ..Default::default() }),
+        ApiKey::ASSIGN_REPLICAS_TO_DIRS => {
+            request.response(&AssignReplicasToDirsResponse { error_code, ..Default::default() })
+        }
+        #[cfg(feature = "administration")]
+        _ => super::administration::turn_away(request),
+        #[cfg(not(feature = "administration"))]
         _ => None,
     }
 }

@@ -62,12 +62,19 @@ impl ApiKey {
     pub const ASSIGN_REPLICAS_TO_DIRS: ApiKey = ApiKey(73);
     pub const LIST_CONFIG_RESOURCES: ApiKey = ApiKey(74);
     pub const DESCRIBE_TOPIC_PARTITIONS: ApiKey = ApiKey(75);
+    pub const ADD_RAFT_VOTER: ApiKey = ApiKey(80);
+    pub const REMOVE_RAFT_VOTER: ApiKey = ApiKey(81);
     pub const UPDATE_RAFT_VOTER: ApiKey = ApiKey(82);
 
     /// Kafka's table row; `None` for a key that 4.3.0 does not know or has retired (4 to 7).
     pub fn api(self) -> Option<&'static Api> {
         let index = APIS.binary_search_by_key(&self.0, |api| api.key.0).ok()?;
         APIS.get(index)
+    }
+
+    /// Whether a controller takes it out of an Envelope.
+    pub fn is_forwardable(self) -> bool {
+        FORWARDABLE.contains(&self)
     }
 
     /// Kafka's name; "unknown" for an unknown key.
@@ -186,6 +193,8 @@ const SERVED_BY_BROKER: &[ApiKey] = &[
     ApiKey::GET_TELEMETRY_SUBSCRIPTIONS,
     ApiKey::PUSH_TELEMETRY,
     ApiKey::DESCRIBE_TOPIC_PARTITIONS,
+    ApiKey::ADD_RAFT_VOTER,
+    ApiKey::REMOVE_RAFT_VOTER,
 ];
 
 const SERVED_BY_CONTROLLER: &[ApiKey] = &[
@@ -217,6 +226,36 @@ const SERVED_BY_CONTROLLER: &[ApiKey] = &[
     ApiKey::UPDATE_RAFT_VOTER,
     ApiKey::CONTROLLER_REGISTRATION,
     ApiKey::ASSIGN_REPLICAS_TO_DIRS,
+    ApiKey::ADD_RAFT_VOTER,
+    ApiKey::REMOVE_RAFT_VOTER,
+    ApiKey::DESCRIBE_CONFIGS,
+    ApiKey::SASL_HANDSHAKE,
+    ApiKey::SASL_AUTHENTICATE,
+    ApiKey::DESCRIBE_ACLS,
+    ApiKey::CREATE_ACLS,
+    ApiKey::DELETE_ACLS,
+];
+
+/// What a broker may pass on to the controller in an Envelope (KIP-590).
+const FORWARDABLE: &[ApiKey] = &[
+    ApiKey::CREATE_TOPICS,
+    ApiKey::DELETE_TOPICS,
+    ApiKey::CREATE_ACLS,
+    ApiKey::DELETE_ACLS,
+    ApiKey::ALTER_CONFIGS,
+    ApiKey::CREATE_PARTITIONS,
+    ApiKey::ELECT_LEADERS,
+    ApiKey::INCREMENTAL_ALTER_CONFIGS,
+    ApiKey::ALTER_PARTITION_REASSIGNMENTS,
+    ApiKey::LIST_PARTITION_REASSIGNMENTS,
+    ApiKey::ALTER_CLIENT_QUOTAS,
+    ApiKey::ALTER_USER_SCRAM_CREDENTIALS,
+    ApiKey::DESCRIBE_QUORUM,
+    ApiKey::UPDATE_FEATURES,
+    ApiKey::UNREGISTER_BROKER,
+    ApiKey::ALLOCATE_PRODUCER_IDS,
+    ApiKey::ADD_RAFT_VOTER,
+    ApiKey::REMOVE_RAFT_VOTER,
 ];
 
 const BROKER: u8 = 1;

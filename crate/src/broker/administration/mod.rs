@@ -15,6 +15,7 @@ use crate::wire::{ApiKey, RequestFrame};
 
 pub(super) use foreign_log_dirs::check_log_dirs;
 pub(super) use log_dir_moves::{FutureLogs, MOVE_TURN};
+pub(super) use security::without_security;
 
 use super::Broker;
 use super::connections::RequestId;
@@ -36,6 +37,8 @@ impl Broker {
             }
             ApiKey::UPDATE_FEATURES
             | ApiKey::UNREGISTER_BROKER
+            | ApiKey::ADD_RAFT_VOTER
+            | ApiKey::REMOVE_RAFT_VOTER
             | ApiKey::ALTER_CLIENT_QUOTAS
             | ApiKey::ALTER_USER_SCRAM_CREDENTIALS => {
                 self.forward(request, body);

@@ -32,6 +32,7 @@ use crate::wire::{ApiKey, ErrorCode, RequestFrame, Uuid};
 
 /// The principal of every connection without authentication.
 const ANONYMOUS: &str = "ANONYMOUS";
+const NO_AUTHORIZER: &str = "No Authorizer is configured.";
 /// Tokens are asked for over authenticated connections only.
 const NO_TOKENS: i16 = ErrorCode::DELEGATION_TOKEN_REQUEST_NOT_ALLOWED.0;
 /// `ClientMetricsConfigs.INTERVAL_MS_DEFAULT`.
@@ -49,49 +50,6 @@ impl Broker {
         body: &RequestFrame,
     ) -> Option<()> {
         match body.api_key() {
-            ApiKey::SASL_HANDSHAKE => {
-                body.read::<SaslHandshakeRequest>()?;
-                let error_code = ErrorCode::ILLEGAL_SASL_STATE.0;
-                self.respond(cx, request, &SaslHandshakeResponse { error_code, ..Default::default() });
-            }
-            ApiKey::SASL_AUTHENTICATE => {
-                body.read::<SaslAuthenticateRequest>()?;
-                let text = "SaslAuthenticate request received after successful authentication";
-                let response = SaslAuthenticateResponse {
-                    error_code: ErrorCode::ILLEGAL_SASL_STATE.0,
-                    error_message: Some(text.to_string()),
-                    ..Default::default()
-                };
-                self.respond(cx, request, &response);
-            }
-            ApiKey::DESCRIBE_ACLS => {
-                body.read::<DescribeAclsRequest>()?;
-                let response = DescribeAclsResponse {
-                    error_code: ErrorCode::SECURITY_DISABLED.0,
-                    error_message: Some("No Authorizer is configured on the broker".to_string()),
-                    ..Default::default()
-                };
-                self.respond(cx, request, &response);
-            }
-            ApiKey::CREATE_ACLS => {
-                let asked = body.read::<CreateAclsRequest>()?.creations.len();
-                let refused = AclCreationResult {
-                    error_code: ErrorCode::SECURITY_DISABLED.0,
-                    error_message: Some(NO_AUTHORIZER.to_string()),
-                    ..Default::default()
-                };
-                self.respond(cx, request, &CreateAclsResponse { results: vec![refused; asked], ..Default::default() });
-            }
-            ApiKey::DELETE_ACLS => {
-                let asked = body.read::<DeleteAclsRequest>()?.filters.len();
-                let refused = DeleteAclsFilterResult {
-                    error_code: ErrorCode::SECURITY_DISABLED.0,
-                    error_message: Some(NO_AUTHORIZER.to_string()),
-                    ..Default::default()
-                };
-                let response = DeleteAclsResponse { filter_results: vec![refused; asked], ..Default::default() };
-                self.respond(cx, request, &response);
-            }
             ApiKey::CREATE_DELEGATION_TOKEN => self.refuse_token(cx, request, &body.read()?),
             ApiKey::RENEW_DELEGATION_TOKEN => {
                 body.read::<RenewDelegationTokenRequest>()?;
@@ -116,7 +74,7 @@ impl Broker {
             ApiKey::DESCRIBE_USER_SCRAM_CREDENTIALS => {
                 self.handle_describe_user_scram_credentials(cx, request, &body.read()?);
             }
-            _ => return None,
+            _ => self.connections.respond_frame(cx, request, Some(without_security(body)?)),
         }
         Some(())
     }
@@ -216,7 +174,55 @@ impl Broker {
     }
 }
 
-const NO_AUTHORIZER: &str = "No Authorizer is configured.";
+/// What brokers and controllers alike answer about SASL and ACLs; `None` for other requests, and for unreadable ones.
+pub(in crate::broker) fn without_security(body: &RequestFrame) -> Option<Bytes> {
+    match body.api_key() {
+        ApiKey::SASL_HANDSHAKE => {
+            body.read::<SaslHandshakeRequest>()?;
+            let error_code = ErrorCode::ILLEGAL_SASL_STATE.0;
+            body.response(&SaslHandshakeResponse { error_code, ..Default::default() })
+        }
+        ApiKey::SASL_AUTHENTICATE => {
+            body.read::<SaslAuthenticateRequest>()?;
+            let text = "SaslAuthenticate request received after successful authentication";
+            let response = SaslAuthenticateResponse {
+                error_code: ErrorCode::ILLEGAL_SASL_STATE.0,
+                error_message: Some(text.to_string()),
+                ..Default::default()
+            };
+            body.response(&response)
+        }
+        ApiKey::DESCRIBE_ACLS => {
+            body.read::<DescribeAclsRequest>()?;
+            let response = DescribeAclsResponse {
+                error_code: ErrorCode::SECURITY_DISABLED.0,
+                error_message: Some("No Authorizer is configured on the broker".to_string()),
+                ..Default::default()
+            };
+            body.response(&response)
+        }
+        ApiKey::CREATE_ACLS => {
+            let asked = body.read::<CreateAclsRequest>()?.creations.len();
+            let refused = AclCreationResult {
+                error_code: ErrorCode::SECURITY_DISABLED.0,
+                error_message: Some(NO_AUTHORIZER.to_string()),
+                ..Default::default()
+            };
+            body.response(&CreateAclsResponse { results: vec![refused; asked], ..Default::default() })
+        }
+        ApiKey::DELETE_ACLS => {
+            let asked = body.read::<DeleteAclsRequest>()?.filters.len();
+            let refused = DeleteAclsFilterResult {
+                error_code: ErrorCode::SECURITY_DISABLED.0,
+                error_message: Some(NO_AUTHORIZER.to_string()),
+                ..Default::default()
+            };
+            let response = DeleteAclsResponse { filter_results: vec![refused; asked], ..Default::default() };
+            body.response(&response)
+        }
+        _ => None,
+    }
+}
 
 /// `Uuid.RESERVED`: ids that nobody may have.
 fn is_reserved(id: Uuid) -> bool {

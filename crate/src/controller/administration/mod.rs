@@ -1,10 +1,12 @@
-//! What people's tools have the controller do, and no experiment: feature levels, quotas, SCRAM credentials, and brokers
-//! that leave for good.
+//! What people's tools have the controller do, and no experiment: feature levels, quotas, SCRAM credentials, voters, and
+//! brokers that leave for good.
 //!
 //! In: forwarded requests over the image. Out: answers, and the records to write first.
 
 mod client_quotas;
+mod raft_voters;
 mod scram;
+mod standby;
 mod update_features;
 
 use bytes::Bytes;
@@ -19,6 +21,8 @@ use super::elections::BrokerEvent;
 use super::replication::is_eligible;
 use super::requests::{ApiError, refused, served};
 
+pub(super) use standby::turn_away;
+
 impl Controller {
     /// The rest of [`Controller::decide`].
     pub(super) fn administer(&mut self, request: &RequestFrame, records: &mut Vec<MetadataRecord>) -> Option<Bytes> {
@@ -27,6 +31,8 @@ impl Controller {
             ApiKey::UNREGISTER_BROKER => served(request, |body| self.unregister_broker(body, records)),
             ApiKey::ALTER_CLIENT_QUOTAS => served(request, |body| client_quotas::alter(&self.image, body, records)),
             ApiKey::ALTER_USER_SCRAM_CREDENTIALS => served(request, |body| scram::alter(&self.image, body, records)),
+            ApiKey::ADD_RAFT_VOTER => served(request, |body| self.add_voter(body)),
+            ApiKey::REMOVE_RAFT_VOTER => served(request, |body| self.remove_voter(body)),
             _ => None,
         }
     }

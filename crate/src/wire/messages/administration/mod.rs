@@ -5,6 +5,7 @@ pub mod client_quotas;
 pub mod delegation_tokens;
 pub mod describe_producers;
 pub mod log_dirs;
+pub mod raft_voters;
 pub mod sasl;
 pub mod scram;
 pub mod telemetry;
@@ -38,6 +39,10 @@ pub(super) static SCHEMAS: &[&Schema] = &[
     log_dirs::DescribeLogDirsResponse::SCHEMA,
     log_dirs::AlterReplicaLogDirsRequest::SCHEMA,
     log_dirs::AlterReplicaLogDirsResponse::SCHEMA,
+    raft_voters::AddRaftVoterRequest::SCHEMA,
+    raft_voters::AddRaftVoterResponse::SCHEMA,
+    raft_voters::RemoveRaftVoterRequest::SCHEMA,
+    raft_voters::RemoveRaftVoterResponse::SCHEMA,
     sasl::SaslHandshakeRequest::SCHEMA,
     sasl::SaslHandshakeResponse::SCHEMA,
     sasl::SaslAuthenticateRequest::SCHEMA,

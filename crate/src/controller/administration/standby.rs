@@ -1,0 +1,44 @@
+//! What a tool is told that has turned to a controller which is not the active one (`--bootstrap-controller`, KIP-919): the
+//! error on which it looks for the right one.
+
+use bytes::Bytes;
+
+use crate::wire::messages::administration::raft_voters::{AddRaftVoterResponse, RemoveRaftVoterResponse};
+use crate::wire::messages::administration::unregister_broker::UnregisterBrokerResponse;
+use crate::wire::messages::administration::update_features::UpdateFeaturesResponse;
+use crate::wire::messages::configs::{
+    AlterConfigsResourceResponse, IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse,
+};
+use crate::wire::messages::reassignments::{AlterPartitionReassignmentsResponse, ListPartitionReassignmentsResponse};
+use crate::wire::{ApiKey, ErrorCode, RequestFrame};
+
+use super::served;
+
+/// The rest of [`crate::controller::not_controller`].
+pub(in crate::controller) fn turn_away(request: &RequestFrame) -> Option<Bytes> {
+    macro_rules! refusal {
+        ($response:ident, $error:ident) => {
+            request.response(&$response { error_code: ErrorCode::$error.0, error_message: None, ..Default::default() })
+        };
+    }
+    match request.api_key() {
+        ApiKey::UPDATE_FEATURES => refusal!(UpdateFeaturesResponse, NOT_CONTROLLER),
+        ApiKey::UNREGISTER_BROKER => refusal!(UnregisterBrokerResponse, NOT_CONTROLLER),
+        ApiKey::ALTER_PARTITION_REASSIGNMENTS => refusal!(AlterPartitionReassignmentsResponse, NOT_CONTROLLER),
+        ApiKey::LIST_PARTITION_REASSIGNMENTS => refusal!(ListPartitionReassignmentsResponse, NOT_CONTROLLER),
+        // In Kafka these are the quorum's, which has its own word for it.
+        ApiKey::ADD_RAFT_VOTER => refusal!(AddRaftVoterResponse, NOT_LEADER_OR_FOLLOWER),
+        ApiKey::REMOVE_RAFT_VOTER => refusal!(RemoveRaftVoterResponse, NOT_LEADER_OR_FOLLOWER),
+        ApiKey::INCREMENTAL_ALTER_CONFIGS => served(request, |body: &IncrementalAlterConfigsRequest| {
+            let responses = body.resources.iter().map(|resource| AlterConfigsResourceResponse {
+                error_code: ErrorCode::NOT_CONTROLLER.0,
+                error_message: None,
+                resource_type: resource.resource_type,
+                resource_name: resource.resource_name.clone(),
+                ..Default::default()
+            });
+            IncrementalAlterConfigsResponse { responses: responses.collect(), ..Default::default() }
+        }),
+        _ => None,
+    }
+}
