@@ -43,7 +43,7 @@ impl ControllerRegistration {
         let body = ControllerRegistrationRequest {
             controller_id: config.node_id,
             incarnation_id: self.incarnation_id,
-            listeners: registered(&config.controller_listeners),
+            listeners: registered(&config.advertised_controller_listeners),
             features: supported_features(),
             ..Default::default()
         };

@@ -29,6 +29,8 @@ pub struct ProcessRoles {
     pub controller: bool,
 }
 
+const EVERY_INTERFACE: &str = "0.0.0.0";
+
 /// One entry of `listeners` or `advertised.listeners`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Listener {
@@ -51,8 +53,10 @@ pub struct ServerConfig {
     pub listeners: Vec<Listener>,
     /// Those of `controller.listener.names`, which voters reach each other by.
     pub controller_listeners: Vec<Listener>,
-    /// `advertised.listeners`; where absent, what the shell bound counts.
+    /// `advertised.listeners` without the controller's; where absent, what the shell bound counts.
     pub advertised_listeners: Vec<Listener>,
+    /// Where tools are told to reach each of `controller_listeners`.
+    pub advertised_controller_listeners: Vec<Listener>,
     pub inter_broker_listener_name: String,
     /// `controller.quorum.voters`: every controller and where the others reach it.
     pub voters: BTreeMap<i32, Address>,
@@ -104,17 +108,10 @@ impl ServerConfig {
         }
         let (controller_listeners, listeners): (Vec<Listener>, Vec<Listener>) =
             all.into_iter().partition(|listener| controller_names.contains(&listener.name));
-        let advertised_listeners =
+        let advertised =
             parse_listeners("advertised.listeners", values.text("advertised.listeners").unwrap_or_default())?;
-        if let Some(stray) = advertised_listeners.iter().find(|listener| controller_names.contains(&listener.name)) {
-            return Err(ConfigError::Conflict(format!(
-                "The advertised.listeners config must not contain KRaft controller listeners from \
-                 controller.listener.names when process.roles contains the broker role because Kafka clients that send \
-                 requests via advertised listeners do not send requests to KRaft controllers -- they only send \
-                 requests to KRaft brokers. ({})",
-                stray.name
-            )));
-        }
+        let (of_controller, advertised_listeners): (Vec<Listener>, Vec<Listener>) =
+            advertised.into_iter().partition(|listener| controller_names.contains(&listener.name));
         let inter_broker_listener_name =
             values.text("inter.broker.listener.name").unwrap_or("PLAINTEXT").to_ascii_uppercase();
         let mut voters = parse_voters(values.text("controller.quorum.voters").unwrap_or_default())?;
@@ -126,16 +123,29 @@ impl ServerConfig {
                     .into(),
             ));
         }
+        let advertised_controller_listeners =
+            advertised_by_controller(&controller_listeners, &of_controller, voters.get(&node_id));
         // Formatted as `--standalone`, a controller is a quorum by itself and no file names the voters.
-        if let Some(own) = controller_listeners.first().filter(|_| process_roles.controller && voters.is_empty()) {
+        if let Some(own) =
+            advertised_controller_listeners.first().filter(|_| process_roles.controller && voters.is_empty())
+        {
             voters.insert(node_id, own.address.clone());
         }
         check_roles(process_roles, node_id, &voters, &controller_listeners, &listeners)?;
-        if process_roles.broker && !listeners.iter().any(|listener| listener.name == inter_broker_listener_name) {
+        let reachable = if advertised_listeners.is_empty() { &listeners } else { &advertised_listeners };
+        if process_roles.broker && !reachable.iter().any(|listener| listener.name == inter_broker_listener_name) {
             return Err(ConfigError::Conflict(format!(
                 "inter.broker.listener.name must be a listener name defined in advertised.listeners. The valid options \
                  based on currently configured listeners are {}",
-                listeners.iter().map(|listener| listener.name.as_str()).collect::<Vec<_>>().join(",")
+                names(reachable)
+            )));
+        }
+        if !reachable.iter().all(|told| listeners.iter().any(|listener| listener.name == told.name)) {
+            return Err(ConfigError::Conflict(format!(
+                "advertised.listeners listener names must be equal to or a subset of the ones defined in listeners. Found \
+                 {}. The valid options based on the current configuration are {}",
+                names(reachable),
+                names(&listeners)
             )));
         }
         let log_dirs = value::list(values.text("log.dirs").or(values.text("log.dir")).unwrap_or_default());
@@ -153,6 +163,7 @@ impl ServerConfig {
             listeners,
             controller_listeners,
             advertised_listeners,
+            advertised_controller_listeners,
             inter_broker_listener_name,
             voters,
             quorum_request_timeout: values.millis("controller.quorum.request.timeout.ms"),
@@ -278,6 +289,17 @@ fn parse_voters(value: &str) -> Result<BTreeMap<i32, Address>, ConfigError> {
     Ok(voters)
 }
 
+/// A listener that is not advertised is reached where it listens; if that is on every interface, where the other voters
+/// reach it (`KafkaConfig.effectiveAdvertisedControllerListeners`).
+fn advertised_by_controller(listeners: &[Listener], advertised: &[Listener], voter: Option<&Address>) -> Vec<Listener> {
+    let of = |(place, listener): (usize, &Listener)| {
+        let given = advertised.iter().find(|given| given.name == listener.name).map(|given| &given.address);
+        let voter = voter.filter(|_| place == 0 && listener.address.host == EVERY_INTERFACE);
+        Listener { name: listener.name.clone(), address: given.or(voter).unwrap_or(&listener.address).clone() }
+    };
+    listeners.iter().enumerate().map(of).collect()
+}
+
 /// Kafka's rules for nodes of one role (`KafkaConfig.validateValues`).
 fn check_roles(
     roles: ProcessRoles,
@@ -325,6 +347,10 @@ fn check_roles(
     Ok(())
 }
 
+fn names(listeners: &[Listener]) -> String {
+    listeners.iter().map(|listener| listener.name.as_str()).collect::<Vec<_>>().join(",")
+}
+
 fn upper_case_list(value: &str) -> Vec<String> {
     value::list(value).iter().map(|name| name.to_ascii_uppercase()).collect()
 }
@@ -339,7 +365,7 @@ fn parse_listeners(key: &str, value: &str) -> Result<Vec<Listener>, ConfigError>
         let (host, port) = rest.rsplit_once(':').ok_or_else(|| invalid("a listener is written NAME://host:port"))?;
         let port: u16 = port.parse().map_err(|_| invalid("the port must be a number from 0 to 65535"))?;
         let host = host.trim_start_matches('[').trim_end_matches(']');
-        let host = if host.is_empty() { "0.0.0.0" } else { host };
+        let host = if host.is_empty() { EVERY_INTERFACE } else { host };
         let name = name.to_ascii_uppercase();
         if listeners.iter().any(|listener| listener.name == name) {
             return Err(invalid("Each listener must have a different name"));
@@ -417,6 +443,29 @@ mod tests {
         let several = standalone(&[(key, "localhost:9093,localhost:9094")]);
         let broker = standalone(&[("process.roles", "broker"), (key, "localhost:9093")]);
         assert!(matches!((several, broker), (Err(ConfigError::NotYet(_)), Err(ConfigError::NotYet(_)))));
+    }
+
+    #[test]
+    fn a_controller_on_every_interface_is_reached_where_it_is_advertised_or_else_where_it_votes() {
+        let host = |key, value| {
+            let config =
+                standalone(&[("listeners", "PLAINTEXT://:9092,CONTROLLER://:9093"), (key, value)]).expect("valid");
+            assert!(config.advertised_listeners.iter().all(|listener| listener.name == "PLAINTEXT"));
+            config.advertised_controller_listeners[0].address.host.clone()
+        };
+        // As in Kafka's own server.properties.
+        assert_eq!(host("advertised.listeners", "PLAINTEXT://localhost:9092,CONTROLLER://localhost:9093"), "localhost");
+        assert_eq!(host("controller.quorum.voters", "1@kafka-1:9093"), "kafka-1");
+    }
+
+    #[test]
+    fn a_broker_advertises_the_listener_of_its_followers_and_none_that_it_has_not() {
+        let refusal = |advertised| {
+            let listeners = ("listeners", "PLAINTEXT://:9092,OUTSIDE://:9094,CONTROLLER://:9093");
+            standalone(&[listeners, ("advertised.listeners", advertised)]).expect_err(advertised).to_string()
+        };
+        assert!(refusal("OUTSIDE://a:9094").starts_with("inter.broker.listener.name must be "));
+        assert!(refusal("PLAINTEXT://a:9092,OTHER://a:9094").contains("Found PLAINTEXT,OTHER."));
     }
 
     #[test]
