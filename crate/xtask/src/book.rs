@@ -1,5 +1,5 @@
-//! Renders the book, one mdBook per language, into `book/out/<language>`. Two of its pages are made of data: the claims
-//! of chapters, and the list of experiments with a page for each.
+//! Renders the book, one mdBook per language, into `book/out/<language>`. Three of its pages are made of data: the claims
+//! of chapters, the differences from Apache Kafka, and the list of experiments with a page for each.
 
 use std::fmt::Write;
 use std::path::Path;
@@ -8,7 +8,7 @@ use mdbook_driver::MDBook;
 use mdbook_driver::book::{BookItem, Chapter, SectionNumber};
 use steplog::experiment::{Experiment, Place, Text};
 
-use crate::{Result, claims};
+use crate::{Result, claims, differences};
 
 pub const LANGUAGES: [&str; 2] = ["en", "zh"];
 
@@ -22,19 +22,22 @@ pub fn build(root: &Path) -> Result {
         let source = root.join("book").join(language);
         let mut book = MDBook::load(&source).map_err(|error| format!("{}: {error:#}", source.display()))?;
         book.config.build.build_dir = root.join("book/out").join(language);
-        let claims = claims.markdown(language)?;
+        let texts =
+            [(claims::PLACE, claims.markdown(language)?), (differences::PLACE, differences::markdown(root, language)?)];
         let mut places = 0;
         book.book.for_each_chapter_mut(|chapter| {
-            places += usize::from(chapter.content.contains(claims::PLACE));
-            chapter.content = chapter.content.replace(claims::PLACE, &claims);
+            for (place, text) in &texts {
+                places += usize::from(chapter.content.contains(place));
+                chapter.content = chapter.content.replace(place, text);
+            }
             if chapter.content.contains(LIST) {
                 places += 1;
                 chapter.content = chapter.content.replace(LIST, &list(&experiments, language));
                 chapter.sub_items = pages(&experiments, language, chapter);
             }
         });
-        if places != 2 {
-            return Err(format!("{}: {places} of 2 places for what is made of data", source.display()).into());
+        if places != 3 {
+            return Err(format!("{}: {places} of 3 places for what is made of data", source.display()).into());
         }
         book.build().map_err(|error| format!("{}: {error:#}", source.display()))?;
     }

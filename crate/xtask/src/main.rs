@@ -8,6 +8,7 @@
 
 mod book;
 mod claims;
+mod differences;
 mod experiments;
 mod wasm;
 
