@@ -146,3 +146,18 @@ fn list_json_tells_a_script_which_cluster_an_experiment_wants() {
     let topic = serde_json::json!({ "name": "a2.acks0", "partitions": 1, "replication_factor": 1, "assignment": [], "config": {} });
     assert_eq!(acks_0["topics"], serde_json::json!([topic]));
 }
+
+#[test]
+fn a_seed_that_breaks_an_invariant_is_told_with_the_command_that_leads_to_the_same_event() {
+    let text = |arguments: &[&str]| String::from_utf8(steplog(arguments).stdout).unwrap();
+    let told = text(&["simulate", "--without", "produce-needs-min-isr"]);
+    let (_, command) = told.split_once("npm run test:sim -- --open ").expect(&told);
+    let arguments: Vec<&str> = command.split_whitespace().take_while(|word| *word != "#").collect();
+    // What `--open` gives the page.
+    let folder = tempfile::tempdir().unwrap();
+    let file = folder.path().join("experiment.toml");
+    std::fs::write(&file, text(&[&["simulate", "--print"], &arguments[..]].concat())).unwrap();
+    let again = text(&["simulate", file.to_str().unwrap(), "--from", arguments[0], "--seeds", "1"]);
+    let breach = again.lines().next().unwrap();
+    assert!(breach.contains(", event ") && told.contains(breach), "{again}{told}");
+}

@@ -21,7 +21,7 @@ pub use note::*;
 pub use outbox::Outbox;
 pub use raw::{RawAnswer, RawDomain, RawField, RawProduce, records as raw_records};
 pub use rng::Rng;
-pub use rule::{Rule, RuleText, Rules};
+pub use rule::{Invariant, Rule, RuleText, Rules};
 pub use time::*;
 
 /// A state machine that a shell drives.

@@ -4,7 +4,7 @@
 //! Only the simulator and tests can switch one off: no key of a configuration file does.
 
 macro_rules! rules {
-    ($($(#[doc = $meaning:literal])+ $rule:ident = $name:literal, $source:literal, breaks $invariant:literal;)*) => {
+    ($($(#[doc = $meaning:literal])+ $rule:ident = $name:literal, $source:literal, breaks $invariant:ident;)*) => {
         /// One rule of the protocol.
         #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, serde::Serialize, serde::Deserialize)]
         pub enum Rule {
@@ -18,7 +18,7 @@ macro_rules! rules {
                 name: $name,
                 source: $source,
                 meaning: concat!($($meaning),+),
-                breaks: $invariant,
+                breaks: Invariant::$invariant,
             },)*];
         }
     };
@@ -33,28 +33,50 @@ pub struct RuleText {
     /// The KIP, or the class of Kafka.
     pub source: &'static str,
     pub meaning: &'static str,
-    pub breaks: &'static str,
+    pub breaks: Invariant,
+}
+
+/// What is true of a cluster at every event, as long as it keeps all rules.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Invariant {
+    OneLeaderPerEpoch,
+    LogsAgree,
+    AcknowledgedIsKept,
+    InSyncHasCommitted,
+    NothingTakenInVain,
+}
+
+impl std::fmt::Display for Invariant {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str(match self {
+            Invariant::OneLeaderPerEpoch => "an epoch has one leader",
+            Invariant::LogsAgree => "logs agree up to the high watermark",
+            Invariant::AcknowledgedIsKept => "no acknowledged record is lost",
+            Invariant::InSyncHasCommitted => "whoever is in sync has all that is committed",
+            Invariant::NothingTakenInVain => "no record is taken that could not be committed",
+        })
+    }
 }
 
 rules! {
     /// A follower cuts its log where the leader's epochs say that the two part, not at its own high watermark.
-    TruncationByLeaderEpoch = "truncation-by-leader-epoch", "KIP-101", breaks "no acknowledged record is lost";
+    TruncationByLeaderEpoch = "truncation-by-leader-epoch", "KIP-101", breaks AcknowledgedIsKept;
     /// A request that was made in another leader epoch is refused.
-    FencingByLeaderEpoch = "fencing-by-leader-epoch", "KIP-320", breaks "whoever is in sync has all that is committed";
+    FencingByLeaderEpoch = "fencing-by-leader-epoch", "KIP-320", breaks InSyncHasCommitted;
     /// A fetch of an earlier life of a broker tells nothing of its log, and does not bring it into the ISR.
-    FencingByBrokerEpoch = "fencing-by-broker-epoch", "KIP-903", breaks "no acknowledged record is lost";
+    FencingByBrokerEpoch = "fencing-by-broker-epoch", "KIP-903", breaks InSyncHasCommitted;
     /// A replica enters the ISR once it has all that its leader had when the epoch began, not only what the high watermark covers.
-    InSyncWithLeaderEpoch = "in-sync-with-leader-epoch", "KAFKA-7128", breaks "no acknowledged record is lost";
+    InSyncWithLeaderEpoch = "in-sync-with-leader-epoch", "KAFKA-7128", breaks InSyncHasCommitted;
     /// The high watermark stands still while the ISR is smaller than min.insync.replicas.
-    HighWatermarkNeedsMinIsr = "high-watermark-needs-min-isr", "KIP-966", breaks "what was read once is not lost";
+    HighWatermarkNeedsMinIsr = "high-watermark-needs-min-isr", "KIP-966", breaks InSyncHasCommitted;
     /// acks=all is refused while the ISR is smaller than min.insync.replicas.
-    ProduceNeedsMinIsr = "produce-needs-min-isr", "KAFKA-1555", breaks "no record is taken that could not be committed";
+    ProduceNeedsMinIsr = "produce-needs-min-isr", "KAFKA-1555", breaks NothingTakenInVain;
     /// Only a replica that is in sync, or eligible since it was, is elected while data may not be lost.
-    CleanElections = "clean-elections", "KIP-106", breaks "no acknowledged record is lost";
+    CleanElections = "clean-elections", "KIP-106", breaks AcknowledgedIsKept;
     /// A broker that did not stop in order loses its place among the in-sync and the eligible replicas.
-    UncleanStopCostsEligibility = "unclean-stop-costs-eligibility", "KIP-966", breaks "no acknowledged record is lost";
+    UncleanStopCostsEligibility = "unclean-stop-costs-eligibility", "KIP-966", breaks AcknowledgedIsKept;
     /// A leader's change of the ISR counts only if it knows the last change of the partition.
-    PartitionEpochs = "partition-epochs", "KIP-497", breaks "no acknowledged record is lost";
+    PartitionEpochs = "partition-epochs", "KIP-497", breaks AcknowledgedIsKept;
 }
 
 /// The rules that hold; all of them unless some were switched off.

@@ -65,10 +65,13 @@ pub fn execute(arguments: Arguments) -> Outcome {
     } else {
         let missed = rules.iter().filter(|rule| {
             let seeds = from..from.saturating_add(seeds.unwrap_or(SEEDS_PER_RULE));
-            let noticed = first_to_notice(rule.rule, seeds);
-            let told =
-                noticed.as_ref().map_or("noticed by no seed".to_owned(), |(seed, how)| format!("seed {seed}: {how}"));
-            print(&format!("without {:<32}{told}\n  {} ({})\n", rule.name, rule.meaning.trim(), rule.source));
+            let noticed = first_to_notice(rule, seeds);
+            let RuleText { name, source, meaning, breaks, .. } = rule;
+            print(&format!("without {name} ({source})\n  rule:  {}\n  keeps: {breaks}\n", meaning.trim()));
+            print(&match &noticed {
+                Some((seed, how)) => format!("  seed {seed}: {how}\n{}", opener(&format!("{seed} --without {name}"))),
+                None => "  noticed by no seed\n".to_owned(),
+            });
             noticed.is_some()
         });
         let missed = missed.count() as u64;
@@ -79,20 +82,23 @@ pub fn execute(arguments: Arguments) -> Outcome {
 }
 
 fn tell(seed: u64, failure: &Failure, is_random: bool) {
-    let open =
-        if is_random { format!("  npm run test:sim -- --open {seed}   opens it in the page\n") } else { String::new() };
+    let open = if is_random { opener(&seed.to_string()) } else { String::new() };
     print(&format!("seed {seed}: {failure}\n{open}"));
 }
 
-/// The lowest seed in which a promise breaks without the rule.
-fn first_to_notice(rule: Rule, seeds: Range<u64>) -> Option<(u64, Failure)> {
+fn opener(arguments: &str) -> String {
+    format!("  npm run test:sim -- --open {arguments}   # opens it in the page\n")
+}
+
+/// The lowest seed in which the rule's invariant breaks without it.
+fn first_to_notice(rule: &RuleText, seeds: Range<u64>) -> Option<(u64, Failure)> {
     let first: Mutex<Option<(u64, Failure)>> = Mutex::new(None);
     let end = AtomicU64::new(seeds.end);
     on_all_cores(seeds, |seed| {
         // Lower ones are under way.
         if seed < end.load(Ordering::Relaxed)
-            && let Err(failure) = run(seed, Some(rule))
-            && failure.is_breach()
+            && let Err(failure) = run(seed, Some(rule.rule))
+            && failure.breaks() == Some(rule.breaks)
         {
             end.fetch_min(seed, Ordering::Relaxed);
             let mut first = first.lock().unwrap_or_else(std::sync::PoisonError::into_inner);

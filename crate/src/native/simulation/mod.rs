@@ -11,7 +11,7 @@ use std::sync::Arc;
 
 use super::experiment;
 use crate::experiment::{Experiment, Lab, Place};
-use crate::node::{Duration, Rule, TopicPartition};
+use crate::node::{Duration, Invariant, Rule, TopicPartition};
 use crate::ordered::BTreeMap;
 use crate::sim::{Breach, Broken, Event, Invariants, Replayable, Trace};
 
@@ -39,9 +39,18 @@ pub enum Failure {
 }
 
 impl Failure {
-    /// Whether a promise broke; a cluster that only stands still keeps them all.
-    pub fn is_breach(&self) -> bool {
-        !matches!(self, Failure::Stuck(_))
+    /// The invariant that an event broke.
+    pub fn breaks(&self) -> Option<Invariant> {
+        Some(match self {
+            Failure::Broken(broken) => match broken.how {
+                Breach::TwoLeaders { .. } => Invariant::OneLeaderPerEpoch,
+                Breach::LogsDiffer { .. } => Invariant::LogsAgree,
+                Breach::AcknowledgedLost { .. } => Invariant::AcknowledgedIsKept,
+            },
+            Failure::Unsafe(_, _, Unsafe::InSyncWithout { .. }) => Invariant::InSyncHasCommitted,
+            Failure::Unsafe(_, _, Unsafe::TakenInVain { .. }) => Invariant::NothingTakenInVain,
+            Failure::Fact(_) | Failure::Stuck(_) => return None,
+        })
     }
 }
 
@@ -49,10 +58,25 @@ impl std::fmt::Display for Failure {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
             Failure::Broken(Broken { event, partition, how }) => {
-                write!(f, "{}-{}, event {}: {how:?}", partition.topic, partition.partition, event.ordinal)
+                write!(f, "{}-{}, event {}: ", partition.topic, partition.partition, event.ordinal)?;
+                match how {
+                    Breach::TwoLeaders { leader_epoch, .. } => write!(f, "a second leader in epoch {leader_epoch}"),
+                    Breach::LogsDiffer { offset, .. } => write!(f, "two logs differ at the committed offset {offset}"),
+                    Breach::AcknowledgedLost { offset, records, .. } => {
+                        write!(f, "the new leader lacks {records} acknowledged from offset {offset} on")
+                    }
+                }
             }
             Failure::Unsafe(event, partition, what) => {
-                write!(f, "{}-{}, event {event}: {what:?}", partition.topic, partition.partition)
+                write!(f, "{}-{}, event {event}: ", partition.topic, partition.partition)?;
+                match what {
+                    Unsafe::InSyncWithout { node, offset } => {
+                        write!(f, "broker {node} is in sync without the committed offset {offset}")
+                    }
+                    Unsafe::TakenInVain { offset, in_sync, .. } => {
+                        write!(f, "offset {offset} was taken with only {in_sync} in sync")
+                    }
+                }
             }
             Failure::Fact(text) | Failure::Stuck(text) => f.write_str(text),
         }
@@ -63,6 +87,8 @@ impl std::fmt::Display for Failure {
 struct Watch {
     invariants: Invariants,
     in_sync: InSync,
+    /// With rules switched off, only what they are said to keep is looked for; else this is empty.
+    only: Vec<Invariant>,
     found: Option<Failure>,
 }
 
@@ -72,17 +98,21 @@ impl Watch {
         let min_isr = |config: &BTreeMap<String, String>| config.get("min.insync.replicas")?.parse().ok();
         let min_isr = topics.filter_map(|topic| Some((topic.name.clone(), min_isr(&topic.config)?))).collect();
         let in_sync = InSync::new(lab.servers().clone(), min_isr);
-        Watch { invariants: Invariants::default(), in_sync, found: None }
+        let off = Rule::ALL.iter().filter(|text| lab.experiment().cluster.rules_off.contains(&text.rule));
+        Watch { invariants: Invariants::default(), in_sync, only: off.map(|text| text.breaks).collect(), found: None }
     }
 }
 
 impl Trace for Watch {
     fn event(&mut self, event: Event) {
         self.invariants.observe(&event);
-        let broken = self.invariants.take_broken().into_iter().find(counts).map(Failure::Broken);
+        let broken = self.invariants.take_broken().into_iter().filter(counts).map(Failure::Broken);
         let found = self.in_sync.observe(&event, &self.invariants);
         let found = found.map(|(partition, what)| Failure::Unsafe(event.id.ordinal, partition, what));
-        self.found = self.found.take().or(broken).or(found);
+        let is_wanted = |failure: &Failure| {
+            self.only.is_empty() || failure.breaks().is_some_and(|broken| self.only.contains(&broken))
+        };
+        self.found = self.found.take().or(broken.chain(found).find(is_wanted));
     }
 }
 
@@ -138,10 +168,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn without_its_rule_each_story_breaks_a_promise() {
+    fn without_its_rule_each_story_breaks_the_invariant_that_the_rule_names() {
         for text in Rule::ALL {
-            let noticed = (0..20)
-                .find(|seed| retell(text.name, *seed, Some(text.rule)).is_err_and(|failure| failure.is_breach()));
+            let noticed = (0..20).find(|seed| {
+                retell(text.name, *seed, Some(text.rule)).is_err_and(|failure| failure.breaks() == Some(text.breaks))
+            });
             let Some(seed) = noticed else { panic!("nothing breaks without {}", text.name) };
             assert_eq!(retell(text.name, seed, None), Ok(()), "{}, seed {seed}", text.name);
         }
