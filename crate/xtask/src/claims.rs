@@ -58,7 +58,7 @@ pub struct Claim {
     /// What the chapter says, in our words.
     pub said: Text,
     pub does: Text,
-    /// Experiments that show it; none where the single broker cannot.
+    /// Experiments that show it, if any does.
     pub experiments: Vec<String>,
     /// A file and a pointer into it. `{a,b}` stands for each of them.
     pub oracle: String,
