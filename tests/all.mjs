@@ -57,6 +57,11 @@ const parts = {
     { name: "simulation", command: [binary, "simulate"], counts: true },
     { name: "rules of the protocol", command: [binary, "simulate", "--each-rule"], counts: true },
     { name: "kills", command: ["node", "tests/kill/run.mjs", "--rounds", "3", "--binary", binary], counts: true },
+    {
+      name: "kills in a cluster",
+      command: `node tests/kill/run.mjs --nodes 3 --rounds 3 --seed 1 --binary ${binary}`.split(" "),
+      counts: true,
+    },
   ],
   wasm: () => {
     const driver = install.chromium().driver;

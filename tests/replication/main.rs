@@ -1,6 +1,8 @@
 //! Stories about replicas that need no experiment of their own: each is a small cluster under the simulator, and what its
 //! clients see in the end.
 
+mod famous_failures;
+#[path = "../story/mod.rs"]
 mod story;
 
 use std::sync::Arc;
@@ -21,7 +23,12 @@ assignment = [[1, 2, 3]]
 
 /// Runs a story and compares what its facts are with what they should be, each written as in an experiment.
 fn check(story: &str, facts: &[(&str, &str)]) {
-    let text = story::experiment(&format!("{CLUSTER}{story}"), facts);
+    check_whole(&format!("{CLUSTER}{story}"), facts);
+}
+
+/// The same for a story that names its controller and topics itself.
+fn check_whole(story: &str, facts: &[(&str, &str)]) {
+    let text = story::experiment(story, facts);
     let experiment = experiment::read("story", "experiment.toml", &text).unwrap_or_else(|error| panic!("{error}"));
     let mut lab = Lab::new(Arc::new(experiment), None).expect("valid configurations");
     lab.warm_up(&mut NoTrace).expect("a cluster that serves");
@@ -218,5 +225,40 @@ at = "1 s"
             ("second.leader", "1"),
             ("second.isr", "[1, 2, 3]"),
         ],
+    );
+}
+
+/// The window is five batches, and one after a restart: a snapshot keeps only the last (`ProducerStateEntry`).
+#[test]
+fn a_new_leader_knows_the_duplicates_that_it_has_fetched_or_found_in_its_snapshot() {
+    let story = r#"
+[[client]]
+name = "producer"
+kind = "raw"
+program = """
+repeat 7:
+  written = produce_raw(t-0, {pid: 7000, sequence: {i}})
+wait 60 s
+repeat 7:
+  again = produce_raw(t-0, {pid: 7000, sequence: {i}})
+close
+"""
+# A raw client speaks to broker 1 alone, which so forgets all, follows, and leads again.
+[[fault]]
+kind = "disk-lost"
+node = 1
+at = "1 s"
+start_after = "10 s"
+[[fault]]
+kind = "kill"
+node = 2
+at = "40 s"
+"#;
+    let story = format!("{THREE_BROKERS}{story}");
+    check(&story, &[("again.error_code", "[45, 45, 0, 0, 0, 0, 0]"), ("again.base_offset", "[-1, -1, 2, 3, 4, 5, 6]")]);
+    let restart = "[[fault]]\nkind = \"shutdown\"\nnode = 1\nat = \"20 s\"\nstart_after = \"3 s\"\n";
+    check(
+        &format!("{story}{restart}"),
+        &[("again.error_code", "[45, 45, 45, 45, 45, 45, 0]"), ("last(again.base_offset)", "6")],
     );
 }
