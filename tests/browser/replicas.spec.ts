@@ -1,5 +1,6 @@
 // Three brokers side by side: what each has at an offset, what was promised, and where the promise broke.
 import AxeBuilder from "@axe-core/playwright";
+import type { Locator } from "@playwright/test";
 
 import { Reader, expect, test } from "./reader.js";
 
@@ -32,10 +33,43 @@ test("elections and changes of the ISR stand above the scrubber, and each leads 
   const decisions = reader.lab.getByRole("list", { name: "Elections and changes of the ISR" }).getByRole("button");
   const election = decisions.filter({ hasText: "2, 3" }).first();
   await expect(election.locator("b")).toHaveText("2");
-  const at = Number(/^(\d+\.\d+) s/.exec((await election.getAttribute("title")) ?? "")?.[1]);
+  const at = Number(/(\d+\.\d+) s.*$/.exec((await election.getAttribute("title")) ?? "")?.[1]);
   await election.click();
   expect(Math.abs((await reader.us()) / 1e6 - at)).toBeLessThan(0.001);
   await expect(reader.lab.locator("step-replicas header")).toContainText(/broker [23] leads, epoch 1/);
+});
+
+test("a cell is filled once it is committed, outlined above the high watermark, and dashed where it is missing", async ({
+  page,
+}) => {
+  const reader = await Reader.opens(page, "/?experiment=high-watermark", "high-watermark");
+  const cells = (broker: number, look: string): Locator =>
+    reader.lab
+      .locator("step-replicas .replica")
+      .nth(broker - 1)
+      .locator(`.cell.${look}`);
+  await reader.seek(1.3);
+  await expect(cells(1, "above")).toHaveCount(2);
+  await expect(cells(3, "missing")).toHaveCount(2);
+  await expect(cells(3, "missing").first()).toHaveCSS("border-top-style", "dashed");
+  const outlined = await cells(1, "above")
+    .first()
+    .evaluate((cell) => getComputedStyle(cell).backgroundColor);
+  await reader.runsToTheEnd();
+  for (const broker of [1, 2, 3]) await expect(cells(broker, "committed")).toHaveCount(3);
+  await expect(cells(1, "committed").first()).not.toHaveCSS("background-color", outlined);
+});
+
+test("a partition says who is assigned, in sync, out of sync and eligible", async ({ page }) => {
+  const reader = await Reader.opens(page, "/?experiment=leader-alone-lifts-hw", "leader-alone-lifts-hw");
+  const decisions = reader.lab.getByRole("list", { name: "Elections and changes of the ISR" }).getByRole("button");
+  await decisions.filter({ hasNotText: "," }).last().click();
+  await expect(reader.lab.locator("step-replicas").last().locator(".sets > span")).toHaveText([
+    "AR 1, 2, 3",
+    "ISR 1",
+    "OSR 2, 3",
+    /^ELR [23]$/,
+  ]);
 });
 
 test("a broker that stands still is paused, one that was killed is down", async ({ page }) => {

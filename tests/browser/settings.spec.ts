@@ -43,6 +43,16 @@ test("with acks=all from just before the kill on nothing is lost, and the addres
   await expect(course(reader, /acks=all/)).toHaveAttribute("aria-pressed", "true");
 });
 
+test("three brokers keep with acks=all the promise that they break with acks=1", async ({ page }) => {
+  const reader = await Reader.opens(page, "/?experiment=acks-1-loss", "acks-1-loss");
+  await sets(reader, "acks=1", "acks=all");
+  await reader.runsToTheEnd();
+  await expect(reader.lab.locator("step-promises .holds")).toHaveCount(3);
+  await expect(reader.lab.locator("step-branches tbody")).toContainText("first difference");
+  await course(reader, /as it was/).click();
+  await expect(reader.lab.locator("step-promises .broken")).toHaveCount(1);
+});
+
 test("a value that Kafka refuses is answered in Kafka's words", async ({ page }) => {
   const reader = await Reader.opens(page, "/?experiment=acks-0");
   await sets(reader, "what if", "acks=2");

@@ -240,7 +240,13 @@ export class StepScrubber extends LitElement {
       const says = `${seconds(us)}, ${text.decision(name, text.leads(leader, epoch), inSync.join(", ") || text.none)}`;
       let next: Decided = { event, us, after: new Map([[partition, { leader, inSync }]]), says: [says] };
       for (let last = found.at(-1); last && this.#touch(last, next); last = found.at(-1)) {
-        next = { ...last, after: new Map([...last.after, ...next.after]), says: [...last.says, ...next.says] };
+        // Those that share a label lead to the last of them, for that is what the label says.
+        next = {
+          us: last.us,
+          event: next.event,
+          after: new Map([...last.after, ...next.after]),
+          says: [...last.says, ...next.says],
+        };
         found.pop();
       }
       found.push(next);
