@@ -180,3 +180,26 @@ fn a_taken_port_exits_1_and_says_how_to_choose_another() {
     );
     assert_eq!(stderr(&output), expected);
 }
+
+#[test]
+fn a_second_cluster_leaves_the_directory_of_one_that_runs_alone() {
+    let directory = tempfile::tempdir().unwrap();
+    let path = directory.path().to_str().unwrap();
+    let _running = Cluster::start(&["1", "--directory", path]);
+    let file = || std::fs::read(directory.path().join("node-1.properties")).unwrap();
+    let before = file();
+    let said = stderr(&steplog(&["cluster", "1", "--directory", path]));
+    assert_eq!(said, format!("steplog: another cluster is using {path}; end it, or choose another --directory\n"));
+    assert_eq!(file(), before);
+}
+
+#[test]
+fn a_node_is_not_started_twice_nor_a_lone_controller_that_has_forgotten_all() {
+    let mut cluster = Cluster::start(&["2", "--controllers", "1", "--memory", "--port", "0"]);
+    assert!(!cluster.bootstrap.ends_with(":1"), "{}", cluster.bootstrap);
+    // Paused, it does not end before the second start is asked for.
+    assert_eq!(cluster.ask("pause 2"), "paused 2");
+    assert_eq!(cluster.ask("stop 2\nstart 2\nstart 2"), "error: node 2 is to start already");
+    assert_eq!(cluster.ask("kill 100"), "killed 100");
+    assert!(cluster.ask("start 100").starts_with("error: node 100 is the only controller"));
+}

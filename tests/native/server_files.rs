@@ -185,8 +185,8 @@ fn a_broker_that_cannot_join_its_cluster_says_why() {
     let mut stranger = Waiting::start(files.command("3").arg("--cluster-id=elsewhere"));
     assert_eq!(
         twin.says(),
-        "steplog: node 2 does not serve yet: the active controller, node 1, has not let it in; is there another broker \
-         with node.id=2?\n"
+        "steplog: node 2 does not serve yet: the active controller, node 1, has not let it in; if it was killed, its old \
+         session has to run out (broker.session.timeout.ms); or is there another broker with node.id=2?\n"
     );
     let expected = format!(
         "steplog: node 3 does not serve yet: it knows no active controller; most of controller.quorum.voters={} must \
@@ -194,4 +194,14 @@ fn a_broker_that_cannot_join_its_cluster_says_why() {
         files.voters
     );
     assert_eq!(stranger.says(), expected);
+}
+
+#[test]
+fn a_broker_opens_more_files_than_its_shell_would() {
+    let files = Files::write(1);
+    let mut limited = Command::new("bash");
+    limited.args(["-c", "ulimit -Sn 64; exec \"$@\"", "bash", STEPLOG, "broker", "--topic", "many:50:1"]);
+    limited.arg(files.path().join("1.properties"));
+    let (status, said) = Broker::spawn(limited).end(Some(Signal::TERM));
+    assert_eq!(status.code(), Some(0), "{said}");
 }

@@ -119,8 +119,8 @@ impl FileDisk {
     }
 }
 
-/// Creates a log directory if need be, and keeps other processes out of it.
-fn lock(directory: &Path) -> Result<File, DiskError> {
+/// Creates a directory if need be, and keeps other processes out of it as long as the file is open.
+pub(super) fn lock(directory: &Path) -> Result<File, DiskError> {
     let name = directory.display().to_string();
     std::fs::create_dir_all(directory).map_err(|error| disk_error(&name, error))?;
     let lock = OpenOptions::new().write(true).create(true).truncate(false).open(directory.join(LOCK_FILE));
@@ -292,6 +292,9 @@ fn disk_error(path: &str, error: std::io::Error) -> DiskError {
     match error.kind() {
         ErrorKind::NotFound => DiskError::NotFound { path },
         ErrorKind::StorageFull | ErrorKind::FileTooLarge | ErrorKind::QuotaExceeded => DiskError::Full { path },
+        _ if rustix::io::Errno::from_io_error(&error) == Some(rustix::io::Errno::MFILE) => {
+            DiskError::Io { path, message: "too many open files; allow more with `ulimit -n`".to_owned() }
+        }
         _ => DiskError::Io { path, message: error.to_string() },
     }
 }

@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use rustix::process::Pid;
+use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use tokio::signal::unix::{Signal, SignalKind, signal};
 use tokio::sync::{mpsc, oneshot, watch};
 
@@ -92,6 +93,7 @@ pub fn execute(arguments: Arguments) -> Outcome {
         Some(Ok(())) => {}
         None => tell_without_effect(&config),
     }
+    allow_many_files();
     config.features.extend(arguments.features);
     config.cluster_id = arguments.cluster_id;
     if let Err(error) = name_in_full(&mut config) {
@@ -138,6 +140,13 @@ fn follow(parent: i32) -> Result<(), String> {
         Some(Err(error)) => Err(format!("--parent {parent}: {error}")),
         Some(Ok(false)) | None => Err(format!("--parent {parent}: this is not the process that has started this one")),
     }
+}
+
+/// Each segment holds three files open, and shells allow 1024 unless more are asked for, as a JVM does.
+fn allow_many_files() {
+    let maximum = getrlimit(Resource::Nofile).maximum;
+    // Where that is refused, the error of the first file too many says so.
+    let _ = setrlimit(Resource::Nofile, Rlimit { current: maximum, maximum });
 }
 
 /// The core knows directories apart by their full names, which are also what tools are told.
@@ -274,7 +283,8 @@ impl Promise {
         let Promise { node_id, voters, .. } = self;
         match leader {
             Some(leader) => format!(
-                "the active controller, node {leader}, has not let it in; is there another broker with node.id={node_id}?"
+                "the active controller, node {leader}, has not let it in; if it was killed, its old session has to run out \
+                 (broker.session.timeout.ms); or is there another broker with node.id={node_id}?"
             ),
             None => format!(
                 "it knows no active controller; most of controller.quorum.voters={voters} must run, with the same \

@@ -36,6 +36,8 @@ struct Node {
     /// HOST:PORT, while it serves.
     serves_at: Option<String>,
     is_paused: bool,
+    /// The only controller of other nodes, without a disk: they would end on hearing its empty log.
+    is_irreplaceable: bool,
     /// Not yet answered.
     asked: Vec<Verb>,
 }
@@ -76,6 +78,7 @@ impl Nodes {
             arguments.extend(proxies.iter().flat_map(|proxies| proxies.arguments(*id)));
             let node = Node {
                 process: NodeProcess::new(steplog.to_owned(), arguments),
+                is_irreplaceable: memory && roles.len() > 1 && properties.config.voters.keys().eq([id]),
                 roles: roles.get(id).cloned().unwrap_or_default(),
                 serves_at: None,
                 is_paused: false,
@@ -173,6 +176,12 @@ impl Nodes {
         let happened = self.happened.clone();
         let (id, node) = self.find(name)?;
         match (verb, node.runs()) {
+            (Verb::Start, runs) if node.is_irreplaceable && (!runs || !node.asked.is_empty()) => {
+                return Err(format!("node {id} is the only controller, and with --memory has forgotten the cluster"));
+            }
+            (Verb::Start, true) if node.asked.iter().skip(1).any(|asked| *asked == Verb::Start) => {
+                return Err(format!("node {id} is to start already"));
+            }
             // It starts as soon as it has ended.
             (Verb::Start, true) if node.asked.iter().any(|asked| matches!(asked, Verb::Kill | Verb::Stop)) => {}
             (Verb::Start, true) => return Err(format!("node {id} runs already")),

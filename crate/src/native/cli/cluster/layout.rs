@@ -25,6 +25,7 @@ const OURS: &[&str] = &[
     "controller.quorum.bootstrap.servers",
     "log.dir",
     "log.dirs",
+    "metadata.log.dir",
 ];
 
 /// What each node is, by its id.
@@ -79,7 +80,6 @@ pub fn write(
         )));
     }
     let failed = |path: &Path, error: io::Error| Outcome::Failed(format!("cannot write {}: {error}", path.display()));
-    std::fs::create_dir_all(directory).map_err(|error| failed(directory, error))?;
     let directory = std::path::absolute(directory).map_err(|error| failed(directory, error))?;
     let (cluster_id, controllers) = held(&directory).unzip();
     if let Some(controllers) = controllers

@@ -15,6 +15,8 @@ use tokio::sync::mpsc;
 
 use self::commands::{Happened, Nodes};
 use super::{Outcome, broker, print, topics};
+use crate::disk::DiskError;
+use crate::native::file_disk;
 use crate::native::nodes::TemporaryDirectory;
 use crate::native::proxy::Proxies;
 use crate::node::NewTopic;
@@ -51,7 +53,7 @@ pub struct Arguments {
     /// throughput.
     #[arg(long)]
     links: bool,
-    /// The first broker's port; the others' follow, then the controllers'. Without it any free ones.
+    /// The first broker's port; the others' follow, then the controllers'. Without it, or with 0, any free ones.
     #[arg(long, value_name = "PORT")]
     port: Option<u16>,
 }
@@ -77,9 +79,16 @@ async fn start_and_run(arguments: Arguments) -> Outcome {
         Err(error) => return Outcome::Failed(format!("cannot create a temporary directory: {error}")),
     };
     let directory = temporary.as_ref().map(|temporary| temporary.path().to_owned()).or(directory).unwrap_or_default();
+    let _lock = match file_disk::lock(&directory) {
+        Ok(lock) => lock,
+        Err(DiskError::Locked { path }) => {
+            return Outcome::Failed(format!("another cluster is using {path}; end it, or choose another --directory"));
+        }
+        Err(error) => return Outcome::Failed(format!("cannot use --directory {error}")),
+    };
     let roles = layout::roles(brokers, controllers);
     // Kept as long as there are nodes.
-    let ports = match layout::ports(&roles, port) {
+    let ports = match layout::ports(&roles, port.filter(|port| *port != 0)) {
         Ok(ports) => ports,
         Err(outcome) => return outcome,
     };
