@@ -3,7 +3,7 @@
 mod shell;
 
 use bytes::Bytes;
-use shell::{Shell, bomb, config, frame};
+use shell::{CONTROLLER_LISTENER, Seen, Shell, bomb, config, frame};
 use steplog::broker::{ConfigError, ServerConfig};
 use steplog::disk::{Disk, MemoryDisk, read_file};
 use steplog::log::{Log, LogConfig};
@@ -14,6 +14,7 @@ use steplog::wire::messages::configs::{DescribeConfigsRequest, DescribeConfigsRe
 use steplog::wire::messages::create_topics::{CreatableTopic, CreateTopicsRequest};
 use steplog::wire::messages::fetch::{FetchPartition, FetchRequest, FetchResponse, FetchTopic};
 use steplog::wire::messages::produce::{PartitionProduceData, ProduceRequest, TopicProduceData};
+use steplog::wire::messages::quorum::{VotePartition, VoteRequest, VoteResponse, VoteTopic};
 use steplog::wire::{ErrorCode, decode_response, record_type};
 
 fn create_topic(shell: &mut Shell, name: &str) {
@@ -308,7 +309,7 @@ fn every_listed_difference_of_behaviour_is_there_and_no_other() {
         .map(|entry| entry["case"].as_str().expect("a case"))
         .collect();
     type Shown = (&'static str, fn() -> bool);
-    let shown: [Shown; 8] = [
+    let shown: [Shown; 10] = [
         ("a restarted lone node does not wait for its own dead session", || {
             let next = Shell::start_on(config(&[]), Shell::start(config(&[])).kill(), 2);
             next.listening && next.now.0 == 0
@@ -358,9 +359,63 @@ fn every_listed_difference_of_behaviour_is_there_and_no_other() {
         ("a replica that is about to join the ISR still counts when the record of the change before arrives", || {
             (0..5).all(|seed| retell("isr-change-forgotten", seed, None) == Ok(()))
         }),
+        ("of two logs of one partition, the one that is further is taken", || {
+            ["/two/", ""].into_iter().all(|further| {
+                let two = || config(&[("log.dirs", "/one,/two")]);
+                let mut shell = Shell::start(two());
+                create_topic(&mut shell, "orders");
+                let conn = shell.connect();
+                shell.send(conn, produce(1));
+                let mut disk = shell.kill();
+                let metadata = read_file(&mut disk, "orders-0/partition.metadata").expect("an id");
+                disk.rename("orders-0", "moving")
+                    .and_then(|()| disk.rename("moving", &format!("{further}orders-0")))
+                    .expect("moved");
+                for path in ["orders-0/partition.metadata", "/two/orders-0/partition.metadata"] {
+                    disk.replace(path, &metadata).expect("written");
+                }
+                let shell = Shell::start_on(two(), disk, 2);
+                shell.server.partition_ends("orders", 0).is_some_and(|ends| ends.log_end_offset == 1)
+            })
+        }),
+        ("a request that no controller has taken within a minute ends its connection", || {
+            let mut shell = without_controller(&[]);
+            let conn = shell.connect();
+            let seen = shell.exchange(conn, frame(7, 1, &CreateTopicsRequest::default()), Duration::from_ms(90_000));
+            seen == Seen::Closed && shell.now.0 == 60_000_000
+        }),
     ];
     assert_eq!(listed, shown.iter().map(|(name, _)| *name).collect::<Vec<_>>());
     for (name, differs) in shown {
         assert!(differs(), "{name}: is listed as different, and is not");
     }
+}
+
+/// A broker that serves while nobody leads its quorum, nor ever will: it was told that the last epoch has come.
+fn without_controller(properties: &[(&str, &str)]) -> Shell {
+    let mut shell = Shell::start(config(properties));
+    let partitions = vec![VotePartition { replica_epoch: i32::MAX, replica_id: 9, ..Default::default() }];
+    let topics = vec![VoteTopic { topic_name: "__cluster_metadata".to_string(), partitions, ..Default::default() }];
+    shell.ask_at::<VoteResponse>(CONTROLLER_LISTENER, 2, &VoteRequest { topics, ..Default::default() });
+    shell
+}
+
+#[test]
+fn a_broker_that_no_controller_lets_go_ends_after_five_minutes() {
+    let mut shell = without_controller(&[]);
+    shell.shut_down();
+    shell.wait(Duration::from_ms(299_000));
+    assert_eq!(shell.exit, None);
+    shell.wait(Duration::from_ms(2_000));
+    assert_eq!(shell.exit, Some((0, ExitReason::Shutdown)));
+}
+
+#[test]
+fn a_start_that_finds_no_controller_leaves_the_mark_of_the_clean_stop_before_it() {
+    let mut shell = without_controller(&[("controlled.shutdown.enable", "false")]);
+    shell.shut_down();
+    assert_eq!(shell.exit, Some((0, ExitReason::Shutdown)), "it does not ask");
+    let shell = Shell::start_on(config(&[]), shell.kill(), 2);
+    assert!(!shell.listening);
+    assert!(shell.kill().exists(".kafka_cleanshutdown"));
 }

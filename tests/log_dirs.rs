@@ -13,7 +13,10 @@ use steplog::wire::messages::administration::log_dirs::{
     AlterReplicaLogDir, AlterReplicaLogDirTopic, AlterReplicaLogDirsRequest, AlterReplicaLogDirsResponse,
     DescribeLogDirsRequest, DescribeLogDirsResponse, DescribeLogDirsResult,
 };
-use steplog::wire::messages::create_topics::{CreatableTopic, CreateTopicsRequest};
+use steplog::wire::messages::create_topics::{CreatableTopic, CreateTopicsRequest, CreateTopicsResponse};
+use steplog::wire::messages::delete_records::{
+    DeleteRecordsPartition, DeleteRecordsRequest, DeleteRecordsResponse, DeleteRecordsTopic,
+};
 use steplog::wire::messages::fetch::{FetchPartition, FetchRequest, FetchResponse, FetchTopic};
 use steplog::wire::messages::produce::{PartitionProduceData, ProduceRequest, ProduceResponse, TopicProduceData};
 
@@ -23,17 +26,18 @@ fn three() -> ServerConfig {
 
 fn create(shell: &mut Shell, name: &str, num_partitions: i32) {
     let topic = CreatableTopic { name: name.to_string(), num_partitions, replication_factor: 1, ..Default::default() };
-    shell.ask::<steplog::wire::messages::create_topics::CreateTopicsResponse>(
-        7,
-        &CreateTopicsRequest { topics: vec![topic], ..Default::default() },
-    );
+    shell.ask::<CreateTopicsResponse>(7, &CreateTopicsRequest { topics: vec![topic], ..Default::default() });
 }
 
 /// The error that a record for this partition meets.
 fn produce(shell: &mut Shell, topic: &str, index: i32) -> ErrorCode {
+    produce_as(shell, topic, index, ProducerIdentity::NONE)
+}
+
+fn produce_as(shell: &mut Shell, topic: &str, index: i32, producer: ProducerIdentity) -> ErrorCode {
     let mut batch = BatchBuilder::new();
     batch.append(shell::WALL_MS, None, Some(b"value"), std::iter::empty());
-    let records = Some(Slice::Bytes(batch.build(ProducerIdentity::NONE)));
+    let records = Some(Slice::Bytes(batch.build(producer)));
     let partition = PartitionProduceData { index, records, ..Default::default() };
     let topic = TopicProduceData { name: topic.to_string(), partition_data: vec![partition], ..Default::default() };
     let body = ProduceRequest { acks: -1, timeout_ms: 1000, topic_data: vec![topic], ..Default::default() };
@@ -54,7 +58,7 @@ fn fetch(shell: &mut Shell, topic: &str, partition: i32) -> Result<Bytes, ErrorC
 }
 
 fn describe(shell: &mut Shell) -> Vec<DescribeLogDirsResult> {
-    let answer: DescribeLogDirsResponse = shell.ask(4, &DescribeLogDirsRequest { topics: None, ..Default::default() });
+    let answer: DescribeLogDirsResponse = shell.ask(5, &DescribeLogDirsRequest { topics: None, ..Default::default() });
     answer.results
 }
 
@@ -64,6 +68,14 @@ fn held(log_dir: &DescribeLogDirsResult) -> Vec<String> {
         topic.partitions.iter().map(|one| format!("{}-{}", topic.name, one.partition_index)).collect::<Vec<_>>()
     };
     log_dir.topics.iter().flat_map(of).collect()
+}
+
+fn alter(shell: &mut Shell, path: &str, name: &str, partition: i32) -> ErrorCode {
+    let topic = AlterReplicaLogDirTopic { name: name.to_string(), partitions: vec![partition], ..Default::default() };
+    let dir = AlterReplicaLogDir { path: path.to_string(), topics: vec![topic], ..Default::default() };
+    let body = AlterReplicaLogDirsRequest { dirs: vec![dir], ..Default::default() };
+    let answer: AlterReplicaLogDirsResponse = shell.ask(2, &body);
+    ErrorCode(answer.results[0].partitions[0].error_code)
 }
 
 fn text_of(disk: &mut MemoryDisk, path: &str) -> String {
@@ -139,14 +151,6 @@ fn a_log_moves_to_another_directory_while_it_is_written_and_read() {
     create(&mut shell, "a", 3);
     (0..20).for_each(|_| assert_eq!(produce(&mut shell, "a", 1), ErrorCode::NONE));
     let before = fetch(&mut shell, "a", 1).expect("readable");
-    let alter = |shell: &mut Shell, path: &str, name: &str, partition: i32| {
-        let topic =
-            AlterReplicaLogDirTopic { name: name.to_string(), partitions: vec![partition], ..Default::default() };
-        let dir = AlterReplicaLogDir { path: path.to_string(), topics: vec![topic], ..Default::default() };
-        let body = AlterReplicaLogDirsRequest { dirs: vec![dir], ..Default::default() };
-        let answer: AlterReplicaLogDirsResponse = shell.ask(2, &body);
-        ErrorCode(answer.results[0].partitions[0].error_code)
-    };
     assert_eq!(alter(&mut shell, "/two", "a", 1), ErrorCode::NONE, "it is there");
     assert_eq!(alter(&mut shell, "/four", "a", 1), ErrorCode::LOG_DIR_NOT_FOUND);
     assert_eq!(alter(&mut shell, "/one", "b", 1), ErrorCode::UNKNOWN_TOPIC_OR_PARTITION);
@@ -239,4 +243,32 @@ fn a_directory_that_is_not_this_nodes_is_refused_with_what_to_do() {
     disk.open("/three/__cluster_metadata-0/00000000000000000000.log", true).expect("created");
     let text = refused(disk, three());
     assert!(text.starts_with("/three: the metadata log lies here, not in /one."), "{text}");
+}
+
+#[test]
+fn a_moved_log_knows_the_epochs_and_producers_of_records_that_are_deleted() {
+    let mut shell = Shell::start(three());
+    create(&mut shell, "a", 1);
+    let producer = ProducerIdentity { producer_id: 7, producer_epoch: 0, base_sequence: 0 };
+    assert_eq!(produce_as(&mut shell, "a", 0, producer), ErrorCode::NONE);
+    let partitions = vec![DeleteRecordsPartition { offset: 1, ..Default::default() }];
+    let topics = vec![DeleteRecordsTopic { name: "a".to_string(), partitions, ..Default::default() }];
+    shell.ask::<DeleteRecordsResponse>(2, &DeleteRecordsRequest { topics, ..Default::default() });
+    assert_eq!(alter(&mut shell, "/two", "a", 0), ErrorCode::NONE);
+    assert_eq!(text_of(shell.server.disk_mut(), "/two/a-0/leader-epoch-checkpoint"), "0\n1\n0 1\n");
+    assert_eq!(produce_as(&mut shell, "a", 0, producer), ErrorCode::NONE);
+    assert_eq!(shell.server.partition_ends("a", 0).expect("a log").log_end_offset, 1, "it was a duplicate");
+}
+
+#[test]
+fn a_cordoned_directory_takes_no_new_log_and_a_broker_without_another_no_replica() {
+    let cordoned = |log_dirs| Shell::start(config(&[("log.dirs", "/one,/two"), ("cordoned.log.dirs", log_dirs)]));
+    let mut shell = cordoned("/one");
+    create(&mut shell, "a", 2);
+    assert_eq!(alter(&mut shell, "/one", "a", 0), ErrorCode::INVALID_REPLICA_ASSIGNMENT);
+    let told: Vec<_> = describe(&mut shell).iter().map(|log_dir| (log_dir.is_cordoned, held(log_dir).len())).collect();
+    assert_eq!(told, [(true, 0), (false, 2)]);
+    let mut shell = cordoned("*");
+    create(&mut shell, "a", 1);
+    assert!(shell.server.state().topics.is_empty());
 }

@@ -5,13 +5,16 @@ mod shell;
 
 use shell::{Shell, config, frame};
 use steplog::disk::{Disk, Slice};
-use steplog::node::{ConnId, Duration};
+use steplog::log::PartitionMetadata;
+use steplog::node::{ConnId, Duration, EffectKind, Note};
 use steplog::record::{BatchBuilder, Batches, ProducerIdentity, TimestampType};
 use steplog::wire::messages::configs::{
     IncrementalAlterConfigsRequest, IncrementalAlterConfigsResource, IncrementalAlterConfigsResponse,
     IncrementalAlterableConfig,
 };
-use steplog::wire::messages::create_topics::{CreatableTopic, CreateTopicsRequest, CreateTopicsResponse};
+use steplog::wire::messages::create_topics::{
+    CreatableReplicaAssignment, CreatableTopic, CreateTopicsRequest, CreateTopicsResponse,
+};
 use steplog::wire::messages::delete_topics::{DeleteTopicState, DeleteTopicsRequest, DeleteTopicsResponse};
 use steplog::wire::messages::fetch::{FetchPartition, FetchRequest, FetchResponse, FetchTopic};
 use steplog::wire::messages::produce::{PartitionProduceData, ProduceRequest, ProduceResponse, TopicProduceData};
@@ -212,4 +215,62 @@ fn smaller_segments_begin_with_the_next_batch() {
     set(&mut shell, TOPIC, "orders", "segment.bytes", "1048576");
     assert_eq!(produce(&mut shell, "orders", &half), (0, 2));
     assert_eq!(shell.server.state().topics[0].partitions[0].segments.len(), 2);
+}
+
+/// A topic whose partitions all lie on one broker.
+fn create_on(shell: &mut Shell, name: &str, partitions: i32, broker: i32) -> Uuid {
+    let on = |partition_index| CreatableReplicaAssignment {
+        partition_index,
+        broker_ids: vec![broker],
+        ..Default::default()
+    };
+    let assignments = (0..partitions).map(on).collect();
+    let topic = CreatableTopic {
+        name: name.to_string(),
+        num_partitions: -1,
+        replication_factor: -1,
+        assignments,
+        ..Default::default()
+    };
+    let answer: CreateTopicsResponse = shell.ask(7, &CreateTopicsRequest { topics: vec![topic], ..Default::default() });
+    assert_eq!(answer.topics[0].error_code, 0, "{answer:?}");
+    answer.topics[0].topic_id
+}
+
+#[test]
+fn a_replica_that_was_moved_away_from_a_dead_broker_is_no_later_topics_log() {
+    let mut shell = Shell::start(config(&[]));
+    create(&mut shell, "old");
+    produce(&mut shell, "old", b"of the first topic");
+    shell.register_broker(2, 25192);
+    let topic_id = create_on(&mut shell, "orders", 1, 2).to_string();
+    // What the reassignment would have left here.
+    let mut disk = shell.kill();
+    disk.rename("old-0", "orders-0").expect("renamed");
+    PartitionMetadata { topic_id }.write(&mut disk, "orders-0").expect("written");
+    disk.replace("log-start-offset-checkpoint", b"0\n1\norders 0 1\n").expect("written");
+
+    let mut shell = Shell::start_on(config(&[]), disk, 2);
+    let left = directories(&shell, "orders");
+    assert!(matches!(&left[..], [aside] if aside.ends_with("-stray")), "{left:?}");
+    delete(&mut shell, "orders");
+    create_on(&mut shell, "orders", 1, 1);
+    produce(&mut shell, "orders", b"of the second");
+    let shell = Shell::start_on(config(&[]), shell.kill(), 3);
+    let ends = shell.server.partition_ends("orders", 0).expect("a log");
+    assert_eq!((ends.log_start_offset, ends.log_end_offset), (0, 1));
+}
+
+#[test]
+fn many_partitions_come_and_go_in_turns_so_that_others_are_served_in_between() {
+    let mut shell = Shell::start(config(&[]));
+    create_on(&mut shell, "many", 300, 1);
+    let turns = shell.effects.split(|effect| matches!(effect.kind, EffectKind::Slice(_)));
+    let led = turns.map(|turn| {
+        turn.iter().filter(|effect| matches!(effect.kind, EffectKind::Note(Note::BecameLeader { .. }))).count()
+    });
+    assert_eq!((led.clone().sum(), led.max()), (300, Some(64)));
+    delete(&mut shell, "many");
+    shell.wait(Duration::from_ms(61_000));
+    assert_eq!(directories(&shell, "many"), [""; 0]);
 }

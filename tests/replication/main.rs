@@ -262,3 +262,61 @@ at = "40 s"
         &[("again.error_code", "[45, 45, 45, 45, 45, 45, 0]"), ("last(again.base_offset)", "6")],
     );
 }
+
+#[test]
+fn a_follower_catches_up_with_more_than_a_request_may_hold() {
+    let story = r#"
+[cluster.config]
+"socket.request.max.bytes" = 5000
+[[client]]
+name = "producer"
+kind = "producer"
+program = """
+repeat 10:
+  await send(t, v{i} of 1000 bytes)
+reach sent
+close
+"""
+[[fault]]
+kind = "shutdown"
+node = 3
+at = "0 ms"
+start_after = "5 s"
+"#;
+    check(&format!("{THREE_BROKERS}{story}{}", tool("wait 30 s")), &[("held.log_end", "[10, 10, 10]")]);
+}
+
+#[test]
+fn a_topics_configuration_takes_effect_though_its_broker_hears_of_it_from_a_snapshot() {
+    let story = r#"
+[cluster.config]
+"metadata.log.max.record.bytes.between.snapshots" = 600
+"metadata.max.retention.bytes" = 1
+[[topic]]
+name = "u"
+assignment = [[3]]
+config = { "max.message.bytes" = 500 }
+[[client]]
+name = "tool"
+kind = "admin"
+program = """
+wait 15 s
+alter_config(u, max.message.bytes=5000)
+close
+"""
+[[client]]
+name = "producer"
+kind = "producer"
+program = """
+wait 100 s
+await send(u, v of 1000 bytes)
+close
+"""
+[[fault]]
+kind = "pause"
+node = 3
+at = "0 ms"
+lasts = "90 s"
+"#;
+    check(&format!("{THREE_BROKERS}{story}"), &[("count(ok)", "1")]);
+}

@@ -91,7 +91,7 @@ impl Broker {
             None => self.answer_configs(cx, call, &[]),
             Some(frame) => {
                 let cause = call.request.cause;
-                self.ask_controller(frame, true, ControllerCall::AlterConfigs(call), cause);
+                self.ask_controller(frame, Some(cx.now()), ControllerCall::AlterConfigs(call), cause);
             }
         }
     }
@@ -116,7 +116,7 @@ impl Broker {
         let responses = call.answers.into_iter().map(|answer| {
             let (error, error_message) = answer.outcome.unwrap_or_else(|| match controllers.next() {
                 Some(response) => (ErrorCode(response.error_code), response.error_message.clone()),
-                None => (ErrorCode::UNKNOWN_SERVER_ERROR, None),
+                None => (ErrorCode::REQUEST_TIMED_OUT, None),
             });
             AlterConfigsResourceResponse {
                 error_code: error.0,

@@ -18,6 +18,9 @@ use super::peers::Done;
 
 /// How long a controller may take (`controller.socket.timeout.ms`).
 pub(super) const REQUEST_TIMEOUT: Duration = Duration::from_ms(30_000);
+/// How long a client's request waits for a controller (`BrokerServer`, `retryTimeoutMs`). Whoever has given up on deleting a
+/// topic does not expect it to be done an hour later.
+const FORWARD_TIMEOUT: Duration = Duration::from_ms(60_000);
 /// How long to wait before the next one is asked (`NodeToControllerRequestThread.doWork`).
 const RETRY_BACKOFF: Duration = Duration::from_ms(100);
 /// Correlation id, no tags, throttle time: then comes the error code, in every answer to a broker's own request.
@@ -42,16 +45,22 @@ pub(super) struct Ask {
     pub number: u64,
     /// The request's frame, without its size.
     pub frame: Bytes,
-    /// A client's request that goes in an envelope.
-    pub is_forwarded: bool,
+    /// When it came, if it is a client's: that goes in an envelope.
+    pub forwarded_at: Option<Instant>,
     pub cause: EventId,
+}
+
+impl Ask {
+    fn expiry(&self) -> Option<Instant> {
+        Some(self.forwarded_at? + FORWARD_TIMEOUT)
+    }
 }
 
 /// An answer, by the number of its request.
 #[derive(Debug, Clone)]
 pub(super) struct Told {
     pub number: u64,
-    /// The response's frame, without its size; `None` if there is no form for it.
+    /// The response's frame, without its size; `None` if there is no form for it, or no controller in time.
     pub frame: Option<Bytes>,
     /// The event in which it was decided, or arrived.
     pub cause: EventId,
@@ -71,10 +80,10 @@ pub(super) struct ControllerChannel {
 
 impl ControllerChannel {
     /// Gives the number that the answer will carry.
-    pub fn ask(&mut self, frame: Bytes, is_forwarded: bool, cause: EventId) -> u64 {
+    pub fn ask(&mut self, frame: Bytes, forwarded_at: Option<Instant>, cause: EventId) -> u64 {
         let number = self.next_number;
         self.next_number += 1;
-        self.waiting.push_back(Ask { number, frame, is_forwarded, cause });
+        self.waiting.push_back(Ask { number, frame, forwarded_at, cause });
         number
     }
 
@@ -83,9 +92,16 @@ impl ControllerChannel {
         if self.retry_at.is_some_and(|at| at > now) { None } else { self.waiting.pop_front() }
     }
 
-    /// The pause is over, whether or not somebody is there to be asked.
+    /// The pause is over, whether or not somebody is there to be asked; what has waited too long is given up.
     pub fn tick(&mut self, now: Instant) {
         self.retry_at = self.retry_at.filter(|at| *at > now);
+        self.waiting.retain(|ask| {
+            let is_over = ask.expiry().is_some_and(|expiry| expiry <= now);
+            if is_over {
+                self.told.push_back(Told { number: ask.number, frame: None, cause: ask.cause });
+            }
+            !is_over
+        });
     }
 
     /// The request has gone to another node.
@@ -131,7 +147,7 @@ impl ControllerChannel {
     }
 
     pub fn next_timeout(&self) -> Option<Instant> {
-        self.retry_at
+        self.waiting.iter().filter_map(Ask::expiry).chain(self.retry_at).min()
     }
 }
 
@@ -141,7 +157,7 @@ enum Opened {
 }
 
 fn open(ask: &Ask, frame: Bytes, version: i16) -> Opened {
-    if !ask.is_forwarded {
+    if ask.forwarded_at.is_none() {
         let code = frame.get(ERROR_CODE_AT..).and_then(|rest| rest.first_chunk());
         let refused = code.is_some_and(|code| i16::from_be_bytes(*code) == ErrorCode::NOT_CONTROLLER.0);
         return if refused { Opened::NotController } else { Opened::Answer(Some(frame)) };

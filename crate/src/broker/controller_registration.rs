@@ -48,7 +48,7 @@ impl ControllerRegistration {
             ..Default::default()
         };
         if let Some(frame) = own_request(config.node_id, &body) {
-            self.channel.ask(frame, false, cause);
+            self.channel.ask(frame, None, cause);
             self.is_asked = true;
         }
     }

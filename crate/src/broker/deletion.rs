@@ -2,13 +2,14 @@
 //! after `log.segment.delete.delay.ms` (`LogManager.asyncDelete`).
 
 use crate::disk::Disk;
-use crate::log::{DELETE_SUFFIX, Log, log_directory_put_aside};
+use crate::log::{DELETE_SUFFIX, Log, log_directory_put_aside, parse_log_directory_name};
 use crate::node::{Duration, Instant};
 use crate::ordered::BTreeMap;
 
 use super::Broker;
 use super::context::Context;
 use super::partition::PartitionKey;
+use super::partitions::PARTITIONS_PER_TURN;
 
 /// Directories that were put aside, by when they are to be removed. A log stays open until then: flushes of it may be
 /// under way. There is none for what an earlier life put aside.
@@ -43,24 +44,28 @@ impl Broker {
         self.log_dirs.all.iter_mut().for_each(|log_dir| _ = log_dir.lost.remove(&key));
         let Some(partition) = self.partitions.remove(&key) else { return };
         self.stop_following(key);
-        self.put_aside(cx, &partition.topic, partition.index, partition.log);
+        self.delete_log(cx, partition.log);
         for id in partition.waiting {
             self.look_again(cx, id);
         }
-        // A topic of the same name must not begin with what the files say of this one.
-        self.checkpoint_high_watermarks(cx);
-        self.checkpoint_logs(cx);
     }
 
     /// The place of a log that is no partition's any more is free at once.
-    pub(super) fn put_aside(&mut self, cx: &mut Context<'_>, topic: &str, index: i32, log: Log) {
-        let aside = log_directory_put_aside(topic, index, self.rng.bytes16(), DELETE_SUFFIX);
-        self.log_dirs.remove(&log);
-        let aside = format!("{}{aside}", log.directory().strip_suffix(log.name()).unwrap_or_default());
-        match cx.disk.rename(log.directory(), &aside) {
-            Ok(()) => self.delete_later(cx.now(), aside, Some(log)),
-            Err(error) => self.log_dirs.failed(error),
+    pub(super) fn delete_log(&mut self, cx: &mut Context<'_>, log: Log) {
+        match self.put_aside(cx, &log, DELETE_SUFFIX) {
+            Some(aside) => self.delete_later(cx.now(), aside, Some(log)),
+            None => log.close(cx.disk),
         }
+    }
+
+    /// Gives where the log lies then; `None` if its directory fails.
+    pub(super) fn put_aside(&mut self, cx: &mut Context<'_>, log: &Log, suffix: &str) -> Option<String> {
+        let (topic, index) = parse_log_directory_name(log.name())?;
+        let aside = log_directory_put_aside(topic, index, self.rng.bytes16(), suffix);
+        let aside = format!("{}{aside}", log.directory().strip_suffix(log.name())?);
+        self.log_dirs.remove(log);
+        cx.disk.rename(log.directory(), &aside).map_err(|error| self.log_dirs.failed(error)).ok()?;
+        Some(aside)
     }
 
     pub(super) fn delete_later(&mut self, now: Instant, directory: String, log: Option<Log>) {
@@ -70,7 +75,8 @@ impl Broker {
     }
 
     pub(super) fn delete_due(&mut self, cx: &mut Context<'_>) {
-        while let Some((directory, log)) = self.deletions.take_due(cx.now()) {
+        for _ in 0..PARTITIONS_PER_TURN {
+            let Some((directory, log)) = self.deletions.take_due(cx.now()) else { break };
             if let Some(log) = log {
                 log.close(cx.disk);
             }

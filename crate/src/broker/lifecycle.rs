@@ -18,6 +18,8 @@ use super::controller_registration::{registered, supported_features};
 /// How long a broker that is on its way out waits before it asks for the second time whether it may go; then the interval
 /// is the usual one.
 const SHUTDOWN_HEARTBEAT: Duration = Duration::from_ms(50);
+/// How long it waits to be let go (`KafkaBroker.shutdown`).
+const SHUTDOWN_TIMEOUT: Duration = Duration::from_ms(300_000);
 
 /// What the broker is waiting to hear about.
 #[derive(Debug, Clone, PartialEq)]
@@ -65,6 +67,8 @@ pub(super) struct Lifecycle {
     failures_told: usize,
     /// When this broker ends, unless a controller has heard of its failed directories (`log.dir.failure.timeout.ms`).
     pub failure_due: Option<Instant>,
+    /// When it ends though no controller has let it go.
+    pub shutdown_due: Option<Instant>,
     /// The controller has heard that this broker wants to go.
     is_shutdown_known: bool,
     /// The metadata of this life is known, and acted upon. Before, the log tells of the life before.
@@ -84,6 +88,7 @@ impl Lifecycle {
             heartbeat_in_flight: false,
             failures_told: 0,
             failure_due: None,
+            shutdown_due: None,
             is_shutdown_known: false,
             is_publishing: false,
             shutdown: None,
@@ -95,23 +100,23 @@ impl Broker {
     /// Asks the controller something of the broker's own.
     pub(super) fn call_controller<M: Message>(&mut self, body: &M, call: ControllerCall, cause: EventId) {
         if let Some(frame) = own_request(self.config.node_id, body) {
-            self.ask_controller(frame, false, call, cause);
+            self.ask_controller(frame, None, call, cause);
         }
     }
 
     /// Has the controller decide a client's request, which is told its answer as it comes.
-    pub(super) fn forward(&mut self, request: RequestId, frame: &RequestFrame) {
-        self.ask_controller(frame.bytes().clone(), true, ControllerCall::Forwarded(request), request.cause);
+    pub(super) fn forward(&mut self, request: RequestId, frame: &RequestFrame, now: Instant) {
+        self.ask_controller(frame.bytes().clone(), Some(now), ControllerCall::Forwarded(request), request.cause);
     }
 
     pub(super) fn ask_controller(
         &mut self,
         frame: bytes::Bytes,
-        is_forwarded: bool,
+        forwarded_at: Option<Instant>,
         call: ControllerCall,
         cause: EventId,
     ) {
-        let number = self.channel.ask(frame, is_forwarded, cause);
+        let number = self.channel.ask(frame, forwarded_at, cause);
         self.calls.insert(number, call);
     }
 
@@ -150,6 +155,7 @@ impl Broker {
             want_fence: false,
             want_shut_down: self.lifecycle.stage == LifeStage::ControlledShutdown,
             offline_log_dirs,
+            cordoned_log_dirs: self.cordons_to_tell(),
             ..Default::default()
         };
         self.lifecycle.heartbeat_in_flight = true;
@@ -207,13 +213,7 @@ impl Broker {
             return;
         }
         self.lifecycle.is_publishing = true;
-        let node_id = self.config.node_id;
-        let mine = self.image.topics.values().flat_map(|topic| {
-            let partitions = topic.partitions.iter().filter(|(_, p)| p.replicas.contains(&node_id));
-            partitions.map(|(index, _)| (topic.id, *index))
-        });
-        let mine = mine.collect();
-        self.publish(cx, &mine);
+        self.publish_all(cx);
         self.send_heartbeat(cx);
     }
 
@@ -282,15 +282,14 @@ impl Broker {
     /// takes them.
     pub(super) fn begin_shutdown(&mut self, cx: &mut Context<'_>, call: CallId) {
         self.lifecycle.shutdown.get_or_insert(call);
-        match self.lifecycle.stage {
-            LifeStage::Starting | LifeStage::Registering | LifeStage::Registered | LifeStage::ControlledShutdown => {
-                self.lifecycle.stage = LifeStage::Stopping;
-            }
-            LifeStage::Serving => {
-                self.lifecycle.stage = LifeStage::ControlledShutdown;
-                self.send_heartbeat(cx);
-            }
-            LifeStage::Stopping => {}
+        let is_controlled =
+            self.config.value("controlled.shutdown.enable").is_some_and(|is| is.eq_ignore_ascii_case("true"));
+        if is_controlled && self.lifecycle.stage == LifeStage::Serving {
+            self.lifecycle.stage = LifeStage::ControlledShutdown;
+            self.lifecycle.shutdown_due = Some(cx.now() + SHUTDOWN_TIMEOUT);
+            self.send_heartbeat(cx);
+        } else {
+            self.lifecycle.stage = LifeStage::Stopping;
         }
     }
 }

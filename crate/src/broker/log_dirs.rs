@@ -11,6 +11,7 @@ use crate::ordered::{BTreeMap, BTreeSet};
 use crate::wire::{ErrorCode, Uuid};
 
 use super::Broker;
+use super::config::list;
 use super::context::Context;
 use super::partition::PartitionKey;
 
@@ -183,7 +184,21 @@ impl Broker {
             return known.or(offline);
         }
         let online = (0..).zip(log_dirs).filter(|(_, log_dir)| !log_dir.is_offline);
-        online.min_by_key(|(_, log_dir)| log_dir.logs).map(|(place, _)| place)
+        online.min_by_key(|(_, log_dir)| (self.is_cordoned(log_dir), log_dir.logs)).map(|(place, _)| place)
+    }
+
+    /// Whether it is to take no new logs (`cordoned.log.dirs`, KIP-1066).
+    pub(super) fn is_cordoned(&self, log_dir: &LogDir) -> bool {
+        let cordoned = self.image.broker_configs(&self.config).value("cordoned.log.dirs");
+        list(cordoned.unwrap_or_default()).iter().any(|path| *path == "*" || *path == log_dir.path)
+    }
+
+    /// Which are cordoned, if the controller knows otherwise: it gives no replica to a broker that has no other.
+    pub(super) fn cordons_to_tell(&self) -> Option<Vec<Uuid>> {
+        let cordoned = self.log_dirs.online().filter(|log_dir| self.is_cordoned(log_dir));
+        let cordoned: Vec<Uuid> = cordoned.filter_map(|log_dir| log_dir.id).collect();
+        let known = self.image.brokers.get(&self.config.node_id)?.cordoned_log_dirs.as_deref();
+        (cordoned != known.unwrap_or_default()).then_some(cordoned)
     }
 
     /// Takes a directory offline, with all that lies in it. The broker ends if it was the last, or if the metadata log lies

@@ -3,10 +3,12 @@
 
 use std::sync::Arc;
 
-use crate::controller::{Change, MetadataImage, MetadataRecord, NO_LEADER, PartitionRegistration, TOPIC_RESOURCE};
+use crate::controller::{
+    BROKER_RESOURCE, Change, MetadataImage, MetadataRecord, NO_LEADER, PartitionRegistration, TOPIC_RESOURCE,
+};
 use crate::disk::DiskError;
 use crate::log::{Log, LogConfig, LogError, PartitionMetadata, log_directory_name};
-use crate::node::{ConnId, EffectKind, FlushToken, Note, TopicPartition};
+use crate::node::{ConnId, EffectKind, FlushToken, Note, SliceToken, TopicPartition};
 use crate::ordered::BTreeSet;
 use crate::record::TimestampType;
 
@@ -17,6 +19,24 @@ use super::lifecycle::LifeStage;
 use super::log_dirs::Checkpoint;
 use super::partition::{Partition, PartitionKey, Role};
 use super::purgatory::{Delayed, DelayedId};
+
+/// For the next partitions of a change that concerns many.
+pub(super) const PUBLISH_TURN: SliceToken = SliceToken(4);
+/// Each may cost a few fsyncs, and heartbeats and requests must get their turn. Kafka's own topics, of 50, take one.
+pub(super) const PARTITIONS_PER_TURN: usize = 64;
+
+/// Partitions that are not yet what the image says.
+#[derive(Debug, Clone, Default)]
+pub(super) struct Unpublished {
+    gone: BTreeSet<PartitionKey>,
+    ours: BTreeSet<PartitionKey>,
+}
+
+impl Unpublished {
+    fn is_empty(&self) -> bool {
+        self.gone.is_empty() && self.ours.is_empty()
+    }
+}
 
 /// An fsync of a partition's files.
 #[derive(Debug, Clone)]
@@ -71,25 +91,66 @@ impl Broker {
         if !self.lifecycle.is_publishing {
             return self.begin_publishing(cx);
         }
-        let mut all: BTreeSet<PartitionKey> = self.partitions.keys().copied().collect();
-        let topics = self.image.topics.values();
-        all.extend(topics.flat_map(|topic| topic.partitions.keys().map(|index| (topic.id, *index))));
+        self.reconfigure(BROKER_RESOURCE, "");
+        let all = self.partitions.keys().copied().chain(self.all_partitions()).collect();
         self.publish(cx, &all);
     }
 
+    /// The first time in this life, before anybody is served: every loaded log is claimed, or put aside.
+    pub(super) fn publish_all(&mut self, cx: &mut Context<'_>) {
+        for (key, log) in std::mem::take(&mut self.loaded_logs) {
+            match self.is_replica(key) {
+                true => _ = self.loaded_logs.insert(key, log),
+                false => self.disown(cx, log),
+            }
+        }
+        self.unpublished.ours = self.all_partitions().filter(|key| self.is_replica(*key)).collect();
+        self.continue_publishing(cx, usize::MAX);
+        self.checkpoint_all(cx);
+    }
+
+    fn all_partitions(&self) -> impl Iterator<Item = PartitionKey> {
+        self.image.topics.values().flat_map(|topic| topic.partitions.keys().map(|index| (topic.id, *index)))
+    }
+
+    fn is_replica(&self, (id, index): PartitionKey) -> bool {
+        self.image.partition(id, index).is_some_and(|known| known.replicas.contains(&self.config.node_id))
+    }
+
     /// Brings partitions to what the image says of them.
-    pub(super) fn publish(&mut self, cx: &mut Context<'_>, changed: &BTreeSet<PartitionKey>) {
-        let node_id = self.config.node_id;
-        let registration = |(id, index): &PartitionKey| self.image.partition(*id, *index);
-        let is_ours = |key: &PartitionKey| registration(key).is_some_and(|known| known.replicas.contains(&node_id));
-        let (ours, gone): (Vec<PartitionKey>, Vec<PartitionKey>) = changed.iter().copied().partition(is_ours);
+    fn publish(&mut self, cx: &mut Context<'_>, changed: &BTreeSet<PartitionKey>) {
+        let is_under_way = !self.unpublished.is_empty();
+        for key in changed.iter() {
+            let is_ours = self.is_replica(*key);
+            let Unpublished { gone, ours } = &mut self.unpublished;
+            let (among, not_among) = if is_ours { (ours, gone) } else { (gone, ours) };
+            among.insert(*key);
+            not_among.remove(key);
+        }
+        if !is_under_way {
+            self.continue_publishing(cx, PARTITIONS_PER_TURN);
+        }
+    }
+
+    /// Sees to so many of them.
+    pub(super) fn continue_publishing(&mut self, cx: &mut Context<'_>, mut left: usize) {
         // A new topic may have the name of one that goes: the old directory makes room first.
-        for key in gone {
+        let held = self.partitions.len();
+        while left > 0
+            && let Some(key) = self.unpublished.gone.pop_first()
+        {
+            left -= 1;
             self.tell_of_partition(cx, key);
             self.remove_partition(cx, key);
         }
-        let is_concerned = !ours.is_empty();
-        for key in ours {
+        if self.partitions.len() < held {
+            self.checkpoint_all(cx);
+        }
+        let is_concerned = !self.unpublished.ours.is_empty();
+        while left > 0
+            && let Some(key) = self.unpublished.ours.pop_first()
+        {
+            left -= 1;
             self.tell_of_partition(cx, key);
             if let Err(error) = self.publish_partition(cx, key) {
                 self.log_dirs.failed(error);
@@ -98,6 +159,9 @@ impl Broker {
         }
         if is_concerned {
             self.tell_directories(cx);
+        }
+        if !self.unpublished.is_empty() {
+            cx.out.emit(EffectKind::Slice(PUBLISH_TURN));
         }
     }
 
@@ -125,10 +189,8 @@ impl Broker {
             let Some(partition) = self.open_partition(cx, &name, key, registration.clone())? else { return Ok(()) };
             self.partitions.insert(key, partition);
         }
-        let config = self.topic_config(&name);
         let cluster = self.replication.cluster(&self.image, &self.config, cx.now());
         let Some(partition) = self.partitions.get_mut(&key) else { return Ok(()) };
-        partition.config = config;
         match partition.register(registration, &cluster) {
             Some(Role::Leader { new_epoch }) => {
                 if new_epoch {
@@ -175,8 +237,7 @@ impl Broker {
     ) -> Result<Option<Partition>, LogError> {
         let config = self.topic_config(topic);
         let log_config = self.log_config(&config);
-        let name = log_directory_name(topic, key.1);
-        let log = match self.loaded_logs.remove(&name) {
+        let log = match self.loaded_logs.remove(&key) {
             Some(mut log) => {
                 log.update_config(log_config);
                 log
@@ -188,7 +249,7 @@ impl Broker {
                     log_dir.lost.insert(key);
                     return Ok(None);
                 }
-                let directory = format!("{}{name}", log_dir.prefix);
+                let directory = format!("{}{}", log_dir.prefix, log_directory_name(topic, key.1));
                 let created = Log::create(cx.disk, &directory, log_config, cx.out.at().now.wall_ms).and_then(|log| {
                     PartitionMetadata { topic_id: key.0.to_string() }.write(cx.disk, &directory)?;
                     Ok(log)
@@ -357,6 +418,12 @@ impl Broker {
             Delayed::Fetch(fetch) => self.finish_fetch(cx, fetch),
             Delayed::DeleteRecords(delete) => self.expire_delete_records(cx, delete),
         }
+    }
+
+    /// After logs have left a directory: another of the same name must not begin with what the files say of them.
+    pub(super) fn checkpoint_all(&mut self, cx: &mut Context<'_>) {
+        self.checkpoint_high_watermarks(cx);
+        self.checkpoint_logs(cx);
     }
 
     /// Writes down how far each partition is committed.

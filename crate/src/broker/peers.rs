@@ -86,7 +86,6 @@ impl Peer {
 #[derive(Debug, Clone)]
 pub(super) struct Peers {
     node_id: i32,
-    frame_bytes_max: i32,
     peers: BTreeMap<Channel, Peer>,
     by_conn: BTreeMap<ConnId, Channel>,
     by_token: BTreeMap<ConnectToken, Channel>,
@@ -97,10 +96,9 @@ pub(super) struct Peers {
 }
 
 impl Peers {
-    pub fn new(node_id: i32, frame_bytes_max: i32) -> Peers {
+    pub fn new(node_id: i32) -> Peers {
         Peers {
             node_id,
-            frame_bytes_max,
             peers: BTreeMap::new(),
             by_conn: BTreeMap::new(),
             by_token: BTreeMap::new(),
@@ -201,7 +199,8 @@ impl Peers {
             Peer {
                 state: State::Connecting(token),
                 address: address.clone(),
-                received: FrameSplitter::new(self.frame_bytes_max),
+                // `socket.request.max.bytes` bounds requests: an answer holds the records of many.
+                received: FrameSplitter::new(i32::MAX),
                 unsent: VecDeque::new(),
                 in_flight: VecDeque::new(),
             }

@@ -21,6 +21,7 @@ use super::controller_listener::{Asker, ControllerListener};
 use super::controller_registration::ControllerRegistration;
 use super::describe_configs::Configured;
 use super::lifecycle::LifeStage;
+use super::partitions::{PARTITIONS_PER_TURN, PUBLISH_TURN};
 use super::peers::{Channel, Done, Peers};
 use super::startup::{StartError, identify};
 use super::{Broker, ProcessRoles, ServerConfig};
@@ -66,7 +67,7 @@ impl Running {
         let connections = Connections::new(config.socket_request_max_bytes, config.connections_max_idle);
         let mut running = Running {
             quorum,
-            peers: Peers::new(config.node_id, config.socket_request_max_bytes),
+            peers: Peers::new(config.node_id),
             registration: controller.is_some().then(|| ControllerRegistration::new(seed.fork("registration"))),
             controller,
             controller_listener: ControllerListener::new(connections.clone()),
@@ -154,6 +155,11 @@ impl Running {
             Input::Slice(super::administration::MOVE_TURN) => {
                 if let Some(broker) = &mut self.broker {
                     broker.continue_moves(cx);
+                }
+            }
+            Input::Slice(PUBLISH_TURN) => {
+                if let Some(broker) = &mut self.broker {
+                    broker.continue_publishing(cx, PARTITIONS_PER_TURN);
                 }
             }
             Input::Slice(_) => {
@@ -391,7 +397,7 @@ impl Running {
         }
         let Some(address) = self.config.voters.get(&leader) else { return Ok(()) };
         let channel = Channel::Controller(role, leader);
-        let number = if ask.is_forwarded {
+        let number = if ask.forwarded_at.is_some() {
             let envelope = EnvelopeRequest {
                 request_data: ask.frame.clone(),
                 request_principal: Some(ANONYMOUS.into()),

@@ -22,7 +22,7 @@ use super::init_producer_id::ProducerIds;
 use super::lifecycle::{ControllerCall, LifeStage, Lifecycle};
 use super::log_dirs::LogDirs;
 use super::partition::{Partition, PartitionKey};
-use super::partitions::PartitionFlush;
+use super::partitions::{PartitionFlush, Unpublished};
 use super::purgatory::Purgatory;
 use super::replication::Replication;
 use super::startup::{Identity, Loading, random_uuid};
@@ -44,8 +44,9 @@ pub(super) struct Broker {
     pub image: MetadataImage,
     pub created_topics: Vec<Uuid>,
     pub loading: Loading,
-    /// Loaded at the start, not yet claimed by a partition of the metadata. By directory.
-    pub loaded_logs: BTreeMap<String, Log>,
+    /// Loaded at the start, not yet claimed by a partition of the metadata.
+    pub loaded_logs: BTreeMap<PartitionKey, Log>,
+    pub unpublished: Unpublished,
     pub partitions: BTreeMap<PartitionKey, Partition>,
     pub deletions: Deletions,
     pub purgatory: Purgatory,
@@ -93,6 +94,7 @@ impl Broker {
             created_topics: Vec::new(),
             loading: Loading::default(),
             loaded_logs: BTreeMap::new(),
+            unpublished: Unpublished::default(),
             partitions: BTreeMap::new(),
             deletions: Deletions::default(),
             purgatory: Purgatory::default(),
@@ -114,6 +116,7 @@ impl Broker {
         let timers = [
             self.lifecycle.next_heartbeat,
             self.lifecycle.failure_due,
+            self.lifecycle.shutdown_due,
             self.channel.next_timeout(),
             self.purgatory.next_timeout(),
             self.replication.next_timeout(),
@@ -129,6 +132,9 @@ impl Broker {
         let now = cx.now();
         self.channel.tick(now);
         self.check_failures_heard(cx);
+        if self.lifecycle.shutdown_due.is_some_and(|due| due <= now) {
+            self.lifecycle.stage = LifeStage::Stopping;
+        }
         if self.lifecycle.next_heartbeat.is_some_and(|due| due <= now) {
             self.lifecycle.next_heartbeat = None;
             if self.lifecycle.stage == LifeStage::Registering {
@@ -174,7 +180,7 @@ impl Broker {
             ApiKey::LIST_OFFSETS => body.read().map(|body| self.handle_list_offsets(cx, request, &body)),
             ApiKey::INIT_PRODUCER_ID => body.read().map(|body| self.handle_init_producer_id(cx, request, &body)),
             ApiKey::CREATE_TOPICS | ApiKey::DELETE_TOPICS | ApiKey::CREATE_PARTITIONS => {
-                self.forward(request, body);
+                self.forward(request, body, cx.now());
                 Some(())
             }
             ApiKey::FIND_COORDINATOR => body.read().map(|body| self.handle_find_coordinator(cx, request, &body)),
@@ -185,7 +191,7 @@ impl Broker {
             | ApiKey::ALTER_PARTITION_REASSIGNMENTS
             | ApiKey::LIST_PARTITION_REASSIGNMENTS
             | ApiKey::DESCRIBE_QUORUM => {
-                self.forward(request, body);
+                self.forward(request, body, cx.now());
                 Some(())
             }
             ApiKey::DESCRIBE_CONFIGS => body.read().map(|body| self.handle_describe_configs(cx, request, &body)),

@@ -7,8 +7,8 @@ use crate::controller::METADATA_TOPIC;
 use crate::disk::{Disk, DiskError};
 use crate::log::{
     CheckpointError, DELETE_SUFFIX, DirectoryError, FUTURE_SUFFIX, Loaded, Log, LogError, MetaProperties, OpenOptions,
-    PartitionMetadata, Progress, Recovery, STRAY_SUFFIX, consume_clean_shutdown, log_directory_put_aside, log_name,
-    parse_log_directory_name,
+    PartitionMetadata, Progress, Recovery, STRAY_SUFFIX, log_name, parse_log_directory_name, read_clean_shutdown,
+    remove_clean_shutdown, write_clean_shutdown,
 };
 use crate::node::{EffectKind, ExitReason, Note, Rng, SliceToken, TopicPartition};
 use crate::wire::Uuid;
@@ -16,8 +16,8 @@ use crate::wire::Uuid;
 use super::Broker;
 use super::config::ServerConfig;
 use super::context::Context;
-use super::lifecycle::LifeStage;
 use super::log_dirs::{Checkpoint, LogDir, LogDirs};
+use super::partition::PartitionKey;
 
 /// How many batches are read again in one go after a crash, so that no `handle` takes long.
 const BATCHES_PER_SLICE: u32 = 1000;
@@ -134,17 +134,17 @@ pub(super) fn identify(
         // It came last, and no partition lies there.
         log_dirs.all.pop();
     }
-    let previous_broker_epoch = take_clean_shutdowns(disk, &mut log_dirs)?;
+    let previous_broker_epoch = read_clean_shutdowns(disk, &mut log_dirs)?;
     Ok((Identity { cluster_id, directory_id, previous_broker_epoch }, log_dirs))
 }
 
 /// Whether the logs of each directory were closed in order. Gives the epoch of the broker that did, if it closed them all
 /// (`LogManager.readBrokerEpochFromCleanShutdownFiles`).
-fn take_clean_shutdowns(disk: &mut dyn Disk, log_dirs: &mut LogDirs) -> Result<i64, StartError> {
+fn read_clean_shutdowns(disk: &mut dyn Disk, log_dirs: &mut LogDirs) -> Result<i64, StartError> {
     let mut common = None;
     let mut failure = None;
     for log_dir in &mut log_dirs.all {
-        let epoch = match consume_clean_shutdown(disk, &log_dir.prefix) {
+        let epoch = match read_clean_shutdown(disk, &log_dir.prefix) {
             Err(error) if !log_dir.prefix.is_empty() => {
                 failure = Some(of_disk(error));
                 None
@@ -188,8 +188,16 @@ pub(super) fn random_uuid(rng: &mut Rng) -> Uuid {
 #[derive(Debug, Clone, Default)]
 pub(super) struct Loading {
     directories: VecDeque<String>,
-    opening: Option<(String, Recovery)>,
+    opening: Option<Opening>,
     started: bool,
+}
+
+/// A log that is being read. Its name may be another topic's by the time it is claimed; the id that it holds may not.
+#[derive(Debug, Clone)]
+struct Opening {
+    key: PartitionKey,
+    directory: String,
+    recovery: Recovery,
 }
 
 impl Broker {
@@ -215,6 +223,7 @@ impl Broker {
             return Ok(());
         };
         log_dir.read_checkpoints(cx.disk)?;
+        remove_clean_shutdown(cx.disk, &log_dir.prefix)?;
         let names = log_dir.names(cx.disk)?;
         let prefix = log_dir.prefix.clone();
         // The life before did not come to remove these, or to complete them.
@@ -230,29 +239,29 @@ impl Broker {
 
     /// Loads until a slice's worth of batches was read; then registers.
     pub(super) fn continue_loading(&mut self, cx: &mut Context<'_>) -> Result<(), StartError> {
-        while let Some((directory, mut recovery)) = self.next_to_load(cx)? {
-            match recovery.step(cx.disk, BATCHES_PER_SLICE) {
+        while let Some(mut opening) = self.next_to_load(cx)? {
+            match opening.recovery.step(cx.disk, BATCHES_PER_SLICE) {
                 Ok(Progress::More) => {
-                    self.loading.opening = Some((directory, recovery));
+                    self.loading.opening = Some(opening);
                     cx.out.emit(EffectKind::Slice(SliceToken(0)));
                     return Ok(());
                 }
-                Ok(Progress::Done(log, loaded)) => self.loaded(cx, *log, loaded)?,
+                Ok(Progress::Done(log, loaded)) => self.loaded(cx, opening.key, *log, loaded),
                 Err(LogError::Disk(error)) => self.log_dirs.failed(error),
-                Err(error) => return Err(of_log(&directory, error)),
+                Err(error) => return Err(of_log(&opening.directory, error)),
             }
         }
         self.register(cx);
         Ok(())
     }
 
-    fn next_to_load(&mut self, cx: &mut Context<'_>) -> Result<Option<(String, Recovery)>, StartError> {
+    fn next_to_load(&mut self, cx: &mut Context<'_>) -> Result<Option<Opening>, StartError> {
         if let Some(opening) = self.loading.opening.take() {
             return Ok(Some(opening));
         }
         while let Some(directory) = self.loading.directories.pop_front() {
             match self.open_directory(cx, &directory) {
-                Ok(Some(recovery)) => return Ok(Some((directory, recovery))),
+                Ok(Some(opening)) => return Ok(Some(opening)),
                 Ok(None) => {}
                 Err(LogError::Disk(error)) => self.log_dirs.failed(error),
                 Err(error) => return Err(of_log(&directory, error)),
@@ -261,9 +270,8 @@ impl Broker {
         Ok(None)
     }
 
-    fn loaded(&mut self, cx: &mut Context<'_>, log: Log, loaded: Loaded) -> Result<(), StartError> {
-        let name = log.name().to_string();
-        if let Some((topic, partition)) = parse_log_directory_name(&name) {
+    fn loaded(&mut self, cx: &mut Context<'_>, key: PartitionKey, mut log: Log, loaded: Loaded) {
+        if let Some((topic, partition)) = parse_log_directory_name(log.name()) {
             cx.out.note(Note::LogLoaded {
                 partition: TopicPartition { topic: topic.to_string(), partition },
                 log_start: log.log_start_offset(),
@@ -271,19 +279,27 @@ impl Broker {
                 truncated: loaded.truncated_bytes,
             });
         }
-        let directory = log.directory().to_string();
         self.log_dirs.add(&log);
-        match self.loaded_logs.insert(name, log) {
-            None => Ok(()),
-            Some(twin) => Err(StartError::NotOurs(format!(
-                "{directory} and {}: two logs of one partition. Remove the one that lay in a directory that has failed.",
-                twin.directory()
-            ))),
+        // A move to another directory was cut short between its two renames.
+        if let Some(mut twin) = self.loaded_logs.remove(&key) {
+            let progress = |log: &Log| {
+                (log.leader_epochs().latest().map(|latest| latest.epoch), log.log_end_offset(), log.log_start_offset())
+            };
+            if progress(&twin) > progress(&log) {
+                std::mem::swap(&mut log, &mut twin);
+            }
+            self.disown(cx, twin);
         }
+        self.loaded_logs.insert(key, log);
     }
 
-    /// A directory whose topic is gone, or is another one by now, is put aside as Kafka does.
-    fn open_directory(&mut self, cx: &mut Context<'_>, directory: &str) -> Result<Option<Recovery>, LogError> {
+    /// Puts a loaded log aside that is no replica of this broker, for people to look at (`LogManager.isStrayReplica`).
+    pub(super) fn disown(&mut self, cx: &mut Context<'_>, log: Log) {
+        self.put_aside(cx, &log, STRAY_SUFFIX);
+        log.close(cx.disk);
+    }
+
+    fn open_directory(&mut self, cx: &mut Context<'_>, directory: &str) -> Result<Option<Opening>, LogError> {
         let Some((topic, partition)) = parse_log_directory_name(log_name(directory)) else { return Ok(None) };
         let Some(log_dir) = self.log_dirs.of(directory) else { return Ok(None) };
         let topic = topic.to_string();
@@ -293,13 +309,17 @@ impl Broker {
                 LogError::Checkpoint(CheckpointError::Malformed { path, line: 1, expected })
             }
         })?;
-        let known = self.image.topic(&topic).filter(|known| known.partitions.contains_key(&partition));
-        let ours = known.is_some_and(|known| stored.as_ref().is_none_or(|s| s.topic_id == known.id.to_string()));
-        if !ours {
-            let aside = log_directory_put_aside(&topic, partition, self.rng.bytes16(), STRAY_SUFFIX);
-            cx.disk.rename(directory, &format!("{}{aside}", log_dir.prefix))?;
-            return Ok(None);
-        }
+        // A log without an id was being made when its broker died.
+        let topic_id = match stored {
+            Some(stored) => stored.topic_id.parse().ok(),
+            None => {
+                let known = self.image.topic_ids.get(&topic).copied();
+                if let Some(id) = known {
+                    PartitionMetadata { topic_id: id.to_string() }.write(cx.disk, directory)?;
+                }
+                known
+            }
+        };
         let config = self.topic_config(&topic);
         let log_config = self.log_config(&config);
         let key = (topic, partition);
@@ -309,7 +329,8 @@ impl Broker {
             log_start_offset: log_dir.log_starts.get(&key).copied().unwrap_or(0),
             now_ms: cx.wall_ms(),
         };
-        Log::open(cx.disk, directory, log_config, options).map(Some)
+        let recovery = Log::open(cx.disk, directory, log_config, options)?;
+        Ok(Some(Opening { key: (topic_id.unwrap_or_default(), partition), directory: directory.to_owned(), recovery }))
     }
 
     /// Closes everything in order and leaves the proof of it in each directory. Gives the first error; the other directories
@@ -319,7 +340,9 @@ impl Broker {
         for place in 0..self.log_dirs.all.len() {
             let log_starts = self.log_starts_to_keep(place);
             let Some(log_dir) = self.log_dirs.all.get_mut(place) else { break };
-            log_dir.log_starts = log_starts;
+            if self.lifecycle.is_publishing {
+                log_dir.log_starts = log_starts;
+            }
             log_dir.recovery_points = Checkpoint::new();
         }
         let mut failure = None;
@@ -342,13 +365,16 @@ impl Broker {
                 }
             }
         }
-        // Stopped before it was registered: the log directories are as the life before left them.
-        if self.lifecycle.stage == LifeStage::Stopping && self.lifecycle.broker_epoch >= 0 {
-            for log_dir in self.log_dirs.online() {
-                if let Err(error) = log_dir.close(cx.disk, self.lifecycle.broker_epoch) {
-                    failure.get_or_insert(error);
-                }
-            }
+        for log_dir in self.log_dirs.online() {
+            let closed = if self.lifecycle.broker_epoch >= 0 {
+                log_dir.close(cx.disk, self.lifecycle.broker_epoch)
+            } else if log_dir.clean_shutdown && self.loading.opening.is_none() {
+                // Stopped before it was registered: the logs are as the life before left them.
+                write_clean_shutdown(cx.disk, &log_dir.prefix, self.identity.previous_broker_epoch)
+            } else {
+                Ok(())
+            };
+            failure = failure.or(closed.err());
         }
         failure.map_or(Ok(()), |error| Err(error.to_string()))
     }

@@ -118,12 +118,15 @@ pub fn write_clean_shutdown(disk: &mut dyn Disk, prefix: &str, broker_epoch: i64
     disk.replace(&format!("{prefix}{CLEAN_SHUTDOWN}"), text.as_bytes())
 }
 
-/// Tells whether the last stop was clean, and takes the mark away: a crash from now on is one. Gives the broker epoch
-/// of that stop, −1 if the file does not tell, as in Kafka.
-pub fn consume_clean_shutdown(disk: &mut dyn Disk, prefix: &str) -> Result<Option<i64>, DirectoryError> {
+/// Takes the mark away before the logs are opened: a crash from now on is one.
+pub fn remove_clean_shutdown(disk: &mut dyn Disk, prefix: &str) -> Result<(), DiskError> {
+    disk.remove(&format!("{prefix}{CLEAN_SHUTDOWN}"))
+}
+
+/// Tells whether the last stop was clean. Gives the broker epoch of that stop, −1 if the file does not tell, as in Kafka.
+pub fn read_clean_shutdown(disk: &mut dyn Disk, prefix: &str) -> Result<Option<i64>, DirectoryError> {
     let path = format!("{prefix}{CLEAN_SHUTDOWN}");
     let Some(text) = read_optional(disk, &path)? else { return Ok(None) };
-    disk.remove(&path)?;
     let epoch = text.split_once("\"brokerEpoch\":").map(|(_, rest)| rest.trim_start());
     let epoch = epoch.and_then(|rest| rest.split(|c: char| c != '-' && !c.is_ascii_digit()).next()?.parse().ok());
     Ok(Some(epoch.unwrap_or(-1)))
@@ -163,8 +166,9 @@ mod tests {
     fn the_mark_of_a_clean_stop_is_good_for_one_start() {
         let mut disk = MemoryDisk::new();
         write_clean_shutdown(&mut disk, "", 17).unwrap();
-        assert_eq!(consume_clean_shutdown(&mut disk, ""), Ok(Some(17)));
-        assert_eq!(consume_clean_shutdown(&mut disk, ""), Ok(None));
+        assert_eq!(read_clean_shutdown(&mut disk, ""), Ok(Some(17)));
+        remove_clean_shutdown(&mut disk, "").unwrap();
+        assert_eq!(read_clean_shutdown(&mut disk, ""), Ok(None));
     }
 
     #[test]

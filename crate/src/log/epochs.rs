@@ -70,6 +70,11 @@ impl LeaderEpochs {
         self.write(disk)
     }
 
+    pub(super) fn copy_from(&mut self, disk: &mut dyn Disk, other: &LeaderEpochs) -> Result<(), DiskError> {
+        self.entries.clone_from(&other.entries);
+        self.write(disk)
+    }
+
     pub(super) fn clear(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
         self.entries.clear();
         self.write(disk)

@@ -25,7 +25,9 @@ mod validate;
 pub use append::{AppendError, Appended, InvalidRecord};
 pub use checkpoint::{CheckpointError, read_offset_checkpoint, write_offset_checkpoint};
 pub use config::LogConfig;
-pub use directory::{DirectoryError, MetaProperties, PartitionMetadata, consume_clean_shutdown, write_clean_shutdown};
+pub use directory::{
+    DirectoryError, MetaProperties, PartitionMetadata, read_clean_shutdown, remove_clean_shutdown, write_clean_shutdown,
+};
 pub use epochs::{EpochEnd, EpochEntry, LeaderEpochs};
 pub use file_names::{
     DELETE_SUFFIX, FUTURE_SUFFIX, LOG_SUFFIX, STRAY_SUFFIX, log_directory_name, log_directory_put_aside, log_name,

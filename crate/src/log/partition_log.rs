@@ -341,6 +341,15 @@ impl Log {
         Ok(())
     }
 
+    /// Takes from the log of which this is a whole copy what its batches do not tell: epochs without records, and producers
+    /// whose batches are deleted.
+    pub fn inherit(&mut self, disk: &mut dyn Disk, original: &Log) -> Result<(), DiskError> {
+        self.leader_epochs.copy_from(disk, &original.leader_epochs)?;
+        self.producers = original.producers.clone();
+        self.producers.snapshot_offset = 0;
+        self.producers.take_snapshot(disk, &self.directory, true)
+    }
+
     /// A clean stop: flushes everything, trims the indexes, leaves a producer snapshot. The log cannot be used after.
     pub fn close_clean(mut self, disk: &mut dyn Disk) -> Result<i64, DiskError> {
         self.producers.take_snapshot(disk, &self.directory, true)?;

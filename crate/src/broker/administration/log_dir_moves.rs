@@ -46,8 +46,10 @@ impl Broker {
         let name = log_directory_put_aside(&partition.topic, partition.index, self.rng.bytes16(), FUTURE_SUFFIX);
         match begin(cx, &format!("{}{name}", log_dir.prefix), key, &partition.log) {
             Ok(log) => {
+                if self.future_logs.is_empty() {
+                    cx.out.emit(EffectKind::Slice(MOVE_TURN));
+                }
                 self.future_logs.insert(key, log);
-                cx.out.emit(EffectKind::Slice(MOVE_TURN));
                 ErrorCode::NONE
             }
             Err(error) => {
@@ -57,30 +59,31 @@ impl Broker {
         }
     }
 
-    /// Copies the next piece of each log that is on its way.
+    /// Copies the next piece of the first log that is on its way.
     pub(in crate::broker) fn continue_moves(&mut self, cx: &mut Context<'_>) {
-        for (key, mut future) in std::mem::take(&mut self.future_logs) {
-            let Some(partition) = self.partitions.get(&key) else {
-                discard(cx, future);
-                continue;
-            };
-            match follow(cx, partition, &mut future) {
-                Ok(false) => _ = self.future_logs.insert(key, future),
-                Ok(true) => {
-                    if let Err(error) = self.promote(cx, key, future) {
-                        self.log_dirs.failed(error);
-                    }
-                }
-                Err(error) => {
-                    discard(cx, future);
-                    if let Some(error) = error.disk() {
-                        self.log_dirs.failed(error.clone());
-                    }
-                }
-            }
+        if let Some((key, future)) = self.future_logs.pop_first() {
+            self.continue_move(cx, key, future);
         }
         if !self.future_logs.is_empty() {
             cx.out.emit(EffectKind::Slice(MOVE_TURN));
+        }
+    }
+
+    fn continue_move(&mut self, cx: &mut Context<'_>, key: PartitionKey, mut future: Log) {
+        let Some(partition) = self.partitions.get(&key) else { return discard(cx, future) };
+        match follow(cx, partition, &mut future) {
+            Ok(false) => _ = self.future_logs.insert(key, future),
+            Ok(true) => {
+                if let Err(error) = self.promote(cx, key, future) {
+                    self.log_dirs.failed(error);
+                }
+            }
+            Err(error) => {
+                discard(cx, future);
+                if let Some(error) = error.disk() {
+                    self.log_dirs.failed(error.clone());
+                }
+            }
         }
     }
 
@@ -97,14 +100,13 @@ impl Broker {
         };
         future.close_clean(cx.disk)?;
         cx.disk.rename(&moving, &directory)?;
-        let (log, _) = Log::open(cx.disk, &directory, partition.log.config().clone(), options)?.run(cx.disk)?;
+        let (mut log, _) = Log::open(cx.disk, &directory, partition.log.config().clone(), options)?.run(cx.disk)?;
+        log.inherit(cx.disk, &partition.log)?;
         self.log_dirs.add(&log);
         let old = std::mem::replace(&mut partition.log, log);
-        let (topic, index) = (partition.topic.clone(), partition.index);
-        self.put_aside(cx, &topic, index, old);
+        self.delete_log(cx, old);
         self.purgatory.touch(key);
-        self.checkpoint_high_watermarks(cx);
-        self.checkpoint_logs(cx);
+        self.checkpoint_all(cx);
         self.tell_directories(cx);
         Ok(())
     }

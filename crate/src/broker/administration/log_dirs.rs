@@ -44,7 +44,10 @@ impl Broker {
                 };
             }
             let lies_there = |(_, log): &&(&Partition, &Log)| self.log_dirs.place_of(log.directory()) == Some(place);
-            describe_log_dir(cx, log_dir, logs.iter().filter(lies_there))
+            DescribeLogDirsResult {
+                is_cordoned: self.is_cordoned(log_dir),
+                ..describe_log_dir(cx, log_dir, logs.iter().filter(lies_there))
+            }
         };
         let results = self.log_dirs.all.iter().enumerate().map(describe).collect();
         self.respond(cx, request, &DescribeLogDirsResponse { results, ..Default::default() });
@@ -82,6 +85,9 @@ impl Broker {
         let Some(place) = self.log_dirs.all.iter().position(|log_dir| log_dir.path == path) else {
             return ErrorCode::LOG_DIR_NOT_FOUND;
         };
+        if self.log_dirs.all.get(place).is_some_and(|log_dir| self.is_cordoned(log_dir)) {
+            return ErrorCode::INVALID_REPLICA_ASSIGNMENT;
+        }
         let id = self.image.topic_ids.get(topic).copied();
         let Some(key) = id.map(|id| (id, index)).filter(|key| self.image.partition(key.0, key.1).is_some()) else {
             return ErrorCode::UNKNOWN_TOPIC_OR_PARTITION;

@@ -41,7 +41,7 @@ impl Broker {
             | ApiKey::REMOVE_RAFT_VOTER
             | ApiKey::ALTER_CLIENT_QUOTAS
             | ApiKey::ALTER_USER_SCRAM_CREDENTIALS => {
-                self.forward(request, body);
+                self.forward(request, body, cx.now());
                 Some(())
             }
             _ => self.dispatch_security(cx, request, body),

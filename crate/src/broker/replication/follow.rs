@@ -290,8 +290,8 @@ impl Broker {
                 let taken = self.truncate(cx, key, answer.offset);
                 self.after(taken.map_err(ReplicationError::Log))
             }
-            ErrorCode::NONE => Next::Fetch,
             ErrorCode::FENCED_LEADER_EPOCH => Next::Never,
+            // Also if there is nothing to mend: asked at once, the leader would say the same again.
             _ => Next::Later,
         };
         fetcher.go_on(key, next, cx.now(), self.replication.settings.fetch_backoff);

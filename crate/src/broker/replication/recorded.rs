@@ -113,7 +113,7 @@ impl Node {
         broker.lifecycle.broker_epoch = EPOCHS.iter().find(|(known, _)| *known == id).expect("known").1;
         let mut node = Node {
             broker,
-            peers: Peers::new(id, i32::MAX),
+            peers: Peers::new(id),
             disk: MemoryDisk::new(),
             now: Instant::ZERO,
             events: 0,

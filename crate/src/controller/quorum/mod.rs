@@ -205,6 +205,8 @@ impl Quorum {
             }
             self.log.flush_now(disk)?;
             self.own_log_is_flushed(disk, at)?;
+        } else if matches!(self.role, Role::Follower(_)) {
+            self.tell_leader();
         }
         self.settle(disk, out)
     }

@@ -92,7 +92,7 @@ impl Quorum {
             }
             // Others have had their time. The next epoch keeps this node from taking itself for a leader.
             Role::Resigned { election_due, .. } if *election_due <= now.mono => {
-                self.become_unattached(now.mono, self.election.epoch + 1);
+                self.become_unattached(now.mono, self.election.epoch.saturating_add(1));
             }
             _ => return Ok(false),
         }
@@ -110,6 +110,10 @@ impl Quorum {
         if std::mem::take(&mut self.is_active) {
             self.events.push_back(QuorumEvent::Resigned);
         }
+        self.tell_leader();
+    }
+
+    pub(super) fn tell_leader(&mut self) {
         let leader = (self.leader(), self.election.epoch);
         // The others' answers come first: an election that needs none is no news.
         let is_open =
@@ -159,8 +163,10 @@ impl Quorum {
         loop {
             match &self.role {
                 Role::Prospective(election) if election.is_won() => {
+                    // Only a forged request brings a quorum to its last epoch. No epoch may have two elections.
+                    let Some(epoch) = self.election.epoch.checked_add(1) else { return Ok(()) };
                     let voted = ReplicaKey { id: self.config.node_id, directory_id: self.config.directory_id };
-                    self.election = ElectionState { epoch: self.election.epoch + 1, leader: None, voted: Some(voted) };
+                    self.election = ElectionState { epoch, leader: None, voted: Some(voted) };
                     let election = self.new_election(now.mono);
                     self.change_role(Role::Candidate(election));
                 }
