@@ -21,7 +21,6 @@ mod controller_registration;
 mod delete_records;
 mod deletion;
 mod describe_cluster;
-mod describe_configs;
 mod describe_topic_partitions;
 mod fetch;
 mod fetch_sessions;

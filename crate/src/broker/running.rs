@@ -13,13 +13,11 @@ use crate::wire::messages::envelope::EnvelopeRequest;
 use crate::wire::schema::Message;
 use crate::wire::{ApiKey, RequestFrame};
 
-use super::alter_configs::DEFAULT_LOG_LEVEL;
 use super::connections::{Connections, NEXT_TURN};
 use super::context::Context;
 use super::controller_channel::{Ask, ControllerChannel, REQUEST_TIMEOUT, Role, Told};
 use super::controller_listener::{Asker, ControllerListener};
 use super::controller_registration::ControllerRegistration;
-use super::describe_configs::Configured;
 use super::lifecycle::LifeStage;
 use super::partitions::{PARTITIONS_PER_TURN, PUBLISH_TURN};
 use super::peers::{Channel, Done, Peers};
@@ -430,14 +428,15 @@ impl Running {
                     self.quorum.leader(),
                 );
             }
-            (ApiKey::DESCRIBE_CONFIGS, Some(controller)) => {
-                let log_level = self.broker.as_ref().map_or(DEFAULT_LOG_LEVEL, |broker| &broker.log_level);
-                let configured = Configured { config: &self.config, image: controller.image(), log_level };
-                let frame = request.read().and_then(|body| request.response(&configured.describe_configs(&body)));
-                self.answer(cx, Answer { token, frame, cause: cx.event() });
-            }
             #[cfg(feature = "administration")]
-            _ if let frame @ Some(_) = super::administration::without_security(request) => {
+            (_, Some(controller))
+                if let frame @ Some(_) = super::administration::answer_as_controller(
+                    request,
+                    &self.config,
+                    controller.image(),
+                    self.broker.as_ref(),
+                ) =>
+            {
                 self.answer(cx, Answer { token, frame, cause: cx.event() });
             }
             (key, _) if Quorum::serves(key) => {

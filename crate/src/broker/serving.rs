@@ -194,13 +194,9 @@ impl Broker {
                 self.forward(request, body, cx.now());
                 Some(())
             }
-            ApiKey::DESCRIBE_CONFIGS => body.read().map(|body| self.handle_describe_configs(cx, request, &body)),
             ApiKey::ALTER_CONFIGS => body.read().map(|body| self.handle_alter_configs(cx, request, body)),
             ApiKey::INCREMENTAL_ALTER_CONFIGS => {
                 body.read().map(|body| self.handle_incremental_alter_configs(cx, request, body))
-            }
-            ApiKey::LIST_CONFIG_RESOURCES => {
-                body.read().map(|body| self.handle_list_config_resources(cx, request, &body))
             }
             ApiKey::DELETE_RECORDS => body.read().map(|body| self.handle_delete_records(cx, request, &body)),
             ApiKey::DESCRIBE_CLUSTER => body.read().map(|body| self.handle_describe_cluster(cx, request, &body)),

@@ -175,7 +175,7 @@ impl Broker {
 }
 
 /// What brokers and controllers alike answer about SASL and ACLs; `None` for other requests, and for unreadable ones.
-pub(in crate::broker) fn without_security(body: &RequestFrame) -> Option<Bytes> {
+pub(super) fn without_security(body: &RequestFrame) -> Option<Bytes> {
     match body.api_key() {
         ApiKey::SASL_HANDSHAKE => {
             body.read::<SaslHandshakeRequest>()?;

@@ -11,14 +11,14 @@ use crate::wire::messages::configs::{
     ListConfigResourcesResponse,
 };
 
-use super::alter_configs::ROOT_LOGGER;
-use super::config::{
+use crate::broker::alter_configs::ROOT_LOGGER;
+use crate::broker::config::{
     BROKER_KEYS, BrokerConfigs, CLIENT_METRICS_KEYS, ConfigSource, GROUP_KEYS, Key, QUOTA_KEYS, Synonym, TOPIC_KEYS,
     broker_name_of, group_value, shown,
 };
-use super::connections::RequestId;
-use super::context::Context;
-use super::{Broker, ServerConfig};
+use crate::broker::connections::RequestId;
+use crate::broker::context::Context;
+use crate::broker::{Broker, ServerConfig};
 
 /// Kafka's text for INVALID_REQUEST, which it gives where it has no better one.
 const MALFORMED: &str = "This most likely occurs because of a request being malformed by the client library or the \
