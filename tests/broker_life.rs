@@ -309,7 +309,7 @@ fn every_listed_difference_of_behaviour_is_there_and_no_other() {
         .map(|entry| entry["case"].as_str().expect("a case"))
         .collect();
     type Shown = (&'static str, fn() -> bool);
-    let shown: [Shown; 10] = [
+    let shown: [Shown; 11] = [
         ("a restarted lone node does not wait for its own dead session", || {
             let next = Shell::start_on(config(&[]), Shell::start(config(&[])).kill(), 2);
             next.listening && next.now.0 == 0
@@ -383,6 +383,18 @@ fn every_listed_difference_of_behaviour_is_there_and_no_other() {
             let conn = shell.connect();
             let seen = shell.exchange(conn, frame(7, 1, &CreateTopicsRequest::default()), Duration::from_ms(90_000));
             seen == Seen::Closed && shell.now.0 == 60_000_000
+        }),
+        ("after a crash a log ends where records are missing before its next segment", || {
+            [("delete", 1), ("compact", 5)].into_iter().all(|(policy, log_end)| {
+                let mut shell = Shell::start(config(&[]));
+                create_topic(&mut shell, "orders");
+                let conn = shell.connect();
+                shell.send(conn, produce(1));
+                let mut disk = shell.kill();
+                disk.open("orders-0/00000000000000000005.log", true).expect("created");
+                let shell = Shell::start_on(config(&[("log.cleanup.policy", policy)]), disk, 2);
+                shell.server.partition_ends("orders", 0).is_some_and(|ends| ends.log_end_offset == log_end)
+            })
         }),
     ];
     assert_eq!(listed, shown.iter().map(|(name, _)| *name).collect::<Vec<_>>());

@@ -320,3 +320,20 @@ lasts = "90 s"
 "#;
     check(&format!("{THREE_BROKERS}{story}"), &[("count(ok)", "1")]);
 }
+
+/// That clears the eligible replicas, which is a new partition epoch that the leader must know.
+#[test]
+fn followers_come_back_in_sync_after_min_insync_replicas_was_lowered_without_them() {
+    let tool = tool(
+        "alter_config(t, min.insync.replicas=2)\nwait 20 s\nalter_config(t, min.insync.replicas=1)\nwait 40 s\nback = describe(t-0)",
+    );
+    let away = |node| format!("[[fault]]\nkind = 'shutdown'\nnode = {node}\nat = '{node} s'\nstart_after = '30 s'\n");
+    check(&format!("{THREE_BROKERS}{THREE_RECORDS}{tool}{}{}", away(2), away(3)), &[("back.isr", "[1, 2, 3]")]);
+}
+
+#[test]
+fn a_follower_may_lag_for_as_long_as_kafka_lets_one_say() {
+    let config = format!("[cluster.config]\n'replica.lag.time.max.ms' = {}\n", i64::MAX);
+    let pause = "[[fault]]\nkind = 'pause'\nnode = 3\nat = '0 s'\nlasts = '3 s'\n";
+    check(&format!("{config}{THREE_BROKERS}{THREE_RECORDS}{pause}"), &[("min(told_at(ok)) >= 3000", "true")]);
+}

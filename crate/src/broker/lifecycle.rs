@@ -251,8 +251,7 @@ impl Broker {
     /// A directory has failed: the controller is told at once, for others must lead what lies there. A broker that cannot
     /// tell it in time ends in order.
     pub(super) fn expect_failures_heard(&mut self, cx: &mut Context<'_>) {
-        let timeout = self.config.value("log.dir.failure.timeout.ms").and_then(|ms| ms.parse().ok());
-        let due = cx.now() + Duration::from_ms(timeout.unwrap_or_default());
+        let due = cx.now() + self.config.millis("log.dir.failure.timeout.ms");
         self.lifecycle.failure_due.get_or_insert(due);
         if self.lifecycle.broker_epoch >= 0 {
             self.send_heartbeat(cx);
@@ -282,8 +281,7 @@ impl Broker {
     /// takes them.
     pub(super) fn begin_shutdown(&mut self, cx: &mut Context<'_>, call: CallId) {
         self.lifecycle.shutdown.get_or_insert(call);
-        let is_controlled =
-            self.config.value("controlled.shutdown.enable").is_some_and(|is| is.eq_ignore_ascii_case("true"));
+        let is_controlled = self.config.value("controlled.shutdown.enable") == Some("true");
         if is_controlled && self.lifecycle.stage == LifeStage::Serving {
             self.lifecycle.stage = LifeStage::ControlledShutdown;
             self.lifecycle.shutdown_due = Some(cx.now() + SHUTDOWN_TIMEOUT);

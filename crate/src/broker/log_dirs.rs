@@ -4,7 +4,8 @@
 use crate::controller::directory;
 use crate::disk::{Disk, DiskError};
 use crate::log::{
-    CheckpointError, Log, LogError, read_offset_checkpoint, write_clean_shutdown, write_offset_checkpoint,
+    CheckpointError, Log, LogError, log_directory_name, read_offset_checkpoint, write_clean_shutdown,
+    write_offset_checkpoint,
 };
 use crate::node::{ExitReason, Note};
 use crate::ordered::{BTreeMap, BTreeSet};
@@ -72,6 +73,23 @@ impl LogDir {
     ) -> Result<(), DiskError> {
         keep(disk, &self.prefix, RECOVERY_POINT_CHECKPOINT, &mut self.recovery_points, recovery_points)?;
         keep(disk, &self.prefix, LOG_START_CHECKPOINT, &mut self.log_starts, log_starts)
+    }
+
+    /// Takes all logs out of the checkpoints but those with these directories.
+    pub fn forget_all_but(&mut self, disk: &mut dyn Disk, kept: &BTreeSet<&str>) -> Result<(), DiskError> {
+        let left = |checkpoint: &Checkpoint| {
+            let mut left = checkpoint.clone();
+            left.retain(|(topic, index), _| kept.contains(&*self.directory_of(topic, *index)));
+            left
+        };
+        let (high_watermarks, points, starts) =
+            (left(&self.high_watermarks), left(&self.recovery_points), left(&self.log_starts));
+        self.keep_high_watermarks(disk, high_watermarks)?;
+        self.keep_log_ends(disk, points, starts)
+    }
+
+    pub fn directory_of(&self, topic: &str, index: i32) -> String {
+        format!("{}{}", self.prefix, log_directory_name(topic, index))
     }
 
     /// After all its logs were closed in order.

@@ -7,7 +7,7 @@ use crate::controller::{
     BROKER_RESOURCE, Change, MetadataImage, MetadataRecord, NO_LEADER, PartitionRegistration, TOPIC_RESOURCE,
 };
 use crate::disk::DiskError;
-use crate::log::{Log, LogConfig, LogError, PartitionMetadata, log_directory_name};
+use crate::log::{Log, LogConfig, LogError, PartitionMetadata};
 use crate::node::{ConnId, EffectKind, FlushToken, Note, SliceToken, TopicPartition};
 use crate::ordered::BTreeSet;
 use crate::record::TimestampType;
@@ -60,6 +60,7 @@ impl Broker {
                 Change::Partition(id, index) => {
                     changed.insert((id, index));
                 }
+                Change::ElrCleared(partitions) => changed.extend(partitions),
                 Change::TopicRemoved { topic_id, .. } => {
                     changed.extend(
                         self.partitions.range((topic_id, i32::MIN)..=(topic_id, i32::MAX)).map(|(key, _)| *key),
@@ -104,9 +105,13 @@ impl Broker {
                 false => self.disown(cx, log),
             }
         }
+        // Before a new log can take the name of one that is gone.
+        let kept: BTreeSet<&str> = self.loaded_logs.values().map(Log::directory).collect();
+        for place in 0..self.log_dirs.all.len() {
+            self.log_dirs.keep(place, |log_dir| log_dir.forget_all_but(cx.disk, &kept));
+        }
         self.unpublished.ours = self.all_partitions().filter(|key| self.is_replica(*key)).collect();
         self.continue_publishing(cx, usize::MAX);
-        self.checkpoint_all(cx);
     }
 
     fn all_partitions(&self) -> impl Iterator<Item = PartitionKey> {
@@ -249,7 +254,7 @@ impl Broker {
                     log_dir.lost.insert(key);
                     return Ok(None);
                 }
-                let directory = format!("{}{}", log_dir.prefix, log_directory_name(topic, key.1));
+                let directory = log_dir.directory_of(topic, key.1);
                 let created = Log::create(cx.disk, &directory, log_config, cx.out.at().now.wall_ms).and_then(|log| {
                     PartitionMetadata { topic_id: key.0.to_string() }.write(cx.disk, &directory)?;
                     Ok(log)

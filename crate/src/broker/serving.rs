@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use crate::controller::{BrokerRegistration, MetadataImage};
 use crate::log::Log;
-use crate::node::{Address, ConnId, Duration, FlushToken, Instant, ListenerId, Rng};
+use crate::node::{Address, ConnId, FlushToken, Instant, ListenerId, Rng};
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::wire::api::ListenerKind;
 use crate::wire::schema::Message;
@@ -242,11 +242,8 @@ impl Broker {
         if self.high_watermark_checkpoint_due.is_some() && self.log_checkpoint_due.is_some() {
             return;
         }
-        let interval = |key: &str| {
-            Duration::from_ms(self.config.value(key).and_then(|value| value.parse().ok()).unwrap_or_default())
-        };
-        let high_watermarks = now + interval("replica.high.watermark.checkpoint.interval.ms");
-        let logs = now + interval("log.flush.offset.checkpoint.interval.ms");
+        let high_watermarks = now + self.config.millis("replica.high.watermark.checkpoint.interval.ms");
+        let logs = now + self.config.millis("log.flush.offset.checkpoint.interval.ms");
         self.high_watermark_checkpoint_due.get_or_insert(high_watermarks);
         self.log_checkpoint_due.get_or_insert(logs);
     }

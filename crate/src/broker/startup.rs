@@ -295,7 +295,9 @@ impl Broker {
 
     /// Puts a loaded log aside that is no replica of this broker, for people to look at (`LogManager.isStrayReplica`).
     pub(super) fn disown(&mut self, cx: &mut Context<'_>, log: Log) {
-        self.put_aside(cx, &log, STRAY_SUFFIX);
+        if let Some(directory) = self.put_aside(cx, &log, STRAY_SUFFIX) {
+            cx.out.note(Note::StrayLog { directory });
+        }
         log.close(cx.disk);
     }
 

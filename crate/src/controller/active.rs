@@ -8,7 +8,7 @@ use bytes::Bytes;
 
 use crate::broker::config::ServerConfig;
 use crate::disk::Disk;
-use crate::node::{Duration, EventId, Instant, Outbox, Rng};
+use crate::node::{EventId, Instant, Outbox, Rng};
 use crate::wire::messages::broker_lifecycle::{
     AllocateProducerIdsRequest, AllocateProducerIdsResponse, BrokerHeartbeatRequest, BrokerHeartbeatResponse,
     BrokerRegistrationRequest, BrokerRegistrationResponse,
@@ -76,7 +76,7 @@ impl Controller {
             tasks: None,
             next_offset: 0,
             waiting: VecDeque::new(),
-            sessions: BrokerSessions::new(millis(&config, "broker.session.timeout.ms")),
+            sessions: BrokerSessions::new(config.millis("broker.session.timeout.ms")),
             config,
         }
     }
@@ -297,8 +297,4 @@ fn bootstrap_records(config: &ServerConfig) -> Vec<MetadataRecord> {
     }
     records.push(EndTransactionRecord::default().into());
     records
-}
-
-fn millis(config: &ServerConfig, key: &str) -> Duration {
-    Duration::from_ms(config.value(key).and_then(|value| value.parse().ok()).unwrap_or_default())
 }

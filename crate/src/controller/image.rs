@@ -36,6 +36,8 @@ pub enum Change {
     Broker(i32),
     TopicCreated(Uuid),
     Partition(Uuid, i32),
+    /// These partitions have no eligible replicas any more, and a new partition epoch.
+    ElrCleared(Vec<(Uuid, i32)>),
     TopicRemoved {
         topic_id: Uuid,
         name: String,
@@ -193,10 +195,7 @@ impl MetadataImage {
                 self.scram.remove(&(record.name.clone(), record.mechanism));
                 Change::Nothing
             }
-            MetadataRecord::ClearElr(record) => {
-                self.clear_elr(&record.topic_name);
-                Change::Nothing
-            }
+            MetadataRecord::ClearElr(record) => self.clear_elr(&record.topic_name),
             MetadataRecord::RegisterController(record) => {
                 self.controllers.insert(record.controller_id, record.clone());
                 Change::Nothing
@@ -309,16 +308,20 @@ impl MetadataImage {
     }
 
     /// Of one topic, or of all if the name is empty.
-    fn clear_elr(&mut self, topic_name: &str) {
+    fn clear_elr(&mut self, topic_name: &str) -> Change {
+        let mut cleared = Vec::new();
         for topic in self.topics.values_mut().filter(|topic| topic_name.is_empty() || topic.name == topic_name) {
-            for partition in Arc::make_mut(topic).partitions.values_mut() {
+            let id = topic.id;
+            for (index, partition) in &mut Arc::make_mut(topic).partitions {
                 if !partition.elr.is_empty() || !partition.last_known_elr.is_empty() {
                     partition.elr.clear();
                     partition.last_known_elr.clear();
                     partition.partition_epoch += 1;
+                    cleared.push((id, *index));
                 }
             }
         }
+        Change::ElrCleared(cleared)
     }
 }
 

@@ -242,8 +242,16 @@ impl Recovery {
         // With this snapshot the next segment's recovery, and the next start, need not read this one again.
         log.producers.take_snapshot(disk, &log.directory, false)?;
         let later: Vec<i64> = log.segments.range(base_offset + 1..).map(|(base, _)| *base).collect();
+        // A power cut may take whole batches from the end of a segment that was not flushed, and leave the next one.
+        let may_have_gaps = self.options.clean_shutdown || log.config.compact;
+        let whole_to = match self.phase {
+            Phase::Segment { next_offset, .. } if !may_have_gaps => {
+                next_offset.max(self.options.recovery_point).max(log.log_start_offset)
+            }
+            _ => i64::MAX,
+        };
         match later.first() {
-            Some(&next) if cut == 0 => {
+            Some(&next) if cut == 0 && next <= whole_to => {
                 log.producers.end_offset = next;
                 self.start_segment(disk, next)
             }

@@ -251,8 +251,9 @@ impl Disk for FileDisk {
         let full = self.root.join(path);
         let removed = if full.is_dir() { std::fs::remove_dir_all(&full) } else { std::fs::remove_file(&full) };
         match removed {
-            Err(error) if error.kind() != ErrorKind::NotFound => Err(disk_error(path, error)),
-            _ => Ok(()),
+            Ok(()) => self.sync_parent(path),
+            Err(error) if error.kind() == ErrorKind::NotFound => Ok(()),
+            Err(error) => Err(disk_error(path, error)),
         }
     }
 

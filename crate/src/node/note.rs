@@ -188,6 +188,10 @@ pub enum Note {
         log_dir: String,
         error: String,
     },
+    /// A log that is no replica of this broker was found at its start, and has this name now.
+    StrayLog {
+        directory: String,
+    },
     /// What an earlier event makes true now, for chains that no effect carries.
     FollowsFrom {
         event: EventId,

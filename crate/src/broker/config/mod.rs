@@ -88,8 +88,10 @@ impl ServerConfig {
                 key: name.clone(),
                 nearest: BROKER_KEYS.nearest(name).unwrap_or_default(),
             })?;
-            value::check(&key, value)?;
-            given.insert(key.name, value.trim().to_string());
+            let checked = value::check(&key, value)?;
+            // `True` is `true`, and what a list says twice counts once.
+            let has_spellings = matches!(key.kind, Type::Boolean | Type::List);
+            given.insert(key.name, if has_spellings { checked } else { value.trim().to_string() });
         }
         let values = Values { given: &given };
         let process_roles = parse_roles(&values)?;
@@ -217,6 +219,11 @@ impl ServerConfig {
         Values { given: &self.given }.text(name)
     }
 
+    /// The same of a key that counts milliseconds; a negative number of them is for ever.
+    pub fn millis(&self, name: &str) -> Duration {
+        Values { given: &self.given }.millis(name)
+    }
+
     /// The value of a key that was given rather than left at its default.
     pub fn given(&self, name: &str) -> Option<&str> {
         self.given.get(name).map(String::as_str)
@@ -249,7 +256,7 @@ impl<'a> Values<'a> {
     }
 
     fn boolean(&self, name: &str) -> bool {
-        self.text(name).is_some_and(|value| value.eq_ignore_ascii_case("true"))
+        self.text(name) == Some("true")
     }
 
     fn millis(&self, name: &str) -> Duration {
@@ -415,6 +422,12 @@ mod tests {
         let obeyed = [("num.partitions", "4"), ("auto.leader.rebalance.enable", "false")];
         let config = standalone(&[&obeyed[..], &[("num.io.threads", "4")]].concat()).expect("valid");
         assert_eq!(config.without_effect(), ["num.io.threads"]);
+    }
+
+    #[test]
+    fn a_value_means_the_same_however_it_is_spelt() {
+        let config = standalone(&[("delete.topic.enable", "False"), ("log.dirs", "/a, /a")]).expect("valid");
+        assert_eq!((config.value("delete.topic.enable"), config.log_dirs.len()), (Some("false"), 1));
     }
 
     #[test]

@@ -149,7 +149,6 @@ impl TopicConfigs<'_> {
             segment_bytes,
             segment_ms: self.number("segment.ms"),
             flush_messages: self.number("flush.messages"),
-            segment_jitter_ms: self.number("segment.jitter.ms"),
             segment_index_bytes: self.int("segment.index.bytes"),
             index_interval_bytes: self.int("index.interval.bytes"),
         }
@@ -179,7 +178,6 @@ pub struct TopicConfig {
     pub segment_bytes: i32,
     pub segment_ms: i64,
     pub flush_messages: i64,
-    pub segment_jitter_ms: i64,
     pub segment_index_bytes: i32,
     pub index_interval_bytes: i32,
 }

@@ -78,8 +78,6 @@ impl Fetcher {
     pub fn add(&mut self, key: PartitionKey, leader_epoch: i32) {
         self.remove(key);
         self.partitions.insert(key, Followed { leader_epoch, delayed_until: None, told: None });
-        // What the session knows of it is replaced.
-        self.forgotten.remove(&key);
         self.news.insert(key);
         self.idle_until = None;
     }
@@ -181,6 +179,8 @@ impl Fetcher {
             let Some(wanted) = position(key, followed.leader_epoch) else { continue };
             if followed.told.as_ref() != Some(&wanted) {
                 followed.told = Some(wanted.clone());
+                // What the session knows of it is replaced.
+                self.forgotten.remove(&key);
                 match body.topics.last_mut() {
                     Some(last) if last.topic_id == key.0 => last.partitions.push(wanted),
                     _ => {
@@ -232,5 +232,29 @@ impl Fetcher {
         };
         self.session_id = response.session_id;
         true
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::wire::Uuid;
+
+    /// Or the leader would answer every fetch at once, with an error about it.
+    #[test]
+    fn the_session_forgets_a_partition_that_is_taken_up_anew_and_given_up_between_two_fetches() {
+        let mut fetcher = Fetcher { session_id: 7, session_epoch: 1, ..Default::default() };
+        let forgotten = |fetcher: &mut Fetcher| {
+            let fetch = fetcher.next_fetch(Instant(0), Duration::ZERO, |_, _| Some(FetchPartition::default()));
+            fetch.map(|fetch| fetch.forgotten_topics_data.len())
+        };
+        let key = (Uuid([1; 16]), 0);
+        for leader_epoch in [0, 1] {
+            fetcher.add(key, leader_epoch);
+            assert_eq!(forgotten(&mut fetcher), Some(0));
+        }
+        fetcher.add(key, 2);
+        fetcher.remove(key);
+        assert_eq!(forgotten(&mut fetcher), Some(1));
     }
 }

@@ -62,16 +62,15 @@ pub(in crate::broker) struct Replication {
 impl Replication {
     pub fn new(config: &ServerConfig, now: Instant) -> Replication {
         let number = |key: &str| config.value(key).and_then(|value| value.parse::<i32>().ok()).unwrap_or_default();
-        let millis = |key: &str| Duration::from_ms(u64::try_from(number(key)).unwrap_or_default());
         let selector = config.value("replica.selector.class").unwrap_or_default();
         let settings = Settings {
-            lag_max: millis("replica.lag.time.max.ms"),
+            lag_max: config.millis("replica.lag.time.max.ms"),
             fetch_wait_max_ms: number("replica.fetch.wait.max.ms"),
             fetch_min_bytes: number("replica.fetch.min.bytes"),
             fetch_response_max_bytes: number("replica.fetch.response.max.bytes"),
             fetch_max_bytes: number("replica.fetch.max.bytes"),
-            fetch_backoff: millis("replica.fetch.backoff.ms"),
-            request_timeout: millis("request.timeout.ms"),
+            fetch_backoff: config.millis("replica.fetch.backoff.ms"),
+            request_timeout: config.millis("request.timeout.ms"),
             selects_by_rack: selector == "org.apache.kafka.common.replica.RackAwareReplicaSelector",
         };
         Replication {

@@ -228,6 +228,9 @@ fn until_serving(serving: oneshot::Sender<Address>, leads: watch::Sender<Option<
         Report::Note { note: Note::LogDirFailed { log_dir, error }, .. } => {
             eprintln!("steplog: the log directory {log_dir} has failed: {error}");
         }
+        Report::Note { note: Note::StrayLog { directory }, .. } => {
+            eprintln!("steplog: a log that is no replica of this broker is put aside as {directory}");
+        }
         Report::Note { note: Note::QuorumLeader { leader, .. }, .. } => {
             leads.send_replace(leader);
         }
