@@ -18,6 +18,7 @@ test("a broken promise is named, leads to its event, and shows in one column wha
   const logs = reader.lab.locator("step-replicas");
   const lost = logs.locator(".told .cell.lost");
   await expect(lost.first()).toBeVisible();
+  await expect(logs.locator(".replica").nth(1).locator(".cell.committed").first()).toBeVisible();
   // Broker 1 has what the new leader does not.
   await expect(logs.locator(".replica").first().locator(".cell.diverging")).toHaveCount(await lost.count());
   const columns = async (cells: typeof lost): Promise<(number | undefined)[]> =>

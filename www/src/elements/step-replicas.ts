@@ -55,11 +55,17 @@ export class StepReplicas extends LitElement {
     return Math.max(COLUMNS_MIN, Math.floor(room / CELL_PX));
   }
 
+  /** The end that the window follows. Of a deposed leader's long tail it shows the beginning: there the logs part. */
+  get #followed(): number {
+    const leader = this.#replicas.find(({ node }) => node === this.view.partitions[this.partition]?.leaderNode);
+    return Math.min(this.#end, (leader?.logEnd ?? Infinity) + Math.floor(this.#columns / 3));
+  }
+
   /** The window moves by a third of its width at a time: while the run plays, cells stand still. */
   #first(): number {
     if (this.from !== undefined) return this.from;
     const step = Math.floor(this.#columns / 3);
-    return Math.max(0, Math.ceil((this.#end - this.#columns) / step) * step);
+    return Math.max(0, Math.ceil((this.#followed - this.#columns) / step) * step);
   }
 
   protected override willUpdate(changed: PropertyValues<this>): void {
@@ -142,7 +148,7 @@ export class StepReplicas extends LitElement {
 
   #shift(by: 1 | -1): void {
     const from = Math.max(0, this.#first() + by * Math.floor(this.#columns / 2));
-    this.from = from + this.#columns >= this.#end ? undefined : from;
+    this.from = from + this.#columns >= this.#end && this.#followed === this.#end ? undefined : from;
   }
 
   /** What producers were told stands at each offset: the last word, or what is lost of it. */
