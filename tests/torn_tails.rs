@@ -204,3 +204,13 @@ fn a_power_cut_keeps_what_was_flushed() {
     let (log, _) = reopen(&mut disk, false);
     assert_eq!(values(&log, &disk), [(0, "a".to_owned()), (1, "b".to_owned())]);
 }
+
+#[test]
+fn a_power_cut_brings_back_nothing_that_a_follower_has_cut_off() {
+    let (mut disk, ends) = killed_log();
+    reopen(&mut disk, false).0.close_clean(&mut disk).unwrap();
+    let (_, offset) = ends[1];
+    assert!(reopen(&mut disk, true).0.truncate_to(&mut disk, offset, 0).unwrap());
+    disk.power_cut();
+    assert_eq!(reopen(&mut disk, false).0.log_end_offset(), offset);
+}

@@ -263,6 +263,9 @@ impl Broker {
                     log_dir.lost.insert(key);
                 }
                 let log = created?;
+                cx.out.note(Note::LogCreated {
+                    partition: TopicPartition { topic: topic.to_string(), partition: key.1 },
+                });
                 self.log_dirs.add(&log);
                 log
             }

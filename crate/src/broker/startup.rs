@@ -11,6 +11,7 @@ use crate::log::{
     remove_clean_shutdown, write_clean_shutdown,
 };
 use crate::node::{EffectKind, ExitReason, Note, Rng, SliceToken, TopicPartition};
+use crate::ordered::BTreeMap;
 use crate::wire::Uuid;
 
 use super::Broker;
@@ -189,6 +190,8 @@ pub(super) fn random_uuid(rng: &mut Rng) -> Uuid {
 pub(super) struct Loading {
     directories: VecDeque<String>,
     opening: Option<Opening>,
+    /// What is told of the logs once it is known which of two is kept.
+    notes: BTreeMap<PartitionKey, Note>,
     started: bool,
 }
 
@@ -251,6 +254,7 @@ impl Broker {
                 Err(error) => return Err(of_log(&opening.directory, error)),
             }
         }
+        std::mem::take(&mut self.loading.notes).into_values().for_each(|note| cx.out.note(note));
         self.register(cx);
         Ok(())
     }
@@ -270,27 +274,25 @@ impl Broker {
         Ok(None)
     }
 
-    fn loaded(&mut self, cx: &mut Context<'_>, key: PartitionKey, mut log: Log, loaded: Loaded) {
-        if let Some((topic, partition)) = parse_log_directory_name(log.name()) {
-            cx.out.note(Note::LogLoaded {
-                partition: TopicPartition { topic: topic.to_string(), partition },
-                log_start: log.log_start_offset(),
-                log_end: log.log_end_offset(),
-                truncated: loaded.truncated_bytes,
-            });
-        }
+    fn loaded(&mut self, cx: &mut Context<'_>, key: PartitionKey, log: Log, loaded: Loaded) {
         self.log_dirs.add(&log);
-        // A move to another directory was cut short between its two renames.
-        if let Some(mut twin) = self.loaded_logs.remove(&key) {
-            let progress = |log: &Log| {
-                (log.leader_epochs().latest().map(|latest| latest.epoch), log.log_end_offset(), log.log_start_offset())
-            };
-            if progress(&twin) > progress(&log) {
-                std::mem::swap(&mut log, &mut twin);
-            }
+        // There are two if a move was cut short, or if the replica was made anew while its old directory was offline.
+        let progress = |log: &Log| {
+            (log.leader_epochs().latest().map(|latest| latest.epoch), log.log_end_offset(), log.log_start_offset())
+        };
+        if self.loaded_logs.get(&key).is_some_and(|twin| progress(twin) > progress(&log)) {
+            return self.disown(cx, log);
+        }
+        if let Some((topic, partition)) = parse_log_directory_name(log.name()) {
+            let partition = TopicPartition { topic: topic.to_string(), partition };
+            let (log_start, log_end) = (log.log_start_offset(), log.log_end_offset());
+            self.loading
+                .notes
+                .insert(key, Note::LogLoaded { partition, log_start, log_end, truncated: loaded.truncated_bytes });
+        }
+        if let Some(twin) = self.loaded_logs.insert(key, log) {
             self.disown(cx, twin);
         }
-        self.loaded_logs.insert(key, log);
     }
 
     /// Puts a loaded log aside that is no replica of this broker, for people to look at (`LogManager.isStrayReplica`).

@@ -284,6 +284,10 @@ impl Log {
         }
         if let Some(mut active) = self.segments.last_entry() {
             active.get_mut().truncate_to(disk, offset, now_ms)?;
+            // The epochs' file is durable at once. Batches that a power cut brought back would pass for a later epoch's.
+            for file in active.get().files() {
+                disk.flush(file)?;
+            }
         }
         self.log_end_offset = offset;
         self.recovery_point = self.recovery_point.min(offset);

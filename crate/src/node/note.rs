@@ -188,6 +188,10 @@ pub enum Note {
         log_dir: String,
         error: String,
     },
+    /// A replica begins empty, whatever this broker may have had of the partition before.
+    LogCreated {
+        partition: TopicPartition,
+    },
     /// A log that is no replica of this broker was found at its start, and has this name now.
     StrayLog {
         directory: String,

@@ -166,6 +166,7 @@ impl Invariants {
                 self.replica(partition, node).batches.push(batch);
             }
             Note::Truncated { partition, log_end, .. } => self.replica(partition, node).truncate(*log_end),
+            Note::LogCreated { partition } => *self.replica(partition, node) = Replica::default(),
             Note::LogStart { partition, offset } => self.replica(partition, node).log_start = *offset,
             Note::LogLoaded { partition, log_start, log_end, .. } => {
                 let replica = self.replica(partition, node);

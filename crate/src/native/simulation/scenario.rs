@@ -215,6 +215,7 @@ jitter = "{jitter}"
         if kinds.contains(&Kind::Elections) {
             self.elections();
         }
+        self.recovery(partitions);
         if self.rng.below(4) == 0 {
             self.early_reader();
         }
@@ -301,6 +302,15 @@ config = {{ "auto.offset.reset" = "earliest" }}
         ));
     }
 
+    /// A cluster that keeps its promises may still be stuck: in the end every replica must be in sync again.
+    fn recovery(&mut self, partitions: u64) {
+        let whole = |index| format!("wait until count(isr({TOPIC}-{index})) == count(replicas({TOPIC}-{index}))\n");
+        let waits: String = (0..partitions).map(whole).collect();
+        self.add(format_args!(
+            "[[client]]\nname = \"recovery\"\nkind = \"admin\"\nprogram = \"\"\"\nwait for reader\n{waits}close\n\"\"\"\n\n"
+        ));
+    }
+
     /// Reads while others write and nodes fail.
     fn early_reader(&mut self) {
         let times = 10 + self.rng.below(100);
@@ -319,12 +329,14 @@ close
         ));
     }
 
-    /// Changes who is preferred, and gives them the lead.
+    /// Changes who is preferred, and gives them the lead; or takes a broker's replica away, and gives it back.
     fn elections(&mut self) {
         let (times, every) = (2 + self.rng.below(8), 300 + self.rng.below(900));
         let wait = self.rng.below(every);
         let mut turn = String::new();
-        for order in [self.one_of(&["[2, 1, 3]", "[3, 1, 2]"]), "[1, 2, 3]"] {
+        // The pillar must keep its replica.
+        let orders = &["[2, 1, 3]", "[3, 1, 2]", "[2, 3]", "[3, 1]"][..if self.pillar.is_some() { 2 } else { 4 }];
+        for order in [self.one_of(orders), "[1, 2, 3]"] {
             for call in [format!("reassign({TOPIC}-0, {order})"), format!("elect({TOPIC}-0, preferred)")] {
                 turn += &format!("  {call}\n    on error: print \"{{class}}\"\n");
             }
