@@ -3,7 +3,7 @@
 
 use std::fmt::Write;
 
-use crate::node::{Rng, Rule};
+use crate::node::{Rng, Rule, RuleText};
 
 use super::stories;
 
@@ -118,8 +118,18 @@ impl Scenario {
         // Real nodes keep every rule.
         let (places, left_out) =
             if off.is_some() { (r#""page", "run""#, "real") } else { (r#""page", "run", "real""#, "") };
-        let rules_off = Rule::ALL.iter().find(|text| Some(text.rule) == off).map(|text| format!("\"{}\"", text.name));
-        let rules_off = rules_off.unwrap_or_default();
+        let (rules_off, en, zh) = match Rule::ALL.iter().find(|text| Some(text.rule) == off) {
+            Some(RuleText { name, source, breaks, .. }) => (
+                format!("\"{name}\""),
+                format!("The rule {name} ({source}) is switched off. With it, {breaks}."),
+                format!("规则 {name}（{source}）被关掉了，它所保证的不再成立。"),
+            ),
+            None => (
+                String::new(),
+                "Whatever happens, nothing acknowledged may be lost.".to_owned(),
+                "无论发生什么，已确认的记录都不能丢。".to_owned(),
+            ),
+        };
         let left_out = if left_out.is_empty() { String::new() } else { LEFT_OUT.replace("bootstrap", left_out) };
         self.add(format_args!(
             r#"seed = {seed}
@@ -130,8 +140,8 @@ en = "Random faults, seed {seed}"
 zh = "随机故障，种子 {seed}"
 
 [about]
-en = "A cluster, a load and faults, all drawn from one seed. Whatever happens, nothing acknowledged may be lost."
-zh = "集群、负载和故障都由一个种子决定。无论发生什么，已确认的记录都不能丢。"
+en = "A cluster, a load and faults, all drawn from one seed. {en}"
+zh = "集群、负载和故障都由一个种子决定。{zh}"
 
 [focus]
 nodes = [1, 2, 3]
