@@ -34,7 +34,7 @@ pub use self::plugins::{
     Console, ConsumerInterceptor, ConsumerPlugins, Partitioner, Partitions, ProducerInterceptor, ProducerPlugins,
 };
 pub use self::producer::{RoundRobinPartitioner, murmur2, partition_for_key};
-pub use config::{AdminConfig, ConfigError, ConsumerConfig, ProducerConfig};
+pub use config::{AdminConfig, ConfigError, ConsumerConfig, ConsumerSettings, ProducerConfig, ProducerSettings};
 
 /// A Kafka client: a producer, a consumer, an admin client or a raw one.
 #[derive(Debug, Clone)]
@@ -59,8 +59,13 @@ impl Client {
 
     /// A producer with a partitioner or interceptors of its user.
     pub fn producer_with(name: &str, config: ProducerConfig, plugins: ProducerPlugins, seed: u64) -> Client {
-        let client_id = client_id(name, &config.connection.client_id);
-        Client { kind: Kind::Producer(Box::new(Producer::new(client_id, config, plugins, &Rng::new(seed)))) }
+        Client::producer_from(name, config.into(), plugins, seed)
+    }
+
+    /// A producer that is transactional if the settings have a `transactional.id`.
+    pub fn producer_from(name: &str, settings: ProducerSettings, plugins: ProducerPlugins, seed: u64) -> Client {
+        let client_id = client_id(name, &settings.producer.connection.client_id);
+        Client { kind: Kind::Producer(Box::new(Producer::new(client_id, settings.producer, plugins, &Rng::new(seed)))) }
     }
 
     /// A consumer by assignment.
@@ -70,8 +75,14 @@ impl Client {
 
     /// A consumer with interceptors of its user.
     pub fn consumer_with(name: &str, config: ConsumerConfig, plugins: ConsumerPlugins, seed: u64) -> Client {
-        let client_id = client_id(name, &config.connection.client_id);
-        Client { kind: Kind::Consumer(Box::new(Consumer::new(client_id, config, plugins, &Rng::new(seed)))) }
+        Client::consumer_from(name, config.into(), plugins, seed)
+    }
+
+    /// A consumer that can subscribe and commit if the settings have a `group.id`. With `group.protocol=consumer` the
+    /// member id is derived from `name` and `seed`, so give each instance its own seed.
+    pub fn consumer_from(name: &str, settings: ConsumerSettings, plugins: ConsumerPlugins, seed: u64) -> Client {
+        let client_id = client_id(name, &settings.consumer.connection.client_id);
+        Client { kind: Kind::Consumer(Box::new(Consumer::new(client_id, settings.consumer, plugins, &Rng::new(seed)))) }
     }
 
     /// A client that creates topics.

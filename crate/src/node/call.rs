@@ -3,7 +3,10 @@
 
 use bytes::Bytes;
 
-use super::{Address, Duration, RawAnswer, RawProduce};
+use super::{
+    Address, Duration, GroupDescription, GroupMetadata, RawAnswer, RawProduce, RebalanceEvent, SubscribeTo,
+    TransactionDescription,
+};
 use crate::ordered::BTreeMap;
 
 /// Names one command; given by whoever gives the command, unique within the node's life.
@@ -93,6 +96,45 @@ pub enum Command {
     Configure { set: String, keys: BTreeMap<String, String> },
     /// To a raw client: the request as it stands, once. Reply: `Produced`, or `Failed` if no node was there to be asked.
     ProduceRaw(RawProduce),
+    /// To a consumer: replaces the subscription; the next `Poll` joins the group. Reply: `Done` or `Failed`.
+    /// With `listener`, `Poll`, `Unsubscribe` and `Close` may reply [`Reply::Rebalance`] before their final reply.
+    Subscribe { to: SubscribeTo, listener: bool },
+    /// To a consumer: gives up all partitions and leaves the group. Reply: `Done`.
+    Unsubscribe,
+    /// To a consumer: ends the callback that [`Reply::Rebalance`] started. No reply.
+    ListenerReturned,
+    /// To a consumer: commits `offsets`, or with `None` the position of every assigned partition. Retries for up to
+    /// `default.api.timeout.ms`. Reply: `Offsets` with what was committed, or `Failed`.
+    CommitSync { offsets: Option<Vec<(TopicPartition, i64)>> },
+    /// Like `CommitSync`, without retries. Replies: `Returned` at once, then the callback (`Offsets` or `Failed`) during
+    /// a later poll, commit or close. If the call itself throws, `Threw` is the only reply.
+    CommitAsync { offsets: Option<Vec<(TopicPartition, i64)>> },
+    /// To a consumer: its group's committed offsets. Reply: `Offsets` (partitions without one are omitted) or `Failed`.
+    Committed { partitions: Vec<TopicPartition> },
+    /// To a consumer: the offset of the next record that `Poll` returns. Reply: `Offset` or `Failed`.
+    Position { partition: TopicPartition },
+    /// To a consumer. Reply: `Assignment`.
+    Assignment,
+    /// To a consumer: the log start offset of each partition. Reply: `Offsets` or `Failed`.
+    BeginningOffsets { partitions: Vec<TopicPartition> },
+    /// To a consumer: the first offset at or after each timestamp. Reply: `Offsets` (partitions without such a record
+    /// are omitted) or `Failed`.
+    OffsetsForTimes { timestamps: Vec<(TopicPartition, i64)> },
+    /// To a consumer. Reply: `GroupMetadata`, or `Failed` without a `group.id`.
+    GroupMetadata,
+    /// To a producer with a `transactional.id`. Reply: `Done` or `Failed`, within `max.block.ms`.
+    Transaction(TransactionCommand),
+}
+
+/// The transactional methods of KafkaProducer.
+#[derive(Debug, Clone, PartialEq, Eq, serde::Serialize)]
+#[non_exhaustive]
+pub enum TransactionCommand {
+    Init,
+    Begin,
+    SendOffsets { offsets: Vec<(TopicPartition, i64)>, group: GroupMetadata },
+    Commit,
+    Abort,
 }
 
 /// What an admin client is asked (methods of Kafka's Admin). Reply: `Done` if nothing else is said, or `Failed` with the
@@ -156,6 +198,28 @@ pub enum AdminCommand {
         offset: i64,
         of: i32,
     },
+    /// A classic or consumer group. Reply: `Group`; GroupIdNotFoundException if it does not exist.
+    DescribeGroup {
+        group: String,
+    },
+    /// Every committed offset of a group. With `require_stable` it waits for open transactions. Reply: `Offsets`.
+    ListGroupOffsets {
+        group: String,
+        require_stable: bool,
+    },
+    /// Commits offsets for a group that has no members.
+    AlterGroupOffsets {
+        group: String,
+        offsets: Vec<(TopicPartition, i64)>,
+    },
+    /// Reply: `Transaction`.
+    DescribeTransaction {
+        transactional_id: String,
+    },
+    /// The end offset for `read_committed` consumers. Reply: `Offset`.
+    LastStableOffset {
+        partition: TopicPartition,
+    },
 }
 
 impl AdminCommand {
@@ -173,8 +237,12 @@ impl AdminCommand {
             AdminCommand::Reassign { .. } => "alterPartitionReassignments",
             AdminCommand::DescribePartition { .. } => "describeTopics",
             AdminCommand::DescribeQuorum => "describeMetadataQuorum",
-            AdminCommand::ListOffset { .. } => "listOffsets",
+            AdminCommand::ListOffset { .. } | AdminCommand::LastStableOffset { .. } => "listOffsets",
             AdminCommand::FetchReplica { .. } => "fetch",
+            AdminCommand::DescribeGroup { .. } => "describeConsumerGroups",
+            AdminCommand::ListGroupOffsets { .. } => "listConsumerGroupOffsets",
+            AdminCommand::AlterGroupOffsets { .. } => "alterConsumerGroupOffsets",
+            AdminCommand::DescribeTransaction { .. } => "describeTransactions",
         }
     }
 }
@@ -308,4 +376,14 @@ pub enum Reply {
     Offset(i64),
     Replica(ReplicaRead),
     Done,
+    /// The rebalance listener is called; this is not the call's final reply. The program may commit, seek and query
+    /// offsets, and must then send [`Command::ListenerReturned`].
+    Rebalance {
+        event: RebalanceEvent,
+        partitions: Vec<TopicPartition>,
+    },
+    Assignment(Vec<TopicPartition>),
+    GroupMetadata(GroupMetadata),
+    Group(GroupDescription),
+    Transaction(TransactionDescription),
 }

@@ -6,6 +6,7 @@
 
 mod call;
 mod effect;
+mod group;
 mod input;
 mod note;
 mod outbox;
@@ -16,6 +17,7 @@ mod time;
 
 pub use call::*;
 pub use effect::*;
+pub use group::*;
 pub use input::*;
 pub use note::*;
 pub use outbox::Outbox;

@@ -1,9 +1,9 @@
-//! A consumer's configuration (Kafka's ConsumerConfig), as far as a consumer by assignment needs it.
+//! A consumer's configuration (Kafka's ConsumerConfig).
 
+use super::group::{GROUP_KEYS, GroupConfig};
 use super::reader::Reader;
 use super::{CONNECTIONS_MAX_IDLE_MS, ConfigError, ConnectionConfig, KnownKey, no_effect};
-use crate::node::Exception;
-use crate::ordered::{BTreeMap, BTreeSet};
+use crate::ordered::BTreeMap;
 
 /// auto.offset.reset.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -39,31 +39,60 @@ pub struct ConsumerConfig {
 }
 
 impl ConsumerConfig {
-    /// Reads Kafka's keys. `bootstrap.servers` is the only one without a default.
+    /// Reads Kafka's keys for a consumer without a group: group keys are validated and listed in `no_effect`. Use
+    /// [`ConsumerSettings::parse`] for groups and `auto.offset.reset=by_duration`.
     pub fn parse(given: &BTreeMap<String, String>) -> Result<ConsumerConfig, ConfigError> {
-        read(given).map(|(config, _)| config)
+        let (settings, _) = read(given, false)?;
+        if settings.reset_by_duration_ms.is_some() {
+            let key = "auto.offset.reset";
+            return Err(ConfigError::NotServed { key, value: given.get(key).cloned().unwrap_or_default() });
+        }
+        Ok(settings.consumer)
+    }
+
+    /// Every key that a consumer knows.
+    pub fn known_keys() -> Vec<KnownKey> {
+        let without_group = |key: KnownKey| KnownKey { acts: key.acts && !GROUP_KEYS.contains(&key.name), ..key };
+        ConsumerSettings::known_keys().into_iter().map(without_group).collect()
+    }
+}
+
+/// All settings of a consumer.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct ConsumerSettings {
+    pub consumer: ConsumerConfig,
+    /// Present if `group.id` is set.
+    pub group: Option<GroupConfig>,
+    /// `auto.offset.reset=by_duration:…` (KIP-1106). Overrides [`ConsumerConfig::auto_offset_reset`].
+    pub reset_by_duration_ms: Option<i64>,
+}
+
+impl ConsumerSettings {
+    /// Reads Kafka's keys. `bootstrap.servers` is the only one without a default.
+    pub fn parse(given: &BTreeMap<String, String>) -> Result<ConsumerSettings, ConfigError> {
+        read(given, true).map(|(settings, _)| settings)
     }
 
     /// Every key that a consumer knows.
     pub fn known_keys() -> Vec<KnownKey> {
         let given = BTreeMap::from([("bootstrap.servers".to_owned(), "localhost:9092".to_owned())]);
-        read(&given).map(|(_, known)| known).unwrap_or_default()
+        read(&given, true).map(|(_, known)| known).unwrap_or_default()
     }
 }
 
-fn read(given: &BTreeMap<String, String>) -> Result<(ConsumerConfig, Vec<KnownKey>), ConfigError> {
+impl From<ConsumerConfig> for ConsumerSettings {
+    fn from(consumer: ConsumerConfig) -> ConsumerSettings {
+        ConsumerSettings { consumer, group: None, reset_by_duration_ms: None }
+    }
+}
+
+fn read(given: &BTreeMap<String, String>, use_group: bool) -> Result<(ConsumerSettings, Vec<KnownKey>), ConfigError> {
     let mut keys = Reader::new(given);
-    let protocol = keys.one_of_any_case("group.protocol", "classic", &["CONSUMER", "CLASSIC"])?;
     let isolation = keys.one_of("isolation.level", "read_uncommitted", &["read_committed", "read_uncommitted"])?;
-    let reset = offset_reset(&keys.string("auto.offset.reset", "latest"))?;
-    let enable_auto_commit = keys.boolean("enable.auto.commit", true)?;
-    let group_id = keys.optional("group.id");
-    let session_timeout = keys.int("session.timeout.ms", 45_000, i32::MIN..=i32::MAX)?;
-    let heartbeat_interval = keys.int("heartbeat.interval.ms", 3000, i32::MIN..=i32::MAX)?;
-    let assignors = "class org.apache.kafka.clients.consumer.RangeAssignor,\
-                     class org.apache.kafka.clients.consumer.CooperativeStickyAssignor";
-    keys.string("partition.assignment.strategy", assignors);
-    keys.optional("group.remote.assignor");
+    let reset = keys.string("auto.offset.reset", "latest");
+    let reset_by_duration_ms = reset.strip_prefix("by_duration:").and_then(duration_ms);
+    let reset = if reset_by_duration_ms.is_some() { OffsetReset::None } else { offset_reset(&reset)? };
     let interceptors = keys.string("interceptor.classes", "");
     let mut config = ConsumerConfig {
         connection: ConnectionConfig::read(&mut keys, "consumer", CONNECTIONS_MAX_IDLE_MS)?,
@@ -83,66 +112,36 @@ fn read(given: &BTreeMap<String, String>) -> Result<(ConsumerConfig, Vec<KnownKe
         max_poll_records: keys.int("max.poll.records", 500, 1..=i32::MAX)?,
         no_effect: Vec::new(),
     };
-    let set = |name: &'static str| keys.is_given(name).then_some(name);
-    let commit_given = set("enable.auto.commit");
-    // Groups are joined by nobody here: their keys are checked and named as without effect.
-    let group_keys =
-        [set("group.id"), commit_given, set("group.protocol"), set("session.timeout.ms"), set("heartbeat.interval.ms")]
-            .into_iter()
-            .chain([set("partition.assignment.strategy"), set("group.remote.assignor")])
-            .flatten()
-            .collect::<Vec<_>>();
-    check_group(&protocol, &group_keys)?;
+    let group = GroupConfig::read(&mut keys, use_group)?;
     super::no_classes("consumer", &interceptors)?;
-    let (no_effect, mut known) = keys.finish(&[no_effect::BOTH, no_effect::CONSUMER])?;
-    for key in &mut known {
-        key.acts &= !GROUP_KEYS.contains(&key.name);
-    }
-    config.no_effect = no_effect.into_iter().chain(group_keys).collect::<BTreeSet<_>>().into_iter().collect();
-    let wrapped = |class: &'static str, message: &str| {
-        Err(ConfigError::construction("consumer", Exception::new(class, message.to_owned())))
-    };
-    match group_id {
-        None if enable_auto_commit && commit_given.is_some() => {
-            return Err(ConfigError::Thrown(Exception::new(
-                "InvalidConfigurationException",
-                "enable.auto.commit cannot be set to true when default group id (null) is used.".to_owned(),
-            )));
-        }
-        Some(id) if id.is_empty() => {
-            let text = "The configured group.id should not be an empty string or whitespace.";
-            return wrapped("InvalidGroupIdException", text);
-        }
-        Some(_) if protocol.eq_ignore_ascii_case("classic") && heartbeat_interval >= session_timeout => {
-            return wrapped("IllegalArgumentException", "Heartbeat must be set lower than the session timeout");
-        }
-        _ => {}
-    }
-    Ok((config, known))
+    let (no_effect, known) = keys.finish(&[no_effect::BOTH, no_effect::CONSUMER])?;
+    config.no_effect = no_effect;
+    config.no_effect.extend(GROUP_KEYS.iter().filter(|key| group.is_none() && given.contains_key(**key)));
+    config.no_effect.sort_unstable();
+    Ok((ConsumerSettings { consumer: config, group, reset_by_duration_ms }, known))
 }
 
-const GROUP_KEYS: &[&str] = &[
-    "enable.auto.commit",
-    "group.id",
-    "group.protocol",
-    "group.remote.assignor",
-    "heartbeat.interval.ms",
-    "partition.assignment.strategy",
-    "session.timeout.ms",
-];
-
-/// The new group protocol leaves these to the broker; the classic one knows no remote assignor.
-fn check_group(protocol: &str, given: &[&'static str]) -> Result<(), ConfigError> {
-    let (refused, name): (&[&str], _) = if protocol.eq_ignore_ascii_case("consumer") {
-        (&["partition.assignment.strategy", "heartbeat.interval.ms", "session.timeout.ms"], "CONSUMER")
-    } else {
-        (&["group.remote.assignor"], "CLASSIC")
-    };
-    let set: Vec<&str> = refused.iter().copied().filter(|key| given.contains(key)).collect();
-    if set.is_empty() {
-        return Ok(());
+/// Parses `PnDTnHnMn.nS`, the subset of ISO 8601 that java.time.Duration accepts, without signs.
+fn duration_ms(text: &str) -> Option<i64> {
+    let text = text.to_ascii_uppercase();
+    let text = text.strip_prefix('P').filter(|rest| !rest.is_empty() && !rest.ends_with('T'))?;
+    let (date, time) = text.split_once('T').unwrap_or((text, ""));
+    let number = |digits: &str| digits.parse::<i64>().ok().filter(|_| digits.bytes().all(|byte| byte.is_ascii_digit()));
+    let mut total: i64 = 0;
+    for (mut rest, units) in [(date, &[('D', 86_400_000)][..]), (time, &[('H', 3_600_000), ('M', 60_000), ('S', 1000)])]
+    {
+        for (unit, unit_ms) in units {
+            let Some((amount, after)) = rest.split_once(*unit) else { continue };
+            let (whole, fraction) = amount.split_once(['.', ',']).filter(|_| *unit == 'S').unwrap_or((amount, ""));
+            let nanos = number(&format!("{fraction:0<9}")).filter(|_| fraction.len() <= 9)?;
+            total = total.checked_add(number(whole)?.checked_mul(*unit_ms)?)?.checked_add(nanos / 1_000_000)?;
+            rest = after;
+        }
+        if !rest.is_empty() {
+            return None;
+        }
     }
-    Err(ConfigError::config(format!("{} cannot be set when group.protocol={name}", set.join(", "))))
+    Some(total)
 }
 
 fn offset_reset(value: &str) -> Result<OffsetReset, ConfigError> {
@@ -150,9 +149,6 @@ fn offset_reset(value: &str) -> Result<OffsetReset, ConfigError> {
         "earliest" => Ok(OffsetReset::Earliest),
         "latest" => Ok(OffsetReset::Latest),
         "none" => Ok(OffsetReset::None),
-        v if v.starts_with("by_duration:P") => {
-            Err(ConfigError::NotServed { key: "auto.offset.reset", value: v.to_owned() })
-        }
         v => {
             let why = format!(
                 "Invalid value `{v}` for configuration auto.offset.reset. The value must be either 'earliest', \

@@ -7,6 +7,7 @@
 
 mod admin;
 mod consumer;
+mod group;
 mod no_effect;
 mod producer;
 mod reader;
@@ -14,8 +15,9 @@ mod reader;
 use std::fmt;
 
 pub use admin::AdminConfig;
-pub use consumer::{ConsumerConfig, IsolationLevel, OffsetReset};
-pub use producer::ProducerConfig;
+pub use consumer::{ConsumerConfig, ConsumerSettings, IsolationLevel, OffsetReset};
+pub use group::{Assignor, GroupConfig, GroupProtocol};
+pub use producer::{ProducerConfig, ProducerSettings, TransactionConfig};
 pub use reader::KnownKey;
 
 use crate::node::{Address, Exception};

@@ -8,7 +8,6 @@ pub enum Check {
     Boolean,
     Int(i32, i32),
     Long(i64, i64),
-    NotEmpty,
     OneOf(&'static [&'static str]),
     OneOfAnyCase(&'static [&'static str]),
     /// Kafka's own serializers and deserializers.
@@ -134,11 +133,7 @@ pub const PRODUCER: &[NoEffect] = &[
 /// Keys of consumers.
 pub const CONSUMER: &[NoEffect] = &[
     NoEffect::new("enable.metrics.push", Some("true"), Check::Boolean),
-    NoEffect::new("auto.commit.interval.ms", Some("5000"), Check::Int(0, i32::MAX)),
-    NoEffect::new("exclude.internal.topics", Some("true"), Check::Boolean),
-    NoEffect::new("group.instance.id", None, Check::NotEmpty),
     NoEffect::new("key.deserializer", None, Check::Serde),
-    NoEffect::new("max.poll.interval.ms", Some("300000"), Check::Int(1, i32::MAX)),
     NoEffect::new("receive.buffer.bytes", Some("65536"), Check::Int(-1, i32::MAX)),
     NoEffect::new("share.acknowledgement.mode", Some("implicit"), Check::OneOf(&["implicit", "explicit"])),
     NoEffect::new("share.acquire.mode", Some("BATCH_OPTIMIZED"), Check::OneOf(&["batch_optimized", "record_limit"])),

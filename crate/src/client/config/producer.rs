@@ -35,9 +35,50 @@ pub struct ProducerConfig {
 }
 
 impl ProducerConfig {
-    /// Reads Kafka's keys. `bootstrap.servers` is the only one without a default.
+    /// Reads Kafka's keys for a producer without transactions. Use [`ProducerSettings::parse`] for `transactional.id`.
     pub fn parse(given: &BTreeMap<String, String>) -> Result<ProducerConfig, ConfigError> {
-        read(given).map(|(config, _)| config)
+        let settings = ProducerSettings::parse(given)?;
+        match settings.transaction {
+            Some(transaction) => {
+                Err(ConfigError::NotServed { key: "transactional.id", value: transaction.transactional_id })
+            }
+            None => Ok(settings.producer),
+        }
+    }
+
+    /// Every key that a producer knows.
+    pub fn known_keys() -> Vec<KnownKey> {
+        ProducerSettings::known_keys()
+    }
+}
+
+/// The settings of a producer that has a `transactional.id`.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct TransactionConfig {
+    pub transactional_id: String,
+    pub timeout_ms: i32,
+}
+
+/// All settings of a producer.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct ProducerSettings {
+    pub producer: ProducerConfig,
+    /// Present if `transactional.id` is set.
+    pub transaction: Option<TransactionConfig>,
+}
+
+impl From<ProducerConfig> for ProducerSettings {
+    fn from(producer: ProducerConfig) -> ProducerSettings {
+        ProducerSettings { producer, transaction: None }
+    }
+}
+
+impl ProducerSettings {
+    /// Reads Kafka's keys. `bootstrap.servers` is the only one without a default.
+    pub fn parse(given: &BTreeMap<String, String>) -> Result<ProducerSettings, ConfigError> {
+        read(given).map(|(settings, _)| settings)
     }
 
     /// Every key that a producer knows.
@@ -47,7 +88,7 @@ impl ProducerConfig {
     }
 }
 
-fn read(given: &BTreeMap<String, String>) -> Result<(ProducerConfig, Vec<KnownKey>), ConfigError> {
+fn read(given: &BTreeMap<String, String>) -> Result<(ProducerSettings, Vec<KnownKey>), ConfigError> {
     let mut keys = Reader::new(given);
     let acks = keys.one_of("acks", "all", &["all", "-1", "0", "1"])?;
     let retries = keys.int("retries", i32::MAX, 0..=i32::MAX)?;
@@ -55,12 +96,9 @@ fn read(given: &BTreeMap<String, String>) -> Result<(ProducerConfig, Vec<KnownKe
     let idempotence_wanted = keys.boolean("enable.idempotence", true)?;
     let compression = compression(&mut keys)?;
     let two_phase_commit = keys.boolean("transaction.two.phase.commit.enable", false)?;
-    keys.int("transaction.timeout.ms", 60_000, i32::MIN..=i32::MAX)?;
+    let timeout_ms = keys.int("transaction.timeout.ms", 60_000, i32::MIN..=i32::MAX)?;
     let round_robin = partitioner_class(&mut keys)?;
-    let transactional_id = keys.optional("transactional.id");
-    if transactional_id.as_deref() == Some("") {
-        return Err(ConfigError::invalid("transactional.id", "", "String must be non-empty"));
-    }
+    let transactional_id = keys.non_empty("transactional.id")?;
     let connection = ConnectionConfig::read(&mut keys, "producer", CONNECTIONS_MAX_IDLE_MS)?;
     let interceptors = keys.string("interceptor.classes", "");
     let delivery_timeout_ms: i64 = keys.int("delivery.timeout.ms", 120_000, 0..=i32::MAX)?.into();
@@ -104,8 +142,8 @@ fn read(given: &BTreeMap<String, String>) -> Result<(ProducerConfig, Vec<KnownKe
                     Transactions will not expire with two-phase commit enabled.";
         return Err(ConfigError::config(text.to_owned()));
     }
-    if let Some(id) = transactional_id {
-        return Err(ConfigError::NotServed { key: "transactional.id", value: id });
+    if two_phase_commit && transactional_id.is_some() {
+        return Err(ConfigError::NotServed { key: "transaction.two.phase.commit.enable", value: "true".to_owned() });
     }
     super::no_classes("producer", &interceptors)?;
     let least = config.linger_ms.saturating_add(config.connection.request_timeout_ms).min(i32::MAX.into());
@@ -117,7 +155,8 @@ fn read(given: &BTreeMap<String, String>) -> Result<(ProducerConfig, Vec<KnownKe
         }
         config.delivery_timeout_ms = least;
     }
-    Ok((config, known))
+    let transaction = transactional_id.map(|transactional_id| TransactionConfig { transactional_id, timeout_ms });
+    Ok((ProducerSettings { producer: config, transaction }, known))
 }
 
 fn compression(keys: &mut Reader<'_>) -> Result<Compression, ConfigError> {

@@ -42,6 +42,13 @@ impl<'a> Reader<'a> {
         self.take(name, None).map(|value| value.trim().to_owned())
     }
 
+    pub fn non_empty(&mut self, name: &'static str) -> Result<Option<String>, ConfigError> {
+        match self.optional(name) {
+            Some(value) if value.is_empty() => Err(ConfigError::invalid(name, "", "String must be non-empty")),
+            value => Ok(value),
+        }
+    }
+
     pub fn string(&mut self, name: &'static str, default: &str) -> String {
         self.take(name, Some(default.to_owned())).unwrap_or(default).trim().to_owned()
     }
@@ -117,10 +124,6 @@ impl Check {
             Check::Boolean => boolean(name, value).map(|_| ()),
             Check::Int(min, max) => int(name, value, min..=max).map(|_| ()),
             Check::Long(min, max) => long(name, value, min..=max).map(|_| ()),
-            Check::NotEmpty if value.trim().is_empty() => {
-                Err(ConfigError::invalid(name, value.trim(), "String must be non-empty"))
-            }
-            Check::NotEmpty => Ok(()),
             Check::OneOf(allowed) => one_of(name, value.trim(), allowed),
             Check::OneOfAnyCase(allowed) => one_of_any_case(name, value.trim(), allowed),
             // Records are bytes here: any of Kafka's own serializers is as good as another.

@@ -137,11 +137,7 @@ impl Driven for Consumer {
                 self.closed = true;
                 outbox.reply(&[], call, Reply::Done);
             }
-            Command::Send(_)
-            | Command::Flush
-            | Command::Admin(_)
-            | Command::Configure { .. }
-            | Command::ProduceRaw(_) => {
+            _ => {
                 illegal_state(call, "Not a command for a consumer".to_owned(), outbox);
             }
         }

@@ -95,14 +95,8 @@ impl Driven for Producer {
             }
             Command::Close { .. } if self.closed => outbox.reply(&[], call, Reply::Done),
             Command::Close { timeout } => self.close(call, timeout, outbox),
-            Command::Assign { .. }
-            | Command::Seek { .. }
-            | Command::Poll { .. }
-            | Command::EndOffsets { .. }
-            | Command::Admin(_)
-            | Command::Configure { .. }
-            | Command::ProduceRaw(_) => refused(outbox, "Not a command for a producer"),
             Command::Shutdown => self.close(call, Duration::from_ms(u64::MAX / 2000), outbox),
+            _ => refused(outbox, "Not a command for a producer"),
         }
     }
 

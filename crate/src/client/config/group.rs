@@ -1,0 +1,159 @@
+//! The consumer's group settings (Kafka's GroupRebalanceConfig and the auto-commit keys).
+
+use super::ConfigError;
+use super::reader::Reader;
+use crate::node::Exception;
+
+/// The keys that [`GroupConfig::read`] takes.
+pub(super) const GROUP_KEYS: &[&str] = &[
+    "auto.commit.interval.ms",
+    "enable.auto.commit",
+    "exclude.internal.topics",
+    "group.id",
+    "group.instance.id",
+    "group.protocol",
+    "group.remote.assignor",
+    "heartbeat.interval.ms",
+    "max.poll.interval.ms",
+    "partition.assignment.strategy",
+    "session.timeout.ms",
+];
+
+const DEFAULT_ASSIGNORS: &str = "class org.apache.kafka.clients.consumer.RangeAssignor,\
+                                 class org.apache.kafka.clients.consumer.CooperativeStickyAssignor";
+
+/// `group.protocol`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum GroupProtocol {
+    Classic,
+    /// KIP-848.
+    Consumer,
+}
+
+/// An entry of `partition.assignment.strategy`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Assignor {
+    Range,
+    RoundRobin,
+    Sticky,
+    CooperativeSticky,
+}
+
+impl Assignor {
+    /// The protocol name in JoinGroup.
+    pub fn name(self) -> &'static str {
+        match self {
+            Assignor::Range => "range",
+            Assignor::RoundRobin => "roundrobin",
+            Assignor::Sticky => "sticky",
+            Assignor::CooperativeSticky => "cooperative-sticky",
+        }
+    }
+
+    fn from_class(class: &str) -> Option<Assignor> {
+        match class.strip_prefix("org.apache.kafka.clients.consumer.")? {
+            "RangeAssignor" => Some(Assignor::Range),
+            "RoundRobinAssignor" => Some(Assignor::RoundRobin),
+            "StickyAssignor" => Some(Assignor::Sticky),
+            "CooperativeStickyAssignor" => Some(Assignor::CooperativeSticky),
+            _ => None,
+        }
+    }
+}
+
+/// The settings of a consumer that has a `group.id`.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct GroupConfig {
+    pub group_id: String,
+    pub instance_id: Option<String>,
+    pub protocol: GroupProtocol,
+    /// In order of preference. Classic protocol only, like the session timeout and the heartbeat interval.
+    pub assignors: Vec<Assignor>,
+    pub session_timeout_ms: i32,
+    pub heartbeat_interval_ms: i32,
+    /// Consumer protocol only.
+    pub remote_assignor: Option<String>,
+    pub max_poll_interval_ms: i32,
+    pub enable_auto_commit: bool,
+    pub auto_commit_interval_ms: i32,
+    pub exclude_internal_topics: bool,
+}
+
+impl GroupConfig {
+    /// Gives `None` without a `group.id`, or if `use_group` is false; the keys are validated in either case.
+    pub(super) fn read(keys: &mut Reader<'_>, use_group: bool) -> Result<Option<GroupConfig>, ConfigError> {
+        let protocol = keys.one_of_any_case("group.protocol", "classic", &["CONSUMER", "CLASSIC"])?;
+        let strategy = keys.string("partition.assignment.strategy", DEFAULT_ASSIGNORS);
+        let config = GroupConfig {
+            group_id: keys.optional("group.id").unwrap_or_default(),
+            instance_id: keys.non_empty("group.instance.id")?,
+            protocol: if protocol.eq_ignore_ascii_case("classic") {
+                GroupProtocol::Classic
+            } else {
+                GroupProtocol::Consumer
+            },
+            assignors: Vec::new(),
+            session_timeout_ms: keys.int("session.timeout.ms", 45_000, i32::MIN..=i32::MAX)?,
+            heartbeat_interval_ms: keys.int("heartbeat.interval.ms", 3000, i32::MIN..=i32::MAX)?,
+            remote_assignor: keys.optional("group.remote.assignor"),
+            max_poll_interval_ms: keys.int("max.poll.interval.ms", 300_000, 1..=i32::MAX)?,
+            enable_auto_commit: keys.boolean("enable.auto.commit", true)?,
+            auto_commit_interval_ms: keys.int("auto.commit.interval.ms", 5000, 0..=i32::MAX)?,
+            exclude_internal_topics: keys.boolean("exclude.internal.topics", true)?,
+        };
+        check_protocol_keys(config.protocol, keys)?;
+        if !keys.is_given("group.id") {
+            if config.enable_auto_commit && keys.is_given("enable.auto.commit") {
+                let text = "enable.auto.commit cannot be set to true when default group id (null) is used.";
+                return Err(ConfigError::Thrown(Exception::new("InvalidConfigurationException", text.to_owned())));
+            }
+            return Ok(None);
+        }
+        let failed =
+            |class, text: &str| Err(ConfigError::construction("consumer", Exception::new(class, text.to_owned())));
+        if config.group_id.is_empty() {
+            return failed(
+                "InvalidGroupIdException",
+                "The configured group.id should not be an empty string or whitespace.",
+            );
+        }
+        if config.heartbeat_interval_ms >= config.session_timeout_ms {
+            return failed("IllegalArgumentException", "Heartbeat must be set lower than the session timeout");
+        }
+        use_group.then(|| Ok(GroupConfig { assignors: assignors(&strategy)?, ..config })).transpose()
+    }
+}
+
+/// With the consumer protocol the broker owns the timeouts and the assignor.
+fn check_protocol_keys(protocol: GroupProtocol, keys: &Reader<'_>) -> Result<(), ConfigError> {
+    let (refused, name): (&[&str], _) = match protocol {
+        GroupProtocol::Consumer => {
+            (&["partition.assignment.strategy", "heartbeat.interval.ms", "session.timeout.ms"], "CONSUMER")
+        }
+        GroupProtocol::Classic => (&["group.remote.assignor"], "CLASSIC"),
+    };
+    let set: Vec<&str> = refused.iter().copied().filter(|key| keys.is_given(key)).collect();
+    if set.is_empty() {
+        return Ok(());
+    }
+    Err(ConfigError::config(format!("{} cannot be set when group.protocol={name}", set.join(", "))))
+}
+
+fn assignors(strategy: &str) -> Result<Vec<Assignor>, ConfigError> {
+    let mut assignors = Vec::new();
+    let classes = strategy.split(',').map(|class| class.trim().trim_start_matches("class "));
+    for class in classes.filter(|class| !class.is_empty()) {
+        let Some(assignor) = Assignor::from_class(class) else {
+            let why = "Use RangeAssignor, RoundRobinAssignor, StickyAssignor or CooperativeStickyAssignor, \
+                       each with the prefix org.apache.kafka.clients.consumer.";
+            return Err(ConfigError::invalid("partition.assignment.strategy", class, why));
+        };
+        if !assignors.contains(&assignor) {
+            assignors.push(assignor);
+        }
+    }
+    Ok(assignors)
+}

@@ -1,0 +1,82 @@
+//! Arguments and results of the client calls for consumer groups and transactions.
+
+use serde::{Deserialize, Serialize};
+
+use super::TopicPartition;
+
+/// What a consumer subscribes to.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub enum SubscribeTo {
+    Topics(Vec<String>),
+    /// A regular expression that must match the whole topic name. The consumer evaluates it with
+    /// `group.protocol=classic`, the coordinator with `group.protocol=consumer`.
+    Pattern(String),
+}
+
+/// A method of Kafka's ConsumerRebalanceListener.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum RebalanceEvent {
+    Assigned,
+    Revoked,
+    /// The partitions may already belong to another member, so a commit would fail.
+    Lost,
+}
+
+/// A consumer's identity in its group (Kafka's ConsumerGroupMetadata).
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct GroupMetadata {
+    pub group_id: String,
+    /// The member epoch with `group.protocol=consumer`; −1 before the consumer has joined.
+    pub generation_id: i32,
+    /// Empty before the consumer has joined.
+    pub member_id: String,
+    pub group_instance_id: Option<String>,
+}
+
+impl GroupMetadata {
+    /// Metadata without a member, which the coordinator cannot use for fencing.
+    pub fn new(group_id: String) -> GroupMetadata {
+        GroupMetadata { group_id, generation_id: -1, member_id: String::new(), group_instance_id: None }
+    }
+}
+
+/// Kafka's ConsumerGroupDescription.
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize)]
+#[non_exhaustive]
+pub struct GroupDescription {
+    pub coordinator: i32,
+    /// `classic` or `consumer`.
+    pub protocol: String,
+    /// For example `Stable`, `Empty`, `PreparingRebalance` or `Reconciling`.
+    pub state: String,
+    pub assignor: String,
+    /// Classic groups do not report their generation.
+    pub group_epoch: Option<i32>,
+    pub members: Vec<MemberDescription>,
+}
+
+/// Kafka's MemberDescription.
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize)]
+#[non_exhaustive]
+pub struct MemberDescription {
+    pub member_id: String,
+    pub group_instance_id: Option<String>,
+    pub client_id: String,
+    pub assignment: Vec<TopicPartition>,
+}
+
+/// Kafka's TransactionDescription.
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize)]
+#[non_exhaustive]
+pub struct TransactionDescription {
+    pub coordinator: i32,
+    /// For example `Ongoing`, `PrepareCommit` or `CompleteAbort`.
+    pub state: String,
+    pub producer_id: i64,
+    pub producer_epoch: i16,
+    pub timeout_ms: i32,
+    pub partitions: Vec<TopicPartition>,
+}
