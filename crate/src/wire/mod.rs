@@ -16,6 +16,7 @@ pub mod frame;
 mod header;
 pub mod json;
 pub mod messages;
+pub mod prefixed;
 mod reader;
 mod record;
 mod request;

@@ -1,6 +1,8 @@
 //! Every message that this code speaks, one file per API family. Names are Kafka's; fields are its names in snake
 //! case. A struct's `Default` has Kafka's defaults, so write `..Default::default()` for what does not matter.
 
+pub mod add_offsets_to_txn;
+pub mod add_partitions_to_txn;
 #[cfg(feature = "administration")]
 pub mod administration;
 pub mod alter_partition;
@@ -8,27 +10,47 @@ pub mod api_versions;
 pub mod assign_replicas_to_dirs;
 pub mod broker_lifecycle;
 pub mod configs;
+pub mod consumer_group_describe;
+pub mod consumer_group_heartbeat;
+pub mod consumer_protocol;
 pub mod control_records;
 pub mod controller_registration;
 pub mod create_partitions;
 pub mod create_topics;
+pub mod delete_groups;
 pub mod delete_records;
 pub mod delete_topics;
 pub mod describe_cluster;
+pub mod describe_groups;
 pub mod describe_quorum;
 pub mod describe_topic_partitions;
+pub mod describe_transactions;
 pub mod elect_leaders;
+pub mod end_txn;
 pub mod envelope;
 pub mod fetch;
 pub mod find_coordinator;
+pub mod group_records;
+pub mod heartbeat;
 pub mod init_producer_id;
+pub mod join_group;
+pub mod leave_group;
+pub mod list_groups;
 pub mod list_offsets;
+pub mod list_transactions;
 pub mod metadata;
 pub mod metadata_records;
+pub mod offset_commit;
+pub mod offset_delete;
+pub mod offset_fetch;
 pub mod offset_for_leader_epoch;
 pub mod produce;
 pub mod quorum;
 pub mod reassignments;
+pub mod sync_group;
+pub mod transaction_records;
+pub mod txn_offset_commit;
+pub mod write_txn_markers;
 
 use super::schema::{Kind, Message, Schema};
 
@@ -78,6 +100,44 @@ static SCHEMAS: &[&Schema] = &[
     offset_for_leader_epoch::OffsetForLeaderEpochResponse::SCHEMA,
     find_coordinator::FindCoordinatorRequest::SCHEMA,
     find_coordinator::FindCoordinatorResponse::SCHEMA,
+    offset_commit::OffsetCommitRequest::SCHEMA,
+    offset_commit::OffsetCommitResponse::SCHEMA,
+    offset_fetch::OffsetFetchRequest::SCHEMA,
+    offset_fetch::OffsetFetchResponse::SCHEMA,
+    join_group::JoinGroupRequest::SCHEMA,
+    join_group::JoinGroupResponse::SCHEMA,
+    heartbeat::HeartbeatRequest::SCHEMA,
+    heartbeat::HeartbeatResponse::SCHEMA,
+    leave_group::LeaveGroupRequest::SCHEMA,
+    leave_group::LeaveGroupResponse::SCHEMA,
+    sync_group::SyncGroupRequest::SCHEMA,
+    sync_group::SyncGroupResponse::SCHEMA,
+    describe_groups::DescribeGroupsRequest::SCHEMA,
+    describe_groups::DescribeGroupsResponse::SCHEMA,
+    list_groups::ListGroupsRequest::SCHEMA,
+    list_groups::ListGroupsResponse::SCHEMA,
+    delete_groups::DeleteGroupsRequest::SCHEMA,
+    delete_groups::DeleteGroupsResponse::SCHEMA,
+    offset_delete::OffsetDeleteRequest::SCHEMA,
+    offset_delete::OffsetDeleteResponse::SCHEMA,
+    consumer_group_heartbeat::ConsumerGroupHeartbeatRequest::SCHEMA,
+    consumer_group_heartbeat::ConsumerGroupHeartbeatResponse::SCHEMA,
+    consumer_group_describe::ConsumerGroupDescribeRequest::SCHEMA,
+    consumer_group_describe::ConsumerGroupDescribeResponse::SCHEMA,
+    add_partitions_to_txn::AddPartitionsToTxnRequest::SCHEMA,
+    add_partitions_to_txn::AddPartitionsToTxnResponse::SCHEMA,
+    add_offsets_to_txn::AddOffsetsToTxnRequest::SCHEMA,
+    add_offsets_to_txn::AddOffsetsToTxnResponse::SCHEMA,
+    end_txn::EndTxnRequest::SCHEMA,
+    end_txn::EndTxnResponse::SCHEMA,
+    write_txn_markers::WriteTxnMarkersRequest::SCHEMA,
+    write_txn_markers::WriteTxnMarkersResponse::SCHEMA,
+    txn_offset_commit::TxnOffsetCommitRequest::SCHEMA,
+    txn_offset_commit::TxnOffsetCommitResponse::SCHEMA,
+    describe_transactions::DescribeTransactionsRequest::SCHEMA,
+    describe_transactions::DescribeTransactionsResponse::SCHEMA,
+    list_transactions::ListTransactionsRequest::SCHEMA,
+    list_transactions::ListTransactionsResponse::SCHEMA,
     broker_lifecycle::BrokerRegistrationRequest::SCHEMA,
     broker_lifecycle::BrokerRegistrationResponse::SCHEMA,
     broker_lifecycle::BrokerHeartbeatRequest::SCHEMA,
