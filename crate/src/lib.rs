@@ -12,6 +12,7 @@
 pub mod broker;
 pub mod client;
 pub mod controller;
+mod coordinator;
 pub mod disk;
 pub mod experiment;
 pub mod log;

@@ -1,0 +1,146 @@
+//! What a shard can see and do during one call.
+
+use super::runtime::{Output, Progress, Queues};
+use super::{CoordinatorRecord, Producer, RecordPosition, RequestToken, Shard};
+use crate::broker::ServerConfig;
+use crate::controller::MetadataImage;
+use crate::node::{At, Duration, EventId, Note, Now, Rng};
+use crate::record::{BatchBuilder, NO_SEQUENCE, ProducerIdentity};
+use crate::wire::ErrorCode;
+
+/// The largest batch that a partition accepts, or the error that any append to it would get now.
+pub(crate) type AppendLimits<'a> = &'a dyn Fn(i32) -> Result<usize, ErrorCode>;
+
+/// What the broker lends to the runtime for one call.
+#[derive(Clone, Copy)]
+pub(crate) struct Environment<'a> {
+    pub at: At,
+    pub config: &'a ServerConfig,
+    pub image: &'a MetadataImage,
+    pub append_limits: AppendLimits<'a>,
+}
+
+/// A shard's access to the clock, the cluster's metadata, its log, its timers and its clients.
+pub(crate) struct Context<'a, S: Shard> {
+    pub now: Now,
+    pub config: &'a ServerConfig,
+    pub image: &'a MetadataImage,
+    pub rng: &'a mut Rng,
+    pub shared: &'a mut S::Shared,
+    /// The index of the shard's partition.
+    pub partition: i32,
+    pub(super) event: EventId,
+    /// The event that scheduled the running task, or else the current event.
+    pub(super) cause: EventId,
+    pub(super) append_limits: AppendLimits<'a>,
+    pub(super) progress: &'a mut Progress,
+    pub(super) queues: &'a mut Queues<S>,
+}
+
+impl<S: Shard> Context<'_, S> {
+    /// The leader epoch of the shard's partition.
+    pub fn coordinator_epoch(&self) -> i32 {
+        self.progress.leader_epoch
+    }
+
+    /// Appends the records as one atomic batch and replays them into `shard`. On an error, which is the code to send to
+    /// the client, nothing is appended or replayed.
+    pub fn append(&mut self, shard: &mut S, records: Vec<S::Record>) -> Result<(), ErrorCode> {
+        self.append_as(shard, None, records)
+    }
+
+    /// Like [`Self::append`], as part of the producer's transaction if there is one.
+    pub fn append_as(
+        &mut self,
+        shard: &mut S,
+        producer: Option<Producer>,
+        records: Vec<S::Record>,
+    ) -> Result<(), ErrorCode> {
+        let base_offset = self.progress.written;
+        self.write(producer, &records)?;
+        for (offset, record) in (base_offset..).zip(records) {
+            shard.replay(RecordPosition { offset, transaction: producer.map(|producer| producer.id) }, record);
+        }
+        Ok(())
+    }
+
+    /// Appends records that describe state the shard already has, such as a classic group's generation.
+    pub fn append_without_replay(&mut self, records: &[S::Record]) -> Result<(), ErrorCode> {
+        self.write(None, records)
+    }
+
+    fn write(&mut self, producer: Option<Producer>, records: &[S::Record]) -> Result<(), ErrorCode> {
+        if records.is_empty() {
+            return Ok(());
+        }
+        let batch_bytes_max = (self.append_limits)(self.partition).map_err(client_error)?;
+        let mut builder = BatchBuilder::new().transactional(producer.is_some());
+        for record in records {
+            let (key, value) = record.encode().map_err(|_| ErrorCode::UNKNOWN_SERVER_ERROR)?;
+            builder.append(self.now.wall_ms, Some(&key), value.as_deref(), std::iter::empty());
+            if builder.size_in_bytes() > batch_bytes_max {
+                return Err(client_error(ErrorCode::MESSAGE_TOO_LARGE));
+            }
+        }
+        self.progress.written += i64::from(builder.record_count());
+        let batch = builder.build(producer.map_or(ProducerIdentity::NONE, |producer| ProducerIdentity {
+            producer_id: producer.id,
+            producer_epoch: producer.epoch,
+            base_sequence: NO_SEQUENCE,
+        }));
+        self.queues.outputs.push_back((self.cause, Output::Append { partition: self.partition, batch }));
+        Ok(())
+    }
+
+    /// Responds once everything appended so far is committed, so that no client sees state that a failover could undo.
+    pub fn respond(&mut self, token: RequestToken, response: S::Response) {
+        if self.progress.is_committed() {
+            self.respond_now(token, response);
+        } else {
+            self.queues.hold(self.partition, self.progress.written, self.now.mono, self.event, token, response);
+        }
+    }
+
+    /// Responds without waiting for replication: for responses that do not depend on the log.
+    pub fn respond_now(&mut self, token: RequestToken, response: S::Response) {
+        self.queues.complete(self.partition, token, self.cause, Ok(response));
+    }
+
+    /// Fails a whole request at once. The request handler builds the error response of its API.
+    pub fn fail(&mut self, token: RequestToken, error: ErrorCode) {
+        self.queues.complete(self.partition, token, self.cause, Err(error));
+    }
+
+    /// Runs the task after `delay`, replacing the timer of an equal task.
+    pub fn schedule(&mut self, task: S::Task, delay: Duration) {
+        self.queues.timers.set((self.partition, task), self.now.mono + delay, self.event);
+    }
+
+    /// Stops the task's timer, if it has one.
+    pub fn cancel(&mut self, task: S::Task) {
+        self.queues.timers.cancel((self.partition, task));
+    }
+
+    /// Runs the task once everything appended so far is committed, however long that takes.
+    pub fn after_commit(&mut self, task: S::Task) {
+        let waiting = self.queues.after_commit.entry(self.partition).or_default();
+        waiting.push_back((self.progress.written, self.event, task));
+    }
+
+    pub fn note(&mut self, note: Note) {
+        self.queues.outputs.push_back((self.cause, Output::Note(note)));
+    }
+}
+
+/// Translates the error of an append into one that a coordinator's clients handle
+/// (`CoordinatorOperationExceptionHelper`).
+pub(super) fn client_error(error: ErrorCode) -> ErrorCode {
+    match error {
+        ErrorCode::UNKNOWN_TOPIC_OR_PARTITION | ErrorCode::NOT_ENOUGH_REPLICAS | ErrorCode::REQUEST_TIMED_OUT => {
+            ErrorCode::COORDINATOR_NOT_AVAILABLE
+        }
+        ErrorCode::NOT_LEADER_OR_FOLLOWER | ErrorCode::KAFKA_STORAGE_ERROR => ErrorCode::NOT_COORDINATOR,
+        ErrorCode::MESSAGE_TOO_LARGE | ErrorCode::RECORD_LIST_TOO_LARGE => ErrorCode::UNKNOWN_SERVER_ERROR,
+        other => other,
+    }
+}

@@ -1,0 +1,60 @@
+//! The requests that a group shard serves. A request for several groups arrives as one operation per group.
+
+use crate::wire::messages::consumer_group_heartbeat::{ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse};
+use crate::wire::messages::heartbeat::{HeartbeatRequest, HeartbeatResponse};
+use crate::wire::messages::join_group::{JoinGroupRequest, JoinGroupResponse};
+use crate::wire::messages::leave_group::{LeaveGroupRequest, LeaveGroupResponse};
+use crate::wire::messages::list_groups::{ListGroupsRequest, ListedGroup};
+use crate::wire::messages::offset_commit::{OffsetCommitRequest, OffsetCommitResponse};
+use crate::wire::messages::offset_delete::{OffsetDeleteRequest, OffsetDeleteResponse};
+use crate::wire::messages::offset_fetch::{OffsetFetchRequestGroup, OffsetFetchResponseGroup};
+use crate::wire::messages::sync_group::{SyncGroupRequest, SyncGroupResponse};
+use crate::wire::messages::txn_offset_commit::{TxnOffsetCommitRequest, TxnOffsetCommitResponse};
+use crate::wire::messages::{consumer_group_describe, describe_groups};
+
+/// An operation and the client that requested it.
+#[derive(Debug, Clone)]
+pub(crate) struct GroupRequest {
+    pub api_version: i16,
+    pub client_id: String,
+    /// As Kafka prints it: `/127.0.0.1`.
+    pub client_host: String,
+    pub operation: Operation,
+}
+
+/// Requests are in the shape of their newest version. Topics have both name and id, and the partitions of a commit or
+/// deletion exist.
+#[derive(Debug, Clone)]
+pub(crate) enum Operation {
+    Join(JoinGroupRequest),
+    Sync(SyncGroupRequest),
+    Heartbeat(HeartbeatRequest),
+    Leave(LeaveGroupRequest),
+    ConsumerHeartbeat(ConsumerGroupHeartbeatRequest),
+    CommitOffsets(OffsetCommitRequest),
+    CommitTransactionalOffsets(TxnOffsetCommitRequest),
+    FetchOffsets { group: OffsetFetchRequestGroup, require_stable: bool },
+    DeleteOffsets(OffsetDeleteRequest),
+    Describe { group_id: String },
+    DescribeConsumerGroup { group_id: String },
+    Delete { group_id: String },
+    List(ListGroupsRequest),
+}
+
+/// The result of the [`Operation`] of the same name.
+#[derive(Debug, Clone)]
+pub(crate) enum GroupResponse {
+    Join(JoinGroupResponse),
+    Sync(SyncGroupResponse),
+    Heartbeat(HeartbeatResponse),
+    Leave(LeaveGroupResponse),
+    ConsumerHeartbeat(ConsumerGroupHeartbeatResponse),
+    CommitOffsets(OffsetCommitResponse),
+    CommitTransactionalOffsets(TxnOffsetCommitResponse),
+    FetchOffsets(OffsetFetchResponseGroup),
+    DeleteOffsets(OffsetDeleteResponse),
+    Describe(describe_groups::DescribedGroup),
+    DescribeConsumerGroup(consumer_group_describe::DescribedGroup),
+    Delete,
+    List(Vec<ListedGroup>),
+}

@@ -1,0 +1,15 @@
+//! Coordinators: replicated state machines over the partitions of an internal topic.
+//!
+//! A [`Shard`] holds the state of one partition and turns requests into records and responses. The [`Runtime`] loads a
+//! shard on election, runs its timers, and holds each response until its records are committed. Neither knows the
+//! broker: appends and responses leave the runtime as data.
+
+mod context;
+pub(crate) mod group;
+mod runtime;
+mod shard;
+mod timers;
+
+pub(crate) use context::{AppendLimits, Context, Environment};
+pub(crate) use runtime::{Output, Runtime};
+pub(crate) use shard::{CoordinatorRecord, Producer, RecordPosition, RequestToken, Shard};

@@ -1,0 +1,334 @@
+//! Runs the shards of one internal topic on one broker (Kafka's `CoordinatorRuntime`).
+//!
+//! In: elections, the log's batches, high watermarks, requests and ticks. Out: [`Output`]s, which the caller drains after
+//! every call. A shard's state reflects its log up to the end, committed or not. Foreseeable append errors are reported
+//! before the state changes; after any other, the shard is rolled back by loading it again.
+
+use std::collections::VecDeque;
+
+use bytes::Bytes;
+
+use super::context::client_error;
+use super::timers::Timers;
+use super::{Context, CoordinatorRecord, Environment, RecordPosition, RequestToken, Shard};
+use crate::node::{Duration, EventId, Instant, Note, Rng};
+use crate::ordered::{BTreeMap, BTreeSet};
+use crate::record::{Batch, Batches, EndTransactionMarker};
+use crate::wire::ErrorCode;
+
+/// A compressed batch of an internal topic that expands beyond this size is treated as corrupt.
+const DECOMPRESSED_BYTES_MAX: usize = 128 << 20;
+
+/// Something that the runtime needs the broker to do.
+#[derive(Debug, Clone)]
+pub(crate) enum Output<R> {
+    /// Append the batch, or call [`Runtime::roll_back`] if that fails.
+    Append {
+        partition: i32,
+        batch: Bytes,
+    },
+    Response {
+        token: RequestToken,
+        result: Result<R, ErrorCode>,
+    },
+    Note(Note),
+}
+
+/// How far a partition's log is applied and replicated.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Progress {
+    pub leader_epoch: i32,
+    /// The offset after the last record that the shard reflects.
+    pub written: i64,
+    pub high_watermark: i64,
+}
+
+impl Progress {
+    pub fn is_committed(&self) -> bool {
+        self.written <= self.high_watermark
+    }
+}
+
+#[derive(Clone)]
+struct HeldResponse<R> {
+    until_offset: i64,
+    deadline: Instant,
+    cause: EventId,
+    token: RequestToken,
+    response: R,
+}
+
+/// The unfinished work of all shards, by partition.
+#[derive(Clone)]
+pub(super) struct Queues<S: Shard> {
+    pub timers: Timers<(i32, S::Task)>,
+    /// Tasks with the offset that they wait for, and their cause.
+    pub after_commit: BTreeMap<i32, VecDeque<(i64, EventId, S::Task)>>,
+    pub outputs: VecDeque<(EventId, Output<S::Response>)>,
+    /// No queue in it is empty.
+    held: BTreeMap<i32, VecDeque<HeldResponse<S::Response>>>,
+    open_requests: BTreeSet<(i32, RequestToken)>,
+    commit_timeout: Duration,
+}
+
+impl<S: Shard> Queues<S> {
+    pub fn hold(
+        &mut self,
+        partition: i32,
+        until_offset: i64,
+        now: Instant,
+        cause: EventId,
+        token: RequestToken,
+        response: S::Response,
+    ) {
+        let held = HeldResponse { until_offset, deadline: now + self.commit_timeout, cause, token, response };
+        self.held.entry(partition).or_default().push_back(held);
+    }
+
+    pub fn complete(
+        &mut self,
+        partition: i32,
+        token: RequestToken,
+        cause: EventId,
+        result: Result<S::Response, ErrorCode>,
+    ) {
+        if self.open_requests.remove(&(partition, token)) {
+            self.outputs.push_back((cause, Output::Response { token, result }));
+        }
+    }
+
+    fn pop_held_if(
+        &mut self,
+        partition: i32,
+        is_ready: impl FnOnce(&mut HeldResponse<S::Response>) -> bool,
+    ) -> Option<HeldResponse<S::Response>> {
+        let queue = self.held.get_mut(&partition)?;
+        let held = queue.pop_front_if(is_ready);
+        if queue.is_empty() {
+            self.held.remove(&partition);
+        }
+        held
+    }
+
+    /// Drops a partition's work and fails its open requests.
+    fn abandon(&mut self, partition: i32, cause: EventId, error: ErrorCode) {
+        self.timers.retain(|(owner, _)| *owner != partition);
+        self.after_commit.remove(&partition);
+        self.held.remove(&partition);
+        self.outputs.retain(|(_, output)| !matches!(output, Output::Append { partition: to, .. } if *to == partition));
+        let open = self.open_requests.range((partition, RequestToken(0))..=(partition, RequestToken(u64::MAX)));
+        for token in open.map(|(_, token)| *token).collect::<Vec<_>>() {
+            self.complete(partition, token, cause, Err(error));
+        }
+    }
+}
+
+/// The shards of the partitions that this broker leads.
+#[derive(Clone)]
+pub(crate) struct Runtime<S: Shard> {
+    pub shared: S::Shared,
+    shards: BTreeMap<i32, (S, Progress)>,
+    loading: BTreeSet<i32>,
+    queues: Queues<S>,
+    rng: Rng,
+}
+
+impl<S: Shard> Runtime<S> {
+    /// A response that is not committed within `commit_timeout` fails with COORDINATOR_NOT_AVAILABLE.
+    pub fn new(shared: S::Shared, commit_timeout: Duration, rng: Rng) -> Self {
+        let queues = Queues {
+            timers: Timers::new(),
+            after_commit: BTreeMap::new(),
+            outputs: VecDeque::new(),
+            held: BTreeMap::new(),
+            open_requests: BTreeSet::new(),
+            commit_timeout,
+        };
+        Runtime { shared, shards: BTreeMap::new(), loading: BTreeSet::new(), queues, rng }
+    }
+
+    /// Starts to load a partition. A shard that is already here keeps its state if no other broker can have led the
+    /// partition in between.
+    pub fn on_election(&mut self, event: EventId, partition: i32, leader_epoch: i32, high_watermark: i64) {
+        match self.shards.get_mut(&partition) {
+            Some((_, progress)) if leader_epoch <= progress.leader_epoch.saturating_add(1) => {
+                progress.leader_epoch = leader_epoch;
+            }
+            _ => {
+                self.unload(event, partition);
+                self.shards.insert(partition, (S::default(), Progress { leader_epoch, written: 0, high_watermark }));
+                self.loading.insert(partition);
+            }
+        }
+    }
+
+    /// Drops a shard after a resignation or a failed load.
+    pub fn unload(&mut self, event: EventId, partition: i32) {
+        if self.shards.remove(&partition).is_some() {
+            self.loading.remove(&partition);
+            self.queues.abandon(partition, event, ErrorCode::NOT_COORDINATOR);
+        }
+    }
+
+    /// Discards the state that a failed append left behind, and loads the shard from its log again.
+    pub fn roll_back(&mut self, event: EventId, partition: i32) {
+        let Some((_, progress)) = self.shards.remove(&partition) else { return };
+        self.queues.abandon(partition, event, ErrorCode::NOT_COORDINATOR);
+        self.on_election(event, partition, progress.leader_epoch, progress.high_watermark);
+    }
+
+    /// A partition that is loading, and the offset from which it needs batches.
+    pub fn next_load(&self) -> Option<(i32, i64)> {
+        let partition = *self.loading.first()?;
+        Some((partition, self.shards.get(&partition)?.1.written))
+    }
+
+    /// The offset up to which a loaded shard reflects its log.
+    pub fn applied_offset(&self, partition: i32) -> Option<i64> {
+        self.shards.get(&partition).filter(|_| !self.loading.contains(&partition)).map(|(_, progress)| progress.written)
+    }
+
+    /// Applies batches that the shard did not append: its log while it loads, and transaction markers afterwards. The
+    /// last batch may be incomplete. The error says which record cannot be read.
+    pub fn replay(&mut self, partition: i32, batches: Bytes) -> Result<(), String> {
+        let Some((shard, progress)) = self.shards.get_mut(&partition) else { return Ok(()) };
+        let start = progress.written;
+        for batch in Batches::new(batches).map_while(Result::ok) {
+            replay_batch(shard, &batch).map_err(|error| format!("batch at offset {}: {error}", batch.base_offset()))?;
+            progress.written = batch.next_offset();
+        }
+        if progress.written > start { Ok(()) } else { Err(format!("no valid batch at offset {start}")) }
+    }
+
+    /// Activates a shard whose log is replayed up to its end.
+    pub fn finish_load(&mut self, env: Environment<'_>, partition: i32, log_end_offset: i64) {
+        self.loading.remove(&partition);
+        self.call(env, partition, env.at.event, |shard, cx| {
+            cx.progress.written = log_end_offset;
+            shard.on_loaded(cx);
+        });
+    }
+
+    pub fn on_high_watermark(&mut self, env: Environment<'_>, partition: i32, offset: i64) {
+        let Some((_, progress)) = self.shards.get_mut(&partition) else { return };
+        progress.high_watermark = offset;
+        while let Some(held) = self.queues.pop_held_if(partition, |held| held.until_offset <= offset) {
+            self.queues.complete(partition, held.token, held.cause, Ok(held.response));
+        }
+        self.call(env, partition, env.at.event, |_, _| {});
+    }
+
+    pub fn on_metadata_update(&mut self, env: Environment<'_>) {
+        for partition in self.partitions() {
+            self.call(env, partition, env.at.event, S::on_metadata_update);
+        }
+    }
+
+    /// Passes a request to a shard. Exactly one [`Output::Response`] follows for `token`.
+    pub fn handle(&mut self, env: Environment<'_>, partition: i32, token: RequestToken, request: S::Request) {
+        self.queues.open_requests.insert((partition, token));
+        match self.shard(partition) {
+            Ok(_) => self.call(env, partition, env.at.event, |shard, cx| shard.handle(cx, token, request)),
+            Err(error) => self.queues.complete(partition, token, env.at.event, Err(error)),
+        }
+    }
+
+    /// Runs a task now, if its shard is loaded.
+    pub fn run(&mut self, env: Environment<'_>, partition: i32, cause: EventId, task: S::Task) {
+        self.call(env, partition, cause, |shard, cx| shard.run(cx, task));
+    }
+
+    pub fn next_timeout(&self) -> Option<Instant> {
+        let held = self.queues.held.values().filter_map(|queue| Some(queue.front()?.deadline));
+        held.chain(self.queues.timers.next_deadline()).min()
+    }
+
+    pub fn tick(&mut self, env: Environment<'_>) {
+        let now = env.at.now.mono;
+        for partition in self.queues.held.keys().copied().collect::<Vec<_>>() {
+            while let Some(held) = self.queues.pop_held_if(partition, |held| held.deadline <= now) {
+                self.queues.complete(
+                    partition,
+                    held.token,
+                    held.cause,
+                    Err(client_error(ErrorCode::REQUEST_TIMED_OUT)),
+                );
+            }
+        }
+        while let Some(((partition, task), cause)) = self.queues.timers.pop_due(now) {
+            self.run(env, partition, cause, task);
+        }
+    }
+
+    /// The next output, with the earlier event that caused it.
+    pub fn poll_output(&mut self) -> Option<(EventId, Output<S::Response>)> {
+        self.queues.outputs.pop_front()
+    }
+
+    /// The partitions that have a shard, loaded or not.
+    pub fn partitions(&self) -> Vec<i32> {
+        self.shards.keys().copied().collect()
+    }
+
+    /// A loaded shard, or the error that its clients get.
+    pub fn shard(&self, partition: i32) -> Result<&S, ErrorCode> {
+        if self.loading.contains(&partition) {
+            return Err(ErrorCode::COORDINATOR_LOAD_IN_PROGRESS);
+        }
+        self.shards.get(&partition).map(|(shard, _)| shard).ok_or(ErrorCode::NOT_COORDINATOR)
+    }
+
+    /// Runs an operation on a loaded shard, then the tasks whose records are committed.
+    fn call(
+        &mut self,
+        env: Environment<'_>,
+        partition: i32,
+        cause: EventId,
+        operation: impl FnOnce(&mut S, &mut Context<'_, S>),
+    ) {
+        let loaded = self.shards.get_mut(&partition).filter(|_| !self.loading.contains(&partition));
+        let Some((shard, progress)) = loaded else { return };
+        let committed = progress.high_watermark;
+        let mut cx = Context {
+            now: env.at.now,
+            config: env.config,
+            image: env.image,
+            rng: &mut self.rng,
+            shared: &mut self.shared,
+            partition,
+            event: env.at.event,
+            cause,
+            append_limits: env.append_limits,
+            progress,
+            queues: &mut self.queues,
+        };
+        operation(shard, &mut cx);
+        while let Some(waiting) = cx.queues.after_commit.get_mut(&partition)
+            && let Some((_, cause, task)) = waiting.pop_front_if(|(offset, ..)| *offset <= committed)
+        {
+            cx.cause = cause;
+            shard.run(&mut cx, task);
+        }
+    }
+}
+
+fn replay_batch<S: Shard>(shard: &mut S, batch: &Batch<Bytes>) -> Result<(), String> {
+    if batch.is_control_batch() {
+        if let Some(marker) = EndTransactionMarker::of(batch) {
+            shard.replay_marker(batch.producer_id(), marker.committed);
+        }
+        return Ok(());
+    }
+    let transaction = batch.is_transactional().then(|| batch.producer_id());
+    let records = batch.unpacked_records(DECOMPRESSED_BYTES_MAX).map_err(|error| error.to_string())?;
+    for record in batch.records_in(&records) {
+        let record = record.map_err(|error| error.to_string())?;
+        // Copied, so that the shard's state does not keep a whole read buffer alive.
+        let key = Bytes::copy_from_slice(record.key.unwrap_or_default());
+        let value = record.value.map(Bytes::copy_from_slice);
+        if let Some(decoded) = S::Record::decode(&key, value.as_ref()).map_err(|error| error.to_string())? {
+            shard.replay(RecordPosition { offset: record.offset, transaction }, decoded);
+        }
+    }
+    Ok(())
+}
