@@ -3,8 +3,8 @@
 use std::path::PathBuf;
 
 use super::broker_process::{Broker, stderr, steplog};
-use super::story;
-use super::thirty_records::{IDEMPOTENT, NOT_IDEMPOTENT, frame, thirty_records};
+use crate::support::story;
+use crate::support::thirty_records::{IDEMPOTENT, NOT_IDEMPOTENT, frame, thirty_records};
 
 /// Every fact must hold: in virtual time too, so that a fact that is wrong is not taken for a proxy that is.
 fn holds(config: &str, fault: &str, facts: &[(&str, &str)], places: &[&[&str]]) {

@@ -11,8 +11,8 @@ mod frame_faults;
 mod hostile;
 mod log_sizes;
 mod places;
+mod run_command;
 mod server_files;
-#[path = "../story/mod.rs"]
-mod story;
-#[path = "../story/thirty_records.rs"]
-mod thirty_records;
+#[path = "../support/mod.rs"]
+mod support;
+mod trace_command;

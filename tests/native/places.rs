@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use rustix::process::{Pid, Signal, kill_process};
 
 use super::broker_process::{Broker, PATIENCE, STEPLOG, stderr, steplog};
-use super::story;
+use crate::support::story;
 
 fn entries(directory: &Path) -> usize {
     std::fs::read_dir(directory).unwrap().count()

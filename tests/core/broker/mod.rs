@@ -1,0 +1,9 @@
+//! One broker, driven request by request on a virtual clock.
+
+mod administration;
+mod config_replies;
+mod edge_replies;
+mod lifecycle;
+mod log_dirs;
+mod produce_replies;
+mod topic_changes;

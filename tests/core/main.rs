@@ -1,0 +1,11 @@
+//! Tests of single components through their public API, without the simulator or sockets.
+
+mod broker;
+mod client;
+mod fuzz;
+mod log;
+mod quorum;
+mod sessions;
+#[path = "../support/mod.rs"]
+mod support;
+mod wire;

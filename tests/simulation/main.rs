@@ -1,0 +1,15 @@
+//! Tests of the simulator, and of clusters, experiments and views that run in it.
+
+mod determinism;
+mod experiment_language;
+mod experiments;
+mod experiments_run;
+mod frame_faults;
+mod page_numbers;
+mod replication;
+mod runs;
+mod sim;
+#[path = "../support/mod.rs"]
+mod support;
+mod view;
+mod view_replicas;

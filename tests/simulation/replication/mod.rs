@@ -1,0 +1,339 @@
+//! Stories about replicas that need no experiment of their own: each is a small cluster under the simulator, and what its
+//! clients see in the end.
+
+mod famous_failures;
+
+use std::sync::Arc;
+
+use steplog::experiment::{Lab, Place};
+use steplog::native::experiment;
+use steplog::sim::NoTrace;
+
+use crate::support::story;
+
+/// What all of these stories have: a controller of its own, and a topic on three brokers.
+const CLUSTER: &str = r#"
+[[cluster.node]]
+id = 100
+roles = ["controller"]
+[[topic]]
+name = "t"
+assignment = [[1, 2, 3]]
+"#;
+
+/// Runs a story and compares what its facts are with what they should be, each written as in an experiment.
+fn check(story: &str, facts: &[(&str, &str)]) {
+    check_whole(&format!("{CLUSTER}{story}"), facts);
+}
+
+/// The same for a story that names its controller and topics itself.
+fn check_whole(story: &str, facts: &[(&str, &str)]) {
+    let text = story::experiment(story, facts);
+    let experiment = experiment::read("story", "experiment.toml", &text).unwrap_or_else(|error| panic!("{error}"));
+    let mut lab = Lab::new(Arc::new(experiment), None).expect("valid configurations");
+    lab.warm_up(&mut NoTrace).expect("a cluster that serves");
+    lab.run(None, &mut NoTrace);
+    let failures = &lab.programs().measures().failures;
+    assert!(failures.is_empty() && lab.programs().ended(), "{failures:?} at {:?}", lab.elapsed());
+    for (fact, (is, expected)) in lab.report(Place::Run, true).facts.iter().zip(facts) {
+        assert_eq!(fact.holds, Some(true), "{is} is {:?}, not {expected}", fact.value);
+    }
+}
+
+const THREE_BROKERS: &str = r#"
+[[cluster.node]]
+id = 1
+roles = ["broker"]
+[[cluster.node]]
+id = 2
+roles = ["broker"]
+[[cluster.node]]
+id = 3
+roles = ["broker"]
+"#;
+
+/// A tool that goes to work once the records are there, and looks at the logs in the end.
+fn tool(program: &str) -> String {
+    format!(
+        r#"
+[[client]]
+name = "tool"
+kind = "admin"
+program = """
+wait until reached(sent)
+{program}
+held = logs(t-0)
+close
+"""
+"#
+    )
+}
+
+const THREE_RECORDS: &str = r#"
+[[client]]
+name = "producer"
+kind = "producer"
+program = """
+await send(t, a, partition 0)
+await send(t, b, partition 0)
+await send(t, c, partition 0)
+reach sent
+close
+"""
+[client.config]
+acks = "all"
+"#;
+
+#[test]
+fn a_consumer_reads_from_the_replica_in_its_rack_even_when_the_leader_is_out_of_reach() {
+    check(
+        r#"
+[cluster.config]
+"replica.selector.class" = "org.apache.kafka.common.replica.RackAwareReplicaSelector"
+[[cluster.node]]
+id = 1
+roles = ["broker"]
+config = { "broker.rack" = "a" }
+[[cluster.node]]
+id = 2
+roles = ["broker"]
+config = { "broker.rack" = "b" }
+[[cluster.node]]
+id = 3
+roles = ["broker"]
+config = { "broker.rack" = "c" }
+[[client]]
+name = "producer"
+kind = "producer"
+program = """
+await send(t, before, partition 0)
+reach first
+wait until reached(away)
+await send(t, after, partition 0)
+reach second
+close
+"""
+[client.config]
+acks = "all"
+[[client]]
+name = "reader"
+kind = "consumer"
+program = """
+assign(t-0, earliest)
+wait until reached(first)
+poll 1 s
+reach away
+wait until reached(second)
+poll 2 s
+reach read
+close
+"""
+[client.config]
+"client.rack" = "c"
+"auto.offset.reset" = "earliest"
+[[fault]]
+kind = "cut-link"
+between = ["reader", 1]
+when = "reached(away)"
+lasts = "60 s"
+"#,
+        &[("count(polled)", "2")],
+    );
+}
+
+#[test]
+fn deleted_records_are_gone_once_every_living_replica_has_moved_its_start() {
+    let tool = tool("delete_records(t-0, 2)");
+    let story = format!("{THREE_BROKERS}{THREE_RECORDS}{tool}");
+    check(&story, &[("held.log_start", "[2, 2, 2]"), ("held.log_end", "[3, 3, 3]")]);
+}
+
+#[test]
+fn a_broker_that_lost_its_disk_can_lead_again_from_its_new_directory() {
+    let tool = tool(
+        "reach lost
+wait until leader(t-0) == 2
+wait until isr(t-0) == [1, 2, 3]
+elect(t-0, preferred)
+wait until leader(t-0) == 1
+wait 1 s",
+    );
+    let fault = r#"
+[[fault]]
+kind = "disk-lost"
+node = 1
+when = "reached(lost)"
+start_after = "1 s"
+"#;
+    let story = format!("{THREE_BROKERS}{THREE_RECORDS}{tool}{fault}");
+    check(&story, &[("held.log_end", "[3, 3, 3]"), ("held.high_watermark", "[3, 3, 3]")]);
+}
+
+#[test]
+fn another_replica_leads_what_lay_in_a_failed_directory_and_nothing_acknowledged_is_lost() {
+    // Directory 1 of broker 1 holds one of the two partitions that it leads.
+    let story = r#"
+[cluster.config]
+"log.dirs" = "/one,/two"
+[[topic]]
+name = "both"
+assignment = [[1, 2, 3], [1, 2, 3]]
+config = { "min.insync.replicas" = 2 }
+[[client]]
+name = "producer"
+kind = "producer"
+program = """
+repeat 200 every 10 ms:
+  send(both, a{i}, partition 0)
+  send(both, b{i}, partition 1)
+flush
+reach sent
+close
+"""
+config = { acks = "all" }
+[[client]]
+name = "tool"
+kind = "admin"
+program = """
+wait until reached(sent)
+first = describe(both-0)
+second = describe(both-1)
+close
+"""
+[[client]]
+name = "reader"
+kind = "consumer"
+program = """
+wait for producer
+drain(both)
+close
+"""
+config = { "auto.offset.reset" = "earliest" }
+[[fault]]
+kind = "log-dir-fails"
+node = 1
+log_dir = 1
+at = "1 s"
+"#;
+    check(
+        &format!("{THREE_BROKERS}{story}"),
+        &[
+            ("count(lost)", "0"),
+            ("count(failed)", "0"),
+            ("first.leader", "2"),
+            ("first.isr", "[2, 3]"),
+            ("second.leader", "1"),
+            ("second.isr", "[1, 2, 3]"),
+        ],
+    );
+}
+
+/// The window is five batches, and one after a restart: a snapshot keeps only the last (`ProducerStateEntry`).
+#[test]
+fn a_new_leader_knows_the_duplicates_that_it_has_fetched_or_found_in_its_snapshot() {
+    let story = r#"
+[[client]]
+name = "producer"
+kind = "raw"
+program = """
+repeat 7:
+  written = produce_raw(t-0, {pid: 7000, sequence: {i}})
+wait 60 s
+repeat 7:
+  again = produce_raw(t-0, {pid: 7000, sequence: {i}})
+close
+"""
+# A raw client speaks to broker 1 alone, which so forgets all, follows, and leads again.
+[[fault]]
+kind = "disk-lost"
+node = 1
+at = "1 s"
+start_after = "10 s"
+[[fault]]
+kind = "kill"
+node = 2
+at = "40 s"
+"#;
+    let story = format!("{THREE_BROKERS}{story}");
+    check(&story, &[("again.error_code", "[45, 45, 0, 0, 0, 0, 0]"), ("again.base_offset", "[-1, -1, 2, 3, 4, 5, 6]")]);
+    let restart = "[[fault]]\nkind = \"shutdown\"\nnode = 1\nat = \"20 s\"\nstart_after = \"3 s\"\n";
+    check(
+        &format!("{story}{restart}"),
+        &[("again.error_code", "[45, 45, 45, 45, 45, 45, 0]"), ("last(again.base_offset)", "6")],
+    );
+}
+
+#[test]
+fn a_follower_catches_up_with_more_than_a_request_may_hold() {
+    let story = r#"
+[cluster.config]
+"socket.request.max.bytes" = 5000
+[[client]]
+name = "producer"
+kind = "producer"
+program = """
+repeat 10:
+  await send(t, v{i} of 1000 bytes)
+reach sent
+close
+"""
+[[fault]]
+kind = "shutdown"
+node = 3
+at = "0 ms"
+start_after = "5 s"
+"#;
+    check(&format!("{THREE_BROKERS}{story}{}", tool("wait 30 s")), &[("held.log_end", "[10, 10, 10]")]);
+}
+
+#[test]
+fn a_topics_configuration_takes_effect_though_its_broker_hears_of_it_from_a_snapshot() {
+    let story = r#"
+[cluster.config]
+"metadata.log.max.record.bytes.between.snapshots" = 600
+"metadata.max.retention.bytes" = 1
+[[topic]]
+name = "u"
+assignment = [[3]]
+config = { "max.message.bytes" = 500 }
+[[client]]
+name = "tool"
+kind = "admin"
+program = """
+wait 15 s
+alter_config(u, max.message.bytes=5000)
+close
+"""
+[[client]]
+name = "producer"
+kind = "producer"
+program = """
+wait 100 s
+await send(u, v of 1000 bytes)
+close
+"""
+[[fault]]
+kind = "pause"
+node = 3
+at = "0 ms"
+lasts = "90 s"
+"#;
+    check(&format!("{THREE_BROKERS}{story}"), &[("count(ok)", "1")]);
+}
+
+/// That clears the eligible replicas, which is a new partition epoch that the leader must know.
+#[test]
+fn followers_come_back_in_sync_after_min_insync_replicas_was_lowered_without_them() {
+    let tool = tool(
+        "alter_config(t, min.insync.replicas=2)\nwait 20 s\nalter_config(t, min.insync.replicas=1)\nwait 40 s\nback = describe(t-0)",
+    );
+    let away = |node| format!("[[fault]]\nkind = 'shutdown'\nnode = {node}\nat = '{node} s'\nstart_after = '30 s'\n");
+    check(&format!("{THREE_BROKERS}{THREE_RECORDS}{tool}{}{}", away(2), away(3)), &[("back.isr", "[1, 2, 3]")]);
+}
+
+#[test]
+fn a_follower_may_lag_for_as_long_as_kafka_lets_one_say() {
+    let config = format!("[cluster.config]\n'replica.lag.time.max.ms' = {}\n", i64::MAX);
+    let pause = "[[fault]]\nkind = 'pause'\nnode = 3\nat = '0 s'\nlasts = '3 s'\n";
+    check(&format!("{config}{THREE_BROKERS}{THREE_RECORDS}{pause}"), &[("min(told_at(ok)) >= 3000", "true")]);
+}

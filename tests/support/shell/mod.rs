@@ -1,0 +1,287 @@
+//! A small shell for tests: drives one server on a virtual clock over a memory disk, answers its flushes at once, and
+//! keeps what it sends to each connection.
+
+pub mod bomb;
+pub mod fields;
+pub mod recorded;
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+
+use bytes::Bytes;
+use steplog::broker::{Server, ServerConfig};
+use steplog::controller::SUPPORTED_FEATURES;
+use steplog::disk::{MemoryDisk, Slice};
+use steplog::node::{
+    Address, At, CallId, CloseReason, Command, ConnId, Duration, Effect, EffectKind, EventId, ExitReason, Input,
+    Instant, ListenerId, Node, Note, Now, OpenedBy,
+};
+use steplog::wire::messages::broker_lifecycle::{
+    BrokerHeartbeatRequest, BrokerHeartbeatResponse, BrokerRegistrationRequest, BrokerRegistrationResponse, Feature,
+    Listener,
+};
+use steplog::wire::{Message, RequestHeader, Uuid, decode_response, encode_request};
+
+/// It is numbered behind the one for clients.
+pub const CONTROLLER_LISTENER: ListenerId = ListenerId(1);
+pub const WALL_MS: i64 = 1_795_988_550_000;
+
+pub struct Shell {
+    pub server: Server<MemoryDisk>,
+    pub now: Instant,
+    next_event: u64,
+    next_conn: u64,
+    received: BTreeMap<ConnId, Vec<u8>>,
+    sent: BTreeMap<ConnId, u64>,
+    /// Peers that read nothing: their send buffers are full.
+    pub stalled: BTreeSet<ConnId>,
+    pub closed: BTreeSet<ConnId>,
+    pub paused: BTreeSet<ConnId>,
+    pub listening: bool,
+    pub notes: Vec<Note>,
+    /// Every effect, in order.
+    pub effects: Vec<Effect>,
+    pub exit: Option<(i32, ExitReason)>,
+}
+
+/// What a client sees after it has sent something.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Seen {
+    /// A frame, without its size.
+    Reply(Bytes),
+    Closed,
+    /// Nothing within the time it waited; the connection is open.
+    Nothing,
+}
+
+pub fn config(more: &[(&str, &str)]) -> ServerConfig {
+    let address = Address { host: "127.0.0.1".to_string(), port: 25092 };
+    let mut properties = ServerConfig::standalone_properties(1, &address);
+    properties.extend(more.iter().map(|(key, value)| (key.to_string(), value.to_string())));
+    let mut config = ServerConfig::from_properties(&properties).expect("a valid configuration");
+    config.cluster_id = Some("AAAAAAAAAAAAAAAAAAAAAA".to_string());
+    config
+}
+
+/// A request as it goes over the wire, with its size in front.
+pub fn frame<M: Message>(version: i16, correlation_id: i32, body: &M) -> Bytes {
+    frame_from("test", version, correlation_id, body)
+}
+
+pub fn frame_from<M: Message>(client_id: &str, version: i16, correlation_id: i32, body: &M) -> Bytes {
+    let header = RequestHeader {
+        request_api_key: M::SCHEMA.kind.key(),
+        request_api_version: version,
+        correlation_id,
+        client_id: Some(client_id.to_string()),
+        ..Default::default()
+    };
+    let chunks = encode_request(&header, body).expect("a request");
+    chunks.iter().flat_map(|chunk| chunk.to_bytes().expect("in memory")).collect()
+}
+
+impl Shell {
+    /// A server that has come to serve.
+    pub fn start(config: ServerConfig) -> Shell {
+        let shell = Shell::start_on(config, MemoryDisk::new(), 1);
+        assert!(shell.listening, "not serving after the start: {:?}", shell.exit);
+        shell
+    }
+
+    pub fn start_on(config: ServerConfig, disk: MemoryDisk, seed: u64) -> Shell {
+        let mut shell = Shell {
+            server: Server::new(config, disk, seed),
+            now: Instant(0),
+            next_event: 0,
+            next_conn: 1,
+            received: BTreeMap::new(),
+            sent: BTreeMap::new(),
+            stalled: BTreeSet::new(),
+            closed: BTreeSet::new(),
+            paused: BTreeSet::new(),
+            listening: false,
+            notes: Vec::new(),
+            effects: Vec::new(),
+            exit: None,
+        };
+        shell.feed(Input::Started);
+        shell
+    }
+
+    /// The process dies; the next life is over the same disk.
+    pub fn kill(self) -> MemoryDisk {
+        let mut disk = self.server.into_disk();
+        disk.process_kill();
+        disk
+    }
+
+    /// Feeds one input and all that follows from it at this instant.
+    pub fn feed(&mut self, input: Input) {
+        let mut inputs = VecDeque::from([input]);
+        while let Some(input) = inputs.pop_front() {
+            if self.exit.is_some() {
+                return;
+            }
+            let event = EventId { branch: 0, ordinal: self.next_event };
+            self.next_event += 1;
+            let now = Now { mono: self.now, wall_ms: WALL_MS + self.now.0 as i64 / 1000 };
+            let mut effects = Vec::new();
+            self.server.handle(At { event, now }, input, &mut effects);
+            for effect in effects {
+                assert!(effect.because.earlier.iter().all(|cause| *cause < event), "a cause lies in the past");
+                self.carry_out(&effect.kind, &mut inputs);
+                self.effects.push(effect);
+            }
+        }
+    }
+
+    fn carry_out(&mut self, kind: &EffectKind, inputs: &mut VecDeque<Input>) {
+        match kind {
+            EffectKind::Listen { listener, address } => {
+                // Clients' listeners come first; the controller's opens before anything is served.
+                self.listening |= *listener == ListenerId(0);
+                inputs.push_back(Input::Listening { listener: *listener, address: address.clone() });
+            }
+            EffectKind::Send { conn, chunks } => {
+                let received = self.received.entry(*conn).or_default();
+                for chunk in chunks {
+                    received.extend_from_slice(&chunk.to_bytes().expect("readable"));
+                }
+                let sent = self.sent.entry(*conn).or_default();
+                *sent += chunks.iter().map(Slice::size_in_bytes).sum::<u64>();
+                if !self.stalled.contains(conn) {
+                    inputs.push_back(Input::Written { conn: *conn, up_to: *sent });
+                }
+            }
+            EffectKind::PauseReads(conn) => assert!(self.paused.insert(*conn), "paused twice"),
+            EffectKind::ResumeReads(conn) => assert!(self.paused.remove(conn), "resumed without a pause"),
+            EffectKind::Close(conn) => {
+                self.closed.insert(*conn);
+            }
+            EffectKind::Flush { file, token } => {
+                let result = steplog::disk::Disk::flush(self.server.disk_mut(), *file);
+                inputs.push_back(Input::Flushed { token: *token, result });
+            }
+            EffectKind::Slice(token) => inputs.push_back(Input::Slice(*token)),
+            EffectKind::Exit { code, why } => self.exit = Some((*code, why.clone())),
+            EffectKind::Note(note) => self.notes.push(note.clone()),
+            EffectKind::Connect { .. } | EffectKind::Reply(..) => panic!("a server does not do that: {kind:?}"),
+        }
+    }
+
+    pub fn connect(&mut self) -> ConnId {
+        self.connect_to(ListenerId(0))
+    }
+
+    pub fn connect_to(&mut self, listener: ListenerId) -> ConnId {
+        let conn = ConnId(self.next_conn);
+        self.next_conn += 1;
+        let peer = Address { host: "127.0.0.1".to_string(), port: 40000 };
+        self.feed(Input::Opened { conn, by: OpenedBy::Listener(listener), peer });
+        conn
+    }
+
+    pub fn send(&mut self, conn: ConnId, bytes: impl Into<Bytes>) {
+        self.feed(Input::Bytes { conn, bytes: bytes.into() });
+    }
+
+    pub fn close(&mut self, conn: ConnId) {
+        self.feed(Input::Closed { conn, why: CloseReason::Finished });
+    }
+
+    pub fn shut_down(&mut self) {
+        self.feed(Input::Command(CallId(1), Command::Shutdown));
+    }
+
+    /// The next whole frame that the server sent to the connection.
+    pub fn next_frame(&mut self, conn: ConnId) -> Option<Bytes> {
+        let received = self.received.get_mut(&conn)?;
+        let size = u32::from_be_bytes(received.get(..4)?.try_into().expect("4 bytes")) as usize;
+        if received.len() < 4 + size {
+            return None;
+        }
+        let frame = received.drain(..4 + size).skip(4).collect::<Vec<u8>>();
+        Some(frame.into())
+    }
+
+    /// Sends a request and waits for up to `wait` of virtual time.
+    pub fn exchange(&mut self, conn: ConnId, request: impl Into<Bytes>, wait: Duration) -> Seen {
+        let until = self.now + wait;
+        self.send(conn, request);
+        loop {
+            if let Some(frame) = self.next_frame(conn) {
+                return Seen::Reply(frame);
+            }
+            if self.closed.contains(&conn) {
+                return Seen::Closed;
+            }
+            if !self.step(until) {
+                return Seen::Nothing;
+            }
+        }
+    }
+
+    /// The answer to a request, which must come at once.
+    pub fn ask<A: Message>(&mut self, version: i16, body: &impl Message) -> A {
+        self.ask_at(ListenerId(0), version, body)
+    }
+
+    pub fn ask_at<A: Message>(&mut self, listener: ListenerId, version: i16, body: &impl Message) -> A {
+        let conn = self.connect_to(listener);
+        self.send(conn, frame(version, 1, body));
+        decode_response(&self.next_frame(conn).expect("an answer"), version).expect("readable").1
+    }
+
+    /// Tells the controller what another broker would that joins the cluster. Its session lasts nine seconds.
+    pub fn register_broker(&mut self, broker_id: i32, port: u16) {
+        let features = SUPPORTED_FEATURES.iter().map(|feature| Feature {
+            name: feature.name.to_string(),
+            min_supported_version: feature.min,
+            max_supported_version: feature.max,
+            ..Default::default()
+        });
+        let id = Uuid([broker_id as u8; 16]);
+        let registration = BrokerRegistrationRequest {
+            broker_id,
+            cluster_id: self.server.config().cluster_id.clone().expect("a given id"),
+            incarnation_id: id,
+            listeners: vec![Listener {
+                name: "PLAINTEXT".into(),
+                host: "127.0.0.1".into(),
+                port,
+                ..Default::default()
+            }],
+            features: features.collect(),
+            log_dirs: vec![id],
+            ..Default::default()
+        };
+        let BrokerRegistrationResponse { broker_epoch, .. } = self.ask_at(CONTROLLER_LISTENER, 4, &registration);
+        let heartbeat = BrokerHeartbeatRequest {
+            broker_id,
+            broker_epoch,
+            current_metadata_offset: broker_epoch,
+            ..Default::default()
+        };
+        let answer: BrokerHeartbeatResponse = self.ask_at(CONTROLLER_LISTENER, 1, &heartbeat);
+        assert!(!answer.is_fenced, "{answer:?}");
+    }
+
+    /// Goes to the next timer, at most to `until`; false if there is none before it.
+    pub fn step(&mut self, until: Instant) -> bool {
+        match self.server.next_timeout() {
+            Some(due) if due <= until && self.exit.is_none() => {
+                self.now = self.now.max(due);
+                self.feed(Input::Tick);
+                true
+            }
+            _ => {
+                self.now = self.now.max(until);
+                false
+            }
+        }
+    }
+
+    pub fn wait(&mut self, span: Duration) {
+        let until = self.now + span;
+        while self.step(until) {}
+    }
+}
