@@ -1,31 +1,27 @@
-//! Makes `experiments.rs`: the name and text of every `tests/experiments/*/experiment.toml`, so that the binary brings
-//! them along and adding an experiment is adding a folder.
+//! Embeds every `tests/experiments/*/experiment.toml` in native builds. See `src/native/experiment/catalog.rs`.
 
-// Cargo tells a build script where things are by variables of the environment.
+// Cargo passes its parameters to a build script in environment variables.
 #![allow(clippy::disallowed_methods)]
 
-use std::path::Path;
-use std::{env, fs, io};
+#[path = "src/native/experiment/sources.rs"]
+mod sources;
 
-fn main() -> io::Result<()> {
-    let root = env::var("CARGO_MANIFEST_DIR").map(|root| Path::new(&root).join("tests/experiments"));
-    let root = root.map_err(io::Error::other)?;
-    println!("cargo::rerun-if-changed={}", root.display());
-    let mut names = Vec::new();
-    for entry in fs::read_dir(&root)? {
-        let entry = entry?;
-        if entry.path().join("experiment.toml").is_file() {
-            names.push(entry.file_name().to_string_lossy().into_owned());
-        }
+use std::error::Error;
+use std::path::Path;
+use std::{env, fs};
+
+fn main() -> Result<(), Box<dyn Error>> {
+    println!("cargo::rerun-if-changed=crate/build.rs");
+    if env::var("CARGO_CFG_TARGET_ARCH")? == "wasm32" {
+        return Ok(());
     }
-    names.sort();
-    let mut made = String::from("pub(super) const EXPERIMENTS: &[(&str, &str)] = &[\n");
-    for name in names {
-        let file = root.join(&name).join("experiment.toml");
-        println!("cargo::rerun-if-changed={}", file.display());
-        made += &format!("    ({name:?}, include_str!({:?})),\n", file.display().to_string());
+    let directory = Path::new(&env::var("CARGO_MANIFEST_DIR")?).join("tests/experiments");
+    if env::var("PROFILE")? == "debug" {
+        println!("cargo::rustc-env=STEPLOG_EXPERIMENT_SOURCES={}", directory.display());
+    } else {
+        println!("cargo::rerun-if-changed={}", directory.display());
     }
-    made += "];\n";
-    let out = env::var("OUT_DIR").map_err(io::Error::other)?;
-    fs::write(Path::new(&out).join("experiments.rs"), made)
+    let sources = sources::read_directory(&directory)?;
+    fs::write(Path::new(&env::var("OUT_DIR")?).join("experiments.rs"), format!("&{sources:?}"))?;
+    Ok(())
 }

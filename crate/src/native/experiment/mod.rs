@@ -3,9 +3,11 @@
 //! In: `tests/experiments/<name>/experiment.toml`. Out: an [`Experiment`]. The project's own are part of the binary,
 //! so `steplog run NAME` works anywhere.
 
+mod catalog;
 mod fault;
 mod read;
 mod section;
+mod sources;
 
 use std::path::Path;
 
@@ -15,19 +17,14 @@ use crate::experiment::syntax::did_you_mean;
 pub use read::read;
 pub use section::FileError;
 
-/// `(name, text)` of every folder below `tests/experiments/`, in the order of their names; made by `crate/build.rs`.
-mod embedded {
-    include!(concat!(env!("OUT_DIR"), "/experiments.rs"));
-}
-
 /// The names of the experiments that are part of this binary.
 pub fn names() -> impl Iterator<Item = &'static str> {
-    embedded::EXPERIMENTS.iter().map(|(name, _)| *name)
+    catalog::EXPERIMENTS.iter().map(|(name, _)| name.as_str())
 }
 
 /// Every experiment that is part of this binary.
 pub fn all() -> Result<Vec<Experiment>, FileError> {
-    embedded::EXPERIMENTS.iter().map(|(name, text)| read(name, &file_of(name), text)).collect()
+    catalog::EXPERIMENTS.iter().map(|(name, text)| read(name, &file_of(name), text)).collect()
 }
 
 /// Why there is no experiment to run.
@@ -63,7 +60,7 @@ impl std::error::Error for FindError {}
 
 /// An experiment of this binary by its name, or any other by the path of its file or folder.
 pub fn find(name: &str) -> Result<Experiment, FindError> {
-    if let Some((name, text)) = embedded::EXPERIMENTS.iter().find(|(known, _)| *known == name) {
+    if let Some((name, text)) = catalog::EXPERIMENTS.iter().find(|(known, _)| known == name) {
         return read(name, &file_of(name), text).map_err(FindError::Wrong);
     }
     let path = Path::new(name);
