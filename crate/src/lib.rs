@@ -21,7 +21,7 @@ pub mod native;
 pub mod node;
 pub mod record;
 pub mod sim;
-pub mod small_crc32c;
+#[doc(hidden)]
 pub mod sorted;
 pub mod view;
 #[cfg(target_arch = "wasm32")]
@@ -29,16 +29,15 @@ pub mod web;
 pub mod wire;
 
 // What packs and unpacks: natively a crate that is linked, in the page a wasm of its own.
+pub use crc32c as checksum;
+/// Maps and sets with a deterministic iteration order.
+pub use std::collections as ordered;
 #[cfg(not(target_arch = "wasm32"))]
 pub use steplog_codecs as codecs;
 #[cfg(target_arch = "wasm32")]
 pub use web::codecs;
-// What the page has in few bytes, and a broker in a way that stays fast when there is much of it.
-#[cfg(not(target_arch = "wasm32"))]
-pub use crc32c as checksum;
-#[cfg(target_arch = "wasm32")]
-pub use small_crc32c as checksum;
-#[cfg(target_arch = "wasm32")]
-pub use sorted as ordered;
-#[cfg(not(target_arch = "wasm32"))]
-pub use std::collections as ordered;
+
+#[doc(hidden)]
+pub mod small_crc32c {
+    pub use crc32c::{crc32c, crc32c_append};
+}

@@ -1,9 +1,4 @@
-//! Ordered maps and sets for the page: sorted vectors with the interface of the standard library's B-trees, as far as
-//! this crate uses it.
-//!
-//! The standard's code is generated anew for every pair of key and value, about 5 KB each, and there are a hundred
-//! pairs: a third of the page's first load. A page's maps are small and mostly grow at their end, where a vector is as
-//! fast. A broker's may have a hundred thousand entries, so natively [`crate::ordered`] is the standard library's.
+//! Maps and sets backed by sorted vectors. Kept only because version 0.1.0 exported them; use [`crate::ordered`].
 
 use std::borrow::Borrow;
 use std::fmt;
