@@ -2,7 +2,7 @@
 // until Ctrl-C, which ends both. `npm start -- my/experiment.toml` opens that one.
 import { execFileSync, spawn } from "node:child_process";
 import { basename, dirname, join, resolve } from "node:path";
-import * as install from "../tests/install.mjs";
+import * as install from "../tests/support/install.mjs";
 
 install.rust();
 install.packages();

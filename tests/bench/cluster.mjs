@@ -12,7 +12,7 @@ import {
   startCluster,
   startKafkaCluster,
   temporaryDirectory,
-} from "../processes.mjs";
+} from "../support/processes.mjs";
 
 const IDLE_MS = 20_000;
 /** As for one broker: words and numbers. */

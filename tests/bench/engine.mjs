@@ -1,7 +1,7 @@
 // How fast the simulator is, as machine code: all experiments, one after the other, on one core.
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
-import { root } from "../install.mjs";
+import { root } from "../support/install.mjs";
 
 export function engineRows() {
   const { events, seconds } = JSON.parse(

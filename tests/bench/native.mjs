@@ -11,7 +11,7 @@ import {
   startSteplog,
   temporaryDirectory,
   waitedForCoreMs,
-} from "../processes.mjs";
+} from "../support/processes.mjs";
 
 const KAFKA_PORT = 21092;
 const median = (values) => values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)];

@@ -1,9 +1,9 @@
 // What the page costs: bytes on the wire, and how fast the engine runs and seeks in wasm, measured under Node.
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { engineFor, experiments } from "../experiments.mjs";
-import { root } from "../install.mjs";
-import { ENGINE_KB_GOAL, gzippedKb, wasmKb } from "../page-size.mjs";
+import { engineFor, experiments } from "../support/experiments.mjs";
+import { root } from "../support/install.mjs";
+import { ENGINE_KB_GOAL, gzippedKb, wasmKb } from "../support/page-size.mjs";
 
 /** CPU time, since what else runs on the machine is no cost of ours. */
 function milliseconds(work) {

@@ -5,7 +5,7 @@
 //   --loads NAME,NAME…   of the native part: 1KB, 12partitions, 100B, 100KB, gzip, snappy, lz4, zstd (all)
 import { spawnSync } from "node:child_process";
 import { parseArgs } from "node:util";
-import * as install from "../install.mjs";
+import * as install from "../support/install.mjs";
 
 const { values } = parseArgs({
   options: {

@@ -5,8 +5,8 @@ import { spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { root } from "../install.mjs";
-import { startCluster, startKafkaCluster, temporaryDirectory } from "../processes.mjs";
+import { root } from "../support/install.mjs";
+import { startCluster, startKafkaCluster, temporaryDirectory } from "../support/processes.mjs";
 import { runTool } from "./tools.mjs";
 
 const FACTS = join(root, "tests/oracle/facts/cluster-tools.json");

@@ -4,8 +4,8 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
-import * as install from "../install.mjs";
-import { oracle, oracleHome } from "../processes.mjs";
+import * as install from "../support/install.mjs";
+import { oracle, oracleHome } from "../support/processes.mjs";
 
 const home = process.env.CLIENTS_HOME ?? join(homedir(), ".cache/steplog-clients");
 const here = import.meta.dirname;

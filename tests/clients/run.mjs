@@ -4,8 +4,8 @@
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import * as install from "../install.mjs";
-import { startCluster, startSteplog, steplog, temporaryDirectory } from "../processes.mjs";
+import * as install from "../support/install.mjs";
+import { startCluster, startSteplog, steplog, temporaryDirectory } from "../support/processes.mjs";
 import { clusterToolRows } from "./cluster-tools.mjs";
 import { failOver } from "./failover.mjs";
 import { VERSIONS, confluentKafka, franzGo, javaClient, kafkajs } from "./installed.mjs";

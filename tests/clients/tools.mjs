@@ -2,8 +2,8 @@
 import { spawnSync } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { root } from "../install.mjs";
-import { oracleHome } from "../processes.mjs";
+import { root } from "../support/install.mjs";
+import { oracleHome } from "../support/processes.mjs";
 
 const SECONDS = 60;
 

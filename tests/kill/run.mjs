@@ -10,8 +10,8 @@ import { createHash } from "node:crypto";
 import { openSync, readFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import * as install from "../install.mjs";
-import { startCluster, steplog, temporaryDirectory } from "../processes.mjs";
+import * as install from "../support/install.mjs";
+import { startCluster, steplog, temporaryDirectory } from "../support/processes.mjs";
 
 const TOPIC = "kill";
 const PARTITIONS = 3;

@@ -2,8 +2,8 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import * as install from "../install.mjs";
-import { java, oracle, oracleHome } from "../processes.mjs";
+import * as install from "../support/install.mjs";
+import { java, oracle, oracleHome } from "../support/processes.mjs";
 
 const RUNS = 3;
 const PORT = 21292;

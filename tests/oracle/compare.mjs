@@ -5,9 +5,9 @@ import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import { broken, experiments, listed, run } from "../experiments.mjs";
-import * as install from "../install.mjs";
-import { oracle, oracleHome } from "../processes.mjs";
+import { broken, experiments, listed, run } from "../support/experiments.mjs";
+import * as install from "../support/install.mjs";
+import { oracle, oracleHome } from "../support/processes.mjs";
 import { cluster, unflushed } from "./kafka-client.mjs";
 import { record, recordable } from "./record.mjs";
 

@@ -4,9 +4,9 @@ import { spawn, spawnSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
-import { root } from "../install.mjs";
+import { root } from "../support/install.mjs";
 import { frameProxies } from "./frame-proxy.mjs";
-import { javaCommand, oracle, oracleHome, temporaryDirectory } from "../processes.mjs";
+import { javaCommand, oracle, oracleHome, temporaryDirectory } from "../support/processes.mjs";
 
 const PROGRAM = "tests/oracle/programs/experiment";
 /** The node that `kafka up --controller` starts beside the brokers. */

@@ -5,9 +5,9 @@
 import { spawn } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { experiments, listed } from "../experiments.mjs";
-import { root } from "../install.mjs";
-import { javaCommand, oracle, oracleHome } from "../processes.mjs";
+import { experiments, listed } from "../support/experiments.mjs";
+import { root } from "../support/install.mjs";
+import { javaCommand, oracle, oracleHome } from "../support/processes.mjs";
 import { hook, runWithKafkaClient } from "./kafka-client.mjs";
 
 const FACTS = join(root, "tests/oracle/facts");

@@ -2,7 +2,7 @@
 // gives one trace in all of them.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { broken, experiments, run, runInWasm, SEEDS } from "../experiments.mjs";
+import { broken, experiments, run, runInWasm, SEEDS } from "../support/experiments.mjs";
 
 test("there are experiments", () => assert.ok(experiments.includes("acks-0")));
 

@@ -3,8 +3,8 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import * as install from "./install.mjs";
-import { steplog } from "./processes.mjs";
+import * as install from "../support/install.mjs";
+import { steplog } from "../support/processes.mjs";
 
 const args = process.argv.slice(2);
 install.rust();

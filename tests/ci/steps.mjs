@@ -1,6 +1,6 @@
 // Runs the checks of the project one after the other, shows what they print, and sums up what they counted.
 import { spawn } from "node:child_process";
-import { root } from "./install.mjs";
+import { root } from "../support/install.mjs";
 
 /** What the runners that we use print at their end, as [passed, failed] of one match. */
 const COUNTS = [

@@ -1,7 +1,7 @@
 // The page's first load may not grow unnoticed.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { ENGINE_KB_GOAL, ENGINE_KB_MAX, wasmKb } from "../page-size.mjs";
+import { ENGINE_KB_GOAL, ENGINE_KB_MAX, wasmKb } from "../support/page-size.mjs";
 
 test("the engine's wasm is within its budget", (t) => {
   const [engine, codecs] = ["steplog", "codecs"].map((name) => Math.ceil(wasmKb(name)));

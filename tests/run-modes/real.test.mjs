@@ -2,7 +2,7 @@
 // frames that a proxy cuts, and a leader that dies with what it alone had.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { broken, run } from "../experiments.mjs";
+import { broken, run } from "../support/experiments.mjs";
 
 for (const name of ["hello", "acks-0", "reorder", "acks-1-loss"])
   test(`${name} --real: the structural facts hold`, async () => {

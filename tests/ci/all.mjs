@@ -1,8 +1,8 @@
-// `npm test`: everything that CI checks. `node tests/all.mjs NAME…` runs only the named parts.
+// `npm test`: everything that CI checks. `node tests/ci/all.mjs NAME…` runs only the named parts.
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { experiments, run, SEEDS } from "./experiments.mjs";
-import * as install from "./install.mjs";
+import { experiments, run, SEEDS } from "../support/experiments.mjs";
+import * as install from "../support/install.mjs";
 import { runAll } from "./steps.mjs";
 
 const binary = "target/release/steplog";
@@ -13,9 +13,9 @@ const page = { name: "page and book", command: ["node", "www/build.mjs"] };
 
 /** Named one by one: Node 20 takes no pattern here, and its successors no directory. */
 const placeTests = () =>
-  readdirSync(join(install.root, "tests/places"))
+  readdirSync(join(install.root, "tests/run-modes"))
     .filter((file) => file.endsWith(".test.mjs"))
-    .map((file) => `tests/places/${file}`);
+    .map((file) => `tests/run-modes/${file}`);
 
 /** What the page's wasm has to come to in Chromium. */
 async function nativeResults() {

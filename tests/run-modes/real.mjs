@@ -1,7 +1,7 @@
 // `npm run test:real`: every experiment that has this place, with real processes. It takes as long as the experiments last.
 import { spawnSync } from "node:child_process";
-import { broken, experiments, listed, run } from "./experiments.mjs";
-import * as install from "./install.mjs";
+import { broken, experiments, listed, run } from "../support/experiments.mjs";
+import * as install from "../support/install.mjs";
 
 install.rust();
 const build = spawnSync("cargo", ["build", "--release", "--bin", "steplog"], { cwd: install.root, stdio: "inherit" });
