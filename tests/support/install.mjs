@@ -1,7 +1,7 @@
 // What a fresh machine lacks, and how it gets it. Every function checks first and installs only what is missing.
 // Used by `npm start`, `npm test` and the longer commands; nothing here is needed twice.
-import { execFileSync, spawnSync } from "node:child_process";
-import { existsSync } from "node:fs";
+import { spawnSync } from "node:child_process";
+import { existsSync, readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { join, dirname } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -41,13 +41,13 @@ export function rust() {
     install("the wasm32 target", "rustup", "target", "add", "wasm32-unknown-unknown");
 }
 
-/** The npm packages of package-lock.json. */
+/** The npm packages of package-lock.json. Compares versions, because every checkout changes file times. */
 export function packages() {
-  const wanted = join(root, "package-lock.json");
-  const have = join(root, "node_modules", ".package-lock.json");
-  if (existsSync(have) && spawnSync("test", [have, "-nt", wanted]).status === 0) return;
-  install("npm packages", "npm", "ci", "--no-audit", "--no-fund");
-  execFileSync("touch", [have]);
+  const read = (...path) => existsSync(join(root, ...path)) && JSON.parse(readFileSync(join(root, ...path), "utf8"));
+  const missing = ([path, { version, optional }]) =>
+    path && !optional && read(path, "package.json").version !== version;
+  if (Object.entries(read("package-lock.json").packages).some(missing))
+    install("npm packages", "npm", "ci", "--no-audit", "--no-fund");
 }
 
 /** The system's Chromium and its driver, for Playwright and wasm-pack. */
