@@ -3,23 +3,28 @@
 //! Brokers, their controller and Kafka clients as state machines without I/O ([`node`]), driven by one of two
 //! shells: the simulator ([`sim`]), which the web page runs, or [`native`], which serves real sockets and files.
 //!
-//! Dependencies flow one way: `disk` ← `wire`, `record` ← `log` ← `node` ← `broker`, `controller`, `client` ← `sim` ←
-//! `experiment` ← `view` ← `web`, `native`, `main`.
+//! A module imports only from those before it: `disk`, `record`, `wire`, `node`, `config`, `log`, `metadata`, `raft`,
+//! `controller`, `coordinator`, `network`, `broker`, `server`, `client`, `sim`, `experiment`, `view`, `web`, `native`.
 
 #![forbid(unsafe_code)]
 #![warn(clippy::iter_over_hash_type)]
 
 pub mod broker;
 pub mod client;
+pub mod config;
 pub mod controller;
 mod coordinator;
 pub mod disk;
 pub mod experiment;
 pub mod log;
+pub mod metadata;
 #[cfg(not(target_arch = "wasm32"))]
 pub mod native;
+mod network;
 pub mod node;
+pub mod raft;
 pub mod record;
+pub mod server;
 pub mod sim;
 #[doc(hidden)]
 pub mod sorted;

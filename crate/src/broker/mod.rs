@@ -1,50 +1,158 @@
-//! A Kafka server: broker and controller as one state machine.
+//! The broker role (`BrokerServer`): request handlers (`api`), partitions (`replica`), log directories (`log_manager`)
+//! and registration with the controller (`lifecycle`). [`crate::server::Server`] runs it.
 //!
-//! Owns everything that a `kafka.server.KafkaRaftServer` owns: the connections of its listeners, the logs below its
-//! log directory, the metadata image, and (with the controller role) the metadata log itself. In go
-//! [`crate::node::Input`]s, out come [`crate::node::Effect`]s; one file per chapter below.
-//!
-//! Where it deliberately answers otherwise than Kafka, and what it cannot answer yet, stands with the reason in
-//! `tests/fixtures/broker/differences.json`; the tests fail on a difference that is not listed and on a listed one that
-//! is none.
+//! Responses that differ from Kafka's are listed with their reasons in `tests/fixtures/broker/differences.json`.
 
-#[cfg(feature = "administration")]
-mod administration;
-mod alter_configs;
-mod api_versions;
-pub mod config;
-mod connections;
-mod context;
-mod controller_channel;
-mod controller_listener;
-mod controller_registration;
-mod delete_records;
-mod deletion;
-mod describe_cluster;
-mod describe_topic_partitions;
-mod fetch;
-mod fetch_sessions;
-mod find_coordinator;
-mod init_producer_id;
-mod lifecycle;
-mod list_offsets;
-mod log_dirs;
-mod metadata;
-mod offset_for_leader_epoch;
-mod partition;
-mod partitions;
-mod peers;
-mod produce;
-mod purgatory;
-mod replication;
-mod running;
-mod server;
-mod serving;
-mod startup;
-mod state;
+pub(crate) mod api;
+mod controller_client;
+pub(crate) mod lifecycle;
+pub(crate) mod log_manager;
+mod metadata_cache;
+pub(crate) mod publisher;
+pub(crate) mod replica;
 
-pub use config::{ConfigError, Listener, ProcessRoles, ServerConfig};
-pub use server::Server;
-pub use state::{BatchState, PartitionEnds, PartitionState, SegmentState, ServerState, TopicState};
+use std::sync::Arc;
 
-use serving::Broker;
+use crate::config::broker_key;
+use crate::network::Context;
+use crate::network::connections::Connections;
+use crate::network::controller_channel::{ControllerChannel, ControllerResponse};
+use crate::network::peers::Peers;
+use crate::node::{Instant, Rng};
+
+use self::api::alter_configs::{DEFAULT_LOG_LEVEL, configs_altered};
+use self::api::fetch_sessions::FetchSessions;
+use self::api::init_producer_id::ProducerIds;
+use self::controller_client::{ControllerCall, ControllerClient};
+use self::lifecycle::Lifecycle;
+use self::log_manager::{Identity, LogDirs, LogManager, random_uuid};
+use self::metadata_cache::MetadataCache;
+use self::publisher::Unpublished;
+use self::replica::{ReplicaManager, ReplicaRequest};
+
+// Released paths.
+#[doc(hidden)]
+pub use crate::config::{self, ConfigError, Listener, ProcessRoles, ServerConfig};
+#[doc(hidden)]
+pub use crate::server::{BatchState, PartitionEnds, PartitionState, SegmentState, Server, ServerState, TopicState};
+
+/// Owns the broker's components and passes events between them. Request handlers borrow only the components they need.
+#[derive(Clone)]
+pub(crate) struct Broker {
+    pub metadata: MetadataCache,
+    pub replicas: ReplicaManager,
+    pub lifecycle: Lifecycle,
+    pub connections: Connections,
+    /// The level of the only logger. A change lasts until the next restart.
+    pub log_level: String,
+    controller: ControllerClient,
+    unpublished: Unpublished,
+    fetch_sessions: FetchSessions,
+    producer_ids: ProducerIds,
+    #[cfg(feature = "administration")]
+    telemetry_rng: Rng,
+}
+
+impl Broker {
+    pub fn new(
+        config: Arc<ServerConfig>,
+        mut rng: Rng,
+        identity: Identity,
+        log_dirs: LogDirs,
+        connections: Connections,
+        now: Instant,
+    ) -> Broker {
+        let session_slots = config.get(broker_key!("max.incremental.fetch.session.cache.slots" as i32));
+        Broker {
+            metadata: MetadataCache::new(Arc::clone(&config), identity.cluster_id),
+            lifecycle: Lifecycle::new(random_uuid(&mut rng), identity.previous_broker_epoch),
+            connections,
+            log_level: DEFAULT_LOG_LEVEL.to_string(),
+            controller: ControllerClient::new(config.node_id),
+            unpublished: Unpublished::default(),
+            fetch_sessions: FetchSessions::new(usize::try_from(session_slots).unwrap_or(0), rng.fork("fetch sessions")),
+            producer_ids: ProducerIds::default(),
+            #[cfg(feature = "administration")]
+            telemetry_rng: rng.fork("telemetry"),
+            replicas: ReplicaManager::new(Arc::clone(&config), LogManager::new(config, log_dirs, rng), now),
+        }
+    }
+
+    pub fn next_timeout(&self) -> Option<Instant> {
+        let timers = [
+            self.lifecycle.next_timeout(),
+            self.controller.channel.next_timeout(),
+            self.replicas.next_timeout(),
+            self.connections.next_timeout(),
+        ];
+        timers.into_iter().flatten().min()
+    }
+
+    pub fn tick(&mut self, cx: &mut Context<'_>) {
+        self.controller.channel.tick(cx.now());
+        self.tick_lifecycle(cx);
+        self.replicas.tick(cx, &self.metadata.image);
+        self.expire_delayed(cx);
+        self.connections.close_idle(cx);
+    }
+
+    /// Does the work that requests and timers left behind. Returns false if there was none.
+    pub fn advance(&mut self, cx: &mut Context<'_>, peers: &mut Peers) -> bool {
+        self.complete_delayed(cx) || self.replicas.run_fetchers(cx, &self.metadata, peers)
+    }
+
+    /// Called before each request, so that no handler sees stale leadership.
+    pub fn handle_replica_events(&mut self) {
+        while self.replicas.next_event().is_some() {}
+    }
+
+    /// The channel to the active controller, with all pending requests queued in it.
+    pub fn controller_channel(&mut self) -> &mut ControllerChannel {
+        self.queue_replica_requests();
+        &mut self.controller.channel
+    }
+
+    fn queue_replica_requests(&mut self) {
+        while let Some((request, cause)) = self.replicas.next_controller_request() {
+            match request {
+                ReplicaRequest::AlterPartition(body) => {
+                    self.controller.call(&body, ControllerCall::AlterPartition, cause)
+                }
+                ReplicaRequest::AssignReplicasToDirs(body) => {
+                    self.controller.call(&body, ControllerCall::AssignReplicasToDirs, cause)
+                }
+            }
+        }
+    }
+
+    pub fn handle_controller_response(&mut self, cx: &mut Context<'_>, response: ControllerResponse) {
+        let Some(call) = self.controller.take_call(&response) else { return };
+        let mut cx = cx.because([response.cause]);
+        match call {
+            ControllerCall::Registration => {
+                if let Some(body) = response.read() {
+                    self.handle_registration_response(&mut cx, &body);
+                }
+            }
+            ControllerCall::Heartbeat => {
+                if let Some(body) = response.read() {
+                    self.handle_heartbeat_response(&mut cx, &body);
+                }
+            }
+            ControllerCall::Forwarded(request) => self.connections.respond_frame(&mut cx, request, response.frame),
+            ControllerCall::AlterConfigs(call) => configs_altered(&mut self.connections, &mut cx, call, &response),
+            ControllerCall::AutoCreate { topic } => self.controller.auto_create_finished(&topic),
+            ControllerCall::ProducerIds => {
+                if let Some(body) = response.read() {
+                    self.producer_ids.allocated(&body);
+                }
+            }
+            ControllerCall::AlterPartition => {
+                self.replicas.handle_alter_partition_response(&mut cx, &self.metadata.image, response.read())
+            }
+            ControllerCall::AssignReplicasToDirs => {
+                self.replicas.handle_assignments_response(&mut cx, &self.metadata.image, response.read().as_ref())
+            }
+        }
+    }
+}

@@ -6,9 +6,13 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 
-use crate::broker::config::ServerConfig;
+use crate::config::{ServerConfig, broker_key};
 use crate::disk::Disk;
+use crate::metadata::{
+    BROKER_RESOURCE, ELIGIBLE_LEADER_REPLICAS_VERSION, FINALIZED_AT_FORMAT, MetadataImage, MetadataRecord,
+};
 use crate::node::{EventId, Instant, Outbox, Rng};
+use crate::raft::{Quorum, QuorumError};
 use crate::wire::messages::broker_lifecycle::{
     AllocateProducerIdsRequest, AllocateProducerIdsResponse, BrokerHeartbeatRequest, BrokerHeartbeatResponse,
     BrokerRegistrationRequest, BrokerRegistrationResponse,
@@ -18,13 +22,9 @@ use crate::wire::messages::metadata_records::{
 };
 use crate::wire::{ErrorCode, RequestFrame};
 
-use super::MetadataRecord;
 use super::brokers::{BrokerSessions, Moment};
 use super::configs::ConfigControl;
-use super::features::{ELIGIBLE_LEADER_REPLICAS_VERSION, FINALIZED_AT_FORMAT};
-use super::image::{BROKER_RESOURCE, MetadataImage};
 use super::periodic::PeriodicTasks;
-use super::quorum::{Quorum, QuorumError};
 use super::replication::ReplicationControl;
 use super::topics::TopicControl;
 
@@ -76,7 +76,9 @@ impl Controller {
             tasks: None,
             next_offset: 0,
             waiting: VecDeque::new(),
-            sessions: BrokerSessions::new(config.millis("broker.session.timeout.ms")),
+            sessions: BrokerSessions::new(
+                config.get(broker_key!("broker.session.timeout.ms" as crate::node::Duration)),
+            ),
             config,
         }
     }
@@ -136,11 +138,17 @@ impl Controller {
     }
 
     /// A snapshot stands for all that was replayed so far.
-    pub fn take_snapshot(&mut self, end_offset: i64, records: &[Arc<MetadataRecord>]) {
+    pub fn load_snapshot(&mut self, end_offset: i64, records: &[Arc<MetadataRecord>]) {
         self.image = MetadataImage::of_snapshot(end_offset, records);
         if let Some(committed) = &mut self.committed {
             *committed = self.image.clone();
         }
+    }
+
+    /// The released name of [`Controller::load_snapshot`].
+    #[doc(hidden)]
+    pub fn take_snapshot(&mut self, end_offset: i64, records: &[Arc<MetadataRecord>]) {
+        self.load_snapshot(end_offset, records);
     }
 
     /// The answers that waited for a commit up to there.
@@ -284,7 +292,7 @@ fn bootstrap_records(config: &ServerConfig) -> Vec<MetadataRecord> {
         FeatureLevelRecord { name: (*feature).to_string(), feature_level: *level, ..Default::default() }.into()
     }));
     if features.iter().any(|(feature, _)| *feature == ELIGIBLE_LEADER_REPLICAS_VERSION) {
-        let min_isr = config.value("min.insync.replicas").unwrap_or("1").to_string();
+        let min_isr = config.get(broker_key!("min.insync.replicas" as i32)).to_string();
         records.push(
             ConfigRecord {
                 resource_type: BROKER_RESOURCE,

@@ -1,6 +1,7 @@
 //! AlterConfigs and IncrementalAlterConfigs: what they change (`ConfigurationControlManager`).
 
-use crate::broker::config::{BROKER_KEYS, TOPIC_KEYS, Table, Type};
+use crate::config::{BROKER_KEYS, TOPIC_KEYS, Table, Type};
+use crate::metadata::{BROKER_RESOURCE, MetadataRecord, TOPIC_RESOURCE};
 use crate::ordered::BTreeMap;
 use crate::wire::ErrorCode;
 use crate::wire::messages::configs::{
@@ -8,9 +9,7 @@ use crate::wire::messages::configs::{
 };
 use crate::wire::messages::metadata_records::ClearElrRecord;
 
-use super::MetadataRecord;
 use super::configs::{Changes, ConfigControl, MIN_INSYNC_REPLICAS, Refusal, Resource};
-use super::image::{BROKER_RESOURCE, TOPIC_RESOURCE};
 
 /// `AlterConfigOp.OpType`.
 pub const SET: i8 = 0;

@@ -1,5 +1,6 @@
 //! AlterPartition: leaders ask for another ISR (`ReplicationControlManager.alterPartition`, KIP-497).
 
+use crate::metadata::{LEADER_UNCHANGED, MetadataRecord, PartitionRegistration, RecoveryState, TopicImage};
 use crate::node::Rule;
 use crate::ordered::BTreeSet;
 use crate::wire::messages::alter_partition::{
@@ -7,10 +8,7 @@ use crate::wire::messages::alter_partition::{
 };
 use crate::wire::{ErrorCode, Uuid};
 
-use super::MetadataRecord;
 use super::elections::PartitionChange;
-use super::image::TopicImage;
-use super::registration::{LEADER_UNCHANGED, PartitionRegistration, RecoveryState};
 use super::replication::ReplicationControl;
 
 impl ReplicationControl<'_> {

@@ -3,6 +3,7 @@
 //! In: what brokers say, and the time. Out: answers and records. What no record holds (who was heard of when, and what
 //! it has seen of the log) is kept in [`BrokerSessions`], by the active controller alone.
 
+use crate::metadata::{BrokerRegistration, METADATA_VERSION, MetadataImage, MetadataRecord, directory};
 use crate::node::{Duration, Instant};
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::wire::messages::broker_lifecycle::{
@@ -11,10 +12,6 @@ use crate::wire::messages::broker_lifecycle::{
 use crate::wire::messages::metadata_records::RegisterBrokerRecord;
 use crate::wire::{ErrorCode, Uuid};
 
-use super::MetadataRecord;
-use super::features::METADATA_VERSION;
-use super::image::MetadataImage;
-use super::registration::{BrokerRegistration, directory};
 use super::replication::ReplicationControl;
 
 /// One life of a broker: its id and its epoch.

@@ -1,12 +1,13 @@
 //! What a configuration may be (`ConfigurationControlManager`, `ControllerConfigurationValidator`).
 
-use crate::broker::config::{ServerConfig, check_client_metrics, check_group_configs, check_topic_configs};
+use crate::config::{ServerConfig, check_client_metrics, check_group_configs, check_topic_configs};
+use crate::metadata::{
+    BROKER_RESOURCE, CLIENT_METRICS_RESOURCE, GROUP_RESOURCE, MetadataImage, MetadataRecord, TOPIC_RESOURCE,
+};
 use crate::ordered::BTreeMap;
 use crate::wire::ErrorCode;
 use crate::wire::messages::metadata_records::ConfigRecord;
 
-use super::MetadataRecord;
-use super::image::{BROKER_RESOURCE, CLIENT_METRICS_RESOURCE, GROUP_RESOURCE, MetadataImage, TOPIC_RESOURCE};
 use super::topics::check_topic_name;
 
 pub(super) const MIN_INSYNC_REPLICAS: &str = "min.insync.replicas";

@@ -8,16 +8,16 @@ use std::sync::Arc;
 use bytes::Bytes;
 use serde_json::Value;
 
-use super::MetadataRecord;
-use super::active::Controller;
-use super::image::MetadataImage;
-use super::placement::{ReplicaPlacer, usable_brokers};
-use super::replication::ReplicationControl;
-use crate::broker::config::ServerConfig;
+use crate::config::ServerConfig;
+use crate::metadata::{MetadataImage, MetadataRecord};
 use crate::node::{Address, Instant, Now, Rng};
 use crate::ordered::BTreeSet;
 use crate::wire::schema::Kind;
 use crate::wire::{ApiKey, RequestFrame, Uuid, json, tree};
+
+use super::active::Controller;
+use super::placement::{ReplicaPlacer, usable_brokers};
+use super::replication::ReplicationControl;
 
 const CLUSTER: &str = "AAAAAAAAAAAAAAAAAAAAAA";
 

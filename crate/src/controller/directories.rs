@@ -1,10 +1,7 @@
 //! In which of its log directories a broker holds a partition (KIP-858), and which of them are offline or take nothing new
 //! (KIP-1066). Only brokers with several have anything to tell.
 
-use super::MetadataRecord;
-use super::elections::{BrokerEvent, Election, PartitionChange};
-use super::registration::{BrokerRegistration, PartitionRegistration};
-use super::replication::{ReplicationControl, registration_change};
+use crate::metadata::{BrokerRegistration, MetadataRecord, PartitionRegistration};
 use crate::ordered::BTreeSet;
 use crate::wire::messages::assign_replicas_to_dirs::{
     AssignReplicasToDirsRequest, AssignReplicasToDirsResponse, AssignedDirectory, AssignedPartition, AssignedTopic,
@@ -12,6 +9,9 @@ use crate::wire::messages::assign_replicas_to_dirs::{
 use crate::wire::messages::broker_lifecycle::BrokerHeartbeatRequest;
 use crate::wire::messages::metadata_records::BrokerRegistrationChangeRecord;
 use crate::wire::{ErrorCode, Uuid};
+
+use super::elections::{BrokerEvent, Election, PartitionChange};
+use super::replication::{ReplicationControl, registration_change};
 
 impl ReplicationControl<'_> {
     /// `handleAssignReplicasToDirs`.

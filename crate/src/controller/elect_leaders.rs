@@ -1,14 +1,13 @@
 //! ElectLeaders (`ReplicationControlManager.electLeaders`, KIP-460).
 
-use super::MetadataRecord;
-use super::elections::Election;
-use super::registration::NO_LEADER;
-use super::replication::ReplicationControl;
+use crate::metadata::{MetadataRecord, NO_LEADER};
 use crate::wire::ErrorCode;
 use crate::wire::messages::elect_leaders::{
     ElectLeadersRequest, ElectLeadersResponse, PartitionResult, ReplicaElectionResult,
 };
 
+use super::elections::Election;
+use super::replication::ReplicationControl;
 use super::requests::{ApiError, refused};
 
 impl ReplicationControl<'_> {

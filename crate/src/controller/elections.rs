@@ -1,12 +1,13 @@
 //! What becomes of a partition: who leads, who is in sync, who is eligible besides, who holds it
 //! (`org.apache.kafka.controller.PartitionChangeBuilder`), with eligible leader replicas (KIP-966).
 
+use crate::metadata::{
+    BrokerRegistration, LEADER_UNCHANGED, MetadataImage, NO_LEADER, PartitionRegistration, RecoveryState,
+};
 use crate::wire::Uuid;
 use crate::wire::messages::metadata_records::PartitionChangeRecord;
 
-use super::image::MetadataImage;
 use super::reassignment::{Reassignment, contains_all};
-use super::registration::{BrokerRegistration, LEADER_UNCHANGED, NO_LEADER, PartitionRegistration, RecoveryState};
 
 /// What an election is for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

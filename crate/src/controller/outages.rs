@@ -2,12 +2,10 @@
 
 use serde_json::{Value, json};
 
-use super::elections::Election;
-use super::image::{MetadataImage, TOPIC_RESOURCE};
-use super::registration::{NO_LEADER, PartitionRegistration};
-use super::replication::ReplicationControl;
-use super::{BROKER_RESOURCE, MetadataRecord};
-use crate::broker::config::ServerConfig;
+use crate::config::ServerConfig;
+use crate::metadata::{
+    BROKER_RESOURCE, MetadataImage, MetadataRecord, NO_LEADER, PartitionRegistration, TOPIC_RESOURCE,
+};
 use crate::node::{Address, Rule, Rules};
 use crate::wire::json::to_json;
 use crate::wire::messages::alter_partition::{
@@ -17,6 +15,9 @@ use crate::wire::messages::metadata_records::{
     ConfigRecord, FeatureLevelRecord, PartitionRecord, RegisterBrokerRecord, TopicRecord,
 };
 use crate::wire::{ErrorCode, Uuid};
+
+use super::elections::Election;
+use super::replication::ReplicationControl;
 
 const TOPIC: Uuid = Uuid([7; 16]);
 

@@ -1,10 +1,10 @@
 //! What the active controller does again and again (`org.apache.kafka.controller.PeriodicTaskControlManager`).
 
-use crate::broker::config::ServerConfig;
+use crate::config::{ServerConfig, broker_key};
+use crate::metadata::MetadataRecord;
 use crate::node::{Duration, Instant};
 use crate::wire::messages::metadata_records::NoOpRecord;
 
-use super::MetadataRecord;
 use super::brokers::BrokerSessions;
 use super::replication::ReplicationControl;
 
@@ -36,15 +36,15 @@ pub struct PeriodicTasks(Vec<Turn>);
 
 impl PeriodicTasks {
     pub fn new(config: &ServerConfig, now: Instant) -> PeriodicTasks {
-        let number = |key: &str| config.value(key).and_then(|value| value.parse().ok()).unwrap_or(0u64);
-        let rebalances = config.value("auto.leader.rebalance.enable") == Some("true");
-        let rebalance_ms = number("leader.imbalance.check.interval.seconds").saturating_mul(1000);
-        let session = Duration::from_ms(number("broker.session.timeout.ms"));
+        let number = |key| u64::try_from(config.get::<i64>(key)).unwrap_or(0);
+        let rebalances = config.get(broker_key!("auto.leader.rebalance.enable" as bool));
+        let rebalance_ms = number(broker_key!("leader.imbalance.check.interval.seconds" as i64)).saturating_mul(1000);
+        let session = Duration::from_ms(number(broker_key!("broker.session.timeout.ms" as i64)));
         let tasks = [
-            (Task::WriteNoOp, Duration::from_ms(number("metadata.max.idle.interval.ms"))),
+            (Task::WriteNoOp, Duration::from_ms(number(broker_key!("metadata.max.idle.interval.ms" as i64)))),
             (Task::FenceStaleBroker, Duration(session.0 / LOOKS_PER_SESSION)),
             (Task::ElectPreferred, Duration::from_ms(if rebalances { rebalance_ms } else { 0 })),
-            (Task::ElectUnclean, Duration::from_ms(number("unclean.leader.election.interval.ms"))),
+            (Task::ElectUnclean, Duration::from_ms(number(broker_key!("unclean.leader.election.interval.ms" as i64)))),
         ];
         let on = tasks.into_iter().filter(|(_, period)| *period > Duration::ZERO);
         PeriodicTasks(on.map(|(task, period)| Turn { task, period, next: now + period }).collect())
@@ -96,7 +96,7 @@ impl Turn {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::controller::MetadataImage;
+    use crate::metadata::MetadataImage;
     use crate::node::Address;
 
     #[test]

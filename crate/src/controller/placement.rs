@@ -2,9 +2,8 @@
 //! (`org.apache.kafka.metadata.placement.StripedReplicaPlacer`): racks in turn, brokers within a rack in turn, unfenced
 //! ones first, so that leaders and followers spread.
 
+use crate::metadata::MetadataImage;
 use crate::ordered::BTreeMap;
-
-use super::image::MetadataImage;
 
 /// A random number below a bound.
 pub type Draw<'a> = &'a mut dyn FnMut(u64) -> u64;

@@ -1,7 +1,7 @@
 //! A partition on its way to other brokers (`PartitionReassignmentReplicas`, `PartitionReassignmentRevert`, KIP-455):
 //! who is being added and removed, when that is done, and how it is taken back.
 
-use super::registration::PartitionRegistration;
+use crate::metadata::PartitionRegistration;
 
 /// The assignment while it changes. `replicas` holds everybody: the target's replicas first, then those that leave.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

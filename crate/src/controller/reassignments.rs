@@ -1,13 +1,7 @@
 //! AlterPartitionReassignments and ListPartitionReassignments: partitions move to other brokers
 //! (`ReplicationControlManager`, KIP-455, KIP-860).
 
-use super::elections::{Election, PartitionChange};
-use super::image::TopicImage;
-use super::reassignment::Reassignment;
-use super::registration::PartitionRegistration;
-use super::replication::ReplicationControl;
-use super::topics::check_manual_replicas;
-use super::{MetadataImage, MetadataRecord};
+use crate::metadata::{MetadataImage, MetadataRecord, PartitionRegistration, TopicImage};
 use crate::wire::ErrorCode;
 use crate::wire::messages::reassignments::{
     AlterPartitionReassignmentsRequest, AlterPartitionReassignmentsResponse, ListPartitionReassignmentsRequest,
@@ -15,7 +9,11 @@ use crate::wire::messages::reassignments::{
     ReassignablePartitionResponse, ReassignableTopicResponse,
 };
 
+use super::elections::{Election, PartitionChange};
+use super::reassignment::Reassignment;
+use super::replication::ReplicationControl;
 use super::requests::{ApiError, refused};
+use super::topics::check_manual_replicas;
 
 impl ReplicationControl<'_> {
     pub fn alter_partition_reassignments(

@@ -3,16 +3,16 @@
 //!
 //! In: the metadata, and what happened. Out: the records that bring it about; nothing is changed here.
 
-use crate::broker::config::ServerConfig;
+use crate::config::{ServerConfig, topic_key};
+use crate::metadata::{
+    BrokerRegistration, MetadataImage, MetadataRecord, NO_LEADER, PartitionRegistration, TopicImage,
+};
 use crate::node::Rule;
 use crate::wire::Uuid;
 use crate::wire::messages::metadata_records::{BrokerRegistrationChangeRecord, PartitionChangeRecord};
 
-use super::MetadataRecord;
 use super::elections::{BrokerEvent, Election, PartitionChange};
-use super::image::{MetadataImage, TopicImage};
 use super::reassignment::{Reassignment, without};
-use super::registration::{BrokerRegistration, NO_LEADER, PartitionRegistration};
 
 /// How many leaders are elected at once where nobody asked for them (`MAX_ELECTIONS_PER_IMBALANCE`).
 const ELECTIONS_MAX: usize = 1000;
@@ -36,11 +36,11 @@ pub struct LeaderRules {
 impl<'a> ReplicationControl<'a> {
     pub fn leader_rules(&self, topic: &TopicImage) -> LeaderRules {
         let configs = self.image.topic_configs(&topic.name, self.config);
-        let value = |name: &str| configs.effective(name).map(|(value, _)| value).unwrap_or_default();
+
         let replicas = topic.partitions.values().next().map_or(0, |partition| partition.replicas.len());
         LeaderRules {
-            min_isr: value("min.insync.replicas").trim().parse().unwrap_or(1).min(replicas),
-            unclean: value("unclean.leader.election.enable").trim().eq_ignore_ascii_case("true"),
+            min_isr: usize::try_from(configs.get(topic_key!("min.insync.replicas" as i32))).unwrap_or(1).min(replicas),
+            unclean: configs.get(topic_key!("unclean.leader.election.enable" as bool)),
         }
     }
 

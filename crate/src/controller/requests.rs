@@ -2,6 +2,7 @@
 
 use bytes::Bytes;
 
+use crate::metadata::MetadataRecord;
 use crate::node::Now;
 use crate::wire::messages::alter_partition::AlterPartitionResponse;
 use crate::wire::messages::assign_replicas_to_dirs::AssignReplicasToDirsResponse;
@@ -11,10 +12,9 @@ use crate::wire::messages::broker_lifecycle::{
 use crate::wire::messages::configs::{AlterConfigsResponse, IncrementalAlterConfigsResponse};
 use crate::wire::messages::controller_registration::{ControllerRegistrationRequest, ControllerRegistrationResponse};
 use crate::wire::messages::metadata_records::RegisterControllerRecord;
-use crate::wire::schema::Message;
+
 use crate::wire::{ApiKey, ErrorCode, RequestFrame};
 
-use super::MetadataRecord;
 use super::active::Controller;
 use super::reassignments::list_partition_reassignments;
 
@@ -23,12 +23,6 @@ pub(super) type ApiError = (ErrorCode, Option<String>);
 
 pub(super) fn refused(error: ErrorCode, text: impl Into<String>) -> ApiError {
     (error, Some(text.into()))
-}
-
-/// Reads the body, lets it be decided, and gives the response's frame; `None` if the one cannot be read or the other not
-/// be written.
-pub(super) fn served<Q: Message, R: Message>(request: &RequestFrame, decide: impl FnOnce(&Q) -> R) -> Option<Bytes> {
-    request.response(&decide(&request.read()?))
 }
 
 /// Keeps the records of a decision and gives its response.
@@ -46,33 +40,31 @@ impl Controller {
         records: &mut Vec<MetadataRecord>,
     ) -> Option<Bytes> {
         match request.api_key() {
-            ApiKey::BROKER_REGISTRATION => served(request, |body| self.register_broker(body, now.mono, records)),
-            ApiKey::BROKER_HEARTBEAT => served(request, |body| self.heartbeat(body, now.mono, records)),
-            ApiKey::ALLOCATE_PRODUCER_IDS => served(request, |body| self.allocate_producer_ids(body, records)),
-            ApiKey::ALTER_PARTITION => served(request, |body| self.replication().alter_partition(body, records)),
+            ApiKey::BROKER_REGISTRATION => request.serve(|body| self.register_broker(body, now.mono, records)),
+            ApiKey::BROKER_HEARTBEAT => request.serve(|body| self.heartbeat(body, now.mono, records)),
+            ApiKey::ALLOCATE_PRODUCER_IDS => request.serve(|body| self.allocate_producer_ids(body, records)),
+            ApiKey::ALTER_PARTITION => request.serve(|body| self.replication().alter_partition(body, records)),
             ApiKey::ASSIGN_REPLICAS_TO_DIRS => {
-                served(request, |body| self.replication().assign_replicas_to_dirs(body, records))
+                request.serve(|body| self.replication().assign_replicas_to_dirs(body, records))
             }
-            ApiKey::CONTROLLER_REGISTRATION => served(request, |body| register_controller(body, records)),
-            ApiKey::CREATE_TOPICS => served(request, |body| with(records, self.topics().create(body))),
-            ApiKey::DELETE_TOPICS => {
-                served(request, |body| with(records, self.topics().delete(body, request.version())))
-            }
-            ApiKey::CREATE_PARTITIONS => served(request, |body| with(records, self.topics().create_partitions(body))),
-            ApiKey::ALTER_CONFIGS => served(request, |body| {
+            ApiKey::CONTROLLER_REGISTRATION => request.serve(|body| register_controller(body, records)),
+            ApiKey::CREATE_TOPICS => request.serve(|body| with(records, self.topics().create(body))),
+            ApiKey::DELETE_TOPICS => request.serve(|body| with(records, self.topics().delete(body, request.version()))),
+            ApiKey::CREATE_PARTITIONS => request.serve(|body| with(records, self.topics().create_partitions(body))),
+            ApiKey::ALTER_CONFIGS => request.serve(|body| {
                 let responses = with(records, self.configs().replace(body));
                 AlterConfigsResponse { responses, ..Default::default() }
             }),
-            ApiKey::INCREMENTAL_ALTER_CONFIGS => served(request, |body| {
+            ApiKey::INCREMENTAL_ALTER_CONFIGS => request.serve(|body| {
                 let responses = with(records, self.configs().alter(body));
                 IncrementalAlterConfigsResponse { responses, ..Default::default() }
             }),
-            ApiKey::ELECT_LEADERS => served(request, |body| self.replication().elect_leaders(body, records)),
+            ApiKey::ELECT_LEADERS => request.serve(|body| self.replication().elect_leaders(body, records)),
             ApiKey::ALTER_PARTITION_REASSIGNMENTS => {
-                served(request, |body| self.replication().alter_partition_reassignments(body, records))
+                request.serve(|body| self.replication().alter_partition_reassignments(body, records))
             }
             ApiKey::LIST_PARTITION_REASSIGNMENTS => {
-                served(request, |body| list_partition_reassignments(&self.image, body))
+                request.serve(|body| list_partition_reassignments(&self.image, body))
             }
             #[cfg(feature = "administration")]
             _ => self.administer(request, records),

@@ -1,5 +1,7 @@
 //! What becomes of topics once they exist: more partitions, or their end (`ControllerApis`, `ReplicationControlManager`).
 
+use crate::config::broker_key;
+use crate::metadata::MetadataRecord;
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::wire::messages::create_partitions::{
     CreatePartitionsRequest, CreatePartitionsResponse, CreatePartitionsTopic, CreatePartitionsTopicResult,
@@ -8,7 +10,6 @@ use crate::wire::messages::delete_topics::{DeletableTopicResult, DeleteTopicsReq
 use crate::wire::messages::metadata_records::RemoveTopicRecord;
 use crate::wire::{ErrorCode, Uuid};
 
-use super::MetadataRecord;
 use super::topics::{ALL_FENCED, TopicControl, check_manual_replicas};
 
 /// Records that one request may lead to (`QuorumController.MAX_RECORDS_PER_USER_OP`).
@@ -59,7 +60,7 @@ impl TopicControl<'_> {
         let asked: Vec<(Option<&str>, Uuid)> =
             names.chain(request.topics.iter().map(|topic| (topic.name.as_deref(), topic.topic_id))).collect();
         let invalid = ErrorCode::INVALID_REQUEST;
-        if self.config.value("delete.topic.enable") == Some("false") {
+        if !self.config.get(broker_key!("delete.topic.enable" as bool)) {
             for (name, id) in asked {
                 let (error, text) = match version < FIRST_WITH_DISABLED {
                     true => (invalid, "This version does not support topic deletion."),

@@ -1,21 +1,19 @@
 //! CreateTopics in the controller (`ReplicationControlManager.createTopics`): names, configs, assignments, records.
 //! What becomes of topics later is in `topic_changes`.
 
-use crate::broker::config::{ServerConfig, TopicConfigs};
+use crate::config::{ServerConfig, TopicConfigs};
+use crate::metadata::{MetadataImage, MetadataRecord, NO_LEADER, TOPIC_RESOURCE};
 use crate::node::Rng;
 use crate::ordered::{BTreeMap, BTreeSet};
+use crate::raft::METADATA_TOPIC;
 use crate::wire::messages::create_topics::{
     CreatableTopic, CreatableTopicConfigs, CreatableTopicResult, CreateTopicsRequest, CreateTopicsResponse,
 };
 use crate::wire::messages::metadata_records::{PartitionRecord, TopicRecord};
 use crate::wire::{ErrorCode, Uuid};
 
-use super::MetadataRecord;
 use super::configs::{ConfigControl, Resource};
-use super::image::{MetadataImage, TOPIC_RESOURCE};
 use super::placement::{ReplicaPlacer, usable_brokers};
-use super::quorum::METADATA_TOPIC;
-use super::registration::NO_LEADER;
 
 /// `org.apache.kafka.common.internals.Topic.MAX_NAME_LENGTH`.
 const TOPIC_NAME_LENGTH_MAX: usize = 249;

@@ -55,6 +55,11 @@ impl RequestFrame {
     pub fn response<M: Message>(&self, body: &M) -> Option<Bytes> {
         without_size(encode_response(self.version(), self.correlation_id(), body).ok()?)
     }
+
+    /// Decodes the body, calls `handler` and encodes its response; `None` if decoding or encoding fails.
+    pub(crate) fn serve<Q: Message, R: Message>(&self, handler: impl FnOnce(&Q) -> R) -> Option<Bytes> {
+        self.response(&handler(&self.read()?))
+    }
 }
 
 /// One piece of memory out of the pieces of a frame, without the size in front.

@@ -1,8 +1,7 @@
 //! AlterClientQuotas (`ClientQuotaControlManager`, KIP-546): checked, and written down as records. Nothing is throttled
 //! by them here.
 
-use crate::controller::MetadataRecord;
-use crate::controller::image::{MetadataImage, QuotaEntityKey};
+use crate::metadata::{MetadataImage, MetadataRecord, QuotaEntityKey};
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::wire::ErrorCode;
 use crate::wire::messages::administration::client_quotas::{

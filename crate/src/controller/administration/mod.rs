@@ -11,15 +11,15 @@ mod update_features;
 
 use bytes::Bytes;
 
+use crate::metadata::MetadataRecord;
 use crate::wire::messages::administration::unregister_broker::{UnregisterBrokerRequest, UnregisterBrokerResponse};
 use crate::wire::messages::metadata_records::UnregisterBrokerRecord;
 use crate::wire::{ApiKey, ErrorCode, RequestFrame};
 
-use super::MetadataRecord;
 use super::active::Controller;
 use super::elections::BrokerEvent;
 use super::replication::is_eligible;
-use super::requests::{ApiError, refused, served};
+use super::requests::{ApiError, refused};
 
 pub(super) use standby::turn_away;
 
@@ -27,12 +27,12 @@ impl Controller {
     /// The rest of [`Controller::decide`].
     pub(super) fn administer(&mut self, request: &RequestFrame, records: &mut Vec<MetadataRecord>) -> Option<Bytes> {
         match request.api_key() {
-            ApiKey::UPDATE_FEATURES => served(request, |body| self.update_features(body, request.version(), records)),
-            ApiKey::UNREGISTER_BROKER => served(request, |body| self.unregister_broker(body, records)),
-            ApiKey::ALTER_CLIENT_QUOTAS => served(request, |body| client_quotas::alter(&self.image, body, records)),
-            ApiKey::ALTER_USER_SCRAM_CREDENTIALS => served(request, |body| scram::alter(&self.image, body, records)),
-            ApiKey::ADD_RAFT_VOTER => served(request, |body| self.add_voter(body)),
-            ApiKey::REMOVE_RAFT_VOTER => served(request, |body| self.remove_voter(body)),
+            ApiKey::UPDATE_FEATURES => request.serve(|body| self.update_features(body, request.version(), records)),
+            ApiKey::UNREGISTER_BROKER => request.serve(|body| self.unregister_broker(body, records)),
+            ApiKey::ALTER_CLIENT_QUOTAS => request.serve(|body| client_quotas::alter(&self.image, body, records)),
+            ApiKey::ALTER_USER_SCRAM_CREDENTIALS => request.serve(|body| scram::alter(&self.image, body, records)),
+            ApiKey::ADD_RAFT_VOTER => request.serve(|body| self.add_voter(body)),
+            ApiKey::REMOVE_RAFT_VOTER => request.serve(|body| self.remove_voter(body)),
             _ => None,
         }
     }

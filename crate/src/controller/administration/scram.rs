@@ -5,8 +5,7 @@ use bytes::Bytes;
 use hmac::{Hmac, KeyInit, Mac};
 use sha2::{Digest, Sha256, Sha512};
 
-use crate::controller::MetadataRecord;
-use crate::controller::image::MetadataImage;
+use crate::metadata::{MetadataImage, MetadataRecord};
 use crate::ordered::BTreeMap;
 use crate::wire::ErrorCode;
 use crate::wire::messages::administration::scram::{

@@ -12,8 +12,6 @@ use crate::wire::messages::configs::{
 use crate::wire::messages::reassignments::{AlterPartitionReassignmentsResponse, ListPartitionReassignmentsResponse};
 use crate::wire::{ApiKey, ErrorCode, RequestFrame};
 
-use super::served;
-
 /// The rest of [`crate::controller::not_controller`].
 pub(in crate::controller) fn turn_away(request: &RequestFrame) -> Option<Bytes> {
     macro_rules! refusal {
@@ -29,7 +27,7 @@ pub(in crate::controller) fn turn_away(request: &RequestFrame) -> Option<Bytes> 
         // In Kafka these are the quorum's, which has its own word for it.
         ApiKey::ADD_RAFT_VOTER => refusal!(AddRaftVoterResponse, NOT_LEADER_OR_FOLLOWER),
         ApiKey::REMOVE_RAFT_VOTER => refusal!(RemoveRaftVoterResponse, NOT_LEADER_OR_FOLLOWER),
-        ApiKey::INCREMENTAL_ALTER_CONFIGS => served(request, |body: &IncrementalAlterConfigsRequest| {
+        ApiKey::INCREMENTAL_ALTER_CONFIGS => request.serve(|body: &IncrementalAlterConfigsRequest| {
             let responses = body.resources.iter().map(|resource| AlterConfigsResourceResponse {
                 error_code: ErrorCode::NOT_CONTROLLER.0,
                 error_message: None,

@@ -1,11 +1,12 @@
 //! UpdateFeatures: other levels come into force as records, all of a request or none (`FeatureControlManager`,
 //! KIP-584, KIP-1022).
 
-use crate::controller::MetadataRecord;
+use crate::config::broker_key;
 use crate::controller::active::Controller;
 use crate::controller::configs::MIN_INSYNC_REPLICAS;
-use crate::controller::features::{ELIGIBLE_LEADER_REPLICAS_VERSION, METADATA_VERSION, SUPPORTED_FEATURES};
-use crate::controller::image::BROKER_RESOURCE;
+use crate::metadata::{
+    BROKER_RESOURCE, ELIGIBLE_LEADER_REPLICAS_VERSION, METADATA_VERSION, MetadataRecord, SUPPORTED_FEATURES,
+};
 use crate::ordered::BTreeMap;
 use crate::wire::ErrorCode;
 use crate::wire::messages::administration::update_features::{
@@ -91,7 +92,7 @@ impl Controller {
         let given = self.image.configs.iter().filter(|(resource, configs)| given(resource, configs));
         let given: Vec<&str> = given.map(|((_, resource), _)| resource.as_str()).collect();
         if !given.contains(&"") {
-            let value = self.config.value(MIN_INSYNC_REPLICAS).unwrap_or("1");
+            let value = self.config.get(broker_key!("min.insync.replicas" as i32));
             records.push(set("", Some(value.to_string())).into());
         }
         records.extend(given.iter().filter(|broker| !broker.is_empty()).map(|broker| set(broker, None).into()));

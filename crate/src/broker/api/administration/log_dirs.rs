@@ -1,0 +1,141 @@
+//! DescribeLogDirs and AlterReplicaLogDirs (`ReplicaManager.describeLogDirs`, `alterReplicaLogDirs`).
+
+use crate::broker::log_manager::LogDir;
+use crate::broker::metadata_cache::MetadataCache;
+use crate::broker::replica::{Partition, ReplicaManager};
+use crate::log::Log;
+use crate::network::Context;
+use crate::ordered::{BTreeMap, BTreeSet};
+use crate::wire::ErrorCode;
+use crate::wire::messages::administration::log_dirs::{
+    AlterReplicaLogDirPartitionResult, AlterReplicaLogDirTopicResult, AlterReplicaLogDirsRequest,
+    AlterReplicaLogDirsResponse, DescribeLogDirsPartition, DescribeLogDirsRequest, DescribeLogDirsResponse,
+    DescribeLogDirsResult, DescribeLogDirsTopic,
+};
+
+pub(crate) fn handle_describe_log_dirs(
+    metadata: &MetadataCache,
+    replicas: &ReplicaManager,
+    cx: &mut Context<'_>,
+
+    body: &DescribeLogDirsRequest,
+) -> DescribeLogDirsResponse {
+    let requested: Option<BTreeSet<(&str, i32)>> = body.topics.as_ref().map(|topics| {
+        let partitions = |topic| move |index: &i32| (topic, *index);
+        topics.iter().flat_map(|topic| topic.partitions.iter().map(partitions(topic.topic.as_str()))).collect()
+    });
+    let is_requested = |partition: &Partition| {
+        requested.as_ref().is_none_or(|requested| requested.contains(&(partition.topic.as_str(), partition.index)))
+    };
+    let held = replicas.partitions().iter().filter(|(_, partition)| is_requested(partition));
+    let logs: Vec<(&Partition, &Log)> = held
+        .flat_map(|(key, partition)| {
+            let logs = [Some(&partition.log), replicas.future_logs.get(key)].into_iter().flatten();
+            logs.map(move |log| (partition, log))
+        })
+        .collect();
+    let describe = |(dir_index, log_dir): (usize, &LogDir)| {
+        if log_dir.is_offline {
+            return DescribeLogDirsResult {
+                log_dir: log_dir.path.clone(),
+                error_code: ErrorCode::KAFKA_STORAGE_ERROR.0,
+                ..Default::default()
+            };
+        }
+        let is_in_dir =
+            |(_, log): &&(&Partition, &Log)| replicas.logs.dirs.index_of(log.directory()) == Some(dir_index);
+        DescribeLogDirsResult {
+            is_cordoned: replicas.logs.is_cordoned(&metadata.image, log_dir),
+            ..describe_log_dir(cx, log_dir, logs.iter().filter(is_in_dir))
+        }
+    };
+    let results = replicas.logs.dirs.all.iter().enumerate().map(describe).collect();
+    DescribeLogDirsResponse { results, ..Default::default() }
+}
+
+pub(crate) fn handle_alter_replica_log_dirs(
+    metadata: &MetadataCache,
+    replicas: &mut ReplicaManager,
+    cx: &mut Context<'_>,
+
+    body: &AlterReplicaLogDirsRequest,
+) -> AlterReplicaLogDirsResponse {
+    let mut topics: BTreeMap<&str, Vec<AlterReplicaLogDirPartitionResult>> = BTreeMap::new();
+    for directory in &body.dirs {
+        for topic in &directory.topics {
+            for index in &topic.partitions {
+                let error = alter_log_dir(metadata, replicas, cx, &directory.path, &topic.name, *index);
+                topics.entry(&topic.name).or_default().push(AlterReplicaLogDirPartitionResult {
+                    partition_index: *index,
+                    error_code: error.0,
+                    ..Default::default()
+                });
+            }
+        }
+    }
+    let results = topics.into_iter().map(|(name, partitions)| AlterReplicaLogDirTopicResult {
+        topic_name: name.to_string(),
+        partitions,
+        ..Default::default()
+    });
+    AlterReplicaLogDirsResponse { results: results.collect(), ..Default::default() }
+}
+
+fn alter_log_dir(
+    metadata: &MetadataCache,
+    replicas: &mut ReplicaManager,
+    cx: &mut Context<'_>,
+    path: &str,
+    topic: &str,
+    index: i32,
+) -> ErrorCode {
+    let Some(dir_index) = replicas.logs.dirs.all.iter().position(|log_dir| log_dir.path == path) else {
+        return ErrorCode::LOG_DIR_NOT_FOUND;
+    };
+    if replicas.logs.dirs.all.get(dir_index).is_some_and(|log_dir| replicas.logs.is_cordoned(&metadata.image, log_dir))
+    {
+        return ErrorCode::INVALID_REPLICA_ASSIGNMENT;
+    }
+    let Ok(key) = metadata.partition_key(topic, index) else {
+        return ErrorCode::UNKNOWN_TOPIC_OR_PARTITION;
+    };
+    match replicas.move_log(cx, key, dir_index) {
+        // Its former name, which tools wait for.
+        ErrorCode::NOT_LEADER_OR_FOLLOWER => ErrorCode::REPLICA_NOT_AVAILABLE,
+        error => error,
+    }
+}
+
+fn describe_log_dir<'a>(
+    cx: &Context<'_>,
+    log_dir: &LogDir,
+    logs: impl Iterator<Item = &'a (&'a Partition, &'a Log)>,
+) -> DescribeLogDirsResult {
+    let mut topics: BTreeMap<&str, Vec<DescribeLogDirsPartition>> = BTreeMap::new();
+    for (partition, log) in logs {
+        let is_future_key = log.directory() != partition.log.directory();
+        // Behind the log that it will replace; or behind what is known to be committed, which a leader never is.
+        let ahead = if is_future_key { partition.log.log_end_offset() } else { partition.high_watermark() };
+        let offset_lag = (ahead - log.log_end_offset()).max(0);
+        topics.entry(&partition.topic).or_default().push(DescribeLogDirsPartition {
+            partition_index: partition.index,
+            partition_size: i64::try_from(log.size_in_bytes()).unwrap_or(i64::MAX),
+            offset_lag,
+            is_future_key,
+            ..Default::default()
+        });
+    }
+    let topics = topics.into_iter().map(|(name, partitions)| DescribeLogDirsTopic {
+        name: name.to_string(),
+        partitions,
+        ..Default::default()
+    });
+    let (total_bytes, usable_bytes) = cx.disk.space(&log_dir.prefix).unwrap_or((-1, -1));
+    DescribeLogDirsResult {
+        log_dir: log_dir.path.clone(),
+        topics: topics.collect(),
+        total_bytes,
+        usable_bytes,
+        ..Default::default()
+    }
+}

@@ -1,0 +1,331 @@
+//! AlterConfigs and IncrementalAlterConfigs on their way through the broker: what it answers itself, and what it checks
+//! before the controller gets the rest (`kafka.server.ConfigAdminManager`, `RuntimeLoggerManager`).
+
+use crate::broker::controller_client::{ControllerCall, ControllerClient};
+use crate::broker::metadata_cache::MetadataCache;
+use crate::config::{BROKER_KEYS, Type, check_broker_change};
+use crate::controller::{APPEND, DELETE, SET, SUBTRACT, changed_list};
+use crate::metadata::{
+    BROKER_LOGGER_RESOURCE, BROKER_RESOURCE, CLIENT_METRICS_RESOURCE, GROUP_RESOURCE, TOPIC_RESOURCE,
+};
+use crate::network::Context;
+use crate::network::connections::{Connections, RequestId};
+use crate::network::controller_channel::{ControllerResponse, encode_controller_request};
+use crate::ordered::{BTreeMap, BTreeSet};
+use crate::wire::ErrorCode;
+use crate::wire::messages::configs::{
+    AlterConfigsRequest, AlterConfigsResource, AlterConfigsResourceResponse, AlterConfigsResponse,
+    IncrementalAlterConfigsRequest, IncrementalAlterConfigsResource, IncrementalAlterConfigsResponse,
+    IncrementalAlterableConfig,
+};
+use crate::wire::schema::Message;
+
+/// The one logger that there is, under the name that Kafka gives its root.
+pub(crate) const ROOT_LOGGER: &str = "root";
+/// What may be logged until somebody says otherwise.
+pub(crate) const DEFAULT_LOG_LEVEL: &str = "INFO";
+const LOG_LEVELS: [&str; 6] = ["DEBUG", "ERROR", "FATAL", "INFO", "TRACE", "WARN"];
+
+/// A request that waits for the controller's part of its answer.
+#[derive(Debug, Clone, PartialEq)]
+pub(crate) struct AlterConfigsCall {
+    request: RequestId,
+    is_incremental: bool,
+    /// For each resource of the request; those without an answer are with the controller.
+    results: Vec<ResourceResult>,
+}
+
+/// The answer to one resource, if there is one yet.
+#[derive(Debug, Clone, PartialEq)]
+struct ResourceResult {
+    resource_type: i8,
+    resource_name: String,
+    outcome: Option<Outcome>,
+}
+
+/// What became of a resource: the error's code and Kafka's text.
+type Outcome = (ErrorCode, Option<String>);
+type Rejection = Outcome;
+
+fn invalid<T>(text: impl Into<String>) -> Result<T, Rejection> {
+    Err((ErrorCode::INVALID_REQUEST, Some(text.into())))
+}
+
+pub(crate) fn handle_incremental_alter_configs(
+    metadata: &MetadataCache,
+    controller: &mut ControllerClient,
+    connections: &mut Connections,
+    log_level: &mut String,
+    cx: &mut Context<'_>,
+    request: RequestId,
+    mut body: IncrementalAlterConfigsRequest,
+) {
+    let validate_only = body.validate_only;
+    let results = check_each(
+        &mut body.resources,
+        |resource| (resource.resource_type, &resource.resource_name),
+        |resource| preprocess(metadata, log_level, resource, validate_only),
+    );
+    let done = body.resources.is_empty();
+    let call = AlterConfigsCall { request, is_incremental: true, results };
+    forward_remaining(metadata, controller, connections, cx, call, &body, done);
+}
+
+pub(crate) fn handle_alter_configs(
+    metadata: &MetadataCache,
+    controller: &mut ControllerClient,
+    connections: &mut Connections,
+    cx: &mut Context<'_>,
+    request: RequestId,
+    mut body: AlterConfigsRequest,
+) {
+    let results = check_each(
+        &mut body.resources,
+        |resource| (resource.resource_type, &resource.resource_name),
+        |resource| preprocess_replacement(metadata, resource).err(),
+    );
+    let done = body.resources.is_empty();
+    let call = AlterConfigsCall { request, is_incremental: false, results };
+    forward_remaining(metadata, controller, connections, cx, call, &body, done);
+}
+
+fn forward_remaining<M: Message>(
+    metadata: &MetadataCache,
+    controller: &mut ControllerClient,
+    connections: &mut Connections,
+    cx: &mut Context<'_>,
+    call: AlterConfigsCall,
+    rest: &M,
+    done: bool,
+) {
+    match encode_controller_request(metadata.config.node_id, rest).filter(|_| !done) {
+        None => send_response(connections, cx, call, &[]),
+        Some(frame) => {
+            let cause = call.request.cause;
+            controller.forward(frame, ControllerCall::AlterConfigs(call), cause, cx.now());
+        }
+    }
+}
+
+pub(crate) fn configs_altered(
+    connections: &mut Connections,
+    cx: &mut Context<'_>,
+    call: AlterConfigsCall,
+    response: &ControllerResponse,
+) {
+    let controllers = if call.is_incremental {
+        response.read().map(|body: IncrementalAlterConfigsResponse| body.responses)
+    } else {
+        response.read().map(|body: AlterConfigsResponse| body.responses)
+    };
+    send_response(connections, cx, call, &controllers.unwrap_or_default());
+}
+
+/// The controller's answers go where none is yet; both are in the order of the request.
+fn send_response(
+    connections: &mut Connections,
+    cx: &mut Context<'_>,
+    call: AlterConfigsCall,
+    controllers: &[AlterConfigsResourceResponse],
+) {
+    let mut controllers = controllers.iter();
+    let responses = call.results.into_iter().map(|result| {
+        let (error, error_message) = result.outcome.unwrap_or_else(|| match controllers.next() {
+            Some(response) => (ErrorCode(response.error_code), response.error_message.clone()),
+            None => (ErrorCode::REQUEST_TIMED_OUT, None),
+        });
+        AlterConfigsResourceResponse {
+            error_code: error.0,
+            error_message,
+            resource_type: result.resource_type,
+            resource_name: result.resource_name,
+            ..Default::default()
+        }
+    });
+    let responses = responses.collect();
+    if call.is_incremental {
+        connections.respond(cx, call.request, &IncrementalAlterConfigsResponse { responses, ..Default::default() });
+    } else {
+        connections.respond(cx, call.request, &AlterConfigsResponse { responses, ..Default::default() });
+    }
+}
+
+/// The broker's own answer, or `None` for what the controller is to decide.
+fn preprocess(
+    metadata: &MetadataCache,
+    log_level: &mut String,
+    resource: &IncrementalAlterConfigsResource,
+    validate_only: bool,
+) -> Option<Outcome> {
+    let names = resource.configs.iter().map(|config| config.name.as_str());
+    let nulls = resource.configs.iter().filter(|config| config.config_operation != DELETE && config.value.is_none());
+    let checked = check_names(names, nulls.map(|config| config.name.as_str()));
+    let checked = checked.and_then(|()| match resource.resource_type {
+        BROKER_LOGGER_RESOURCE => {
+            alter_loggers(metadata, log_level, resource, validate_only)?;
+            // Nobody else hears of log levels.
+            Err((ErrorCode::NONE, None))
+        }
+        BROKER_RESOURCE => {
+            check_node_name(metadata, &resource.resource_name)?;
+            let current = metadata.image.configs_of(BROKER_RESOURCE, &resource.resource_name);
+            let mut proposed = current.cloned().unwrap_or_default();
+            for change in &resource.configs {
+                propose(&mut proposed, change)?;
+            }
+            check_broker_configs(metadata, &resource.resource_name, &proposed)
+        }
+        TOPIC_RESOURCE | CLIENT_METRICS_RESOURCE | GROUP_RESOURCE => Ok(()),
+        other => invalid(format!("Unknown resource type {other}")),
+    });
+    checked.err()
+}
+
+fn preprocess_replacement(metadata: &MetadataCache, resource: &AlterConfigsResource) -> Result<(), Rejection> {
+    let names = resource.configs.iter().map(|config| config.name.as_str());
+    let nulls = resource.configs.iter().filter(|config| config.value.is_none());
+    check_names(names, nulls.map(|config| config.name.as_str()))?;
+    match resource.resource_type {
+        BROKER_RESOURCE => {
+            check_node_name(metadata, &resource.resource_name)?;
+            let proposed = resource.configs.iter();
+            let proposed = proposed.map(|config| (config.name.clone(), config.value.clone().unwrap_or_default()));
+            check_broker_configs(metadata, &resource.resource_name, &proposed.collect())
+        }
+        TOPIC_RESOURCE | CLIENT_METRICS_RESOURCE | GROUP_RESOURCE => Ok(()),
+        other => invalid(format!("Unknown resource type {other}")),
+    }
+}
+
+/// Only this broker can say whether it could take such values.
+fn check_broker_configs(
+    metadata: &MetadataCache,
+    broker: &str,
+    proposed: &BTreeMap<String, String>,
+) -> Result<(), Rejection> {
+    check_broker_change(proposed, !broker.is_empty(), metadata.image.broker_configs(&metadata.config))
+        .or_else(|error| invalid(error.to_string()))
+}
+
+/// A broker by its number, or all of them by no name.
+fn check_node_name(metadata: &MetadataCache, name: &str) -> Result<(), Rejection> {
+    let node_id = metadata.config.node_id;
+    match name.parse::<i32>() {
+        _ if name.is_empty() => Ok(()),
+        Err(_) => invalid(format!("Node id must be an integer, but it is: {name}")),
+        Ok(id) if id != node_id => invalid(format!("Unexpected broker id, expected {node_id}, but received {name}")),
+        Ok(_) => Ok(()),
+    }
+}
+
+fn alter_loggers(
+    metadata: &MetadataCache,
+    log_level: &mut String,
+    resource: &IncrementalAlterConfigsResource,
+    validate_only: bool,
+) -> Result<(), Rejection> {
+    let config = |text: String| Err((ErrorCode::INVALID_CONFIG, Some(text)));
+    let node_id = metadata.config.node_id;
+    match resource.resource_name.parse::<i32>() {
+        Err(_) => return invalid(format!("Node id must be an integer, but it is: {}", resource.resource_name)),
+        Ok(id) if id != node_id => {
+            return invalid(format!("Unexpected node id. Expected {node_id}, but received {id}"));
+        }
+        Ok(_) => {}
+    }
+    let mut level = None;
+    for change in &resource.configs {
+        let (logger, value) = (change.name.as_str(), change.value.as_deref().unwrap_or_default());
+        let is_known = logger == ROOT_LOGGER;
+        match change.config_operation {
+            SET | DELETE if !is_known => return config(format!("Logger {logger} does not exist!")),
+            SET if !LOG_LEVELS.contains(&value) => {
+                return config(format!(
+                    "Cannot set the log level of {logger} to {value} as it is not a supported log level. Valid \
+                     log levels are {}",
+                    LOG_LEVELS.join(", ")
+                ));
+            }
+            SET => level = Some(value.to_string()),
+            DELETE => return invalid("Removing the log level of the root logger is not allowed"),
+            APPEND => return invalid("APPEND operation is not allowed for the BROKER_LOGGER resource"),
+            SUBTRACT => return invalid("SUBTRACT operation is not allowed for the BROKER_LOGGER resource"),
+            // Kafka stumbles over its own null here.
+            _ => return Err((ErrorCode::UNKNOWN_SERVER_ERROR, None)),
+        }
+    }
+    if let Some(level) = level.filter(|_| !validate_only) {
+        *log_level = level;
+    }
+    Ok(())
+}
+
+/// Checks every resource, and leaves in the list those that the controller is to decide.
+fn check_each<R>(
+    resources: &mut Vec<R>,
+    key: impl Fn(&R) -> (i8, &String),
+    mut check: impl FnMut(&R) -> Option<Outcome>,
+) -> Vec<ResourceResult> {
+    let mut seen = BTreeSet::new();
+    let twice: BTreeSet<(i8, String)> =
+        resources.iter().map(|resource| owned(key(resource))).filter(|key| !seen.insert(key.clone())).collect();
+    let mut results = Vec::new();
+    resources.retain(|resource| {
+        let key = owned(key(resource));
+        let outcome = match twice.contains(&key) {
+            true => Some((ErrorCode::INVALID_REQUEST, Some("Each resource must appear at most once.".to_owned()))),
+            false => check(resource),
+        };
+        let is_open = outcome.is_none();
+        results.push(ResourceResult { resource_type: key.0, resource_name: key.1, outcome });
+        is_open
+    });
+    results
+}
+
+fn owned((resource_type, resource_name): (i8, &String)) -> (i8, String) {
+    (resource_type, resource_name.clone())
+}
+
+fn check_names<'a>(
+    mut names: impl Iterator<Item = &'a str>,
+    nulls: impl Iterator<Item = &'a str>,
+) -> Result<(), Rejection> {
+    let mut seen = BTreeSet::new();
+    if !names.all(|name| seen.insert(name)) {
+        return invalid("Error due to duplicate config keys");
+    }
+    let nulls: Vec<&str> = nulls.collect();
+    match nulls.as_slice() {
+        [] => Ok(()),
+        _ => invalid(format!("Null value not supported for : {}", nulls.join(", "))),
+    }
+}
+
+/// `ConfigAdminManager.prepareIncrementalConfigs`.
+fn propose(proposed: &mut BTreeMap<String, String>, change: &IncrementalAlterableConfig) -> Result<(), Rejection> {
+    let config = |text: String| Err((ErrorCode::INVALID_CONFIG, Some(text)));
+    let (name, given) = (change.name.as_str(), change.value.as_deref().unwrap_or_default());
+    let operation = match change.config_operation {
+        SET => {
+            proposed.insert(name.to_string(), given.to_string());
+            return Ok(());
+        }
+        DELETE => {
+            proposed.remove(name);
+            return Ok(());
+        }
+        APPEND => "append",
+        SUBTRACT => "subtract",
+        other => return invalid(format!("Unknown operations type {other}")),
+    };
+    let Some(key) = BROKER_KEYS.find(name) else {
+        return config(format!("Unknown config name: {name}"));
+    };
+    if key.kind != Type::List {
+        return config(format!("Config value {operation} is not allowed for config key: {name}"));
+    }
+    let current = proposed.get(name).map(String::as_str).or(key.default).unwrap_or_default();
+    proposed.insert(name.to_string(), changed_list(current, given, change.config_operation));
+    Ok(())
+}

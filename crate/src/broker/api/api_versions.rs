@@ -1,0 +1,95 @@
+//! ApiVersions: what this broker serves (`DefaultApiVersionManager`, KIP-511, KIP-584).
+
+use crate::metadata::{MetadataImage, SUPPORTED_FEATURES};
+use crate::network::Context;
+use crate::network::connections::{Connections, RequestId};
+use crate::wire::api::{self, ListenerKind};
+use crate::wire::messages::api_versions::{
+    ApiVersion, ApiVersionsRequest, ApiVersionsResponse, FinalizedFeatureKey, SupportedFeatureKey,
+};
+use crate::wire::{ApiKey, ErrorCode, RequestFrame};
+
+/// The first version with the client's name and version, and with features.
+const FIRST_WITH_SOFTWARE: i16 = 3;
+
+/// Answers on either kind of listener; false if the bytes are not what they should be.
+pub(crate) fn handle_api_versions(
+    connections: &mut Connections,
+    cx: &mut Context<'_>,
+    id: RequestId,
+    request: &RequestFrame,
+    image: &MetadataImage,
+    listener: ListenerKind,
+) -> bool {
+    let served = ApiKey::API_VERSIONS.api().and_then(|api| api.served(listener));
+    if !served.is_some_and(|served| served.contains(&id.api_version)) {
+        connections.respond_in_version(cx, id, 0, &unsupported_version(listener));
+        return true;
+    }
+    let Some(body) = request.read::<ApiVersionsRequest>() else { return false };
+    let named = is_software_name(&body.client_software_name) && is_software_name(&body.client_software_version);
+    let response = if id.api_version >= FIRST_WITH_SOFTWARE && !named {
+        ApiVersionsResponse { error_code: ErrorCode::INVALID_REQUEST.0, ..Default::default() }
+    } else {
+        api_versions(image, id.api_version, listener)
+    };
+    connections.respond(cx, id, &response);
+    true
+}
+
+fn api_versions(image: &MetadataImage, version: i16, listener: ListenerKind) -> ApiVersionsResponse {
+    let served = api::all().iter().filter(|api| api.served(listener).is_some());
+    let api_keys = served.filter_map(|api| Some((api.key, api.advertised(listener)?)));
+    let api_keys = api_keys.map(|(key, versions)| ApiVersion {
+        api_key: key.0,
+        min_version: *versions.start(),
+        max_version: *versions.end(),
+        ..Default::default()
+    });
+    // Old clients cannot read a feature whose minimum is 0 (KAFKA-17492).
+    let readable = SUPPORTED_FEATURES.iter().filter(|feature| version > 3 || feature.min > 0);
+    let supported_features = readable.map(|feature| SupportedFeatureKey {
+        name: feature.name.to_string(),
+        min_version: feature.min,
+        max_version: feature.max,
+        ..Default::default()
+    });
+    let finalized_features = image.features.iter().map(|(name, level)| FinalizedFeatureKey {
+        name: name.clone(),
+        max_version_level: *level,
+        min_version_level: *level,
+        ..Default::default()
+    });
+    ApiVersionsResponse {
+        api_keys: api_keys.collect(),
+        supported_features: supported_features.collect(),
+        finalized_features_epoch: image.end_offset - 1,
+        finalized_features: finalized_features.collect(),
+        ..Default::default()
+    }
+}
+
+/// The answer to a version that is not known: code 35 and the versions that are, in the body of version 0, which every
+/// client can read.
+fn unsupported_version(listener: ListenerKind) -> ApiVersionsResponse {
+    let api_keys = ApiKey::API_VERSIONS.api().and_then(|api| api.advertised(listener));
+    let api_keys = api_keys.map(|versions| ApiVersion {
+        api_key: ApiKey::API_VERSIONS.0,
+        min_version: *versions.start(),
+        max_version: *versions.end(),
+        ..Default::default()
+    });
+    ApiVersionsResponse {
+        error_code: ErrorCode::UNSUPPORTED_VERSION.0,
+        api_keys: api_keys.into_iter().collect(),
+        ..Default::default()
+    }
+}
+
+/// `[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?`
+fn is_software_name(name: &str) -> bool {
+    let ends = |end: Option<char>| end.is_some_and(|c| c.is_ascii_alphanumeric());
+    ends(name.chars().next())
+        && ends(name.chars().next_back())
+        && name.chars().all(|c| c.is_ascii_alphanumeric() || c == '-' || c == '.')
+}

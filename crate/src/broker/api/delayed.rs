@@ -1,0 +1,59 @@
+//! Passes the requests that wait in the purgatory back to their handlers.
+
+use crate::broker::Broker;
+use crate::broker::replica::PartitionKey;
+use crate::network::Context;
+
+use super::delete_records::{DelayedDeleteRecords, expire_delete_records, try_complete_delete_records};
+use super::fetch::DelayedFetch;
+use super::produce::DelayedProduce;
+
+#[derive(Debug, Clone)]
+pub(crate) enum Delayed {
+    Produce(DelayedProduce),
+    Fetch(DelayedFetch),
+    DeleteRecords(DelayedDeleteRecords),
+}
+
+impl Broker {
+    /// Checks the operations that wait on changed partitions. Returns false if no partition has changed.
+    pub fn complete_delayed(&mut self, cx: &mut Context<'_>) -> bool {
+        let mut changed = false;
+        while let Some(key) = self.replicas.purgatory.next_touched() {
+            changed = true;
+            self.try_complete_watchers(cx, key);
+        }
+        changed
+    }
+
+    pub fn try_complete_watchers(&mut self, cx: &mut Context<'_>, key: PartitionKey) {
+        for id in self.replicas.purgatory.watchers(key) {
+            match self.replicas.purgatory.take(id).and_then(|operation| self.try_complete(cx, operation)) {
+                Some(operation) => self.replicas.purgatory.put_back(id, operation),
+                None => _ = self.replicas.purgatory.remove(id),
+            }
+        }
+    }
+
+    /// Returns the operation if it must keep waiting.
+    fn try_complete(&mut self, cx: &mut Context<'_>, operation: Delayed) -> Option<Delayed> {
+        match operation {
+            Delayed::Produce(produce) => self.produce_handler().try_complete(cx, produce).map(Delayed::Produce),
+            Delayed::Fetch(fetch) => self.fetch_handler().try_complete(cx, fetch).map(Delayed::Fetch),
+            Delayed::DeleteRecords(delete) => {
+                try_complete_delete_records(&self.metadata, &self.replicas, &mut self.connections, cx, delete)
+                    .map(Delayed::DeleteRecords)
+            }
+        }
+    }
+
+    pub fn expire_delayed(&mut self, cx: &mut Context<'_>) {
+        while let Some(operation) = self.replicas.purgatory.take_expired(cx.now()) {
+            match operation {
+                Delayed::Produce(produce) => self.produce_handler().expire(cx, produce),
+                Delayed::Fetch(fetch) => self.fetch_handler().complete(cx, fetch),
+                Delayed::DeleteRecords(delete) => expire_delete_records(&mut self.connections, cx, delete),
+            }
+        }
+    }
+}

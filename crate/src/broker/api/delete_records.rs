@@ -1,0 +1,149 @@
+//! DeleteRecords: a partition's log start moves forward, and what lies wholly before it goes (KIP-107;
+//! `ReplicaManager.deleteRecords`, `DelayedDeleteRecords`). The answer waits until all living replicas have moved theirs.
+
+use crate::broker::metadata_cache::MetadataCache;
+use crate::broker::replica::{PartitionKey, ReplicaManager, Wait};
+use crate::config::topic_key;
+use crate::network::Context;
+use crate::network::connections::{Connections, RequestId};
+use crate::node::Duration;
+use crate::ordered::BTreeMap;
+use crate::wire::ErrorCode;
+use crate::wire::messages::delete_records::{
+    DeleteRecordsPartition, DeleteRecordsPartitionResult, DeleteRecordsRequest, DeleteRecordsResponse,
+    DeleteRecordsTopicResult,
+};
+
+use super::delayed::Delayed;
+use super::metadata::is_internal;
+
+/// `DeleteRecordsRequest.HIGH_WATERMARK`: everything that can be read goes.
+const HIGH_WATERMARK: i64 = -1;
+const INVALID_LOW_WATERMARK: i64 = -1;
+
+/// Where a partition's log starts now, and what its replicas have yet to reach.
+struct Deleted {
+    key: PartitionKey,
+    low_watermark: i64,
+    required_offset: i64,
+}
+
+/// A DeleteRecords that waits for followers.
+#[derive(Debug, Clone)]
+pub(crate) struct DelayedDeleteRecords {
+    request: RequestId,
+    response: DeleteRecordsResponse,
+    /// By partition: its place in the response, and the offset that its low watermark must reach.
+    waiting: BTreeMap<PartitionKey, (usize, usize, i64)>,
+}
+
+impl DelayedDeleteRecords {
+    fn set(&mut self, (topic, partition, _): (usize, usize, i64), error: ErrorCode, low_watermark: Option<i64>) {
+        let topic = self.response.topics.get_mut(topic);
+        if let Some(partition_response) = topic.and_then(|topic| topic.partitions.get_mut(partition)) {
+            partition_response.error_code = error.0;
+            partition_response.low_watermark = low_watermark.unwrap_or(partition_response.low_watermark);
+        }
+    }
+}
+
+pub(crate) fn handle_delete_records(
+    metadata: &MetadataCache,
+    replicas: &mut ReplicaManager,
+    connections: &mut Connections,
+    cx: &mut Context<'_>,
+    request: RequestId,
+    body: &DeleteRecordsRequest,
+) {
+    let mut topics = Vec::with_capacity(body.topics.len());
+    let mut waiting = BTreeMap::new();
+    for (topic_at, topic) in body.topics.iter().enumerate() {
+        let mut partitions = Vec::with_capacity(topic.partitions.len());
+        let requested =
+            topic.partitions.iter().enumerate().map(|(at, requested)| ((requested.partition_index, at), requested));
+        let by_index: BTreeMap<(i32, usize), &DeleteRecordsPartition> = requested.collect();
+        for (partition_at, requested) in by_index.into_values().enumerate() {
+            let (low_watermark, error) = match delete_records(metadata, replicas, cx, &topic.name, requested) {
+                Ok(Deleted { key, low_watermark, required_offset }) => {
+                    if low_watermark < required_offset {
+                        waiting.insert(key, (topic_at, partition_at, required_offset));
+                    }
+                    (low_watermark, ErrorCode::NONE)
+                }
+                Err(error) => (INVALID_LOW_WATERMARK, error),
+            };
+            partitions.push(DeleteRecordsPartitionResult {
+                partition_index: requested.partition_index,
+                low_watermark,
+                error_code: error.0,
+                ..Default::default()
+            });
+        }
+        topics.push(DeleteRecordsTopicResult { name: topic.name.clone(), partitions, ..Default::default() });
+    }
+    let response = DeleteRecordsResponse { topics, ..Default::default() };
+    if waiting.is_empty() {
+        return connections.respond(cx, request, &response);
+    }
+    let timeout = Duration::from_ms(u64::try_from(body.timeout_ms).unwrap_or(0));
+    let wait =
+        Wait { partitions: waiting.keys().copied().collect(), deadline: cx.now() + timeout, conn: Some(request.conn) };
+    replicas.purgatory.add(wait, Delayed::DeleteRecords(DelayedDeleteRecords { request, response, waiting }));
+}
+
+/// Something happened on one of its partitions; gives the operation back if it has to go on waiting.
+pub(crate) fn try_complete_delete_records(
+    metadata: &MetadataCache,
+    replicas: &ReplicaManager,
+    connections: &mut Connections,
+    cx: &mut Context<'_>,
+    mut delete: DelayedDeleteRecords,
+) -> Option<DelayedDeleteRecords> {
+    for (key, slot) in std::mem::take(&mut delete.waiting) {
+        match replicas.low_watermark(&metadata.image, key, cx.now()) {
+            Err(error) => delete.set(slot, error, Some(INVALID_LOW_WATERMARK)),
+            Ok(reached) if reached >= slot.2 => delete.set(slot, ErrorCode::NONE, Some(reached)),
+            Ok(_) => _ = delete.waiting.insert(key, slot),
+        }
+    }
+    if !delete.waiting.is_empty() {
+        return Some(delete);
+    }
+    connections.respond(cx, delete.request, &delete.response);
+    None
+}
+
+/// Time is up: some replica has not moved its start.
+pub(crate) fn expire_delete_records(
+    connections: &mut Connections,
+    cx: &mut Context<'_>,
+    mut delete: DelayedDeleteRecords,
+) {
+    for slot in std::mem::take(&mut delete.waiting).into_values() {
+        delete.set(slot, ErrorCode::REQUEST_TIMED_OUT, None);
+    }
+    connections.respond(cx, delete.request, &delete.response);
+}
+
+/// An offset before the log's start is no error and changes nothing.
+fn delete_records(
+    metadata: &MetadataCache,
+    replicas: &mut ReplicaManager,
+    cx: &mut Context<'_>,
+    topic: &str,
+    requested: &DeleteRecordsPartition,
+) -> Result<Deleted, ErrorCode> {
+    let key = metadata.partition_key(topic, requested.partition_index)?;
+    if is_internal(topic) {
+        return Err(ErrorCode::INVALID_TOPIC_EXCEPTION);
+    }
+    let high_watermark = replicas.led_partition(key)?.high_watermark();
+    if metadata.image.topic_configs(topic, &metadata.config).get(topic_key!("cleanup.policy" as Vec<String>))
+        == ["compact"]
+    {
+        return Err(ErrorCode::POLICY_VIOLATION);
+    }
+    let offset = if requested.offset == HIGH_WATERMARK { high_watermark } else { requested.offset };
+    replicas.delete_records(cx, key, offset)?;
+    Ok(Deleted { key, low_watermark: replicas.low_watermark(&metadata.image, key, cx.now())?, required_offset: offset })
+}

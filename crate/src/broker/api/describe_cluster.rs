@@ -1,0 +1,108 @@
+//! DescribeCluster: which brokers, or controllers, are there (KIP-700, KIP-919; `AuthHelper.computeDescribeClusterResponse`).
+
+use crate::broker::metadata_cache::MetadataCache;
+use crate::config::ServerConfig;
+use crate::controller::Controller;
+use crate::network::connections::RequestId;
+use crate::node::ListenerId;
+use crate::wire::messages::describe_cluster::{DescribeClusterBroker, DescribeClusterRequest, DescribeClusterResponse};
+use crate::wire::{ErrorCode, RequestFrame};
+
+use super::metadata::ALL_CLUSTER_OPERATIONS;
+
+/// `EndpointType`.
+const BROKERS: i8 = 1;
+const CONTROLLERS: i8 = 2;
+
+/// `computeDescribeClusterResponse`: for nodes of the type `here`, of which `nodes` gives the controller's id and all.
+fn describe(
+    body: &DescribeClusterRequest,
+    version: i16,
+    here: i8,
+    cluster_id: &str,
+    nodes: impl FnOnce() -> (i32, Vec<DescribeClusterBroker>),
+) -> DescribeClusterResponse {
+    let refused = |error: ErrorCode, text: String| DescribeClusterResponse {
+        // Version 0 is older than these codes.
+        error_code: if version == 0 { ErrorCode::INVALID_REQUEST.0 } else { error.0 },
+        error_message: Some(text),
+        ..Default::default()
+    };
+    let name = |endpoint_type: i8| if endpoint_type == BROKERS { "BROKER" } else { "CONTROLLER" };
+    match body.endpoint_type {
+        requested if requested == here => {}
+        requested @ (BROKERS | CONTROLLERS) => {
+            let text = format!(
+                "The request was sent to an endpoint of type {}, but we wanted an endpoint of type {}",
+                name(here),
+                name(requested)
+            );
+            return refused(ErrorCode::MISMATCHED_ENDPOINT_TYPE, text);
+        }
+        other => return refused(ErrorCode::UNSUPPORTED_ENDPOINT_TYPE, format!("Unsupported endpoint type {other}")),
+    }
+    let (controller_id, brokers) = nodes();
+    let mut response = DescribeClusterResponse {
+        endpoint_type: here,
+        cluster_id: cluster_id.to_owned(),
+        controller_id,
+        brokers,
+        ..Default::default()
+    };
+    if body.include_cluster_authorized_operations {
+        response.cluster_authorized_operations = ALL_CLUSTER_OPERATIONS;
+    }
+    response
+}
+
+pub(crate) fn handle_describe_cluster(
+    metadata: &MetadataCache,
+
+    request: RequestId,
+    body: &DescribeClusterRequest,
+) -> DescribeClusterResponse {
+    describe(body, request.api_version, BROKERS, &metadata.cluster_id, || {
+        let known = metadata.image.brokers.values().filter(|broker| !broker.fenced || body.include_fenced_brokers);
+        let brokers = known.filter_map(|broker| {
+            let address = metadata.endpoint(broker, request.listener)?;
+            Some(DescribeClusterBroker {
+                broker_id: broker.broker_id,
+                host: address.host,
+                port: i32::from(address.port),
+                rack: broker.rack.clone(),
+                is_fenced: broker.fenced,
+                ..Default::default()
+            })
+        });
+        let brokers: Vec<DescribeClusterBroker> = brokers.collect();
+        // Kafka names any live broker: requests for the controller are forwarded by all of them.
+        (brokers.iter().find(|broker| !broker.is_fenced).map_or(-1, |broker| broker.broker_id), brokers)
+    })
+}
+
+/// The controllers that have registered, by their addresses of one listener (`ControllerApis.handleDescribeCluster`).
+pub(crate) fn describe_controllers(
+    request: &RequestFrame,
+    config: &ServerConfig,
+    controller: &Controller,
+    listener: ListenerId,
+    leader: Option<i32>,
+) -> Option<bytes::Bytes> {
+    // Controllers' listeners are numbered behind the brokers'.
+    let listener = usize::try_from(listener.0).ok()?.checked_sub(config.listeners.len())?;
+    let name = &config.controller_listeners.get(listener)?.name;
+    let response = describe(&request.read()?, request.version(), CONTROLLERS, controller.cluster_id(), || {
+        let controllers = controller.image().controllers.iter().filter_map(|(id, controller)| {
+            let at = controller.end_points.iter().find(|end_point| end_point.name == *name)?;
+            Some(DescribeClusterBroker {
+                broker_id: *id,
+                host: at.host.clone(),
+                port: i32::from(at.port),
+                ..Default::default()
+            })
+        });
+        let controllers: Vec<DescribeClusterBroker> = controllers.collect();
+        (leader.filter(|id| controllers.iter().any(|node| node.broker_id == *id)).unwrap_or(-1), controllers)
+    });
+    request.response(&response)
+}

@@ -1,0 +1,448 @@
+//! Fetch: reading batches as they lie in the log, and waiting for more (`KafkaApis.handleFetchRequest`,
+//! `ReplicaManager.fetchMessages`, `DelayedFetch`).
+
+use crate::broker::metadata_cache::MetadataCache;
+use crate::broker::replica::{FollowerFetch, Isolation, Partition, PartitionKey, ReadParams, ReplicaManager, Wait};
+use crate::log::OffsetMetadata;
+use crate::network::Context;
+use crate::network::connections::{Connections, RequestId};
+use crate::node::{Duration, EventId, Instant, Rules};
+use crate::wire::messages::fetch::{
+    EpochEndOffset, FetchPartition, FetchRequest, FetchResponse, FetchableTopicResponse, LeaderIdAndEpoch,
+    NodeEndpoint, PartitionData,
+};
+use crate::wire::{ErrorCode, Records};
+
+use super::delayed::Delayed;
+use super::fetch_sessions::{FetchContext, FetchSessions, RequestedPartition};
+
+/// The first version in which topics go by id (KIP-516).
+pub(crate) const FIRST_BY_ID: i16 = 13;
+/// The first version whose clients read from followers too, and tell their rack (KIP-392).
+const FIRST_FROM_FOLLOWERS: i16 = 11;
+/// The first version whose answer names the new leader's address (KIP-951).
+const FIRST_WITH_NODE_ENDPOINTS: i16 = 16;
+const READ_COMMITTED: i8 = 1;
+
+/// A Fetch that waits for data.
+#[derive(Debug, Clone)]
+pub(crate) struct DelayedFetch {
+    request: RequestId,
+    /// Without its topics: what is asked stands beside it.
+    body: FetchRequest,
+    context: FetchContext,
+    requested: Vec<RequestedPartition>,
+    min_bytes: u64,
+    /// Where each partition that could be read stood when it was.
+    positions: Vec<Position>,
+}
+
+#[derive(Debug, Clone)]
+struct Position {
+    key: PartitionKey,
+    /// Its place among what was asked.
+    at: usize,
+    start: OffsetMetadata,
+}
+
+/// Who reads, and when.
+#[derive(Clone, Copy)]
+struct Reader<'a> {
+    request: RequestId,
+    body: &'a FetchRequest,
+    /// The request has waited: what it tells of a follower is known.
+    delayed: bool,
+}
+
+impl Reader<'_> {
+    /// −1 for a consumer.
+    fn replica_id(&self) -> i32 {
+        replica_id(self.body)
+    }
+
+    fn needs_leader(&self) -> bool {
+        self.replica_id() >= 0 || self.request.api_version < FIRST_FROM_FOLLOWERS
+    }
+}
+
+/// What reading all partitions of a request gave.
+struct ReadAll {
+    /// By place among what was asked; what is not even in the metadata comes last.
+    data: Vec<(usize, PartitionData)>,
+    bytes: u64,
+    /// An error from a log, or a diverging epoch: the answer does not wait.
+    immediate: bool,
+    positions: Vec<Position>,
+}
+
+/// What reading one partition gave.
+struct ReadOne {
+    data: PartitionData,
+    bytes: u64,
+    immediate: bool,
+    start: Option<OffsetMetadata>,
+}
+
+/// The parts of the broker that Fetch needs.
+pub(crate) struct FetchHandler<'a> {
+    pub metadata: &'a MetadataCache,
+    pub replicas: &'a mut ReplicaManager,
+    pub connections: &'a mut Connections,
+    pub sessions: &'a mut FetchSessions,
+}
+
+impl FetchHandler<'_> {
+    pub fn handle(&mut self, cx: &mut Context<'_>, request: RequestId, mut body: FetchRequest) {
+        let privileged = replica_id(&body) >= 0;
+        let begun = self.sessions.begin(request.api_version, &mut body, privileged, cx.now());
+        let (context, requested) = match begun {
+            Ok(begun) => begun,
+            Err(error) => {
+                self.connections.respond(cx, request, &FetchResponse { error_code: error.0, ..Default::default() });
+                return;
+            }
+        };
+        let budget = self.fetch_budget(&body);
+        let min_bytes = u64::try_from(body.min_bytes).unwrap_or(0).min(budget);
+        let read = self.read_all(cx, Reader { request, body: &body, delayed: false }, &requested);
+        let immediate = body.max_wait_ms <= 0 || requested.is_empty() || read.immediate || read.bytes >= min_bytes;
+        if immediate || (read.positions.is_empty() && only_errors(&read)) {
+            self.send_response(cx, Reader { request, body: &body, delayed: false }, context, &requested, read);
+            return;
+        }
+        let wait = Duration::from_ms(u64::try_from(body.max_wait_ms).unwrap_or(0));
+        let partitions = read.positions.iter().map(|position| position.key).collect();
+        let wait = Wait { partitions, deadline: cx.now() + wait, conn: Some(request.conn) };
+        let fetch = DelayedFetch { request, body, context, requested, min_bytes, positions: read.positions };
+        self.replicas.purgatory.add(wait, Delayed::Fetch(fetch));
+    }
+
+    /// What the session lets through, topic by topic.
+    fn send_response(
+        &mut self,
+        cx: &mut Context<'_>,
+        reader: Reader<'_>,
+        context: FetchContext,
+        requested: &[RequestedPartition],
+        mut read: ReadAll,
+    ) {
+        let (session_id, error) = self.sessions.finish(context, requested, &mut read.data, cx.now());
+        let mut response = FetchResponse { session_id, error_code: error.0, ..Default::default() };
+        for (at, data) in read.data {
+            let Some(RequestedPartition { topic, topic_id, .. }) = requested.get(at) else { continue };
+            // Partitions of one topic that follow each other share an entry.
+            match response.responses.last_mut() {
+                Some(last) if last.topic == *topic && last.topic_id == *topic_id => last.partitions.push(data),
+                _ => response.responses.push(FetchableTopicResponse {
+                    topic: topic.clone(),
+                    topic_id: *topic_id,
+                    partitions: vec![data],
+                    ..Default::default()
+                }),
+            }
+        }
+        self.add_leader_hints(reader, &mut response);
+        self.connections.respond(cx, reader.request, &response);
+    }
+
+    fn fetch_budget(&self, body: &FetchRequest) -> u64 {
+        u64::try_from(body.max_bytes.min(self.metadata.config.fetch_max_bytes)).unwrap_or(0)
+    }
+
+    fn read_all(&mut self, cx: &mut Context<'_>, reader: Reader<'_>, requested: &[RequestedPartition]) -> ReadAll {
+        let version = reader.request.api_version;
+        let mut left = self.fetch_budget(reader.body);
+        let mut read =
+            ReadAll { data: Vec::with_capacity(requested.len()), bytes: 0, immediate: false, positions: Vec::new() };
+        let mut unknown = Vec::new();
+        for (at, RequestedPartition { topic, topic_id, fetch }) in requested.iter().enumerate() {
+            let id = if version >= FIRST_BY_ID {
+                Some(*topic_id).filter(|id| self.metadata.image.topic_by_id(*id).is_some())
+            } else {
+                self.metadata.image.topic_ids.get(topic).copied()
+            };
+            let key = id.map(|id| (id, fetch.partition));
+            let Some(key) = key.filter(|key| self.metadata.image.partition(key.0, key.1).is_some()) else {
+                // Answered beside the others, without an end to their wait.
+                let error = match id {
+                    None if version >= FIRST_BY_ID => ErrorCode::UNKNOWN_TOPIC_ID,
+                    _ => ErrorCode::UNKNOWN_TOPIC_OR_PARTITION,
+                };
+                unknown.push((at, unknown_data(fetch.partition, error)));
+                continue;
+            };
+            let one = self.read_one(cx, reader, key, fetch, left, read.bytes == 0);
+            let one = one.unwrap_or_else(|error| ReadOne::failed(fetch.partition, error));
+            left = left.saturating_sub(one.bytes);
+            read.bytes += one.bytes;
+            read.immediate |= one.immediate;
+            if let Some(start) = one.start {
+                read.positions.push(Position { key, at, start });
+            }
+            read.data.push((at, one.data));
+        }
+        read.data.append(&mut unknown);
+        read
+    }
+
+    fn read_one(
+        &mut self,
+        cx: &mut Context<'_>,
+        reader: Reader<'_>,
+        key: PartitionKey,
+        requested: &FetchPartition,
+        left: u64,
+        min_one_batch: bool,
+    ) -> Result<ReadOne, ErrorCode> {
+        let partition = self.replicas.partition(key)?;
+        may_read(partition, reader, self.metadata.config.rules, requested)?;
+        if let Some(data) = self.redirect(cx.now(), reader, partition, requested)? {
+            return Ok(ReadOne { data, bytes: 0, immediate: true, start: None });
+        }
+        let mut data = offsets_of(partition, reader, requested.partition);
+        let leader_end = partition.log.log_end_offset();
+        let params = ReadParams {
+            offset: requested.fetch_offset,
+            max_bytes: u64::try_from(requested.partition_max_bytes).unwrap_or(0).min(left),
+            isolation: isolation(reader.body),
+            min_one_batch,
+        };
+        let read = self.replicas.read(cx.disk, key, params)?;
+        // A first batch that does not fit behind another partition's data stays for the next fetch.
+        let fits = min_one_batch || !read.first_entry_incomplete;
+        if let Some(records) = read.records.filter(|_| fits) {
+            data.records = Some(records);
+        }
+        if reader.replica_id() >= 0 && !reader.delayed {
+            let fetch = FollowerFetch {
+                fetch_offset: requested.fetch_offset,
+                log_start_offset: requested.log_start_offset,
+                broker_epoch: reader.body.replica_state.replica_epoch,
+                leader_end,
+                event: reader.request.cause,
+            };
+            self.replicas.follower_fetched(cx, &self.metadata.image, key, reader.replica_id(), &fetch)?;
+        }
+        Ok(ReadOne { data, bytes: if fits { read.size } else { 0 }, immediate: false, start: Some(read.fetch_offset) })
+    }
+
+    /// A response without records, if the reader should use a closer replica (KIP-392) or must truncate first (KIP-595).
+    fn redirect(
+        &self,
+        now: Instant,
+        reader: Reader<'_>,
+        partition: &Partition,
+        requested: &FetchPartition,
+    ) -> Result<Option<PartitionData>, ErrorCode> {
+        let offsets = || offsets_of(partition, reader, requested.partition);
+        let (listener, rack) = (reader.request.listener, &reader.body.rack_id);
+        if !reader.needs_leader()
+            && let Some(replica) = self.replicas.preferred_read_replica(
+                self.metadata,
+                now,
+                listener,
+                partition,
+                requested.fetch_offset,
+                rack,
+            )
+        {
+            return Ok(Some(PartitionData {
+                preferred_read_replica: replica,
+                aborted_transactions: None,
+                ..offsets()
+            }));
+        }
+        if reader.replica_id() >= 0 && !partition.followers.contains_key(&reader.replica_id()) {
+            // One of the two brokers has stale metadata. Without an epoch it is unknown which.
+            let has_epoch = requested.current_leader_epoch >= 0;
+            return Err(if has_epoch { ErrorCode::UNKNOWN_LEADER_EPOCH } else { ErrorCode::NOT_LEADER_OR_FOLLOWER });
+        }
+        Ok(diverging_epoch(partition, requested)?.map(|diverging_epoch| PartitionData { diverging_epoch, ..offsets() }))
+    }
+
+    /// Codes 6 and 74 tell who leads instead; from version 16 on also where (KIP-951).
+    fn add_leader_hints(&self, reader: Reader<'_>, response: &mut FetchResponse) {
+        let request = reader.request;
+        let names_leader = [ErrorCode::NOT_LEADER_OR_FOLLOWER.0, ErrorCode::FENCED_LEADER_EPOCH.0];
+        if request.api_version < FIRST_WITH_NODE_ENDPOINTS {
+            return;
+        }
+        let mut endpoints: Vec<NodeEndpoint> = Vec::new();
+        for topic in &mut response.responses {
+            for data in topic.partitions.iter_mut().filter(|data| names_leader.contains(&data.error_code)) {
+                let Some(partition) = self.metadata.image.partition(topic.topic_id, data.partition_index) else {
+                    continue;
+                };
+                data.current_leader = LeaderIdAndEpoch {
+                    leader_id: partition.leader,
+                    leader_epoch: partition.leader_epoch,
+                    ..Default::default()
+                };
+                let leader = self.metadata.image.brokers.get(&partition.leader);
+                // Followers know all brokers.
+                let known =
+                    |id: i32| reader.replica_id() >= 0 || endpoints.iter().any(|endpoint| endpoint.node_id == id);
+                if let Some((broker, address)) =
+                    leader.and_then(|broker| Some((broker, self.metadata.endpoint(broker, request.listener)?)))
+                    && !known(broker.broker_id)
+                {
+                    endpoints.push(NodeEndpoint {
+                        node_id: broker.broker_id,
+                        host: address.host,
+                        port: i32::from(address.port),
+                        rack: broker.rack.clone(),
+                        ..Default::default()
+                    });
+                }
+            }
+        }
+        response.node_endpoints = endpoints;
+    }
+
+    /// Something happened on one of its partitions; gives the operation back if it has to go on waiting.
+    pub fn try_complete(&mut self, cx: &mut Context<'_>, fetch: DelayedFetch) -> Option<DelayedFetch> {
+        if !self.has_enough(cx, &fetch) {
+            return Some(fetch);
+        }
+        let mut causes: Vec<EventId> = Vec::new();
+        if replica_id(&fetch.body) < 0 {
+            let partitions =
+                fetch.positions.iter().filter_map(|position| self.replicas.partitions().get(&position.key));
+            causes.extend(partitions.flat_map(Partition::raised_by));
+        }
+        self.complete(&mut cx.because(causes), fetch);
+        None
+    }
+
+    /// `DelayedFetch.tryComplete`: enough bytes below the bound, or a reason not to wait for them.
+    fn has_enough(&self, cx: &Context<'_>, fetch: &DelayedFetch) -> bool {
+        let reader = Reader { request: fetch.request, body: &fetch.body, delayed: true };
+        let mut available = 0;
+        for position in &fetch.positions {
+            let requested = fetch.requested.get(position.at).map(|requested| &requested.fetch);
+            let Some((partition, requested)) = self.replicas.partitions().get(&position.key).zip(requested) else {
+                return true;
+            };
+            if may_read(partition, reader, self.metadata.config.rules, requested).is_err() {
+                return true;
+            }
+            let bound = partition.read_limit(isolation(&fetch.body));
+            let end = if bound >= partition.log.log_end_offset() {
+                partition.log.log_end_offset_metadata()
+            } else {
+                let Ok(end) = partition.log.offset_metadata(&*cx.disk, bound) else { return true };
+                end
+            };
+            if end.offset < position.start.offset {
+                // The end lies before the position: the log was truncated.
+                return true;
+            }
+            if end.offset > position.start.offset {
+                if end.segment_base_offset != position.start.segment_base_offset {
+                    // A segment was rolled in between; how many bytes that makes is not worth counting.
+                    return true;
+                }
+                let max = u64::try_from(requested.partition_max_bytes).unwrap_or(0);
+                available += end.position.saturating_sub(position.start.position).min(max);
+            }
+            if !matches!(diverging_epoch(partition, requested), Ok(None)) {
+                return true;
+            }
+        }
+        available >= fetch.min_bytes
+    }
+
+    /// Reads again and answers, whatever there is.
+    pub fn complete(&mut self, cx: &mut Context<'_>, fetch: DelayedFetch) {
+        let mut cx = cx.because([fetch.request.cause]);
+        let reader = Reader { request: fetch.request, body: &fetch.body, delayed: true };
+        let read = self.read_all(&mut cx, reader, &fetch.requested);
+        self.send_response(&mut cx, reader, fetch.context, &fetch.requested, read);
+    }
+}
+
+impl ReadOne {
+    fn failed(index: i32, error: ErrorCode) -> ReadOne {
+        ReadOne { data: failed_data(index, error), bytes: 0, immediate: true, start: None }
+    }
+}
+
+/// Not in the metadata. Kafka's answer has no transactions here, where a failed read has null.
+fn unknown_data(index: i32, error: ErrorCode) -> PartitionData {
+    PartitionData { aborted_transactions: Some(Vec::new()), ..failed_data(index, error) }
+}
+
+fn failed_data(index: i32, error: ErrorCode) -> PartitionData {
+    PartitionData {
+        partition_index: index,
+        error_code: error.0,
+        high_watermark: -1,
+        aborted_transactions: None,
+        records: Some(no_records()),
+        ..Default::default()
+    }
+}
+
+fn no_records() -> Records {
+    Records::Bytes(bytes::Bytes::new())
+}
+
+fn only_errors(read: &ReadAll) -> bool {
+    read.data.iter().all(|(_, data)| data.error_code != ErrorCode::NONE.0)
+}
+
+/// The node that asks: −1 for a consumer.
+fn replica_id(body: &FetchRequest) -> i32 {
+    if body.replica_state.replica_id >= 0 { body.replica_state.replica_id } else { body.replica_id }
+}
+
+fn isolation(body: &FetchRequest) -> Isolation {
+    Isolation::of(replica_id(body) < 0, body.isolation_level)
+}
+
+/// The epochs and roles that a read asks for.
+fn may_read(
+    partition: &Partition,
+    reader: Reader<'_>,
+    rules: Rules,
+    requested: &FetchPartition,
+) -> Result<(), ErrorCode> {
+    if reader.needs_leader() {
+        partition.check_leadership(requested.current_leader_epoch, rules)
+    } else {
+        partition.check_epoch(requested.current_leader_epoch, rules)
+    }
+}
+
+/// What a partition is, without any records.
+fn offsets_of(partition: &Partition, reader: Reader<'_>, partition_index: i32) -> PartitionData {
+    PartitionData {
+        partition_index,
+        high_watermark: partition.high_watermark(),
+        last_stable_offset: partition.last_stable_offset(),
+        log_start_offset: partition.log.log_start_offset(),
+        aborted_transactions: (reader.body.isolation_level == READ_COMMITTED).then(Vec::new),
+        records: Some(no_records()),
+        ..Default::default()
+    }
+}
+
+/// Where the reader's log parted from ours (KIP-595), if it says what it fetched last.
+fn diverging_epoch(partition: &Partition, requested: &FetchPartition) -> Result<Option<EpochEndOffset>, ErrorCode> {
+    if requested.last_fetched_epoch < 0 {
+        return Ok(None);
+    }
+    let end = partition.log.log_end_offset();
+    let Some(epoch_end) = partition.log.leader_epochs().end_offset_for(requested.last_fetched_epoch, end) else {
+        return Err(ErrorCode::OFFSET_OUT_OF_RANGE);
+    };
+    if requested.fetch_offset < partition.log.log_start_offset() {
+        return Err(ErrorCode::OFFSET_OUT_OF_RANGE);
+    }
+    let diverges = epoch_end.epoch < requested.last_fetched_epoch || epoch_end.end_offset < requested.fetch_offset;
+    Ok(diverges.then(|| EpochEndOffset {
+        epoch: epoch_end.epoch,
+        end_offset: epoch_end.end_offset,
+        ..Default::default()
+    }))
+}

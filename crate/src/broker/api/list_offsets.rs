@@ -1,0 +1,153 @@
+//! ListOffsets: offsets by time and by name (`ReplicaManager.fetchOffset`, `UnifiedLog.fetchOffsetByTimestamp`).
+
+use crate::broker::metadata_cache::MetadataCache;
+use crate::broker::replica::{Isolation, Partition, ReplicaManager};
+use crate::log::{ReadError, TimestampAndOffset};
+use crate::network::Context;
+use crate::network::connections::RequestId;
+use crate::ordered::BTreeSet;
+use crate::wire::ErrorCode;
+use crate::wire::messages::list_offsets::{
+    ListOffsetsPartition, ListOffsetsPartitionResponse, ListOffsetsRequest, ListOffsetsResponse,
+    ListOffsetsTopicResponse,
+};
+
+pub(crate) const LATEST: i64 = -1;
+pub(crate) const EARLIEST: i64 = -2;
+const MAX_TIMESTAMP: i64 = -3;
+const EARLIEST_LOCAL: i64 = -4;
+const LATEST_TIERED: i64 = -5;
+const EARLIEST_PENDING_UPLOAD: i64 = -6;
+
+/// `ListOffsetsRequest.CONSUMER_REPLICA_ID`; −2 asks any replica, for debugging, and sees the whole log.
+const CONSUMER: i32 = -1;
+const DEBUGGING: i32 = -2;
+/// The first version whose answer has the leader epoch.
+const FIRST_WITH_LEADER_EPOCH: i16 = 4;
+/// The first version whose clients know OFFSET_NOT_AVAILABLE.
+const FIRST_WITH_NOT_AVAILABLE: i16 = 5;
+
+/// The version that brought a special timestamp; `None` for one that does not exist.
+fn first_version(timestamp: i64) -> Option<i16> {
+    match timestamp {
+        0.. | LATEST | EARLIEST => Some(1),
+        MAX_TIMESTAMP => Some(7),
+        EARLIEST_LOCAL => Some(8),
+        LATEST_TIERED => Some(9),
+        EARLIEST_PENDING_UPLOAD => Some(11),
+        _ => None,
+    }
+}
+
+pub(crate) fn handle_list_offsets(
+    metadata: &MetadataCache,
+    replicas: &ReplicaManager,
+    cx: &mut Context<'_>,
+    request: RequestId,
+    body: &ListOffsetsRequest,
+) -> ListOffsetsResponse {
+    let twice = duplicate_partitions(body);
+    let mut refused = BTreeSet::new();
+    let mut topics = Vec::with_capacity(body.topics.len());
+    for topic in &body.topics {
+        let mut partitions = Vec::with_capacity(topic.partitions.len());
+        for requested in &topic.partitions {
+            let partition = (topic.name.as_str(), requested.partition_index);
+            let found = if !twice.contains(&partition) {
+                list_offset(metadata, replicas, cx, request.api_version, body, &topic.name, requested)
+            } else if refused.insert(partition) {
+                Err(ErrorCode::INVALID_REQUEST)
+            } else {
+                continue;
+            };
+            partitions.push(partition_response(requested.partition_index, request.api_version, found));
+        }
+        topics.push(ListOffsetsTopicResponse { name: topic.name.clone(), partitions, ..Default::default() });
+    }
+    ListOffsetsResponse { topics, ..Default::default() }
+}
+
+fn list_offset(
+    metadata: &MetadataCache,
+    replicas: &ReplicaManager,
+    cx: &Context<'_>,
+    version: i16,
+    body: &ListOffsetsRequest,
+    topic: &str,
+    requested: &ListOffsetsPartition,
+) -> Result<Option<TimestampAndOffset>, ErrorCode> {
+    if first_version(requested.timestamp).is_none_or(|first| version < first) {
+        return Err(ErrorCode::UNSUPPORTED_VERSION);
+    }
+    let partition = replicas.partition(metadata.partition_key(topic, requested.partition_index)?)?;
+    match partition.check_leadership(requested.current_leader_epoch, metadata.config.rules) {
+        Err(ErrorCode::NOT_LEADER_OR_FOLLOWER) if body.replica_id == DEBUGGING => {}
+        checked => checked?,
+    }
+    look_up(cx, partition, version, body, requested.timestamp)
+}
+
+fn look_up(
+    cx: &Context<'_>,
+    partition: &Partition,
+    version: i16,
+    body: &ListOffsetsRequest,
+    timestamp: i64,
+) -> Result<Option<TimestampAndOffset>, ErrorCode> {
+    let log = &partition.log;
+    let bound = partition.read_limit(Isolation::of(body.replica_id == CONSUMER, body.isolation_level));
+    // Right after an election the high watermark may lie before what the new leader is known to have.
+    let unsettled = body.replica_id == CONSUMER && partition.high_watermark() < partition.epoch_start_offset();
+    let not_available = if version >= FIRST_WITH_NOT_AVAILABLE {
+        ErrorCode::OFFSET_NOT_AVAILABLE
+    } else {
+        ErrorCode::LEADER_NOT_AVAILABLE
+    };
+    let start = log.log_start_offset();
+    let at = |offset: i64, leader_epoch: i32| Ok(Some(TimestampAndOffset { timestamp: -1, offset, leader_epoch }));
+    let epoch_of_start = || log.leader_epochs().epoch_for_offset(start).unwrap_or(-1);
+    let failed = |_: ReadError| ErrorCode::KAFKA_STORAGE_ERROR;
+    match timestamp {
+        LATEST if unsettled => Err(not_available),
+        LATEST => at(bound, partition.leader_epoch()),
+        EARLIEST | EARLIEST_LOCAL => at(start, epoch_of_start()),
+        // Without tiered storage nothing is ever uploaded.
+        LATEST_TIERED | EARLIEST_PENDING_UPLOAD => Ok(None),
+        MAX_TIMESTAMP => log.offset_of_max_timestamp(&*cx.disk).map_err(failed),
+        _ => {
+            let found = log.offset_for_timestamp(&*cx.disk, timestamp).map_err(failed)?;
+            match found {
+                Some(found) if found.offset < bound => Ok(Some(found)),
+                _ if unsettled => Err(not_available),
+                _ => Ok(None),
+            }
+        }
+    }
+}
+
+fn partition_response(
+    partition_index: i32,
+    version: i16,
+    found: Result<Option<TimestampAndOffset>, ErrorCode>,
+) -> ListOffsetsPartitionResponse {
+    let nothing = ListOffsetsPartitionResponse { partition_index, leader_epoch: -1, ..Default::default() };
+    match found {
+        Err(error) => ListOffsetsPartitionResponse { error_code: error.0, ..nothing },
+        Ok(None) => nothing,
+        Ok(Some(found)) => ListOffsetsPartitionResponse {
+            timestamp: found.timestamp,
+            offset: found.offset,
+            leader_epoch: if version >= FIRST_WITH_LEADER_EPOCH { found.leader_epoch } else { -1 },
+            ..nothing
+        },
+    }
+}
+
+fn duplicate_partitions(body: &ListOffsetsRequest) -> BTreeSet<(&str, i32)> {
+    let partitions = body
+        .topics
+        .iter()
+        .flat_map(|topic| topic.partitions.iter().map(|requested| (topic.name.as_str(), requested.partition_index)));
+    let mut seen = BTreeSet::new();
+    partitions.filter(|partition| !seen.insert(*partition)).collect()
+}

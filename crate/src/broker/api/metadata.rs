@@ -1,0 +1,238 @@
+//! Metadata: who is in the cluster, who leads what, and topics that come into being by being asked for
+//! (`KafkaApis.handleTopicMetadataRequest`, `AutoTopicCreationManager`).
+
+use crate::broker::controller_client::ControllerClient;
+use crate::broker::metadata_cache::MetadataCache;
+use crate::controller::check_topic_name;
+use crate::metadata::{PartitionRegistration, TopicImage};
+use crate::network::connections::RequestId;
+use crate::node::ListenerId;
+use crate::ordered::BTreeSet;
+use crate::wire::messages::create_topics::CreatableTopic;
+use crate::wire::messages::metadata::{
+    MetadataRequest, MetadataRequestTopic, MetadataResponse, MetadataResponseBroker, MetadataResponsePartition,
+    MetadataResponseTopic,
+};
+use crate::wire::{ErrorCode, Uuid};
+
+/// The first version in which a topic may be asked for by its id (KIP-516).
+const FIRST_BY_ID: i16 = 12;
+
+/// What anybody may do where there is no authorizer, as bits by `AclOperation` code: read, write, create, delete, alter,
+/// describe, describe configs, alter configs.
+pub(crate) const ALL_TOPIC_OPERATIONS: i32 = 0b1101_1111_1000;
+/// Create, alter, describe, cluster action, describe configs, alter configs, idempotent write.
+pub(crate) const ALL_CLUSTER_OPERATIONS: i32 = 0b1_1111_1010_0000;
+
+/// Topics that Kafka keeps for itself.
+pub(crate) fn is_internal(topic: &str) -> bool {
+    matches!(topic, "__consumer_offsets" | "__transaction_state" | "__share_group_state")
+}
+
+pub(crate) fn handle_metadata(
+    metadata: &MetadataCache,
+    controller: &mut ControllerClient,
+    request: RequestId,
+    body: &MetadataRequest,
+) -> MetadataResponse {
+    let version = request.api_version;
+    let all = match &body.topics {
+        None => true,
+        Some(topics) => version == 0 && topics.is_empty(),
+    };
+    let requested: &[MetadataRequestTopic] = body.topics.as_deref().unwrap_or_default();
+    let response = if all {
+        let topics = metadata.image.topics_by_name().map(|topic| topic_metadata(metadata, topic, request));
+        metadata_response(metadata, topics.collect(), request.listener)
+    } else if let Some(error) = invalid_topics(requested, version) {
+        error
+    } else {
+        let topics = requested_topics(metadata, controller, request, requested, body.allow_auto_topic_creation);
+        metadata_response(metadata, topics, request.listener)
+    };
+    with_authorized_operations(response, body)
+}
+
+fn metadata_response(
+    metadata: &MetadataCache,
+    topics: Vec<MetadataResponseTopic>,
+    listener: ListenerId,
+) -> MetadataResponse {
+    let live = metadata.image.brokers.values().filter(|broker| !broker.fenced);
+    let brokers: Vec<MetadataResponseBroker> = live
+        .filter_map(|broker| Some((broker, metadata.endpoint(broker, listener)?)))
+        .map(|(broker, address)| MetadataResponseBroker {
+            node_id: broker.broker_id,
+            host: address.host,
+            port: i32::from(address.port),
+            rack: broker.rack.clone(),
+            ..Default::default()
+        })
+        .collect();
+    MetadataResponse {
+        // Kafka names any live broker: requests for the controller are forwarded by all of them.
+        controller_id: brokers.first().map_or(-1, |broker| broker.node_id),
+        brokers,
+        cluster_id: Some(metadata.cluster_id.clone()),
+        topics,
+        ..Default::default()
+    }
+}
+
+fn requested_topics(
+    metadata: &MetadataCache,
+    controller: &mut ControllerClient,
+    request: RequestId,
+    requested: &[MetadataRequestTopic],
+    allow_auto_topic_creation: bool,
+) -> Vec<MetadataResponseTopic> {
+    let by_id: BTreeSet<Uuid> = requested.iter().map(|topic| topic.topic_id).filter(|id| !id.is_zero()).collect();
+    if !by_id.is_empty() {
+        // Names beside ids are not looked at.
+        return by_id
+            .iter()
+            .map(|id| match metadata.image.topic_by_id(*id) {
+                Some(topic) => topic_metadata(metadata, topic, request),
+                None => MetadataResponseTopic {
+                    error_code: ErrorCode::UNKNOWN_TOPIC_ID.0,
+                    name: None,
+                    topic_id: *id,
+                    ..Default::default()
+                },
+            })
+            .collect();
+    }
+    let mut seen = BTreeSet::new();
+    let names = requested.iter().filter_map(|topic| topic.name.as_deref()).filter(|name| seen.insert(*name));
+    let (mut topics, mut missing) = (Vec::new(), Vec::new());
+    for name in names {
+        match metadata.image.topic(name) {
+            Some(topic) => topics.push(topic_metadata(metadata, topic, request)),
+            None => missing.push(name),
+        }
+    }
+    let create = allow_auto_topic_creation && metadata.config.auto_create_topics;
+    for name in missing {
+        topics.push(missing_topic(metadata, controller, request, name, create));
+    }
+    topics
+}
+
+/// A topic that does not exist is being created while the client is told that it does not exist; it asks again.
+fn missing_topic(
+    metadata: &MetadataCache,
+    controller: &mut ControllerClient,
+    request: RequestId,
+    name: &str,
+    create: bool,
+) -> MetadataResponseTopic {
+    let error = if check_topic_name(name).is_err() {
+        ErrorCode::INVALID_TOPIC_EXCEPTION
+    } else {
+        if create {
+            auto_create(metadata, controller, request, name);
+        }
+        ErrorCode::UNKNOWN_TOPIC_OR_PARTITION
+    };
+    MetadataResponseTopic {
+        error_code: error.0,
+        name: Some(name.to_string()),
+        is_internal: is_internal(name),
+        ..Default::default()
+    }
+}
+
+fn auto_create(metadata: &MetadataCache, controller: &mut ControllerClient, request: RequestId, name: &str) {
+    let topic = CreatableTopic {
+        name: name.to_string(),
+        num_partitions: metadata.config.num_partitions,
+        replication_factor: metadata.config.default_replication_factor,
+        ..Default::default()
+    };
+    controller.auto_create(topic, request.cause);
+}
+
+fn topic_metadata(metadata: &MetadataCache, topic: &TopicImage, request: RequestId) -> MetadataResponseTopic {
+    let partitions = topic.partitions.iter();
+    MetadataResponseTopic {
+        name: Some(topic.name.clone()),
+        topic_id: topic.id,
+        is_internal: is_internal(&topic.name),
+        partitions: partitions
+            .map(|(index, partition)| partition_metadata(metadata, *index, partition, request))
+            .collect(),
+        ..Default::default()
+    }
+}
+
+/// `KRaftMetadataCache.getPartitionMetadata`.
+fn partition_metadata(
+    metadata: &MetadataCache,
+    index: i32,
+    partition: &PartitionRegistration,
+    request: RequestId,
+) -> MetadataResponsePartition {
+    let (version, listener) = (request.api_version, request.listener);
+    // Version 0 clients take a dead replica for an error and get no dead ones at all.
+    let is_visible = |id: &i32| version > 0 || metadata.is_reachable(*id, listener);
+    let visible = |ids: &[i32]| ids.iter().copied().filter(is_visible).collect::<Vec<_>>();
+    let leader = metadata.image.brokers.get(&partition.leader).filter(|broker| !broker.fenced);
+    let (error, leader_id) = match leader {
+        None => (ErrorCode::LEADER_NOT_AVAILABLE, -1),
+        // Before version 6 a client knows no LISTENER_NOT_FOUND.
+        Some(leader) if metadata.endpoint(leader, listener).is_none() && version < 6 => {
+            (ErrorCode::LEADER_NOT_AVAILABLE, -1)
+        }
+        Some(leader) if metadata.endpoint(leader, listener).is_none() => (ErrorCode::LISTENER_NOT_FOUND, -1),
+        Some(_) if !partition.replicas.iter().chain(&partition.isr).all(is_visible) => {
+            (ErrorCode::REPLICA_NOT_AVAILABLE, partition.leader)
+        }
+        Some(_) => (ErrorCode::NONE, partition.leader),
+    };
+    MetadataResponsePartition {
+        error_code: error.0,
+        partition_index: index,
+        leader_id,
+        leader_epoch: partition.leader_epoch,
+        replica_nodes: visible(&partition.replicas),
+        isr_nodes: visible(&partition.isr),
+        offline_replicas: metadata.offline_replicas(partition, listener),
+        ..Default::default()
+    }
+}
+
+fn with_authorized_operations(mut response: MetadataResponse, body: &MetadataRequest) -> MetadataResponse {
+    if body.include_topic_authorized_operations {
+        let found = response.topics.iter_mut().filter(|topic| topic.error_code == ErrorCode::NONE.0);
+        found.for_each(|topic| topic.topic_authorized_operations = ALL_TOPIC_OPERATIONS);
+    }
+    if body.include_cluster_authorized_operations {
+        response.cluster_authorized_operations = ALL_CLUSTER_OPERATIONS;
+    }
+    response
+}
+
+/// Kafka's answer to a request that names topics as its version does not allow: every topic gets the error, and nothing
+/// else is said.
+fn invalid_topics(requested: &[MetadataRequestTopic], version: i16) -> Option<MetadataResponse> {
+    let invalid = |topic: &MetadataRequestTopic| {
+        let neither = topic.name.is_none() && topic.topic_id.is_zero();
+        let not_by_name = topic.name.is_none() || !topic.topic_id.is_zero();
+        neither || (version < FIRST_BY_ID && not_by_name)
+    };
+    if !requested.iter().any(invalid) {
+        return None;
+    }
+    let topics = requested.iter().map(|topic| MetadataResponseTopic {
+        error_code: ErrorCode::INVALID_REQUEST.0,
+        name: Some(topic.name.clone().unwrap_or_default()),
+        topic_id: topic.topic_id,
+        ..Default::default()
+    });
+    Some(MetadataResponse {
+        topics: topics.collect(),
+        error_code: ErrorCode::INVALID_REQUEST.0,
+        cluster_id: None,
+        ..Default::default()
+    })
+}

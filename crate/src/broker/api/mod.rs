@@ -1,0 +1,127 @@
+//! Request handlers, one per file, and the dispatch to them (`KafkaApis`).
+//!
+//! A handler borrows the parts of the broker that it needs. It returns its response, or takes the connections if it may
+//! respond later.
+
+#[cfg(feature = "administration")]
+pub(crate) mod administration;
+pub(super) mod alter_configs;
+pub(crate) mod api_versions;
+pub(super) mod delayed;
+mod delete_records;
+pub(crate) mod describe_cluster;
+mod describe_topic_partitions;
+mod fetch;
+pub(super) mod fetch_sessions;
+mod find_coordinator;
+pub(super) mod init_producer_id;
+pub(super) mod list_offsets;
+mod metadata;
+mod offset_for_leader_epoch;
+mod produce;
+
+use crate::network::Context;
+use crate::network::connections::RequestId;
+use crate::wire::api::ListenerKind;
+use crate::wire::{ApiKey, RequestFrame};
+
+use self::api_versions::handle_api_versions;
+use self::fetch::FetchHandler;
+use self::produce::ProduceHandler;
+use super::Broker;
+use super::controller_client::ControllerCall;
+
+impl Broker {
+    /// Handles a request. Closes its connection if it is malformed, or if its API or version is not supported.
+    pub fn serve(&mut self, cx: &mut Context<'_>, request: RequestId, frame: &RequestFrame) {
+        let is_handled = if frame.api_key() == ApiKey::API_VERSIONS {
+            handle_api_versions(&mut self.connections, cx, request, frame, &self.metadata.image, ListenerKind::Broker)
+        } else {
+            let versions = frame.api_key().api().and_then(|api| api.served(ListenerKind::Broker));
+            versions.is_some_and(|versions| versions.contains(&request.api_version))
+                && self.dispatch(cx, request, frame).is_some()
+        };
+        if !is_handled {
+            self.connections.refuse(cx, request.conn);
+        }
+    }
+
+    /// `None` if the request is malformed or has no handler.
+    fn dispatch(&mut self, cx: &mut Context<'_>, request: RequestId, frame: &RequestFrame) -> Option<()> {
+        let Broker { metadata, replicas, controller, connections, producer_ids, log_level, .. } = self;
+        macro_rules! respond {
+            ($response:expr) => {{
+                let response = $response;
+                connections.respond(cx, request, &response);
+            }};
+        }
+        match frame.api_key() {
+            ApiKey::PRODUCE => self.produce_handler().handle(cx, request, frame.client_id(), &frame.read()?),
+            ApiKey::FETCH => self.fetch_handler().handle(cx, request, frame.read()?),
+            ApiKey::METADATA => respond!(metadata::handle_metadata(metadata, controller, request, &frame.read()?)),
+            ApiKey::LIST_OFFSETS => {
+                respond!(list_offsets::handle_list_offsets(metadata, replicas, cx, request, &frame.read()?))
+            }
+            ApiKey::OFFSET_FOR_LEADER_EPOCH => {
+                respond!(offset_for_leader_epoch::handle_offset_for_leader_epoch(metadata, replicas, &frame.read()?))
+            }
+            ApiKey::FIND_COORDINATOR => {
+                respond!(find_coordinator::handle_find_coordinator(metadata, controller, request, &frame.read()?))
+            }
+            ApiKey::INIT_PRODUCER_ID => respond!(init_producer_id::handle_init_producer_id(
+                metadata,
+                replicas,
+                controller,
+                producer_ids,
+                cx,
+                request,
+                &frame.read()?
+            )),
+            ApiKey::DELETE_RECORDS => {
+                delete_records::handle_delete_records(metadata, replicas, connections, cx, request, &frame.read()?)
+            }
+            ApiKey::INCREMENTAL_ALTER_CONFIGS => alter_configs::handle_incremental_alter_configs(
+                metadata,
+                controller,
+                connections,
+                log_level,
+                cx,
+                request,
+                frame.read()?,
+            ),
+            ApiKey::ALTER_CONFIGS => {
+                alter_configs::handle_alter_configs(metadata, controller, connections, cx, request, frame.read()?)
+            }
+            ApiKey::DESCRIBE_CLUSTER => {
+                respond!(describe_cluster::handle_describe_cluster(metadata, request, &frame.read()?))
+            }
+            ApiKey::DESCRIBE_TOPIC_PARTITIONS => {
+                respond!(describe_topic_partitions::handle_describe_topic_partitions(metadata, request, &frame.read()?))
+            }
+            ApiKey::CREATE_TOPICS
+            | ApiKey::DELETE_TOPICS
+            | ApiKey::CREATE_PARTITIONS
+            | ApiKey::ELECT_LEADERS
+            | ApiKey::ALTER_PARTITION_REASSIGNMENTS
+            | ApiKey::LIST_PARTITION_REASSIGNMENTS
+            | ApiKey::DESCRIBE_QUORUM => {
+                controller.forward(frame.bytes().clone(), ControllerCall::Forwarded(request), request.cause, cx.now())
+            }
+            #[cfg(feature = "administration")]
+            _ => return self.dispatch_administration(cx, request, frame),
+            #[cfg(not(feature = "administration"))]
+            _ => return None,
+        }
+        Some(())
+    }
+
+    fn produce_handler(&mut self) -> ProduceHandler<'_> {
+        let Broker { metadata, replicas, connections, .. } = self;
+        ProduceHandler { metadata, replicas, connections }
+    }
+
+    pub(super) fn fetch_handler(&mut self) -> FetchHandler<'_> {
+        let Broker { metadata, replicas, connections, fetch_sessions: sessions, .. } = self;
+        FetchHandler { metadata, replicas, connections, sessions }
+    }
+}

@@ -1,0 +1,78 @@
+//! Deletes logs: a directory is renamed at once and removed after `log.segment.delete.delay.ms`
+//! (`LogManager.asyncDelete`).
+
+use crate::broker::publisher::PARTITIONS_PER_TURN;
+use crate::config::broker_key;
+use crate::disk::Disk;
+use crate::log::{DELETE_SUFFIX, Log, log_directory_put_aside, parse_log_directory_name};
+use crate::metadata::MetadataImage;
+use crate::network::Context;
+use crate::node::{Duration, Instant};
+use crate::ordered::BTreeMap;
+
+use super::LogManager;
+
+/// Directories that were put aside, by when they are to be removed. A log stays open until then: flushes of it may be
+/// under way. There is none for what an earlier life put aside.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Deletions(BTreeMap<(Instant, String), Option<Log>>);
+
+impl Deletions {
+    pub fn next_timeout(&self) -> Option<Instant> {
+        self.0.keys().next().map(|(due, _)| *due)
+    }
+
+    fn take_due(&mut self, now: Instant) -> Option<(String, Option<Log>)> {
+        let first = self.0.keys().next().filter(|(due, _)| *due <= now).cloned()?;
+        let log = self.0.remove(&first)?;
+        Some((first.1, log))
+    }
+
+    /// What lay in a directory that has failed is left there.
+    pub fn forget(&mut self, disk: &mut dyn Disk, is_in_dir: impl Fn(&str) -> bool) {
+        self.0.retain(|(_, directory), log| {
+            let is_gone = is_in_dir(directory);
+            if let Some(log) = log.take_if(|_| is_gone) {
+                log.close(disk);
+            }
+            !is_gone
+        });
+    }
+}
+
+impl LogManager {
+    /// The place of a log that is no partition's any more is free at once.
+    pub fn delete_log(&mut self, cx: &mut Context<'_>, image: &MetadataImage, log: Log) {
+        match self.rename_log(cx, &log, DELETE_SUFFIX) {
+            Some(aside) => self.delete_later(image, cx.now(), aside, Some(log)),
+            None => log.close(cx.disk),
+        }
+    }
+
+    /// Gives where the log lies then; `None` if its directory fails.
+    pub fn rename_log(&mut self, cx: &mut Context<'_>, log: &Log, suffix: &str) -> Option<String> {
+        let (topic, index) = parse_log_directory_name(log.name())?;
+        let aside = log_directory_put_aside(topic, index, self.rng.bytes16(), suffix);
+        let aside = format!("{}{aside}", log.directory().strip_suffix(log.name())?);
+        self.dirs.remove(log);
+        cx.disk.rename(log.directory(), &aside).map_err(|error| self.dirs.failed(error)).ok()?;
+        Some(aside)
+    }
+
+    pub fn delete_later(&mut self, image: &MetadataImage, now: Instant, directory: String, log: Option<Log>) {
+        let delay = image.broker_configs(&self.config).get(broker_key!("log.segment.delete.delay.ms" as Duration));
+        self.deletions.0.insert((now + delay, directory), log);
+    }
+
+    pub fn delete_due(&mut self, cx: &mut Context<'_>) {
+        for _ in 0..PARTITIONS_PER_TURN {
+            let Some((directory, log)) = self.deletions.take_due(cx.now()) else { break };
+            if let Some(log) = log {
+                log.close(cx.disk);
+            }
+            if let Err(error) = cx.disk.remove(&directory) {
+                self.dirs.failed(error);
+            }
+        }
+    }
+}

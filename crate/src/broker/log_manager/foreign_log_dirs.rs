@@ -1,0 +1,94 @@
+//! Refuses log directories that are not this node's, for people mount, copy and swap them (`MetaPropertiesEnsemble.verify`,
+//! `KafkaRaftServer.initializeLogDirs`).
+
+use crate::config::ServerConfig;
+use crate::disk::{Disk, DiskError};
+use crate::log::{MetaProperties, parse_log_directory_name};
+use crate::raft::METADATA_TOPIC;
+use crate::wire::Uuid;
+
+use super::log_dirs::LogDir;
+
+/// The error says what to do. Nothing has been changed by then.
+pub(crate) fn check_log_dirs(
+    disk: &dyn Disk,
+    config: &ServerConfig,
+    found: &[(LogDir, Option<MetaProperties>)],
+) -> Result<Result<(), String>, DiskError> {
+    let formatted = || found.iter().filter_map(|(log_dir, meta)| Some((log_dir, meta.as_ref()?)));
+    let other = formatted().next();
+    let cluster_id = config.cluster_id.as_ref().or(other.map(|(_, meta)| &meta.cluster_id));
+    for (at, (log_dir, meta)) in found.iter().enumerate() {
+        let refusal = match (meta, other) {
+            (Some(meta), _) => {
+                let twins = found.iter().take(at).filter(|(_, twin)| {
+                    twin.as_ref()
+                        .is_some_and(|twin| twin.directory_id.is_some() && twin.directory_id == meta.directory_id)
+                });
+                let twin = twins.map(|(twin, _)| twin.path.as_str()).next();
+                foreign(config, cluster_id, &log_dir.path, meta, twin).or_else(|| {
+                    let has_metadata = disk.exists(&format!("{}{METADATA_TOPIC}-0", log_dir.prefix));
+                    (has_metadata && !log_dir.prefix.is_empty()).then(|| misplaced_metadata(config, &log_dir.path))
+                })
+            }
+            (None, Some((other, _))) => Some(not_formatted(&log_dir.path, &other.path)),
+            (None, None) => {
+                let names = log_dir.names(disk)?;
+                names.iter().find(|name| parse_log_directory_name(name).is_some()).map(|stray| {
+                    format!(
+                        "{}: there is no meta.properties, yet there is {stray}. A directory of logs must come with the \
+                         meta.properties of its node.",
+                        log_dir.path
+                    )
+                })
+            }
+        };
+        if let Some(text) = refusal {
+            return Ok(Err(text));
+        }
+    }
+    Ok(Ok(()))
+}
+
+fn foreign(
+    config: &ServerConfig,
+    cluster_id: Option<&String>,
+    path: &str,
+    meta: &MetaProperties,
+    twin: Option<&str>,
+) -> Option<String> {
+    let refuse = |what: &str, stored: &str, wanted: &str| {
+        Some(format!(
+            "{path}/meta.properties: stored {what} {stored} doesn't match {wanted}. Give this node the directory that was \
+             formatted for it, or {what}={stored}."
+        ))
+    };
+    if meta.node_id != config.node_id {
+        return refuse("node.id", &meta.node_id.to_string(), &config.node_id.to_string());
+    }
+    if let Some(wanted) = cluster_id.filter(|wanted| **wanted != meta.cluster_id) {
+        return refuse("cluster.id", &meta.cluster_id, wanted);
+    }
+    if let Some(id) = meta.directory_id.as_ref().filter(|id| id.parse::<Uuid>().is_err()) {
+        return Some(format!("{path}/meta.properties: directory.id {id} is not an id of 22 characters"));
+    }
+    twin.map(|twin| {
+        format!("{path} and {twin}: one directory.id in both. Is one a copy of the other, or are they the same?")
+    })
+}
+
+fn misplaced_metadata(config: &ServerConfig, path: &str) -> String {
+    format!(
+        "{path}: the metadata log lies here, not in {}. Put this directory first in log.dirs, or set \
+         metadata.log.dir={path}.",
+        config.metadata_log_dir
+    )
+}
+
+/// An empty directory beside others that are not: a disk that was not mounted looks the same.
+fn not_formatted(path: &str, other: &str) -> String {
+    format!(
+        "{path}: there is no meta.properties, yet {other} has one. If its disk is not mounted, mount it. If this is a new \
+         directory for this node, tell it so: grep -v directory.id {other}/meta.properties > {path}/meta.properties"
+    )
+}

@@ -1,0 +1,159 @@
+//! Reads or writes `meta.properties` and the clean-shutdown files at start-up (`KafkaRaftServer.initializeLogDirs`).
+
+use crate::config::ServerConfig;
+use crate::disk::{Disk, DiskError};
+use crate::log::{CheckpointError, DirectoryError, MetaProperties, read_clean_shutdown};
+use crate::node::{ExitReason, Rng};
+use crate::wire::Uuid;
+
+use super::log_dirs::{LogDir, LogDirs};
+
+/// Who this node is, by its directories.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Identity {
+    pub cluster_id: String,
+    /// Of the directory where the metadata log lies.
+    pub directory_id: Uuid,
+    /// −1 if the last stop was no clean one.
+    pub previous_broker_epoch: i64,
+}
+
+/// Why a node does not start.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum StartError {
+    /// The directory is another node's.
+    BadDirectory(String),
+    Directory(DirectoryError),
+    Checkpoint(CheckpointError),
+    Disk(DiskError),
+}
+
+impl StartError {
+    pub fn exit_reason(self) -> ExitReason {
+        match self {
+            StartError::BadDirectory(text) => ExitReason::BadDirectory(text),
+            StartError::Directory(error @ DirectoryError::Malformed { .. }) => {
+                ExitReason::BadDirectory(error.to_string())
+            }
+            StartError::Checkpoint(error @ CheckpointError::Malformed { .. }) => {
+                ExitReason::BadDirectory(error.to_string())
+            }
+            StartError::Directory(error) => ExitReason::StorageFailed(error.to_string()),
+            StartError::Checkpoint(error) => ExitReason::StorageFailed(error.to_string()),
+            StartError::Disk(error) => ExitReason::StorageFailed(error.to_string()),
+        }
+    }
+}
+
+impl From<DirectoryError> for StartError {
+    fn from(error: DirectoryError) -> StartError {
+        StartError::Directory(error)
+    }
+}
+
+impl From<CheckpointError> for StartError {
+    fn from(error: CheckpointError) -> StartError {
+        StartError::Checkpoint(error)
+    }
+}
+
+impl From<DiskError> for StartError {
+    fn from(error: DiskError) -> StartError {
+        StartError::Disk(error)
+    }
+}
+
+/// Reads every directory's `meta.properties`. Those of a new node are written, which Kafka leaves to
+/// `kafka-storage format`.
+pub(crate) fn identify(
+    disk: &mut dyn Disk,
+    config: &ServerConfig,
+    rng: &mut Rng,
+) -> Result<(Identity, LogDirs), StartError> {
+    let mut log_dirs = LogDirs::default();
+    let mut found: Vec<(LogDir, Option<MetaProperties>)> = Vec::new();
+    let metadata = &config.metadata_log_dir;
+    let is_apart = !config.log_dirs.contains(metadata);
+    for path in config.log_dirs.iter().chain(is_apart.then_some(metadata)) {
+        let prefix = if path == metadata { String::new() } else { format!("{path}/") };
+        let log_dir = LogDir { path: path.clone(), prefix, ..Default::default() };
+        match MetaProperties::read(disk, &log_dir.prefix) {
+            Err(error) if path != metadata => {
+                log_dirs.failed(of_disk(error));
+                log_dirs.all.push(log_dir);
+            }
+            meta => found.push((log_dir, meta?)),
+        }
+    }
+    #[cfg(feature = "administration")]
+    super::foreign_log_dirs::check_log_dirs(disk, config, &found)?.map_err(StartError::BadDirectory)?;
+    let known = found.iter().find_map(|(_, meta)| Some(meta.as_ref()?.cluster_id.clone()));
+    let cluster_id = known.or_else(|| config.cluster_id.clone()).unwrap_or_else(|| cluster_id(config, rng));
+    for (mut log_dir, meta) in found {
+        log_dir.id = meta.and_then(|meta| meta.directory_id?.parse().ok());
+        if log_dir.id.is_none() {
+            let id = random_uuid(rng);
+            MetaProperties {
+                cluster_id: cluster_id.clone(),
+                node_id: config.node_id,
+                directory_id: Some(id.to_string()),
+            }
+            .write(disk, &log_dir.prefix)?;
+            log_dir.id = Some(id);
+        }
+        log_dirs.all.push(log_dir);
+    }
+    let directory_id = log_dirs.of("").and_then(|log_dir| log_dir.id).unwrap_or_default();
+    if is_apart {
+        // It came last, and no partition lies there.
+        log_dirs.all.pop();
+    }
+    let previous_broker_epoch = read_clean_shutdowns(disk, &mut log_dirs)?;
+    Ok((Identity { cluster_id, directory_id, previous_broker_epoch }, log_dirs))
+}
+
+/// Whether the logs of each directory were closed in order. Gives the epoch of the broker that did, if it closed them all
+/// (`LogManager.readBrokerEpochFromCleanShutdownFiles`).
+fn read_clean_shutdowns(disk: &mut dyn Disk, log_dirs: &mut LogDirs) -> Result<i64, StartError> {
+    let mut common = None;
+    let mut failure = None;
+    for log_dir in &mut log_dirs.all {
+        let epoch = match read_clean_shutdown(disk, &log_dir.prefix) {
+            Err(error) if !log_dir.prefix.is_empty() => {
+                failure = Some(of_disk(error));
+                None
+            }
+            epoch => epoch?,
+        };
+        log_dir.clean_shutdown = epoch.is_some();
+        let epoch = epoch.unwrap_or(-1);
+        common = Some(if common.is_none_or(|common| common == epoch) { epoch } else { -1 });
+    }
+    failure.into_iter().for_each(|error| log_dirs.failed(error));
+    Ok(common.unwrap_or(-1))
+}
+
+/// To Kafka a directory that cannot say whose it is has failed, whatever the reason.
+fn of_disk(error: DirectoryError) -> DiskError {
+    match error {
+        DirectoryError::Disk(error) => error,
+        DirectoryError::Malformed { path, expected } => DiskError::Io { path, message: format!("expected {expected}") },
+    }
+}
+
+/// Nodes that are given the same voters and no id agree on one, in whatever order their files name them.
+fn cluster_id(config: &ServerConfig, rng: &mut Rng) -> String {
+    if config.given("controller.quorum.voters").is_none() {
+        return random_uuid(rng).to_string();
+    }
+    let voters = config.voters.iter().map(|(id, address)| format!("{id}@{}:{}", address.host, address.port));
+    random_uuid(&mut Rng::new(0).fork(&voters.collect::<Vec<_>>().join(","))).to_string()
+}
+
+pub(crate) fn random_uuid(rng: &mut Rng) -> Uuid {
+    loop {
+        if let Some(id) = Uuid::from_random(rng.bytes16()) {
+            return id;
+        }
+    }
+}

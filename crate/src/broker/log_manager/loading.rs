@@ -1,0 +1,215 @@
+//! Opens and recovers the logs at start-up, in bounded slices (`LogManager.loadLogs`).
+
+use std::collections::VecDeque;
+
+use crate::broker::replica::PartitionKey;
+use crate::log::{
+    CheckpointError, DELETE_SUFFIX, DirectoryError, FUTURE_SUFFIX, Loaded, Log, LogError, OpenOptions,
+    PartitionMetadata, Progress, Recovery, STRAY_SUFFIX, log_name, parse_log_directory_name, remove_clean_shutdown,
+};
+use crate::metadata::MetadataImage;
+use crate::network::Context;
+use crate::node::{EffectKind, Note, SliceToken, TopicPartition};
+use crate::ordered::{BTreeMap, BTreeSet};
+use crate::raft::METADATA_TOPIC;
+
+use super::identity::StartError;
+use super::{LogManager, is_replica};
+
+/// How many batches are read again in one go after a crash, so that no `handle` takes long.
+const BATCHES_PER_SLICE: u32 = 1000;
+
+/// The logs of all directories, to be opened one after the other.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Loading {
+    directories: VecDeque<String>,
+    opening: Option<Opening>,
+    /// What is told of the logs once it is known which of two is kept.
+    notes: BTreeMap<PartitionKey, Note>,
+    started: bool,
+}
+
+impl Loading {
+    pub fn is_recovering(&self) -> bool {
+        self.opening.is_some()
+    }
+}
+
+/// A log that is being read. Its name may be another topic's by the time it is claimed; the id that it holds may not.
+#[derive(Debug, Clone)]
+struct Opening {
+    key: PartitionKey,
+    directory: String,
+    recovery: Recovery,
+}
+
+/// A partition's log cannot be opened. Whether the batches behind the damage are still wanted, its owner must say.
+fn of_log(directory: &str, error: LogError) -> StartError {
+    match error {
+        LogError::Disk(error) => StartError::Disk(error),
+        error @ (LogError::Corrupt { .. } | LogError::Damaged { .. }) => StartError::BadDirectory(format!(
+            "{directory}/{error}. The last stop was clean, so this is damage, and nothing was cut; started once more, \
+             this node takes it for a crash and cuts the log there."
+        )),
+        error => StartError::BadDirectory(error.to_string()),
+    }
+}
+
+impl LogManager {
+    /// Lists the logs to load. Returns false if loading has already begun.
+    pub fn begin_loading(&mut self, cx: &mut Context<'_>, image: &MetadataImage) -> Result<bool, StartError> {
+        if std::mem::replace(&mut self.loading.started, true) {
+            return Ok(false);
+        }
+        for dir_index in 0..self.dirs.all.len() {
+            match self.scan_log_dir(cx, image, dir_index) {
+                Err(StartError::Disk(error) | StartError::Checkpoint(CheckpointError::Disk(error))) => {
+                    self.dirs.failed(error);
+                }
+                looked => looked?,
+            }
+        }
+        Ok(true)
+    }
+
+    /// Reads a directory's checkpoints and which logs are in it.
+    fn scan_log_dir(
+        &mut self,
+        cx: &mut Context<'_>,
+        image: &MetadataImage,
+        dir_index: usize,
+    ) -> Result<(), StartError> {
+        let Some(log_dir) = self.dirs.all.get_mut(dir_index).filter(|log_dir| !log_dir.is_offline) else {
+            return Ok(());
+        };
+        log_dir.read_checkpoints(cx.disk)?;
+        remove_clean_shutdown(cx.disk, &log_dir.prefix)?;
+        let names = log_dir.names(cx.disk)?;
+        let prefix = log_dir.prefix.clone();
+        // The life before did not come to remove these, or to complete them.
+        let is_left = |name: &&String| name.ends_with(DELETE_SUFFIX) || name.ends_with(FUTURE_SUFFIX);
+        for directory in names.iter().filter(is_left) {
+            self.delete_later(image, cx.now(), format!("{prefix}{directory}"), None);
+        }
+        let is_partition =
+            |name: &&String| parse_log_directory_name(name).is_some_and(|(topic, _)| topic != METADATA_TOPIC);
+        self.loading.directories.extend(names.iter().filter(is_partition).map(|name| format!("{prefix}{name}")));
+        Ok(())
+    }
+
+    /// Loads until a slice's worth of batches was read. Returns true once all logs are loaded.
+    pub fn continue_loading(&mut self, cx: &mut Context<'_>, image: &MetadataImage) -> Result<bool, StartError> {
+        while let Some(mut opening) = self.next_to_load(cx, image)? {
+            match opening.recovery.step(cx.disk, BATCHES_PER_SLICE) {
+                Ok(Progress::More) => {
+                    self.loading.opening = Some(opening);
+                    cx.out.emit(EffectKind::Slice(SliceToken(0)));
+                    return Ok(false);
+                }
+                Ok(Progress::Done(log, loaded)) => self.loaded(cx, opening.key, *log, loaded),
+                Err(LogError::Disk(error)) => self.dirs.failed(error),
+                Err(error) => return Err(of_log(&opening.directory, error)),
+            }
+        }
+        std::mem::take(&mut self.loading.notes).into_values().for_each(|note| cx.out.note(note));
+        Ok(true)
+    }
+
+    fn next_to_load(&mut self, cx: &mut Context<'_>, image: &MetadataImage) -> Result<Option<Opening>, StartError> {
+        if let Some(opening) = self.loading.opening.take() {
+            return Ok(Some(opening));
+        }
+        while let Some(directory) = self.loading.directories.pop_front() {
+            match self.open_directory(cx, image, &directory) {
+                Ok(Some(opening)) => return Ok(Some(opening)),
+                Ok(None) => {}
+                Err(LogError::Disk(error)) => self.dirs.failed(error),
+                Err(error) => return Err(of_log(&directory, error)),
+            }
+        }
+        Ok(None)
+    }
+
+    fn loaded(&mut self, cx: &mut Context<'_>, key: PartitionKey, log: Log, loaded: Loaded) {
+        self.dirs.add(&log);
+        // There are two if a move was cut short, or if the replica was made anew while its old directory was offline.
+        let progress = |log: &Log| {
+            (log.leader_epochs().latest().map(|latest| latest.epoch), log.log_end_offset(), log.log_start_offset())
+        };
+        if self.loaded_logs.get(&key).is_some_and(|twin| progress(twin) > progress(&log)) {
+            return self.mark_stray(cx, log);
+        }
+        if let Some((topic, partition)) = parse_log_directory_name(log.name()) {
+            let partition = TopicPartition { topic: topic.to_string(), partition };
+            let (log_start, log_end) = (log.log_start_offset(), log.log_end_offset());
+            self.loading
+                .notes
+                .insert(key, Note::LogLoaded { partition, log_start, log_end, truncated: loaded.truncated_bytes });
+        }
+        if let Some(twin) = self.loaded_logs.insert(key, log) {
+            self.mark_stray(cx, twin);
+        }
+    }
+
+    /// Puts a loaded log aside that is no replica of this broker, for people to look at (`LogManager.isStrayReplica`).
+    pub fn mark_stray(&mut self, cx: &mut Context<'_>, log: Log) {
+        if let Some(directory) = self.rename_log(cx, &log, STRAY_SUFFIX) {
+            cx.out.note(Note::StrayLog { directory });
+        }
+        log.close(cx.disk);
+    }
+
+    fn open_directory(
+        &mut self,
+        cx: &mut Context<'_>,
+        image: &MetadataImage,
+        directory: &str,
+    ) -> Result<Option<Opening>, LogError> {
+        let Some((topic, partition)) = parse_log_directory_name(log_name(directory)) else { return Ok(None) };
+        let Some(log_dir) = self.dirs.of(directory) else { return Ok(None) };
+        let topic = topic.to_string();
+        let stored = PartitionMetadata::read(cx.disk, directory).map_err(|error| match error {
+            DirectoryError::Disk(error) => LogError::Disk(error),
+            DirectoryError::Malformed { path, expected } => {
+                LogError::Checkpoint(CheckpointError::Malformed { path, line: 1, expected })
+            }
+        })?;
+        // A log without an id was being made when its broker died.
+        let topic_id = match stored {
+            Some(stored) => stored.topic_id.parse().ok(),
+            None => {
+                let known = image.topic_ids.get(&topic).copied();
+                if let Some(id) = known {
+                    PartitionMetadata { topic_id: id.to_string() }.write(cx.disk, directory)?;
+                }
+                known
+            }
+        };
+        let config = self.topic_config(image, &topic);
+        let log_config = self.log_config(image, &config);
+        let key = (topic, partition);
+        let options = OpenOptions {
+            clean_shutdown: log_dir.clean_shutdown,
+            recovery_point: log_dir.recovery_points.get(&key).copied().unwrap_or(0),
+            log_start_offset: log_dir.log_starts.get(&key).copied().unwrap_or(0),
+            now_ms: cx.wall_ms(),
+        };
+        let recovery = Log::open(cx.disk, directory, log_config, options)?;
+        Ok(Some(Opening { key: (topic_id.unwrap_or_default(), partition), directory: directory.to_owned(), recovery }))
+    }
+
+    /// Renames the loaded logs that the metadata does not assign to this broker.
+    pub fn remove_strays(&mut self, cx: &mut Context<'_>, image: &MetadataImage) {
+        for (key, log) in std::mem::take(&mut self.loaded_logs) {
+            match is_replica(image, self.config.node_id, key) {
+                true => _ = self.loaded_logs.insert(key, log),
+                false => self.mark_stray(cx, log),
+            }
+        }
+        // Before a new log can take the name of one that is gone.
+        let kept: BTreeSet<&str> = self.loaded_logs.values().map(Log::directory).collect();
+        for dir_index in 0..self.dirs.all.len() {
+            self.dirs.keep(dir_index, |log_dir| log_dir.retain_checkpoints(cx.disk, &kept));
+        }
+    }
+}

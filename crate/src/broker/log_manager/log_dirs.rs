@@ -1,0 +1,179 @@
+//! The directories of `log.dirs`, their checkpoint files and their failures (KIP-112, KIP-858).
+
+use crate::broker::replica::PartitionKey;
+use crate::disk::{Disk, DiskError};
+use crate::log::{
+    CheckpointError, Log, LogError, log_directory_name, read_offset_checkpoint, write_clean_shutdown,
+    write_offset_checkpoint,
+};
+use crate::ordered::{BTreeMap, BTreeSet};
+use crate::wire::{ErrorCode, Uuid};
+
+const HIGH_WATERMARK_CHECKPOINT: &str = "replication-offset-checkpoint";
+const RECOVERY_POINT_CHECKPOINT: &str = "recovery-point-offset-checkpoint";
+const LOG_START_CHECKPOINT: &str = "log-start-offset-checkpoint";
+
+/// Offsets by topic and partition, as checkpoints hold them.
+pub(crate) type Checkpoint = BTreeMap<(String, i32), i64>;
+
+/// One of `log.dirs`.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub(crate) struct LogDir {
+    /// As its owner calls it.
+    pub path: String,
+    /// What the disk wants in front of the names in it: nothing for the one where the metadata log lies too.
+    pub prefix: String,
+    /// `None` if it could not be asked.
+    pub id: Option<Uuid>,
+    /// Once it has failed, it is left alone until the next start.
+    pub is_offline: bool,
+    /// How many partitions' logs lie there.
+    pub logs: u32,
+    /// Its logs were closed in order.
+    pub clean_shutdown: bool,
+    /// What lay there when it failed, or may lie there.
+    pub lost: BTreeSet<PartitionKey>,
+    /// What its checkpoint files hold.
+    pub high_watermarks: Checkpoint,
+    pub recovery_points: Checkpoint,
+    pub log_starts: Checkpoint,
+}
+
+impl LogDir {
+    pub fn names(&self, disk: &dyn Disk) -> Result<Vec<String>, DiskError> {
+        disk.list(self.prefix.trim_end_matches('/'))
+    }
+
+    pub fn read_checkpoints(&mut self, disk: &mut dyn Disk) -> Result<(), CheckpointError> {
+        let mut read = |name| read_offset_checkpoint(disk, &format!("{}{name}", self.prefix));
+        self.high_watermarks = read(HIGH_WATERMARK_CHECKPOINT)?;
+        self.recovery_points = read(RECOVERY_POINT_CHECKPOINT)?;
+        self.log_starts = read(LOG_START_CHECKPOINT)?;
+        Ok(())
+    }
+
+    /// Writes `replication-offset-checkpoint`, if something moved.
+    pub fn write_high_watermarks(&mut self, disk: &mut dyn Disk, offsets: Checkpoint) -> Result<(), DiskError> {
+        keep(disk, &self.prefix, HIGH_WATERMARK_CHECKPOINT, &mut self.high_watermarks, offsets)
+    }
+
+    /// The same for `recovery-point-offset-checkpoint` and `log-start-offset-checkpoint`.
+    pub fn write_log_checkpoints(
+        &mut self,
+        disk: &mut dyn Disk,
+        recovery_points: Checkpoint,
+        log_starts: Checkpoint,
+    ) -> Result<(), DiskError> {
+        keep(disk, &self.prefix, RECOVERY_POINT_CHECKPOINT, &mut self.recovery_points, recovery_points)?;
+        keep(disk, &self.prefix, LOG_START_CHECKPOINT, &mut self.log_starts, log_starts)
+    }
+
+    /// Takes all logs out of the checkpoints but those with these directories.
+    pub fn retain_checkpoints(&mut self, disk: &mut dyn Disk, kept: &BTreeSet<&str>) -> Result<(), DiskError> {
+        let left = |checkpoint: &Checkpoint| {
+            let mut left = checkpoint.clone();
+            left.retain(|(topic, index), _| kept.contains(&*self.directory_of(topic, *index)));
+            left
+        };
+        let (high_watermarks, points, starts) =
+            (left(&self.high_watermarks), left(&self.recovery_points), left(&self.log_starts));
+        self.write_high_watermarks(disk, high_watermarks)?;
+        self.write_log_checkpoints(disk, points, starts)
+    }
+
+    pub fn directory_of(&self, topic: &str, index: i32) -> String {
+        format!("{}{}", self.prefix, log_directory_name(topic, index))
+    }
+
+    /// After all its logs were closed in order.
+    pub fn close(&self, disk: &mut dyn Disk, broker_epoch: i64) -> Result<(), DiskError> {
+        let prefix = &self.prefix;
+        write_offset_checkpoint(disk, &format!("{prefix}{RECOVERY_POINT_CHECKPOINT}"), &self.recovery_points)?;
+        write_offset_checkpoint(disk, &format!("{prefix}{LOG_START_CHECKPOINT}"), &self.log_starts)?;
+        write_offset_checkpoint(disk, &format!("{prefix}{HIGH_WATERMARK_CHECKPOINT}"), &self.high_watermarks)?;
+        write_clean_shutdown(disk, prefix, broker_epoch)
+    }
+}
+
+fn keep(
+    disk: &mut dyn Disk,
+    prefix: &str,
+    name: &str,
+    kept: &mut Checkpoint,
+    offsets: Checkpoint,
+) -> Result<(), DiskError> {
+    if offsets != *kept {
+        write_offset_checkpoint(disk, &format!("{prefix}{name}"), &offsets)?;
+        *kept = offsets;
+    }
+    Ok(())
+}
+
+#[derive(Debug, Clone, Default)]
+pub(crate) struct LogDirs {
+    /// In the order of `log.dirs`.
+    pub all: Vec<LogDir>,
+    /// What has failed and was not seen to yet.
+    failures: Vec<LogError>,
+}
+
+impl LogDirs {
+    /// The place of the one that a path lies in.
+    pub fn index_of(&self, path: &str) -> Option<usize> {
+        let holding = self.all.iter().enumerate().filter(|(_, log_dir)| path.starts_with(&log_dir.prefix));
+        holding.max_by_key(|(_, log_dir)| log_dir.prefix.len()).map(|(dir_index, _)| dir_index)
+    }
+
+    pub fn of(&self, path: &str) -> Option<&LogDir> {
+        self.all.get(self.index_of(path)?)
+    }
+
+    /// A log has come to lie in one of them.
+    pub fn add(&mut self, log: &Log) {
+        if let Some(log_dir) = self.index_of(log.directory()).and_then(|dir_index| self.all.get_mut(dir_index)) {
+            log_dir.logs += 1;
+        }
+    }
+
+    /// It does no longer.
+    pub fn remove(&mut self, log: &Log) {
+        if let Some(log_dir) = self.index_of(log.directory()).and_then(|dir_index| self.all.get_mut(dir_index)) {
+            log_dir.logs = log_dir.logs.saturating_sub(1);
+        }
+    }
+
+    pub fn online(&self) -> impl Iterator<Item = &LogDir> {
+        self.all.iter().filter(|log_dir| !log_dir.is_offline)
+    }
+
+    /// Whether a partition's log is out of reach.
+    pub fn has_lost(&self, key: PartitionKey) -> bool {
+        self.all.iter().any(|log_dir| log_dir.lost.contains(&key))
+    }
+
+    /// What is said of a partition that is not here: that its log is out of reach, or else `otherwise`.
+    pub fn error_for(&self, key: PartitionKey, otherwise: ErrorCode) -> ErrorCode {
+        if self.has_lost(key) { ErrorCode::KAFKA_STORAGE_ERROR } else { otherwise }
+    }
+
+    pub fn offline(&self) -> impl Iterator<Item = &LogDir> {
+        self.all.iter().filter(|log_dir| log_dir.is_offline)
+    }
+
+    /// Something could not be read or written. What that takes with it is seen to before anything else happens.
+    pub fn failed(&mut self, error: impl Into<LogError>) {
+        self.failures.push(error.into());
+    }
+
+    /// Writes something into one of them, unless it is offline.
+    pub fn keep(&mut self, dir_index: usize, write: impl FnOnce(&mut LogDir) -> Result<(), DiskError>) {
+        let log_dir = self.all.get_mut(dir_index).filter(|log_dir| !log_dir.is_offline);
+        if let Some(Err(error)) = log_dir.map(write) {
+            self.failed(error);
+        }
+    }
+
+    pub fn next_failure(&mut self) -> Option<LogError> {
+        self.failures.pop()
+    }
+}

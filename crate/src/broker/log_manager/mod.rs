@@ -1,0 +1,222 @@
+//! Log directories and the logs in them: identity, loading at start-up, creation, deletion and disk failures
+//! (`LogManager`). A log that is in use belongs to its partition in [`super::replica`].
+
+mod deletion;
+#[cfg(feature = "administration")]
+mod foreign_log_dirs;
+mod identity;
+mod loading;
+mod log_dirs;
+
+use std::sync::Arc;
+
+use crate::config::{ServerConfig, TopicConfig, broker_key};
+use crate::log::{Log, LogConfig, LogError, PartitionMetadata, parse_log_directory_name, write_clean_shutdown};
+use crate::metadata::{MetadataImage, directory};
+use crate::network::Context;
+use crate::node::{ExitReason, Instant, Note, Rng, TopicPartition};
+use crate::ordered::BTreeMap;
+use crate::record::TimestampType;
+use crate::wire::Uuid;
+
+use self::deletion::Deletions;
+use self::loading::Loading;
+use super::replica::PartitionKey;
+
+pub(crate) use identity::{Identity, StartError, identify, random_uuid};
+pub(crate) use log_dirs::{Checkpoint, LogDir, LogDirs};
+
+#[derive(Clone)]
+pub(crate) struct LogManager {
+    config: Arc<ServerConfig>,
+    pub dirs: LogDirs,
+    /// For the unique names of renamed log directories.
+    pub rng: Rng,
+    loading: Loading,
+    /// Loaded at start-up and not yet claimed by a partition.
+    loaded_logs: BTreeMap<PartitionKey, Log>,
+    deletions: Deletions,
+}
+
+/// Whether the metadata assigns a partition to a broker.
+pub(crate) fn is_replica(image: &MetadataImage, node_id: i32, (topic_id, index): PartitionKey) -> bool {
+    image.partition(topic_id, index).is_some_and(|partition| partition.replicas.contains(&node_id))
+}
+
+impl LogManager {
+    pub fn new(config: Arc<ServerConfig>, dirs: LogDirs, rng: Rng) -> LogManager {
+        LogManager {
+            config,
+            dirs,
+            rng,
+            loading: Loading::default(),
+            loaded_logs: BTreeMap::new(),
+            deletions: Deletions::default(),
+        }
+    }
+
+    pub fn next_timeout(&self) -> Option<Instant> {
+        self.deletions.next_timeout()
+    }
+
+    /// The log that was loaded at the start, or a new one. `None` if its directory is offline, or may be.
+    pub fn open_log(
+        &mut self,
+        cx: &mut Context<'_>,
+        image: &MetadataImage,
+        topic: &str,
+        key: PartitionKey,
+        assigned_dir: Option<Uuid>,
+        config: &TopicConfig,
+    ) -> Result<Option<Log>, LogError> {
+        let log_config = self.log_config(image, config);
+        if let Some(mut log) = self.loaded_logs.remove(&key) {
+            log.update_config(log_config);
+            return Ok(Some(log));
+        }
+        let dir_index = self.select_log_dir(image, assigned_dir);
+        let Some(log_dir) = dir_index.and_then(|dir_index| self.dirs.all.get_mut(dir_index)) else { return Ok(None) };
+        if log_dir.is_offline {
+            log_dir.lost.insert(key);
+            return Ok(None);
+        }
+        let directory = log_dir.directory_of(topic, key.1);
+        let created = Log::create(cx.disk, &directory, log_config, cx.out.at().now.wall_ms).and_then(|log| {
+            PartitionMetadata { topic_id: key.0.to_string() }.write(cx.disk, &directory)?;
+            Ok(log)
+        });
+        if created.is_err() {
+            log_dir.lost.insert(key);
+        }
+        let log = created?;
+        cx.out.note(Note::LogCreated { partition: TopicPartition { topic: topic.to_string(), partition: key.1 } });
+        self.dirs.add(&log);
+        Ok(Some(log))
+    }
+
+    pub fn topic_config(&self, image: &MetadataImage, topic: &str) -> TopicConfig {
+        image.topic_configs(topic, &self.config).resolve()
+    }
+
+    pub fn log_config(&self, image: &MetadataImage, topic: &TopicConfig) -> LogConfig {
+        let unsigned = |value: i64| u64::try_from(value).unwrap_or(0);
+        let expiration = image.broker_configs(&self.config).get(broker_key!("producer.id.expiration.ms" as i64));
+        LogConfig {
+            segment_bytes: unsigned(topic.segment_bytes.into()),
+            segment_ms: topic.segment_ms,
+            segment_index_bytes: unsigned(topic.segment_index_bytes.into()),
+            index_interval_bytes: unsigned(topic.index_interval_bytes.into()),
+            max_message_bytes: unsigned(topic.max_message_bytes.into()),
+            message_timestamp_type: if topic.log_append_time {
+                TimestampType::LogAppendTime
+            } else {
+                TimestampType::CreateTime
+            },
+            message_timestamp_before_max_ms: topic.timestamp_before_max_ms,
+            message_timestamp_after_max_ms: topic.timestamp_after_max_ms,
+            compression: topic.compression,
+            compact: topic.compact,
+            flush_messages: topic.flush_messages,
+            producer_id_expiration_ms: expiration,
+        }
+    }
+
+    /// Where the log of a partition belongs that has none yet: in the directory that the controller knows, or else in the one
+    /// with the fewest. It may lie in one that is offline, and then it must not be made anew.
+    pub fn select_log_dir(&self, image: &MetadataImage, assigned: Option<Uuid>) -> Option<usize> {
+        let log_dirs = &self.dirs.all;
+        let known = log_dirs.iter().position(|log_dir| log_dir.id == assigned);
+        let offline = log_dirs.iter().position(|log_dir| log_dir.is_offline);
+        let offline = offline.filter(|_| assigned != Some(directory::UNASSIGNED));
+        if known.or(offline).is_some() {
+            return known.or(offline);
+        }
+        let online = (0..).zip(log_dirs).filter(|(_, log_dir)| !log_dir.is_offline);
+        online
+            .min_by_key(|(_, log_dir)| (self.is_cordoned(image, log_dir), log_dir.logs))
+            .map(|(dir_index, _)| dir_index)
+    }
+
+    /// Whether it is to take no new logs (`cordoned.log.dirs`, KIP-1066).
+    pub fn is_cordoned(&self, image: &MetadataImage, log_dir: &LogDir) -> bool {
+        let cordoned = image.broker_configs(&self.config).get(broker_key!("cordoned.log.dirs" as Vec<String>));
+        cordoned.iter().any(|path| *path == "*" || *path == log_dir.path)
+    }
+
+    /// Which are cordoned, if the controller knows otherwise: it gives no replica to a broker that has no other.
+    pub fn changed_cordoned_dirs(&self, image: &MetadataImage) -> Option<Vec<Uuid>> {
+        let cordoned = self.dirs.online().filter(|log_dir| self.is_cordoned(image, log_dir));
+        let cordoned: Vec<Uuid> = cordoned.filter_map(|log_dir| log_dir.id).collect();
+        let known = image.brokers.get(&self.config.node_id)?.cordoned_log_dirs.as_deref();
+        (cordoned != known.unwrap_or_default()).then_some(cordoned)
+    }
+
+    /// Takes the directory of a disk error offline and returns its index, or `None` if it was offline already.
+    /// Fails if it is the last directory or holds the metadata log, and for errors that are not disk errors.
+    pub fn take_offline(&mut self, cx: &mut Context<'_>, error: &LogError) -> Result<Option<usize>, ExitReason> {
+        let LogError::Disk(disk_error) = error else { return Err(ExitReason::StorageFailed(error.to_string())) };
+        let dir_index = self.dirs.index_of(disk_error.path());
+        let Some(log_dir) = dir_index.and_then(|dir_index| self.dirs.all.get_mut(dir_index)) else {
+            return Err(ExitReason::StorageFailed(error.to_string()));
+        };
+        if std::mem::replace(&mut log_dir.is_offline, true) {
+            return Ok(None);
+        }
+        let path = log_dir.path.clone();
+        if log_dir.prefix.is_empty() {
+            return Err(ExitReason::StorageFailed(format!("{path}/{error}")));
+        }
+        if self.dirs.online().next().is_none() {
+            return Err(ExitReason::StorageFailed(format!("{error}; no other log directory is left")));
+        }
+        cx.out.note(Note::LogDirFailed { log_dir: path, error: error.to_string() });
+        let log_dirs = &self.dirs;
+        let is_in_dir = |log: &Log| log_dirs.index_of(log.directory()) == dir_index;
+        self.loaded_logs.retain(|_, log| !is_in_dir(log));
+        self.deletions.forget(cx.disk, |directory| log_dirs.index_of(directory) == dir_index);
+        Ok(dir_index)
+    }
+
+    /// Closes the logs of the partitions, given with their high watermarks, and the unclaimed logs, then marks each directory
+    /// as cleanly shut down. Returns the first error; the other directories are still closed.
+    pub fn close(
+        &mut self,
+        cx: &mut Context<'_>,
+        partitions: impl Iterator<Item = (i64, Log)>,
+        broker_epoch: i64,
+        previous_broker_epoch: i64,
+    ) -> Result<(), String> {
+        self.dirs.all.iter_mut().for_each(|log_dir| log_dir.recovery_points = Checkpoint::new());
+        let mut failure = None;
+        let partitions = partitions.map(|(high_watermark, log)| (Some(high_watermark), log));
+        let others = std::mem::take(&mut self.loaded_logs).into_values().map(|log| (None, log));
+        for (high_watermark, log) in partitions.chain(others) {
+            let dir_index = self.dirs.index_of(log.directory());
+            let Some(log_dir) = dir_index.and_then(|dir_index| self.dirs.all.get_mut(dir_index)) else { continue };
+            let Some((topic, partition)) = parse_log_directory_name(log.name()) else { continue };
+            let key = (topic.to_string(), partition);
+            match log.close_clean(cx.disk) {
+                Ok(end) => {
+                    log_dir.high_watermarks.extend(high_watermark.map(|offset| (key.clone(), offset)));
+                    log_dir.recovery_points.insert(key, end);
+                }
+                Err(error) => {
+                    log_dir.is_offline = true;
+                    failure.get_or_insert(error);
+                }
+            }
+        }
+        for log_dir in self.dirs.online() {
+            let closed = if broker_epoch >= 0 {
+                log_dir.close(cx.disk, broker_epoch)
+            } else if log_dir.clean_shutdown && !self.loading.is_recovering() {
+                // Stopped before it was registered: the logs are as the life before left them.
+                write_clean_shutdown(cx.disk, &log_dir.prefix, previous_broker_epoch)
+            } else {
+                Ok(())
+            };
+            failure = failure.or(closed.err());
+        }
+        failure.map_or(Ok(()), |error| Err(error.to_string()))
+    }
+}

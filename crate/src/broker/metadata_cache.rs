@@ -1,0 +1,64 @@
+//! What a broker knows about the cluster, and the lookups that handlers share (`KRaftMetadataCache`).
+
+use std::sync::Arc;
+
+use crate::config::ServerConfig;
+use crate::metadata::{BrokerRegistration, MetadataImage, PartitionRegistration};
+use crate::node::{Address, ListenerId};
+use crate::ordered::BTreeMap;
+use crate::wire::ErrorCode;
+
+use super::replica::PartitionKey;
+
+#[derive(Clone)]
+pub(crate) struct MetadataCache {
+    pub config: Arc<ServerConfig>,
+    pub cluster_id: String,
+    /// The committed metadata.
+    pub image: MetadataImage,
+    /// The addresses that this broker's listeners are bound to.
+    pub bound: BTreeMap<ListenerId, Address>,
+}
+
+impl MetadataCache {
+    pub fn new(config: Arc<ServerConfig>, cluster_id: String) -> MetadataCache {
+        MetadataCache { config, cluster_id, image: MetadataImage::default(), bound: BTreeMap::new() }
+    }
+
+    /// Fails with UNKNOWN_TOPIC_OR_PARTITION unless the partition exists.
+    pub fn partition_key(&self, topic: &str, index: i32) -> Result<PartitionKey, ErrorCode> {
+        let topic = self.image.topic(topic).filter(|topic| topic.partitions.contains_key(&index));
+        topic.map(|topic| (topic.id, index)).ok_or(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION)
+    }
+
+    /// Where clients of one of our listeners reach a broker: its listener of the same name. What this node has bound
+    /// itself counts more than what it registered, for port 0 is known only then.
+    pub fn endpoint(&self, broker: &BrokerRegistration, listener: ListenerId) -> Option<Address> {
+        let name = self.config.listeners.get(usize::try_from(listener.0).ok()?).map(|listener| &listener.name)?;
+        let registered = broker.listeners.get(name)?;
+        if broker.broker_id == self.config.node_id && registered.port == 0 {
+            return Some(self.bound.get(&listener).unwrap_or(registered).clone());
+        }
+        Some(registered.clone())
+    }
+
+    pub fn inter_broker_address(&self, id: i32) -> Option<Address> {
+        self.image.brokers.get(&id)?.listeners.get(&self.config.inter_broker_listener_name).cloned()
+    }
+
+    /// Whether a broker can be reached by who came in on a listener.
+    pub fn is_reachable(&self, broker_id: i32, listener: ListenerId) -> bool {
+        let broker = self.image.brokers.get(&broker_id).filter(|broker| !broker.fenced);
+        broker.is_some_and(|broker| self.endpoint(broker, listener).is_some())
+    }
+
+    /// Those that cannot be reached, or have lost the disk.
+    pub fn offline_replicas(&self, partition: &PartitionRegistration, listener: ListenerId) -> Vec<i32> {
+        let has_disk = |id: i32| {
+            let broker = self.image.brokers.get(&id);
+            partition.directory(id).zip(broker).is_none_or(|(log_dir, broker)| broker.has_online_dir(log_dir))
+        };
+        let replicas = partition.replicas.iter().copied();
+        replicas.filter(|id| !self.is_reachable(*id, listener) || !has_disk(*id)).collect()
+    }
+}

@@ -1,0 +1,156 @@
+//! Applies committed metadata to the image and to the partitions of this broker (`BrokerMetadataPublisher`).
+
+use std::sync::Arc;
+
+use crate::metadata::{BROKER_RESOURCE, Change, MetadataImage, MetadataRecord};
+use crate::network::Context;
+use crate::node::{EffectKind, Note, SliceToken, TopicPartition};
+use crate::ordered::BTreeSet;
+
+use super::Broker;
+use super::lifecycle::BrokerState;
+use super::log_manager::is_replica;
+use super::replica::PartitionKey;
+
+/// For the next partitions of a change that concerns many.
+pub(crate) const PUBLISH_TURN: SliceToken = SliceToken(4);
+
+/// Each may cost a few fsyncs, and heartbeats and requests must get their turn. Kafka's own topics, of 50, take one.
+pub(crate) const PARTITIONS_PER_TURN: usize = 64;
+
+/// Partitions that are not yet what the image says.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Unpublished {
+    removed: BTreeSet<PartitionKey>,
+    assigned: BTreeSet<PartitionKey>,
+}
+
+impl Unpublished {
+    fn is_empty(&self) -> bool {
+        self.removed.is_empty() && self.assigned.is_empty()
+    }
+}
+
+impl Broker {
+    /// Applies committed records to the image, then acts on what changed.
+    pub fn apply_committed(&mut self, cx: &mut Context<'_>, records: Vec<(i64, Arc<MetadataRecord>)>) {
+        if records.is_empty() {
+            return;
+        }
+        let mut changed: BTreeSet<PartitionKey> = BTreeSet::new();
+        let mut created_topics = Vec::new();
+        for (offset, record) in &records {
+            match self.metadata.image.replay(*offset, record) {
+                Change::TopicCreated(id) => created_topics.push(id),
+                Change::Partition(id, index) => {
+                    changed.insert((id, index));
+                }
+                Change::ElrCleared(partitions) => changed.extend(partitions),
+                Change::TopicRemoved { topic_id, .. } => {
+                    changed.extend(self.replicas.partitions_of(topic_id));
+                }
+                Change::Config(resource, name) => self.replicas.reconfigure(&self.metadata.image, resource, &name),
+                Change::Broker(_) | Change::Nothing => {}
+            }
+        }
+        cx.out.note(Note::MetadataCommitted { offset: self.metadata.image.end_offset });
+        for id in created_topics {
+            if let Some(topic) = self.metadata.image.topic_by_id(id)
+                && self.lifecycle.is_publishing
+            {
+                let partitions = topic.partitions.len() as i32;
+                cx.out.note(Note::TopicCreated { topic: topic.name.clone(), partitions });
+            }
+        }
+        if self.lifecycle.is_publishing {
+            self.publish(cx, &changed);
+        } else {
+            self.begin_publishing(cx);
+        }
+    }
+
+    /// A snapshot of the metadata stands for all that was applied so far.
+    pub fn apply_snapshot(&mut self, cx: &mut Context<'_>, end_offset: i64, records: &[Arc<MetadataRecord>]) {
+        self.metadata.image = MetadataImage::of_snapshot(end_offset, records);
+        if !self.lifecycle.is_publishing {
+            return self.begin_publishing(cx);
+        }
+        self.replicas.reconfigure(&self.metadata.image, BROKER_RESOURCE, "");
+        let all = self.replicas.partitions().keys().copied().chain(self.all_partitions()).collect();
+        self.publish(cx, &all);
+    }
+
+    /// The first time in this life, before anybody is served: every loaded log is claimed, or put aside.
+    pub fn publish_all(&mut self, cx: &mut Context<'_>) {
+        self.replicas.logs.remove_strays(cx, &self.metadata.image);
+        self.unpublished.assigned = self
+            .all_partitions()
+            .filter(|key| is_replica(&self.metadata.image, self.metadata.config.node_id, *key))
+            .collect();
+        self.continue_publishing(cx, usize::MAX);
+    }
+
+    fn all_partitions(&self) -> impl Iterator<Item = PartitionKey> {
+        self.metadata.image.topics.values().flat_map(|topic| topic.partitions.keys().map(|index| (topic.id, *index)))
+    }
+
+    /// Brings partitions to what the image says of them.
+    fn publish(&mut self, cx: &mut Context<'_>, changed: &BTreeSet<PartitionKey>) {
+        let in_progress = !self.unpublished.is_empty();
+        for key in changed.iter() {
+            let is_assigned = is_replica(&self.metadata.image, self.metadata.config.node_id, *key);
+            let Unpublished { removed, assigned } = &mut self.unpublished;
+            let (among, not_among) = if is_assigned { (assigned, removed) } else { (removed, assigned) };
+            among.insert(*key);
+            not_among.remove(key);
+        }
+        if !in_progress {
+            self.continue_publishing(cx, PARTITIONS_PER_TURN);
+        }
+    }
+
+    /// Applies the changes of at most `left` partitions.
+    pub fn continue_publishing(&mut self, cx: &mut Context<'_>, mut left: usize) {
+        // A new topic may have the name of one that goes: the old directory makes room first.
+        let held = self.replicas.partitions().len();
+        while left > 0
+            && let Some(key) = self.unpublished.removed.pop_first()
+        {
+            left -= 1;
+            self.note_partition_change(cx, key);
+            self.replicas.remove_partition(cx, &self.metadata.image, key);
+            self.try_complete_watchers(cx, key);
+        }
+        if self.replicas.partitions().len() < held {
+            self.replicas.checkpoint_all(cx);
+        }
+        let is_concerned = !self.unpublished.assigned.is_empty();
+        while left > 0
+            && let Some(key) = self.unpublished.assigned.pop_first()
+        {
+            left -= 1;
+            self.note_partition_change(cx, key);
+            let is_shutting_down = self.lifecycle.stage == BrokerState::ControlledShutdown;
+            self.replicas.update_partition(cx, &self.metadata.image, key, is_shutting_down);
+        }
+        if is_concerned {
+            self.replicas.send_assignments(cx, &self.metadata.image);
+        }
+        if !self.unpublished.is_empty() {
+            cx.out.emit(EffectKind::Slice(PUBLISH_TURN));
+        }
+    }
+
+    fn note_partition_change(&self, cx: &mut Context<'_>, (topic_id, index): PartitionKey) {
+        let Some(topic) = self.metadata.image.topic_by_id(topic_id) else { return };
+        let Some(now) = topic.partitions.get(&index) else { return };
+        cx.out.note(Note::PartitionChanged {
+            partition: TopicPartition { topic: topic.name.clone(), partition: index },
+            leader: now.leader,
+            leader_epoch: now.leader_epoch,
+            partition_epoch: now.partition_epoch,
+            in_sync_replicas: now.isr.clone(),
+            eligible_leader_replicas: now.elr.clone(),
+        });
+    }
+}

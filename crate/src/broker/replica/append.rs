@@ -1,0 +1,146 @@
+//! Writes on a leader: appends, record deletion, and whether the followers have caught up with them.
+
+use bytes::Bytes;
+
+use crate::log::{AppendError, Appended};
+use crate::metadata::MetadataImage;
+use crate::network::Context;
+use crate::node::{EventId, Instant, Note, Rule};
+use crate::record::Batch;
+use crate::wire::ErrorCode;
+
+use super::ReplicaManager;
+use super::partition::{Partition, PartitionKey};
+
+/// Who appends to a leader's log. A follower appends what it fetches in [`super::follow`].
+#[derive(Debug, Clone, Copy)]
+pub(crate) enum AppendOrigin {
+    Client {
+        acks: i16,
+    },
+    /// A coordinator of this broker. It needs `min.insync.replicas`, like acks=all.
+    Coordinator,
+}
+
+/// Why a batch was not appended.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum AppendFailure {
+    /// This broker is not the leader, or the log is offline.
+    Unavailable(ErrorCode),
+    NotEnoughReplicas,
+    Log(AppendError),
+}
+
+impl AppendFailure {
+    pub fn error_code(&self) -> ErrorCode {
+        match self {
+            AppendFailure::Unavailable(error) => *error,
+            AppendFailure::NotEnoughReplicas => ErrorCode::NOT_ENOUGH_REPLICAS,
+            AppendFailure::Log(error) => ErrorCode(error.error_code()),
+        }
+    }
+}
+
+impl ReplicaManager {
+    /// Appends a batch with base offset 0 to a partition that this broker leads.
+    pub fn append(
+        &mut self,
+        cx: &mut Context<'_>,
+        image: &MetadataImage,
+        key: PartitionKey,
+        origin: AppendOrigin,
+        batch: &Batch<Bytes>,
+    ) -> Result<Appended, AppendFailure> {
+        let Some(partition) = self.partitions.get_mut(&key).filter(|partition| partition.is_leader()) else {
+            return Err(AppendFailure::Unavailable(self.missing_log_error(key)));
+        };
+        let needs_min_isr = !matches!(origin, AppendOrigin::Client { acks: 0 | 1 });
+        if needs_min_isr && !partition.has_enough_replicas() && self.config.rules.holds(Rule::ProduceNeedsMinIsr) {
+            return Err(AppendFailure::NotEnoughReplicas);
+        }
+        let (leader_epoch, now_ms) = (partition.leader_epoch(), cx.wall_ms());
+        let appended = partition.log.append_as_leader(cx.disk, batch, leader_epoch, now_ms).map_err(|error| {
+            if let AppendError::Storage(error) = &error {
+                self.logs.dirs.failed(error.clone());
+            }
+            AppendFailure::Log(error)
+        })?;
+        note_append(cx, partition, &appended);
+        if !appended.duplicate {
+            self.update_high_watermark(cx, image, key);
+            self.purgatory.touch(key);
+            self.schedule_checkpoints(cx.now());
+        }
+        if let Some(base_offset) = appended.rolled {
+            self.flush_up_to(cx, key, base_offset);
+        }
+        Ok(appended)
+    }
+
+    /// The result of an acks=all append that ended at `end_offset`, or `None` while it is still being replicated.
+    /// The fetches that completed it are added to `causes`.
+    pub fn replication_result(
+        &self,
+        key: PartitionKey,
+        end_offset: i64,
+        causes: &mut Vec<EventId>,
+    ) -> Option<ErrorCode> {
+        let partition = match self.awaited_partition(key) {
+            Ok(partition) => partition,
+            Err(error) => return Some(error),
+        };
+        if partition.high_watermark() < end_offset {
+            return None;
+        }
+        causes.extend(partition.raised_by());
+        // The records stay in the log even if fewer replicas have them than required.
+        Some(if partition.had_enough_replicas() {
+            ErrorCode::NONE
+        } else {
+            ErrorCode::NOT_ENOUGH_REPLICAS_AFTER_APPEND
+        })
+    }
+
+    /// Advances the log start offset and deletes the segments before it. An earlier offset changes nothing.
+    pub fn delete_records(&mut self, cx: &mut Context<'_>, key: PartitionKey, offset: i64) -> Result<(), ErrorCode> {
+        let Some(partition) = self.partitions.get_mut(&key) else { return Err(self.missing_log_error(key)) };
+        if offset < 0 || offset > partition.high_watermark() {
+            return Err(ErrorCode::OFFSET_OUT_OF_RANGE);
+        }
+        let moved = partition.log.increment_log_start_offset(cx.disk, offset).and_then(|moved| {
+            partition.log.delete_segments_before_start(cx.disk)?;
+            Ok(moved)
+        });
+        let moved = moved.map_err(|error| {
+            self.logs.dirs.failed(error);
+            ErrorCode::KAFKA_STORAGE_ERROR
+        })?;
+        if moved {
+            cx.out.note(Note::LogStart { partition: partition.name(), offset });
+            self.purgatory.touch(key);
+            self.schedule_checkpoints(cx.now());
+        }
+        Ok(())
+    }
+
+    /// The lowest log start offset among the live replicas of a partition that this broker leads.
+    pub fn low_watermark(&self, image: &MetadataImage, key: PartitionKey, now: Instant) -> Result<i64, ErrorCode> {
+        Ok(self.awaited_partition(key)?.low_watermark(&self.cluster(image, now)))
+    }
+}
+
+fn note_append(cx: &mut Context<'_>, partition: &Partition, appended: &Appended) {
+    if appended.duplicate {
+        return cx.out.note(Note::DuplicateBatch { partition: partition.name(), base_offset: appended.first_offset });
+    }
+    if let Some(base_offset) = appended.rolled {
+        cx.out.note(Note::SegmentRolled { partition: partition.name(), base_offset });
+    }
+    cx.out.note(Note::Appended {
+        partition: partition.name(),
+        base_offset: appended.first_offset,
+        last_offset: appended.last_offset,
+        leader_epoch: partition.leader_epoch(),
+        size: u32::try_from(appended.size).unwrap_or(u32::MAX),
+    });
+}

@@ -1,0 +1,317 @@
+//! Keeping up with a leader: fetching, appending what comes, and cutting what the leader does not have
+//! (`ReplicaFetcherThread`, `AbstractFetcherThread`; KIP-101, KIP-279, KIP-595).
+
+use bytes::Bytes;
+
+use crate::broker::api::list_offsets::{EARLIEST, LATEST};
+use crate::broker::metadata_cache::MetadataCache;
+use crate::log::{EpochEnd, Log, LogError, ReplicationError};
+use crate::metadata::NO_LEADER;
+use crate::network::Context;
+use crate::network::peers::{Channel, PeerResponse, Peers};
+use crate::node::{Address, Note, Rule};
+use crate::wire::messages::fetch::{FetchPartition, FetchRequest, FetchResponse, PartitionData, ReplicaState};
+use crate::wire::messages::list_offsets::{
+    ListOffsetsPartition, ListOffsetsRequest, ListOffsetsResponse, ListOffsetsTopic,
+};
+use crate::wire::{ErrorCode, decode_response};
+
+use super::ReplicaManager;
+use super::fetcher::{Fetcher, LeaderRequest, Next};
+use super::partition::PartitionKey;
+
+/// What brokers speak with each other from metadata.version 4.3 on.
+const FETCH_VERSION: i16 = 18;
+const LIST_OFFSETS_VERSION: i16 = 11;
+
+impl ReplicaManager {
+    /// Another leader, or the same in a new epoch: a partition is followed from where its log ends.
+    pub fn follow(&mut self, cx: &mut Context<'_>, key: PartitionKey) -> Result<(), LogError> {
+        self.stop_following(key);
+        let by_epoch = self.config.rules.holds(Rule::TruncationByLeaderEpoch);
+        let Some(partition) = self.partitions.get(&key) else { return Ok(()) };
+        let (leader, leader_epoch) = (partition.registration.leader, partition.leader_epoch());
+        cx.out.note(Note::BecameFollower { partition: partition.name(), leader, leader_epoch });
+        if leader == NO_LEADER {
+            return Ok(());
+        }
+        // The leader can tell where the logs parted only if this one knows its epochs.
+        if !by_epoch || partition.log.leader_epochs().latest().is_none() {
+            let high_watermark = partition.high_watermark();
+            self.truncate(cx, key, high_watermark)?;
+        }
+        self.fetchers.entry(leader).or_default().add(key, leader_epoch);
+        Ok(())
+    }
+
+    pub fn stop_following(&mut self, key: PartitionKey) {
+        self.fetchers.values_mut().for_each(|fetcher| fetcher.remove(key));
+    }
+
+    /// Asks leaders for what comes next, unless they still owe an answer. Tells whether there was anything to do.
+    pub fn run_fetchers(&mut self, cx: &mut Context<'_>, metadata: &MetadataCache, peers: &mut Peers) -> bool {
+        let now = cx.now();
+        let fetchers = self.fetchers.iter();
+        let due = fetchers.filter(|(_, fetcher)| fetcher.is_empty() || fetcher.can_send(now));
+        let due: Vec<i32> = due.map(|(leader, _)| *leader).collect();
+        let mut sent = false;
+        for leader in due {
+            let Some(mut fetcher) = self.fetchers.remove(&leader) else { continue };
+            if fetcher.is_empty() {
+                peers.disconnect(&mut cx.out, Channel::Replicas(leader));
+                sent = true;
+                continue;
+            }
+            match metadata.inter_broker_address(leader) {
+                Some(address) => self.send_to_leader(cx, peers, leader, &address, &mut fetcher),
+                None => fetcher.failed(now, self.settings.fetch_backoff),
+            }
+            sent |= !fetcher.can_send(now);
+            self.fetchers.insert(leader, fetcher);
+        }
+        sent
+    }
+
+    fn send_to_leader(
+        &self,
+        cx: &mut Context<'_>,
+        peers: &mut Peers,
+        leader: i32,
+        address: &Address,
+        fetcher: &mut Fetcher,
+    ) {
+        let settings = &self.settings;
+        let (to, timeout) = (Channel::Replicas(leader), settings.request_timeout);
+        if let Some(lookup) = fetcher.next_lookup() {
+            let body = self.offset_request(lookup);
+            let number = peers.send(&mut cx.out, to, address, LIST_OFFSETS_VERSION, &body, timeout);
+            return fetcher.sent(number, lookup);
+        }
+        let next = fetcher
+            .next_fetch(cx.now(), settings.fetch_backoff, |key, leader_epoch| self.fetch_position(key, leader_epoch));
+        let Some(body) = next else { return };
+        let body = FetchRequest {
+            replica_state: ReplicaState {
+                replica_id: self.config.node_id,
+                replica_epoch: self.broker_epoch,
+                ..Default::default()
+            },
+            max_wait_ms: settings.fetch_wait_max_ms,
+            min_bytes: settings.fetch_min_bytes,
+            max_bytes: settings.fetch_response_max_bytes,
+            ..body
+        };
+        let number = peers.send(&mut cx.out, to, address, FETCH_VERSION, &body, timeout);
+        fetcher.sent(number, LeaderRequest::Fetch);
+    }
+
+    fn fetch_position(&self, key: PartitionKey, leader_epoch: i32) -> Option<FetchPartition> {
+        let log = &self.partitions.get(&key)?.log;
+        let latest = log.leader_epochs().latest().filter(|_| self.config.rules.holds(Rule::TruncationByLeaderEpoch));
+        Some(FetchPartition {
+            partition: key.1,
+            current_leader_epoch: leader_epoch,
+            fetch_offset: log.log_end_offset(),
+            last_fetched_epoch: latest.map_or(-1, |latest| latest.epoch),
+            log_start_offset: log.log_start_offset(),
+            partition_max_bytes: self.settings.fetch_max_bytes,
+            ..Default::default()
+        })
+    }
+
+    fn offset_request(&self, lookup: LeaderRequest) -> ListOffsetsRequest {
+        let LeaderRequest::Offset { key, leader_epoch, timestamp } = lookup else {
+            return ListOffsetsRequest::default();
+        };
+        let partition = ListOffsetsPartition {
+            partition_index: key.1,
+            current_leader_epoch: leader_epoch,
+            timestamp,
+            ..Default::default()
+        };
+        let name = self.partitions.get(&key).map(|partition| partition.topic.clone()).unwrap_or_default();
+        ListOffsetsRequest {
+            replica_id: self.config.node_id,
+            topics: vec![ListOffsetsTopic { name, partitions: vec![partition], ..Default::default() }],
+            ..Default::default()
+        }
+    }
+
+    /// What became of a request to a leader.
+    pub fn handle_leader_response(&mut self, cx: &mut Context<'_>, completed: &PeerResponse) {
+        let Channel::Replicas(leader) = completed.channel else { return };
+        let Some(mut fetcher) = self.fetchers.remove(&leader) else { return };
+        if let Some(sent) = fetcher.take_in_flight(completed.number) {
+            let response = completed.response.as_ref();
+            let understood = response.and_then(|frame| match sent {
+                LeaderRequest::Fetch => self.handle_fetch_response(cx, &mut fetcher, frame, completed.version),
+                LeaderRequest::Offset { .. } => {
+                    self.handle_list_offsets_response(cx, &mut fetcher, sent, frame, completed.version)
+                }
+            });
+            if understood.is_none() {
+                fetcher.failed(cx.now(), self.settings.fetch_backoff);
+            }
+        }
+        self.fetchers.insert(leader, fetcher);
+    }
+
+    fn handle_fetch_response(
+        &mut self,
+        cx: &mut Context<'_>,
+        fetcher: &mut Fetcher,
+        frame: &Bytes,
+        version: i16,
+    ) -> Option<()> {
+        let (_, response) = decode_response::<FetchResponse>(frame, version).ok()?;
+        if !fetcher.update_session(&response) {
+            return Some(());
+        }
+        let backoff = self.settings.fetch_backoff;
+        for topic in &response.responses {
+            for data in &topic.partitions {
+                let key = (topic.topic_id, data.partition_index);
+                let end = self.partitions.get(&key).map(|partition| partition.log.log_end_offset());
+                if let Some(leader_epoch) = end.and_then(|end| fetcher.requested_epoch(key, end)) {
+                    let next = self.process_partition_data(cx, key, leader_epoch, data);
+                    fetcher.schedule(key, next, cx.now(), backoff);
+                }
+            }
+        }
+        Some(())
+    }
+
+    fn process_partition_data(
+        &mut self,
+        cx: &mut Context<'_>,
+        key: PartitionKey,
+        leader_epoch: i32,
+        data: &PartitionData,
+    ) -> Next {
+        match ErrorCode(data.error_code) {
+            ErrorCode::NONE => {}
+            ErrorCode::OFFSET_OUT_OF_RANGE => return Next::LookUp(LATEST),
+            ErrorCode::FENCED_LEADER_EPOCH => return Next::Never,
+            _ => return Next::Later,
+        }
+        let diverging = &data.diverging_epoch;
+        let taken = if diverging.epoch >= 0 && diverging.end_offset >= 0 {
+            let theirs = EpochEnd { epoch: diverging.epoch, end_offset: diverging.end_offset };
+            let common = self.partitions.get(&key).map(|partition| common_end(&partition.log, theirs));
+            common.map_or(Ok(()), |offset| self.truncate(cx, key, offset)).map_err(ReplicationError::Log)
+        } else {
+            self.append_as_follower(cx, key, leader_epoch, data)
+        };
+        self.next_step(taken)
+    }
+
+    fn next_step(&mut self, taken: Result<(), ReplicationError>) -> Next {
+        match taken {
+            Ok(()) => Next::Fetch,
+            Err(ReplicationError::Corrupt) => Next::Later,
+            Err(error) => {
+                if let Some(error) = error.disk() {
+                    self.logs.dirs.failed(error.clone());
+                }
+                Next::Never
+            }
+        }
+    }
+
+    /// Takes over records, high watermark and log start.
+    fn append_as_follower(
+        &mut self,
+        cx: &mut Context<'_>,
+        key: PartitionKey,
+        leader_epoch: i32,
+        data: &PartitionData,
+    ) -> Result<(), ReplicationError> {
+        let now_ms = cx.wall_ms();
+        let Some(partition) = self.partitions.get_mut(&key) else { return Ok(()) };
+        let mut rolled = None;
+        if let Some(records) = data.records.as_ref().filter(|records| records.size_in_bytes() > 0) {
+            let taken = partition.log.append_as_follower(cx.disk, &records.to_bytes()?, leader_epoch, now_ms)?;
+            rolled = taken.rolled;
+            if let Some(base_offset) = rolled {
+                cx.out.note(Note::SegmentRolled { partition: partition.name(), base_offset });
+            }
+            for batch in &taken.batches {
+                cx.out.note(Note::Appended {
+                    partition: partition.name(),
+                    base_offset: batch.base_offset(),
+                    last_offset: batch.last_offset(),
+                    leader_epoch: batch.partition_leader_epoch(),
+                    size: u32::try_from(batch.size_in_bytes()).unwrap_or(u32::MAX),
+                });
+            }
+        }
+        if partition.follow_high_watermark(data.high_watermark) {
+            cx.out.note(Note::HighWatermark { partition: partition.name(), offset: partition.high_watermark() });
+            // Consumers read here too (KIP-392).
+            self.purgatory.touch(key);
+        }
+        if partition.log.increment_log_start_offset(cx.disk, data.log_start_offset)? {
+            partition.log.delete_segments_before_start(cx.disk)?;
+            cx.out.note(Note::LogStart { partition: partition.name(), offset: data.log_start_offset });
+        }
+        if let Some(base_offset) = rolled {
+            self.flush_up_to(cx, key, base_offset);
+        }
+        self.schedule_checkpoints(cx.now());
+        Ok(())
+    }
+
+    fn truncate(&mut self, cx: &mut Context<'_>, key: PartitionKey, offset: i64) -> Result<(), LogError> {
+        let now_ms = cx.wall_ms();
+        let Some(partition) = self.partitions.get_mut(&key) else { return Ok(()) };
+        let from = partition.log.log_end_offset();
+        if partition.truncate_to(cx.disk, offset, now_ms)? {
+            cx.out.note(Note::Truncated { partition: partition.name(), from, log_end: offset });
+            // After a crash nothing behind the cut may count as flushed.
+            self.checkpoint_logs(cx);
+        }
+        Ok(())
+    }
+
+    /// The leader does not have the offset that was asked for. Either its log ends before ours, and ours is cut; or it
+    /// starts behind our end, and ours begins anew there.
+    fn handle_list_offsets_response(
+        &mut self,
+        cx: &mut Context<'_>,
+        fetcher: &mut Fetcher,
+        lookup: LeaderRequest,
+        frame: &Bytes,
+        version: i16,
+    ) -> Option<()> {
+        let LeaderRequest::Offset { key, leader_epoch, timestamp } = lookup else { return Some(()) };
+        let (_, response) = decode_response::<ListOffsetsResponse>(frame, version).ok()?;
+        let response = response.topics.first()?.partitions.first()?;
+        if !fetcher.is_followed_in(key, leader_epoch) {
+            return Some(());
+        }
+        let end = self.partitions.get(&key)?.log.log_end_offset();
+        let next = match ErrorCode(response.error_code) {
+            ErrorCode::NONE if timestamp == LATEST && response.offset >= end => Next::LookUp(EARLIEST),
+            ErrorCode::NONE if timestamp == LATEST || response.offset > end => {
+                let taken = self.truncate(cx, key, response.offset);
+                self.next_step(taken.map_err(ReplicationError::Log))
+            }
+            ErrorCode::FENCED_LEADER_EPOCH => Next::Never,
+            // Also if there is nothing to mend: asked at once, the leader would say the same again.
+            _ => Next::Later,
+        };
+        fetcher.schedule(key, next, cx.now(), self.settings.fetch_backoff);
+        Some(())
+    }
+}
+
+/// Up to where a log can be the same as its leader's, which says where the latest epoch ends that is not above ours.
+pub(crate) fn common_end(log: &Log, theirs: EpochEnd) -> i64 {
+    let end = log.log_end_offset();
+    match log.leader_epochs().end_offset_for(theirs.epoch, end) {
+        // We know only an earlier epoch: the leader is asked again about that one.
+        Some(ours) if ours.epoch != theirs.epoch => ours.end_offset.min(end),
+        Some(ours) => ours.end_offset.min(theirs.end_offset).min(end),
+        None => theirs.end_offset.min(end),
+    }
+}

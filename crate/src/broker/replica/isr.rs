@@ -1,0 +1,280 @@
+//! Who is in sync: followers that have caught up enter the ISR, those that have fallen behind leave it, by the
+//! controller's consent (`Partition.maybeExpandIsr`, `maybeShrinkIsr`, `AlterPartitionManager`; KIP-497).
+
+use crate::metadata::{MetadataImage, RecoveryState};
+use crate::network::Context;
+use crate::node::{Duration, EventId, Instant, Note, Rule};
+use crate::ordered::BTreeMap;
+use crate::wire::ErrorCode;
+use crate::wire::messages::alter_partition::{
+    AlterPartitionData, AlterPartitionRequest, AlterPartitionResponse, AlterPartitionTopic, AlteredPartition,
+    BrokerState,
+};
+
+use super::followers::Cluster;
+use super::partition::{Partition, PartitionKey};
+use super::{ReplicaManager, ReplicaRequest};
+
+/// After an error that may pass. Kafka asks again at once where only one partition met it.
+const RETRY_DELAY: Duration = Duration::from_ms(50);
+
+/// An ISR that the controller was asked for and has not confirmed. There is one for a partition at most.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct IsrChange {
+    number: u64,
+    /// Counts as in sync already: that asks more of the high watermark, never less. One that is to leave counts until
+    /// it has left.
+    pub joining: Option<i32>,
+}
+
+/// What the controller is asked for.
+#[derive(Debug, Clone)]
+pub(crate) struct IsrChanges {
+    started: Instant,
+    next_number: u64,
+    proposed: BTreeMap<PartitionKey, Proposal>,
+    /// One request at a time.
+    in_flight: bool,
+    retry: Option<Instant>,
+    /// When to look for followers that have fallen behind; `None` while this broker leads none.
+    next_check: Option<Instant>,
+}
+
+#[derive(Debug, Clone)]
+struct Proposal {
+    number: u64,
+    data: AlterPartitionData,
+    cause: EventId,
+    sent: bool,
+}
+
+impl IsrChanges {
+    pub fn new(started: Instant) -> IsrChanges {
+        IsrChanges {
+            started,
+            next_number: 0,
+            proposed: BTreeMap::new(),
+            in_flight: false,
+            retry: None,
+            next_check: None,
+        }
+    }
+
+    pub fn next_timeout(&self) -> Option<Instant> {
+        self.retry.into_iter().chain(self.next_check).min()
+    }
+
+    /// Every half of `replica.lag.time.max.ms` since the start.
+    fn expect_check(&mut self, now: Instant, lag_max: Duration) {
+        let interval = (lag_max.0 / 2).max(1000);
+        let passed = now.since(self.started).0 / interval;
+        self.next_check.get_or_insert(self.started + Duration((passed + 1) * interval));
+    }
+}
+
+impl Partition {
+    /// The ISR with a follower that may enter it now.
+    fn isr_with(&self, follower: i32, cluster: &Cluster<'_>) -> Option<Vec<i32>> {
+        let known = self.followers.get(&follower)?;
+        if !self.is_leader() || self.isr_change.is_some() || self.registration.isr.contains(&follower) {
+            return None;
+        }
+        let end = known.log_end_offset;
+        let knows_epoch = end >= self.epoch_start_offset() || !cluster.rules.holds(Rule::InSyncWithLeaderEpoch);
+        let may = end >= self.high_watermark() && knows_epoch && known.is_eligible(follower, cluster);
+        may.then(|| sorted(self.registration.isr.iter().copied().chain([follower])))
+    }
+
+    /// The ISR without the followers that have fallen behind; `None` if there are none.
+    fn isr_without_laggards(&self, cluster: &Cluster<'_>) -> Option<Vec<i32>> {
+        if !self.is_leader() || self.isr_change.is_some() {
+            return None;
+        }
+        let end = self.log.log_end_offset();
+        let isr = &self.registration.isr;
+        let keeps_up = |id: &i32| match self.followers.get(id) {
+            Some(follower) => follower.is_caught_up(end, cluster),
+            None => *id == self.node_id(),
+        };
+        let left = sorted(isr.iter().copied().filter(keeps_up));
+        (left.len() < isr.len()).then_some(left)
+    }
+}
+
+fn sorted(ids: impl Iterator<Item = i32>) -> Vec<i32> {
+    let mut ids: Vec<i32> = ids.collect();
+    ids.sort_unstable();
+    ids
+}
+
+impl ReplicaManager {
+    pub fn maybe_expand_isr(&mut self, cx: &mut Context<'_>, image: &MetadataImage, key: PartitionKey, follower: i32) {
+        let cluster = self.cluster(image, cx.now());
+        let expanded = self.partitions.get(&key).and_then(|partition| partition.isr_with(follower, &cluster));
+        if let Some(isr) = expanded {
+            self.change_isr(cx, key, isr, Some(follower));
+        }
+    }
+
+    /// This broker leads a partition that others follow.
+    pub fn watch_followers(&mut self, now: Instant) {
+        let lag_max = self.settings.lag_max;
+        self.isr_changes.expect_check(now, lag_max);
+    }
+
+    /// Followers that have fallen behind leave the ISR, and what the controller could not take is asked again.
+    pub fn tick_isr(&mut self, cx: &mut Context<'_>, image: &MetadataImage) {
+        let now = cx.now();
+        if self.isr_changes.next_check.is_some_and(|due| due <= now) {
+            self.isr_changes.next_check = None;
+            let cluster = self.cluster(image, now);
+            let followed = self.partitions.iter().filter(|(_, partition)| !partition.followers.is_empty());
+            let followed: Vec<(PartitionKey, Option<Vec<i32>>)> =
+                followed.map(|(key, partition)| (*key, partition.isr_without_laggards(&cluster))).collect();
+            if !followed.is_empty() {
+                self.watch_followers(now);
+            }
+            for (key, shrunk) in followed {
+                if let Some(isr) = shrunk {
+                    self.change_isr(cx, key, isr, None);
+                }
+            }
+        }
+        if self.isr_changes.retry.is_some_and(|due| due <= now) {
+            self.isr_changes.retry = None;
+            self.send_isr_changes(cx);
+        }
+    }
+
+    fn change_isr(&mut self, cx: &mut Context<'_>, key: PartitionKey, isr: Vec<i32>, joining: Option<i32>) {
+        let changes = &mut self.isr_changes;
+        let Some(partition) = self.partitions.get_mut(&key) else { return };
+        // The controller still owes the answer to what the metadata has overtaken: the next occasion will do.
+        if changes.proposed.contains_key(&key) {
+            return;
+        }
+        let number = changes.next_number;
+        changes.next_number += 1;
+        let epoch_of = |id: i32| match partition.followers.get(&id) {
+            _ if !self.config.rules.holds(Rule::FencingByBrokerEpoch) => -1,
+            Some(follower) => follower.broker_epoch.unwrap_or(-1),
+            None => self.broker_epoch,
+        };
+        let members =
+            isr.iter().map(|id| BrokerState { broker_id: *id, broker_epoch: epoch_of(*id), ..Default::default() });
+        let data = AlterPartitionData {
+            partition_index: key.1,
+            leader_epoch: partition.leader_epoch(),
+            new_isr_with_epochs: members.collect(),
+            partition_epoch: partition.registration.partition_epoch,
+            ..Default::default()
+        };
+        partition.isr_change = Some(IsrChange { number, joining });
+        changes.proposed.insert(key, Proposal { number, data, cause: cx.event(), sent: false });
+        cx.out.note(Note::IsrChangeAsked { partition: partition.name(), in_sync_replicas: isr });
+        self.send_isr_changes(cx);
+    }
+
+    /// All that is not asked yet, unless a request is under way.
+    fn send_isr_changes(&mut self, cx: &mut Context<'_>) {
+        let changes = &mut self.isr_changes;
+        if changes.in_flight || changes.proposed.is_empty() {
+            return;
+        }
+        changes.in_flight = true;
+        let mut topics: Vec<AlterPartitionTopic> = Vec::new();
+        let mut cause = cx.event();
+        for ((topic_id, _), proposed) in &mut changes.proposed {
+            proposed.sent = true;
+            cause = cause.min(proposed.cause);
+            match topics.last_mut() {
+                Some(last) if last.topic_id == *topic_id => last.partitions.push(proposed.data.clone()),
+                _ => topics.push(AlterPartitionTopic {
+                    topic_id: *topic_id,
+                    partitions: vec![proposed.data.clone()],
+                    ..Default::default()
+                }),
+            }
+        }
+        let body = AlterPartitionRequest {
+            broker_id: self.config.node_id,
+            broker_epoch: self.broker_epoch,
+            topics,
+            ..Default::default()
+        };
+        self.controller_requests.push_back((ReplicaRequest::AlterPartition(body), cause));
+    }
+
+    /// `None` if the answer could not be read.
+    pub fn handle_alter_partition_response(
+        &mut self,
+        cx: &mut Context<'_>,
+        image: &MetadataImage,
+        response: Option<AlterPartitionResponse>,
+    ) {
+        self.isr_changes.in_flight = false;
+        let Some(response) = response.filter(|response| response.error_code == ErrorCode::NONE.0) else {
+            self.isr_changes.retry = Some(cx.now() + RETRY_DELAY);
+            return;
+        };
+        for topic in &response.topics {
+            for result in &topic.partitions {
+                let key = (topic.topic_id, result.partition_index);
+                let proposed = &mut self.isr_changes.proposed;
+                if proposed.get(&key).is_some_and(|proposed| proposed.sent)
+                    && let Some(proposed) = proposed.remove(&key)
+                {
+                    self.apply_isr_change(cx, image, key, proposed, result);
+                }
+            }
+        }
+        if self.isr_changes.retry.is_none() {
+            self.send_isr_changes(cx);
+        }
+    }
+
+    fn apply_isr_change(
+        &mut self,
+        cx: &mut Context<'_>,
+        image: &MetadataImage,
+        key: PartitionKey,
+        proposed: Proposal,
+        result: &AlteredPartition,
+    ) {
+        let Some(partition) = self.partitions.get_mut(&key) else { return };
+        if partition.isr_change.as_ref().is_none_or(|change| change.number != proposed.number) {
+            // The metadata was faster.
+            return;
+        }
+        match ErrorCode(result.error_code) {
+            ErrorCode::NONE => {
+                let registration = &mut partition.registration;
+                if result.leader_epoch != registration.leader_epoch
+                    || result.partition_epoch < registration.partition_epoch
+                {
+                    return;
+                }
+                registration.isr.clone_from(&result.isr);
+                registration.recovery = RecoveryState::of(result.leader_recovery_state);
+                registration.partition_epoch = result.partition_epoch;
+                partition.isr_change = None;
+                self.update_high_watermark(cx, image, key);
+                self.purgatory.touch(key);
+            }
+            // Nothing was changed, and what we know is right.
+            ErrorCode::OPERATION_NOT_ATTEMPTED | ErrorCode::INELIGIBLE_REPLICA => partition.isr_change = None,
+            // What we know is not right: the metadata will tell.
+            ErrorCode::UNKNOWN_TOPIC_OR_PARTITION
+            | ErrorCode::UNKNOWN_TOPIC_ID
+            | ErrorCode::FENCED_LEADER_EPOCH
+            | ErrorCode::INVALID_UPDATE_VERSION
+            | ErrorCode::INVALID_REQUEST
+            | ErrorCode::NEW_LEADER_ELECTED => {}
+            _ => {
+                let changes = &mut self.isr_changes;
+                changes.proposed.insert(key, Proposal { sent: false, ..proposed });
+                changes.retry = Some(cx.now() + RETRY_DELAY);
+            }
+        }
+    }
+}

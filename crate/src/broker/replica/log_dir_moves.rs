@@ -1,0 +1,162 @@
+//! Moves logs from one log directory to another (KIP-113; `ReplicaAlterLogDirsThread`).
+//!
+//! A second log follows the partition's own as a follower's does its leader's, a piece between other requests at a time. Once
+//! it has everything it takes the other's place.
+
+use crate::log::{
+    FUTURE_SUFFIX, Log, LogError, OpenOptions, PartitionMetadata, ReadError, ReplicationError, log_directory_put_aside,
+};
+use crate::metadata::MetadataImage;
+use crate::network::Context;
+use crate::node::{EffectKind, SliceToken};
+use crate::wire::ErrorCode;
+
+use super::ReplicaManager;
+use super::follow::common_end;
+use super::partition::{Partition, PartitionKey};
+
+/// For the next piece of what is being moved.
+pub(crate) const MOVE_TURN: SliceToken = SliceToken(3);
+const PIECE_BYTES: u64 = 1 << 20;
+/// The batches have been accepted once, whatever epoch they are of.
+const ANY_EPOCH: i32 = i32::MAX;
+
+impl ReplicaManager {
+    /// Has a partition's log lie in the directory at `dir_index` from some time on.
+    pub fn move_log(&mut self, cx: &mut Context<'_>, key: PartitionKey, dir_index: usize) -> ErrorCode {
+        let Some(partition) = self.partitions.get(&key) else { return self.missing_log_error(key) };
+        let current = self.logs.dirs.index_of(partition.log.directory());
+        let future = self.future_logs.get(&key).map(|log| self.logs.dirs.index_of(log.directory()));
+        if future.is_some_and(|future| future != Some(dir_index))
+            && let Some(given_up) = self.future_logs.remove(&key)
+        {
+            discard(cx, given_up);
+        } else if future.is_some() {
+            return ErrorCode::NONE;
+        }
+        if current == Some(dir_index) {
+            return ErrorCode::NONE;
+        }
+        // Two logs of one partition might be left: one here, and one in a directory that comes back.
+        let Some(log_dir) = self.logs.dirs.all.get(dir_index).filter(|_| self.logs.dirs.offline().next().is_none())
+        else {
+            return ErrorCode::KAFKA_STORAGE_ERROR;
+        };
+        let name = log_directory_put_aside(&partition.topic, partition.index, self.logs.rng.bytes16(), FUTURE_SUFFIX);
+        match begin(cx, &format!("{}{name}", log_dir.prefix), key, &partition.log) {
+            Ok(log) => {
+                if self.future_logs.is_empty() {
+                    cx.out.emit(EffectKind::Slice(MOVE_TURN));
+                }
+                self.future_logs.insert(key, log);
+                ErrorCode::NONE
+            }
+            Err(error) => {
+                self.logs.dirs.failed(error);
+                ErrorCode::KAFKA_STORAGE_ERROR
+            }
+        }
+    }
+
+    /// Copies the next piece of the first log that is on its way.
+    pub fn continue_moves(&mut self, cx: &mut Context<'_>, image: &MetadataImage) {
+        if let Some((key, future)) = self.future_logs.pop_first() {
+            self.continue_move(cx, image, key, future);
+        }
+        if !self.future_logs.is_empty() {
+            cx.out.emit(EffectKind::Slice(MOVE_TURN));
+        }
+    }
+
+    fn continue_move(&mut self, cx: &mut Context<'_>, image: &MetadataImage, key: PartitionKey, mut future: Log) {
+        let Some(partition) = self.partitions.get(&key) else { return discard(cx, future) };
+        match follow(cx, partition, &mut future) {
+            Ok(false) => _ = self.future_logs.insert(key, future),
+            Ok(true) => {
+                if let Err(error) = self.promote(cx, image, key, future) {
+                    self.logs.dirs.failed(error);
+                }
+            }
+            Err(error) => {
+                discard(cx, future);
+                if let Some(error) = error.disk() {
+                    self.logs.dirs.failed(error.clone());
+                }
+            }
+        }
+    }
+
+    /// The new log has all that the old one has.
+    fn promote(
+        &mut self,
+        cx: &mut Context<'_>,
+        image: &MetadataImage,
+        key: PartitionKey,
+        future: Log,
+    ) -> Result<(), LogError> {
+        let Some(partition) = self.partitions.get_mut(&key) else { return Ok(()) };
+        let moving = future.directory().to_string();
+        let directory = moving.replace(future.name(), partition.log.name());
+        let options = OpenOptions {
+            clean_shutdown: true,
+            recovery_point: 0,
+            log_start_offset: partition.log.log_start_offset(),
+            now_ms: cx.wall_ms(),
+        };
+        future.close_clean(cx.disk)?;
+        cx.disk.rename(&moving, &directory)?;
+        let (mut log, _) = Log::open(cx.disk, &directory, partition.log.config().clone(), options)?.run(cx.disk)?;
+        log.inherit(cx.disk, &partition.log)?;
+        self.logs.dirs.add(&log);
+        let old = std::mem::replace(&mut partition.log, log);
+        self.logs.delete_log(cx, image, old);
+        self.purgatory.touch(key);
+        self.checkpoint_all(cx);
+        self.send_assignments(cx, image);
+        Ok(())
+    }
+}
+
+fn begin(cx: &mut Context<'_>, directory: &str, key: PartitionKey, current: &Log) -> Result<Log, LogError> {
+    let now_ms = cx.wall_ms();
+    let mut log = Log::create(cx.disk, directory, current.config().clone(), now_ms)?;
+    PartitionMetadata { topic_id: key.0.to_string() }.write(cx.disk, directory)?;
+    log.truncate_fully_and_start_at(cx.disk, current.log_start_offset(), now_ms)?;
+    Ok(log)
+}
+
+/// Copies a piece. Tells whether that was all.
+fn follow(cx: &mut Context<'_>, partition: &Partition, future: &mut Log) -> Result<bool, ReplicationError> {
+    let (current, now_ms) = (&partition.log, cx.wall_ms());
+    let end = current.log_end_offset();
+    // The old log may have been cut since, and written anew.
+    let latest = future.leader_epochs().latest().map(|latest| latest.epoch);
+    if let Some(theirs) = latest.and_then(|epoch| current.leader_epochs().end_offset_for(epoch, end)) {
+        let common = common_end(future, theirs);
+        if common < future.log_end_offset() {
+            future.truncate_to(cx.disk, common, now_ms)?;
+            return Ok(false);
+        }
+    }
+    if future.log_end_offset() < current.log_start_offset() {
+        future.truncate_fully_and_start_at(cx.disk, current.log_start_offset(), now_ms)?;
+    }
+    if future.log_end_offset() < end {
+        let read = current.read(&*cx.disk, future.log_end_offset(), PIECE_BYTES, end, true);
+        let read = read.map_err(|error| match error {
+            ReadError::Log(error) => ReplicationError::Log(error),
+            ReadError::OffsetOutOfRange { .. } | ReadError::Records { .. } => ReplicationError::Corrupt,
+        })?;
+        if let Some(records) = read.records {
+            future.append_as_follower(cx.disk, &records.to_bytes()?, ANY_EPOCH, now_ms)?;
+        }
+    }
+    Ok(future.log_end_offset() == end)
+}
+
+/// What is left of it in a directory that has failed goes at the next start.
+fn discard(cx: &mut Context<'_>, future: Log) {
+    let directory = future.directory().to_string();
+    future.close(cx.disk);
+    let _ = cx.disk.remove(&directory);
+}

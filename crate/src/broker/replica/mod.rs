@@ -1,0 +1,225 @@
+//! The partitions of this broker and the operations that wait on them (`ReplicaManager`).
+//!
+//! In: appends, reads, metadata changes, and responses from leaders and the controller. Out: [`ReplicaEvent`]s, and
+//! requests to leaders and the controller. A partition with one replica needs no replication timer or request.
+
+mod append;
+mod directories;
+mod fetcher;
+mod follow;
+mod followers;
+mod isr;
+#[cfg(feature = "administration")]
+mod log_dir_moves;
+mod partition;
+mod purgatory;
+mod read;
+mod read_replica;
+#[cfg(test)]
+mod recorded;
+mod roles;
+mod storage;
+
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+use crate::config::{ServerConfig, broker_key};
+use crate::metadata::MetadataImage;
+use crate::network::Context;
+use crate::node::{Duration, EventId, Instant, Note, TopicPartition};
+use crate::ordered::BTreeMap;
+use crate::wire::messages::alter_partition::AlterPartitionRequest;
+use crate::wire::messages::assign_replicas_to_dirs::AssignReplicasToDirsRequest;
+use crate::wire::{ErrorCode, Uuid};
+
+use self::directories::Assignments;
+use self::fetcher::Fetcher;
+use self::followers::Cluster;
+use self::isr::IsrChanges;
+use self::purgatory::Purgatory;
+use self::storage::StorageTasks;
+use super::api::delayed::Delayed;
+use super::log_manager::LogManager;
+
+pub(crate) use append::{AppendFailure, AppendOrigin};
+pub(crate) use followers::FollowerFetch;
+#[cfg(feature = "administration")]
+pub(crate) use log_dir_moves::MOVE_TURN;
+pub(crate) use partition::{Partition, PartitionKey};
+pub(crate) use purgatory::Wait;
+pub(crate) use read::{Isolation, ReadParams};
+
+/// A change to a partition, reported by [`ReplicaManager::next_event`] in the order in which it happened.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum ReplicaEvent {
+    /// This broker leads the partition in a new epoch. It may have led the previous epoch too.
+    Elected { key: PartitionKey, partition: TopicPartition, leader_epoch: i32 },
+    /// This broker was the leader and is now a follower.
+    Resigned { key: PartitionKey },
+    /// The replica was deleted or reassigned, or its log directory failed.
+    Removed { key: PartitionKey },
+    /// The high watermark advanced on a partition that this broker leads.
+    HighWatermark { key: PartitionKey, offset: i64 },
+}
+
+/// A request for the active controller.
+#[derive(Debug, Clone)]
+pub(crate) enum ReplicaRequest {
+    AlterPartition(AlterPartitionRequest),
+    AssignReplicasToDirs(AssignReplicasToDirsRequest),
+}
+
+/// The broker's keys that matter here, read once.
+#[derive(Debug, Clone)]
+struct Settings {
+    /// `replica.lag.time.max.ms`
+    lag_max: Duration,
+    /// `replica.fetch.wait.max.ms`
+    fetch_wait_max_ms: i32,
+    /// `replica.fetch.min.bytes`
+    fetch_min_bytes: i32,
+    /// `replica.fetch.response.max.bytes`
+    fetch_response_max_bytes: i32,
+    /// `replica.fetch.max.bytes`, of one partition
+    fetch_max_bytes: i32,
+    /// `replica.fetch.backoff.ms`
+    fetch_backoff: Duration,
+    /// `request.timeout.ms`
+    request_timeout: Duration,
+    /// `replica.selector.class` names the one that goes by rack (KIP-392).
+    selects_by_rack: bool,
+}
+
+impl Settings {
+    fn new(config: &ServerConfig) -> Settings {
+        let selector = config.get(broker_key!("replica.selector.class" as Option<String>)).unwrap_or_default();
+        Settings {
+            lag_max: config.get(broker_key!("replica.lag.time.max.ms" as Duration)),
+            fetch_wait_max_ms: config.get(broker_key!("replica.fetch.wait.max.ms" as i32)),
+            fetch_min_bytes: config.get(broker_key!("replica.fetch.min.bytes" as i32)),
+            fetch_response_max_bytes: config.get(broker_key!("replica.fetch.response.max.bytes" as i32)),
+            fetch_max_bytes: config.get(broker_key!("replica.fetch.max.bytes" as i32)),
+            fetch_backoff: config.get(broker_key!("replica.fetch.backoff.ms" as Duration)),
+            request_timeout: config.get(broker_key!("request.timeout.ms" as Duration)),
+            selects_by_rack: selector == "org.apache.kafka.common.replica.RackAwareReplicaSelector",
+        }
+    }
+}
+
+#[derive(Clone)]
+pub(crate) struct ReplicaManager {
+    pub logs: LogManager,
+    pub purgatory: Purgatory<Delayed>,
+    /// −1 until the broker is registered.
+    pub broker_epoch: i64,
+    config: Arc<ServerConfig>,
+    settings: Settings,
+    partitions: BTreeMap<PartitionKey, Partition>,
+    /// Copies in other log directories that will replace the current logs.
+    #[cfg(feature = "administration")]
+    pub future_logs: BTreeMap<PartitionKey, crate::log::Log>,
+    storage: StorageTasks,
+    isr_changes: IsrChanges,
+    assignments: Assignments,
+    /// By leader.
+    fetchers: BTreeMap<i32, Fetcher>,
+    events: VecDeque<ReplicaEvent>,
+    controller_requests: VecDeque<(ReplicaRequest, EventId)>,
+}
+
+impl ReplicaManager {
+    pub fn new(config: Arc<ServerConfig>, logs: LogManager, now: Instant) -> ReplicaManager {
+        ReplicaManager {
+            logs,
+            purgatory: Purgatory::new(),
+            broker_epoch: -1,
+            settings: Settings::new(&config),
+            config,
+            partitions: BTreeMap::new(),
+            #[cfg(feature = "administration")]
+            future_logs: BTreeMap::new(),
+            storage: StorageTasks::default(),
+            isr_changes: IsrChanges::new(now),
+            assignments: Assignments::default(),
+            fetchers: BTreeMap::new(),
+            events: VecDeque::new(),
+            controller_requests: VecDeque::new(),
+        }
+    }
+
+    /// This broker's replica of a partition, leader or follower.
+    pub fn partition(&self, key: PartitionKey) -> Result<&Partition, ErrorCode> {
+        self.partitions.get(&key).ok_or_else(|| self.missing_log_error(key))
+    }
+
+    /// A partition that this broker leads.
+    pub fn led_partition(&self, key: PartitionKey) -> Result<&Partition, ErrorCode> {
+        Some(self.partition(key)?).filter(|partition| partition.is_leader()).ok_or(ErrorCode::NOT_LEADER_OR_FOLLOWER)
+    }
+
+    /// Like [`Self::led_partition`], for a delayed operation: a partition that has disappeared was deleted.
+    fn awaited_partition(&self, key: PartitionKey) -> Result<&Partition, ErrorCode> {
+        if !self.partitions.contains_key(&key) {
+            return Err(self.logs.dirs.error_for(key, ErrorCode::UNKNOWN_TOPIC_OR_PARTITION));
+        }
+        self.led_partition(key)
+    }
+
+    fn missing_log_error(&self, key: PartitionKey) -> ErrorCode {
+        self.logs.dirs.error_for(key, ErrorCode::NOT_LEADER_OR_FOLLOWER)
+    }
+
+    pub fn partitions(&self) -> &BTreeMap<PartitionKey, Partition> {
+        &self.partitions
+    }
+
+    pub fn partitions_of(&self, topic_id: Uuid) -> impl Iterator<Item = PartitionKey> {
+        self.partitions.range((topic_id, i32::MIN)..=(topic_id, i32::MAX)).map(|(key, _)| *key)
+    }
+
+    pub fn next_event(&mut self) -> Option<ReplicaEvent> {
+        self.events.pop_front()
+    }
+
+    /// The next request for the controller, and the event that caused it.
+    pub fn next_controller_request(&mut self) -> Option<(ReplicaRequest, EventId)> {
+        self.controller_requests.pop_front()
+    }
+
+    pub fn next_timeout(&self) -> Option<Instant> {
+        let timers = [
+            self.purgatory.next_timeout(),
+            self.isr_changes.next_timeout(),
+            self.assignments.retry,
+            self.logs.next_timeout(),
+            self.storage.next_timeout(),
+        ];
+        timers.into_iter().chain(self.fetchers.values().map(Fetcher::next_timeout)).flatten().min()
+    }
+
+    pub fn tick(&mut self, cx: &mut Context<'_>, image: &MetadataImage) {
+        self.tick_isr(cx, image);
+        if self.assignments.retry.is_some_and(|due| due <= cx.now()) {
+            self.send_assignments(cx, image);
+        }
+        self.logs.delete_due(cx);
+        self.write_due_checkpoints(cx);
+    }
+
+    /// The only place where a leader's high watermark advances.
+    fn update_high_watermark(&mut self, cx: &mut Context<'_>, image: &MetadataImage, key: PartitionKey) {
+        let cluster = self.cluster(image, cx.now());
+        if let Some(partition) = self.partitions.get_mut(&key)
+            && partition.raise_high_watermark(&cluster)
+        {
+            let offset = partition.high_watermark();
+            cx.out.note(Note::HighWatermark { partition: partition.name(), offset });
+            self.purgatory.touch(key);
+            self.events.push_back(ReplicaEvent::HighWatermark { key, offset });
+        }
+    }
+
+    fn cluster<'a>(&self, image: &'a MetadataImage, now: Instant) -> Cluster<'a> {
+        Cluster { image, now, lag_max: self.settings.lag_max, rules: self.config.rules }
+    }
+}

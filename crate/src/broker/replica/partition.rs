@@ -1,0 +1,241 @@
+//! One partition as a broker holds it: the log, who leads, the ISR, the high watermark (`kafka.cluster.Partition`).
+
+use crate::config::TopicConfig;
+use crate::disk::{Disk, DiskError};
+use crate::log::{Log, LogError};
+use crate::metadata::PartitionRegistration;
+use crate::node::{EventId, Rule, Rules, TopicPartition};
+use crate::ordered::BTreeMap;
+use crate::wire::{ErrorCode, Uuid};
+
+use super::followers::{Cluster, Follower};
+use super::isr::IsrChange;
+
+/// Names a partition: topic id and index. The name of a topic can be used again, its id cannot.
+pub(crate) type PartitionKey = (Uuid, i32);
+
+#[derive(Debug, Clone)]
+pub(crate) struct Partition {
+    pub topic: String,
+    pub index: i32,
+    pub log: Log,
+    pub config: TopicConfig,
+    /// As the last replayed record has it, or the controller's answer about the ISR where that came first.
+    pub registration: PartitionRegistration,
+    /// What the controller was asked for.
+    pub isr_change: Option<IsrChange>,
+    /// While this broker leads: everyone else who has a replica.
+    pub followers: BTreeMap<i32, Follower>,
+    /// The leader epoch in which this replica has last taken a role.
+    role_epoch: Option<i32>,
+    /// While this broker leads: where its log ended when it took the lead.
+    epoch_start_offset: i64,
+    node_id: i32,
+    high_watermark: i64,
+}
+
+/// What the metadata makes of a replica.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum ReplicaRole {
+    Leader { new_epoch: bool },
+    Follower { new_epoch: bool },
+}
+
+impl Partition {
+    pub fn new(
+        topic: String,
+        index: i32,
+        log: Log,
+        config: TopicConfig,
+        registration: PartitionRegistration,
+        node_id: i32,
+        high_watermark: i64,
+    ) -> Partition {
+        let high_watermark = high_watermark.clamp(log.log_start_offset(), log.log_end_offset());
+        Partition {
+            topic,
+            index,
+            log,
+            config,
+            registration,
+            isr_change: None,
+            followers: BTreeMap::new(),
+            role_epoch: None,
+            epoch_start_offset: 0,
+            node_id,
+            high_watermark,
+        }
+    }
+
+    pub fn name(&self) -> TopicPartition {
+        TopicPartition { topic: self.topic.clone(), partition: self.index }
+    }
+
+    pub fn node_id(&self) -> i32 {
+        self.node_id
+    }
+
+    pub fn is_leader(&self) -> bool {
+        self.registration.leader == self.node_id
+    }
+
+    pub fn leader_epoch(&self) -> i32 {
+        self.registration.leader_epoch
+    }
+
+    pub fn epoch_start_offset(&self) -> i64 {
+        self.epoch_start_offset
+    }
+
+    pub fn high_watermark(&self) -> i64 {
+        self.high_watermark
+    }
+
+    /// The first offset that a read_committed consumer may not see.
+    pub fn last_stable_offset(&self) -> i64 {
+        let undecided = self.log.producers().first_undecided_offset();
+        undecided.map_or(self.high_watermark, |offset| offset.min(self.high_watermark))
+    }
+
+    /// Takes the role that the metadata gives; `None` if what is known is newer.
+    pub fn register(&mut self, registration: PartitionRegistration, cluster: &Cluster<'_>) -> Option<ReplicaRole> {
+        if registration.partition_epoch < self.registration.partition_epoch {
+            return None;
+        }
+        // If another led in between, followers may have cut what they had here. Kafka goes on with what it knew of them.
+        let led = self.is_leader() && self.role_epoch.is_some_and(|epoch| registration.leader_epoch <= epoch + 1);
+        let new_epoch = self.role_epoch.is_none_or(|epoch| registration.leader_epoch > epoch);
+        self.role_epoch = Some(registration.leader_epoch);
+        // What the controller has answered before its record came is no news, and the leader may have asked for the next
+        // change since: who is about to join must count. Kafka forgets that change here.
+        if registration.partition_epoch > self.registration.partition_epoch {
+            self.isr_change = None;
+        }
+        self.registration = registration;
+        if !self.is_leader() {
+            self.followers = BTreeMap::new();
+            return Some(ReplicaRole::Follower { new_epoch });
+        }
+        let PartitionRegistration { replicas, isr, .. } = &self.registration;
+        self.followers.retain(|id, _| replicas.contains(id));
+        for id in replicas.iter().filter(|id| **id != self.node_id) {
+            self.followers.entry(*id).or_insert_with(|| Follower::new(false, cluster.now));
+        }
+        if new_epoch {
+            let end = self.log.log_end_offset();
+            self.epoch_start_offset = end;
+            for (id, follower) in &mut self.followers {
+                let in_sync = isr.contains(id);
+                if led {
+                    follower.begin_epoch(end, in_sync, cluster.now);
+                } else {
+                    *follower = Follower::new(in_sync, cluster.now);
+                }
+            }
+        }
+        Some(ReplicaRole::Leader { new_epoch })
+    }
+
+    /// `min.insync.replicas`, at most the number of replicas (KIP-966).
+    pub fn effective_min_isr(&self) -> usize {
+        let min_isr = usize::try_from(self.config.min_insync_replicas).unwrap_or(1);
+        min_isr.min(self.registration.replicas.len())
+    }
+
+    pub fn has_enough_replicas(&self) -> bool {
+        self.registration.isr.len() >= self.effective_min_isr()
+    }
+
+    /// The same once a record is in all logs that count, for which one that is about to enter the ISR counts too.
+    pub fn had_enough_replicas(&self) -> bool {
+        self.registration.isr.len() + usize::from(self.joining().is_some()) >= self.effective_min_isr()
+    }
+
+    fn joining(&self) -> Option<i32> {
+        self.isr_change.as_ref().and_then(|change| change.joining)
+    }
+
+    fn may_be_in_sync(&self, id: i32) -> bool {
+        self.registration.isr.contains(&id) || self.joining() == Some(id)
+    }
+
+    /// Raises the leader's high watermark to what everyone has who is in sync; tells whether it moved. It also waits for
+    /// one outside the ISR that keeps up, or that one would never come to enter it. It stands still while the ISR is
+    /// below its minimum (KIP-966).
+    pub fn raise_high_watermark(&mut self, cluster: &Cluster<'_>) -> bool {
+        let needs_min_isr = cluster.rules.holds(Rule::HighWatermarkNeedsMinIsr);
+        if !self.is_leader() || (needs_min_isr && !self.has_enough_replicas()) {
+            return false;
+        }
+        let end = self.log.log_end_offset();
+        let mut high_watermark = end;
+        for (id, follower) in &self.followers {
+            let keeps_up = || follower.is_caught_up(end, cluster) && follower.is_eligible(*id, cluster);
+            if follower.log_end_offset < high_watermark && (self.may_be_in_sync(*id) || keeps_up()) {
+                high_watermark = follower.log_end_offset;
+            }
+        }
+        if high_watermark <= self.high_watermark {
+            return false;
+        }
+        self.high_watermark = high_watermark;
+        true
+    }
+
+    /// The fetches by which the high watermark has come to where it is: one of each follower that counts.
+    pub fn raised_by(&self) -> impl Iterator<Item = EventId> + '_ {
+        let counts = self.followers.iter().filter(|(id, _)| self.may_be_in_sync(**id));
+        counts.filter_map(|(_, follower)| follower.reported_by)
+    }
+
+    /// Takes over the leader's high watermark as far as the log reaches; tells whether it moved.
+    pub fn follow_high_watermark(&mut self, high_watermark: i64) -> bool {
+        let before = self.high_watermark;
+        self.high_watermark = high_watermark.min(self.log.log_end_offset()).max(self.log.log_start_offset());
+        self.high_watermark != before
+    }
+
+    /// The lowest log start of all living replicas: what is before it is gone everywhere.
+    pub fn low_watermark(&self, cluster: &Cluster<'_>) -> i64 {
+        let is_alive = |id: &i32| cluster.image.brokers.get(id).is_some_and(|broker| !broker.fenced);
+        let living = self.followers.iter().filter(|(id, _)| is_alive(id));
+        living.map(|(_, follower)| follower.log_start_offset).chain([self.log.log_start_offset()]).min().unwrap_or(0)
+    }
+
+    /// Removes what is at `offset` or behind; if the log ends before `offset`, everything, and the log begins anew there.
+    /// Tells whether anything changed.
+    pub fn truncate_to(&mut self, disk: &mut dyn Disk, offset: i64, now_ms: i64) -> Result<bool, LogError> {
+        let changed = if offset > self.log.log_end_offset() {
+            self.log.truncate_fully_and_start_at(disk, offset, now_ms)?;
+            true
+        } else {
+            self.log.truncate_to(disk, offset, now_ms)?
+        };
+        self.high_watermark = self.high_watermark.min(self.log.log_end_offset()).max(self.log.log_start_offset());
+        Ok(changed)
+    }
+
+    /// A leader's epoch begins at its log's end, even before anything is written.
+    pub fn begin_epoch(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
+        let epoch = self.leader_epoch();
+        self.log.assign_leader_epoch(disk, epoch)
+    }
+
+    /// A request's idea of the leader epoch against ours.
+    pub fn check_epoch(&self, current_leader_epoch: i32, rules: Rules) -> Result<(), ErrorCode> {
+        let epoch = self.leader_epoch();
+        if current_leader_epoch < 0 || current_leader_epoch == epoch || !rules.holds(Rule::FencingByLeaderEpoch) {
+            Ok(())
+        } else if current_leader_epoch < epoch {
+            Err(ErrorCode::FENCED_LEADER_EPOCH)
+        } else {
+            Err(ErrorCode::UNKNOWN_LEADER_EPOCH)
+        }
+    }
+
+    /// The same; then whether we lead at all.
+    pub fn check_leadership(&self, current_leader_epoch: i32, rules: Rules) -> Result<(), ErrorCode> {
+        self.check_epoch(current_leader_epoch, rules)?;
+        if self.is_leader() { Ok(()) } else { Err(ErrorCode::NOT_LEADER_OR_FOLLOWER) }
+    }
+}

@@ -1,0 +1,45 @@
+//! Which replica a consumer had better read from (KIP-392; `ReplicaManager.findPreferredReadReplica`,
+//! `RackAwareReplicaSelector`).
+
+use std::cmp::Reverse;
+
+use crate::broker::metadata_cache::MetadataCache;
+use crate::node::{Instant, ListenerId};
+
+use super::ReplicaManager;
+use super::partition::Partition;
+
+impl ReplicaManager {
+    /// Another replica in the consumer's rack, which has what it asks for; `None` if this leader is as good.
+    pub fn preferred_read_replica(
+        &self,
+        metadata: &MetadataCache,
+        now: Instant,
+        listener: ListenerId,
+        partition: &Partition,
+        fetch_offset: i64,
+        rack: &str,
+    ) -> Option<i32> {
+        if !self.settings.selects_by_rack || rack.is_empty() || !partition.is_leader() {
+            return None;
+        }
+        let in_rack = |id: i32| {
+            let broker = metadata.image.brokers.get(&id).filter(|broker| !broker.fenced);
+            broker.is_some_and(|broker| {
+                broker.rack.as_deref() == Some(rack) && metadata.endpoint(broker, listener).is_some()
+            })
+        };
+        if in_rack(self.config.node_id) {
+            return None;
+        }
+        // One outside the ISR would fall behind further, and its readers with it.
+        let candidates = partition.followers.iter().filter(|(id, follower)| {
+            partition.registration.isr.contains(id)
+                && (follower.log_start_offset..=follower.log_end_offset).contains(&fetch_offset)
+                && in_rack(**id)
+        });
+        let best = candidates
+            .max_by_key(|(id, follower)| (follower.log_end_offset, Reverse(follower.behind_for(now).as_ms()), **id));
+        best.map(|(id, _)| *id)
+    }
+}

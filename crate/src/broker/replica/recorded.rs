@@ -1,0 +1,427 @@
+//! Followers and leaders against what Apache Kafka's said to each other, byte for byte (`tests/fixtures/replication`).
+
+use std::collections::{BTreeMap, VecDeque};
+use std::io::Read;
+use std::sync::Arc;
+
+use bytes::Bytes;
+
+use crate::broker::Broker;
+use crate::broker::log_manager::{Identity, LogDir, LogDirs};
+use crate::config::ServerConfig;
+use crate::disk::{MemoryDisk, Slice};
+use crate::metadata::MetadataRecord;
+use crate::network::Context;
+use crate::network::connections::{Connections, RequestId};
+use crate::network::peers::Peers;
+use crate::node::*;
+use crate::record::{Batch, BatchBuilder, ProducerIdentity};
+use crate::wire::messages::broker_lifecycle::Listener;
+use crate::wire::messages::fetch::{FetchRequest, FetchResponse};
+use crate::wire::messages::metadata_records::{
+    PartitionChangeRecord, PartitionRecord, RegisterBrokerRecord, TopicRecord,
+};
+use crate::wire::{RequestFrame, Uuid, decode_response, encode_response, without_size};
+
+use super::partition::PartitionKey;
+
+/// Broker epochs at first; broker 1 has another one when it comes back.
+const EPOCHS: [(i32, i64); 3] = [(1, 15), (2, 19), (3, 14)];
+const SECOND_LIFE_OF_1: i64 = 109;
+/// Nobody leads between these: broker 1 is dead, and broker 2 does not know yet that it leads.
+const KILLED_US: u64 = 50_000_000;
+const ELECTED_US: u64 = 56_800_000;
+const LEADS_US: u64 = 58_000_000;
+const BACK_US: u64 = 70_000_000;
+
+#[derive(Debug, Clone)]
+struct Frame {
+    at: Instant,
+    /// The broker or controller at the other end, and which connection to it.
+    conn: String,
+    is_request: bool,
+    bytes: Bytes,
+}
+
+impl Frame {
+    fn correlation_id(&self) -> i32 {
+        let at = if self.is_request { 4 } else { 0 };
+        i32::from_be_bytes(std::array::from_fn(|i| self.bytes[at + i]))
+    }
+}
+
+fn recorded() -> Vec<Frame> {
+    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/replication/truncation.jsonl.gz");
+    let mut text = String::new();
+    flate2::read::GzDecoder::new(std::fs::File::open(path).expect(path)).read_to_string(&mut text).expect("text");
+    let frame = |line: &str| {
+        let line: serde_json::Value = serde_json::from_str(line).expect("JSON");
+        let hex = line["hex"].as_str().expect("hex");
+        let byte = |at: usize| u8::from_str_radix(&hex[at..at + 2], 16).expect("hex");
+        Frame {
+            at: Instant(line["t_us"].as_u64().expect("a time")),
+            conn: line["conn"].as_str().expect("a connection").to_string(),
+            is_request: line["dir"] == "req",
+            bytes: (0..hex.len()).step_by(2).map(byte).collect(),
+        }
+    };
+    text.lines().map(frame).collect()
+}
+
+/// The frames on the connections that a follower opened.
+fn frames_of(follower: i32) -> Vec<Frame> {
+    let frames = recorded();
+    let client_id = format!("broker-{follower}-fetcher-0");
+    let is_ours = |frame: &&Frame| {
+        frame.is_request && frame.bytes.windows(client_id.len()).any(|bytes| bytes == client_id.as_bytes())
+    };
+    let conns: Vec<String> = frames.iter().filter(is_ours).map(|frame| frame.conn.clone()).collect();
+    frames.into_iter().filter(|frame| conns.contains(&frame.conn)).collect()
+}
+
+fn topic_id() -> Uuid {
+    let response = frames_of(1).into_iter().find(|frame| !frame.is_request).expect("an answer");
+    let (_, response) = decode_response::<FetchResponse>(&response.bytes, 18).expect("readable");
+    response.responses[0].topic_id
+}
+
+/// One broker without a server around it.
+struct Node {
+    broker: Broker,
+    peers: Peers,
+    disk: MemoryDisk,
+    now: Instant,
+    events: u64,
+    metadata_end: i64,
+    notes: Vec<Note>,
+    /// Frames that it sent, by connection; those to leaders and those that answer.
+    sent: VecDeque<(ConnId, Bytes)>,
+    written: BTreeMap<ConnId, u64>,
+    next_conn: u64,
+}
+
+impl Node {
+    fn new(id: i32) -> Node {
+        let address = Address { host: "127.0.0.1".to_string(), port: 9092 };
+        let config = ServerConfig::from_properties(&ServerConfig::standalone_properties(id, &address)).expect("valid");
+        let directory_id = Uuid([1; 16]);
+        let identity = Identity { cluster_id: String::new(), directory_id, previous_broker_epoch: -1 };
+        let mut log_dirs = LogDirs::default();
+        log_dirs.all.push(LogDir { id: Some(directory_id), ..Default::default() });
+        let connections = Connections::new(i32::MAX, Duration::from_ms(600_000));
+        let mut broker = Broker::new(Arc::new(config), Rng::new(1), identity, log_dirs, connections, Instant::ZERO);
+        broker.lifecycle.is_publishing = true;
+        broker.replicas.broker_epoch = EPOCHS.iter().find(|(known, _)| *known == id).expect("known").1;
+        let mut node = Node {
+            broker,
+            peers: Peers::new(id),
+            disk: MemoryDisk::new(),
+            now: Instant::ZERO,
+            events: 0,
+            metadata_end: 0,
+            notes: Vec::new(),
+            sent: VecDeque::new(),
+            written: BTreeMap::new(),
+            next_conn: 1000,
+        };
+        for (broker_id, broker_epoch) in EPOCHS {
+            node.register(broker_id, broker_epoch);
+        }
+        let topic_id = topic_id();
+        node.commit(TopicRecord { name: "t".into(), topic_id, ..Default::default() });
+        node.commit(PartitionRecord {
+            partition_id: 0,
+            topic_id,
+            replicas: vec![1, 2, 3],
+            isr: vec![1, 2, 3],
+            leader: 1,
+            leader_epoch: 0,
+            partition_epoch: 0,
+            ..Default::default()
+        });
+        node
+    }
+
+    fn register(&mut self, broker_id: i32, broker_epoch: i64) {
+        let listener = Listener { name: "PLAINTEXT".into(), host: "h".into(), port: 1, ..Default::default() };
+        let end_points = vec![listener];
+        self.commit(RegisterBrokerRecord { broker_id, broker_epoch, end_points, fenced: false, ..Default::default() });
+    }
+
+    fn elect_2(&mut self) {
+        let topic_id = topic_id();
+        let isr = Some(vec![2, 3]);
+        self.commit(PartitionChangeRecord { partition_id: 0, topic_id, leader: 2, isr, ..Default::default() });
+    }
+
+    fn commit(&mut self, record: impl Into<MetadataRecord>) {
+        let record = (self.metadata_end, Arc::new(record.into()));
+        self.metadata_end += 1;
+        self.during(|broker, _, cx| broker.apply_committed(cx, vec![record]));
+    }
+
+    /// One event; then everything that follows from it, as the server does.
+    fn during(&mut self, event: impl FnOnce(&mut Broker, &mut Peers, &mut Context<'_>)) {
+        self.events += 1;
+        let id = EventId { branch: 0, ordinal: self.events };
+        let at = At { event: id, now: Now { mono: self.now, wall_ms: 1_795_988_550_000 } };
+        let mut effects = Vec::new();
+        let mut cx = Context { disk: &mut self.disk, out: Outbox::new(at, &mut effects) };
+        event(&mut self.broker, &mut self.peers, &mut cx);
+        loop {
+            if let Some(done) = self.peers.next_response() {
+                self.broker.replicas.handle_leader_response(&mut cx, &done);
+            } else if !self.broker.advance(&mut cx, &mut self.peers) {
+                break;
+            }
+        }
+        for effect in effects {
+            self.carry_out(effect.kind);
+        }
+    }
+
+    fn carry_out(&mut self, effect: EffectKind) {
+        match effect {
+            EffectKind::Connect { token, address } => {
+                let conn = ConnId(self.next_conn);
+                self.next_conn += 1;
+                let opened = Input::Opened { conn, by: OpenedBy::Connect(token), peer: address };
+                self.during(|_, peers, cx| {
+                    peers.handle(&mut cx.out, &opened);
+                });
+            }
+            EffectKind::Send { conn, chunks } => {
+                let size: u64 = chunks.iter().map(Slice::size_in_bytes).sum();
+                self.sent.push_back((conn, without_size(chunks).expect("a frame")));
+                let up_to = self.written.entry(conn).or_default();
+                *up_to += size;
+                self.broker.connections.written(conn, *up_to, self.now);
+            }
+            EffectKind::Note(note) => self.notes.push(note),
+            _ => {}
+        }
+    }
+
+    fn tick(&mut self, now: Instant) {
+        self.now = now;
+        self.during(|broker, _, cx| broker.tick(cx));
+    }
+
+    /// The answer of a leader to the request before.
+    fn answer(&mut self, conn: ConnId, frame: &[u8]) {
+        let mut bytes = (frame.len() as u32).to_be_bytes().to_vec();
+        bytes.extend_from_slice(frame);
+        let input = Input::Bytes { conn, bytes: bytes.into() };
+        self.during(|_, peers, cx| assert!(peers.handle(&mut cx.out, &input)));
+    }
+
+    fn key(&self) -> PartitionKey {
+        *self.broker.replicas.partitions.keys().next().expect("a partition")
+    }
+
+    /// Records in the log from a time before.
+    fn append(&mut self, base_offset: i64, records: i32, epoch: i32) {
+        let mut builder = BatchBuilder::new();
+        (0..records).for_each(|_| builder.append(0, None, Some(b"x"), std::iter::empty()));
+        let mut batch = Batch::new(builder.build(ProducerIdentity::NONE).to_vec()).expect("a batch");
+        batch.set_base_offset(base_offset);
+        batch.set_partition_leader_epoch(epoch);
+        self.take(&batch.into_bytes().into(), epoch);
+    }
+
+    fn take(&mut self, records: &Bytes, epoch: i32) {
+        let key = self.key();
+        self.during(|broker, _, cx| {
+            let log = &mut broker.replicas.partitions.get_mut(&key).expect("held").log;
+            log.append_as_follower(cx.disk, records, epoch, 0).expect("appended");
+        });
+    }
+}
+
+/// Everything but the correlation id.
+fn without_correlation(frame: &[u8], at: usize) -> Vec<u8> {
+    [&frame[..at], &frame[at + 4..]].concat()
+}
+
+fn hex(bytes: &[u8]) -> String {
+    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
+}
+
+/// Plays a follower's leaders to it and compares what it asks with what Kafka's follower asked.
+fn follow(node: &mut Node, follower: i32, mut before: impl FnMut(&mut Node, &Frame)) -> usize {
+    let mut compared = 0;
+    let mut last: Option<(String, i32, i32)> = None;
+    let mut asked: Option<(ConnId, [u8; 4])> = None;
+    for frame in frames_of(follower) {
+        if frame.is_request {
+            before(node, &frame);
+            // What was left out of the recording: nothing new was asked and nothing new was answered.
+            let (conn, correlation_id, session_id) = last.clone().unwrap_or_default();
+            let left_out = if conn == frame.conn { frame.correlation_id() - correlation_id - 1 } else { 0 };
+            for _ in 0..left_out {
+                let (conn, request) = node.sent.pop_front().expect("a request that was left out");
+                let request = RequestFrame::new(request).expect("a request");
+                let body: FetchRequest = request.read().expect("a Fetch");
+                assert!(body.topics.is_empty(), "at {:?} more was asked than Kafka's follower did", frame.at);
+                let idle = FetchResponse { session_id, ..Default::default() };
+                let idle = encode_response(18, request.correlation_id(), &idle).map(without_size);
+                node.answer(conn, &idle.expect("valid").expect("a frame"));
+            }
+            node.tick(frame.at);
+            let (conn, ours) = node.sent.pop_front().unwrap_or_else(|| panic!("nothing was asked at {:?}", frame.at));
+            let (ours_without, theirs) = (without_correlation(&ours, 4), without_correlation(&frame.bytes, 4));
+            assert_eq!(hex(&ours_without), hex(&theirs), "at {:?} on {}", frame.at, frame.conn);
+            asked = Some((conn, std::array::from_fn(|i| ours[4 + i])));
+            last = Some((frame.conn.clone(), frame.correlation_id(), session_id));
+            compared += 1;
+        } else {
+            node.now = frame.at;
+            let (conn, correlation_id) = asked.take().expect("a request before its answer");
+            let (_, response) = decode_response::<FetchResponse>(&frame.bytes, 18).expect("readable");
+            last = last.map(|(conn, correlation_id, _)| (conn, correlation_id, response.session_id));
+            node.answer(conn, &[&correlation_id[..], &frame.bytes[4..]].concat());
+        }
+    }
+    compared
+}
+
+#[test]
+fn a_follower_asks_its_leaders_what_kafkas_follower_asked_them() {
+    let mut node = Node::new(3);
+    let mut elected = false;
+    let compared = follow(&mut node, 3, |node, frame| {
+        if !elected && frame.at > Instant(KILLED_US) {
+            elected = true;
+            node.now = Instant(ELECTED_US);
+            node.sent.clear();
+            node.elect_2();
+        }
+    });
+    assert!(compared > 20, "{compared}");
+    let partition = &node.broker.replicas.partitions[&node.key()];
+    assert_eq!((partition.log.log_end_offset(), partition.high_watermark()), (16, 16));
+}
+
+#[test]
+fn a_leader_that_comes_back_asks_where_the_logs_part_and_cuts_its_own() {
+    let mut node = Node::new(1);
+    node.append(0, 10, 0);
+    node.append(10, 3, 0);
+    // These three nobody else has.
+    node.append(13, 3, 0);
+    node.broker.replicas.broker_epoch = SECOND_LIFE_OF_1;
+    node.now = Instant(BACK_US);
+    node.elect_2();
+    assert_eq!(follow(&mut node, 1, |_, _| {}), 4);
+    let truncated = |note: &&Note| matches!(note, Note::Truncated { from: 16, log_end: 13, .. });
+    assert_eq!(node.notes.iter().filter(truncated).count(), 1);
+    let log = &node.broker.replicas.partitions[&node.key()].log;
+    let epochs: Vec<(i32, i64)> =
+        log.leader_epochs().entries().iter().map(|entry| (entry.epoch, entry.start_offset)).collect();
+    assert_eq!((log.log_end_offset(), epochs), (16, vec![(0, 0), (1, 13)]));
+}
+
+/// Session ids are drawn at random.
+fn without_session(frame: &[u8]) -> FetchResponse {
+    let (_, response) = decode_response::<FetchResponse>(&frame.to_vec().into(), 18).expect("readable");
+    FetchResponse { session_id: i32::from(response.session_id != 0), ..response }
+}
+
+/// Plays followers to a leader and compares its answers with those of Kafka's leader.
+fn lead(node: &mut Node, name: &str, mut before: impl FnMut(&mut Node, &Frame)) -> usize {
+    let mut conns: BTreeMap<String, ConnId> = BTreeMap::new();
+    // Kafka's sessions, ours that stand for them, and their epochs: some of the recorded were left out.
+    let mut sessions: BTreeMap<i32, (i32, i32)> = BTreeMap::new();
+    let mut compared = 0;
+    for frame in recorded().into_iter().filter(|frame| frame.conn.starts_with(name)) {
+        // What the next answer brings came before the request had waited for too long.
+        node.now = frame.at;
+        before(node, &frame);
+        node.tick(frame.at);
+        let known = conns.len() as u64;
+        let conn = *conns.entry(frame.conn.clone()).or_insert_with(|| {
+            node.during(|broker, _, cx| {
+                broker.connections.open(ConnId(known), ListenerId(0), String::new(), cx.event(), cx.now())
+            });
+            ConnId(known)
+        });
+        if frame.is_request {
+            let request = RequestFrame::new(frame.bytes.clone()).expect("a request");
+            let mut body: FetchRequest = request.read().expect("a Fetch");
+            if let Some((session_id, epoch)) = sessions.get_mut(&body.session_id).filter(|_| body.session_epoch > 0) {
+                *epoch += 1;
+                (body.session_id, body.session_epoch) = (*session_id, *epoch);
+            }
+            let (api_version, correlation_id) = (request.version(), request.correlation_id());
+            node.during(|broker, _, cx| {
+                let (cause, listener) = (cx.event(), ListenerId(0));
+                broker.fetch_handler().handle(
+                    cx,
+                    RequestId { conn, listener, api_version, correlation_id, cause },
+                    body,
+                );
+            });
+        } else {
+            let at = node.sent.iter().position(|(to, _)| *to == conn);
+            let (_, ours) = at.and_then(|at| node.sent.remove(at)).unwrap_or_else(|| panic!("no answer {frame:?}"));
+            assert_eq!(without_session(&ours), without_session(&frame.bytes), "at {:?}", frame.at);
+            let session = |bytes: &Bytes| decode_response::<FetchResponse>(bytes, 18).expect("readable").1.session_id;
+            sessions.entry(session(&frame.bytes)).or_insert((session(&ours), 0));
+            compared += 1;
+        }
+    }
+    compared
+}
+
+/// The records that a frame brings, with the epoch that they were written in.
+fn records_in(frame: &Frame) -> Option<Bytes> {
+    let (_, response) = decode_response::<FetchResponse>(&frame.bytes, 18).ok().filter(|_| !frame.is_request)?;
+    let records = response.responses.first()?.partitions.first()?.records.as_ref()?.to_bytes().ok()?;
+    Some(records).filter(|records| !records.is_empty())
+}
+
+/// A producer has sent what the next answer brings.
+fn produce(node: &mut Node, frame: &Frame) {
+    let Some(records) = records_in(frame) else { return };
+    let batch = Batch::new(records).expect("one batch");
+    let key = node.key();
+    if batch.base_offset() < node.broker.replicas.partitions[&key].log.log_end_offset() {
+        return;
+    }
+    node.take(batch.bytes(), batch.partition_leader_epoch());
+    node.during(|broker, _, _| broker.replicas.purgatory.touch(key));
+}
+
+#[test]
+fn a_leader_answers_its_followers_what_kafkas_leader_answered_them() {
+    let mut node = Node::new(1);
+    assert!(lead(&mut node, "b1", produce) > 15);
+    assert_eq!(node.broker.replicas.partitions[&node.key()].high_watermark(), 13);
+}
+
+#[test]
+fn a_follower_that_takes_the_lead_answers_as_kafkas_did_and_asks_for_the_same_isr() {
+    let mut node = Node::new(2);
+    node.append(0, 10, 0);
+    node.append(10, 3, 0);
+    let key = node.key();
+    node.broker.replicas.partitions.get_mut(&key).expect("held").follow_high_watermark(10);
+    let (mut leads, mut is_back) = (false, false);
+    let compared = lead(&mut node, "b2", |node, frame| {
+        if !leads && frame.at > Instant(LEADS_US) {
+            leads = true;
+            node.elect_2();
+        }
+        if !is_back && frame.at > Instant(BACK_US) {
+            is_back = true;
+            node.register(1, SECOND_LIFE_OF_1);
+        }
+        produce(node, frame);
+    });
+    assert!(compared > 15, "{compared}");
+    let asked = recorded().into_iter().find(|frame| frame.conn.starts_with('c')).expect("AlterPartition");
+    // It may also have told where its replicas lie, which Kafka's had done before.
+    let mut asks = std::iter::from_fn(|| node.broker.controller_channel().next_request(node.now));
+    let ours = asks.find(|ask| ask.frame[..2] == asked.bytes[..2]).expect("AlterPartition");
+    assert_eq!(hex(&without_correlation(&ours.frame, 4)), hex(&without_correlation(&asked.bytes, 4)));
+}

@@ -1,0 +1,151 @@
+//! Applies metadata changes to partitions: create, lead, follow, reconfigure, remove (`ReplicaManager.applyDelta`).
+
+use crate::log::{Log, LogError};
+use crate::metadata::{MetadataImage, NO_LEADER, PartitionRegistration, TOPIC_RESOURCE};
+use crate::network::Context;
+use crate::node::Note;
+
+use super::partition::{Partition, PartitionKey, ReplicaRole};
+use super::{ReplicaEvent, ReplicaManager};
+
+impl ReplicaManager {
+    /// Opens a partition if necessary and gives it the role that the metadata assigns.
+    pub fn update_partition(
+        &mut self,
+        cx: &mut Context<'_>,
+        image: &MetadataImage,
+        key: PartitionKey,
+        is_shutting_down: bool,
+    ) {
+        if let Err(error) = self.apply_registration(cx, image, key, is_shutting_down) {
+            self.logs.dirs.failed(error);
+        }
+        self.purgatory.touch(key);
+    }
+
+    fn apply_registration(
+        &mut self,
+        cx: &mut Context<'_>,
+        image: &MetadataImage,
+        key: PartitionKey,
+        is_shutting_down: bool,
+    ) -> Result<(), LogError> {
+        let Some(topic) = image.topic_by_id(key.0) else { return Ok(()) };
+        let Some(registration) = topic.partitions.get(&key.1).cloned() else { return Ok(()) };
+        let name = topic.name.clone();
+        if self.logs.dirs.has_lost(key) {
+            return Ok(());
+        }
+        if !self.partitions.contains_key(&key) {
+            let Some(partition) = self.open_partition(cx, image, &name, key, registration.clone())? else {
+                return Ok(());
+            };
+            self.partitions.insert(key, partition);
+        }
+        let cluster = self.cluster(image, cx.now());
+        let Some(partition) = self.partitions.get_mut(&key) else { return Ok(()) };
+        let was_leader = partition.is_leader();
+        match partition.register(registration, &cluster) {
+            Some(ReplicaRole::Leader { new_epoch }) => {
+                if new_epoch {
+                    partition.begin_epoch(cx.disk)?;
+                    cx.out.note(Note::BecameLeader {
+                        partition: partition.name(),
+                        leader_epoch: partition.leader_epoch(),
+                        in_sync_replicas: partition.registration.isr.clone(),
+                    });
+                    let (partition, leader_epoch) = (partition.name(), partition.leader_epoch());
+                    self.events.push_back(ReplicaEvent::Elected { key, partition, leader_epoch });
+                }
+
+                let is_followed = !partition.followers.is_empty();
+                self.update_high_watermark(cx, image, key);
+                self.stop_following(key);
+                if is_followed {
+                    self.watch_followers(cx.now());
+                }
+            }
+            Some(ReplicaRole::Follower { new_epoch }) => {
+                if was_leader {
+                    self.events.push_back(ReplicaEvent::Resigned { key });
+                }
+                let PartitionRegistration { leader, isr, .. } = &partition.registration;
+                // A broker on its way out lets go of what it has given away.
+                let leaves = *leader == NO_LEADER || !isr.contains(&self.config.node_id);
+                if leaves && is_shutting_down {
+                    self.stop_following(key);
+                } else if new_epoch {
+                    self.follow(cx, key)?;
+                }
+            }
+            // What the controller has said of the ISR was here before its record.
+            None => {}
+        }
+        Ok(())
+    }
+
+    /// `None` if its log directory is offline, or may be.
+    fn open_partition(
+        &mut self,
+        cx: &mut Context<'_>,
+        image: &MetadataImage,
+        topic: &str,
+        key: PartitionKey,
+        registration: PartitionRegistration,
+    ) -> Result<Option<Partition>, LogError> {
+        let config = self.logs.topic_config(image, topic);
+        let assigned_dir = registration.directory(self.config.node_id);
+        let Some(log) = self.logs.open_log(cx, image, topic, key, assigned_dir, &config)? else { return Ok(None) };
+        let log_dir = self.logs.dirs.of(log.directory());
+        let high_watermark = log_dir.and_then(|log_dir| log_dir.high_watermarks.get(&(topic.to_string(), key.1)));
+        let high_watermark = high_watermark.copied().unwrap_or(0);
+        let node_id = self.config.node_id;
+        Ok(Some(Partition::new(topic.to_string(), key.1, log, config, registration, node_id, high_watermark)))
+    }
+
+    pub fn reconfigure(&mut self, image: &MetadataImage, resource: i8, name: &str) {
+        let concerned: Vec<PartitionKey> = match resource {
+            TOPIC_RESOURCE => {
+                let id = image.topic_ids.get(name).copied().unwrap_or_default();
+                self.partitions_of(id).collect()
+            }
+            _ => self.partitions.keys().copied().collect(),
+        };
+        for key in concerned {
+            let Some(topic) = self.partitions.get(&key).map(|partition| partition.topic.clone()) else { continue };
+            let config = self.logs.topic_config(image, &topic);
+            let log_config = self.logs.log_config(image, &config);
+            if let Some(partition) = self.partitions.get_mut(&key) {
+                partition.config = config;
+                partition.log.update_config(log_config);
+            }
+        }
+    }
+
+    /// Deletes a replica that is no longer assigned to this broker.
+    pub fn remove_partition(&mut self, cx: &mut Context<'_>, image: &MetadataImage, key: PartitionKey) {
+        self.logs.dirs.all.iter_mut().for_each(|log_dir| _ = log_dir.lost.remove(&key));
+        if let Some(log) = self.detach(key) {
+            self.logs.delete_log(cx, image, log);
+        }
+    }
+
+    /// Closes the partitions in a failed log directory and returns them.
+    pub fn close_partitions_in(&mut self, cx: &mut Context<'_>, dir_index: usize) -> Vec<PartitionKey> {
+        let is_in_dir = |partition: &Partition| self.logs.dirs.index_of(partition.log.directory()) == Some(dir_index);
+        let lost: Vec<PartitionKey> =
+            self.partitions.iter().filter(|(_, partition)| is_in_dir(partition)).map(|(key, _)| *key).collect();
+        if let Some(log_dir) = self.logs.dirs.all.get_mut(dir_index) {
+            log_dir.lost.extend(lost.iter().copied());
+        }
+        lost.iter().filter_map(|key| self.detach(*key)).for_each(|log| log.close(cx.disk));
+        lost
+    }
+
+    fn detach(&mut self, key: PartitionKey) -> Option<Log> {
+        let partition = self.partitions.remove(&key)?;
+        self.stop_following(key);
+        self.events.push_back(ReplicaEvent::Removed { key });
+        Some(partition.log)
+    }
+}

@@ -1,0 +1,229 @@
+//! Tables of configuration keys, as `org.apache.kafka.common.config.ConfigDef` declares them.
+//!
+//! A table is a text of one line a key, for the page pays for every byte: name, type, default, valid values, flags.
+//! A default of `-` is none or null, `""` the empty text. Valid values: `-` any; `>=1`, `1..9`, `-1|1..9` numbers;
+//! `in:a,b` and, whatever the case, `IN:a,b` one of these (of a list, every element); `list` any elements but empty
+//! ones; `nonempty` any text but the empty one; `throttled` a list of replicas; `reset` an offset reset strategy. A `!`
+//! behind `in` or `list` means that the list must not be empty. Flags: `a` acted on here, `d` changed while the broker
+//! runs, `n` of one broker only, `l` of one listener only, `i` internal.
+
+use std::cmp::Ordering;
+
+/// A value's type, by the numbers of `DescribeConfigsResponse.ConfigType`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Type {
+    Boolean = 1,
+    String = 2,
+    Int = 3,
+    Short = 4,
+    Long = 5,
+    Double = 6,
+    List = 7,
+    Class = 8,
+    Password = 9,
+}
+
+impl Type {
+    const fn of(name: &str) -> Type {
+        match name.as_bytes() {
+            b"boolean" => Type::Boolean,
+            b"int" => Type::Int,
+            b"short" => Type::Short,
+            b"long" => Type::Long,
+            b"double" => Type::Double,
+            b"list" => Type::List,
+            b"class" => Type::Class,
+            b"password" => Type::Password,
+            _ => Type::String,
+        }
+    }
+
+    /// Whether a value is never shown.
+    pub fn is_sensitive(self) -> bool {
+        self == Type::Password
+    }
+}
+
+/// One line of a table.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Key {
+    pub name: &'static str,
+    pub kind: Type,
+    /// `None` if there is no default or the default is null.
+    pub default: Option<&'static str>,
+    pub(super) valid: &'static str,
+    flags: &'static str,
+}
+
+impl Key {
+    const fn of(line: &'static str) -> Key {
+        let (name, rest) = split(line, b' ');
+        let (kind, rest) = split(rest, b' ');
+        let (default, rest) = split(rest, b' ');
+        let (valid, flags) = split(rest, b' ');
+        let default = match default.as_bytes() {
+            b"-" => None,
+            b"\"\"" => Some(""),
+            _ => Some(default),
+        };
+        Key { name, kind: Type::of(kind), default, valid, flags }
+    }
+
+    /// Whether setting it changes anything here.
+    pub fn is_acted_on(&self) -> bool {
+        self.flags.contains('a')
+    }
+
+    /// Whether it can be changed while the broker runs (KIP-226).
+    pub fn is_dynamic(&self) -> bool {
+        self.flags.contains('d')
+    }
+
+    /// Whether it can be changed for one broker, not for the whole cluster.
+    pub fn is_per_broker(&self) -> bool {
+        self.flags.contains('n')
+    }
+
+    /// Whether it can be changed with a listener's prefix only.
+    pub fn is_per_listener(&self) -> bool {
+        self.flags.contains('l')
+    }
+
+    /// Whether it is shown only where somebody has set it.
+    pub fn is_internal(&self) -> bool {
+        self.flags.contains('i')
+    }
+}
+
+/// Keys and what they may be set to.
+#[derive(Debug, Clone, Copy)]
+pub struct Table {
+    text: &'static str,
+    is_sorted: bool,
+}
+
+const fn sorted(text: &'static str) -> Table {
+    Table { text, is_sorted: true }
+}
+
+const fn unsorted(text: &'static str) -> Table {
+    Table { text, is_sorted: false }
+}
+
+/// Every broker and controller key of `kafka.server.KafkaConfig`, sorted by name.
+pub const BROKER_KEYS: Table = sorted(include_str!("broker_keys.txt"));
+/// Every topic key of `org.apache.kafka.storage.internals.log.LogConfig`, sorted by name.
+pub const TOPIC_KEYS: Table = sorted(include_str!("topic_keys.txt"));
+/// Every group key of `org.apache.kafka.coordinator.group.GroupConfig`, in the order in which Kafka checks them. One
+/// without a default has that of the broker key `group.` + name.
+pub const GROUP_KEYS: Table = unsorted(include_str!("group_keys.txt"));
+/// `org.apache.kafka.server.metrics.ClientMetricsConfigs`.
+pub const CLIENT_METRICS_KEYS: Table =
+    unsorted("interval.ms int 300000 -\nmatch list \"\" list\nmetrics list \"\" list\n");
+/// Broker keys that can be set only while it runs (`QuotaConfig.brokerQuotaConfigs`).
+pub const QUOTA_KEYS: Table = sorted(
+    "follower.replication.throttled.rate long 9223372036854775807 >=0 d\n\
+     leader.replication.throttled.rate long 9223372036854775807 >=0 d\n\
+     replica.alter.log.dirs.io.max.bytes.per.second long 9223372036854775807 >=0 d\n",
+);
+
+impl Table {
+    pub fn keys(self) -> impl Iterator<Item = Key> {
+        self.text.lines().map(Key::of)
+    }
+
+    /// Binary search in a sorted table, linear search otherwise.
+    pub const fn find(self, name: &str) -> Option<Key> {
+        let mut rest = self.text;
+        while !rest.is_empty() {
+            let mut start = if self.is_sorted { rest.len() / 2 } else { 0 };
+            while start > 0 && rest.as_bytes()[start - 1] != b'\n' {
+                start -= 1;
+            }
+            let (before, from) = rest.split_at(start);
+            let (line, after) = split(from, b'\n');
+            match compare(name, split(line, b' ').0) {
+                Ordering::Equal => return Some(Key::of(line)),
+                Ordering::Less if self.is_sorted => rest = before,
+                _ => rest = after,
+            }
+        }
+        None
+    }
+
+    /// The name that is nearest to `name` by edit distance; the first of equals.
+    pub fn nearest(self, name: &str) -> Option<&'static str> {
+        self.keys().map(|key| key.name).min_by_key(|key| edit_distance(key, name))
+    }
+}
+
+/// `str::split_once` for constants. The second part is empty if there is no separator.
+const fn split(text: &str, separator: u8) -> (&str, &str) {
+    let (bytes, length) = (text.as_bytes(), text.len());
+    let mut index = 0;
+    while index < length {
+        if bytes[index] == separator {
+            return (text.split_at(index).0, text.split_at(index + 1).1);
+        }
+        index += 1;
+    }
+    (text, "")
+}
+
+/// `Ord::cmp` for constants.
+pub(super) const fn compare(left: &str, right: &str) -> Ordering {
+    let mut rest = (left.as_bytes(), right.as_bytes());
+    loop {
+        match rest {
+            ([a, left @ ..], [b, right @ ..]) if *a == *b => rest = (left, right),
+            ([], []) => return Ordering::Equal,
+            ([], _) => return Ordering::Less,
+            ([a, ..], [b, ..]) if *a < *b => return Ordering::Less,
+            _ => return Ordering::Greater,
+        }
+    }
+}
+
+fn edit_distance(left: &str, right: &str) -> usize {
+    let right: Vec<char> = right.chars().collect();
+    let mut row: Vec<usize> = (0..=right.len()).collect();
+    for (i, l) in left.chars().enumerate() {
+        let mut diagonal = i;
+        let mut before = i + 1;
+        for (r, cell) in right.iter().zip(row.iter_mut().skip(1)) {
+            let here = (*cell + 1).min(before + 1).min(diagonal + usize::from(l != *r));
+            diagonal = std::mem::replace(cell, here);
+            before = here;
+        }
+        if let Some(first) = row.first_mut() {
+            *first = i + 1;
+        }
+    }
+    row.last().copied().unwrap_or(0)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_line_is_read_column_by_column() {
+        let key = BROKER_KEYS.find("log.cleanup.policy").expect("known");
+        assert_eq!((key.kind, key.default, key.valid), (Type::List, Some("delete"), "in:compact,delete"));
+        assert!(key.is_dynamic() && key.is_acted_on() && !key.is_per_broker() && !key.is_internal());
+        assert_eq!(BROKER_KEYS.find("log.dirs").and_then(|key| key.default), None);
+        assert_eq!(BROKER_KEYS.find("config.providers").and_then(|key| key.default), Some(""));
+        assert_eq!(BROKER_KEYS.find("log.cleanup"), None);
+    }
+
+    #[test]
+    fn every_line_of_every_table_is_whole_and_found() {
+        for table in [BROKER_KEYS, TOPIC_KEYS, GROUP_KEYS, CLIENT_METRICS_KEYS, QUOTA_KEYS] {
+            for line in table.text.lines() {
+                assert!((4..=5).contains(&line.split(' ').count()), "{line}");
+                let key = Key::of(line);
+                assert_eq!(table.find(key.name), Some(key));
+            }
+        }
+    }
+}

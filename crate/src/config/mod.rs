@@ -1,0 +1,488 @@
+//! A server's configuration: Kafka's `server.properties`, parsed and checked once at the start, and what is laid over it
+//! while the server runs. Here are the keys and their rules; `broker` and `topic` say which of several values counts,
+//! `dynamic` what may be changed, `group` and `client_metrics` the rules of those resources.
+
+use crate::node::{Address, Duration, Rules};
+use crate::ordered::BTreeMap;
+
+mod broker;
+mod client_metrics;
+mod decimal;
+mod dynamic;
+mod group;
+mod key;
+mod topic;
+pub(crate) mod typed;
+mod value;
+
+pub use broker::{BrokerConfigs, ConfigSource, Synonym};
+pub use client_metrics::check_client_metrics;
+pub use dynamic::check_broker_change;
+pub(crate) use group::GroupConfigs;
+pub use group::{check_group_configs, group_value};
+pub use key::{BROKER_KEYS, CLIENT_METRICS_KEYS, GROUP_KEYS, Key, QUOTA_KEYS, TOPIC_KEYS, Table, Type};
+pub use topic::{TopicConfig, TopicConfigs, broker_name_of, check_topic_configs};
+use typed::Value;
+pub(crate) use typed::{BrokerKey, broker_key, group_key, topic_key};
+pub use value::{ConfigError, list, shown};
+
+/// `process.roles`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct ProcessRoles {
+    pub broker: bool,
+    pub controller: bool,
+}
+
+const EVERY_INTERFACE: &str = "0.0.0.0";
+
+/// One entry of `listeners` or `advertised.listeners`.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Listener {
+    /// In upper case, e.g. `PLAINTEXT`.
+    pub name: String,
+    pub address: Address,
+}
+
+#[derive(Debug, Clone)]
+pub struct ServerConfig {
+    pub node_id: i32,
+    pub process_roles: ProcessRoles,
+    /// Written when an empty directory is formatted; drawn from the seed if absent. Kafka gets it from
+    /// `kafka-storage format --cluster-id`.
+    pub cluster_id: Option<String>,
+    /// Levels of features other than Kafka's own, for the first controller of an empty cluster. Kafka gets them from
+    /// `kafka-storage format --feature`.
+    pub features: BTreeMap<String, i16>,
+    /// Where clients connect: `listeners` without the controller's.
+    pub listeners: Vec<Listener>,
+    /// Those of `controller.listener.names`, which voters reach each other by.
+    pub controller_listeners: Vec<Listener>,
+    /// `advertised.listeners` without the controller's; where absent, what the shell bound counts.
+    pub advertised_listeners: Vec<Listener>,
+    /// Where tools are told to reach each of `controller_listeners`.
+    pub advertised_controller_listeners: Vec<Listener>,
+    pub inter_broker_listener_name: String,
+    /// `controller.quorum.voters`: every controller and where the others reach it.
+    pub voters: BTreeMap<i32, Address>,
+    /// `controller.quorum.request.timeout.ms`
+    pub quorum_request_timeout: Duration,
+    /// All of them, but for lessons and tests.
+    pub rules: Rules,
+    /// Where partitions lie. All but that of the metadata log are known to the disk by these names.
+    pub log_dirs: Vec<String>,
+    /// Where the metadata log lies: the shell roots the disk there.
+    pub metadata_log_dir: String,
+    pub heartbeat_interval: Duration,
+    pub connections_max_idle: Duration,
+    pub socket_request_max_bytes: i32,
+    pub fetch_max_bytes: i32,
+    pub auto_create_topics: bool,
+    pub num_partitions: i32,
+    pub default_replication_factor: i16,
+    /// Checked keys as they were given.
+    given: BTreeMap<&'static str, String>,
+}
+
+impl ServerConfig {
+    /// Parses the keys of a `server.properties`. Kafka's names, defaults, ranges and texts.
+    pub fn from_properties(properties: &BTreeMap<String, String>) -> Result<ServerConfig, ConfigError> {
+        let mut given = BTreeMap::new();
+        for (name, value) in properties {
+            let key = BROKER_KEYS.find(name).ok_or_else(|| ConfigError::Unknown {
+                key: name.clone(),
+                nearest: BROKER_KEYS.nearest(name).unwrap_or_default(),
+            })?;
+            let checked = value::check(&key, value)?;
+            // `True` is `true`, and what a list says twice counts once.
+            let has_spellings = matches!(key.kind, Type::Boolean | Type::List);
+            given.insert(key.name, if has_spellings { checked } else { value.trim().to_string() });
+        }
+        let values = Values { given: &given };
+        let process_roles = parse_roles(&values)?;
+        let node_id: i32 = values.required(broker_key!("node.id" as Option<i32>))?;
+        if values.given.contains_key("broker.id") && values.get(broker_key!("broker.id" as i32)) != node_id {
+            return Err(ConfigError::Conflict("You must set `node.id` to the same value as `broker.id`.".to_string()));
+        }
+        let controller_names = values.required(broker_key!("controller.listener.names" as Option<Vec<String>>))?;
+        let controller_names: Vec<String> = controller_names.iter().map(|name| name.to_ascii_uppercase()).collect();
+        let all = parse_listeners(&values, broker_key!("listeners" as Option<Vec<String>>))?;
+        if process_roles.controller && !all.iter().any(|listener| controller_names.contains(&listener.name)) {
+            return Err(ConfigError::Conflict(
+                "controller.listener.names must contain at least one value appearing in the 'listeners' configuration \
+                 when running the KRaft controller role"
+                    .to_string(),
+            ));
+        }
+        let (controller_listeners, listeners): (Vec<Listener>, Vec<Listener>) =
+            all.into_iter().partition(|listener| controller_names.contains(&listener.name));
+        let advertised = parse_listeners(&values, broker_key!("advertised.listeners" as Option<Vec<String>>))?;
+        let (of_controller, advertised_listeners): (Vec<Listener>, Vec<Listener>) =
+            advertised.into_iter().partition(|listener| controller_names.contains(&listener.name));
+        let inter_broker_listener_name = values
+            .get(broker_key!("inter.broker.listener.name" as Option<String>))
+            .as_deref()
+            .unwrap_or("PLAINTEXT")
+            .to_ascii_uppercase();
+        let mut voters = parse_voters(&values.get(broker_key!("controller.quorum.voters" as Vec<String>)))?;
+        let bootstrap = values.get(broker_key!("controller.quorum.bootstrap.servers" as Vec<String>));
+        if voters.is_empty() && bootstrap.len() > usize::from(process_roles.controller) {
+            return Err(ConfigError::NotYet(
+                "a quorum of several by controller.quorum.bootstrap.servers; give all its nodes the same \
+                 controller.quorum.voters"
+                    .into(),
+            ));
+        }
+        let advertised_controller_listeners =
+            advertised_by_controller(&controller_listeners, &of_controller, voters.get(&node_id));
+        // Formatted as `--standalone`, a controller is a quorum by itself and no file names the voters.
+        if let Some(own) =
+            advertised_controller_listeners.first().filter(|_| process_roles.controller && voters.is_empty())
+        {
+            voters.insert(node_id, own.address.clone());
+        }
+        check_roles(process_roles, node_id, &voters, &controller_listeners, &listeners)?;
+        let reachable = if advertised_listeners.is_empty() { &listeners } else { &advertised_listeners };
+        if process_roles.broker && !reachable.iter().any(|listener| listener.name == inter_broker_listener_name) {
+            return Err(ConfigError::Conflict(format!(
+                "inter.broker.listener.name must be a listener name defined in advertised.listeners. The valid options \
+                 based on currently configured listeners are {}",
+                names(reachable)
+            )));
+        }
+        if !reachable.iter().all(|told| listeners.iter().any(|listener| listener.name == told.name)) {
+            return Err(ConfigError::Conflict(format!(
+                "advertised.listeners listener names must be equal to or a subset of the ones defined in listeners. Found \
+                 {}. The valid options based on the current configuration are {}",
+                names(reachable),
+                names(&listeners)
+            )));
+        }
+        let log_dirs = values
+            .get(broker_key!("log.dirs" as Option<Vec<String>>))
+            .unwrap_or_else(|| values.get(broker_key!("log.dir" as Vec<String>)));
+        let Some(first) = log_dirs.first() else {
+            return Err(ConfigError::Conflict(
+                "At least one log directory must be defined via log.dirs or log.dir.".into(),
+            ));
+        };
+        let metadata_log_dir =
+            values.get(broker_key!("metadata.log.dir" as Option<String>)).unwrap_or_else(|| first.clone());
+        let mut config = ServerConfig {
+            node_id,
+            process_roles,
+            cluster_id: None,
+            features: BTreeMap::new(),
+            listeners,
+            controller_listeners,
+            advertised_listeners,
+            advertised_controller_listeners,
+            inter_broker_listener_name,
+            voters,
+            quorum_request_timeout: values.get(broker_key!("controller.quorum.request.timeout.ms" as Duration)),
+            rules: Rules::default(),
+            log_dirs,
+            metadata_log_dir,
+            heartbeat_interval: values.get(broker_key!("broker.heartbeat.interval.ms" as Duration)),
+            connections_max_idle: values.get(broker_key!("connections.max.idle.ms" as Duration)),
+            socket_request_max_bytes: values.get(broker_key!("socket.request.max.bytes" as i32)),
+            fetch_max_bytes: values.get(broker_key!("fetch.max.bytes" as i32)),
+            auto_create_topics: values.get(broker_key!("auto.create.topics.enable" as bool)),
+            num_partitions: values.get(broker_key!("num.partitions" as i32)),
+            default_replication_factor: values.get(broker_key!("default.replication.factor" as i32)) as i16,
+            given,
+        };
+        // Its former name goes with it.
+        config.given.insert("broker.id", node_id.to_string());
+        Ok(config)
+    }
+
+    /// The properties of a node that is a whole cluster by itself: what `steplog broker` starts from, and what a
+    /// caller's own keys are laid over.
+    pub fn standalone_properties(node_id: i32, listener: &Address) -> BTreeMap<String, String> {
+        let Address { host, port } = listener;
+        let one = || "1".to_string();
+        [
+            ("node.id", node_id.to_string()),
+            ("process.roles", "broker,controller".to_string()),
+            ("listeners", format!("PLAINTEXT://{host}:{port},CONTROLLER://{host}:0")),
+            ("controller.listener.names", "CONTROLLER".to_string()),
+            // As in the server.properties that Kafka comes with: internal topics of one replica.
+            ("offsets.topic.replication.factor", one()),
+            ("share.coordinator.state.topic.replication.factor", one()),
+            ("share.coordinator.state.topic.min.isr", one()),
+            ("transaction.state.log.replication.factor", one()),
+            ("transaction.state.log.min.isr", one()),
+        ]
+        .into_iter()
+        .map(|(key, value)| (key.to_string(), value))
+        .collect()
+    }
+
+    /// Given keys that Kafka knows and that change nothing here, sorted. A shell tells the user.
+    pub fn without_effect(&self) -> Vec<&'static str> {
+        let changes_nothing = |name: &&&'static str| BROKER_KEYS.find(name).is_some_and(|key| !key.is_acted_on());
+        self.given.keys().filter(changes_nothing).copied().collect()
+    }
+
+    /// The value of a key in the server's file, or its default. [`BrokerConfigs`] also has the dynamic values.
+    pub(crate) fn get<T: Value>(&self, key: BrokerKey<T>) -> T {
+        Values { given: &self.given }.get(key)
+    }
+
+    /// The value of a key, given or default; `None` if it is null.
+    pub fn value(&self, name: &str) -> Option<&str> {
+        self.given(name).or_else(|| BROKER_KEYS.find(name)?.default)
+    }
+
+    /// The same of a key that counts milliseconds; a negative number of them is for ever.
+    pub fn millis(&self, name: &str) -> Duration {
+        Duration::parse(self.value(name))
+    }
+
+    /// The value of a key that was given rather than left at its default.
+    pub fn given(&self, name: &str) -> Option<&str> {
+        self.given.get(name).map(String::as_str)
+    }
+}
+
+/// Typed reading of checked values; a value that passed its check parses.
+struct Values<'a> {
+    given: &'a BTreeMap<&'static str, String>,
+}
+
+impl Values<'_> {
+    fn get<T: Value>(&self, key: BrokerKey<T>) -> T {
+        key.parse(self.given.get(key.name()).map(String::as_str))
+    }
+
+    fn required<T: Value>(&self, key: BrokerKey<Option<T>>) -> Result<T, ConfigError> {
+        self.get(key).ok_or(ConfigError::Missing { key: key.name() })
+    }
+}
+
+fn parse_roles(values: &Values<'_>) -> Result<ProcessRoles, ConfigError> {
+    let roles = values.required(broker_key!("process.roles" as Option<Vec<String>>))?;
+    let roles: Vec<&str> = roles.iter().map(String::as_str).collect();
+    if let Some(stray) = roles.iter().find(|role| !["broker", "controller"].contains(role)) {
+        return Err(ConfigError::Invalid {
+            key: "process.roles".to_string(),
+            value: (*stray).to_string(),
+            why: "the roles are broker and controller".to_string(),
+        });
+    }
+    let roles = ProcessRoles { broker: roles.contains(&"broker"), controller: roles.contains(&"controller") };
+    if roles.broker || roles.controller { Ok(roles) } else { Err(ConfigError::Missing { key: "process.roles" }) }
+}
+
+/// `id@host:port,…`
+fn parse_voters(entries: &[String]) -> Result<BTreeMap<i32, Address>, ConfigError> {
+    let mut voters = BTreeMap::new();
+    for entry in entries {
+        let voter = entry.split_once('@').and_then(|(id, address)| {
+            let (host, port) = address.rsplit_once(':')?;
+            let host = host.trim_start_matches('[').trim_end_matches(']').to_string();
+            Some((id.trim().parse().ok()?, Address { host, port: port.parse().ok()? }))
+        });
+        let (id, address) = voter.ok_or_else(|| ConfigError::Invalid {
+            key: "controller.quorum.voters".to_string(),
+            value: entry.to_string(),
+            why: "a voter is written id@host:port".to_string(),
+        })?;
+        voters.insert(id, address);
+    }
+    Ok(voters)
+}
+
+/// A listener that is not advertised is reached where it listens; if that is on every interface, where the other voters
+/// reach it (`KafkaConfig.effectiveAdvertisedControllerListeners`).
+fn advertised_by_controller(listeners: &[Listener], advertised: &[Listener], voter: Option<&Address>) -> Vec<Listener> {
+    let of = |(place, listener): (usize, &Listener)| {
+        let given = advertised.iter().find(|given| given.name == listener.name).map(|given| &given.address);
+        let voter = voter.filter(|_| place == 0 && listener.address.host == EVERY_INTERFACE);
+        Listener { name: listener.name.clone(), address: given.or(voter).unwrap_or(&listener.address).clone() }
+    };
+    listeners.iter().enumerate().map(of).collect()
+}
+
+/// Kafka's rules for nodes of one role (`KafkaConfig.validateValues`).
+fn check_roles(
+    roles: ProcessRoles,
+    node_id: i32,
+    voters: &BTreeMap<i32, Address>,
+    controller_listeners: &[Listener],
+    listeners: &[Listener],
+) -> Result<(), ConfigError> {
+    let refuse = |text: String| Err(ConfigError::Conflict(text));
+    if voters.is_empty() {
+        return refuse(
+            "If using process.roles, either controller.quorum.bootstrap.servers must contain the set of bootstrap \
+             controllers or controller.quorum.voters must contain a parseable set of controllers."
+                .to_string(),
+        );
+    }
+    if roles.controller && !voters.contains_key(&node_id) {
+        return refuse(format!(
+            "If process.roles contains the 'controller' role, the node id {node_id} must be included in the set of \
+             voters controller.quorum.voters={:?}",
+            voters.keys().collect::<Vec<_>>()
+        ));
+    }
+    if !roles.controller && voters.contains_key(&node_id) {
+        return refuse(format!(
+            "If process.roles contains just the 'broker' role, the node id {node_id} must not be included in the set of \
+             voters controller.quorum.voters={:?}",
+            voters.keys().collect::<Vec<_>>()
+        ));
+    }
+    if !roles.controller && !controller_listeners.is_empty() {
+        return refuse(
+            "controller.listener.names must not contain a value appearing in the 'listeners' configuration when running \
+             KRaft with just the broker role"
+                .to_string(),
+        );
+    }
+    if !roles.broker && !listeners.is_empty() {
+        return refuse(
+            "The listeners config must only contain KRaft controller listeners from controller.listener.names when \
+             process.roles=controller"
+                .to_string(),
+        );
+    }
+    Ok(())
+}
+
+fn names(listeners: &[Listener]) -> String {
+    listeners.iter().map(|listener| listener.name.as_str()).collect::<Vec<_>>().join(",")
+}
+
+/// `NAME://host:port,…`. An empty host means every interface.
+fn parse_listeners(values: &Values<'_>, key: BrokerKey<Option<Vec<String>>>) -> Result<Vec<Listener>, ConfigError> {
+    let mut listeners: Vec<Listener> = Vec::new();
+    for entry in values.get(key).unwrap_or_default() {
+        let invalid = |why: &str| ConfigError::Invalid {
+            key: key.name().to_string(),
+            value: entry.to_string(),
+            why: why.to_string(),
+        };
+        let (name, rest) = entry.split_once("://").ok_or_else(|| invalid("a listener is written NAME://host:port"))?;
+        let (host, port) = rest.rsplit_once(':').ok_or_else(|| invalid("a listener is written NAME://host:port"))?;
+        let port: u16 = port.parse().map_err(|_| invalid("the port must be a number from 0 to 65535"))?;
+        let host = host.trim_start_matches('[').trim_end_matches(']');
+        let host = if host.is_empty() { EVERY_INTERFACE } else { host };
+        let name = name.to_ascii_uppercase();
+        if listeners.iter().any(|listener| listener.name == name) {
+            return Err(invalid("Each listener must have a different name"));
+        }
+        if port != 0 && listeners.iter().any(|listener| listener.address.port == port && listener.address.host == host)
+        {
+            return Err(invalid("Each listener must have a different port"));
+        }
+        listeners.push(Listener { name, address: Address { host: host.to_string(), port } });
+    }
+    Ok(listeners)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn standalone(more: &[(&str, &str)]) -> Result<ServerConfig, ConfigError> {
+        let address = Address { host: "127.0.0.1".to_string(), port: 9092 };
+        let mut properties = ServerConfig::standalone_properties(1, &address);
+        properties.extend(more.iter().map(|(key, value)| (key.to_string(), value.to_string())));
+        ServerConfig::from_properties(&properties)
+    }
+
+    #[test]
+    fn a_standalone_node_needs_no_keys_of_its_own() {
+        let config = standalone(&[]).expect("valid");
+        assert_eq!(config.node_id, 1);
+        assert_eq!(config.num_partitions, 1);
+        assert!(config.auto_create_topics);
+        assert_eq!(config.heartbeat_interval, Duration::from_ms(2000));
+        assert_eq!(config.listeners.len(), 1, "the controller's listener is not one for clients");
+        assert_eq!(
+            (&config.log_dirs[..], config.metadata_log_dir.as_str()),
+            (&["/tmp/kafka-logs".into()][..], "/tmp/kafka-logs")
+        );
+    }
+
+    #[test]
+    fn an_unknown_key_is_refused_with_the_nearest_valid_one() {
+        let error = standalone(&[("num.partition", "3")]).expect_err("misspelt");
+        assert_eq!(error, ConfigError::Unknown { key: "num.partition".into(), nearest: "num.partitions" });
+    }
+
+    #[test]
+    fn a_known_key_without_effect_is_reported() {
+        let obeyed = [("num.partitions", "4"), ("auto.leader.rebalance.enable", "false")];
+        let config = standalone(&[&obeyed[..], &[("num.io.threads", "4")]].concat()).expect("valid");
+        assert_eq!(config.without_effect(), ["num.io.threads"]);
+    }
+
+    #[test]
+    fn a_value_means_the_same_however_it_is_spelt() {
+        let config = standalone(&[("delete.topic.enable", "False"), ("log.dirs", "/a, /a")]).expect("valid");
+        assert_eq!((config.value("delete.topic.enable"), config.log_dirs.len()), (Some("false"), 1));
+    }
+
+    #[test]
+    fn what_has_no_default_must_be_given() {
+        let error = ServerConfig::from_properties(&BTreeMap::new()).expect_err("empty");
+        assert_eq!(error.to_string(), "Missing required configuration \"process.roles\" which has no default value.");
+    }
+
+    #[test]
+    fn a_node_may_be_broker_or_controller_alone() {
+        let voters = ("controller.quorum.voters", "100@127.0.0.1:9093");
+        let broker = [("process.roles", "broker"), ("listeners", "PLAINTEXT://127.0.0.1:9092"), voters];
+        let roles = standalone(&broker).expect("a broker").process_roles;
+        assert_eq!(roles, ProcessRoles { broker: true, controller: false });
+        let own = [("process.roles", "controller"), ("listeners", "CONTROLLER://127.0.0.1:9093"), ("node.id", "100")];
+        let config = standalone(&[own[0], own[1], own[2], voters]).expect("a controller");
+        assert_eq!(config.voters.get(&100).map(|address| address.port), Some(9093));
+    }
+
+    #[test]
+    fn a_broker_that_knows_no_controller_is_refused_and_no_quorum_of_several_falls_apart_into_lone_nodes() {
+        let error = standalone(&[("process.roles", "broker")]).expect_err("nobody to ask");
+        assert!(error.to_string().starts_with("If using process.roles, either controller.quorum.bootstrap.servers "));
+        let key = "controller.quorum.bootstrap.servers";
+        assert!(standalone(&[(key, "localhost:9093")]).is_ok(), "as in Kafka's own server.properties");
+        let several = standalone(&[(key, "localhost:9093,localhost:9094")]);
+        let broker = standalone(&[("process.roles", "broker"), (key, "localhost:9093")]);
+        assert!(matches!((several, broker), (Err(ConfigError::NotYet(_)), Err(ConfigError::NotYet(_)))));
+    }
+
+    #[test]
+    fn a_controller_on_every_interface_is_reached_where_it_is_advertised_or_else_where_it_votes() {
+        let host = |key, value| {
+            let config =
+                standalone(&[("listeners", "PLAINTEXT://:9092,CONTROLLER://:9093"), (key, value)]).expect("valid");
+            assert!(config.advertised_listeners.iter().all(|listener| listener.name == "PLAINTEXT"));
+            config.advertised_controller_listeners[0].address.host.clone()
+        };
+        // As in Kafka's own server.properties.
+        assert_eq!(host("advertised.listeners", "PLAINTEXT://localhost:9092,CONTROLLER://localhost:9093"), "localhost");
+        assert_eq!(host("controller.quorum.voters", "1@kafka-1:9093"), "kafka-1");
+    }
+
+    #[test]
+    fn a_broker_advertises_the_listener_of_its_followers_and_none_that_it_has_not() {
+        let refusal = |advertised| {
+            let listeners = ("listeners", "PLAINTEXT://:9092,OUTSIDE://:9094,CONTROLLER://:9093");
+            standalone(&[listeners, ("advertised.listeners", advertised)]).expect_err(advertised).to_string()
+        };
+        assert!(refusal("OUTSIDE://a:9094").starts_with("inter.broker.listener.name must be "));
+        assert!(refusal("PLAINTEXT://a:9092,OTHER://a:9094").contains("Found PLAINTEXT,OTHER."));
+    }
+
+    #[test]
+    fn a_broker_that_votes_must_be_a_controller_too() {
+        let voters = ("controller.quorum.voters", "1@127.0.0.1:9093");
+        let error = standalone(&[("process.roles", "broker"), ("listeners", "PLAINTEXT://127.0.0.1:9092"), voters]);
+        assert!(
+            matches!(error, Err(ConfigError::Conflict(text)) if text.contains("must not be included in the set of voters"))
+        );
+    }
+}

@@ -1,0 +1,20 @@
+//! Cluster metadata: the records of `__cluster_metadata` and the image that replaying them produces.
+//!
+//! The controller writes the records and [`crate::raft`] replicates them. Every node replays them into its own image.
+
+mod features;
+mod image;
+mod record;
+mod registration;
+mod snapshot;
+
+pub(crate) use features::{ELIGIBLE_LEADER_REPLICAS_VERSION, METADATA_VERSION};
+pub use features::{FINALIZED_AT_FORMAT, SUPPORTED_FEATURES};
+pub use image::{
+    BROKER_LOGGER_RESOURCE, BROKER_RESOURCE, CLIENT_METRICS_RESOURCE, Change, GROUP_RESOURCE, MetadataImage,
+    QuotaEntityKey, TOPIC_RESOURCE, TopicImage,
+};
+pub use record::MetadataRecord;
+pub(crate) use registration::LEADER_UNCHANGED;
+pub use registration::{BrokerRegistration, NO_LEADER, PartitionRegistration, RecoveryState, directory};
+pub(crate) use snapshot::SnapshotBuilder;

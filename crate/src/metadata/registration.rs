@@ -1,0 +1,169 @@
+//! What is known of a broker and of a partition (`BrokerRegistration`, `PartitionRegistration`).
+
+use crate::node::Address;
+use crate::ordered::BTreeMap;
+use crate::wire::Uuid;
+use crate::wire::messages::metadata_records::{PartitionChangeRecord, PartitionRecord};
+
+/// `PartitionChangeRecord.leader`: the leader stays (−2), or there is none (−1).
+pub const LEADER_UNCHANGED: i32 = -2;
+pub const NO_LEADER: i32 = -1;
+
+/// Whether an elected leader may have lost what was acked.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum RecoveryState {
+    Recovered = 0,
+    /// Elected uncleanly and not yet confirmed by the leader.
+    Recovering = 1,
+}
+
+impl RecoveryState {
+    pub fn of(value: i8) -> RecoveryState {
+        if value == 1 { RecoveryState::Recovering } else { RecoveryState::Recovered }
+    }
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct BrokerRegistration {
+    pub broker_id: i32,
+    pub broker_epoch: i64,
+    /// The offset of its RegisterBroker record; the broker is caught up once it has replayed that.
+    pub registered_at: i64,
+    pub incarnation_id: Uuid,
+    /// By listener name.
+    pub listeners: BTreeMap<String, Address>,
+    pub rack: Option<String>,
+    pub fenced: bool,
+    pub in_controlled_shutdown: bool,
+    /// Those that are online.
+    pub log_dirs: Vec<Uuid>,
+    /// Those that are to get no new replicas (KIP-1066); `None` until the broker has said so.
+    pub cordoned_log_dirs: Option<Vec<Uuid>>,
+}
+
+impl BrokerRegistration {
+    /// May lead partitions.
+    pub fn is_active(&self) -> bool {
+        !self.fenced && !self.in_controlled_shutdown
+    }
+
+    /// All its directories are closed to new replicas.
+    pub fn is_cordoned(&self) -> bool {
+        let is_closed = |log_dir: &Uuid| self.cordoned_log_dirs.iter().flatten().any(|cordoned| cordoned == log_dir);
+        !self.log_dirs.is_empty() && self.log_dirs.iter().all(is_closed)
+    }
+
+    /// `DirectoryId.isOnline`.
+    pub fn has_online_dir(&self, directory: Uuid) -> bool {
+        match directory {
+            directory::MIGRATING | directory::UNASSIGNED => true,
+            directory::LOST => false,
+            _ => self.log_dirs.is_empty() || self.log_dirs.contains(&directory),
+        }
+    }
+
+    /// Where a new replica will be, as far as the controller can tell: with several directories the broker chooses.
+    pub fn default_directory(&self) -> Uuid {
+        match self.log_dirs[..] {
+            [] => directory::MIGRATING,
+            [only] => only,
+            _ => directory::UNASSIGNED,
+        }
+    }
+}
+
+/// Ids that stand for no directory (`DirectoryId`, KIP-858).
+pub mod directory {
+    use crate::wire::Uuid;
+
+    const fn reserved(number: u8) -> Uuid {
+        Uuid([0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, number])
+    }
+
+    /// One that was chosen before directories had ids.
+    pub const MIGRATING: Uuid = reserved(0);
+    /// The broker has not chosen yet.
+    pub const UNASSIGNED: Uuid = reserved(1);
+    /// Some directory that is offline.
+    pub const LOST: Uuid = reserved(2);
+
+    /// The first hundred ids are kept back.
+    pub fn is_reserved(directory: Uuid) -> bool {
+        directory.0 < reserved(100).0
+    }
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct PartitionRegistration {
+    pub replicas: Vec<i32>,
+    /// While the partition moves: who joins, and who leaves once they are in sync (KIP-455).
+    pub adding_replicas: Vec<i32>,
+    pub removing_replicas: Vec<i32>,
+    pub isr: Vec<i32>,
+    /// [`NO_LEADER`] while there is none.
+    pub leader: i32,
+    pub leader_epoch: i32,
+    pub partition_epoch: i32,
+    pub recovery: RecoveryState,
+    /// KIP-966: who was in the ISR when it fell below its minimum, and who led last.
+    pub elr: Vec<i32>,
+    pub last_known_elr: Vec<i32>,
+    /// Of each replica, in the order of `replicas`.
+    pub directories: Vec<Uuid>,
+}
+
+impl PartitionRegistration {
+    pub(crate) fn of(record: &PartitionRecord) -> PartitionRegistration {
+        PartitionRegistration {
+            replicas: record.replicas.clone(),
+            adding_replicas: record.adding_replicas.clone(),
+            removing_replicas: record.removing_replicas.clone(),
+            isr: record.isr.clone(),
+            leader: record.leader,
+            leader_epoch: record.leader_epoch,
+            partition_epoch: record.partition_epoch,
+            recovery: RecoveryState::of(record.leader_recovery_state),
+            elr: record.eligible_leader_replicas.clone().unwrap_or_default(),
+            last_known_elr: record.last_known_elr.clone().unwrap_or_default(),
+            directories: record.directories.clone(),
+        }
+    }
+
+    /// Where a replica lies; `None` if the broker has none.
+    pub fn directory(&self, replica: i32) -> Option<Uuid> {
+        self.directories.get(self.replicas.iter().position(|other| *other == replica)?).copied()
+    }
+
+    pub fn has_preferred_leader(&self) -> bool {
+        self.replicas.first().copied().unwrap_or(NO_LEADER) == self.leader
+    }
+
+    /// `PartitionRegistration.merge`.
+    pub(crate) fn change(&mut self, record: &PartitionChangeRecord) {
+        let lists = [
+            (&record.isr, &mut self.isr),
+            (&record.replicas, &mut self.replicas),
+            (&record.adding_replicas, &mut self.adding_replicas),
+            (&record.removing_replicas, &mut self.removing_replicas),
+            (&record.eligible_leader_replicas, &mut self.elr),
+            (&record.last_known_elr, &mut self.last_known_elr),
+        ];
+        for (new, list) in lists {
+            if let Some(new) = new {
+                list.clone_from(new);
+            }
+        }
+        if let Some(directories) = &record.directories {
+            self.directories.clone_from(directories);
+        }
+        if record.leader_recovery_state >= 0 {
+            self.recovery = RecoveryState::of(record.leader_recovery_state);
+        }
+        // A leader that is named is a new reign even when it is the same broker.
+        if record.leader != LEADER_UNCHANGED {
+            self.leader = record.leader;
+            self.leader_epoch += 1;
+        }
+        self.partition_epoch += 1;
+    }
+}

@@ -1,0 +1,199 @@
+//! The fewest records that make the same metadata: what a snapshot of the log holds (`MetadataImage.write`).
+//!
+//! In go the records of an earlier snapshot and of the log behind it, in order. What the image knows is taken from it;
+//! registrations and credentials are kept as records, for they say more than a broker needs.
+
+use crate::ordered::BTreeMap;
+use crate::wire::messages::metadata_records::{
+    BrokerRegistrationChangeRecord, ConfigRecord, FeatureLevelRecord, PartitionRecord, ProducerIdsRecord,
+    RegisterBrokerRecord, TopicRecord,
+};
+use crate::wire::messages::metadata_records::{ClientQuotaRecord, QuotaEntityData, UserScramCredentialRecord};
+
+use super::image::{MetadataImage, TopicImage};
+use super::record::MetadataRecord;
+use super::registration::{PartitionRegistration, RecoveryState};
+
+/// It stands first, so that a reader knows what may follow.
+const METADATA_VERSION: &str = "metadata.version";
+
+#[derive(Debug, Clone, Default)]
+pub(crate) struct SnapshotBuilder {
+    image: MetadataImage,
+    brokers: BTreeMap<i32, RegisterBrokerRecord>,
+    /// By mechanism and user.
+    credentials: BTreeMap<(i8, String), UserScramCredentialRecord>,
+}
+
+impl SnapshotBuilder {
+    pub fn add(&mut self, offset: i64, record: &MetadataRecord) {
+        match record {
+            MetadataRecord::RegisterBroker(record) => {
+                self.brokers.insert(record.broker_id, record.clone());
+            }
+            MetadataRecord::UnregisterBroker(record) => {
+                self.brokers.remove(&record.broker_id);
+            }
+            MetadataRecord::FenceBroker(record) => self.set_fenced(record.id, true),
+            MetadataRecord::UnfenceBroker(record) => self.set_fenced(record.id, false),
+            MetadataRecord::BrokerRegistrationChange(record) => self.change_broker(record),
+            MetadataRecord::UserScramCredential(record) => {
+                self.credentials.insert((record.mechanism, record.name.clone()), record.clone());
+            }
+            MetadataRecord::RemoveUserScramCredential(record) => {
+                self.credentials.remove(&(record.mechanism, record.name.clone()));
+            }
+            other => {
+                self.image.replay(offset, other);
+            }
+        }
+    }
+
+    fn set_fenced(&mut self, broker_id: i32, fenced: bool) {
+        if let Some(broker) = self.brokers.get_mut(&broker_id) {
+            broker.fenced = fenced;
+        }
+    }
+
+    fn change_broker(&mut self, record: &BrokerRegistrationChangeRecord) {
+        let Some(broker) = self.brokers.get_mut(&record.broker_id) else { return };
+        match record.fenced {
+            1 => broker.fenced = true,
+            -1 => broker.fenced = false,
+            _ => {}
+        }
+        broker.in_controlled_shutdown |= record.in_controlled_shutdown == 1;
+        if !record.log_dirs.is_empty() {
+            broker.log_dirs = record.log_dirs.clone();
+        }
+        if record.cordoned_log_dirs.is_some() {
+            broker.cordoned_log_dirs = record.cordoned_log_dirs.clone();
+        }
+    }
+
+    pub fn into_records(self) -> Vec<MetadataRecord> {
+        let SnapshotBuilder { image, brokers, credentials } = self;
+        let feature = |(name, level): (&String, &i16)| {
+            FeatureLevelRecord { name: name.clone(), feature_level: *level, ..Default::default() }.into()
+        };
+        let (first, others): (Vec<_>, Vec<_>) = image.features.iter().partition(|(name, _)| *name == METADATA_VERSION);
+        let mut records: Vec<MetadataRecord> = first.into_iter().chain(others).map(feature).collect();
+        records.extend(brokers.into_values().map(MetadataRecord::from));
+        records.extend(image.controllers.into_values().map(MetadataRecord::from));
+        for topic in image.topics.values() {
+            add_topic(topic, &mut records);
+        }
+        for ((resource_type, resource_name), configs) in &image.configs {
+            records.extend(configs.iter().map(|(name, value)| {
+                let (resource_name, value) = (resource_name.clone(), Some(value.clone()));
+                let name = name.clone();
+                ConfigRecord { resource_type: *resource_type, resource_name, name, value, ..Default::default() }.into()
+            }));
+        }
+        for (entity, quotas) in &image.client_quotas {
+            let part = |(entity_type, entity_name): (&String, &Option<String>)| QuotaEntityData {
+                entity_type: entity_type.clone(),
+                entity_name: entity_name.clone(),
+                ..Default::default()
+            };
+            records.extend(quotas.iter().map(|(key, bits)| {
+                let (entity, key) = (entity.iter().map(part).collect(), key.clone());
+                ClientQuotaRecord { entity, key, value: f64::from_bits(*bits), ..Default::default() }.into()
+            }));
+        }
+        if image.next_producer_id > 0 {
+            let next_producer_id = image.next_producer_id;
+            records.push(ProducerIdsRecord { broker_id: -1, next_producer_id, ..Default::default() }.into());
+        }
+        records.extend(credentials.into_values().map(MetadataRecord::from));
+        records
+    }
+}
+
+fn add_topic(topic: &TopicImage, records: &mut Vec<MetadataRecord>) {
+    records.push(TopicRecord { name: topic.name.clone(), topic_id: topic.id, ..Default::default() }.into());
+    for (partition_id, partition) in &topic.partitions {
+        // Every field by name: none may be forgotten.
+        let PartitionRegistration {
+            replicas,
+            adding_replicas,
+            removing_replicas,
+            isr,
+            leader,
+            leader_epoch,
+            partition_epoch,
+            recovery,
+            elr,
+            last_known_elr,
+            directories,
+        } = partition.clone();
+        let record = PartitionRecord {
+            partition_id: *partition_id,
+            topic_id: topic.id,
+            replicas,
+            adding_replicas,
+            removing_replicas,
+            isr,
+            leader,
+            leader_recovery_state: i8::from(recovery == RecoveryState::Recovering),
+            leader_epoch,
+            partition_epoch,
+            directories,
+            eligible_leader_replicas: Some(elr).filter(|elr| !elr.is_empty()),
+            last_known_elr: Some(last_known_elr).filter(|elr| !elr.is_empty()),
+            ..Default::default()
+        };
+        records.push(record.into());
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::io::Read;
+    use std::path::Path;
+
+    use bytes::Bytes;
+
+    use super::*;
+    use crate::record::Batches;
+
+    /// The metadata records of a recorded file, with their offsets.
+    fn recorded(name: &str) -> Vec<(i64, MetadataRecord)> {
+        let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/quorum").join(name);
+        let mut bytes = Vec::new();
+        flate2::read::GzDecoder::new(std::fs::File::open(path).unwrap()).read_to_end(&mut bytes).unwrap();
+        let batches = Batches::new(bytes.into()).map(Result::unwrap).filter(|batch| !batch.is_control_batch());
+        let mut records = Vec::new();
+        for batch in batches {
+            for record in batch.records().unwrap().map(Result::unwrap) {
+                let value = Bytes::copy_from_slice(record.value.unwrap());
+                records.push((record.offset, MetadataRecord::decode(&value).unwrap()));
+            }
+        }
+        records
+    }
+
+    #[test]
+    fn a_log_comes_to_the_records_of_kafkas_own_snapshot() {
+        let mut compaction = SnapshotBuilder::default();
+        for (offset, record) in recorded("metadata.log.gz").iter().filter(|(offset, _)| *offset < 208) {
+            compaction.add(*offset, record);
+        }
+        let ours = compaction.into_records();
+        let kafkas: Vec<MetadataRecord> =
+            recorded("00000000000000000208-0000000004.checkpoint.gz").into_iter().map(|(_, record)| record).collect();
+        assert_eq!(ours.first(), kafkas.first(), "metadata.version");
+        // Kafka's order of features is that of a hash map.
+        let sorted = |mut records: Vec<MetadataRecord>| {
+            for record in &mut records {
+                if let MetadataRecord::RegisterBroker(broker) = record {
+                    broker.features.sort_by_key(|feature| feature.name.clone());
+                }
+            }
+            let mut bytes: Vec<Bytes> = records.iter().map(|record| record.encode().unwrap()).collect();
+            bytes.sort();
+            bytes
+        };
+        assert_eq!(sorted(ours), sorted(kafkas));
+    }
+}

@@ -1,0 +1,33 @@
+//! Connections of a server process, shared by its broker and controller roles (`kafka.network`).
+
+pub(crate) mod connections;
+pub(crate) mod controller_channel;
+pub(crate) mod peers;
+
+use crate::disk::Disk;
+use crate::node::{EventId, Instant, Outbox};
+
+/// The disk and the effect queue, borrowed while one event is handled.
+pub(crate) struct Context<'a> {
+    pub disk: &'a mut dyn Disk,
+    pub out: Outbox<'a>,
+}
+
+impl Context<'_> {
+    pub fn now(&self) -> Instant {
+        self.out.at().now.mono
+    }
+
+    pub fn wall_ms(&self) -> i64 {
+        self.out.at().now.wall_ms
+    }
+
+    pub fn event(&self) -> EventId {
+        self.out.at().event
+    }
+
+    /// The same for effects that also had to wait for `earlier` events.
+    pub fn because(&mut self, earlier: impl IntoIterator<Item = EventId>) -> Context<'_> {
+        Context { disk: &mut *self.disk, out: self.out.because(earlier) }
+    }
+}

@@ -1,0 +1,371 @@
+//! The connections that a node opens itself: to the quorum's voters, to the active controller, to the leaders that it
+//! follows (`KafkaNetworkChannel`, `NodeToControllerRequestThread`, `BrokerBlockingSender`).
+//!
+//! In: requests, each in a version of the caller's, and what the shell tells of connections. Out: frames, and for every
+//! request what became of it. Nothing is sent twice: whoever asks knows best whether and when to ask again.
+
+use std::collections::VecDeque;
+
+use bytes::Bytes;
+
+use crate::disk::Slice;
+use crate::node::{
+    Address, ConnId, ConnectToken, Duration, EffectKind, EventId, Input, Instant, Note, OpenedBy, Outbox,
+};
+use crate::ordered::BTreeMap;
+use crate::wire::frame::FrameSplitter;
+use crate::wire::messages::api_versions::ApiVersionsRequest;
+use crate::wire::schema::Message;
+use crate::wire::{RequestFrame, RequestHeader, encode_request};
+
+use super::controller_channel::Role;
+
+const SOFTWARE_NAME: &str = "steplog";
+
+/// What a connection is for, with the node at its other end. There is one for each.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Channel {
+    /// The metadata log and its elections.
+    Quorum(i32),
+    /// What the broker, or this controller, asks of the active controller.
+    Controller(Role, i32),
+    /// A follower's fetches.
+    Replicas(i32),
+}
+
+/// What became of a request.
+#[derive(Debug, Clone)]
+pub(crate) struct PeerResponse {
+    pub channel: Channel,
+    pub number: u64,
+    pub version: i16,
+    /// The response's frame without its size; `None` if the connection or the time ran out.
+    pub response: Option<Bytes>,
+    /// The event in which the request was given.
+    pub cause: EventId,
+}
+
+#[derive(Debug, Clone)]
+struct Request {
+    /// `None` for the question that a connection begins with: nobody waits for its answer.
+    number: Option<u64>,
+    version: i16,
+    correlation_id: i32,
+    api_key: i16,
+    deadline: Instant,
+    cause: EventId,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum State {
+    Connecting(ConnectToken),
+    Open(ConnId),
+}
+
+#[derive(Debug, Clone)]
+struct Peer {
+    state: State,
+    address: Address,
+    received: FrameSplitter,
+    /// Frames that wait for the connection, or for the answer to its first question.
+    unsent: VecDeque<(Request, Vec<Slice>)>,
+    in_flight: VecDeque<Request>,
+}
+
+impl Peer {
+    fn deadline(&self) -> Option<Instant> {
+        self.unsent.iter().map(|(request, _)| request).chain(&self.in_flight).map(|request| request.deadline).min()
+    }
+
+    /// Kafka asks for versions first, and holds everything else back until it knows them.
+    fn awaits_api_versions(&self) -> bool {
+        self.in_flight.front().is_some_and(|request| request.number.is_none())
+    }
+}
+
+#[derive(Debug, Clone)]
+pub(crate) struct Peers {
+    node_id: i32,
+    peers: BTreeMap<Channel, Peer>,
+    by_conn: BTreeMap<ConnId, Channel>,
+    by_token: BTreeMap<ConnectToken, Channel>,
+    next_token: u64,
+    next_number: u64,
+    next_correlation_id: i32,
+    responses: VecDeque<PeerResponse>,
+}
+
+impl Peers {
+    pub fn new(node_id: i32) -> Peers {
+        Peers {
+            node_id,
+            peers: BTreeMap::new(),
+            by_conn: BTreeMap::new(),
+            by_token: BTreeMap::new(),
+            next_token: 0,
+            next_number: 0,
+            next_correlation_id: 0,
+            responses: VecDeque::new(),
+        }
+    }
+
+    /// Queues a request and connects if need be. Its number comes back in its [`PeerResponse`].
+    pub fn send<M: Message>(
+        &mut self,
+        out: &mut Outbox<'_>,
+        to: Channel,
+        address: &Address,
+        version: i16,
+        body: &M,
+        timeout: Duration,
+    ) -> u64 {
+        let header = self.header(to, M::SCHEMA.kind.key(), version);
+        let (number, request) = self.request(out, header.request_api_key, version, header.correlation_id, timeout);
+        match encode_request(&header, body) {
+            Ok(frame) => self.queue(out, to, address, request, frame),
+            // A value that the version cannot carry: it ends as if the peer had not taken it.
+            Err(_) => self.finish(to, request, None),
+        }
+        number
+    }
+
+    /// Queues a request that is ready but for its size, and for its place among those of the connection.
+    pub fn pass(
+        &mut self,
+        out: &mut Outbox<'_>,
+        to: Channel,
+        address: &Address,
+        frame: &RequestFrame,
+        timeout: Duration,
+    ) -> u64 {
+        let correlation_id = self.correlation_id();
+        let (number, request) = self.request(out, frame.api_key().0, frame.version(), correlation_id, timeout);
+        let bytes = frame.bytes();
+        let size = (bytes.len() as u32).to_be_bytes();
+        let key_and_version = bytes.get(..4).unwrap_or_default();
+        let head = [&size[..], key_and_version, &correlation_id.to_be_bytes()].concat();
+        let chunks = vec![Slice::Bytes(head.into()), Slice::Bytes(bytes.slice(bytes.len().min(8)..))];
+        self.queue(out, to, address, request, chunks);
+        number
+    }
+
+    fn request(
+        &mut self,
+        out: &Outbox<'_>,
+        api_key: i16,
+        version: i16,
+        correlation_id: i32,
+        timeout: Duration,
+    ) -> (u64, Request) {
+        let number = self.next_number;
+        self.next_number += 1;
+        let at = out.at();
+        let (deadline, cause) = (at.now.mono + timeout, at.event);
+        (number, Request { number: Some(number), version, correlation_id, api_key, deadline, cause })
+    }
+
+    fn correlation_id(&mut self) -> i32 {
+        let correlation_id = self.next_correlation_id;
+        self.next_correlation_id = correlation_id.checked_add(1).unwrap_or(0);
+        correlation_id
+    }
+
+    fn header(&mut self, to: Channel, api_key: i16, version: i16) -> RequestHeader {
+        let id = self.node_id;
+        let client_id = match to {
+            Channel::Quorum(_) => format!("raft-client-{id}"),
+            Channel::Controller(..) => id.to_string(),
+            Channel::Replicas(_) => format!("broker-{id}-fetcher-0"),
+        };
+        RequestHeader {
+            request_api_key: api_key,
+            request_api_version: version,
+            correlation_id: self.correlation_id(),
+            client_id: Some(client_id),
+            ..Default::default()
+        }
+    }
+
+    fn queue(&mut self, out: &mut Outbox<'_>, to: Channel, address: &Address, request: Request, frame: Vec<Slice>) {
+        // A node that has come back elsewhere is another peer.
+        if self.peers.get(&to).is_some_and(|peer| peer.address != *address) {
+            self.disconnect(out, to);
+        }
+        let peer = self.peers.entry(to).or_insert_with(|| {
+            let token = ConnectToken(self.next_token);
+            self.next_token += 1;
+            self.by_token.insert(token, to);
+            out.emit(EffectKind::Connect { token, address: address.clone() });
+            Peer {
+                state: State::Connecting(token),
+                address: address.clone(),
+                // `socket.request.max.bytes` bounds requests: an answer holds the records of many.
+                received: FrameSplitter::new(i32::MAX),
+                unsent: VecDeque::new(),
+                in_flight: VecDeque::new(),
+            }
+        });
+        peer.unsent.push_back((request, frame));
+        self.flush(out, to);
+    }
+
+    fn flush(&mut self, out: &mut Outbox<'_>, channel: Channel) {
+        let Some(peer) = self.peers.get_mut(&channel) else { return };
+        let State::Open(conn) = peer.state else { return };
+        if peer.awaits_api_versions() {
+            return;
+        }
+        for (request, chunks) in std::mem::take(&mut peer.unsent) {
+            write(&mut out.because([request.cause]), conn, &request, chunks);
+            peer.in_flight.push_back(request);
+        }
+    }
+
+    /// Takes an input about one of these connections; false if it is about another.
+    pub fn handle(&mut self, out: &mut Outbox<'_>, input: &Input) -> bool {
+        match input {
+            Input::Opened { conn, by: OpenedBy::Connect(token), .. } => self.opened(out, *conn, *token),
+            Input::ConnectFailed { token, .. } => {
+                if let Some(channel) = self.by_token.remove(token) {
+                    self.forget(channel);
+                }
+            }
+            Input::Bytes { conn, bytes } => {
+                let Some(channel) = self.by_conn.get(conn).copied() else { return false };
+                self.received(out, channel, bytes.clone());
+            }
+            Input::Closed { conn, .. } => {
+                let Some(channel) = self.by_conn.get(conn).copied() else { return false };
+                self.forget(channel);
+            }
+            Input::Written { conn, .. } => return self.by_conn.contains_key(conn),
+            _ => return false,
+        }
+        true
+    }
+
+    fn opened(&mut self, out: &mut Outbox<'_>, conn: ConnId, token: ConnectToken) {
+        let Some(channel) = self.by_token.remove(&token) else {
+            // Given up meanwhile.
+            return out.emit(EffectKind::Close(conn));
+        };
+        self.by_conn.insert(conn, channel);
+        // A follower takes its leader's versions from the cluster's metadata.
+        let negotiates = !matches!(channel, Channel::Replicas(_));
+        let body = ApiVersionsRequest {
+            client_software_name: SOFTWARE_NAME.to_owned(),
+            client_software_version: env!("CARGO_PKG_VERSION").to_owned(),
+            ..Default::default()
+        };
+        let version = ApiVersionsRequest::SCHEMA.last_version;
+        let header = self.header(channel, ApiVersionsRequest::SCHEMA.kind.key(), version);
+        let Some(peer) = self.peers.get_mut(&channel) else { return };
+        peer.state = State::Open(conn);
+        if negotiates && let Ok(chunks) = encode_request(&header, &body) {
+            let request = Request {
+                number: None,
+                version,
+                correlation_id: header.correlation_id,
+                api_key: header.request_api_key,
+                deadline: peer.deadline().unwrap_or(out.at().now.mono),
+                cause: out.at().event,
+            };
+            write(out, conn, &request, chunks);
+            peer.in_flight.push_back(request);
+        }
+        self.flush(out, channel);
+    }
+
+    fn received(&mut self, out: &mut Outbox<'_>, channel: Channel, bytes: Bytes) {
+        let Some(peer) = self.peers.get_mut(&channel) else { return };
+        peer.received.push(bytes);
+        let mut completed = Vec::new();
+        let in_order = loop {
+            match peer.received.next_frame() {
+                Ok(None) => break true,
+                Ok(Some(frame)) => {
+                    let correlation_id = frame.first_chunk().map(|id| i32::from_be_bytes(*id));
+                    match peer.in_flight.pop_front() {
+                        Some(request) if Some(request.correlation_id) == correlation_id => {
+                            completed.push((request, frame));
+                        }
+                        // It answers what nobody asked.
+                        _ => break false,
+                    }
+                }
+                Err(_) => break false,
+            }
+        };
+        for (request, frame) in completed {
+            self.finish(channel, request, Some(frame));
+        }
+        if in_order {
+            self.flush(out, channel);
+        } else {
+            self.disconnect(out, channel);
+        }
+    }
+
+    /// Closes a connection; what was asked over it and not answered comes to nothing.
+    pub fn disconnect(&mut self, out: &mut Outbox<'_>, channel: Channel) {
+        if let Some(State::Open(conn)) = self.peers.get(&channel).map(|peer| peer.state) {
+            out.emit(EffectKind::Close(conn));
+        }
+        self.forget(channel);
+    }
+
+    /// Closes all connections of these kinds but those to the nodes that `keep` names.
+    pub fn disconnect_unless(&mut self, out: &mut Outbox<'_>, keep: impl Fn(Channel) -> bool) {
+        let gone: Vec<Channel> = self.peers.keys().copied().filter(|channel| !keep(*channel)).collect();
+        for channel in gone {
+            self.disconnect(out, channel);
+        }
+    }
+
+    fn forget(&mut self, channel: Channel) {
+        let Some(peer) = self.peers.remove(&channel) else { return };
+        match peer.state {
+            State::Connecting(token) => {
+                self.by_token.remove(&token);
+            }
+            State::Open(conn) => {
+                self.by_conn.remove(&conn);
+            }
+        }
+        for request in peer.in_flight.into_iter().chain(peer.unsent.into_iter().map(|(request, _)| request)) {
+            self.finish(channel, request, None);
+        }
+    }
+
+    fn finish(&mut self, channel: Channel, request: Request, response: Option<Bytes>) {
+        if let Some(number) = request.number {
+            let Request { version, cause, .. } = request;
+            self.responses.push_back(PeerResponse { channel, number, version, response, cause });
+        }
+    }
+
+    /// What became of a request, in the order in which it did.
+    pub fn next_response(&mut self) -> Option<PeerResponse> {
+        self.responses.pop_front()
+    }
+
+    /// A peer that keeps silent for too long is given up, as NetworkClient does.
+    pub fn tick(&mut self, out: &mut Outbox<'_>) {
+        let now = out.at().now.mono;
+        let silent = self.peers.iter().filter(|(_, peer)| peer.deadline().is_some_and(|deadline| deadline <= now));
+        let silent: Vec<Channel> = silent.map(|(channel, _)| *channel).collect();
+        for channel in silent {
+            self.disconnect(out, channel);
+        }
+    }
+
+    pub fn next_timeout(&self) -> Option<Instant> {
+        self.peers.values().filter_map(Peer::deadline).min()
+    }
+}
+
+fn write(out: &mut Outbox<'_>, conn: ConnId, request: &Request, chunks: Vec<Slice>) {
+    let Request { api_key, version: api_version, correlation_id, .. } = *request;
+    out.note(Note::RequestSent { conn, api_key, api_version, correlation_id, batches: Vec::new() });
+    out.emit(EffectKind::Send { conn, chunks });
+}

@@ -1,0 +1,117 @@
+//! What a node's quorum goes by (`org.apache.kafka.raft.QuorumConfig`).
+
+use crate::config::{ServerConfig, broker_key};
+use crate::log::LogConfig;
+use crate::node::{Address, Duration, Rng};
+use crate::ordered::BTreeMap;
+use crate::wire::Uuid;
+
+#[derive(Debug, Clone)]
+pub struct QuorumConfig {
+    pub node_id: i32,
+    pub directory_id: Uuid,
+    pub cluster_id: String,
+    /// `controller.quorum.voters`: the nodes that elect and can be elected. All others observe.
+    pub voters: BTreeMap<i32, Address>,
+    /// The name of the listener that voters reach each other by.
+    pub listener_name: String,
+    /// `controller.quorum.election.timeout.ms`; each wait takes up to twice as long, by chance.
+    pub election_timeout_ms: u64,
+    /// `controller.quorum.election.backoff.max.ms`
+    pub election_backoff_max_ms: u64,
+    /// `controller.quorum.fetch.timeout.ms`
+    pub fetch_timeout: Duration,
+    /// `controller.quorum.retry.backoff.ms`
+    pub retry_backoff: Duration,
+    /// `controller.quorum.fetch.max.bytes`
+    pub fetch_max_bytes: i32,
+    /// `controller.quorum.fetch.snapshot.max.bytes`
+    pub fetch_snapshot_max_bytes: i32,
+    /// `metadata.log.segment.bytes` and `.ms`
+    pub log: LogConfig,
+    pub snapshots: SnapshotConfig,
+}
+
+/// When a snapshot is made, and how much of the past is kept (`MetadataLogConfig`).
+#[derive(Debug, Clone)]
+pub struct SnapshotConfig {
+    /// `metadata.log.max.record.bytes.between.snapshots`
+    pub bytes_between: u64,
+    /// `metadata.log.max.snapshot.interval.ms`; 0 is never.
+    pub interval: Duration,
+    /// `metadata.max.retention.bytes`, of log and snapshots; −1 is without limit.
+    pub retention_bytes: i64,
+    /// `metadata.max.retention.ms`; −1 is without limit.
+    pub retention_ms: i64,
+}
+
+impl QuorumConfig {
+    pub fn of(config: &ServerConfig, cluster_id: &str, directory_id: Uuid) -> QuorumConfig {
+        let number = |key| config.get::<i64>(key).unsigned_abs();
+        let millis = |key| Duration::from_ms(number(key));
+        QuorumConfig {
+            node_id: config.node_id,
+            directory_id,
+            cluster_id: cluster_id.to_string(),
+            voters: config.voters.clone(),
+            listener_name: config
+                .controller_listeners
+                .first()
+                .map(|listener| listener.name.clone())
+                .unwrap_or_default(),
+            // Without any wait an election could follow the other in no time at all.
+            election_timeout_ms: number(broker_key!("controller.quorum.election.timeout.ms" as i64)).max(1),
+            election_backoff_max_ms: number(broker_key!("controller.quorum.election.backoff.max.ms" as i64)),
+            fetch_timeout: millis(broker_key!("controller.quorum.fetch.timeout.ms" as i64)),
+            retry_backoff: millis(broker_key!("controller.quorum.retry.backoff.ms" as i64)),
+            fetch_max_bytes: number(broker_key!("controller.quorum.fetch.max.bytes" as i64)) as i32,
+            fetch_snapshot_max_bytes: number(broker_key!("controller.quorum.fetch.snapshot.max.bytes" as i64)) as i32,
+            log: LogConfig {
+                // As large as a decision is.
+                max_message_bytes: 8 * 1024 * 1024,
+                segment_bytes: number(broker_key!("metadata.log.segment.bytes" as i64)),
+                segment_ms: config.get(broker_key!("metadata.log.segment.ms" as i64)),
+                ..LogConfig::default()
+            },
+            snapshots: SnapshotConfig {
+                bytes_between: number(broker_key!("metadata.log.max.record.bytes.between.snapshots" as i64)),
+                interval: millis(broker_key!("metadata.log.max.snapshot.interval.ms" as i64)),
+                retention_bytes: config.get(broker_key!("metadata.max.retention.bytes" as i64)),
+                retention_ms: config.get(broker_key!("metadata.max.retention.ms" as i64)),
+            },
+        }
+    }
+
+    pub(super) fn is_voter(&self) -> bool {
+        self.voters.contains_key(&self.node_id)
+    }
+
+    pub(super) fn is_only_voter(&self) -> bool {
+        self.is_voter() && self.voters.len() == 1
+    }
+
+    /// Those that this node asks and tells.
+    pub(super) fn other_voters(&self) -> impl Iterator<Item = i32> + '_ {
+        self.voters.keys().copied().filter(|id| *id != self.node_id)
+    }
+
+    /// `QuorumState.randomElectionTimeoutMs`
+    pub(super) fn election_timeout(&self, rng: &mut Rng) -> Duration {
+        Duration::from_ms(self.election_timeout_ms + rng.below(self.election_timeout_ms))
+    }
+
+    /// How long a voter waits before it stands when its leader has resigned: the first of those whom the leader prefers
+    /// stands at once, each further one waits twice as long as the one before it
+    /// (`KafkaRaftClient.strictExponentialElectionBackoffMs`).
+    pub(super) fn election_backoff(&self, position: usize, preferred: usize) -> Duration {
+        let max = self.election_backoff_max_ms;
+        Duration::from_ms(match position {
+            0 => 0,
+            _ if position >= preferred => max,
+            _ => {
+                let base = max.checked_shr(preferred as u32 - 1).unwrap_or(0);
+                max.min(base.checked_shl(position as u32 - 1).unwrap_or(max))
+            }
+        })
+    }
+}

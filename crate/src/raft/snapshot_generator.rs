@@ -1,0 +1,186 @@
+//! Making snapshots, once the log has grown or time has passed, and forgetting what they make needless
+//! (`SnapshotGenerator`, `KafkaRaftLog.maybeClean`).
+//!
+//! A snapshot is the one before it and the log since, compacted. Long logs are read in turns, so that nobody waits.
+
+use bytes::Bytes;
+
+use crate::disk::Disk;
+use crate::metadata::{MetadataRecord, SnapshotBuilder};
+use crate::node::{EffectKind, Instant, Now, Outbox, SliceToken};
+use crate::record::{BatchBuilder, Batches, ControlRecordType, ProducerIdentity};
+use crate::wire::messages::control_records::{SnapshotFooterRecord, SnapshotHeaderRecord};
+use crate::wire::{decode, encode};
+
+use super::log::{MetadataLog, READ_BYTES, decode_batch};
+use super::snapshots::Snapshot;
+use super::{Quorum, QuorumError, corrupt};
+
+/// The quorum wants a tick after the inputs that wait.
+pub const SNAPSHOT_TURN: SliceToken = SliceToken(2);
+/// Of metadata, as in Kafka (`SnapshotEmitter`).
+const RECORDS_PER_BATCH: usize = 1024;
+/// More than the batch that a snapshot begins with.
+const HEADER_BYTES_MAX: u64 = 256;
+
+/// What has come since the last snapshot, and the one that is being made.
+#[derive(Debug, Clone)]
+pub(super) struct SnapshotGenerator {
+    /// How much had been written when the last one was made.
+    written_bytes: u64,
+    last: Instant,
+    pending: Option<PendingSnapshot>,
+}
+
+#[derive(Debug, Clone)]
+struct PendingSnapshot {
+    snapshot: Snapshot,
+    metadata: SnapshotBuilder,
+    next_offset: i64,
+    /// Of the last batch.
+    timestamp: i64,
+}
+
+impl SnapshotGenerator {
+    pub fn new(now: Instant) -> SnapshotGenerator {
+        SnapshotGenerator { written_bytes: 0, last: now, pending: None }
+    }
+}
+
+impl Quorum {
+    /// Makes a snapshot of what is committed, or goes on with it, if one is due.
+    pub(super) fn make_snapshot(&mut self, disk: &mut dyn Disk, out: &mut Outbox<'_>) -> Result<(), QuorumError> {
+        let now = out.at().now;
+        let mut pending = match self.snapshots.pending.take() {
+            // A log that began anew has a snapshot of its own.
+            Some(pending) if pending.next_offset >= self.log.start_offset() => pending,
+            _ if self.is_snapshot_due(now.mono) => self.begin_snapshot(disk)?,
+            _ => return Ok(()),
+        };
+        let end_offset = pending.snapshot.end_offset;
+        let bytes = self.log.read_between(disk, pending.next_offset, end_offset)?;
+        let mut records = Vec::new();
+        for batch in Batches::new(bytes) {
+            let batch = batch.map_err(|error| corrupt(pending.next_offset, error))?;
+            pending.next_offset = batch.next_offset();
+            pending.timestamp = batch.max_timestamp();
+            decode_batch(&batch, &mut records)?;
+        }
+        for (offset, record) in records {
+            pending.metadata.add(offset, &record);
+        }
+        if pending.next_offset < end_offset {
+            self.snapshots.pending = Some(pending);
+            out.emit(EffectKind::Slice(SNAPSHOT_TURN));
+            return Ok(());
+        }
+        let snapshot = pending.snapshot;
+        disk.replace(&snapshot.path(), &encode_snapshot(pending, now.wall_ms)?)?;
+        self.log.snapshots.push(snapshot);
+        self.clean(disk, now)
+    }
+
+    fn is_snapshot_due(&self, now: Instant) -> bool {
+        let config = &self.config.snapshots;
+        let has_news = self.committed > self.log.latest_snapshot().map_or(0, |latest| latest.end_offset);
+        let written = self.log.written_bytes.saturating_sub(self.snapshots.written_bytes);
+        let interval = config.interval;
+        has_news && (written >= config.bytes_between || (interval.0 > 0 && now.since(self.snapshots.last) >= interval))
+    }
+
+    fn begin_snapshot(&mut self, disk: &mut dyn Disk) -> Result<PendingSnapshot, QuorumError> {
+        let mut metadata = SnapshotBuilder::default();
+        let mut next_offset = self.log.start_offset();
+        if let Some(latest) = self.log.latest_snapshot() {
+            next_offset = latest.end_offset;
+            for record in self.log.read_snapshot(disk, latest)? {
+                metadata.add(next_offset - 1, &record);
+            }
+        }
+        let epoch = self.log.log.leader_epochs().epoch_for_offset(self.committed - 1).unwrap_or_default();
+        let snapshot = Snapshot { end_offset: self.committed, epoch };
+        Ok(PendingSnapshot { snapshot, metadata, next_offset, timestamp: 0 })
+    }
+
+    /// Forgets the earliest snapshots, and the log before the next one, while there is too much or they are too old.
+    fn clean(&mut self, disk: &mut dyn Disk, now: Now) -> Result<(), QuorumError> {
+        self.snapshots = SnapshotGenerator { written_bytes: self.log.written_bytes, last: now.mono, pending: None };
+        let config = &self.config.snapshots;
+        while let [earliest, _, ..] = self.log.snapshots[..] {
+            // Negative is without limit.
+            let is_over = |limit: i64, value: i64| limit >= 0 && value > limit;
+            if !is_over(config.retention_bytes, self.log.size_with_snapshots(disk)? as i64)
+                && !is_over(config.retention_ms, now.wall_ms - self.log.timestamp_of(disk, earliest)?)
+            {
+                break;
+            }
+            self.log.forget_earliest(disk)?;
+        }
+        Ok(())
+    }
+}
+
+impl MetadataLog {
+    /// Whole batches from `offset` on, and nothing at or after `end`.
+    fn read_between(&self, disk: &dyn Disk, offset: i64, end: i64) -> Result<Bytes, QuorumError> {
+        Ok(self.log.read(disk, offset, READ_BYTES, end, true)?.records.unwrap_or_default().to_bytes()?)
+    }
+
+    fn size_with_snapshots(&self, disk: &mut dyn Disk) -> Result<u64, QuorumError> {
+        let mut size = self.log.size_in_bytes();
+        for snapshot in &self.snapshots {
+            let file = disk.open(&snapshot.path(), false)?;
+            size += disk.len(file)?;
+            disk.close(file);
+        }
+        Ok(size)
+    }
+
+    /// When the last record in the snapshot was written.
+    fn timestamp_of(&self, disk: &mut dyn Disk, snapshot: Snapshot) -> Result<i64, QuorumError> {
+        let file = disk.open(&snapshot.path(), false)?;
+        let begin = disk.read(file, 0, HEADER_BYTES_MAX);
+        disk.close(file);
+        let first = Batches::new(begin?).next().and_then(Result::ok);
+        let record = first.as_ref().and_then(|batch| batch.records().ok()?.next()?.ok());
+        let value = record.and_then(|record| record.value).map(Bytes::copy_from_slice).unwrap_or_default();
+        let header: SnapshotHeaderRecord = decode(&value, 0, 0).map_err(|error| corrupt(snapshot.end_offset, error))?;
+        Ok(header.last_contained_log_timestamp)
+    }
+
+    /// Removes the earliest snapshot, and what is before the next one.
+    fn forget_earliest(&mut self, disk: &mut dyn Disk) -> Result<(), QuorumError> {
+        let earliest = self.snapshots.remove(0);
+        disk.remove(&earliest.path())?;
+        if let Some(next) = self.snapshots.first() {
+            self.log.increment_log_start_offset(disk, next.end_offset)?;
+            self.log.delete_segments_before_start(disk)?;
+        }
+        Ok(())
+    }
+}
+
+/// The file's bytes. Offsets count from 0, whatever the records' own were.
+fn encode_snapshot(pending: PendingSnapshot, now_ms: i64) -> Result<Vec<u8>, QuorumError> {
+    let PendingSnapshot { snapshot, metadata, timestamp, .. } = pending;
+    let failed = |error| corrupt(snapshot.end_offset, error);
+    let mut file = Vec::new();
+    let mut next_offset = 0;
+    let mut add = |is_control: bool, records: &[(Option<[u8; 4]>, Bytes)]| {
+        let mut builder = BatchBuilder::at(next_offset, snapshot.epoch).control(is_control);
+        for (key, value) in records {
+            builder.append(now_ms, key.as_ref().map(<[u8; 4]>::as_slice), Some(value), std::iter::empty());
+        }
+        next_offset += records.len() as i64;
+        file.extend_from_slice(&builder.build(ProducerIdentity::NONE));
+    };
+    let header = SnapshotHeaderRecord { last_contained_log_timestamp: timestamp, ..Default::default() };
+    add(true, &[(Some(ControlRecordType::SnapshotHeader.key()), encode(&header, 0).map_err(failed)?)]);
+    for records in metadata.into_records().chunks(RECORDS_PER_BATCH) {
+        let value = |record: &MetadataRecord| Ok((None, record.encode()?));
+        add(false, &records.iter().map(value).collect::<Result<Vec<_>, _>>().map_err(failed)?);
+    }
+    let footer = encode(&SnapshotFooterRecord::default(), 0).map_err(failed)?;
+    add(true, &[(Some(ControlRecordType::SnapshotFooter.key()), footer)]);
+    Ok(file)
+}

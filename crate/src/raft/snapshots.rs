@@ -1,0 +1,95 @@
+//! Snapshots of the metadata log (KIP-630): files that hold what all records before an offset come to. A log can forget
+//! what is before one, and who is too far behind copies one instead of the log.
+//!
+//! Named and written as Kafka does: `<end offset>-<epoch>.checkpoint`, a control record at either end.
+
+use std::sync::Arc;
+
+use bytes::Bytes;
+
+use crate::disk::{Disk, DiskError, read_file};
+use crate::metadata::MetadataRecord;
+use crate::record::{Batch, Batches, ControlRecordType};
+
+use super::log::{DIRECTORY, MetadataLog, decode_batch};
+use super::{QuorumError, corrupt};
+
+const SUFFIX: &str = ".checkpoint";
+
+/// A snapshot on the disk.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) struct Snapshot {
+    /// It holds what is before this offset.
+    pub end_offset: i64,
+    /// That of the last record in it.
+    pub epoch: i32,
+}
+
+impl Snapshot {
+    pub fn path(self) -> String {
+        format!("{DIRECTORY}/{:020}-{:010}{SUFFIX}", self.end_offset, self.epoch)
+    }
+
+    /// The one that a file's name stands for. `kafka-storage format` leaves one that ends at offset 0, which is no
+    /// snapshot of any log.
+    fn of_name(name: &str) -> Option<Snapshot> {
+        let (end_offset, epoch) = name.strip_suffix(SUFFIX)?.split_once('-')?;
+        let snapshot = Snapshot { end_offset: end_offset.parse().ok()?, epoch: epoch.parse().ok()? };
+        (snapshot.end_offset > 0 && end_offset.len() == 20 && epoch.len() == 10).then_some(snapshot)
+    }
+}
+
+/// The snapshots of the directory, the earliest first. What an interrupted download or removal left is removed.
+pub(super) fn find_snapshots(disk: &mut dyn Disk) -> Result<Vec<Snapshot>, DiskError> {
+    let mut snapshots = Vec::new();
+    for name in disk.list(DIRECTORY)? {
+        if name.ends_with(".checkpoint.part") || name.ends_with(".checkpoint.deleted") {
+            disk.remove(&format!("{DIRECTORY}/{name}"))?;
+        }
+        snapshots.extend(Snapshot::of_name(&name));
+    }
+    Ok(snapshots)
+}
+
+/// The records of a snapshot's file, which must be whole.
+pub(super) fn decode_snapshot(bytes: Bytes, end_offset: i64) -> Result<Vec<Arc<MetadataRecord>>, QuorumError> {
+    let mut records = Vec::new();
+    let mut is_whole = false;
+    for batch in Batches::new(bytes) {
+        let batch = batch.map_err(|error| corrupt(end_offset, error))?;
+        if !batch.is_crc_valid() {
+            return Err(corrupt(end_offset, "a batch of the snapshot is not as it was written"));
+        }
+        is_whole = is_footer(&batch);
+        decode_batch(&batch, &mut records)?;
+    }
+    if is_whole {
+        Ok(records.into_iter().map(|(_, record)| record).collect())
+    } else {
+        Err(corrupt(end_offset, "the snapshot has no end"))
+    }
+}
+
+fn is_footer(batch: &Batch<Bytes>) -> bool {
+    let first = batch.records().ok().filter(|_| batch.is_control_batch()).and_then(|mut records| records.next());
+    let kind = first.and_then(Result::ok).and_then(|record| ControlRecordType::of(&record));
+    kind == Some(ControlRecordType::SnapshotFooter)
+}
+
+impl MetadataLog {
+    pub fn latest_snapshot(&self) -> Option<Snapshot> {
+        self.snapshots.last().copied()
+    }
+
+    pub fn earliest_snapshot(&self) -> Option<Snapshot> {
+        self.snapshots.first().copied()
+    }
+
+    pub fn read_snapshot(
+        &self,
+        disk: &mut dyn Disk,
+        snapshot: Snapshot,
+    ) -> Result<Vec<Arc<MetadataRecord>>, QuorumError> {
+        decode_snapshot(read_file(disk, &snapshot.path())?, snapshot.end_offset)
+    }
+}

@@ -1,0 +1,133 @@
+//! What comes in on the controller's listener, and the way back for every answer of the controller and its quorum
+//! (`kafka.server.ControllerServer`, `EnvelopeUtils`).
+
+use bytes::Bytes;
+
+use crate::broker::api::api_versions::handle_api_versions;
+use crate::broker::api::describe_cluster::describe_controllers;
+use crate::config::ServerConfig;
+use crate::controller::{Controller, not_controller};
+use crate::metadata::MetadataImage;
+use crate::network::Context;
+use crate::network::connections::{Connections, RequestId};
+use crate::network::controller_channel::{ControllerResponse, Role};
+use crate::node::EventId;
+use crate::ordered::BTreeMap;
+use crate::wire::api::ListenerKind;
+use crate::wire::messages::envelope::{EnvelopeRequest, EnvelopeResponse};
+use crate::wire::{ApiKey, ErrorCode, RequestFrame};
+
+/// Whose request a token stands for.
+#[derive(Debug, Clone)]
+pub(crate) enum Requester {
+    /// Somebody in the same process, by the number of the request.
+    Local(Role, u64),
+    Peer(RequestId, RequestFrame),
+    /// A broker that forwards a client's request.
+    Envelope(RequestId),
+}
+
+#[derive(Debug, Clone)]
+pub(crate) struct ControllerListener {
+    pub connections: Connections,
+    next_token: u64,
+    requesters: BTreeMap<u64, Requester>,
+}
+
+impl ControllerListener {
+    pub fn new(connections: Connections) -> ControllerListener {
+        ControllerListener { connections, next_token: 0, requesters: BTreeMap::new() }
+    }
+
+    /// Remembers whom to answer.
+    pub fn token(&mut self, requester: Requester) -> u64 {
+        let token = self.next_token;
+        self.next_token += 1;
+        self.requesters.insert(token, requester);
+        token
+    }
+
+    /// The next request for controller or quorum, out of its envelope if it came in one.
+    pub fn next_request(&mut self, cx: &mut Context<'_>) -> Option<(u64, RequestFrame, EventId)> {
+        while let Some((id, request)) = self.connections.next_request(cx) {
+            let versions = request.api_key().api().and_then(|api| api.served(ListenerKind::Controller));
+            let known = versions.is_some_and(|versions| versions.contains(&request.version()));
+            if !known && request.api_key() != ApiKey::API_VERSIONS {
+                self.connections.refuse(cx, id.conn);
+            } else if request.api_key() != ApiKey::ENVELOPE {
+                let token = self.token(Requester::Peer(id, request.clone()));
+                return Some((token, request, id.cause));
+            } else {
+                let inner = request.read::<EnvelopeRequest>().map(|envelope| envelope.request_data);
+                match inner.and_then(|inner| RequestFrame::new(inner).ok()) {
+                    Some(inner) if !inner.api_key().is_forwardable() => {
+                        self.refuse_envelope(cx, id, ErrorCode::INVALID_REQUEST)
+                    }
+                    Some(inner) => return Some((self.token(Requester::Envelope(id)), inner, id.cause)),
+                    None => self.connections.refuse(cx, id.conn),
+                }
+            }
+        }
+        None
+    }
+
+    /// Sends an answer on its way; what is for somebody in the same process is given back.
+    pub fn respond(
+        &mut self,
+        cx: &mut Context<'_>,
+        token: u64,
+        frame: Option<Bytes>,
+        cause: EventId,
+    ) -> Option<(Role, ControllerResponse)> {
+        match self.requesters.remove(&token)? {
+            Requester::Local(role, number) => return Some((role, ControllerResponse { number, frame, cause })),
+            Requester::Peer(id, _) => self.connections.respond_frame(cx, id, frame),
+            Requester::Envelope(id) => {
+                let error = if frame.is_some() { ErrorCode::NONE } else { ErrorCode::UNKNOWN_SERVER_ERROR };
+                let response = EnvelopeResponse { response_data: frame, error_code: error.0, ..Default::default() };
+                self.connections.respond(cx, id, &response);
+            }
+        }
+        None
+    }
+
+    /// ApiVersions is answered here, whoever leads.
+    pub fn api_versions(&mut self, cx: &mut Context<'_>, token: u64, request: &RequestFrame, image: &MetadataImage) {
+        if let Some(Requester::Peer(id, _)) = self.requesters.remove(&token)
+            && !handle_api_versions(&mut self.connections, cx, id, request, image, ListenerKind::Controller)
+        {
+            self.connections.refuse(cx, id.conn);
+        }
+    }
+
+    /// Any controller tells who they are, whoever leads.
+    pub fn describe_cluster(
+        &mut self,
+        cx: &mut Context<'_>,
+        token: u64,
+        request: &RequestFrame,
+        config: &ServerConfig,
+        controller: &Controller,
+        leader: Option<i32>,
+    ) {
+        if let Some(Requester::Peer(id, _)) = self.requesters.remove(&token) {
+            let frame = describe_controllers(request, config, controller, id.listener, leader);
+            self.connections.respond_frame(cx, id, frame);
+        }
+    }
+
+    /// Tells that another node is to be asked. Who is in the same process asks again by itself, so its number is given
+    /// back.
+    pub fn refuse(&mut self, cx: &mut Context<'_>, token: u64) -> Option<(Role, u64)> {
+        match self.requesters.remove(&token)? {
+            Requester::Local(role, number) => return Some((role, number)),
+            Requester::Peer(id, request) => self.connections.respond_frame(cx, id, not_controller(&request)),
+            Requester::Envelope(id) => self.refuse_envelope(cx, id, ErrorCode::NOT_CONTROLLER),
+        }
+        None
+    }
+
+    fn refuse_envelope(&mut self, cx: &mut Context<'_>, id: RequestId, error: ErrorCode) {
+        self.connections.respond(cx, id, &EnvelopeResponse { error_code: error.0, ..Default::default() });
+    }
+}

@@ -1,0 +1,128 @@
+//! One Kafka server process as a [`Node`]: a broker, a controller or both, with their quorum member
+//! (`KafkaRaftServer`).
+
+mod controller_listener;
+mod controller_registration;
+mod router;
+mod state;
+
+use std::sync::Arc;
+
+use crate::config::ServerConfig;
+use crate::disk::Disk;
+use crate::network::Context;
+use crate::node::{At, Effect, EffectKind, ExitReason, Input, Instant, Node, Outbox, Rng};
+
+use self::router::Router;
+
+pub use state::{BatchState, PartitionEnds, PartitionState, SegmentState, ServerState, TopicState};
+
+#[derive(Clone)]
+enum Stage {
+    New,
+    Running(Box<Router>),
+    /// After `Exit`: nothing is handled any more.
+    Ended,
+}
+
+/// One Kafka server over its disk. A restart is a new `Server` over the kept disk ([`Server::into_disk`]).
+#[derive(Clone)]
+pub struct Server<D: Disk> {
+    config: Arc<ServerConfig>,
+    disk: D,
+    rng: Rng,
+    stage: Stage,
+}
+
+impl<D: Disk> Server<D> {
+    /// `seed` decides the ids that Kafka draws at random (cluster, directory, incarnation, topics). Two lives of one
+    /// node need two seeds.
+    pub fn new(config: ServerConfig, disk: D, seed: u64) -> Server<D> {
+        Server { config: Arc::new(config), disk, rng: Rng::new(seed), stage: Stage::New }
+    }
+
+    /// What is left when the process is gone.
+    pub fn into_disk(self) -> D {
+        self.disk
+    }
+
+    pub fn disk(&self) -> &D {
+        &self.disk
+    }
+
+    /// For power cuts and faults between two lives; a running server's disk is its own.
+    pub fn disk_mut(&mut self) -> &mut D {
+        &mut self.disk
+    }
+
+    pub fn config(&self) -> &ServerConfig {
+        &self.config
+    }
+
+    /// What a reader may see.
+    pub fn state(&self) -> ServerState {
+        match &self.stage {
+            Stage::Running(router) => {
+                let image = match (&router.broker, &router.controller) {
+                    (Some(broker), _) => &broker.metadata.image,
+                    (None, Some(controller)) => controller.image(),
+                    (None, None) => return ServerState::down(self.config.node_id),
+                };
+                ServerState::of(&self.disk, self.config.node_id, image, router.broker.as_ref(), &router.quorum)
+            }
+            Stage::New | Stage::Ended => ServerState::down(self.config.node_id),
+        }
+    }
+
+    /// What this node knows of one partition; `None` if it does not run or has not heard of it.
+    pub fn partition_ends(&self, topic: &str, partition: i32) -> Option<PartitionEnds<'_>> {
+        match &self.stage {
+            Stage::Running(router) => PartitionEnds::of(router.broker.as_ref()?, topic, partition),
+            Stage::New | Stage::Ended => None,
+        }
+    }
+}
+
+impl<D: Disk> Node for Server<D> {
+    fn handle(&mut self, at: At, input: Input, out: &mut Vec<Effect>) {
+        let mut cx = Context { disk: &mut self.disk, out: Outbox::new(at, out) };
+        let ended = match std::mem::replace(&mut self.stage, Stage::Ended) {
+            Stage::New => match input {
+                Input::Started => match Router::start(&mut cx, Arc::clone(&self.config), &self.rng) {
+                    Ok(router) => {
+                        self.stage = Stage::Running(router);
+                        None
+                    }
+                    Err(why) => Some(why),
+                },
+                _ => {
+                    self.stage = Stage::New;
+                    None
+                }
+            },
+            Stage::Running(mut router) => match router.handle(&mut cx, input) {
+                Ok(()) if router.is_stopping() => Some(match router.stop(&mut cx) {
+                    Ok(()) => ExitReason::Shutdown,
+                    Err(why) => why,
+                }),
+                Ok(()) => {
+                    self.stage = Stage::Running(router);
+                    None
+                }
+                Err(why) => Some(why),
+            },
+            Stage::Ended => None,
+        };
+        if let Some(why) = ended {
+            let code = if why == ExitReason::Shutdown { 0 } else { 1 };
+            cx.out.emit(EffectKind::Exit { code, why });
+        }
+    }
+
+    fn next_timeout(&self) -> Option<Instant> {
+        match &self.stage {
+            Stage::Running(router) => router.next_timeout(),
+            Stage::New | Stage::Ended => None,
+        }
+    }
+}

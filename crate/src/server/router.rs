@@ -1,0 +1,506 @@
+//! Routes the inputs of a running server to its broker, controller and quorum member, and the messages between them
+//! and other nodes.
+
+use std::sync::Arc;
+
+use crate::broker::Broker;
+use crate::broker::lifecycle::BrokerState;
+use crate::broker::log_manager::{StartError, identify};
+use crate::broker::publisher::{PARTITIONS_PER_TURN, PUBLISH_TURN};
+use crate::config::{ProcessRoles, ServerConfig};
+use crate::controller::{Answer, Controller};
+use crate::network::Context;
+use crate::network::connections::{Connections, NEXT_TURN};
+use crate::network::controller_channel::{
+    ControllerChannel, ControllerRequest, ControllerResponse, REQUEST_TIMEOUT, Role,
+};
+use crate::network::peers::{Channel, PeerResponse, Peers};
+use crate::node::{Command, EffectKind, ExitReason, Input, Instant, ListenerId, Note, OpenedBy, Rng};
+use crate::ordered::BTreeMap;
+use crate::raft::{
+    FLUSH_TOKEN_BIT, Quorum, QuorumConfig, QuorumError, QuorumEvent, QuorumRequest, QuorumSend, SNAPSHOT_TURN,
+};
+use crate::wire::messages::envelope::EnvelopeRequest;
+use crate::wire::schema::Message;
+use crate::wire::{ApiKey, RequestFrame};
+
+use super::controller_listener::{ControllerListener, Requester};
+use super::controller_registration::ControllerRegistration;
+
+/// The principal of every connection, as an envelope names it (`DefaultPrincipalData` 0): there is no security yet.
+const ANONYMOUS: &[u8] = b"\0\0\x05User\x0aANONYMOUS\0\0";
+/// An envelope names the client's address for the controller's authorizer, and there is none.
+const LOOPBACK: &[u8] = &[127, 0, 0, 1];
+
+#[derive(Clone)]
+pub(crate) struct Router {
+    config: Arc<ServerConfig>,
+    pub quorum: Quorum,
+    peers: Peers,
+    /// With the controller role.
+    pub controller: Option<Controller>,
+    registration: Option<ControllerRegistration>,
+    controller_listener: ControllerListener,
+    /// With the broker role.
+    pub broker: Option<Broker>,
+    /// The quorum's numbers of its requests, by the peers'.
+    quorum_numbers: BTreeMap<u64, u64>,
+    /// A controller without a broker has been told to end.
+    stops: bool,
+}
+
+fn failed(error: QuorumError) -> ExitReason {
+    ExitReason::StorageFailed(error.to_string())
+}
+
+impl Router {
+    pub fn start(cx: &mut Context<'_>, config: Arc<ServerConfig>, seed: &Rng) -> Result<Box<Router>, ExitReason> {
+        let mut rng = seed.fork("broker");
+        let (identity, log_dirs) = identify(cx.disk, &config, &mut rng).map_err(StartError::exit_reason)?;
+        let quorum = QuorumConfig::of(&config, &identity.cluster_id, identity.directory_id);
+        let quorum = Quorum::open(cx.disk, quorum, seed.fork("quorum"), cx.out.at().now).map_err(failed)?;
+        let ProcessRoles { broker, controller } = config.process_roles;
+        let controller = controller.then(|| {
+            let rng = seed.fork("controller");
+            Controller::new(Arc::clone(&config), identity.cluster_id.clone(), rng)
+        });
+        let now = cx.now();
+        let connections = Connections::new(config.socket_request_max_bytes, config.connections_max_idle);
+        let mut router = Router {
+            quorum,
+            peers: Peers::new(config.node_id),
+            registration: controller.is_some().then(|| ControllerRegistration::new(seed.fork("registration"))),
+            controller,
+            controller_listener: ControllerListener::new(connections.clone()),
+            broker: broker.then(|| Broker::new(config.clone(), rng, identity, log_dirs, connections, now)),
+            config: Arc::clone(&config),
+            quorum_numbers: BTreeMap::new(),
+            stops: false,
+        };
+        router.listen_as_controller(cx);
+        router.quorum.start(cx.disk, &mut cx.out).map_err(failed)?;
+        router.pump(cx)?;
+        Ok(Box::new(router))
+    }
+
+    pub fn next_timeout(&self) -> Option<Instant> {
+        let ours = [
+            self.quorum.next_timeout(),
+            self.peers.next_timeout(),
+            self.controller.as_ref().and_then(Controller::next_timeout),
+            self.controller_listener.connections.next_timeout(),
+            self.registration.as_ref().and_then(|registration| registration.channel.next_timeout()),
+            self.broker.as_ref().and_then(Broker::next_timeout),
+        ];
+        ours.into_iter().flatten().min()
+    }
+
+    pub fn handle(&mut self, cx: &mut Context<'_>, input: Input) -> Result<(), ExitReason> {
+        if !self.peers.handle(&mut cx.out, &input) {
+            self.route(cx, input)?;
+        }
+        self.pump(cx)
+    }
+
+    fn route(&mut self, cx: &mut Context<'_>, input: Input) -> Result<(), ExitReason> {
+        let (event, now) = (cx.event(), cx.now());
+        match input {
+            Input::Listening { listener, address } => {
+                if let Some(broker) = &mut self.broker {
+                    broker.metadata.bound.insert(listener, address);
+                }
+            }
+            Input::Opened { conn, by: OpenedBy::Listener(listener), peer } => {
+                let is_controllers = usize::try_from(listener.0).is_ok_and(|at| at >= self.config.listeners.len());
+                match &mut self.broker {
+                    Some(broker) if !is_controllers => broker.connections.open(conn, listener, peer.host, event, now),
+                    _ => self.controller_listener.connections.open(conn, listener, peer.host, event, now),
+                }
+            }
+            // Each knows its own connections and passes over the others'.
+            Input::Bytes { conn, bytes } => {
+                if let Some(broker) = &mut self.broker {
+                    broker.connections.push(conn, bytes.clone(), event, now);
+                }
+                self.controller_listener.connections.push(conn, bytes, event, now);
+            }
+            Input::Closed { conn, .. } => {
+                if let Some(broker) = &mut self.broker {
+                    broker.connections.remove(conn);
+                    broker.replicas.purgatory.cancel(conn);
+                }
+                self.controller_listener.connections.remove(conn);
+            }
+            Input::Written { conn, up_to } => {
+                if let Some(broker) = &mut self.broker {
+                    broker.connections.written(conn, up_to, now);
+                }
+                self.controller_listener.connections.written(conn, up_to, now);
+            }
+            Input::Flushed { token, result } => {
+                if token.0 & FLUSH_TOKEN_BIT != 0 {
+                    result.map_err(|error| ExitReason::StorageFailed(error.to_string()))?;
+                    self.quorum.flushed(cx.disk, &mut cx.out, token).map_err(failed)?;
+                } else if let Some(broker) = &mut self.broker {
+                    broker.replicas.partition_flushed(token, result);
+                }
+            }
+            Input::Slice(NEXT_TURN) => {
+                self.controller_listener.connections.begin_turn();
+                if let Some(broker) = &mut self.broker {
+                    broker.connections.begin_turn();
+                }
+            }
+            Input::Slice(SNAPSHOT_TURN) => self.quorum.tick(cx.disk, &mut cx.out).map_err(failed)?,
+            #[cfg(feature = "administration")]
+            Input::Slice(crate::broker::replica::MOVE_TURN) => {
+                if let Some(broker) = &mut self.broker {
+                    broker.replicas.continue_moves(cx, &broker.metadata.image);
+                }
+            }
+            Input::Slice(PUBLISH_TURN) => {
+                if let Some(broker) = &mut self.broker {
+                    broker.continue_publishing(cx, PARTITIONS_PER_TURN);
+                }
+            }
+            Input::Slice(_) => {
+                if let Some(broker) = &mut self.broker {
+                    broker.continue_loading(cx).map_err(StartError::exit_reason)?;
+                }
+            }
+            Input::Tick => self.tick(cx)?,
+            Input::Command(call, Command::Shutdown) => match &mut self.broker {
+                Some(broker) => broker.begin_shutdown(cx, call),
+                None => self.stops = true,
+            },
+            // The other commands are a client's, the other connections were given up.
+            Input::Started | Input::ConnectFailed { .. } | Input::Opened { .. } | Input::Command(..) => {}
+        }
+        Ok(())
+    }
+
+    /// Voters need each other before any broker can serve.
+    fn listen_as_controller(&self, cx: &mut Context<'_>) {
+        let first = self.config.listeners.len() as u32;
+        for (number, listener) in (first..).zip(&self.config.controller_listeners) {
+            if self.controller.is_some() {
+                cx.out.emit(EffectKind::Listen { listener: ListenerId(number), address: listener.address.clone() });
+            }
+        }
+        if self.broker.is_none() {
+            cx.out.note(Note::Serving { broker_epoch: -1 });
+        }
+    }
+
+    /// Carries messages between quorum, controller, broker and other nodes, until nothing moves.
+    fn pump(&mut self, cx: &mut Context<'_>) -> Result<(), ExitReason> {
+        while self.advance(cx)? {}
+        Ok(())
+    }
+
+    /// Does one thing that can be done; false if there is none.
+    fn advance(&mut self, cx: &mut Context<'_>) -> Result<bool, ExitReason> {
+        if let Some(broker) = &mut self.broker
+            && let Some(error) = broker.replicas.logs.dirs.next_failure()
+        {
+            broker.log_dir_failed(cx, &error)?;
+        } else if let Some(event) = self.quorum.next_event() {
+            self.handle_quorum_event(cx, event)?;
+        } else if let Some((token, frame)) = self.quorum.next_answer() {
+            let cause = cx.event();
+            self.respond(cx, Answer { token, frame, cause });
+        } else if let Some(send) = self.quorum.next_send() {
+            self.send_to_voter(cx, send);
+        } else if let Some(completed) = self.peers.next_response() {
+            self.handle_peer_response(cx, completed)?;
+        } else if let Some((token, request, cause)) = self.controller_listener.next_request(cx) {
+            self.handle_controller_request(&mut cx.because([cause]), token, &request)?;
+        } else if let Some((role, response)) = self.next_response() {
+            self.handle_controller_response(cx, role, response);
+        } else if let Some((role, request)) = self.next_request(cx.now()) {
+            self.send_to_controller(cx, role, request)?;
+        } else if let Some(broker) = &mut self.broker {
+            broker.handle_replica_events();
+            if let Some((id, request)) = broker.connections.next_request(cx) {
+                broker.serve(&mut cx.because([id.cause]), id, &request);
+            } else {
+                return Ok(broker.advance(cx, &mut self.peers));
+            }
+        } else {
+            return Ok(false);
+        }
+        Ok(true)
+    }
+
+    fn handle_quorum_event(&mut self, cx: &mut Context<'_>, event: QuorumEvent) -> Result<(), ExitReason> {
+        match event {
+            QuorumEvent::Committed { records, mut causes } => {
+                let mut answers = Vec::new();
+                if let Some(controller) = &mut self.controller {
+                    controller.take_committed(&records);
+                    answers = controller.answers_up_to(self.quorum.high_watermark());
+                }
+                if let Some(broker) = &mut self.broker {
+                    causes.extend(answers.iter().map(|answer| answer.cause));
+                    broker.apply_committed(&mut cx.because(causes), records);
+                }
+                answers.into_iter().for_each(|answer| self.respond(cx, answer));
+                self.register_controller(cx);
+                self.begin_loading(cx)?;
+            }
+            QuorumEvent::Snapshot { end_offset, records } => {
+                if let Some(controller) = &mut self.controller {
+                    controller.load_snapshot(end_offset, &records);
+                }
+                if let Some(broker) = &mut self.broker {
+                    broker.apply_snapshot(cx, end_offset, &records);
+                }
+                self.register_controller(cx);
+                self.begin_loading(cx)?;
+            }
+            QuorumEvent::Active { .. } => {
+                if let Some(controller) = &mut self.controller {
+                    controller.activate(cx.disk, &mut self.quorum, &mut cx.out).map_err(failed)?;
+                }
+            }
+            QuorumEvent::Resigned => {
+                let waiting = self.controller.as_mut().map(Controller::resign).unwrap_or_default();
+                waiting.into_iter().for_each(|answer| self.refuse(cx, answer.token));
+            }
+            QuorumEvent::Leader { leader, epoch } => {
+                cx.out.note(Note::QuorumLeader { leader, epoch });
+                let voters = &self.config.voters;
+                self.peers.disconnect_unless(&mut cx.out, |channel| match channel {
+                    Channel::Controller(_, node) => Some(node) == leader || leader.is_none(),
+                    Channel::Quorum(node) => voters.contains_key(&node),
+                    Channel::Replicas(_) => true,
+                });
+            }
+        }
+        Ok(())
+    }
+
+    fn register_controller(&mut self, cx: &Context<'_>) {
+        if let (Some(registration), Some(controller)) = (&mut self.registration, &self.controller) {
+            registration.on_metadata_update(&self.config, controller.image(), cx.event());
+        }
+    }
+
+    /// The broker opens its logs once it knows which topics they belong to.
+    fn begin_loading(&mut self, cx: &mut Context<'_>) -> Result<(), ExitReason> {
+        match &mut self.broker {
+            Some(broker)
+                if broker.lifecycle.stage == BrokerState::Starting
+                    && !broker.metadata.image.features.is_empty()
+                    && self.quorum.is_caught_up() =>
+            {
+                broker.begin_loading(cx).map_err(StartError::exit_reason)
+            }
+            _ => Ok(()),
+        }
+    }
+
+    fn respond(&mut self, cx: &mut Context<'_>, answer: Answer) {
+        let Answer { token, frame, cause } = answer;
+        if let Some((role, response)) = self.controller_listener.respond(cx, token, frame, cause)
+            && let Some(channel) = self.channel(role)
+        {
+            channel.complete(response);
+        }
+    }
+
+    fn refuse(&mut self, cx: &mut Context<'_>, token: u64) {
+        if let Some((role, number)) = self.controller_listener.refuse(cx, token)
+            && let Some(channel) = self.channel(role)
+        {
+            channel.refused(number, cx.now());
+        }
+    }
+
+    fn send_to_voter(&mut self, cx: &mut Context<'_>, send: QuorumSend) {
+        let QuorumSend { number, to, request } = send;
+        let Some(address) = self.config.voters.get(&to) else { return };
+        let channel = Channel::Quorum(to);
+        let timeout = self.config.quorum_request_timeout;
+        macro_rules! send {
+            ($body:expr) => {{ self.peers.send(&mut cx.out, channel, address, last_version($body), $body, timeout) }};
+        }
+        let peers_number = match &request {
+            QuorumRequest::Vote(body) => send!(body),
+            QuorumRequest::BeginQuorumEpoch(body) => send!(body),
+            QuorumRequest::EndQuorumEpoch(body) => send!(body),
+            QuorumRequest::Fetch(body) => send!(body),
+            QuorumRequest::FetchSnapshot(body) => send!(body),
+            QuorumRequest::UpdateRaftVoter(body) => send!(body),
+        };
+        self.quorum_numbers.insert(peers_number, number);
+    }
+
+    /// What became of a request to another node.
+    fn handle_peer_response(&mut self, cx: &mut Context<'_>, completed: PeerResponse) -> Result<(), ExitReason> {
+        let mut cx = cx.because([completed.cause]);
+        match completed.channel {
+            Channel::Quorum(_) => {
+                let Some(number) = self.quorum_numbers.remove(&completed.number) else { return Ok(()) };
+                self.quorum.answered(cx.disk, &mut cx.out, number, completed.response).map_err(failed)?;
+            }
+            Channel::Controller(role, _) => {
+                if let Some(channel) = self.channel(role) {
+                    channel.handle_peer_response(completed, cx.now(), cx.event());
+                }
+            }
+            Channel::Replicas(_) => {
+                if let Some(broker) = &mut self.broker {
+                    broker.replicas.handle_leader_response(&mut cx, &completed);
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// The requests of one role to the active controller.
+    fn channel(&mut self, role: Role) -> Option<&mut ControllerChannel> {
+        match role {
+            Role::Broker => self.broker.as_mut().map(Broker::controller_channel),
+            Role::Controller => self.registration.as_mut().map(|registration| &mut registration.channel),
+        }
+    }
+
+    fn next_response(&mut self) -> Option<(Role, ControllerResponse)> {
+        Role::ALL.into_iter().find_map(|role| Some((role, self.channel(role)?.next_response()?)))
+    }
+
+    fn handle_controller_response(&mut self, cx: &mut Context<'_>, role: Role, response: ControllerResponse) {
+        // That a controller is registered, the log tells.
+        if let (Role::Broker, Some(broker)) = (role, &mut self.broker) {
+            broker.handle_controller_response(cx, response);
+        }
+    }
+
+    /// A request that can be asked now: somebody leads, and if it is this node, its controller is active.
+    fn next_request(&mut self, now: Instant) -> Option<(Role, ControllerRequest)> {
+        let is_here = self.quorum.leader()? == self.config.node_id;
+        if is_here && !self.controller.as_ref().is_some_and(Controller::is_active) {
+            return None;
+        }
+        Role::ALL.into_iter().find_map(|role| Some((role, self.channel(role)?.next_request(now)?)))
+    }
+
+    fn send_to_controller(
+        &mut self,
+        cx: &mut Context<'_>,
+        role: Role,
+        request: ControllerRequest,
+    ) -> Result<(), ExitReason> {
+        let Some(leader) = self.quorum.leader() else { return Ok(()) };
+        let Ok(frame) = RequestFrame::new(request.frame.clone()) else { return Ok(()) };
+        let mut cx = cx.because([request.cause]);
+        if leader == self.config.node_id {
+            let token = self.controller_listener.token(Requester::Local(role, request.number));
+            if let Some(channel) = self.channel(role) {
+                channel.sent_locally(request);
+            }
+            return self.handle_controller_request(&mut cx, token, &frame);
+        }
+        let Some(address) = self.config.voters.get(&leader) else { return Ok(()) };
+        let channel = Channel::Controller(role, leader);
+        let number = if request.forwarded_at.is_some() {
+            let envelope = EnvelopeRequest {
+                request_data: request.frame.clone(),
+                request_principal: Some(ANONYMOUS.into()),
+                client_host_address: LOOPBACK.into(),
+                ..Default::default()
+            };
+            self.peers.send(&mut cx.out, channel, address, last_version(&envelope), &envelope, REQUEST_TIMEOUT)
+        } else {
+            self.peers.pass(&mut cx.out, channel, address, &frame, REQUEST_TIMEOUT)
+        };
+        if let Some(channel) = self.channel(role) {
+            channel.sent(number, request);
+        }
+        Ok(())
+    }
+
+    /// Has the quorum or the controller decide a request, whoever asked.
+    fn handle_controller_request(
+        &mut self,
+        cx: &mut Context<'_>,
+        token: u64,
+        request: &RequestFrame,
+    ) -> Result<(), ExitReason> {
+        match (request.api_key(), &mut self.controller) {
+            (ApiKey::API_VERSIONS, Some(controller)) => {
+                self.controller_listener.api_versions(cx, token, request, controller.image());
+            }
+            (ApiKey::DESCRIBE_CLUSTER, Some(controller)) => {
+                self.controller_listener.describe_cluster(
+                    cx,
+                    token,
+                    request,
+                    &self.config,
+                    controller,
+                    self.quorum.leader(),
+                );
+            }
+            #[cfg(feature = "administration")]
+            (_, Some(controller))
+                if let frame @ Some(_) = crate::broker::api::administration::handle_as_controller(
+                    request,
+                    &self.config,
+                    controller.image(),
+                    self.broker.as_ref().map(|broker| broker.log_level.as_str()),
+                ) =>
+            {
+                self.respond(cx, Answer { token, frame, cause: cx.event() });
+            }
+            (key, _) if Quorum::serves(key) => {
+                self.quorum.request(cx.disk, &mut cx.out, token, request).map_err(failed)?;
+            }
+            (_, Some(controller)) if controller.is_active() => {
+                controller.handle(cx.disk, &mut self.quorum, &mut cx.out, token, request).map_err(failed)?;
+                let answers = controller.answers_up_to(self.quorum.high_watermark());
+                answers.into_iter().for_each(|answer| self.respond(cx, answer));
+            }
+            _ => self.refuse(cx, token),
+        }
+        Ok(())
+    }
+
+    fn tick(&mut self, cx: &mut Context<'_>) -> Result<(), ExitReason> {
+        self.peers.tick(&mut cx.out);
+        self.quorum.tick(cx.disk, &mut cx.out).map_err(failed)?;
+        if let Some(controller) = &mut self.controller {
+            controller.tick(cx.disk, &mut self.quorum, &mut cx.out).map_err(failed)?;
+        }
+        self.controller_listener.connections.close_idle(cx);
+        if let Some(registration) = &mut self.registration {
+            registration.channel.tick(cx.now());
+        }
+        if let Some(broker) = &mut self.broker {
+            broker.tick(cx);
+        }
+        Ok(())
+    }
+
+    pub fn is_stopping(&self) -> bool {
+        self.stops || self.broker.as_ref().is_some_and(|broker| broker.lifecycle.stage == BrokerState::Stopping)
+    }
+
+    /// Closes everything in order. A leader of the quorum first says that it goes, so that nobody waits for it.
+    pub fn stop(mut self, cx: &mut Context<'_>) -> Result<(), ExitReason> {
+        self.quorum.resign(cx.disk, &mut cx.out).map_err(failed)?;
+        while let Some(send) = self.quorum.next_send() {
+            self.send_to_voter(cx, send);
+        }
+        self.controller_listener.connections.close_all(cx);
+        if let Some(broker) = &mut self.broker {
+            broker.stop(cx).map_err(ExitReason::StorageFailed)?;
+        }
+        self.quorum.close(cx.disk).map_err(failed)
+    }
+}
+
+/// All nodes of a cluster speak the same versions.
+fn last_version<M: Message>(_: &M) -> i16 {
+    M::SCHEMA.last_version
+}
