@@ -11,6 +11,7 @@ mod metadata_cache;
 pub(crate) mod publisher;
 pub(crate) mod replica;
 
+use std::collections::VecDeque;
 use std::sync::Arc;
 
 use crate::config::broker_key;
@@ -19,10 +20,12 @@ use crate::network::connections::Connections;
 use crate::network::controller_channel::{ControllerChannel, ControllerResponse};
 use crate::network::peers::Peers;
 use crate::node::{Instant, Rng};
+use crate::wire::messages::write_txn_markers::WriteTxnMarkersResponse;
 
 use self::api::alter_configs::{DEFAULT_LOG_LEVEL, configs_altered};
 use self::api::fetch_sessions::FetchSessions;
 use self::api::init_producer_id::ProducerIds;
+use self::api::produce::Verifications;
 use self::controller_client::{ControllerCall, ControllerClient};
 use self::lifecycle::Lifecycle;
 use self::log_manager::{Identity, LogDirs, LogManager, random_uuid};
@@ -47,6 +50,9 @@ pub(crate) struct Broker {
     pub log_level: String,
     controller: ControllerClient,
     unpublished: Unpublished,
+    verifications: Verifications,
+    /// Results of the markers that this broker's coordinator wrote to local partitions, by token.
+    marker_responses: VecDeque<(u64, WriteTxnMarkersResponse)>,
     fetch_sessions: FetchSessions,
     producer_ids: ProducerIds,
     #[cfg(feature = "administration")]
@@ -70,6 +76,8 @@ impl Broker {
             log_level: DEFAULT_LOG_LEVEL.to_string(),
             controller: ControllerClient::new(config.node_id),
             unpublished: Unpublished::default(),
+            verifications: Verifications::default(),
+            marker_responses: VecDeque::new(),
             fetch_sessions: FetchSessions::new(usize::try_from(session_slots).unwrap_or(0), rng.fork("fetch sessions")),
             producer_ids: ProducerIds::default(),
             #[cfg(feature = "administration")]
@@ -82,6 +90,7 @@ impl Broker {
         let timers = [
             self.lifecycle.next_timeout(),
             self.controller.channel.next_timeout(),
+            self.verifications.next_timeout(),
             self.replicas.next_timeout(),
             self.connections.next_timeout(),
         ];
@@ -92,6 +101,7 @@ impl Broker {
         self.controller.channel.tick(cx.now());
         self.tick_lifecycle(cx);
         self.replicas.tick(cx, &self.metadata.image);
+        self.produce_handler().retry_verifications(cx);
         self.expire_delayed(cx);
         self.connections.close_idle(cx);
     }

@@ -310,7 +310,19 @@ impl Log {
         leader_epoch: i32,
         now_ms: i64,
     ) -> Result<Appended, AppendError> {
-        self.check_batch(batch)?;
+        self.append_from(disk, Origin::Client, batch, leader_epoch, now_ms)
+    }
+
+    /// [`Log::append_as_leader`] with the checks for `origin`.
+    pub(crate) fn append_from(
+        &mut self,
+        disk: &mut dyn Disk,
+        origin: Origin,
+        batch: &Batch<Bytes>,
+        leader_epoch: i32,
+        now_ms: i64,
+    ) -> Result<Appended, AppendError> {
+        self.check_batch(batch, origin)?;
         let Validated { max_timestamp: create_time, rebuilt } = self.validate(batch, now_ms)?;
         let batch = rebuilt.as_ref().unwrap_or(batch);
         let timestamp_type = self.config.message_timestamp_type;
@@ -331,8 +343,7 @@ impl Log {
             });
         }
         let rolled = self.maybe_roll(disk, first_offset, summary, now_ms)?.then_some(first_offset);
-        let mut producer = None;
-        if batch.has_producer_id() {
+        if batch.has_producer_id() && origin == Origin::Client {
             if let Some(kept) = self.producers.find_duplicate(batch) {
                 return Ok(Appended {
                     first_offset: kept.first_offset(),
@@ -343,15 +354,13 @@ impl Log {
                     size: 0,
                 });
             }
-            let origin = Origin::Client;
-            producer = Some(self.producers.prepare(self.name(), batch, first_offset, max_timestamp, origin)?);
+            self.producers.check(self.name(), batch, first_offset)?;
         }
         let header = batch.stored_header(first_offset, leader_epoch, timestamp_type, max_timestamp);
         self.append_parts(disk, &[&header, batch.packed_records()], &[summary])?;
-        if let Some(state) = producer {
-            self.producers.insert(batch.producer_id(), state);
-        }
-        self.producers.end_offset = self.log_end_offset;
+        let aborted = self.producers.update(batch, first_offset, max_timestamp);
+        self.index_abort(disk, aborted)?;
+        self.flush_if_due(disk)?;
         Ok(Appended {
             first_offset,
             last_offset: summary.last_offset,
@@ -385,14 +394,16 @@ impl Log {
         self.leader_epochs.assign(disk, batch.partition_leader_epoch(), first_offset)?;
         let rolled = self.maybe_roll(disk, first_offset, summary, now_ms)?.then_some(first_offset);
         self.append_parts(disk, &[batch.bytes()], &[summary])?;
-        self.producers.replay(batch);
+        let aborted = self.producers.replay(batch);
+        self.index_abort(disk, aborted)?;
+        self.flush_if_due(disk)?;
         let last_offset = summary.last_offset;
         let size = summary.size;
         Ok(Appended { first_offset, last_offset, log_append_time: NO_TIMESTAMP, duplicate: false, rolled, size })
     }
 
     /// Steps 12 and 13: the batch as a whole.
-    fn check_batch(&self, batch: &Batch<Bytes>) -> Result<(), AppendError> {
+    fn check_batch(&self, batch: &Batch<Bytes>, origin: Origin) -> Result<(), AppendError> {
         let topic_partition = || self.name().to_owned();
         if batch.base_offset() != 0 {
             let base_offset = batch.base_offset();
@@ -419,10 +430,10 @@ impl Log {
         if last_offset + 1 != i64::from(count) {
             return Err(AppendError::InconsistentCount { topic_partition: topic_partition(), last_offset, count });
         }
-        if batch.is_control_batch() {
+        if origin != Origin::Coordinator && batch.is_control_batch() {
             return Err(AppendError::ControlBatch { topic_partition: topic_partition() });
         }
-        if batch.has_producer_id() && batch.base_sequence() < 0 {
+        if origin != Origin::Coordinator && batch.has_producer_id() && batch.base_sequence() < 0 {
             let (producer_id, sequence) = (batch.producer_id(), batch.base_sequence());
             return Err(AppendError::Sequence { topic_partition: topic_partition(), producer_id, sequence });
         }

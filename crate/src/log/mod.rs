@@ -9,6 +9,7 @@ mod append;
 mod checkpoint;
 mod config;
 mod directory;
+mod entry_file;
 mod epochs;
 mod file_names;
 mod index;
@@ -20,6 +21,7 @@ mod replication;
 mod scan;
 mod segment;
 mod snapshot;
+mod txn_index;
 mod validate;
 
 pub use append::{AppendError, Appended, InvalidRecord};
@@ -34,7 +36,9 @@ pub use file_names::{
     parse_log_directory_name, segment_file,
 };
 pub use partition_log::{Log, LogError, OffsetMetadata};
+pub(crate) use producers::Origin;
 pub use producers::{BatchMetadata, ProducerState, ProducerStates};
 pub use read::{Read, ReadError, TimestampAndOffset};
 pub use recovery::{Loaded, OpenOptions, Progress, Recovery};
 pub use replication::{Replicated, ReplicationError};
+pub use txn_index::AbortedTxn;

@@ -153,6 +153,10 @@ impl Log {
         &self.producers
     }
 
+    pub(crate) fn producers_mut(&mut self) -> &mut ProducerStates {
+        &mut self.producers
+    }
+
     /// Bytes of all segments' batches.
     pub fn size_in_bytes(&self) -> u64 {
         self.segments.values().map(|segment| segment.size).sum()
@@ -388,6 +392,11 @@ impl Log {
         if let Some(last) = batches.last() {
             self.log_end_offset = last.last_offset + 1;
         }
+        Ok(())
+    }
+
+    /// Applies `flush.messages`. Called once an append has updated all indexes.
+    pub(super) fn flush_if_due(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
         if self.log_end_offset - self.recovery_point >= self.config.flush_messages {
             for file in self.files_to_flush(self.log_end_offset) {
                 disk.flush(file)?;

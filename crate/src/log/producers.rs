@@ -5,7 +5,8 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use super::append::AppendError;
-use crate::ordered::BTreeMap;
+use super::txn_index::AbortedTxn;
+use crate::ordered::{BTreeMap, BTreeSet};
 use crate::record::{Batch, EndTransactionMarker, NO_PRODUCER_EPOCH, NO_SEQUENCE, NO_TIMESTAMP};
 
 /// How many batches of a producer are remembered: as many as may be in flight (`NUM_BATCHES_TO_RETAIN`).
@@ -70,18 +71,24 @@ impl ProducerState {
     }
 }
 
-/// Who appends, which decides what is checked.
+/// Who appends to a leader's log, which decides what is checked.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Origin {
+pub(crate) enum Origin {
     Client,
-    /// What is in the log already: state is only updated.
-    Replay,
+    /// A client with a stale epoch while the producer-fencing rule is off: epoch and sequence are not checked.
+    UnfencedClient,
+    /// May write markers, and has no sequence numbers. The caller checks the epochs.
+    Coordinator,
 }
 
 /// All producers of a partition. Cloning is cheap until one of the clones changes.
 #[derive(Debug, Clone, Default)]
 pub struct ProducerStates {
     producers: Arc<BTreeMap<i64, ProducerState>>,
+    /// The first offsets of the open transactions.
+    ongoing: BTreeSet<i64>,
+    /// First offset and marker offset of the transactions whose marker the high watermark has not passed.
+    unreplicated: BTreeMap<i64, i64>,
     /// The state is that of the log up to this offset (`lastMapOffset`).
     pub(super) end_offset: i64,
     /// The offset of the newest snapshot (`lastSnapOffset`).
@@ -99,81 +106,111 @@ impl ProducerStates {
 
     /// The first offset of the oldest open transaction.
     pub fn first_undecided_offset(&self) -> Option<i64> {
-        self.producers.values().filter_map(|state| state.current_txn_first_offset).min()
+        self.ongoing.first().copied()
+    }
+
+    /// The first offset of the oldest transaction that is open, or whose marker is not replicated yet.
+    pub(crate) fn first_unstable_offset(&self) -> Option<i64> {
+        self.ongoing.first().into_iter().chain(self.unreplicated.keys().next()).min().copied()
+    }
+
+    pub(crate) fn on_high_watermark(&mut self, high_watermark: i64) {
+        self.unreplicated.retain(|_, marker_offset| *marker_offset >= high_watermark);
+    }
+
+    /// Forgets the producers that have no open transaction and have been idle for `expiration_ms`.
+    pub(crate) fn remove_expired(&mut self, now_ms: i64, expiration_ms: i64) {
+        Arc::make_mut(&mut self.producers).retain(|_, state| !state.is_expired(now_ms, expiration_ms));
     }
 
     pub(super) fn insert(&mut self, producer_id: i64, state: ProducerState) {
+        self.ongoing.extend(state.current_txn_first_offset);
         Arc::make_mut(&mut self.producers).insert(producer_id, state);
     }
 
     pub(super) fn clear(&mut self) {
-        self.producers = Arc::default();
+        *self = ProducerStates::default();
     }
 
     /// The kept batch with exactly this batch's sequences, in the same epoch.
-    pub(super) fn find_duplicate<T: AsRef<[u8]>>(&self, batch: &Batch<T>) -> Option<BatchMetadata> {
+    pub(crate) fn find_duplicate<T: AsRef<[u8]>>(&self, batch: &Batch<T>) -> Option<BatchMetadata> {
         let state = self.get(batch.producer_id()).filter(|state| state.producer_epoch == batch.producer_epoch())?;
         let (first, last) = (batch.base_sequence(), batch.last_sequence());
         state.batches.iter().find(|kept| kept.first_sequence() == first && kept.last_sequence == last).copied()
     }
 
-    /// Checks a batch, which has a producer id, against the producer's state and gives the state after it. Offsets are
-    /// those that the log gives: `first_offset` and the batch's count.
-    pub(super) fn prepare<T: AsRef<[u8]>>(
+    /// Checks a client's batch, which has a producer id and would begin at `offset`.
+    pub(super) fn check<T: AsRef<[u8]>>(
         &self,
         topic_partition: &str,
         batch: &Batch<T>,
+        offset: i64,
+    ) -> Result<(), AppendError> {
+        let (producer_id, unknown) = (batch.producer_id(), ProducerState::empty());
+        let state = self.get(producer_id).unwrap_or(&unknown);
+        check_epoch(topic_partition, batch, state, offset)?;
+        check_sequence(topic_partition, batch, state, offset)?;
+        if state.current_txn_first_offset.is_some() && !batch.is_transactional() {
+            return Err(AppendError::InvalidTxnState {
+                topic_partition: topic_partition.to_owned(),
+                producer_id,
+                offset,
+            });
+        }
+        Ok(())
+    }
+
+    /// Applies a batch that was appended at `first_offset`. Returns the transaction that it aborts, if any.
+    pub(super) fn update<T: AsRef<[u8]>>(
+        &mut self,
+        batch: &Batch<T>,
         first_offset: i64,
-        max_timestamp: i64,
-        origin: Origin,
-    ) -> Result<ProducerState, AppendError> {
-        let mut state = self.get(batch.producer_id()).cloned().unwrap_or_else(ProducerState::empty);
-        if batch.is_control_batch() {
-            if let Some(marker) = EndTransactionMarker::of(batch) {
-                state.set_epoch(batch.producer_epoch());
-                state.coordinator_epoch = marker.coordinator_epoch;
-                state.current_txn_first_offset = None;
-                state.last_timestamp = max_timestamp;
-            }
-            return Ok(state);
+        timestamp: i64,
+    ) -> Option<AbortedTxn> {
+        let offset_delta = batch.last_offset_delta();
+        let last_offset = first_offset.wrapping_add(i64::from(offset_delta));
+        self.end_offset = last_offset.wrapping_add(1);
+        if !batch.has_producer_id() {
+            return None;
         }
-        if origin == Origin::Client {
-            check_epoch(topic_partition, batch, &state, first_offset)?;
-            check_sequence(topic_partition, batch, &state, first_offset)?;
-        }
+        let producer_id = batch.producer_id();
+        // Compaction can leave a control batch without its record.
+        let marker = if batch.is_control_batch() { Some(EndTransactionMarker::of(batch)?) } else { None };
+        let state = Arc::make_mut(&mut self.producers).entry(producer_id).or_insert_with(ProducerState::empty);
         state.set_epoch(batch.producer_epoch());
+        state.last_timestamp = timestamp;
+        if let Some(marker) = marker {
+            state.coordinator_epoch = marker.coordinator_epoch;
+            let first_offset = state.current_txn_first_offset.take()?;
+            self.ongoing.remove(&first_offset);
+            self.unreplicated.insert(first_offset, last_offset);
+            let last_stable_offset = self.first_undecided_offset().unwrap_or(self.end_offset);
+            return (!marker.committed).then_some(AbortedTxn {
+                producer_id,
+                first_offset,
+                last_offset,
+                last_stable_offset,
+            });
+        }
         if state.batches.len() == BATCHES_TO_RETAIN {
             state.batches.pop_front();
         }
         state.batches.push_back(BatchMetadata {
             last_sequence: batch.last_sequence(),
-            last_offset: first_offset.wrapping_add(i64::from(batch.last_offset_delta())),
-            offset_delta: batch.last_offset_delta(),
-            timestamp: max_timestamp,
+            last_offset,
+            offset_delta,
+            timestamp,
         });
-        state.last_timestamp = max_timestamp;
-        match (state.current_txn_first_offset, batch.is_transactional()) {
-            (Some(_), false) if origin == Origin::Client => {
-                return Err(AppendError::InvalidTxnState {
-                    topic_partition: topic_partition.to_owned(),
-                    producer_id: batch.producer_id(),
-                    offset: first_offset,
-                });
-            }
-            (None, true) => state.current_txn_first_offset = Some(first_offset),
-            _ => {}
+        if batch.is_transactional() && state.current_txn_first_offset.is_none() {
+            state.current_txn_first_offset = Some(first_offset);
+            self.ongoing.insert(first_offset);
         }
-        Ok(state)
+        None
     }
 
-    /// Takes a batch of the log into account, without any check.
-    pub(super) fn replay<T: AsRef<[u8]>>(&mut self, batch: &Batch<T>) {
-        if batch.has_producer_id()
-            && let Ok(state) = self.prepare("", batch, batch.base_offset(), batch.max_timestamp(), Origin::Replay)
-        {
-            self.insert(batch.producer_id(), state);
-        }
-        self.end_offset = batch.next_offset();
+    /// [`Self::update`] for a batch that already has its offsets.
+    pub(super) fn replay<T: AsRef<[u8]>>(&mut self, batch: &Batch<T>) -> Option<AbortedTxn> {
+        self.update(batch, batch.base_offset(), batch.max_timestamp())
     }
 }
 

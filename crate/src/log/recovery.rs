@@ -5,7 +5,9 @@
 
 use super::config::LogConfig;
 use super::epochs::LeaderEpochs;
-use super::file_names::{INDEX_SUFFIX, LEFTOVER_SUFFIXES, LOG_SUFFIX, SWAP_SUFFIX, TIME_INDEX_SUFFIX, offset_of};
+use super::file_names::{
+    INDEX_SUFFIX, LEFTOVER_SUFFIXES, LOG_SUFFIX, SWAP_SUFFIX, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX, offset_of,
+};
 use super::partition_log::{Log, LogError};
 use super::producers::ProducerStates;
 use super::scan::{Next, Scan};
@@ -227,7 +229,9 @@ impl Recovery {
             if self.log.leader_epochs.latest().is_none_or(|latest| epoch > latest.epoch) {
                 self.log.leader_epochs.assign(disk, epoch, batch.base_offset())?;
             }
-            self.log.producers.replay(&batch);
+            if let Some(aborted) = self.log.producers.replay(&batch) {
+                segment.txn_index.append(disk, aborted)?;
+            }
             self.loaded.recovered_batches += 1;
         }
         Ok(())
@@ -270,6 +274,7 @@ impl Recovery {
         let (log, options) = (&mut self.log, &self.options);
         if let Some(mut last) = log.segments.last_entry() {
             log.log_end_offset = last.get_mut().load_end(disk)?;
+            last.get_mut().txn_index.truncate_to(disk, log.log_end_offset)?;
         }
         for segment in log.segments.values_mut() {
             segment.load_timestamps(disk)?;
@@ -331,7 +336,8 @@ fn load_segments(
         }
     }
     for name in &names {
-        let base = offset_of(name, INDEX_SUFFIX).or_else(|| offset_of(name, TIME_INDEX_SUFFIX));
+        let base =
+            [INDEX_SUFFIX, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX].iter().find_map(|suffix| offset_of(name, suffix));
         if base.is_some_and(|base| !segments.contains_key(&base)) {
             disk.remove(&format!("{directory}/{name}"))?;
         }

@@ -81,8 +81,10 @@ impl Log {
         let bytes = records.get(..usize::try_from(all.size).unwrap_or(usize::MAX)).unwrap_or(records);
         self.append_parts(disk, &[bytes], &summaries)?;
         for batch in &batches {
-            self.producers.replay(batch);
+            let aborted = self.producers.replay(batch);
+            self.index_abort(disk, aborted)?;
         }
+        self.flush_if_due(disk)?;
         Ok(Replicated { batches, rolled })
     }
 }

@@ -1,10 +1,11 @@
-//! One segment: a log file and its two indexes (LogSegment).
+//! One segment: a log file and its indexes (LogSegment).
 
 use super::config::LogConfig;
 use super::file_names::{INDEX_SUFFIX, LOG_SUFFIX, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX, segment_file};
 use super::index::{OffsetIndex, TimeIndex, TimestampOffset};
 use super::partition_log::LogError;
 use super::scan::{Found, HEADERS_WINDOW_BYTES, Next, RECOVERY_WINDOW_BYTES, Scan};
+use super::txn_index::TxnIndex;
 use crate::disk::{Disk, DiskError, FileId};
 use crate::record::{Batch, NO_TIMESTAMP, RECORD_BATCH_OVERHEAD};
 
@@ -19,6 +20,7 @@ pub(super) struct Segment {
     torn_bytes: u64,
     pub offset_index: OffsetIndex,
     pub time_index: TimeIndex,
+    pub txn_index: TxnIndex,
     /// The largest timestamp, and the last offset of the batch that brought it.
     pub max_timestamp_so_far: TimestampOffset,
     bytes_since_last_index_entry: u64,
@@ -62,6 +64,7 @@ impl Segment {
         let mut segment = Segment::new(directory, base_offset, config, log, size, now_ms);
         segment.offset_index.load(disk)?;
         segment.time_index.load(disk)?;
+        segment.txn_index.load(disk)?;
         Ok(segment)
     }
 
@@ -74,6 +77,7 @@ impl Segment {
             torn_bytes: 0,
             offset_index: OffsetIndex::new(index(INDEX_SUFFIX), base_offset, config.segment_index_bytes),
             time_index: TimeIndex::new(index(TIME_INDEX_SUFFIX), base_offset, config.segment_index_bytes),
+            txn_index: TxnIndex::new(index(TXN_INDEX_SUFFIX)),
             max_timestamp_so_far: TimestampOffset { timestamp: NO_TIMESTAMP, offset: base_offset },
             bytes_since_last_index_entry: 0,
             first_batch_timestamp: None,
@@ -81,13 +85,13 @@ impl Segment {
         }
     }
 
-    /// Whether both indexes can be those of this log: whole entries, and the last one points at a batch. What lies
+    /// Whether the indexes can be those of this log: whole entries, and the last one points at a batch. What lies
     /// between is a hint, see [`Segment::find`].
     pub fn has_sane_indexes(&self, disk: &dyn Disk) -> Result<bool, LogError> {
         if !self.offset_index.has_whole_entries(disk)? || !self.time_index.has_whole_entries(disk)? {
             return Ok(false);
         }
-        if self.time_index.last().offset < self.base_offset {
+        if self.time_index.last().offset < self.base_offset || !self.txn_index.is_valid(disk, self.base_offset)? {
             return Ok(false);
         }
         let last = self.offset_index.last();
@@ -210,6 +214,7 @@ impl Segment {
     pub fn start_recovery(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
         self.offset_index.reset(disk)?;
         self.time_index.reset(disk)?;
+        self.txn_index.truncate_to(disk, i64::MIN)?;
         self.max_timestamp_so_far = TimestampOffset { timestamp: NO_TIMESTAMP, offset: self.base_offset };
         self.first_batch_timestamp = None;
         self.bytes_since_last_index_entry = 0;
@@ -239,6 +244,10 @@ impl Segment {
             self.size = valid_bytes;
         }
         self.become_inactive(disk)?;
+        // The segment may be below the recovery point, and a lost entry would expose aborted records.
+        if let Some(file) = self.txn_index.file_id() {
+            disk.flush(file)?;
+        }
         Ok(cut)
     }
 
@@ -275,6 +284,7 @@ impl Segment {
         let found = self.find(disk, offset)?;
         self.offset_index.truncate_to(disk, offset)?;
         self.time_index.truncate_to(disk, offset)?;
+        self.txn_index.truncate_to(disk, offset)?;
         if let Some(found) = found {
             disk.set_len(self.log, found.position)?;
             self.size = found.position;
@@ -287,12 +297,15 @@ impl Segment {
     }
 
     pub fn files(&self) -> impl Iterator<Item = FileId> {
-        [Some(self.log), self.offset_index.file_id(), self.time_index.file_id()].into_iter().flatten()
+        [Some(self.log), self.offset_index.file_id(), self.time_index.file_id(), self.txn_index.file_id()]
+            .into_iter()
+            .flatten()
     }
 
     pub fn close(&mut self, disk: &mut dyn Disk) {
         self.offset_index.close(disk);
         self.time_index.close(disk);
+        self.txn_index.close(disk);
         disk.close(self.log);
     }
 

@@ -25,7 +25,7 @@ impl Log {
             CompressionType::None | CompressionType::Unknown(_) => None,
         };
         let target = self.config.compression.unwrap_or(source.map_or(Compression::NONE, Compression::of));
-        let in_place = source == target.codec;
+        let in_place = source == target.codec || batch.is_control_batch();
         let limit = unpacked_bytes_max(self.config.max_message_bytes);
         let unpacked = batch.unpacked_records(limit).map_err(|error| self.malformed(error))?;
         let mut builder = (!in_place).then(|| BatchBuilder::new().compressed(target, CompressionRatio::ONE));

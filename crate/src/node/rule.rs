@@ -44,6 +44,9 @@ pub enum Invariant {
     AcknowledgedIsKept,
     InSyncHasCommitted,
     NothingTakenInVain,
+    NoAbortedReads,
+    AtomicTransactions,
+    ExactlyOnce,
 }
 
 impl std::fmt::Display for Invariant {
@@ -54,6 +57,9 @@ impl std::fmt::Display for Invariant {
             Invariant::AcknowledgedIsKept => "no acknowledged record is lost",
             Invariant::InSyncHasCommitted => "whoever is in sync has all that is committed",
             Invariant::NothingTakenInVain => "no record is taken that could not be committed",
+            Invariant::NoAbortedReads => "read_committed consumers see only committed records",
+            Invariant::AtomicTransactions => "a transaction commits on all of its partitions or on none",
+            Invariant::ExactlyOnce => "every input record is processed exactly once",
         })
     }
 }
@@ -77,6 +83,14 @@ rules! {
     UncleanStopCostsEligibility = "unclean-stop-costs-eligibility", "KIP-966", breaks AcknowledgedIsKept;
     /// A leader's change of the ISR counts only if it knows the last change of the partition.
     PartitionEpochs = "partition-epochs", "KIP-497", breaks AcknowledgedIsKept;
+    /// A transactional producer with an old epoch cannot write or end transactions.
+    ProducerFencing = "producer-fencing", "KIP-98", breaks ExactlyOnce;
+    /// A leader checks with the coordinator that a partition belongs to a transaction before it appends the first batch.
+    TransactionVerification = "transaction-verification", "KIP-890", breaks NoAbortedReads;
+    /// A read_committed consumer stops at the first record of the oldest open transaction.
+    LastStableOffset = "last-stable-offset", "KIP-98", breaks NoAbortedReads;
+    /// The coordinator replicates its decision to commit or abort before it writes any marker.
+    PrepareBeforeMarkers = "prepare-before-markers", "KIP-98", breaks AtomicTransactions;
 }
 
 /// The rules that hold; all of them unless some were switched off.

@@ -5,6 +5,7 @@ mod controller_listener;
 mod controller_registration;
 mod router;
 mod state;
+mod transactions;
 
 use std::sync::Arc;
 
@@ -16,6 +17,7 @@ use crate::node::{At, Effect, EffectKind, ExitReason, Input, Instant, Node, Outb
 use self::router::Router;
 
 pub use state::{BatchState, PartitionEnds, PartitionState, SegmentState, ServerState, TopicState};
+pub use transactions::{OpenTransaction, PartitionTransactions};
 
 #[derive(Clone)]
 enum Stage {

@@ -172,6 +172,7 @@ pub fn all() -> &'static [Api] {
 const SERVED_BY_BROKER: &[ApiKey] = &[
     ApiKey::PRODUCE,
     ApiKey::FETCH,
+    ApiKey::WRITE_TXN_MARKERS,
     ApiKey::LIST_OFFSETS,
     ApiKey::METADATA,
     ApiKey::API_VERSIONS,

@@ -7,12 +7,14 @@ use crate::network::Context;
 use super::delete_records::{DelayedDeleteRecords, expire_delete_records, try_complete_delete_records};
 use super::fetch::DelayedFetch;
 use super::produce::DelayedProduce;
+use super::write_txn_markers::DelayedMarkers;
 
 #[derive(Debug, Clone)]
 pub(crate) enum Delayed {
     Produce(DelayedProduce),
     Fetch(DelayedFetch),
     DeleteRecords(DelayedDeleteRecords),
+    Markers(DelayedMarkers),
 }
 
 impl Broker {
@@ -40,6 +42,7 @@ impl Broker {
         match operation {
             Delayed::Produce(produce) => self.produce_handler().try_complete(cx, produce).map(Delayed::Produce),
             Delayed::Fetch(fetch) => self.fetch_handler().try_complete(cx, fetch).map(Delayed::Fetch),
+            Delayed::Markers(markers) => self.marker_handler().try_complete(cx, markers).map(Delayed::Markers),
             Delayed::DeleteRecords(delete) => {
                 try_complete_delete_records(&self.metadata, &self.replicas, &mut self.connections, cx, delete)
                     .map(Delayed::DeleteRecords)
@@ -52,6 +55,7 @@ impl Broker {
             match operation {
                 Delayed::Produce(produce) => self.produce_handler().expire(cx, produce),
                 Delayed::Fetch(fetch) => self.fetch_handler().complete(cx, fetch),
+                Delayed::Markers(markers) => self.marker_handler().complete(cx, markers),
                 Delayed::DeleteRecords(delete) => expire_delete_records(&mut self.connections, cx, delete),
             }
         }

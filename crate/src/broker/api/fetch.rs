@@ -6,10 +6,10 @@ use crate::broker::replica::{FollowerFetch, Isolation, Partition, PartitionKey, 
 use crate::log::OffsetMetadata;
 use crate::network::Context;
 use crate::network::connections::{Connections, RequestId};
-use crate::node::{Duration, EventId, Instant, Rules};
+use crate::node::{Duration, EventId, Instant};
 use crate::wire::messages::fetch::{
-    EpochEndOffset, FetchPartition, FetchRequest, FetchResponse, FetchableTopicResponse, LeaderIdAndEpoch,
-    NodeEndpoint, PartitionData,
+    AbortedTransaction, EpochEndOffset, FetchPartition, FetchRequest, FetchResponse, FetchableTopicResponse,
+    LeaderIdAndEpoch, NodeEndpoint, PartitionData,
 };
 use crate::wire::{ErrorCode, Records};
 
@@ -195,7 +195,7 @@ impl FetchHandler<'_> {
         min_one_batch: bool,
     ) -> Result<ReadOne, ErrorCode> {
         let partition = self.replicas.partition(key)?;
-        may_read(partition, reader, self.metadata.config.rules, requested)?;
+        may_read(partition, reader, requested)?;
         if let Some(data) = self.redirect(cx.now(), reader, partition, requested)? {
             return Ok(ReadOne { data, bytes: 0, immediate: true, start: None });
         }
@@ -210,6 +210,15 @@ impl FetchHandler<'_> {
         let read = self.replicas.read(cx.disk, key, params)?;
         // A first batch that does not fit behind another partition's data stays for the next fetch.
         let fits = min_one_batch || !read.first_entry_incomplete;
+        if params.isolation == Isolation::TxnCommitted && fits && read.records.is_some() {
+            let aborted =
+                self.replicas.aborted_transactions(cx.disk, key, &read)?.into_iter().map(|txn| AbortedTransaction {
+                    producer_id: txn.producer_id,
+                    first_offset: txn.first_offset,
+                    ..Default::default()
+                });
+            data.aborted_transactions = Some(aborted.collect());
+        }
         if let Some(records) = read.records.filter(|_| fits) {
             data.records = Some(records);
         }
@@ -323,7 +332,7 @@ impl FetchHandler<'_> {
             let Some((partition, requested)) = self.replicas.partitions().get(&position.key).zip(requested) else {
                 return true;
             };
-            if may_read(partition, reader, self.metadata.config.rules, requested).is_err() {
+            if may_read(partition, reader, requested).is_err() {
                 return true;
             }
             let bound = partition.read_limit(isolation(&fetch.body));
@@ -401,16 +410,11 @@ fn isolation(body: &FetchRequest) -> Isolation {
 }
 
 /// The epochs and roles that a read asks for.
-fn may_read(
-    partition: &Partition,
-    reader: Reader<'_>,
-    rules: Rules,
-    requested: &FetchPartition,
-) -> Result<(), ErrorCode> {
+fn may_read(partition: &Partition, reader: Reader<'_>, requested: &FetchPartition) -> Result<(), ErrorCode> {
     if reader.needs_leader() {
-        partition.check_leadership(requested.current_leader_epoch, rules)
+        partition.check_leadership(requested.current_leader_epoch)
     } else {
-        partition.check_epoch(requested.current_leader_epoch, rules)
+        partition.check_epoch(requested.current_leader_epoch)
     }
 }
 

@@ -2,7 +2,7 @@
 
 use crate::broker::metadata_cache::MetadataCache;
 use crate::broker::replica::{Isolation, Partition, ReplicaManager};
-use crate::log::{ReadError, TimestampAndOffset};
+use crate::log::TimestampAndOffset;
 use crate::network::Context;
 use crate::network::connections::RequestId;
 use crate::ordered::BTreeSet;
@@ -80,7 +80,7 @@ fn list_offset(
         return Err(ErrorCode::UNSUPPORTED_VERSION);
     }
     let partition = replicas.partition(metadata.partition_key(topic, requested.partition_index)?)?;
-    match partition.check_leadership(requested.current_leader_epoch, metadata.config.rules) {
+    match partition.check_leadership(requested.current_leader_epoch) {
         Err(ErrorCode::NOT_LEADER_OR_FOLLOWER) if body.replica_id == DEBUGGING => {}
         checked => checked?,
     }
@@ -106,22 +106,20 @@ fn look_up(
     let start = log.log_start_offset();
     let at = |offset: i64, leader_epoch: i32| Ok(Some(TimestampAndOffset { timestamp: -1, offset, leader_epoch }));
     let epoch_of_start = || log.leader_epochs().epoch_for_offset(start).unwrap_or(-1);
-    let failed = |_: ReadError| ErrorCode::KAFKA_STORAGE_ERROR;
-    match timestamp {
-        LATEST if unsettled => Err(not_available),
-        LATEST => at(bound, partition.leader_epoch()),
-        EARLIEST | EARLIEST_LOCAL => at(start, epoch_of_start()),
+    let found = match timestamp {
+        LATEST if unsettled => return Err(not_available),
+        LATEST => return at(bound, partition.leader_epoch()),
+        EARLIEST | EARLIEST_LOCAL => return at(start, epoch_of_start()),
         // Without tiered storage nothing is ever uploaded.
-        LATEST_TIERED | EARLIEST_PENDING_UPLOAD => Ok(None),
-        MAX_TIMESTAMP => log.offset_of_max_timestamp(&*cx.disk).map_err(failed),
-        _ => {
-            let found = log.offset_for_timestamp(&*cx.disk, timestamp).map_err(failed)?;
-            match found {
-                Some(found) if found.offset < bound => Ok(Some(found)),
-                _ if unsettled => Err(not_available),
-                _ => Ok(None),
-            }
-        }
+        LATEST_TIERED | EARLIEST_PENDING_UPLOAD => return Ok(None),
+        MAX_TIMESTAMP => log.offset_of_max_timestamp(&*cx.disk),
+        _ => log.offset_for_timestamp(&*cx.disk, timestamp),
+    };
+    // Like Kafka, return no offset rather than the best one below the bound.
+    match found.map_err(|_| ErrorCode::KAFKA_STORAGE_ERROR)? {
+        Some(found) if found.offset < bound => Ok(Some(found)),
+        _ if unsettled => Err(not_available),
+        _ => Ok(None),
     }
 }
 

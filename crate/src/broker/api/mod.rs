@@ -18,7 +18,8 @@ pub(super) mod init_producer_id;
 pub(super) mod list_offsets;
 mod metadata;
 mod offset_for_leader_epoch;
-mod produce;
+pub(super) mod produce;
+pub(super) mod write_txn_markers;
 
 use crate::network::Context;
 use crate::network::connections::RequestId;
@@ -28,6 +29,7 @@ use crate::wire::{ApiKey, RequestFrame};
 use self::api_versions::handle_api_versions;
 use self::fetch::FetchHandler;
 use self::produce::ProduceHandler;
+use self::write_txn_markers::{MarkerHandler, MarkerSource};
 use super::Broker;
 use super::controller_client::ControllerCall;
 
@@ -57,6 +59,9 @@ impl Broker {
         }
         match frame.api_key() {
             ApiKey::PRODUCE => self.produce_handler().handle(cx, request, frame.client_id(), &frame.read()?),
+            ApiKey::WRITE_TXN_MARKERS => {
+                self.marker_handler().handle(cx, MarkerSource::Remote(request), &frame.read()?)
+            }
             ApiKey::FETCH => self.fetch_handler().handle(cx, request, frame.read()?),
             ApiKey::METADATA => respond!(metadata::handle_metadata(metadata, controller, request, &frame.read()?)),
             ApiKey::LIST_OFFSETS => {
@@ -115,9 +120,14 @@ impl Broker {
         Some(())
     }
 
-    fn produce_handler(&mut self) -> ProduceHandler<'_> {
-        let Broker { metadata, replicas, connections, .. } = self;
-        ProduceHandler { metadata, replicas, connections }
+    pub(super) fn produce_handler(&mut self) -> ProduceHandler<'_> {
+        let Broker { metadata, replicas, connections, verifications, .. } = self;
+        ProduceHandler { metadata, replicas, connections, verifications }
+    }
+
+    pub(super) fn marker_handler(&mut self) -> MarkerHandler<'_> {
+        let Broker { metadata, replicas, connections, marker_responses: local_responses, .. } = self;
+        MarkerHandler { metadata, replicas, connections, local_responses }
     }
 
     pub(super) fn fetch_handler(&mut self) -> FetchHandler<'_> {

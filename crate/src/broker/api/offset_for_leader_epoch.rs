@@ -38,7 +38,7 @@ fn end_of_epoch(
         Ok(partition) => partition,
         Err(error) => return EpochEndOffset { error_code: error.0, ..unknown },
     };
-    if let Err(error) = partition.check_leadership(requested.current_leader_epoch, metadata.config.rules) {
+    if let Err(error) = partition.check_leadership(requested.current_leader_epoch) {
         return EpochEndOffset { error_code: error.0, ..unknown };
     }
     match partition.log.leader_epochs().end_offset_for(requested.leader_epoch, partition.log.log_end_offset()) {

@@ -9,17 +9,22 @@ use crate::node::{EventId, Instant, Note, Rule};
 use crate::record::Batch;
 use crate::wire::ErrorCode;
 
-use super::ReplicaManager;
 use super::partition::{Partition, PartitionKey};
+use super::transactions::{TxnMarker, VerificationGuard};
+use super::{ReplicaEvent, ReplicaManager};
 
 /// Who appends to a leader's log. A follower appends what it fetches in [`super::follow`].
 #[derive(Debug, Clone, Copy)]
 pub(crate) enum AppendOrigin {
     Client {
         acks: i16,
+        /// From [`ReplicaManager::start_verification`], once the coordinator has confirmed the transaction.
+        guard: Option<VerificationGuard>,
     },
     /// A coordinator of this broker. It needs `min.insync.replicas`, like acks=all.
     Coordinator,
+    /// See [`ReplicaManager::append_marker`].
+    Marker(TxnMarker),
 }
 
 /// Why a batch was not appended.
@@ -28,13 +33,15 @@ pub(crate) enum AppendFailure {
     /// This broker is not the leader, or the log is offline.
     Unavailable(ErrorCode),
     NotEnoughReplicas,
+    /// The producer or its coordinator is fenced, or the transaction was not verified.
+    Transaction(ErrorCode),
     Log(AppendError),
 }
 
 impl AppendFailure {
     pub fn error_code(&self) -> ErrorCode {
         match self {
-            AppendFailure::Unavailable(error) => *error,
+            AppendFailure::Unavailable(error) | AppendFailure::Transaction(error) => *error,
             AppendFailure::NotEnoughReplicas => ErrorCode::NOT_ENOUGH_REPLICAS,
             AppendFailure::Log(error) => ErrorCode(error.error_code()),
         }
@@ -51,22 +58,30 @@ impl ReplicaManager {
         origin: AppendOrigin,
         batch: &Batch<Bytes>,
     ) -> Result<Appended, AppendFailure> {
-        let Some(partition) = self.partitions.get_mut(&key).filter(|partition| partition.is_leader()) else {
-            return Err(AppendFailure::Unavailable(self.missing_log_error(key)));
-        };
-        let needs_min_isr = !matches!(origin, AppendOrigin::Client { acks: 0 | 1 });
+        let partition = self.led_partition(key).map_err(AppendFailure::Unavailable)?;
+        let needs_min_isr = !matches!(origin, AppendOrigin::Client { acks: 0 | 1, .. });
         if needs_min_isr && !partition.has_enough_replicas() && self.config.rules.holds(Rule::ProduceNeedsMinIsr) {
             return Err(AppendFailure::NotEnoughReplicas);
         }
+        let log_origin = self.check_transaction(image, partition, origin, batch).map_err(AppendFailure::Transaction)?;
+        let Some(partition) = self.partitions.get_mut(&key) else {
+            return Err(AppendFailure::Unavailable(self.missing_log_error(key)));
+        };
         let (leader_epoch, now_ms) = (partition.leader_epoch(), cx.wall_ms());
-        let appended = partition.log.append_as_leader(cx.disk, batch, leader_epoch, now_ms).map_err(|error| {
-            if let AppendError::Storage(error) = &error {
-                self.logs.dirs.failed(error.clone());
-            }
-            AppendFailure::Log(error)
-        })?;
+        let appended =
+            partition.log.append_from(cx.disk, log_origin, batch, leader_epoch, now_ms).map_err(|error| {
+                if let AppendError::Storage(error) = &error {
+                    self.logs.dirs.failed(error.clone());
+                }
+                AppendFailure::Log(error)
+            })?;
         note_append(cx, partition, &appended);
         if !appended.duplicate {
+            partition.end_verification(batch);
+            if let AppendOrigin::Marker(TxnMarker { producer_id, commit, .. }) = origin {
+                let end_offset = appended.last_offset + 1;
+                self.events.push_back(ReplicaEvent::MarkerAppended { key, producer_id, commit, end_offset });
+            }
             self.update_high_watermark(cx, image, key);
             self.purgatory.touch(key);
             self.schedule_checkpoints(cx.now());

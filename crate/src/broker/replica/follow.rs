@@ -236,6 +236,7 @@ impl ReplicaManager {
                 cx.out.note(Note::SegmentRolled { partition: partition.name(), base_offset });
             }
             for batch in &taken.batches {
+                partition.end_verification(batch);
                 cx.out.note(Note::Appended {
                     partition: partition.name(),
                     base_offset: batch.base_offset(),

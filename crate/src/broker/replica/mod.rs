@@ -19,6 +19,7 @@ mod read_replica;
 mod recorded;
 mod roles;
 mod storage;
+mod transactions;
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -38,6 +39,7 @@ use self::followers::Cluster;
 use self::isr::IsrChanges;
 use self::purgatory::Purgatory;
 use self::storage::StorageTasks;
+use self::transactions::PRODUCER_EXPIRY_INTERVAL;
 use super::api::delayed::Delayed;
 use super::log_manager::LogManager;
 
@@ -48,6 +50,7 @@ pub(crate) use log_dir_moves::MOVE_TURN;
 pub(crate) use partition::{Partition, PartitionKey};
 pub(crate) use purgatory::Wait;
 pub(crate) use read::{Isolation, ReadParams};
+pub(crate) use transactions::{TxnMarker, VerificationGuard};
 
 /// A change to a partition, reported by [`ReplicaManager::next_event`] in the order in which it happened.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -60,6 +63,8 @@ pub(crate) enum ReplicaEvent {
     Removed { key: PartitionKey },
     /// The high watermark advanced on a partition that this broker leads.
     HighWatermark { key: PartitionKey, offset: i64 },
+    /// A transaction marker was appended, just before `end_offset`, to a partition that this broker leads.
+    MarkerAppended { key: PartitionKey, producer_id: i64, commit: bool, end_offset: i64 },
 }
 
 /// A request for the active controller.
@@ -119,6 +124,8 @@ pub(crate) struct ReplicaManager {
     #[cfg(feature = "administration")]
     pub future_logs: BTreeMap<PartitionKey, crate::log::Log>,
     storage: StorageTasks,
+    next_verification_guard: u64,
+    producer_expiry_due: Instant,
     isr_changes: IsrChanges,
     assignments: Assignments,
     /// By leader.
@@ -134,6 +141,8 @@ impl ReplicaManager {
             purgatory: Purgatory::new(),
             broker_epoch: -1,
             settings: Settings::new(&config),
+            next_verification_guard: 0,
+            producer_expiry_due: now + config.get(PRODUCER_EXPIRY_INTERVAL),
             config,
             partitions: BTreeMap::new(),
             #[cfg(feature = "administration")]
@@ -193,6 +202,7 @@ impl ReplicaManager {
             self.assignments.retry,
             self.logs.next_timeout(),
             self.storage.next_timeout(),
+            Some(self.producer_expiry_due),
         ];
         timers.into_iter().chain(self.fetchers.values().map(Fetcher::next_timeout)).flatten().min()
     }
@@ -202,6 +212,7 @@ impl ReplicaManager {
         if self.assignments.retry.is_some_and(|due| due <= cx.now()) {
             self.send_assignments(cx, image);
         }
+        self.expire_producers(cx);
         self.logs.delete_due(cx);
         self.write_due_checkpoints(cx);
     }

@@ -1,6 +1,6 @@
 //! One partition as a broker holds it: the log, who leads, the ISR, the high watermark (`kafka.cluster.Partition`).
 
-use crate::config::TopicConfig;
+use crate::config::{ServerConfig, TopicConfig};
 use crate::disk::{Disk, DiskError};
 use crate::log::{Log, LogError};
 use crate::metadata::PartitionRegistration;
@@ -10,6 +10,7 @@ use crate::wire::{ErrorCode, Uuid};
 
 use super::followers::{Cluster, Follower};
 use super::isr::IsrChange;
+use super::transactions::VerificationState;
 
 /// Names a partition: topic id and index. The name of a topic can be used again, its id cannot.
 pub(crate) type PartitionKey = (Uuid, i32);
@@ -32,6 +33,9 @@ pub(crate) struct Partition {
     epoch_start_offset: i64,
     node_id: i32,
     high_watermark: i64,
+    rules: Rules,
+    /// By producer id: transactions that are being verified and have not written here yet.
+    pub(super) verifications: BTreeMap<i64, VerificationState>,
 }
 
 /// What the metadata makes of a replica.
@@ -45,13 +49,14 @@ impl Partition {
     pub fn new(
         topic: String,
         index: i32,
-        log: Log,
+        mut log: Log,
         config: TopicConfig,
         registration: PartitionRegistration,
-        node_id: i32,
+        server: &ServerConfig,
         high_watermark: i64,
     ) -> Partition {
         let high_watermark = high_watermark.clamp(log.log_start_offset(), log.log_end_offset());
+        log.producers_mut().on_high_watermark(high_watermark);
         Partition {
             topic,
             index,
@@ -62,8 +67,10 @@ impl Partition {
             followers: BTreeMap::new(),
             role_epoch: None,
             epoch_start_offset: 0,
-            node_id,
+            node_id: server.node_id,
             high_watermark,
+            rules: server.rules,
+            verifications: BTreeMap::new(),
         }
     }
 
@@ -93,8 +100,15 @@ impl Partition {
 
     /// The first offset that a read_committed consumer may not see.
     pub fn last_stable_offset(&self) -> i64 {
-        let undecided = self.log.producers().first_undecided_offset();
-        undecided.map_or(self.high_watermark, |offset| offset.min(self.high_watermark))
+        let unstable =
+            self.log.producers().first_unstable_offset().filter(|_| self.rules.holds(Rule::LastStableOffset));
+        unstable.map_or(self.high_watermark, |offset| offset.max(self.log.log_start_offset()).min(self.high_watermark))
+    }
+
+    /// Sets the high watermark, within the bounds of the log.
+    fn set_high_watermark(&mut self, offset: i64) {
+        self.high_watermark = offset.min(self.log.log_end_offset()).max(self.log.log_start_offset());
+        self.log.producers_mut().on_high_watermark(self.high_watermark);
     }
 
     /// Takes the role that the metadata gives; `None` if what is known is newer.
@@ -178,7 +192,7 @@ impl Partition {
         if high_watermark <= self.high_watermark {
             return false;
         }
-        self.high_watermark = high_watermark;
+        self.set_high_watermark(high_watermark);
         true
     }
 
@@ -191,7 +205,7 @@ impl Partition {
     /// Takes over the leader's high watermark as far as the log reaches; tells whether it moved.
     pub fn follow_high_watermark(&mut self, high_watermark: i64) -> bool {
         let before = self.high_watermark;
-        self.high_watermark = high_watermark.min(self.log.log_end_offset()).max(self.log.log_start_offset());
+        self.set_high_watermark(high_watermark);
         self.high_watermark != before
     }
 
@@ -211,7 +225,7 @@ impl Partition {
         } else {
             self.log.truncate_to(disk, offset, now_ms)?
         };
-        self.high_watermark = self.high_watermark.min(self.log.log_end_offset()).max(self.log.log_start_offset());
+        self.set_high_watermark(self.high_watermark);
         Ok(changed)
     }
 
@@ -222,9 +236,9 @@ impl Partition {
     }
 
     /// A request's idea of the leader epoch against ours.
-    pub fn check_epoch(&self, current_leader_epoch: i32, rules: Rules) -> Result<(), ErrorCode> {
+    pub fn check_epoch(&self, current_leader_epoch: i32) -> Result<(), ErrorCode> {
         let epoch = self.leader_epoch();
-        if current_leader_epoch < 0 || current_leader_epoch == epoch || !rules.holds(Rule::FencingByLeaderEpoch) {
+        if current_leader_epoch < 0 || current_leader_epoch == epoch || !self.rules.holds(Rule::FencingByLeaderEpoch) {
             Ok(())
         } else if current_leader_epoch < epoch {
             Err(ErrorCode::FENCED_LEADER_EPOCH)
@@ -234,8 +248,8 @@ impl Partition {
     }
 
     /// The same; then whether we lead at all.
-    pub fn check_leadership(&self, current_leader_epoch: i32, rules: Rules) -> Result<(), ErrorCode> {
-        self.check_epoch(current_leader_epoch, rules)?;
+    pub fn check_leadership(&self, current_leader_epoch: i32) -> Result<(), ErrorCode> {
+        self.check_epoch(current_leader_epoch)?;
         if self.is_leader() { Ok(()) } else { Err(ErrorCode::NOT_LEADER_OR_FOLLOWER) }
     }
 }

@@ -1,7 +1,7 @@
 //! Reads from a replica's log, up to the offset that the reader may see.
 
 use crate::disk::Disk;
-use crate::log::{LogError, Read, ReadError};
+use crate::log::{AbortedTxn, LogError, Read, ReadError};
 use crate::wire::ErrorCode;
 
 use super::ReplicaManager;
@@ -56,6 +56,17 @@ impl ReplicaManager {
         let limit = partition.read_limit(params.isolation);
         let read = partition.log.read(disk, params.offset, params.max_bytes, limit, params.min_one_batch);
         read.map_err(|error| self.read_failed(error))
+    }
+
+    /// The aborted transactions that a read_committed consumer must skip in the records of `read`.
+    pub fn aborted_transactions(
+        &mut self,
+        disk: &dyn Disk,
+        key: PartitionKey,
+        read: &Read,
+    ) -> Result<Vec<AbortedTxn>, ErrorCode> {
+        let aborted = self.partition(key)?.log.aborted_transactions_in(disk, read);
+        aborted.map_err(|error| self.read_failed(error.into()))
     }
 
     fn read_failed(&mut self, error: ReadError) -> ErrorCode {

@@ -99,8 +99,8 @@ impl ReplicaManager {
         let log_dir = self.logs.dirs.of(log.directory());
         let high_watermark = log_dir.and_then(|log_dir| log_dir.high_watermarks.get(&(topic.to_string(), key.1)));
         let high_watermark = high_watermark.copied().unwrap_or(0);
-        let node_id = self.config.node_id;
-        Ok(Some(Partition::new(topic.to_string(), key.1, log, config, registration, node_id, high_watermark)))
+
+        Ok(Some(Partition::new(topic.to_string(), key.1, log, config, registration, &self.config, high_watermark)))
     }
 
     pub fn reconfigure(&mut self, image: &MetadataImage, resource: i8, name: &str) {

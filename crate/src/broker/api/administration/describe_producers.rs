@@ -48,7 +48,7 @@ fn producers_of(
     if metadata.image.partition(id, partition_index).is_none() {
         return refused(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION, None);
     }
-    let partition = match replicas.led_partition((id, partition_index)) {
+    let partition = match replicas.partition((id, partition_index)) {
         Ok(partition) => partition,
         Err(error) => return refused(error, None),
     };

@@ -1,0 +1,236 @@
+//! Produce: the checks in Kafka's order, the append, and waiting for the replicas (`KafkaApis.handleProduceRequest`,
+//! `ReplicaManager.appendRecords`, `DelayedProduce`).
+
+mod request;
+mod verification;
+
+use crate::broker::metadata_cache::MetadataCache;
+use crate::broker::replica::{AppendOrigin, PartitionKey, ReplicaManager, Wait};
+use crate::network::Context;
+use crate::network::connections::{Connections, RequestId};
+use crate::node::{EventId, Instant, Note, TopicPartition};
+use crate::ordered::BTreeMap;
+use crate::wire::ErrorCode;
+use crate::wire::messages::produce::{
+    LeaderIdAndEpoch, NodeEndpoint, PartitionProduceResponse, ProduceRequest, ProduceResponse, TopicProduceResponse,
+};
+
+use self::request::{PartitionBatch, PendingProduce, Rejection, TopicBatches};
+use super::delayed::Delayed;
+use super::metadata::is_internal;
+
+pub(crate) use verification::{VerificationRequest, Verifications};
+
+/// A Produce with acks=all that waits for the ISR.
+#[derive(Debug, Clone)]
+pub(crate) struct DelayedProduce {
+    pub request: RequestId,
+    pub deadline: Instant,
+    response: ProduceResponse,
+    /// For each partition that was appended to: its place in the response, and the offset the high watermark must reach.
+    waiting: BTreeMap<PartitionKey, Waiting>,
+    /// The events that brought it nearer.
+    causes: Vec<EventId>,
+}
+
+#[derive(Debug, Clone, Copy)]
+struct Waiting {
+    topic: usize,
+    partition: usize,
+    required_offset: i64,
+}
+
+/// The parts of the broker that Produce needs.
+pub(crate) struct ProduceHandler<'a> {
+    pub metadata: &'a MetadataCache,
+    pub replicas: &'a mut ReplicaManager,
+    pub connections: &'a mut Connections,
+    pub verifications: &'a mut Verifications,
+}
+
+impl ProduceHandler<'_> {
+    pub fn handle(&mut self, cx: &mut Context<'_>, request: RequestId, client_id: &str, body: &ProduceRequest) {
+        let produce = PendingProduce::new(&self.metadata.image, request, client_id, body);
+        match &body.transactional_id {
+            Some(transactional_id) => self.verify_and_append(cx, transactional_id, produce),
+            None => self.append_all(cx, &produce),
+        }
+    }
+
+    fn append_all(&mut self, cx: &mut Context<'_>, produce: &PendingProduce) {
+        let request = produce.request;
+        let mut response = ProduceResponse::default();
+        let mut waiting = BTreeMap::new();
+        for (topic_at, topic) in produce.topics.iter().enumerate() {
+            let mut result =
+                TopicProduceResponse { name: topic.name.clone(), topic_id: topic.topic_id, ..Default::default() };
+            for (partition_at, partition) in topic.partitions.iter().enumerate() {
+                result.partition_responses.push(match self.append(cx, produce, topic, partition) {
+                    Ok((required_offset, result)) => {
+                        let slot = Waiting { topic: topic_at, partition: partition_at, required_offset };
+                        waiting.insert((topic.topic_id, partition.index), slot);
+                        result
+                    }
+                    Err(rejection) => reject(cx, &topic.name, partition.index, rejection),
+                });
+            }
+            response.responses.push(result);
+        }
+        self.add_leader_hints(request, &mut response);
+        match produce.acks {
+            0 => self.finish_without_response(cx, request, &response),
+            -1 if !waiting.is_empty() => {
+                let (deadline, causes) = (cx.now() + produce.timeout, vec![request.cause]);
+                self.wait_for_replicas(cx, DelayedProduce { request, deadline, response, waiting, causes });
+            }
+            _ => self.connections.respond(cx, request, &response),
+        }
+    }
+
+    /// Returns the offset after the batch, and the partition's response.
+    fn append(
+        &mut self,
+        cx: &mut Context<'_>,
+        produce: &PendingProduce,
+        topic: &TopicBatches,
+        partition: &PartitionBatch,
+    ) -> Result<(i64, PartitionProduceResponse), Rejection> {
+        let batch = partition.batch.as_ref().map_err(Rejection::clone)?;
+        if !matches!(produce.acks, -1..=1) {
+            return Err(Rejection::of(ErrorCode::INVALID_REQUIRED_ACKS));
+        }
+        if is_internal(&topic.name) && !produce.allows_internal_topics {
+            return Err(Rejection::of(ErrorCode::INVALID_TOPIC_EXCEPTION));
+        }
+        let key = (topic.topic_id, partition.index);
+        let log_start_offset = self.replicas.partition(key).map_err(Rejection::of)?.log.log_start_offset();
+        let origin = AppendOrigin::Client { acks: produce.acks, guard: partition.guard };
+        let appended = self.replicas.append(cx, &self.metadata.image, key, origin, batch);
+        let appended = appended.map_err(|error| Rejection::of_append(&error, log_start_offset))?;
+        let response = PartitionProduceResponse {
+            index: partition.index,
+            base_offset: appended.first_offset,
+            log_append_time_ms: appended.log_append_time,
+            log_start_offset,
+            ..Default::default()
+        };
+        Ok((appended.last_offset + 1, response))
+    }
+
+    /// From version 10 on, code 6 tells who leads instead (KIP-951).
+    fn add_leader_hints(&self, request: RequestId, response: &mut ProduceResponse) {
+        if request.api_version < 10 {
+            return;
+        }
+        let mut leaders = BTreeMap::new();
+        for topic in &mut response.responses {
+            let id = if topic.topic_id.is_zero() {
+                self.metadata.image.topic_ids.get(&topic.name).copied().unwrap_or_default()
+            } else {
+                topic.topic_id
+            };
+            let refused = topic.partition_responses.iter_mut();
+            for result in refused.filter(|result| result.error_code == ErrorCode::NOT_LEADER_OR_FOLLOWER.0) {
+                let Some(partition) = self.metadata.image.partition(id, result.index) else { continue };
+                result.current_leader = LeaderIdAndEpoch {
+                    leader_id: partition.leader,
+                    leader_epoch: partition.leader_epoch,
+                    ..Default::default()
+                };
+                let leader = self.metadata.image.brokers.get(&partition.leader);
+                if let Some((broker, address)) =
+                    leader.and_then(|broker| Some((broker, self.metadata.endpoint(broker, request.listener)?)))
+                {
+                    leaders.insert(broker.broker_id, (address, broker.rack.clone()));
+                }
+            }
+        }
+        response.node_endpoints.extend(leaders.into_iter().map(|(node_id, (address, rack))| NodeEndpoint {
+            node_id,
+            host: address.host,
+            port: i32::from(address.port),
+            rack,
+            ..Default::default()
+        }));
+    }
+
+    /// With acks=0 there is no answer; all that a client can see of an error is that the connection closes.
+    fn finish_without_response(&mut self, cx: &mut Context<'_>, request: RequestId, response: &ProduceResponse) {
+        let mut partitions = response.responses.iter().flat_map(|topic| &topic.partition_responses);
+        if partitions.any(|partition| partition.error_code != ErrorCode::NONE.0) {
+            self.connections.refuse(cx, request.conn);
+        } else {
+            self.connections.finish_request(request.conn, cx.now());
+        }
+    }
+
+    fn wait_for_replicas(&mut self, cx: &mut Context<'_>, mut produce: DelayedProduce) {
+        self.check_replication(&mut produce);
+        if produce.waiting.is_empty() {
+            self.connections.respond(cx, produce.request, &produce.response);
+            return;
+        }
+        let wait = Wait {
+            partitions: produce.waiting.keys().copied().collect(),
+            deadline: produce.deadline,
+            conn: Some(produce.request.conn),
+        };
+        self.replicas.purgatory.add(wait, Delayed::Produce(produce));
+    }
+
+    /// Takes out of `waiting` what has come to its end.
+    fn check_replication(&self, produce: &mut DelayedProduce) {
+        let DelayedProduce { response, waiting, causes, .. } = produce;
+        waiting.retain(|key, slot| {
+            let Some(error) = self.replicas.replication_result(*key, slot.required_offset, causes) else { return true };
+            set_error(response, *slot, error);
+            false
+        });
+    }
+
+    /// Something happened on one of its partitions; gives the operation back if it has to go on waiting.
+    pub fn try_complete(&mut self, cx: &mut Context<'_>, mut produce: DelayedProduce) -> Option<DelayedProduce> {
+        let before = produce.waiting.len();
+        self.check_replication(&mut produce);
+        if !produce.waiting.is_empty() {
+            if produce.waiting.len() < before {
+                produce.causes.push(cx.event());
+            }
+            return Some(produce);
+        }
+        let causes = std::mem::take(&mut produce.causes);
+        self.connections.respond(&mut cx.because(causes), produce.request, &produce.response);
+        None
+    }
+
+    /// Time is up: what is still waiting gets code 7, with its real offset, for it was appended.
+    pub fn expire(&mut self, cx: &mut Context<'_>, mut produce: DelayedProduce) {
+        self.check_replication(&mut produce);
+        for slot in std::mem::take(&mut produce.waiting).into_values() {
+            set_error(&mut produce.response, slot, ErrorCode::REQUEST_TIMED_OUT);
+        }
+        self.connections.respond(&mut cx.because(produce.causes), produce.request, &produce.response);
+    }
+}
+
+fn set_error(response: &mut ProduceResponse, slot: Waiting, error: ErrorCode) {
+    let topic = response.responses.get_mut(slot.topic);
+    if let Some(result) = topic.and_then(|topic| topic.partition_responses.get_mut(slot.partition)) {
+        result.error_code = error.0;
+    }
+}
+
+fn reject(cx: &mut Context<'_>, topic: &str, index: i32, rejection: Rejection) -> PartitionProduceResponse {
+    let partition = TopicPartition { topic: topic.to_owned(), partition: index };
+    cx.out.note(Note::Refused { partition, error_code: rejection.error.0 });
+    PartitionProduceResponse {
+        index,
+        error_code: rejection.error.0,
+        base_offset: -1,
+        log_append_time_ms: -1,
+        log_start_offset: rejection.log_start_offset,
+        record_errors: rejection.record_errors,
+        error_message: rejection.message,
+        ..Default::default()
+    }
+}

@@ -1,0 +1,178 @@
+//! Resolves the partitions of a Produce request and runs the checks that need no log.
+
+use bytes::Bytes;
+
+use crate::broker::replica::{AppendFailure, VerificationGuard};
+use crate::metadata::MetadataImage;
+use crate::network::connections::RequestId;
+use crate::node::Duration;
+use crate::record::{Batch, BatchError, Batches, Codec, CompressionType};
+use crate::wire::messages::produce::{BatchIndexAndErrorMessage, ProduceRequest, TopicProduceData};
+use crate::wire::{ErrorCode, Records, Uuid};
+
+/// The first version in which topics go by id (KIP-516).
+const FIRST_BY_ID: i16 = 13;
+
+/// The first version in which zstd may be used.
+const FIRST_WITH_ZSTD: i16 = 7;
+
+/// Kafka's own tools write to internal topics under this client id.
+const ADMIN_CLIENT_ID: &str = "__admin_client";
+
+/// A Produce request whose batches have not been appended yet.
+#[derive(Debug, Clone)]
+pub(super) struct PendingProduce {
+    pub request: RequestId,
+    pub acks: i16,
+    pub timeout: Duration,
+    pub allows_internal_topics: bool,
+    /// In order of first mention.
+    pub topics: Vec<TopicBatches>,
+}
+
+#[derive(Debug, Clone)]
+pub(super) struct TopicBatches {
+    pub name: String,
+    pub topic_id: Uuid,
+    pub partitions: Vec<PartitionBatch>,
+}
+
+#[derive(Debug, Clone)]
+pub(super) struct PartitionBatch {
+    pub index: i32,
+    pub batch: Result<Batch<Bytes>, Rejection>,
+    pub guard: Option<VerificationGuard>,
+}
+
+impl PartitionBatch {
+    pub fn transactional_batch(&self) -> Option<&Batch<Bytes>> {
+        self.batch.as_ref().ok().filter(|batch| batch.is_transactional() && batch.has_producer_id())
+    }
+}
+
+impl PendingProduce {
+    pub fn new(image: &MetadataImage, request: RequestId, client_id: &str, body: &ProduceRequest) -> PendingProduce {
+        let mut produce = PendingProduce {
+            request,
+            acks: body.acks,
+            timeout: Duration::from_ms(u64::try_from(body.timeout_ms).unwrap_or(0)),
+            allows_internal_topics: client_id == ADMIN_CLIENT_ID,
+            topics: Vec::new(),
+        };
+        body.topic_data.iter().for_each(|data| produce.add_topic(image, data));
+        let producer = produce.transactional_producers().next();
+        if body.transactional_id.is_none() && has_transactional_records(body) {
+            produce.reject_all(&Rejection::of(ErrorCode::TRANSACTIONAL_ID_AUTHORIZATION_FAILED));
+        } else if produce.transactional_producers().any(|other| Some(other) != producer) {
+            let message = "Transactional records contained more than one producer ID";
+            produce.reject_all(&Rejection::with_message(ErrorCode::INVALID_PRODUCER_ID_MAPPING, message));
+        }
+        produce
+    }
+
+    /// The producer id and epoch of each transactional batch.
+    pub fn transactional_producers(&self) -> impl Iterator<Item = (i64, i16)> {
+        let batches =
+            self.topics.iter().flat_map(|topic| &topic.partitions).filter_map(PartitionBatch::transactional_batch);
+        batches.map(|batch| (batch.producer_id(), batch.producer_epoch()))
+    }
+
+    /// If a partition is listed twice, the last entry counts, as in Kafka, which keeps them in a map.
+    fn add_topic(&mut self, image: &MetadataImage, data: &TopicProduceData) {
+        let version = self.request.api_version;
+        let known = if version >= FIRST_BY_ID { image.topic_by_id(data.topic_id) } else { image.topic(&data.name) };
+        let (name, topic_id) = known.map_or((&data.name, data.topic_id), |topic| (&topic.name, topic.id));
+        let position = self.topics.iter().position(|topic| topic.topic_id == topic_id && topic.name == *name);
+        let position = position.unwrap_or_else(|| {
+            self.topics.push(TopicBatches { name: name.clone(), topic_id, partitions: Vec::new() });
+            self.topics.len() - 1
+        });
+        let partitions = &mut self.topics[position].partitions;
+        for data in &data.partition_data {
+            let batch = match known {
+                Some(topic) if topic.partitions.contains_key(&data.index) => single_batch(&data.records, version),
+                None if version >= FIRST_BY_ID => Err(Rejection::of(ErrorCode::UNKNOWN_TOPIC_ID)),
+                _ => Err(Rejection::of(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION)),
+            };
+            partitions.retain(|partition| partition.index != data.index);
+            partitions.push(PartitionBatch { index: data.index, batch, guard: None });
+        }
+    }
+
+    fn reject_all(&mut self, rejection: &Rejection) {
+        for partition in self.topics.iter_mut().flat_map(|topic| &mut topic.partitions) {
+            partition.batch = Err(rejection.clone());
+        }
+    }
+}
+
+fn has_transactional_records(body: &ProduceRequest) -> bool {
+    let partitions = body.topic_data.iter().flat_map(|topic| &topic.partition_data);
+    let first_batch = |records: &Records| Batches::new(records.to_bytes().ok()?).next()?.ok();
+    partitions.filter_map(|data| data.records.as_ref().and_then(first_batch)).any(|batch| batch.is_transactional())
+}
+
+/// The error response for one partition.
+#[derive(Debug, Clone)]
+pub(super) struct Rejection {
+    pub error: ErrorCode,
+    pub message: Option<String>,
+    pub record_errors: Vec<BatchIndexAndErrorMessage>,
+    pub log_start_offset: i64,
+}
+
+impl Rejection {
+    pub fn of(error: ErrorCode) -> Rejection {
+        Rejection { error, message: None, record_errors: Vec::new(), log_start_offset: -1 }
+    }
+
+    pub fn with_message(error: ErrorCode, message: impl Into<String>) -> Rejection {
+        Rejection { message: Some(message.into()), ..Rejection::of(error) }
+    }
+
+    pub fn of_append(error: &AppendFailure, log_start_offset: i64) -> Rejection {
+        match error {
+            AppendFailure::Unavailable(_) => Rejection::of(error.error_code()),
+            AppendFailure::NotEnoughReplicas | AppendFailure::Transaction(_) => {
+                Rejection { log_start_offset, ..Rejection::of(error.error_code()) }
+            }
+            AppendFailure::Log(error) => Rejection {
+                error: ErrorCode(error.error_code()),
+                message: error.error_message(),
+                record_errors: error
+                    .record_errors()
+                    .iter()
+                    .map(|record| BatchIndexAndErrorMessage {
+                        batch_index: record.batch_index,
+                        batch_index_error_message: Some(record.message.clone()),
+                        ..Default::default()
+                    })
+                    .collect(),
+                log_start_offset: if error.tells_log_start_offset() { log_start_offset } else { -1 },
+            },
+        }
+    }
+}
+
+/// Step 5 (`ProduceRequest.validateRecords`): exactly one batch, of magic 2. Kafka never answers null records; we do.
+fn single_batch(records: &Option<Records>, version: i16) -> Result<Batch<Bytes>, Rejection> {
+    let invalid = || Rejection::of(ErrorCode::INVALID_RECORD);
+    let unreadable = |error: BatchError| match error {
+        BatchError::Magic { magic: 0 | 1 } => invalid(),
+        BatchError::SizeBelowMinimum { .. } | BatchError::Magic { .. } => {
+            Rejection { message: Some(error.to_string()), ..Rejection::of(ErrorCode::CORRUPT_MESSAGE) }
+        }
+        BatchError::TooShort { .. } | BatchError::Length { .. } => Rejection::of(ErrorCode::CORRUPT_MESSAGE),
+    };
+    let bytes = records.as_ref().ok_or_else(invalid)?.to_bytes().map_err(|_| invalid())?;
+    let mut batches = Batches::new(bytes);
+    let batch = batches.next().ok_or_else(invalid)?.map_err(unreadable)?;
+    if version < FIRST_WITH_ZSTD && batch.compression_type() == CompressionType::Packed(Codec::Zstd) {
+        return Err(Rejection::of(ErrorCode::UNSUPPORTED_COMPRESSION_TYPE));
+    }
+    match batches.next() {
+        None => Ok(batch),
+        Some(Ok(_)) => Err(invalid()),
+        Some(Err(error)) => Err(unreadable(error)),
+    }
+}

@@ -1,0 +1,224 @@
+//! A leader's part in transactions: fencing, verification guards (KIP-890), markers and producer expiry.
+//!
+//! Before a transaction's first batch is appended, the coordinator must confirm that the partition belongs to it. The
+//! transaction can end while that response is in flight. So verification starts by taking a guard, a marker invalidates
+//! the guard, and the append needs a valid one.
+
+use bytes::Bytes;
+
+use crate::config::{BrokerKey, broker_key};
+use crate::log::{Appended, Origin};
+use crate::metadata::MetadataImage;
+use crate::network::Context;
+use crate::node::{Duration, Rule};
+use crate::record::{Batch, EndTransactionMarker, end_transaction_marker_batch};
+use crate::wire::ErrorCode;
+
+use super::ReplicaManager;
+use super::append::AppendOrigin;
+use super::partition::{Partition, PartitionKey};
+
+pub(super) const PRODUCER_EXPIRY_INTERVAL: BrokerKey<Duration> =
+    broker_key!("producer.id.expiration.check.interval.ms" as Duration);
+
+/// Valid until the producer's next transactional batch or marker is appended to the partition.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct VerificationGuard(u64);
+
+/// `VerificationStateEntry`.
+#[derive(Debug, Clone)]
+pub(super) struct VerificationState {
+    guard: VerificationGuard,
+    started_ms: i64,
+    producer_epoch: i16,
+    /// A later batch must not overtake an earlier one whose verification failed and will be retried.
+    lowest_sequence: i32,
+    /// The producer uses transaction.version 2.
+    supports_epoch_bump: bool,
+}
+
+/// The end of a transaction, as its coordinator sends it.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct TxnMarker {
+    pub producer_id: i64,
+    pub producer_epoch: i16,
+    pub coordinator_epoch: i32,
+    pub commit: bool,
+    pub transaction_version: i8,
+}
+
+impl Partition {
+    fn has_open_transaction(&self, producer_id: i64, epoch: i16) -> bool {
+        let state = self.log.producers().get(producer_id);
+        state.is_some_and(|state| state.producer_epoch == epoch && state.current_txn_first_offset.is_some())
+    }
+
+    fn is_stale(&self, producer_id: i64, epoch: i16) -> bool {
+        self.log.producers().get(producer_id).is_some_and(|state| epoch < state.producer_epoch)
+    }
+
+    fn check_guard(&self, producer_id: i64, epoch: i16, guard: Option<VerificationGuard>) -> Result<(), ErrorCode> {
+        let is_valid = self.verifications.get(&producer_id).is_some_and(|state| Some(state.guard) == guard);
+        if is_valid || self.has_open_transaction(producer_id, epoch) {
+            Ok(())
+        } else {
+            Err(ErrorCode::INVALID_TXN_STATE)
+        }
+    }
+
+    fn check_first_sequence(&self, producer_id: i64, sequence: i32) -> Result<(), ErrorCode> {
+        let Some(verification) = self.verifications.get(&producer_id) else { return Ok(()) };
+        let has_batches = self.log.producers().get(producer_id).is_some_and(|state| !state.batches.is_empty());
+        let highest = if verification.supports_epoch_bump && !has_batches { 0 } else { verification.lowest_sequence };
+        if sequence > highest { Err(ErrorCode::OUT_OF_ORDER_SEQUENCE_NUMBER) } else { Ok(()) }
+    }
+
+    /// Invalidates the guard of the producer of an appended batch.
+    pub(super) fn end_verification(&mut self, batch: &Batch<Bytes>) {
+        let Some(state) = self.verifications.get(&batch.producer_id()) else { return };
+        // With transaction.version 2 a marker carries the next transaction's epoch, and does not end that transaction.
+        let ends_previous =
+            state.supports_epoch_bump && batch.is_control_batch() && batch.producer_epoch() == state.producer_epoch;
+        if batch.is_transactional() && !ends_previous {
+            self.verifications.remove(&batch.producer_id());
+        }
+    }
+}
+
+impl ReplicaManager {
+    /// `transaction.partition.verification.enable`. Producers on transaction.version 2 need the coordinator in any case,
+    /// because the same request adds the partition to their transaction.
+    pub fn is_verification_enabled(&self, image: &MetadataImage) -> bool {
+        self.config.rules.holds(Rule::TransactionVerification)
+            && image.broker_configs(&self.config).get(broker_key!("transaction.partition.verification.enable" as bool))
+    }
+
+    /// Takes the guard for a transactional write. `None` if the transaction is already open in this partition, so that
+    /// the coordinator need not be asked.
+    pub fn start_verification(
+        &mut self,
+        key: PartitionKey,
+        producer_id: i64,
+        producer_epoch: i16,
+        sequence: i32,
+        supports_epoch_bump: bool,
+        now_ms: i64,
+    ) -> Result<Option<VerificationGuard>, ErrorCode> {
+        let partition = self.led_partition(key)?;
+        self.check_producer_epoch(partition, producer_id, producer_epoch)?;
+        if partition.has_open_transaction(producer_id, producer_epoch) {
+            return Ok(None);
+        }
+        let Some(partition) = self.partitions.get_mut(&key) else { return Err(self.missing_log_error(key)) };
+        self.next_verification_guard += 1;
+        let state = partition.verifications.entry(producer_id).or_insert(VerificationState {
+            guard: VerificationGuard(self.next_verification_guard),
+            started_ms: now_ms,
+            producer_epoch,
+            lowest_sequence: sequence,
+            supports_epoch_bump,
+        });
+        if producer_epoch > state.producer_epoch
+            || (producer_epoch == state.producer_epoch && sequence < state.lowest_sequence)
+        {
+            (state.producer_epoch, state.lowest_sequence) = (producer_epoch, sequence);
+        }
+        Ok(Some(state.guard))
+    }
+
+    /// Whether a coordinator may append a transactional batch now. `guard` is `None` if no verification was needed.
+    pub fn check_verification(
+        &self,
+        key: PartitionKey,
+        producer_id: i64,
+        producer_epoch: i16,
+        guard: Option<VerificationGuard>,
+    ) -> Result<(), ErrorCode> {
+        let partition = self.led_partition(key)?;
+        self.check_producer_epoch(partition, producer_id, producer_epoch)?;
+        if guard.is_some() { partition.check_guard(producer_id, producer_epoch, guard) } else { Ok(()) }
+    }
+
+    /// Ends a transaction in a partition that this broker leads.
+    pub fn append_marker(
+        &mut self,
+        cx: &mut Context<'_>,
+        image: &MetadataImage,
+        key: PartitionKey,
+        marker: TxnMarker,
+    ) -> Result<Appended, ErrorCode> {
+        // Kafka cannot build a transactional batch without a producer.
+        if marker.producer_id < 0 || marker.producer_epoch < 0 {
+            return Err(ErrorCode::UNKNOWN_SERVER_ERROR);
+        }
+        let record = EndTransactionMarker { committed: marker.commit, coordinator_epoch: marker.coordinator_epoch };
+        let bytes =
+            end_transaction_marker_batch(0, -1, cx.wall_ms(), marker.producer_id, marker.producer_epoch, record);
+        let batch = Batch::new(bytes).map_err(|_| ErrorCode::CORRUPT_MESSAGE)?;
+        self.append(cx, image, key, AppendOrigin::Marker(marker), &batch).map_err(|error| error.error_code())
+    }
+
+    /// The transactional checks of an append. Returns the origin that selects the log's own checks.
+    pub(super) fn check_transaction(
+        &self,
+        image: &MetadataImage,
+        partition: &Partition,
+        origin: AppendOrigin,
+        batch: &Batch<Bytes>,
+    ) -> Result<Origin, ErrorCode> {
+        let (producer_id, epoch) = (batch.producer_id(), batch.producer_epoch());
+        let guard = match origin {
+            AppendOrigin::Client { guard, .. } => guard,
+            AppendOrigin::Coordinator => {
+                return self.check_producer_epoch(partition, producer_id, epoch).map(|()| Origin::Coordinator);
+            }
+            AppendOrigin::Marker(marker) => return self.check_marker(partition, marker).map(|()| Origin::Coordinator),
+        };
+        let is_transactional = batch.is_transactional() && batch.has_producer_id() && !batch.is_control_batch();
+        if !is_transactional || partition.log.producers().find_duplicate(batch).is_some() {
+            return Ok(Origin::Client);
+        }
+        self.check_producer_epoch(partition, producer_id, epoch)?;
+        if let Err(error) = partition.check_guard(producer_id, epoch, guard)
+            && self.is_verification_enabled(image)
+        {
+            return Err(error);
+        }
+        if partition.is_stale(producer_id, epoch) {
+            return Ok(Origin::UnfencedClient);
+        }
+        partition.check_first_sequence(producer_id, batch.base_sequence())?;
+        Ok(Origin::Client)
+    }
+
+    fn check_producer_epoch(&self, partition: &Partition, producer_id: i64, epoch: i16) -> Result<(), ErrorCode> {
+        let is_fenced = partition.is_stale(producer_id, epoch) && self.config.rules.holds(Rule::ProducerFencing);
+        if is_fenced { Err(ErrorCode::INVALID_PRODUCER_EPOCH) } else { Ok(()) }
+    }
+
+    fn check_marker(&self, partition: &Partition, marker: TxnMarker) -> Result<(), ErrorCode> {
+        let TxnMarker { producer_id, producer_epoch, .. } = marker;
+        self.check_producer_epoch(partition, producer_id, producer_epoch)?;
+        // A version 2 marker has a higher epoch than its transaction. With the open transaction's epoch it is a late copy
+        // of the previous marker (KIP-1228).
+        let bumps_epoch = marker.transaction_version >= 2 && producer_epoch != i16::MAX;
+        if bumps_epoch && partition.has_open_transaction(producer_id, producer_epoch) {
+            return Err(ErrorCode::INVALID_PRODUCER_EPOCH);
+        }
+        let last_epoch = partition.log.producers().get(producer_id).map_or(-1, |state| state.coordinator_epoch);
+        if marker.coordinator_epoch < last_epoch { Err(ErrorCode::TRANSACTION_COORDINATOR_FENCED) } else { Ok(()) }
+    }
+
+    /// Applies `producer.id.expiration.ms` to every replica, if a check is due.
+    pub(super) fn expire_producers(&mut self, cx: &Context<'_>) {
+        if cx.now() < self.producer_expiry_due {
+            return;
+        }
+        self.producer_expiry_due = cx.now() + self.config.get(PRODUCER_EXPIRY_INTERVAL);
+        for partition in self.partitions.values_mut() {
+            let (now_ms, expiration_ms) = (cx.wall_ms(), partition.log.config().producer_id_expiration_ms);
+            partition.log.producers_mut().remove_expired(now_ms, expiration_ms);
+            partition.verifications.retain(|_, state| now_ms.saturating_sub(state.started_ms) < expiration_ms);
+        }
+    }
+}
