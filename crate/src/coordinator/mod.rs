@@ -6,10 +6,12 @@
 
 mod context;
 pub(crate) mod group;
+mod partitioning;
 mod runtime;
 mod shard;
 mod timers;
 
 pub(crate) use context::{AppendLimits, Context, Environment};
+pub(crate) use partitioning::partition_for;
 pub(crate) use runtime::{Output, Runtime};
 pub(crate) use shard::{CoordinatorRecord, Producer, RecordPosition, RequestToken, Shard};

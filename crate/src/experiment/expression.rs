@@ -12,12 +12,12 @@
 //! | fetched batches | one number each, of all or with `batch.size("topic")` of one topic's: `batch.partition`, `batch.size`, `batch.base_offset`, `batch.last_offset`, `batch.count`, `batch.base_sequence`, `batch.last_sequence`, `batch.producer_id`, `batch.producer_epoch`, `batch.leader_epoch`, `batch.attributes`, `batch.magic`, `batch.digest` (CRC-32C of its bytes with times, producer id and CRC zeroed); and a text each, `batch.codec` (`"none"`, `"gzip"`, …) |
 //! | texts | `"sent 0"`, and lists of them `["a", "b"]`: `printed` (what programs and interceptors printed, in order), `landed_keys`, `landed_values` (what was drained; a null reads `null`) |
 //! | counters | the names that a program counts in |
-//! | of lists | `count(L)`, `first(L)`, `last(L)`, `at(L, n)` (from 0), `min(L)`, `max(L)`, `before(L, id)`, `tail(L, n)`, `all_but_last(L)`, `minus(L, L)`, `common(L, L)` (those of the first that are in the second too), `agree(L, L)` (in how many places both hold the same), `distinct(L)` (each once, ascending), `sorted(L)`, `runs(L)` (how long each run of equal neighbours is), `descents(L)` (how often a number is less than the one before it); `count`, `first`, `last` and `at` of texts too |
+//! | of lists | `count(L)`, `first(L)`, `last(L)`, `at(L, n)` (from 0), `min(L)`, `max(L)`, `before(L, id)`, `tail(L, n)`, `all_but_last(L)`, `minus(L, L)`, `common(L, L)` (those of the first that are in the second too), `agree(L, L)` (in how many places both hold the same), `changed(L, L)` (the indexes at which they differ), `sum(L)`, `distinct(L)` (each once, ascending), `sorted(L)`, `runs(L)` (how long each run of equal neighbours is), `descents(L)` (how often a number is less than the one before it); `count`, `first`, `last` and `at` of texts too |
 //! | of sends | what their callbacks told: `offsets(L)`, `partitions(L)`, `timestamps(L)`, `in_partition(L, n)`, `classes(L)` and `messages(L)` of exceptions; `blocked(L)` (ms that `send()` took), `waited(L)` (ms from `send()` to the callback), `sent_at(L)` and `told_at(L)` (the instants of both); `by(L, Client)` |
-//! | of texts | `matching(T, "ok {n}")`: those that read so; `{n}` is any number, and in `said(L, "Exception: text")` too, the ids whose exception reads so |
+//! | of texts | `starting_with(T, "A: ")`: the rest of each text that has this prefix; `matching(T, "ok {n}")`: those that read so; `{n}` is any number, and in `said(L, "Exception: text")` too, the ids whose exception reads so |
 //! | raw requests | by the name that keeps their answers, one number for each: `gap.error_code`, `gap.base_offset`, `gap.record_errors` of those that were answered, `gap.closed` (1: the connection was closed instead) |
-//! | tables | of the toy database: `rows(table)` |
-//! | kept answers | by the name under which an admin client keeps them: `before.leader`, `held.log_end`; their fields stand in [`Field::ALL`] |
+//! | tables | of the toy database: `rows(table)`, `keys(table)` |
+//! | kept answers | by the name under which an admin client keeps them: `before.leader`, `held.log_end`; also query results and handled records, such as `handled.offsets`; see [`super::Asks::fields`] |
 //! | instants | `dead_at(node)`, `serving_at(node)`, `fault_at(n)` (the file's n-th `[[fault]]`, from 1: when it began, or met its frame), `reached_at(label)`, `ended(Client)` |
 //! | what has come about | `sent(Client, n)`, `acked(Client, n)`, `failed(Client, n)`: the client's own n-th send, from 0; `reached(label)` |
 //! | the cluster now | only in `wait until` of an admin client: the fields of [`Field::ALL`] by themselves, such as `leader(t-0)`, `isr(t-0)`, `log_end(t-0)`, `controller()` |
@@ -79,6 +79,8 @@ pub enum Expr {
     Call(Function, Vec<Expr>),
     Not(Box<Expr>),
     Binary(Operator, Box<Expr>, Box<Expr>),
+    /// The key of each row of a table.
+    Keys(String),
 }
 
 /// Lists of send ids.
@@ -220,6 +222,9 @@ impl Expr {
             Expr::Codecs(topic) => measures.codecs(topic.as_deref()).map(Value::Texts),
             Expr::Answers(name, field) => measures.answers(name, *field).map(Value::List),
             Expr::Rows(table) => Some(Value::Int(i64::try_from(measures.tables.get(table)?.len()).ok()?)),
+            Expr::Keys(table) => {
+                Some(Value::Texts(measures.tables.get(table)?.iter().map(|(key, _)| key.clone()).collect()))
+            }
             Expr::Counter(name) => measures.counters.get(name).map(|n| Value::Int(*n)),
             Expr::Kept(name, field) => field_of(measures.kept.get(name)?, *field),
             Expr::Asked(question, field) => field_of(measures.asked.get(question)?, *field),

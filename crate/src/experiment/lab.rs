@@ -10,7 +10,7 @@ use super::member::{BadConfig, Member};
 use super::{
     Client, Death, Direction, Experiment, Harm, Order, Party, Place, Programs, Ran, Report, Turn, Until, When,
 };
-use crate::node::{CallId, Causes, Command, Duration, EventId, Instant};
+use crate::node::{CallId, Causes, Command, Duration, EventId, Instant, Reply};
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::sim::{self, Change, LinkSpec, ProcessId, ProcessSpec, Replayable, Stepped, Trace, Trap, World, WorldSetup};
 
@@ -58,6 +58,8 @@ pub struct Lab {
     wakes: BTreeSet<Instant>,
     /// What the reader has set, in that order.
     settings: Vec<Setting>,
+    /// The `Restart` call of each client that is starting.
+    restarting: BTreeMap<usize, CallId>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -142,6 +144,7 @@ impl Lab {
             at_their_line: VecDeque::new(),
             wakes: BTreeSet::new(),
             settings: Vec::new(),
+            restarting: BTreeMap::new(),
         })
     }
 
@@ -193,7 +196,9 @@ impl Lab {
 
     /// A client's keys as the experiment and then the reader have set them.
     pub fn config_of(&self, client: &Client) -> BTreeMap<String, String> {
-        let mut keys = client.config.clone();
+        let index = self.experiment().clients.iter().position(|known| known == client);
+        let current = index.and_then(|index| self.programs.client_to_start(index));
+        let mut keys = current.map_or_else(|| client.config.clone(), |current| current.config);
         let set = self.settings.iter().filter(|setting| setting.client == client.name);
         keys.extend(set.map(|setting| (setting.key.clone(), setting.value.clone())));
         keys
@@ -315,6 +320,11 @@ impl Lab {
     }
 
     fn booted(&mut self, process: ProcessId, orders: &mut Vec<Order>) {
+        if let Some(client) = self.clients.iter().position(|client| *client == process)
+            && let Some(call) = self.restarting.remove(&client)
+        {
+            self.programs.reply(self.world.now(), client, call, &Reply::Done, orders);
+        }
         if let Phase::Clients(missing) = self.phase
             && self.clients.contains(&process)
         {
@@ -397,6 +407,9 @@ impl Lab {
 
     /// A fault took place.
     fn befallen(&mut self, at: Instant, fault: sim::Fault) {
+        if let sim::Fault::Start { process, .. } = fault {
+            self.reconfigure(process);
+        }
         let node = fault.process().and_then(|process| self.node_of(process));
         let is_death = matches!(fault, sim::Fault::Kill(_) | sim::Fault::PowerCut { .. } | sim::Fault::LoseDisk(_));
         if let (true, Some(node)) = (is_death, node) {
@@ -419,7 +432,7 @@ impl Lab {
         for order in orders {
             match order.line {
                 Some(line) => {
-                    self.world.program_line(order.client as u32, line, Some(event.into()));
+                    self.world.program_line(self.programs.owner_of(order.client) as u32, line, Some(event.into()));
                     self.at_their_line.push_back(order);
                 }
                 None => self.give(order, event),
@@ -434,8 +447,29 @@ impl Lab {
     }
 
     fn give(&mut self, order: Order, event: EventId) {
-        if let Some(process) = self.clients.get(order.client) {
-            self.world.command(self.world.now(), *process, order.call, order.command, Some(event.into()));
+        let Some(&process) = self.clients.get(order.client) else { return };
+        let (now, because) = (self.world.now(), Some(event.into()));
+        match order.command {
+            Command::Crash => self.world.fault(now, sim::Fault::Kill(process), because),
+            Command::Restart => {
+                self.restarting.insert(order.client, order.call);
+                self.world.fault(now, sim::Fault::Start { process, boot: Duration::ZERO }, because);
+            }
+            command => self.world.command(now, process, order.call, command, because),
+        }
+    }
+
+    /// Gives a client that is about to boot again its current settings.
+    fn reconfigure(&mut self, process: ProcessId) {
+        let Some(index) = self.restarting.keys().copied().find(|index| self.clients.get(*index) == Some(&process))
+        else {
+            return;
+        };
+        let Some(client) = self.experiment().clients.get(index) else { return };
+        match Member::client(self.experiment(), &Client { config: self.config_of(client), ..client.clone() }) {
+            Ok(member) => self.world.replace_machine(process, member),
+            // The reader's settings conflict with those of the `restart` statement.
+            Err(error) => self.programs.fail(self.programs.owner_of(index), error.why),
         }
     }
 }

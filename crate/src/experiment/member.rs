@@ -6,7 +6,8 @@ use super::program::Program;
 use super::{ClientKind, Experiment, Role, ServerNode};
 use crate::broker::{Server, ServerConfig};
 use crate::client::{
-    AdminConfig, Client, ConfigError, ConsumerConfig, ConsumerPlugins, ProducerConfig, ProducerPlugins,
+    AdminConfig, Client, ConfigError, ConsumerConfig, ConsumerPlugins, ConsumerSettings, ProducerConfig,
+    ProducerPlugins, ProducerSettings,
 };
 use crate::disk::{Disk, DiskError, FileId, MemoryDisk};
 use crate::log::LOG_SUFFIX;
@@ -40,6 +41,10 @@ pub enum ClientConfig {
     Consumer(ConsumerConfig, ConsumerPlugins),
     Admin(AdminConfig),
     Raw(AdminConfig),
+    /// A producer with settings that [`ProducerConfig`] cannot hold, such as a transactional id.
+    ExtendedProducer(ProducerSettings, ProducerPlugins),
+    /// A consumer with settings that [`ConsumerConfig`] cannot hold, such as a group.
+    ExtendedConsumer(ConsumerSettings, ConsumerPlugins),
 }
 
 /// A configuration that Kafka would refuse: whose, and why.
@@ -156,11 +161,17 @@ impl ClientConfig {
         Ok(match client.kind {
             ClientKind::Producer => {
                 let plugins = program.map(Program::producer_plugins).unwrap_or_default();
-                ClientConfig::Producer(ProducerConfig::parse(&given)?, plugins)
+                match ProducerConfig::parse(&given) {
+                    Ok(config) if !given.contains_key("transactional.id") => ClientConfig::Producer(config, plugins),
+                    _ => ClientConfig::ExtendedProducer(ProducerSettings::parse(&given)?, plugins),
+                }
             }
             ClientKind::Consumer => {
                 let plugins = program.map(Program::consumer_plugins).unwrap_or_default();
-                ClientConfig::Consumer(ConsumerConfig::parse(&given)?, plugins)
+                match ConsumerConfig::parse(&given) {
+                    Ok(config) if !given.contains_key("group.id") => ClientConfig::Consumer(config, plugins),
+                    _ => ClientConfig::ExtendedConsumer(ConsumerSettings::parse(&given)?, plugins),
+                }
             }
             ClientKind::Admin => {
                 // Kafka's 30 s are long when somebody watches: a node that stands still would answer for all that time.
@@ -178,6 +189,12 @@ impl ClientConfig {
             }
             ClientConfig::Consumer(config, plugins) => {
                 Client::consumer_with(name, config.clone(), plugins.clone(), seed)
+            }
+            ClientConfig::ExtendedProducer(settings, plugins) => {
+                Client::producer_from(name, settings.clone(), plugins.clone(), seed)
+            }
+            ClientConfig::ExtendedConsumer(settings, plugins) => {
+                Client::consumer_from(name, settings.clone(), plugins.clone(), seed)
             }
             ClientConfig::Admin(config) => Client::admin(name, config.clone(), seed),
             ClientConfig::Raw(config) => Client::raw(name, config.clone()),

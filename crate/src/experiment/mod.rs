@@ -15,6 +15,7 @@ mod question;
 mod report;
 mod runner;
 mod schema;
+mod suffix;
 pub mod syntax;
 
 pub use lab::{Action, Cold, Lab, Setting};
@@ -23,5 +24,5 @@ pub use member::{BadConfig, ClientConfig, Member};
 pub use names::Names;
 pub use question::{Answer, Asks, Field, Question};
 pub use report::{Judged, Ran, Report};
-pub use runner::{Order, Programs, Turn};
+pub use runner::{DatabaseWrite, Order, ProcessedRecord, Programs, Turn};
 pub use schema::*;

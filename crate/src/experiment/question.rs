@@ -19,6 +19,16 @@ pub enum Asks {
     Logs,
     /// Who is the active controller (DescribeQuorum).
     Quorum,
+    /// The records that `handle` has processed.
+    Records,
+    // The results of the `Query` of the same name.
+    Group,
+    Transaction,
+    TransactionLog,
+    Markers,
+    Position,
+    EndOffsets,
+    GroupMetadata,
 }
 
 impl Asks {
@@ -27,7 +37,13 @@ impl Asks {
         [("describe", Asks::Describe), ("offsets", Asks::Offsets), ("logs", Asks::Logs), ("quorum", Asks::Quorum)];
 
     pub fn is_about_a_partition(self) -> bool {
-        self != Asks::Quorum
+        matches!(self, Asks::Describe | Asks::Offsets | Asks::Logs | Asks::Markers | Asks::Position)
+    }
+
+    /// The name, identifier and type of each field of this result.
+    pub fn fields(self) -> impl Iterator<Item = (&'static str, Field, Type)> {
+        let all = Field::ALL.iter().chain(STORED_FIELDS);
+        all.filter(move |(_, _, asks, _)| *asks == self).map(|(name, field, _, kind)| (*name, *field, *kind))
     }
 }
 
@@ -58,6 +74,27 @@ pub enum Field {
     ControllerEpoch,
     Voters,
     Observers,
+    Count,
+    Offsets,
+    Partitions,
+    Values,
+    State,
+    Protocol,
+    Assignor,
+    Coordinator,
+    Members,
+    Assignment,
+    PartitionCounts,
+    Committed,
+    Lag,
+    ProducerId,
+    ProducerEpoch,
+    States,
+    Types,
+    ProducerEpochs,
+    LastStableOffset,
+    Offset,
+    Generation,
 }
 
 impl Field {
@@ -83,6 +120,38 @@ impl Field {
         ("observers", Field::Observers, Asks::Quorum, Type::List),
     ];
 }
+
+/// Fields that are read only from a stored result. Those of [`Field::ALL`] are also functions in `wait until`.
+const STORED_FIELDS: &[(&str, Field, Asks, Type)] = &[
+    ("count", Field::Count, Asks::Records, Type::Number),
+    ("offsets", Field::Offsets, Asks::Records, Type::List),
+    ("partitions", Field::Partitions, Asks::Records, Type::List),
+    ("values", Field::Values, Asks::Records, Type::Texts),
+    ("state", Field::State, Asks::Group, Type::Text),
+    ("protocol", Field::Protocol, Asks::Group, Type::Text),
+    ("assignor", Field::Assignor, Asks::Group, Type::Text),
+    ("coordinator", Field::Coordinator, Asks::Group, Type::Number),
+    ("members", Field::Members, Asks::Group, Type::Texts),
+    ("assignment", Field::Assignment, Asks::Group, Type::Texts),
+    ("partition_counts", Field::PartitionCounts, Asks::Group, Type::List),
+    ("committed", Field::Committed, Asks::Group, Type::List),
+    ("lag", Field::Lag, Asks::Group, Type::List),
+    ("state", Field::State, Asks::Transaction, Type::Text),
+    ("coordinator", Field::Coordinator, Asks::Transaction, Type::Number),
+    ("producer_id", Field::ProducerId, Asks::Transaction, Type::Number),
+    ("producer_epoch", Field::ProducerEpoch, Asks::Transaction, Type::Number),
+    ("partitions", Field::Partitions, Asks::Transaction, Type::Texts),
+    ("states", Field::States, Asks::TransactionLog, Type::Texts),
+    ("count", Field::Count, Asks::Markers, Type::Number),
+    ("offsets", Field::Offsets, Asks::Markers, Type::List),
+    ("types", Field::Types, Asks::Markers, Type::Texts),
+    ("producer_epochs", Field::ProducerEpochs, Asks::Markers, Type::List),
+    ("last_stable_offset", Field::LastStableOffset, Asks::Markers, Type::Number),
+    ("high_watermark", Field::HighWatermark, Asks::Markers, Type::Number),
+    ("offset", Field::Offset, Asks::Position, Type::Number),
+    ("offsets", Field::Offsets, Asks::EndOffsets, Type::List),
+    ("generation", Field::Generation, Asks::GroupMetadata, Type::Number),
+];
 
 /// What the cluster said, field by field.
 pub type Answer = Vec<(Field, Value)>;

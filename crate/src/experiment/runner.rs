@@ -10,19 +10,29 @@
 use std::sync::Arc;
 
 use super::program::{Program, What};
-use super::{ADMIN, ClientKind, Experiment, Failure, Harm, Measures, Until, When, Whom};
+use super::suffix::{ID_KEYS, Suffix};
+use super::{ADMIN, Asks, Client, ClientKind, Experiment, Failure, Harm, Measures, Until, When, Whom};
 use crate::node::{AdminCommand, CallId, Command, ConsumerRecord, Duration, Exception, Instant, NewTopic, Reply};
 use crate::ordered::{BTreeMap, BTreeSet};
 
 mod asking;
+mod calls;
 mod config;
+mod consumer;
+mod control;
+mod database;
 mod drain;
-mod rows;
+mod lifecycle;
+mod listener;
+mod query;
+mod records;
 mod running;
 #[cfg(test)]
 mod tests;
 mod told;
 
+pub use database::DatabaseWrite;
+pub use records::ProcessedRecord;
 use running::{Running, State};
 
 /// A command for one of the experiment's clients.
@@ -43,8 +53,7 @@ type SentAs = BTreeMap<Arc<str>, BTreeMap<Arc<str>, usize>>;
 #[derive(Debug, Clone)]
 pub struct Programs {
     experiment: Arc<Experiment>,
-    /// Appended to every topic's name on its way to a client, so that runs against one foreign cluster do not meet.
-    topic_suffix: String,
+    suffix: Suffix,
     begun: Option<Instant>,
     /// Calls of the warm-up that have not been answered; `None` before it.
     warming: Option<BTreeSet<(usize, CallId)>>,
@@ -69,7 +78,14 @@ pub enum Turn {
 
 impl Programs {
     pub fn new(experiment: Arc<Experiment>) -> Programs {
-        let program = |name: &str| experiment.programs.iter().position(|program| program.client == name);
+        let running = |client: &Client| {
+            let program = experiment.programs.iter().position(|program| program.client == client.name);
+            let producer = experiment.program_of(&client.name).and_then(Program::used_producer);
+            Running::new(program, experiment.clients.iter().position(|other| Some(other.name.as_str()) == producer))
+        };
+        let results = experiment.programs.iter().flat_map(|program| &program.kept);
+        let handled = results.filter(|(_, asks)| *asks == Asks::Records);
+        let kept = handled.map(|(name, _)| (name.clone(), records::no_records())).collect();
         let counters = experiment.programs.iter().flat_map(|program| &program.counters);
         let counters = counters.map(|counter| (counter.clone(), 0)).collect();
         let answers = experiment.programs.iter().flat_map(|program| &program.answers);
@@ -77,9 +93,9 @@ impl Programs {
         let tables = experiment.programs.iter().flat_map(|program| &program.tables);
         let tables = tables.map(|table| (table.clone(), Vec::new())).collect();
         Programs {
-            clients: experiment.clients.iter().map(|client| Running::new(program(&client.name))).collect(),
-            measures: Measures { counters, answers, tables, ..Measures::default() },
-            topic_suffix: String::new(),
+            clients: experiment.clients.iter().map(running).collect(),
+            measures: Measures { counters, answers, kept, tables, ..Measures::default() },
+            suffix: Suffix::default(),
             begun: None,
             warming: None,
             sent_as: Arc::default(),
@@ -90,9 +106,9 @@ impl Programs {
         }
     }
 
-    /// Every topic is called `name + suffix` on the cluster; programs, measures and texts keep the plain name.
+    /// Adds `suffix` to every topic, group id and transactional id on the cluster. Measures keep the plain names.
     pub fn with_topic_suffix(mut self, suffix: &str) -> Programs {
-        self.topic_suffix = suffix.to_string();
+        self.suffix = Suffix(suffix.to_string());
         self
     }
 
@@ -137,7 +153,7 @@ impl Programs {
             return self.learn_topics(out);
         };
         let topics = self.experiment.topics.iter().map(|topic| NewTopic {
-            name: self.on_cluster(&topic.name),
+            name: self.suffix.topic(&topic.name),
             partitions: topic.partitions,
             replication_factor: topic.replication_factor,
             assignment: topic.assignment.clone(),
@@ -156,18 +172,18 @@ impl Programs {
         for client in 0..self.clients.len() {
             let Some(program) = self.program_of(client) else { continue };
             let sent_to = program.steps.iter().filter_map(|step| match &step.what {
-                What::Send(send) => Some(self.on_cluster(&send.topic)),
-                What::ProduceRaw(raw) => Some(self.on_cluster(&raw.topic)),
+                What::Send(send) => Some(self.suffix.topic(&send.topic)),
+                What::ProduceRaw(raw) => Some(self.suffix.topic(&raw.topic)),
                 _ => None,
             });
             for topic in sent_to.collect::<BTreeSet<String>>() {
-                self.warm(client, Command::PartitionsFor { topic }, out);
+                self.warm(self.producer_of(client), Command::PartitionsFor { topic }, out);
             }
         }
     }
 
     fn warm(&mut self, client: usize, command: Command, out: &mut Vec<Order>) {
-        let call = self.order(client, command, out);
+        let call = self.order_to(client, command, out);
         self.warming.get_or_insert_default().insert((client, call));
     }
 
@@ -209,8 +225,15 @@ impl Programs {
         if self.begun.is_none() {
             return self.warmed(client, call, reply, out);
         }
-        self.called_back(now, client, call, reply);
-        self.advance(now, client, call, reply, out);
+        let client = self.owner_of(client);
+        if let Reply::Rebalance { event, partitions } = reply {
+            self.start_listener(client, *event, partitions, out);
+        } else {
+            self.called_back(now, client, call, reply);
+            self.complete_async_commit(client, call, reply);
+            self.resume_listener(client, call, out);
+            self.advance(now, client, call, reply, out);
+        }
         self.run_all(now, out);
     }
 
@@ -222,7 +245,7 @@ impl Programs {
     /// When [`Programs::tick`] is wanted.
     pub fn next_timeout(&self) -> Option<Instant> {
         let untils = self.clients.iter().filter_map(|running| match &running.state {
-            State::Waiting { until } => Some(*until),
+            State::Waiting { until } | State::Down { until } => Some(*until),
             State::Asking(asking) => Some(asking.until()),
             _ => None,
         });
@@ -295,10 +318,6 @@ impl Programs {
         self.experiment.programs.get(self.clients.get(client)?.program?)
     }
 
-    fn on_cluster(&self, topic: &str) -> String {
-        format!("{topic}{}", self.topic_suffix)
-    }
-
     /// An exception's message with the plain names of the topics.
     fn text_of(&self, exception: &Exception) -> String {
         self.plain(exception.message.clone())
@@ -306,9 +325,12 @@ impl Programs {
 
     /// A text with the plain names of the topics.
     fn plain(&self, mut text: String) -> String {
-        if !self.topic_suffix.is_empty() {
+        if !self.suffix.0.is_empty() && text.contains(&self.suffix.0) {
+            for id in ID_KEYS.iter().flat_map(|key| self.experiment.client_values(key)) {
+                text = text.replace(&self.suffix.id(id), id);
+            }
             for topic in &self.experiment.topics {
-                text = text.replace(&self.on_cluster(&topic.name), &topic.name);
+                text = text.replace(&self.suffix.topic(&topic.name), &topic.name);
             }
         }
         text
@@ -320,26 +342,35 @@ impl Programs {
 
     /// Which send a record came from.
     fn id_of(&self, record: &ConsumerRecord) -> Option<i64> {
-        let topic = record.partition.topic.strip_suffix(&self.topic_suffix)?;
+        let topic = self.suffix.strip(&record.partition.topic);
         let known_by = running::known_by("", record.key.as_deref(), record.value.as_deref());
         i64::try_from(*self.sent_as.get(topic)?.get(known_by.as_str())?).ok()
     }
 
-    fn fail(&mut self, client: usize, what: String) {
+    pub(super) fn fail(&mut self, client: usize, what: String) {
         let name = self.experiment.clients.get(client).map_or_else(String::new, |client| client.name.clone());
         self.measures.failures.push(Failure { client: name, line: self.line_of(client), what });
     }
 
+    /// Gives a command from the program of `client` to the client that implements it.
     fn order(&mut self, client: usize, command: Command, out: &mut Vec<Order>) -> CallId {
-        let call = self.clients.get_mut(client).map_or(CallId(0), Running::new_call);
-        out.push(Order { client, call, command, line: self.line_of(client) });
+        let is_for_producer = matches!(command, Command::Send(_) | Command::Flush | Command::Transaction(_));
+        self.order_to(if is_for_producer { self.producer_of(client) } else { client }, command, out)
+    }
+
+    fn order_to(&mut self, client: usize, command: Command, out: &mut Vec<Order>) -> CallId {
+        let owner = self.owner_of(client);
+        let call = self.clients.get_mut(owner).map_or(CallId(0), Running::new_call);
+        out.push(Order { client, call, command, line: self.line_of(owner) });
         call
     }
 
-    /// What an answer makes a client ask next, on the line that it is at.
-    fn follow_up(&mut self, client: usize, command: AdminCommand, out: &mut Vec<Order>) -> CallId {
-        let call = self.clients.get_mut(client).map_or(CallId(0), Running::new_call);
-        out.push(Order { client, call, command: Command::Admin(command), line: None });
+    /// A further command of the current statement, which does not count as a new line.
+    fn follow_up(&mut self, client: usize, command: Command, out: &mut Vec<Order>) -> CallId {
+        let call = self.order(client, command, out);
+        if let Some(order) = out.last_mut() {
+            order.line = None;
+        }
         call
     }
 }

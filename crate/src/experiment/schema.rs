@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use super::expression::{Expr, Value};
 use super::measures::Measures;
-use super::program::Program;
+use super::program::{Program, What};
 use crate::node::{Duration, Rule};
 use crate::ordered::BTreeMap;
 use crate::record::Codec;
@@ -133,6 +133,20 @@ pub struct Client {
     pub kind: ClientKind,
     /// Kafka's own keys; `bootstrap.servers` is the place's to give.
     pub config: BTreeMap<String, String>,
+}
+
+impl Client {
+    /// This client with some settings replaced, or removed where the value is `None`.
+    pub(crate) fn with_overrides(&self, overrides: &BTreeMap<String, Option<String>>) -> Client {
+        let mut client = self.clone();
+        for (key, value) in overrides {
+            match value {
+                Some(value) => client.config.insert(key.clone(), value.clone()),
+                None => client.config.remove(key),
+            };
+        }
+        client
+    }
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -382,6 +396,16 @@ impl Experiment {
 
     pub fn program_of(&self, client: &str) -> Option<&Program> {
         self.programs.iter().find(|program| program.client == client)
+    }
+
+    /// Every value of a client setting, in the clients' configs and in `restart` statements.
+    pub(crate) fn client_values(&self, key: &str) -> Vec<&str> {
+        let steps = self.programs.iter().flat_map(|program| &program.steps);
+        let overrides = steps.filter_map(|step| match &step.what {
+            What::Restart { config, .. } => config.get(key)?.as_ref(),
+            _ => None,
+        });
+        self.clients.iter().filter_map(|client| client.config.get(key)).chain(overrides).map(String::as_str).collect()
     }
 
     pub fn fact(&self, name: &str) -> Option<&Fact> {

@@ -128,6 +128,15 @@ impl<'a> Cursor<'a> {
         Some(&rest[..end])
     }
 
+    /// Removes `last` from the end of the line, if it is there.
+    pub(super) fn strip_suffix(&mut self, last: char) -> bool {
+        let found = self.rest().ends_with(last);
+        if found {
+            self.text = &self.text[..self.text.len() - last.len_utf8()];
+        }
+        found
+    }
+
     pub fn is_at_end(&mut self) -> bool {
         self.skip_spaces();
         self.rest().is_empty()

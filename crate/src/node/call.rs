@@ -124,6 +124,10 @@ pub enum Command {
     GroupMetadata,
     /// To a producer with a `transactional.id`. Reply: `Done` or `Failed`, within `max.block.ms`.
     Transaction(TransactionCommand),
+    /// To the run mode of an experiment: kills the client without closing it. No reply.
+    Crash,
+    /// To the run mode of an experiment: starts a new client after `Crash`. Reply: `Done`.
+    Restart,
 }
 
 /// The transactional methods of KafkaProducer.

@@ -476,6 +476,13 @@ impl<M: Machine> World<M> {
         self.process(process).map(|process| &process.machine)
     }
 
+    /// Replaces the machine of a process that is not running.
+    pub(crate) fn replace_machine(&mut self, process: ProcessId, machine: M) {
+        if let Some(process) = self.process_mut(process) {
+            process.machine = machine;
+        }
+    }
+
     /// [`ProcessState::Down`] for a process that was never added.
     pub fn state(&self, process: ProcessId) -> ProcessState {
         self.process(process).map_or(ProcessState::Down, |process| process.state)

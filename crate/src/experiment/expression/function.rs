@@ -57,6 +57,9 @@ pub enum Function {
     SentAt,
     ToldAt,
     Matching,
+    StartingWith,
+    Changed,
+    Sum,
 }
 
 /// A name, what it takes and what it gives.
@@ -64,7 +67,7 @@ type Signature = (&'static str, Function, &'static [Type], Type);
 
 /// One name may stand here for several types of its first argument.
 #[rustfmt::skip]
-pub(super) const FUNCTIONS: [Signature; 31] = {
+pub(super) const FUNCTIONS: [Signature; 34] = {
     use Type::*;
     [
         ("count", Function::Count, &[List], Number),
@@ -98,6 +101,9 @@ pub(super) const FUNCTIONS: [Signature; 31] = {
         ("sent_at", Function::SentAt, &[List], List),
         ("told_at", Function::ToldAt, &[List], List),
         ("matching", Function::Matching, &[Texts, Text], Texts),
+        ("starting_with", Function::StartingWith, &[Texts, Text], Texts),
+        ("changed", Function::Changed, &[List, List], List),
+        ("sum", Function::Sum, &[List], Number),
     ]
 };
 
@@ -171,7 +177,13 @@ fn of_list(function: Function, list: Vec<i64>, second: Option<Value>, measures: 
         Function::Waited => times(Sent::waited),
         Function::SentAt => times(|sent| Some(sent.sent_at)),
         Function::ToldAt => times(|sent| Some(sent.outcome.as_ref()?.at)),
-        Function::Matching => return None,
+        Function::Changed => {
+            let Some(Value::List(second)) = second else { return None };
+            let indexes = (0..list.len().max(second.len())).filter(|index| list.get(*index) != second.get(*index));
+            Value::List(indexes.map(|index| index as i64).collect())
+        }
+        Function::Sum => Value::Int(list.into_iter().try_fold(0, i64::checked_add)?),
+        Function::Matching | Function::StartingWith => return None,
     })
 }
 
@@ -181,6 +193,9 @@ fn of_texts(function: Function, texts: Vec<String>, second: Option<Value>) -> Op
         (Function::First, _) => Value::Text(texts.into_iter().next()?),
         (Function::Last, _) => Value::Text(texts.into_iter().next_back()?),
         (Function::At, Some(Value::Int(n))) => Value::Text(texts.into_iter().nth(usize::try_from(n).ok()?)?),
+        (Function::StartingWith, Some(Value::Text(prefix))) => {
+            Value::Texts(texts.iter().filter_map(|text| text.strip_prefix(&prefix)).map(str::to_string).collect())
+        }
         (Function::Matching, Some(Value::Text(pattern))) => {
             Value::Texts(texts.into_iter().filter(|text| reads(text, &pattern)).collect())
         }

@@ -243,14 +243,15 @@ impl Parser<'_, '_> {
                 let ids = self.ids_of("by")?;
                 (Expr::By(Box::new(ids), self.client()?), Type::List)
             }
-            "rows" => {
+            "rows" | "keys" => {
                 let place = self.cursor.place();
                 let table = self.cursor.run(is_word);
                 if !self.names.tables.contains(&table) {
                     let near = did_you_mean(table, self.names.tables.iter().copied());
                     return Err(self.cursor.error_at(place, format!("no program writes to a table `{table}`{near}")));
                 }
-                (Expr::Rows(table.to_string()), Type::Number)
+                let table = table.to_string();
+                if name == "rows" { (Expr::Rows(table), Type::Number) } else { (Expr::Keys(table), Type::Texts) }
             }
             "dead_at" | "serving_at" => {
                 let node = Box::new(self.node()?);
@@ -293,6 +294,7 @@ impl Parser<'_, '_> {
                         "reached",
                         "reached_at",
                         "rows",
+                        "keys",
                     ]);
                     let near = did_you_mean(name, all);
                     return Err(self.cursor.error_at(place, format!("there is no function `{name}`{near}")));
@@ -421,12 +423,11 @@ impl Parser<'_, '_> {
         if let Some((kept, field)) = name.split_once('.')
             && let Some((_, asks)) = self.names.kept.iter().find(|(known, _)| *known == kept)
         {
-            let fields = || Field::ALL.iter().filter(|(_, _, of, _)| of == asks);
-            if let Some((_, field, _, found)) = fields().find(|(spelt, ..)| *spelt == field) {
-                return Ok((Expr::Kept(kept.to_string(), *field), *found));
+            if let Some((_, field, found)) = asks.fields().find(|(spelt, ..)| *spelt == field) {
+                return Ok((Expr::Kept(kept.to_string(), field), found));
             }
-            let near = did_you_mean(field, fields().map(|(spelt, ..)| *spelt));
-            let all = fields().map(|(spelt, ..)| *spelt).collect::<Vec<_>>().join(", ");
+            let near = did_you_mean(field, asks.fields().map(|(spelt, ..)| spelt));
+            let all = asks.fields().map(|(spelt, ..)| spelt).collect::<Vec<_>>().join(", ");
             return Err(self.cursor.error_at(place, format!("`{kept}` has no field `{field}`{near}: it has {all}")));
         }
         if self.names.counters.contains(&name) {

@@ -1,11 +1,18 @@
 //! The same program as Java on kafka-clients, for readers who know that better. A rendering: nothing runs it.
 
-use super::{Insert, Number, Program, RawSend, Row, StartAt, Step, Template, What, modulus, next_word};
+use super::{
+    ConsumerCall, DatabaseCall, Number, Offsets, Program, RawSend, StartAt, Step, Template, TransactionCall, What,
+    modulus, next_word,
+};
 use crate::experiment::{Client, ClientKind};
-use crate::node::{Duration, RawDomain};
+use crate::node::RawDomain;
 
 mod admin;
+mod consumer;
+mod control;
+mod database;
 mod plugins;
+mod query;
 mod send;
 
 /// A line of Java, and the program's line that it belongs to.
@@ -24,8 +31,10 @@ impl Program {
     }
 
     fn java_head(&self, client: &Client) -> Vec<String> {
+        let (class, assignment) = java_constructor(client.kind);
+        let declaration = format!("{class} {assignment}");
         if client.kind == ClientKind::Raw {
-            let mut lines = vec!["Socket socket = new Socket(\"localhost\", 9092);".to_string()];
+            let mut lines = vec![declaration];
             lines.extend(self.answers.iter().map(|answer| format!("List<Answer> {answer} = new ArrayList<>();")));
             lines.push(String::new());
             return lines;
@@ -42,15 +51,13 @@ impl Program {
             lines.push(format!("p.put(\"{of}.{what}\", {class}.class.getName());"));
         }
         for (key, value) in &client.config {
-            lines.push(format!("p.put(\"{key}\", \"{value}\");"));
+            lines.push(format!("p.put({}, {});", java_string(key), java_string(value)));
         }
         lines.extend(self.java_plugin_keys());
-        lines.push(match client.kind {
-            ClientKind::Producer => "KafkaProducer<String, String> producer = new KafkaProducer<>(p);".to_string(),
-            ClientKind::Consumer => "KafkaConsumer<String, String> consumer = new KafkaConsumer<>(p);".to_string(),
-            ClientKind::Admin | ClientKind::Raw => "Admin admin = Admin.create(p);".to_string(),
-        });
-        if self.goes_through_records() {
+        lines.push(declaration);
+        if self.collects_records() {
+            lines.push("List<ConsumerRecord<String, String>> records = List.of();".to_string());
+        } else if self.goes_through_records() {
             lines.push("Iterable<ConsumerRecord<String, String>> records = List.of();".to_string());
         }
         if self.steps.iter().any(|step| step.what == What::Await) {
@@ -64,34 +71,47 @@ impl Program {
     }
 
     fn goes_through_records(&self) -> bool {
-        self.steps.iter().any(|step| matches!(step.what, What::ForEachRecord { .. }))
+        self.steps.iter().any(|step| {
+            matches!(
+                step.what,
+                What::ForEachRecord { .. }
+                    | What::Handle { .. }
+                    | What::Database(DatabaseCall::Select { .. })
+                    | What::Transaction(TransactionCall::SendOffsets(Offsets::Polled))
+            )
+        })
     }
 
-    fn java_body(&self, kind: ClientKind) -> Vec<JavaLine> {
-        let mut lines = Vec::new();
-        let mut depth = 0;
-        for step in &self.steps {
-            let line = |depth: usize, text: &str| JavaLine {
-                text: format!("{}{text}", "    ".repeat(depth)),
-                of: Some(step.line),
-            };
-            if matches!(step.what, What::End { .. }) {
-                if let What::End { head } = step.what
-                    && let Some(What::Repeat { every, .. }) = self.steps.get(head as usize).map(|head| &head.what)
-                    && *every > Duration::ZERO
-                {
-                    lines.push(line(depth, &format!("Thread.sleep({});", every.as_ms())));
-                }
-                depth -= 1;
-            }
-            lines.extend(self.java_of(step, kind, depth).iter().map(|text| line(depth, text)));
-            if matches!(step.what, What::Repeat { .. } | What::ForEachRecord { .. }) {
-                depth += 1;
-            }
+    fn collects_records(&self) -> bool {
+        self.steps.iter().any(|step| matches!(step.what, What::Consumer(ConsumerCall::PollUntil(_))))
+    }
+
+    fn java_poll(&self, timeout_ms: u64) -> Vec<String> {
+        let poll = format!("consumer.poll(Duration.ofMillis({timeout_ms}))");
+        match (self.goes_through_records(), self.collects_records()) {
+            (false, _) => vec![format!("{poll};")],
+            (true, false) => vec![format!("records = {poll};")],
+            (true, true) => vec!["records = new ArrayList<>();".to_string(), format!("{poll}.forEach(records::add);")],
         }
-        lines
     }
 
+    fn java_drain(&self, topic: &str) -> Vec<String> {
+        vec![
+            format!("List<TopicPartition> all = consumer.partitionsFor(\"{topic}\").stream()"),
+            "    .map(info -> new TopicPartition(info.topic(), info.partition())).toList();".to_string(),
+            "consumer.assign(all);".to_string(),
+            "consumer.seekToBeginning(all);".to_string(),
+            "Map<TopicPartition, Long> end = consumer.endOffsets(all);".to_string(),
+            "List<ConsumerRecord<String, String>> landed = new ArrayList<>();".to_string(),
+            "while (all.stream().anyMatch(one -> consumer.position(one) < end.get(one)))".to_string(),
+            "    consumer.poll(Duration.ofMillis(500)).forEach(landed::add);".to_string(),
+        ]
+        .into_iter()
+        .chain(self.goes_through_records().then(|| "records = landed;".to_string()))
+        .collect()
+    }
+
+    /// `depth` is the number of loops around the step.
     fn java_of(&self, step: &Step, kind: ClientKind, depth: usize) -> Vec<String> {
         let client = match kind {
             ClientKind::Producer => "producer",
@@ -99,13 +119,29 @@ impl Program {
             ClientKind::Admin => "admin",
             ClientKind::Raw => "socket",
         };
+        let call = |lines| self.java_blocking_call(lines, &step.callbacks, depth);
         match &step.what {
             What::Repeat { times, .. } => {
                 let i = turn(depth + 1);
                 vec![format!("for (int {i} = 0; {i} < {times}; {i}++) {{")]
             }
             What::ForEachRecord { .. } => vec!["for (ConsumerRecord<String, String> record : records) {".to_string()],
-            What::End { .. } => vec!["}".to_string()],
+            What::RepeatUntil { .. } => vec![self.java_repeat_until(step, depth)],
+            What::If { .. } => vec![format!("if ({}) {{", self.java_condition(step, "if"))],
+            What::Try { .. } => vec!["try {".to_string()],
+            What::Catch { .. } => vec!["} catch (Exception exception) {".to_string()],
+            What::End { .. } => Vec::new(),
+            What::Use { client } => {
+                vec![format!("KafkaProducer<String, String> {}", control::java_used_producer(client))]
+            }
+            What::Crash => vec!["Runtime.getRuntime().halt(1);".to_string()],
+            What::Restart { config, after } => self.java_restart(kind, config, *after),
+            What::Consumer(statement) => self.java_consumer_call(step, statement, depth),
+            What::Transaction(statement) => call(vec![consumer::java_transaction_call(statement)]),
+            What::Database(statement) => vec![self.java_database_call(statement, depth)],
+            What::Handle { all: true, .. } => vec!["records.forEach(this::handle);".to_string()],
+            What::Handle { all: false, .. } => vec!["handle(record);".to_string()],
+            What::Query { .. } => self.java_query(step, depth),
             What::ProduceRaw(raw) => vec![self.java_raw(raw, depth)],
             What::Row(row) => vec![self.java_row(row, depth)],
             What::Send(send) => self.java_send(send, &step.callbacks, depth),
@@ -120,8 +156,11 @@ impl Program {
                 vec![format!("System.out.println(\"{key} = \" + new {class}(p).values().get(\"{key}\"));")]
             }
             What::Construct { kind, config } => self.java_construct(*kind, config, &step.callbacks, depth),
-            What::Flush => vec![format!("{client}.flush();")],
-            What::Close => vec![format!("{client}.close();")],
+            What::Flush => vec!["producer.flush();".to_string()],
+            What::Close => {
+                let clients = self.used_producer().map(|_| "producer").into_iter().chain([client]);
+                call(clients.map(|client| format!("{client}.close();")).collect())
+            }
             What::Wait(span) => vec![format!("Thread.sleep({});", span.as_ms())],
             What::WaitFor { client } => vec![format!("// when {client} has ended")],
             What::WaitUntil(_) => {
@@ -136,24 +175,9 @@ impl Program {
                 lines.push(java_seek(topic, *partition, *from));
                 lines
             }
-            What::Seek { topic, partition, to } => vec![java_seek(topic, *partition, *to)],
-            What::Poll(span) => {
-                let kept = if self.goes_through_records() { "records = " } else { "" };
-                vec![format!("{kept}consumer.poll(Duration.ofMillis({}));", span.as_ms())]
-            }
-            What::Drain { topic } => vec![
-                format!("List<TopicPartition> all = consumer.partitionsFor(\"{topic}\").stream()"),
-                "    .map(info -> new TopicPartition(info.topic(), info.partition())).toList();".to_string(),
-                "consumer.assign(all);".to_string(),
-                "consumer.seekToBeginning(all);".to_string(),
-                "Map<TopicPartition, Long> end = consumer.endOffsets(all);".to_string(),
-                "List<ConsumerRecord<String, String>> landed = new ArrayList<>();".to_string(),
-                "while (all.stream().anyMatch(one -> consumer.position(one) < end.get(one)))".to_string(),
-                "    consumer.poll(Duration.ofMillis(500)).forEach(landed::add);".to_string(),
-            ]
-            .into_iter()
-            .chain(self.goes_through_records().then(|| "records = landed;".to_string()))
-            .collect(),
+            What::Seek { topic, partition, to } => call(vec![java_seek(topic, *partition, *to)]),
+            What::Poll(span) => call(self.java_poll(span.as_ms())),
+            What::Drain { topic } => self.java_drain(topic),
         }
     }
 
@@ -178,17 +202,24 @@ impl Program {
             None => format!("{request};"),
         }
     }
+}
 
-    fn java_row(&self, row: &Row, depth: usize) -> String {
-        let table = self.tables.get(row.table as usize).map_or("", String::as_str);
-        let conflict = match row.how {
-            Insert::Always => "",
-            Insert::Once => " on conflict (id) do nothing",
-            Insert::Upsert => " on conflict (id) do update set what = excluded.what",
-        };
-        let (key, value) = (java_text(&row.key, depth), java_text(&row.value, depth));
-        format!("db.update(\"insert into {table} (id, what) values (?, ?){conflict}\", {key}, {value});")
+/// The class of a client's variable, and the statement that assigns it.
+fn java_constructor(kind: ClientKind) -> (&'static str, &'static str) {
+    match kind {
+        ClientKind::Producer => ("KafkaProducer<String, String>", "producer = new KafkaProducer<>(p);"),
+        ClientKind::Consumer => ("KafkaConsumer<String, String>", "consumer = new KafkaConsumer<>(p);"),
+        ClientKind::Admin => ("Admin", "admin = Admin.create(p);"),
+        ClientKind::Raw => ("Socket", "socket = new Socket(\"localhost\", 9092);"),
     }
+}
+
+fn java_string(text: &str) -> String {
+    format!("\"{}\"", text.replace('\\', "\\\\").replace('"', "\\\"").replace('\n', "\\n").replace('\r', "\\r"))
+}
+
+fn indent(levels: usize, line: &str) -> String {
+    "    ".repeat(levels) + line
 }
 
 /// The loop variable at this depth: `i`, and `i2` in a loop within a loop.
@@ -208,12 +239,12 @@ fn java_words(template: &Template, depth: usize, of: &str) -> String {
     while let Some((before, word, after)) = next_word(rest) {
         // A number alone is no String yet.
         if !before.is_empty() || (parts.is_empty() && word != "key" && word != "value") {
-            parts.push(format!("\"{before}\""));
+            parts.push(java_string(before));
         }
         parts.push(match word {
             "i" => turn(depth),
             word if modulus(word).is_some() => word.replacen('i', &turn(depth), 1),
-            "metadata" | "sends" | "acks" | "errors" => word.to_string(),
+            "metadata" | "partitions" | "sends" | "acks" | "errors" => word.to_string(),
             "count" => "records.count()".to_string(),
             "class" => "exception.getClass().getSimpleName()".to_string(),
             "message" => "exception.getMessage()".to_string(),
@@ -223,7 +254,7 @@ fn java_words(template: &Template, depth: usize, of: &str) -> String {
         rest = after;
     }
     if !rest.is_empty() || parts.is_empty() {
-        parts.push(format!("\"{rest}\""));
+        parts.push(java_string(rest));
     }
     parts.join(" + ")
 }

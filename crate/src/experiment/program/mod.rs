@@ -47,6 +47,9 @@
 //!   on error: print "{class}: {message}"
 //! ```
 //!
+//! `tests/experiments/README.md` describes the statements for consumer groups, transactions, control flow, restarts and
+//! queries. The enums here gain variants as the grammar grows.
+//!
 //! Durations are a whole number and `us`, `ms` or `s`. A line does one thing; nesting is two spaces, and what stands
 //! below a send or a `construct` may be as many `on` lines as it needs. A key, value or header is `null`, one word of
 //! letters, digits and `. _ - { }`, or a text in double quotes. A value is how a drained record is recognised (a null
@@ -78,13 +81,17 @@ use crate::experiment::question::{Asks, Question};
 use crate::node::{AdminCommand, ConsumerRecord, Duration, RawField};
 use crate::ordered::BTreeMap;
 
+mod blocks;
 mod java;
 mod parse;
 pub mod plugins;
+mod statement;
 
 pub use java::JavaLine;
 pub use parse::{Announced, parse};
 use plugins::{Interceptor, PartitionerRules};
+pub use statement::{ConsumerCall, DatabaseCall, Offsets, PollGoal, Query, TransactionCall};
+pub(crate) use statement::{POLL_UNTIL_TIMEOUT, QUERY_INTERVAL};
 
 /// A client's program: its lines as the reader sees them, and what they do.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -107,6 +114,18 @@ pub struct Program {
 }
 
 impl Program {
+    /// The producer that a consumer's program names with `use`.
+    pub fn used_producer(&self) -> Option<&str> {
+        match &self.steps.first()?.what {
+            What::Use { client } => Some(client),
+            _ => None,
+        }
+    }
+
+    pub(crate) fn table(&self, index: u32) -> &str {
+        self.tables.get(index as usize).map_or("", String::as_str)
+    }
+
     /// What a producer is made with.
     pub fn producer_plugins(&self) -> ProducerPlugins {
         let interceptor = |one: &Interceptor| Box::new(one.clone()) as Box<dyn ProducerInterceptor>;
@@ -123,7 +142,7 @@ impl Program {
     }
 }
 
-/// One statement. A `repeat` or `for each record` is a step at its head and one at its end.
+/// One statement. A block is one step at its head and one at its end.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Step {
     /// Index into [`Program::lines`].
@@ -145,7 +164,7 @@ pub enum What {
     ForEachRecord {
         end: u32,
     },
-    /// `head` is the index of its [`What::Repeat`] or [`What::ForEachRecord`].
+    /// `head` is the index of the first step of its block.
     End {
         head: u32,
     },
@@ -196,6 +215,45 @@ pub enum What {
     },
     /// By the topics' plain names.
     Admin(AdminCommand),
+    RepeatUntil {
+        condition: Expr,
+        every: Duration,
+        end: u32,
+    },
+    If {
+        condition: Expr,
+        end: u32,
+    },
+    /// The step after `end` is a [`What::Catch`].
+    Try {
+        end: u32,
+    },
+    Catch {
+        end: u32,
+    },
+    /// Names the producer that receives this program's sends and transaction calls.
+    Use {
+        client: String,
+    },
+    Crash,
+    /// A key without a value is removed from the client's config.
+    Restart {
+        config: BTreeMap<String, Option<String>>,
+        after: Duration,
+    },
+    Consumer(ConsumerCall),
+    Transaction(TransactionCall),
+    Database(DatabaseCall),
+    /// Processes the current record, or `all` records. `kept` is an index into [`Program::kept`].
+    Handle {
+        all: bool,
+        kept: u32,
+    },
+    Query {
+        query: Query,
+        kept: u32,
+        until: Option<Expr>,
+    },
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -245,6 +303,14 @@ pub enum On {
     Error,
     /// `send()` itself threw.
     Throw,
+    Assigned,
+    Revoked,
+    Lost,
+}
+
+impl On {
+    /// The methods of a rebalance listener.
+    pub(crate) const REBALANCE: [On; 3] = [On::Assigned, On::Revoked, On::Lost];
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -252,6 +318,10 @@ pub enum Action {
     /// Index into [`Program::counters`].
     Count(u32),
     Print(Template),
+    /// Only in a rebalance listener.
+    CommitSync,
+    /// Only in `on assigned`: seeks to the offsets saved in this table of [`Program::tables`].
+    SeekToSaved(u32),
 }
 
 /// A raw client's request.
@@ -301,7 +371,16 @@ pub enum Insert {
 pub struct Template(pub String);
 
 /// What a record's fields are called.
-pub(super) const RECORD: [&str; 3] = ["key", "value", "offset"];
+pub(super) const RECORD: [&str; 5] = ["key", "value", "offset", "partition", "topic"];
+
+/// The value of each word of [`RECORD`]; a null key or value is empty.
+pub(super) fn record_words(record: &ConsumerRecord) -> Vec<(&'static str, String)> {
+    let text =
+        |bytes: &Option<bytes::Bytes>| String::from_utf8_lossy(bytes.as_deref().unwrap_or_default()).into_owned();
+    let ConsumerRecord { key, value, offset, partition, .. } = record;
+    let values = [text(key), text(value), offset.to_string(), partition.partition.to_string(), partition.topic.clone()];
+    RECORD.into_iter().zip(values).collect()
+}
 
 impl Template {
     /// What the words stand for is not looked into again.
@@ -321,11 +400,7 @@ impl Template {
 
     /// With what a record has; no key reads as none.
     pub fn fill_for(&self, turn: u64, record: &ConsumerRecord) -> String {
-        let text =
-            |bytes: &Option<bytes::Bytes>| String::from_utf8_lossy(bytes.as_deref().unwrap_or_default()).into_owned();
-        let [key, value, offset] = RECORD;
-        let words = [(key, text(&record.key)), (value, text(&record.value)), (offset, record.offset.to_string())];
-        self.fill(turn, &words)
+        self.fill(turn, &record_words(record))
     }
 }
 

@@ -1,16 +1,17 @@
 //! Reads a program's text. Every error says line, column and what would be right.
 
-use super::{On, Program, StartAt, Step, What};
-use crate::experiment::expression;
+use super::{ConsumerCall, On, Program, Step, What};
 use crate::experiment::syntax::{Cursor, SyntaxError, did_you_mean, duration, is_name, is_word};
 use crate::experiment::{ClientKind, Names};
-use crate::node::{Duration, TopicPartition};
-use crate::ordered::BTreeMap;
+use crate::node::Duration;
 
 mod admin;
 mod announced;
 mod callback;
+mod consumer;
+mod control;
 mod plugins;
+mod query;
 mod raw;
 mod record;
 mod rows;
@@ -19,7 +20,7 @@ pub use announced::Announced;
 use plugins::Plugin;
 
 /// What a line can begin with.
-const WORDS: [&str; 26] = [
+const WORDS: &[&str] = &[
     "repeat",
     "send",
     "await",
@@ -41,15 +42,31 @@ const WORDS: [&str; 26] = [
     "elect",
     "delete_records",
     "reassign",
+    "delete_topic",
+    "create_partitions",
+    "subscribe",
+    "unsubscribe",
+    "handle",
+    "commit_sync",
+    "commit_async",
+    "seek_to_committed",
+    "init_transactions",
+    "begin_transaction",
+    "send_offsets",
+    "commit_transaction",
+    "abort_transaction",
+    "use",
+    "if",
+    "try",
+    "catch",
+    "crash",
+    "restart",
     "on ok",
     "on error",
     "on throw",
     "partitioner:",
     "interceptor",
 ];
-
-/// How often a `repeat` may go round: enough for any book, little enough for a page.
-const TIMES_MAX: u64 = 1_000_000;
 
 /// Reads the program of `client`.
 pub fn parse(client: &str, kind: ClientKind, text: &str, names: &Names<'_>) -> Result<Program, SyntaxError> {
@@ -77,6 +94,7 @@ pub fn parse(client: &str, kind: ClientKind, text: &str, names: &Names<'_>) -> R
     let lines = parser.program.lines.len() as u32;
     parser.close_blocks(lines.max(1), 0)?;
     parser.check_partitioner()?;
+    parser.check_try_blocks()?;
     if parser.program.steps.is_empty() {
         return Err(SyntaxError { line: 1, column: 1, message: "a program needs at least one line".to_string() });
     }
@@ -120,7 +138,9 @@ impl Parser<'_> {
             return self.callback(&mut cursor, index, depth);
         }
         if depth > self.open.len() {
-            return Err(cursor.error("only the lines below a `repeat` or `for each record` are indented"));
+            return Err(
+                cursor.error("only the lines of a block are indented; a block starts with a line that ends in `:`")
+            );
         }
         self.close_blocks(number, depth)?;
         let step = self.program.steps.len() as u32;
@@ -129,7 +149,7 @@ impl Parser<'_> {
             let rest = cursor.rest().to_string();
             return Err(cursor.error(format!("`{rest}` is too much: expected the end of the line")));
         }
-        if matches!(what, What::Repeat { .. } | What::ForEachRecord { .. }) {
+        if what.block_end().is_some() {
             self.open.push(step);
         }
         self.program.steps.push(Step { line: index, what, callbacks: Vec::new() });
@@ -143,14 +163,11 @@ impl Parser<'_> {
             let Some(head) = self.open.pop() else { break };
             let end = self.program.steps.len() as u32;
             let Some(Step { line, what, .. }) = self.program.steps.get_mut(head as usize) else { continue };
-            let (What::Repeat { end: end_of_head, .. } | What::ForEachRecord { end: end_of_head }) = what else {
-                continue;
-            };
             if head + 1 == end {
                 let message = "this block needs at least one indented line below it".to_string();
                 return Err(SyntaxError { line: (*line + 1).min(number), column: 1, message });
             }
-            *end_of_head = end;
+            what.set_block_end(end);
             let line = *line;
             self.program.steps.push(Step { line, what: What::End { head }, callbacks: Vec::new() });
         }
@@ -161,12 +178,19 @@ impl Parser<'_> {
         let place = cursor.place();
         let word = cursor.run(is_word);
         if !word.is_empty() && cursor.take("=") {
-            return self.kept(cursor, place, word);
+            return self.assignment(cursor, place, word);
         }
         match word {
             "repeat" => self.repeat(cursor),
+            "if" => Ok(What::If { condition: self.block_condition(cursor)?, end: 0 }),
+            "try" => expect(cursor, ":").map(|()| What::Try { end: 0 }),
+            "catch" => expect(cursor, ":").map(|()| What::Catch { end: 0 }),
+            "use" => self.use_producer(cursor, place),
+            "crash" => Ok(What::Crash),
+            "restart" => control::restart(cursor),
+            "handle" => self.handle(cursor, place),
             "for" => self.for_each_record(cursor),
-            "db" => self.row(cursor),
+            "db" => self.database(cursor),
             "produce_raw" => self.produce_raw(cursor, None),
             "send" => self.send(cursor, false),
             "await" if cursor.take_word("send") => self.send(cursor, true),
@@ -175,42 +199,21 @@ impl Parser<'_> {
                 false => Err(cursor.error_at(place, "there is no send before this that could be awaited")),
             },
             "await" => Err(cursor.error("only a send can be awaited: expected `send(` or the end of the line")),
-            "print" if cursor.take_word("config") => {
-                let place = cursor.place();
-                let key = cursor.run(is_name).to_string();
-                match key.is_empty() {
-                    true => Err(cursor.error_at(place, "expected a configuration key, e.g. `linger.ms`")),
-                    false => Ok(What::PrintConfig { key }),
-                }
-            }
-            "print" => Ok(What::Print(self.text(cursor)?)),
+            "print" => self.print(cursor),
             "construct" => self.construct(cursor),
             "flush" => Ok(What::Flush),
             "close" => Ok(What::Close),
-            "wait" if cursor.take_word("for") => {
-                let place = cursor.place();
-                let client = self.names.client(cursor)?;
-                if client == self.program.client {
-                    return Err(cursor.error_at(place, "a program cannot wait for itself"));
-                }
-                Ok(What::WaitFor { client: client.to_string() })
-            }
-            "wait" if cursor.take_word("until") => {
-                let kept = self.program.kept.iter().map(|(name, asks)| (name.as_str(), *asks)).collect();
-                let names = Names { asks: self.kind == ClientKind::Admin, kept, ..self.names.clone() };
-                expression::condition_in(cursor, &names).map(What::WaitUntil)
-            }
-            "wait" => Ok(What::Wait(span(cursor)?)),
+            "wait" => self.wait(cursor),
             // It has been announced, so it is a name.
             "reach" => Ok(What::Reach { label: self.names.label(cursor)?.to_string() }),
+            "poll" if cursor.take_word("until") => self.consumer_call(cursor, place, word),
             "poll" => Ok(What::Poll(span(cursor)?)),
-            "assign" => {
-                let (topic, partition, from) = self.partition_and_place(cursor, &["earliest", "latest"])?;
-                Ok(What::Assign { topic, partition, from })
+            "assign" | "seek" => self.assign_or_seek(cursor, word),
+            "subscribe" | "unsubscribe" | "commit_sync" | "commit_async" | "seek_to_committed" => {
+                self.consumer_call(cursor, place, word)
             }
-            "seek" => {
-                let (topic, partition, to) = self.partition_and_place(cursor, &["beginning", "end"])?;
-                Ok(What::Seek { topic, partition, to })
+            "init_transactions" | "begin_transaction" | "send_offsets" | "commit_transaction" | "abort_transaction" => {
+                self.transaction_call(cursor, place, word)
             }
             "drain" => {
                 expect(cursor, "(")?;
@@ -218,27 +221,47 @@ impl Parser<'_> {
                 expect(cursor, ")")?;
                 Ok(What::Drain { topic })
             }
-            "create_topic" | "alter_config" | "elect" | "delete_records" | "reassign" => {
-                self.admin(cursor, place, word).map(What::Admin)
-            }
+            "create_topic" | "delete_topic" | "create_partitions" | "alter_config" | "elect" | "delete_records"
+            | "reassign" => self.admin(cursor, place, word).map(What::Admin),
             other => {
-                let near = did_you_mean(other, WORDS);
+                let near = did_you_mean(other, WORDS.iter().copied());
                 let message = format!("`{other}` is no statement{near}: expected one of {}", WORDS.join(", "));
                 Err(cursor.error_at(place, message))
             }
         }
     }
 
-    fn repeat(&mut self, cursor: &mut Cursor<'_>) -> Result<What, SyntaxError> {
+    fn print(&self, cursor: &mut Cursor<'_>) -> Result<What, SyntaxError> {
+        if !cursor.take_word("config") {
+            return self.text(cursor).map(What::Print);
+        }
+        match cursor.run(is_name) {
+            "" => Err(cursor.error("expected a configuration key, e.g. `linger.ms`")),
+            key => Ok(What::PrintConfig { key: key.to_string() }),
+        }
+    }
+
+    fn wait(&self, cursor: &mut Cursor<'_>) -> Result<What, SyntaxError> {
+        if cursor.take_word("until") {
+            return self.condition(cursor, self.kind == ClientKind::Admin).map(What::WaitUntil);
+        }
+        if !cursor.take_word("for") {
+            return span(cursor).map(What::Wait);
+        }
         let place = cursor.place();
-        let digits = cursor.run(is_word);
-        let times = digits.parse().ok().filter(|times| (1..=TIMES_MAX).contains(times));
-        let Some(times) = times else {
-            return Err(cursor.error_at(place, format!("expected how often: a number from 1 to {TIMES_MAX}")));
-        };
-        let every = if cursor.take_word("every") { span(cursor)? } else { Duration::ZERO };
-        expect(cursor, ":")?;
-        Ok(What::Repeat { times, every, end: 0 })
+        let client = self.names.client(cursor)?;
+        if client == self.program.client {
+            return Err(cursor.error_at(place, "a program cannot wait for itself"));
+        }
+        Ok(What::WaitFor { client: client.to_string() })
+    }
+
+    fn require_kind(&self, kind: ClientKind, cursor: &Cursor<'_>, place: usize, word: &str) -> Result<(), SyntaxError> {
+        if self.kind == kind {
+            return Ok(());
+        }
+        let kind = format!("{kind:?}").to_ascii_lowercase();
+        Err(cursor.error_at(place, format!("`{word}` is for a client of `kind = \"{kind}\"`")))
     }
 
     fn has_sent(&self) -> bool {
@@ -254,44 +277,7 @@ impl Parser<'_> {
             "admin" => ClientKind::Admin,
             _ => return Err(cursor.error_at(place, "expected what to construct: producer, consumer or admin")),
         };
-        expect(cursor, "(")?;
-        let mut config = BTreeMap::new();
-        while !cursor.take(")") {
-            if !config.is_empty() && !cursor.take(",") {
-                return Err(cursor.error("expected `,` or `)`"));
-            }
-            let place = cursor.place();
-            let (key, value) = admin::change(cursor)?;
-            if config.insert(key, value).is_some() {
-                return Err(cursor.error_at(place, "this key stands here already"));
-            }
-        }
-        Ok(What::Construct { kind, config })
-    }
-
-    /// `(topic-0, earliest)`.
-    fn partition_and_place(
-        &self,
-        cursor: &mut Cursor<'_>,
-        words: &[&str; 2],
-    ) -> Result<(String, i32, StartAt), SyntaxError> {
-        expect(cursor, "(")?;
-        let TopicPartition { topic, partition } = self.names.partition(cursor)?;
-        expect(cursor, ",")?;
-        let place = cursor.place();
-        let start = match cursor.run(is_word) {
-            word if word == words[0] => StartAt::Beginning,
-            word if word == words[1] => StartAt::End,
-            digits => match digits.parse() {
-                Ok(offset) => StartAt::Offset(offset),
-                Err(_) => {
-                    let message = format!("expected {}, {} or an offset", words[0], words[1]);
-                    return Err(cursor.error_at(place, message));
-                }
-            },
-        };
-        expect(cursor, ")")?;
-        Ok((topic, partition, start))
+        Ok(What::Construct { kind, config: control::client_config(cursor)? })
     }
 
     /// The statement right above an `on` line, if one can be answered so.
@@ -299,8 +285,18 @@ impl Parser<'_> {
         let (of, step) = self.last?;
         let step = self.program.steps.get_mut(step as usize)?;
         let fits = match step.what {
+            What::Consumer(ConsumerCall::Subscribe(_) | ConsumerCall::SubscribePattern(_)) => on != On::Throw,
+            _ if On::REBALANCE.contains(&on) => false,
             What::Send(_) => true,
-            What::Construct { .. } | What::Admin(_) | What::Ask { .. } => on != On::Throw,
+            What::Construct { .. }
+            | What::Admin(_)
+            | What::Ask { .. }
+            | What::Query { .. }
+            | What::Poll(_)
+            | What::Seek { .. }
+            | What::Close
+            | What::Consumer(_)
+            | What::Transaction(_) => on != On::Throw,
             _ => false,
         };
         (fits && depth == of + 1).then_some(step)
@@ -311,7 +307,7 @@ impl Parser<'_> {
 const NO_END: &str = "this text has no end: expected `\"`";
 
 /// A comment goes from a `#` outside quotes to the end of its line.
-fn without_comment(text: &str) -> &str {
+pub(super) fn without_comment(text: &str) -> &str {
     let mut quoted = false;
     let comment = text.char_indices().find(|(_, c)| {
         quoted ^= *c == '"';

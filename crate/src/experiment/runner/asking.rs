@@ -5,20 +5,17 @@ use super::running::State;
 use super::{Order, Programs};
 use crate::checksum::crc32c_append;
 use crate::experiment::expression::Value;
-use crate::experiment::program::What;
+use crate::experiment::program::{QUERY_INTERVAL, What};
 use crate::experiment::question::{Answer, Asks, Field, Question};
 use crate::node::{AdminCommand, CallId, Command, Duration, Exception, Instant, ReplicaRead, Reply, TopicPartition};
 use crate::record::Batches;
-
-/// How long after an answer that was not the wanted one the cluster is asked again.
-const AGAIN_AFTER: Duration = Duration::from_ms(100);
 
 /// A node that has not answered by then may be dead or stopped: another one is asked, and a replica counts as silent.
 const PATIENCE: Duration = Duration::from_ms(1_000);
 
 /// `ListOffsetsRequest`'s names for offsets.
-const LATEST: i64 = -1;
-const EARLIEST: i64 = -2;
+pub(super) const LATEST: i64 = -1;
+pub(super) const EARLIEST: i64 = -2;
 
 #[derive(Debug, Clone)]
 pub(super) struct Asking {
@@ -94,7 +91,7 @@ impl Programs {
                 self.answered(now, client, asking, &Reply::Failed(silent), out)
             }
             _ => {
-                asking.call = Some(self.follow_up(client, asking.asked.clone(), out));
+                asking.call = Some(self.follow_up(client, Command::Admin(asking.asked.clone()), out));
                 asking.until = now + PATIENCE;
                 State::Asking(asking)
             }
@@ -136,7 +133,7 @@ impl Programs {
                 return self.rest(now, asking);
             }
         };
-        asking.call = Some(self.follow_up(client, next.clone(), out));
+        asking.call = Some(self.follow_up(client, Command::Admin(next.clone()), out));
         asking.asked = next;
         asking.until = now + PATIENCE;
         State::Asking(asking)
@@ -147,7 +144,7 @@ impl Programs {
         let Some(first) = asking.questions.first().map(|question| self.first_command(question)) else {
             return State::Ready;
         };
-        let (inquiry, until) = (Inquiry::default(), now + AGAIN_AFTER);
+        let (inquiry, until) = (Inquiry::default(), now + QUERY_INTERVAL);
         State::Asking(Asking { at: 0, inquiry, asked: first, call: None, until, ..asking })
     }
 
@@ -161,8 +158,11 @@ impl Programs {
     }
 
     /// The name under which the client's line keeps the answer, if it does.
-    fn kept_by(&self, client: usize) -> Option<String> {
-        let What::Ask { kept, .. } = self.what_at(client)? else { return None };
+    pub(super) fn kept_by(&self, client: usize) -> Option<String> {
+        let (What::Ask { kept, .. } | What::Query { kept, .. } | What::Handle { kept, .. }) = self.what_at(client)?
+        else {
+            return None;
+        };
         self.program_of(client)?.kept.get(*kept as usize).map(|(name, _)| name.clone())
     }
 

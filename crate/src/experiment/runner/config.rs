@@ -1,7 +1,7 @@
 //! The settings that a program prints, and the clients that it only constructs.
 
 use crate::client::config::KnownKey;
-use crate::client::{AdminConfig, ConfigError, ConsumerConfig, ProducerConfig};
+use crate::client::{AdminConfig, ConfigError, ConsumerSettings, ProducerSettings};
 use crate::experiment::{Client, ClientKind};
 use crate::node::Exception;
 use crate::ordered::BTreeMap;
@@ -16,8 +16,8 @@ pub(super) fn setting(client: &Client, key: &str) -> Option<String> {
 
 fn known(kind: ClientKind) -> Vec<KnownKey> {
     match kind {
-        ClientKind::Producer => ProducerConfig::known_keys(),
-        ClientKind::Consumer => ConsumerConfig::known_keys(),
+        ClientKind::Producer => ProducerSettings::known_keys(),
+        ClientKind::Consumer => ConsumerSettings::known_keys(),
         ClientKind::Admin | ClientKind::Raw => AdminConfig::known_keys(),
     }
 }
@@ -32,8 +32,8 @@ pub(super) fn construct(kind: ClientKind, config: &BTreeMap<String, Option<Strin
         };
     }
     let refused = match kind {
-        ClientKind::Producer => ProducerConfig::parse(&given).err(),
-        ClientKind::Consumer => ConsumerConfig::parse(&given).err(),
+        ClientKind::Producer => ProducerSettings::parse(&given).err(),
+        ClientKind::Consumer => ConsumerSettings::parse(&given).err(),
         ClientKind::Admin | ClientKind::Raw => AdminConfig::parse(&given).err(),
     };
     match refused? {

@@ -41,6 +41,8 @@ enum Phase {
     Seek(usize),
     EndOffsets,
     Poll,
+    /// After an empty poll: markers and aborted records advance the position without returning anything.
+    Position,
 }
 
 impl Drain {
@@ -62,6 +64,15 @@ impl Drain {
 
     pub(super) fn waits_for(&self, call: CallId) -> bool {
         self.call == call
+    }
+
+    /// Requests the position in the first unfinished partition.
+    fn check_position(&mut self) -> Command {
+        let Some((partition, _)) = self.missing.first_key_value() else {
+            return Command::Poll { timeout: POLL_TIMEOUT };
+        };
+        self.phase = Phase::Position;
+        Command::Position { partition: partition.clone() }
     }
 
     /// How far each partition has been read. The records of one batch may come in several polls, and a batch may end in
@@ -94,7 +105,7 @@ impl Programs {
         out: &mut Vec<Order>,
     ) -> State {
         let command = match (drain.phase, reply) {
-            (_, Reply::Failed(exception)) => return self.give_up(client, exception.clone()),
+            (_, Reply::Failed(exception)) => return self.throw(client, exception.clone()),
             (Phase::Partitions, Reply::Partitions(count)) => {
                 let of = |partition| TopicPartition { topic: drain.topic.clone(), partition };
                 drain.partitions = (0..*count).map(of).collect();
@@ -142,7 +153,19 @@ impl Programs {
                     self.fail(client, what);
                     return State::Ended;
                 }
-                Command::Poll { timeout: POLL_TIMEOUT }
+                if records.is_empty() { drain.check_position() } else { Command::Poll { timeout: POLL_TIMEOUT } }
+            }
+            (Phase::Position, Reply::Offset(position)) => {
+                if drain.missing.first_key_value().is_some_and(|(_, end)| position < end) {
+                    drain.phase = Phase::Poll;
+                    Command::Poll { timeout: POLL_TIMEOUT }
+                } else {
+                    drain.missing.pop_first();
+                    if drain.missing.is_empty() {
+                        return self.drained(client, drain);
+                    }
+                    drain.check_position()
+                }
             }
             // A reply of another kind answers nothing here.
             _ => return State::Draining(drain),
@@ -165,7 +188,7 @@ impl Programs {
     }
 
     fn drained(&mut self, client: usize, drain: Drain) -> State {
-        self.returned(client, drain.records);
+        self.set_records(client, drain.records);
         let drained = self.measures.drained.get_or_insert_default();
         drained.ids.extend(drain.read.ids);
         drained.strangers += drain.read.strangers;

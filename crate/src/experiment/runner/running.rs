@@ -6,25 +6,24 @@ use bytes::Bytes;
 
 use super::asking::Asking;
 use super::drain::Drain;
-use super::{Order, Programs};
+use super::lifecycle::CLOSE;
+use super::listener::Listener;
+use super::{DatabaseWrite, Order, ProcessedRecord, Programs};
 use crate::experiment::Sent;
 use crate::experiment::program::plugins::prefix_of;
-use crate::experiment::program::{Datum, Number, On, RawSend, SendRecord, StartAt, What};
+use crate::experiment::program::{Datum, Number, On, Program, RawSend, SendRecord, StartAt, What};
 use crate::node::{
-    AdminCommand, CallId, Command, ConfigResource, ConsumerRecord, Duration, Instant, ProducerRecord, RawProduce,
-    Reply, SeekTo, TopicPartition,
+    AdminCommand, CallId, Command, ConfigResource, ConsumerRecord, Instant, ProducerRecord, RawProduce, Reply, SeekTo,
+    TopicPartition,
 };
 use crate::ordered::BTreeMap;
 
-/// `close` waits as long as it takes, as KafkaProducer.close() does.
-const CLOSE_TIMEOUT: Duration = Duration(u64::MAX);
-
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Default)]
 pub(super) struct Running {
     /// Index into the experiment's programs.
     pub(super) program: Option<usize>,
     pub(super) next_step: usize,
-    /// The blocks that it is in, outermost first, each with its turn.
+    /// The loops that it is in, outermost first, each with its turn.
     pub(super) turns: Vec<u64>,
     /// Which of them is the innermost `for each record`.
     pub(super) for_each: Option<usize>,
@@ -35,8 +34,33 @@ pub(super) struct Running {
     /// Sends whose callback has not fired.
     pub(super) sends: BTreeMap<CallId, InFlight>,
     /// What `await` waits for.
-    last_send: Option<(CallId, InFlight)>,
+    pub(super) last_send: Option<(CallId, InFlight)>,
     pub(super) line: Option<u32>,
+    /// The client named by `use`.
+    pub(super) producer: Option<usize>,
+    /// The settings of the last `restart`.
+    pub(super) overrides: BTreeMap<String, Option<String>>,
+    pub(super) is_down: bool,
+    pub(super) restarts: u32,
+    /// The `subscribe` whose `on` lines are the rebalance listener.
+    pub(super) subscribed_at: Location,
+    /// The listener, while it waits for a commit.
+    pub(super) listener: Option<(CallId, Listener)>,
+    /// Commits whose callback has not run.
+    pub(super) async_commits: BTreeMap<CallId, Location>,
+    /// The template words of the last exception caught.
+    pub(super) caught: Vec<(&'static str, String)>,
+    pub(super) processed: Arc<Vec<ProcessedRecord>>,
+    /// `Some` during a database transaction.
+    pub(super) uncommitted_writes: Option<Vec<DatabaseWrite>>,
+}
+
+/// One execution of a statement.
+#[derive(Debug, Clone, Copy, Default)]
+pub(super) struct Location {
+    pub(super) step: usize,
+    /// Of the innermost loop.
+    pub(super) iteration: u64,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -48,8 +72,9 @@ pub(super) struct InFlight {
     pub(super) turn: u64,
 }
 
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Default)]
 pub(super) enum State {
+    #[default]
     NotBegun,
     Ready,
     Waiting {
@@ -78,23 +103,33 @@ pub(super) enum State {
     /// A `wait until` that needs to ask nobody.
     WaitingUntil,
     Asking(Asking),
+    /// A statement of several calls; see [`super::calls`].
+    InSequence {
+        call: CallId,
+        replies: Vec<Reply>,
+    },
+    /// A `commit_async` that has not returned.
+    CommittingAsync(CallId),
+    /// A `close`, which closes the consumer next.
+    ClosingProducer(CallId),
+    /// A `restart` that has not started the client yet.
+    Down {
+        until: Instant,
+    },
     Ended,
 }
 
 impl Running {
-    pub(super) fn new(program: Option<usize>) -> Running {
-        Running {
-            program,
-            next_step: 0,
-            turns: Vec::new(),
-            for_each: None,
-            records: Arc::default(),
-            state: State::NotBegun,
-            calls: 0,
-            sends: BTreeMap::new(),
-            last_send: None,
-            line: None,
-        }
+    pub(super) fn new(program: Option<usize>, producer: Option<usize>) -> Running {
+        Running { program, producer, ..Running::default() }
+    }
+
+    pub(super) fn current_step(&self) -> usize {
+        self.next_step.saturating_sub(1)
+    }
+
+    pub(super) fn location(&self) -> Location {
+        Location { step: self.current_step(), iteration: self.turns.last().copied().unwrap_or(0) }
     }
 
     pub(super) fn new_call(&mut self) -> CallId {
@@ -110,6 +145,7 @@ impl Programs {
             let before = self.lines_run;
             for client in 0..self.clients.len() {
                 self.ask_on(now, client, out);
+                self.start_if_due(now, client, out);
                 while self.is_ready(client, now) {
                     self.run_line(now, client, out);
                 }
@@ -138,7 +174,7 @@ impl Programs {
         let Some(running) = self.clients.get_mut(client) else { return };
         let program = running.program.and_then(|program| experiment.programs.get(program));
         let index = running.next_step;
-        let Some(step) = program.and_then(|program| program.steps.get(index)) else {
+        let Some((program, step)) = program.and_then(|program| Some((program, program.steps.get(index)?))) else {
             running.line = None;
             running.state = State::Ended;
             let name = experiment.clients.get(client).map_or_else(String::new, |client| client.name.clone());
@@ -149,40 +185,37 @@ impl Programs {
         running.line = Some(step.line);
         running.next_step += 1;
         running.state = State::Ready;
-        let state = match &step.what {
-            What::Repeat { .. } => {
-                running.turns.push(0);
-                State::Ready
-            }
-            What::ForEachRecord { end } => {
-                if running.records.is_empty() {
-                    running.next_step = *end as usize + 1;
-                } else {
-                    running.for_each = Some(running.turns.len());
-                    running.turns.push(0);
-                }
-                State::Ready
-            }
-            What::End { head } => {
-                let head = *head as usize;
-                let (times, every) = match program.and_then(|program| program.steps.get(head)).map(|step| &step.what) {
-                    Some(What::Repeat { times, every, .. }) => (*times, *every),
-                    _ => (running.records.len() as u64, Duration::ZERO),
-                };
-                let next = running.turns.pop().unwrap_or(0) + 1;
-                if next >= times {
-                    running.for_each = running.for_each.filter(|depth| *depth < running.turns.len());
-                    State::Ready
-                } else {
-                    running.turns.push(next);
-                    running.next_step = head + 1;
-                    if every == Duration::ZERO { State::Ready } else { State::Waiting { until: now + every } }
-                }
-            }
-            What::Row(row) => {
-                self.row(client, row);
-                State::Ready
-            }
+        let state = self.run_statement(now, client, program, index, out);
+        self.set_state(client, state);
+    }
+
+    fn run_statement(
+        &mut self,
+        now: Instant,
+        client: usize,
+        program: &Program,
+        index: usize,
+        out: &mut Vec<Order>,
+    ) -> State {
+        let (Some(running), Some(step)) = (self.clients.get(client), program.steps.get(index)) else {
+            return State::Ended;
+        };
+        match &step.what {
+            What::Repeat { .. }
+            | What::ForEachRecord { .. }
+            | What::RepeatUntil { .. }
+            | What::If { .. }
+            | What::Try { .. }
+            | What::Catch { .. } => self.enter_block(client, &step.what),
+            What::End { head } => self.end_block(now, client, program, *head as usize),
+            What::Use { .. } => State::Ready,
+            What::Crash => self.crash(client, program, out),
+            What::Restart { after, .. } => self.stop_until(now + *after, client, out),
+            What::Consumer(call) => self.start_consumer_call(now, client, call, out),
+            What::Transaction(_) | What::Query { .. } => self.run_calls(now, client, Vec::new(), out),
+            What::Handle { all, .. } => self.handle(now, client, *all),
+            What::Database(call) => self.database_call(client, call),
+            What::Row(row) => self.insert_row(client, row),
             What::ProduceRaw(raw) => self.produce_raw(client, raw, out),
             What::Send(send) => self.send(now, client, index, send, out),
             What::Await => match running.last_send {
@@ -201,12 +234,14 @@ impl Programs {
             }
             What::Construct { kind, config } => self.construct(client, index, *kind, config),
             What::Flush => State::Calling(self.order(client, Command::Flush, out)),
-            What::Close => State::Calling(self.order(client, Command::Close { timeout: CLOSE_TIMEOUT }, out)),
+            What::Close => self.close(client, out),
             What::Wait(span) => State::Waiting { until: now + *span },
-            What::WaitFor { client: name } => match experiment.clients.iter().position(|other| other.name == *name) {
-                Some(client) => State::WaitingFor { client },
-                None => State::Ready,
-            },
+            What::WaitFor { client: name } => {
+                match self.experiment.clients.iter().position(|other| other.name == *name) {
+                    Some(other) => State::WaitingFor { client: self.owner_of(other) },
+                    None => State::Ready,
+                }
+            }
             What::WaitUntil(condition) => {
                 let mut questions = Vec::new();
                 condition.questions(&mut questions);
@@ -235,14 +270,16 @@ impl Programs {
                 let partition = self.partition(topic, *partition);
                 State::Calling(self.order(client, Command::Seek { partition, to: seek_to(*to) }, out))
             }
-            What::Poll(timeout) => State::Calling(self.order(client, Command::Poll { timeout: *timeout }, out)),
+            What::Poll(timeout) => {
+                self.set_records(client, Vec::new());
+                State::Calling(self.order(client, Command::Poll { timeout: *timeout }, out))
+            }
             What::Drain { topic } => {
-                let on_cluster = self.on_cluster(topic);
+                let on_cluster = self.suffix.topic(topic);
                 let call = self.order(client, Command::PartitionsFor { topic: on_cluster.clone() }, out);
                 State::Draining(Drain::new(topic, on_cluster, call))
             }
-        };
-        self.set_state(client, state);
+        }
     }
 
     pub(super) fn set_state(&mut self, client: usize, state: State) {
@@ -252,21 +289,23 @@ impl Programs {
     }
 
     pub(super) fn partition(&self, topic: &str, partition: i32) -> TopicPartition {
-        TopicPartition { topic: self.on_cluster(topic), partition }
+        TopicPartition { topic: self.suffix.topic(topic), partition }
     }
 
     /// With the names that the topics have on the cluster.
     fn for_cluster(&self, mut command: AdminCommand) -> AdminCommand {
         match &mut command {
             AdminCommand::CreateTopics { topics } => {
-                topics.iter_mut().for_each(|topic| topic.name = self.on_cluster(&topic.name));
+                topics.iter_mut().for_each(|topic| topic.name = self.suffix.topic(&topic.name));
             }
-            AdminCommand::AlterConfigs { resource: ConfigResource::Topic(topic), .. } => {
-                *topic = self.on_cluster(topic)
+            AdminCommand::DeleteTopics { topics } => {
+                topics.iter_mut().for_each(|topic| *topic = self.suffix.topic(topic))
             }
+            AdminCommand::AlterConfigs { resource: ConfigResource::Topic(topic), .. }
+            | AdminCommand::CreatePartitions { topic, .. } => *topic = self.suffix.topic(topic),
             AdminCommand::ElectLeaders { partition, .. }
             | AdminCommand::DeleteRecords { partition, .. }
-            | AdminCommand::Reassign { partition, .. } => partition.topic = self.on_cluster(&partition.topic),
+            | AdminCommand::Reassign { partition, .. } => partition.topic = self.suffix.topic(&partition.topic),
             _ => {}
         }
         command
@@ -284,7 +323,7 @@ impl Programs {
             datum.as_ref().map(|datum| Bytes::from(datum.padded(self.fill(client, &datum.text))))
         };
         let record = ProducerRecord {
-            topic: self.on_cluster(&send.topic),
+            topic: self.suffix.topic(&send.topic),
             partition: send.partition,
             timestamp: send.timestamp.map(|timestamp| match send.timestamp_counts {
                 true => timestamp.saturating_add_unsigned(turn),
@@ -302,7 +341,7 @@ impl Programs {
         let (topic, value): (Arc<str>, Arc<str>) = (send.topic.as_str().into(), value.into());
         let sent_to = Arc::make_mut(&mut self.sent_as).entry(topic.clone()).or_default();
         sent_to.entry(value.clone()).or_insert(id);
-        let name = self.experiment.clients.get(client).map_or("", |client| &client.name);
+        let name = self.experiment.clients.get(self.producer_of(client)).map_or("", |client| &client.name);
         self.measures.sends.push(Sent {
             client: name.into(),
             topic,
@@ -356,7 +395,7 @@ impl Programs {
                 }
                 match reply {
                     Reply::Threw(exception) if !self.handles(client, sent.step, On::Throw) => {
-                        self.give_up(client, exception.clone())
+                        self.throw(client, exception.clone())
                     }
                     Reply::Returned if awaited && called_back => self.awaited(client, sent),
                     Reply::Returned if awaited => State::Awaiting(call, sent),
@@ -367,10 +406,8 @@ impl Programs {
             State::Calling(waited) if waited == call => match reply {
                 Reply::Failed(exception) => self.called(client, Some(exception.clone())),
                 Reply::Polled { records, .. } => {
-                    let ids: Vec<i64> = records.iter().filter_map(|record| self.id_of(record)).collect();
-                    self.measures.polled.extend(ids);
-                    self.returned(client, records.clone());
-                    State::Ready
+                    self.polled(client, records);
+                    self.called(client, None)
                 }
                 Reply::Produced(answer) => {
                     self.keep_answer(client, *answer);
@@ -379,28 +416,26 @@ impl Programs {
                 _ => self.called(client, None),
             },
             State::Assigning { call: waited, partition, from } if waited == call => match reply {
-                Reply::Failed(exception) => self.give_up(client, exception.clone()),
+                Reply::Failed(exception) => self.throw(client, exception.clone()),
                 _ => State::Calling(self.order(client, Command::Seek { partition, to: seek_to(from) }, out)),
             },
             State::Draining(drain) if drain.waits_for(call) => self.drain_on(now, client, drain, reply, out),
             State::Asking(asking) if asking.waits_for(call) => self.answered(now, client, asking, reply, out),
+            State::InSequence { call: waited, mut replies } if waited == call => {
+                if let Reply::Polled { records, .. } = reply {
+                    self.polled(client, records);
+                }
+                replies.push(reply.clone());
+                self.run_calls(now, client, replies, out)
+            }
+            State::CommittingAsync(waited) if waited == call => match reply {
+                Reply::Threw(exception) => self.throw(client, exception.clone()),
+                _ => State::Ready,
+            },
+            State::ClosingProducer(waited) if waited == call => State::Calling(self.follow_up(client, CLOSE, out)),
             other => other,
         };
         self.set_state(client, state);
-    }
-
-    /// What `for each record` goes through from here on.
-    pub(super) fn returned(&mut self, client: usize, records: Vec<ConsumerRecord>) {
-        if let Some(running) = self.clients.get_mut(client) {
-            running.records = Arc::new(records);
-        }
-    }
-
-    /// Nothing catches what a line threw: the program ends there.
-    pub(super) fn give_up(&mut self, client: usize, exception: crate::node::Exception) -> State {
-        let what = format!("{}: {}", exception.class, self.text_of(&exception));
-        self.fail(client, what);
-        State::Ended
     }
 }
 

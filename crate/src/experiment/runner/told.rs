@@ -57,20 +57,29 @@ impl Programs {
     }
 
     /// Does what the `on` lines of a step say.
-    fn act(&mut self, client: usize, step: usize, turn: u64, on: On, words: &[(&str, String)]) {
-        let experiment = self.experiment.clone();
-        let program = self.clients.get(client).and_then(|running| experiment.programs.get(running.program?));
-        let callbacks = program.and_then(|program| program.steps.get(step)).map_or(&[][..], |step| &step.callbacks);
-        for callback in callbacks.iter().filter(|callback| callback.on == on) {
-            match &callback.action {
-                Action::Print(text) => self.print(text.fill(turn, words)),
-                Action::Count(counter) => {
-                    let counter = program.and_then(|program| program.counters.get(*counter as usize));
-                    if let Some(count) = counter.and_then(|counter| self.measures.counters.get_mut(counter)) {
-                        *count += 1;
-                    }
+    pub(super) fn act(&mut self, client: usize, step: usize, turn: u64, on: On, words: &[(&str, String)]) {
+        for action in self.actions(client, step, on) {
+            self.print_or_count(client, &action, turn, words);
+        }
+    }
+
+    pub(super) fn actions(&self, client: usize, step: usize, on: On) -> Vec<Action> {
+        let step = self.program_of(client).and_then(|program| program.steps.get(step));
+        let callbacks = step.into_iter().flat_map(|step| &step.callbacks);
+        callbacks.filter(|callback| callback.on == on).map(|callback| callback.action.clone()).collect()
+    }
+
+    pub(super) fn print_or_count(&mut self, client: usize, action: &Action, turn: u64, words: &[(&str, String)]) {
+        match action {
+            Action::Print(text) => self.print(text.fill(turn, words)),
+            Action::Count(counter) => {
+                let name = self.program_of(client).and_then(|program| program.counters.get(*counter as usize)).cloned();
+                if let Some(count) = name.and_then(|name| self.measures.counters.get_mut(&name)) {
+                    *count += 1;
                 }
             }
+            // The rebalance listener runs these.
+            Action::CommitSync | Action::SeekToSaved(_) => {}
         }
     }
 
@@ -79,9 +88,8 @@ impl Programs {
         let thrown = self.measures.sends.get(sent.id).and_then(|sent| sent.thrown());
         match thrown {
             Some(thrown) if !self.handles(client, sent.step, On::Error) => {
-                let what = format!("ExecutionException: {}: {}", thrown.class, thrown.message);
-                self.fail(client, what);
-                State::Ended
+                let message = format!("{}: {}", thrown.class, thrown.message);
+                self.throw(client, Exception::new("ExecutionException", message))
             }
             _ => State::Ready,
         }
@@ -89,8 +97,8 @@ impl Programs {
 
     /// One of the client's own settings, given or by default.
     pub(super) fn print_config(&mut self, client: usize, key: &str) {
-        let Some(of) = self.experiment.clients.get(client) else { return };
-        let value = config::setting(of, key).unwrap_or_else(|| "null".to_string());
+        let Some(of) = self.configured_client(client) else { return };
+        let value = config::setting(&of, key).unwrap_or_else(|| "null".to_string());
         self.print(format!("{key} = {value}"));
     }
 
@@ -106,7 +114,7 @@ impl Programs {
 
     /// The call of the client's line has returned, or thrown.
     pub(super) fn called(&mut self, client: usize, thrown: Option<Exception>) -> State {
-        let step = self.clients.get(client).map_or(0, |running| running.next_step.saturating_sub(1));
+        let step = self.clients.get(client).map_or(0, |running| running.current_step());
         self.come_to(client, step, thrown)
     }
 
@@ -118,11 +126,9 @@ impl Programs {
             return State::Ready;
         };
         if !self.handles(client, step, On::Error) {
-            return self.give_up(client, thrown);
+            return self.throw(client, thrown);
         }
-        let cause = thrown.cause.as_ref().map_or_else(String::new, |cause| cause.to_string());
-        let words = [("class", thrown.class.to_string()), ("message", self.text_of(&thrown)), ("cause", cause)];
-        self.act(client, step, turn, On::Error, &words);
+        self.act(client, step, turn, On::Error, &self.exception_words(&thrown));
         State::Ready
     }
 }

@@ -6,6 +6,7 @@
 mod catalog;
 mod fault;
 mod read;
+mod references;
 mod section;
 mod sources;
 

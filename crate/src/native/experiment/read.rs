@@ -72,6 +72,7 @@ impl<'a> Reader<'a> {
             labels: announced.labels,
             ..Names::default()
         };
+        self.programs.iter().for_each(|(_, text)| names.declare(text.value));
         let programs = self.programs(&names)?;
         let of_all =
             |of: fn(&program::Program) -> &Vec<String>| programs.iter().flat_map(of).map(String::as_str).collect();
@@ -128,6 +129,9 @@ impl<'a> Reader<'a> {
             let client = self.clients.iter().find(|(client, _)| client.name == bad.of).map(|(_, byte)| *byte);
             self.source.error_at(node.or(client).unwrap_or(0), bad.to_string())
         })?;
+        for (program, (_, text)) in experiment.programs.iter().zip(&self.programs) {
+            super::references::check(&experiment, program).map_err(|error| self.inside(*text, &error))?;
+        }
         Ok(experiment)
     }
 

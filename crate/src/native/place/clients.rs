@@ -1,66 +1,94 @@
 //! The experiment's clients, each in a shell on its own thread, as the director commands and hears them.
 
+use std::collections::BTreeMap;
+
 use tokio::sync::mpsc;
 
 use super::PlaceError;
-use crate::experiment::{ClientConfig, Experiment, Order, Party};
+use crate::experiment::{ClientConfig, Order, Party, Programs};
 use crate::native::proxy::Proxies;
 use crate::native::shell::{self, Clock, Handle, Parts, Report};
-use crate::node::{CallId, Instant, Reply, Rng};
+use crate::node::{CallId, Command, Instant, Reply, Rng};
 
 /// A client's answer.
 #[derive(Debug)]
 pub struct Answer {
     /// When the client gave it; the director may hear it later.
     pub at: Instant,
-    /// Index into [`Experiment::clients`].
+    /// Index into the experiment's clients.
     pub client: usize,
     pub call: CallId,
     pub reply: Reply,
 }
 
 pub struct Clients {
-    /// Parallel to [`Experiment::clients`].
-    handles: Vec<Handle>,
+    /// The running clients by index. Dropping a handle stops the client and closes its sockets.
+    handles: BTreeMap<usize, Handle>,
     pub answers: mpsc::UnboundedReceiver<Answer>,
+    sender: mpsc::UnboundedSender<Answer>,
+    bootstrap_servers: String,
+    /// One per client, so that each restart draws a new seed.
+    seeds: Vec<Rng>,
+    clock: Clock,
 }
 
 impl Clients {
     pub fn start(
-        experiment: &Experiment,
-        bootstrap_servers: &str,
+        programs: &Programs,
+        bootstrap_servers: String,
         proxies: &Proxies,
         seed: u64,
         clock: Clock,
     ) -> Result<Clients, PlaceError> {
         let (sender, answers) = mpsc::unbounded_channel();
-        let mut handles = Vec::with_capacity(experiment.clients.len());
-        for (index, client) in experiment.clients.iter().enumerate() {
-            let config = ClientConfig::read(experiment, client, bootstrap_servers)
-                .map_err(|error| PlaceError::failed(&client.name, error))?;
-            let node = config.make(&client.name, Rng::new(seed).fork(&client.name).next_u64());
-            let sender = sender.clone();
-            let routes = proxies.routes(&Party::Client(client.name.clone()));
-            let handle = shell::spawn(&client.name, move || Parts {
-                node,
-                flusher: Box::new(|_, _| Box::new(|| Ok(()))),
-                clock,
-                routes,
-                report: Box::new(move |report| {
-                    if let Report::Reply(call, reply) = report {
-                        // It fails only when the director is gone, and then nobody wants to know.
-                        let _ = sender.send(Answer { at: clock.now().mono, client: index, call, reply });
-                    }
-                }),
-            });
-            handles.push(handle.map_err(|error| PlaceError::failed("cannot start a client", error))?);
+        let seeds = programs.experiment().clients.iter().map(|client| Rng::new(seed).fork(&client.name)).collect();
+        let mut clients = Clients { handles: BTreeMap::new(), answers, sender, bootstrap_servers, seeds, clock };
+        for index in 0..clients.seeds.len() {
+            clients.spawn(index, programs, proxies)?;
         }
-        Ok(Clients { handles, answers })
+        Ok(clients)
     }
 
-    pub fn give(&self, order: Order) {
-        if let Some(handle) = self.handles.get(order.client) {
-            handle.command(order.call, order.command);
+    fn spawn(&mut self, index: usize, programs: &Programs, proxies: &Proxies) -> Result<(), PlaceError> {
+        let (Some(client), Some(seeds)) = (programs.client_to_start(index), self.seeds.get_mut(index)) else {
+            return Ok(());
+        };
+        let config = ClientConfig::read(programs.experiment(), &client, &self.bootstrap_servers)
+            .map_err(|error| PlaceError::failed(&client.name, error))?;
+        let node = config.make(&client.name, seeds.next_u64());
+        let (sender, clock) = (self.sender.clone(), self.clock);
+        let routes = proxies.routes(&Party::Client(client.name.clone()));
+        let handle = shell::spawn(&client.name, move || Parts {
+            node,
+            flusher: Box::new(|_, _| Box::new(|| Ok(()))),
+            clock,
+            routes,
+            report: Box::new(move |report| {
+                if let Report::Reply(call, reply) = report {
+                    // It fails only when the director is gone, and then nobody wants to know.
+                    let _ = sender.send(Answer { at: clock.now().mono, client: index, call, reply });
+                }
+            }),
+        });
+        self.handles.insert(index, handle.map_err(|error| PlaceError::failed("cannot start a client", error))?);
+        Ok(())
+    }
+
+    pub fn give(&mut self, order: Order, programs: &Programs, proxies: &Proxies) -> Result<(), PlaceError> {
+        let Order { client, call, command, .. } = order;
+        match command {
+            Command::Crash => drop(self.handles.remove(&client)),
+            Command::Restart => {
+                self.spawn(client, programs, proxies)?;
+                // This cannot fail: `self` owns the receiver.
+                let _ = self.sender.send(Answer { at: self.clock.now().mono, client, call, reply: Reply::Done });
+            }
+            command => {
+                if let Some(handle) = self.handles.get(&client) {
+                    handle.command(call, command);
+                }
+            }
         }
+        Ok(())
     }
 }

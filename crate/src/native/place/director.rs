@@ -88,8 +88,7 @@ impl Director {
         events: &mut mpsc::UnboundedReceiver<NodeEvent>,
         until: Option<Duration>,
     ) -> Result<Ran, PlaceError> {
-        let experiment = self.programs.experiment();
-        let mut clients = Clients::start(experiment, &cluster.bootstrap_servers(), &proxies, self.seed, self.clock)?;
+        let mut clients = Clients::start(&self.programs, cluster.bootstrap_servers(), &proxies, self.seed, self.clock)?;
         self.programs.warm_up(&mut self.orders);
         let warm_up_limit = self.clock.now().mono + WARM_UP_MAX;
         while !self.programs.is_warm() {
@@ -132,7 +131,7 @@ impl Director {
         }
         self.give_faults(cluster, proxies);
         for order in self.orders.drain(..) {
-            clients.give(order);
+            clients.give(order, &self.programs, proxies)?;
         }
         let wake = [self.programs.next_timeout(), self.next_fault(), Some(limit)].into_iter().flatten().min();
         let deadline = self.clock.deadline(wake.unwrap_or(limit));

@@ -220,7 +220,8 @@ impl Cluster for Foreign {
                 format!("hook `{}` {took}", run.name)
             })
             .collect();
-        remarks.push(format!("topics of this run end in `{}`", self.suffix));
+        remarks
+            .push(format!("topics of this run end in `{}`; group ids and transactional ids contain it", self.suffix));
         Ok(remarks)
     }
 }

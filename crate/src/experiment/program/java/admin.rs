@@ -1,6 +1,6 @@
 //! What an admin client asks and changes, as Java.
 
-use super::{java_partition, send::java_try};
+use super::{java_partition, java_string, send::java_try};
 use crate::experiment::program::{Callback, On, Program};
 use crate::experiment::question::{Asks, Question};
 use crate::node::{AdminCommand, ConfigResource, NewTopic, TopicPartition};
@@ -63,6 +63,13 @@ impl Program {
                 let to = format!("Optional.of(new NewPartitionReassignment({}))", java_list(replicas));
                 format!("alterPartitionReassignments(Map.of({}, {to}))", of(partition))
             }
+            AdminCommand::DeleteTopics { topics } => {
+                let topics: Vec<String> = topics.iter().map(|topic| java_string(topic)).collect();
+                format!("deleteTopics(List.of({}))", topics.join(", "))
+            }
+            AdminCommand::CreatePartitions { topic, total } => {
+                format!("createPartitions(Map.of({}, NewPartitions.increaseTo({total})))", java_string(topic))
+            }
             // A program has no word for the others.
             _ => return Vec::new(),
         };
@@ -70,7 +77,7 @@ impl Program {
     }
 
     /// What get() throws has the reason as its cause.
-    fn java_called(&self, mut lines: Vec<String>, callbacks: &[Callback], depth: usize) -> Vec<String> {
+    pub(super) fn java_called(&self, mut lines: Vec<String>, callbacks: &[Callback], depth: usize) -> Vec<String> {
         lines.extend(self.java_actions(callbacks, On::Ok, depth));
         let caught = self.java_actions(callbacks, On::Error, depth);
         if caught.is_empty() {

@@ -15,8 +15,15 @@ impl Program {
                 format!("{name}.incrementAndGet();")
             }
             Action::Print(text) => format!("System.out.println({});", java_words(text, depth, "metadata")),
+            Action::CommitSync => "try { consumer.commitSync(); } catch (KafkaException ignored) {}".to_string(),
+            Action::SeekToSaved(table) => self.java_seek_to_saved(*table),
         };
         of_kind.map(java).collect()
+    }
+
+    pub(super) fn java_callback_body(&self, callbacks: &[Callback], depth: usize) -> Vec<String> {
+        let branch = |condition, on| java_if(condition, &self.java_actions(callbacks, on, depth));
+        [branch("exception == null", On::Ok), branch("exception != null", On::Error)].concat()
     }
 
     pub(super) fn java_send(&self, send: &SendRecord, callbacks: &[Callback], depth: usize) -> Vec<String> {
@@ -30,9 +37,7 @@ impl Program {
             (true, true) => vec![format!("{sent}producer.send({record}){wait};")],
             _ => {
                 let mut lines = vec![format!("{sent}producer.send({record}, (metadata, exception) -> {{")];
-                for (when, actions) in [("==", &ok), ("!=", &error)] {
-                    lines.extend(java_if(&format!("exception {when} null"), actions));
-                }
+                lines.extend(self.java_callback_body(callbacks, depth));
                 lines.push(format!("}}){wait};"));
                 lines
             }
@@ -71,7 +76,16 @@ impl Program {
             }
             ClientKind::Admin | ClientKind::Raw => format!("Admin.create({given})"),
         };
-        let mut lines = vec![format!("{made}.close();")];
+        self.java_blocking_call(vec![format!("{made}.close();")], callbacks, depth)
+    }
+
+    /// A call with its `on ok` and `on error` lines.
+    pub(super) fn java_blocking_call(
+        &self,
+        mut lines: Vec<String>,
+        callbacks: &[Callback],
+        depth: usize,
+    ) -> Vec<String> {
         lines.extend(self.java_actions(callbacks, On::Ok, depth));
         match self.java_actions(callbacks, On::Error, depth) {
             error if error.is_empty() => lines,

@@ -1,10 +1,8 @@
-//! What an admin client's program asks of the cluster: `x = describe(t-0)`, `elect(t-0, unclean)`.
+//! Parses the statements with which an admin client changes the cluster, such as `elect(t-0, unclean)`.
 
 use super::{NO_END, Parser, expect};
 use crate::experiment::ClientKind;
-use crate::experiment::program::What;
-use crate::experiment::question::{Asks, Question};
-use crate::experiment::syntax::{Cursor, SyntaxError, did_you_mean, is_name, is_word};
+use crate::experiment::syntax::{Cursor, SyntaxError, is_name, is_word};
 use crate::node::{AdminCommand, ConfigResource, NewTopic};
 
 type Read<T> = Result<T, SyntaxError>;
@@ -13,52 +11,18 @@ type Read<T> = Result<T, SyntaxError>;
 type Change = (String, Option<String>);
 
 impl Parser<'_> {
-    /// What follows `name =`.
-    pub(super) fn kept(&mut self, cursor: &mut Cursor<'_>, place: usize, name: &str) -> Read<What> {
-        if name.starts_with(|c: char| c.is_ascii_digit()) || name == "batch" {
-            return Err(cursor.error_at(place, format!("`{name}` cannot name an answer: choose another name")));
-        }
-        let word_at = cursor.place();
-        let word = cursor.run(is_word);
-        if word == "produce_raw" {
-            return self.produce_raw(cursor, Some(name));
-        }
-        let Some((_, asks)) = Asks::ALL.iter().find(|(spelt, _)| *spelt == word) else {
-            let all = || Asks::ALL.iter().map(|(spelt, _)| *spelt).chain(["produce_raw"]);
-            let near = did_you_mean(word, all());
-            let message =
-                format!("only answers can be kept{near}: expected one of {}", all().collect::<Vec<_>>().join(", "));
-            return Err(cursor.error_at(word_at, message));
-        };
-        self.is_admin(cursor, word_at, word)?;
-        expect(cursor, "(")?;
-        let of = if asks.is_about_a_partition() { Some(self.names.partition(cursor)?) } else { None };
-        expect(cursor, ")")?;
-        let known = self.program.kept.iter().position(|(known, _)| known == name);
-        let kept = known.unwrap_or(self.program.kept.len());
-        match self.program.kept.get(kept) {
-            Some((_, other)) if other != asks => {
-                return Err(cursor.error_at(place, format!("`{name}` keeps another kind of answer already")));
-            }
-            Some(_) => {}
-            None => self.program.kept.push((name.to_string(), *asks)),
-        }
-        Ok(What::Ask { question: Question { asks: *asks, of }, kept: kept as u32 })
-    }
-
-    fn is_admin(&self, cursor: &Cursor<'_>, place: usize, word: &str) -> Read<()> {
-        match self.kind {
-            ClientKind::Admin => Ok(()),
-            _ => Err(cursor.error_at(place, format!("`{word}` is for a client of `kind = \"admin\"`"))),
-        }
-    }
-
     /// What changes the cluster.
     pub(super) fn admin(&self, cursor: &mut Cursor<'_>, place: usize, word: &str) -> Read<AdminCommand> {
-        self.is_admin(cursor, place, word)?;
+        self.require_kind(ClientKind::Admin, cursor, place, word)?;
         expect(cursor, "(")?;
         let command = match word {
             "create_topic" => AdminCommand::CreateTopics { topics: vec![new_topic(cursor)?] },
+            "delete_topic" => AdminCommand::DeleteTopics { topics: vec![self.names.topic(cursor)?.to_string()] },
+            "create_partitions" => {
+                let topic = self.names.topic(cursor)?.to_string();
+                expect(cursor, ",")?;
+                AdminCommand::CreatePartitions { topic, total: number(cursor)? }
+            }
             "alter_config" => {
                 let resource = match cursor.take_word("node") {
                     true => ConfigResource::Broker(self.names.node(cursor)?),
@@ -139,7 +103,7 @@ fn nodes(cursor: &mut Cursor<'_>) -> Read<Vec<i32>> {
     Ok(nodes)
 }
 
-fn number<N: std::str::FromStr>(cursor: &mut Cursor<'_>) -> Read<N> {
+pub(super) fn number<N: std::str::FromStr>(cursor: &mut Cursor<'_>) -> Read<N> {
     let place = cursor.place();
     cursor.run(is_word).parse().map_err(|_| cursor.error_at(place, "expected a whole number"))
 }

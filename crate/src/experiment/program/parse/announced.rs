@@ -1,7 +1,10 @@
 //! What a program makes for others to use: labels, and topics that it creates. They are known before any program is
 //! read, so that the order of the clients in a file means nothing.
 
+use super::consumer::handle_arguments;
+use super::query::result_type;
 use crate::experiment::syntax::{Cursor, is_name, is_word};
+use crate::experiment::{Asks, Names};
 
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Announced<'a> {
@@ -21,6 +24,13 @@ impl<'a> Announced<'a> {
                     let name = cursor.run(is_name);
                     self.topics.push((name, partitions(cursor.rest())));
                 }
+                "create_partitions" if cursor.take("(") => {
+                    let name = cursor.run(is_name);
+                    cursor.take(",");
+                    if self.topics.iter().any(|(known, _)| *known == name) {
+                        self.topics.extend(cursor.run(is_word).parse().ok().map(|total| (name, total)));
+                    }
+                }
                 _ => {}
             }
         }
@@ -34,4 +44,24 @@ fn partitions(rest: &str) -> i32 {
     }
     let after = rest.split_once("partitions").map_or("", |(_, after)| after);
     Cursor::new(1, after).run(is_word).parse().unwrap_or(1)
+}
+
+impl<'a> Names<'a> {
+    /// Adds the results, counters and tables that a program declares, so that a condition can use a name from a later
+    /// line or from another program. Syntax errors are reported when the program is parsed.
+    pub fn declare(&mut self, program: &'a str) {
+        for line in program.lines() {
+            let mut cursor = Cursor::new(1, line);
+            match cursor.run(is_word) {
+                name if cursor.take("=") => self.kept.extend(result_type(cursor.run(is_word)).map(|asks| (name, asks))),
+                "handle" => self.kept.push((handle_arguments(&mut cursor).1, Asks::Records)),
+                "db" if !cursor.run(is_name).is_empty() && cursor.take("(") => self.tables.push(cursor.run(is_word)),
+                "on" if !cursor.run(is_word).is_empty() && cursor.take(":") => {
+                    let name = cursor.run(is_word);
+                    self.counters.extend(cursor.take("+=").then_some(name));
+                }
+                _ => {}
+            }
+        }
+    }
 }

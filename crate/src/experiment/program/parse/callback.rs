@@ -1,4 +1,4 @@
-//! `on ok:`, `on error:` and `on throw:`, two spaces further in than what they answer.
+//! Parses the `on` lines below a statement: its callbacks, exception handlers and rebalance listener.
 
 use super::{Parser, expect, index_of};
 use crate::experiment::program::{Action, Callback, On, What};
@@ -6,7 +6,7 @@ use crate::experiment::syntax::{Cursor, SyntaxError, is_word};
 
 /// What a callback is told, by what it is told of.
 const METADATA: [&str; 5] = ["topic", "partition", "offset", "timestamp", "metadata"];
-const EXCEPTION: [&str; 3] = ["class", "message", "cause"];
+pub(super) const EXCEPTION: [&str; 3] = ["class", "message", "cause"];
 
 impl Parser<'_> {
     pub(super) fn callback(&mut self, cursor: &mut Cursor<'_>, line: u32, depth: usize) -> Result<(), SyntaxError> {
@@ -16,20 +16,36 @@ impl Parser<'_> {
             "ok" => On::Ok,
             "error" => On::Error,
             "throw" => On::Throw,
-            _ => return Err(cursor.error_at(place, "expected `on ok:`, `on error:` or `on throw:`")),
+            "assigned" => On::Assigned,
+            "revoked" => On::Revoked,
+            "lost" => On::Lost,
+            _ => {
+                return Err(cursor.error_at(place, "expected `on` and one of ok, error, throw, assigned, revoked, lost"));
+            }
         };
         expect(cursor, ":")?;
         let Some(step) = self.answered(on, depth) else {
-            let of = if on == On::Throw { "a send" } else { "a send, a construct or a call of an admin client" };
+            let of = match on {
+                On::Throw => "a send",
+                On::Ok | On::Error => "a client call that can fail",
+                On::Assigned | On::Revoked | On::Lost => "`subscribe`",
+            };
             return Err(cursor.error_at(place, format!("this belongs right below {of}, two spaces further in")));
         };
         let words: &[&str] = match (on, &step.what) {
             (On::Ok, What::Send(_)) => &METADATA,
             (On::Ok, _) => &[],
+            (On::Assigned | On::Revoked | On::Lost, _) => &["partitions"],
             _ => &EXCEPTION,
         };
         let action = match cursor.take_word("print") {
             true => Action::Print(self.text_with(cursor, words)?),
+            false if On::REBALANCE.contains(&on) && cursor.take_word("commit_sync") => Action::CommitSync,
+            false if on == On::Assigned && cursor.take("db.seek") => {
+                let table = self.table(cursor)?;
+                expect(cursor, ")")?;
+                Action::SeekToSaved(table)
+            }
             false => Action::Count(self.counter(cursor)?),
         };
         if !cursor.is_at_end() {

@@ -51,7 +51,7 @@ impl Parser<'_> {
             RawDomain::Number(min, max) => (min, max),
         };
         if cursor.take("{i}") {
-            if self.open.is_empty() {
+            if !self.is_inside(What::is_loop) {
                 return Err(cursor.error_at(place, "`{i}` is the turn of a repeat, and this line is in none"));
             }
             return Ok(Number::Turn);

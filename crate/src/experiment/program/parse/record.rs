@@ -1,5 +1,6 @@
 //! `send(topic, key, value, …)`: the record, with what else it may say.
 
+use super::callback::EXCEPTION;
 use super::{NO_END, Parser, expect};
 use crate::experiment::program::{Datum, RECORD, SendRecord, Template, What, modulus, next_word};
 use crate::experiment::syntax::{Cursor, SyntaxError, did_you_mean, is_name, is_word};
@@ -35,7 +36,7 @@ impl Parser<'_> {
                     record.timestamp = Some(number(cursor, record.timestamp.is_some(), place)?);
                     if cursor.take("+") {
                         let place = cursor.place();
-                        if !cursor.take("{i}") || self.open.is_empty() {
+                        if !cursor.take("{i}") || !self.is_inside(What::is_loop) {
                             let wanted = "expected `{i}`, the turn of the repeat that this line is in";
                             return Err(cursor.error_at(place, wanted));
                         }
@@ -88,23 +89,26 @@ impl Parser<'_> {
         let place = cursor.place();
         if cursor.take("\"") {
             let text = cursor.quoted().ok_or_else(|| cursor.error_at(place, NO_END))?;
-            return self.checked(cursor, place, text, self.words());
+            return self.checked(cursor, place, text, &self.words());
         }
         let word = cursor.run(|c| is_name(c) || c == '{' || c == '}');
         if word.is_empty() {
             return Err(cursor.error_at(place, "expected what to send, e.g. `v{i}`, `\"two words\"` or `null`"));
         }
-        self.checked(cursor, place, word, self.words())
+        self.checked(cursor, place, word, &self.words())
     }
 
     /// What may stand in braces in what is sent or printed.
-    fn words(&self) -> &'static [&'static str] {
-        if self.is_for_each_record() { &RECORD } else { &[] }
+    fn words(&self) -> Vec<&'static str> {
+        let record: &[&str] = if self.is_for_each_record() { &RECORD } else { &[] };
+        let exception: &[&str] =
+            if self.is_inside(|head| matches!(head, What::Catch { .. })) { &EXCEPTION } else { &[] };
+        [record, exception].concat()
     }
 
     /// A text in quotes.
     pub(super) fn text(&self, cursor: &mut Cursor<'_>) -> Result<Template, SyntaxError> {
-        self.text_with(cursor, self.words())
+        self.text_with(cursor, &self.words())
     }
 
     /// A text in quotes, in which these words may stand in braces.
@@ -126,7 +130,7 @@ impl Parser<'_> {
         while let Some((before, word, after)) = next_word(rest) {
             let message = match word {
                 _ if before.contains('}') => wrong(),
-                word if is_turn(word) && self.open.is_empty() => {
+                word if is_turn(word) && !self.is_inside(What::is_loop) => {
                     "`{i}` is the turn of a repeat, and this line is in none".to_string()
                 }
                 word if is_turn(word) => String::new(),

@@ -1,11 +1,13 @@
 //! `for each record:` and the toy database's `db.insert(orders, {key}, {value})`.
 
 use super::{Parser, expect, index_of};
-use crate::experiment::program::{Insert, Row, What};
+use crate::experiment::program::{DatabaseCall, Insert, Row, Template, What};
 use crate::experiment::syntax::{Cursor, SyntaxError, did_you_mean, is_word};
 
 const INSERTS: [(&str, Insert); 3] =
     [("insert", Insert::Always), ("insert_once", Insert::Once), ("upsert", Insert::Upsert)];
+
+const OTHER_METHODS: [&str; 6] = ["delete", "select", "save_offset", "begin", "commit", "rollback"];
 
 impl Parser<'_> {
     pub(super) fn for_each_record(&mut self, cursor: &mut Cursor<'_>) -> Result<What, SyntaxError> {
@@ -18,33 +20,59 @@ impl Parser<'_> {
 
     /// Whether this line is run for a record.
     pub(super) fn is_for_each_record(&self) -> bool {
-        let is = |step: &u32| {
-            let step = self.program.steps.get(*step as usize);
-            matches!(step.map(|step| &step.what), Some(What::ForEachRecord { .. }))
-        };
-        self.open.iter().any(is)
+        self.is_inside(|head| matches!(head, What::ForEachRecord { .. }))
     }
 
-    pub(super) fn row(&mut self, cursor: &mut Cursor<'_>) -> Result<What, SyntaxError> {
+    pub(super) fn require_record(&self, cursor: &Cursor<'_>, place: usize, word: &str) -> Result<(), SyntaxError> {
+        if self.is_for_each_record() {
+            return Ok(());
+        }
+        Err(cursor.error_at(place, format!("`{word}` can only be used below `for each record:`")))
+    }
+
+    pub(super) fn database(&mut self, cursor: &mut Cursor<'_>) -> Result<What, SyntaxError> {
         expect(cursor, ".")?;
         let place = cursor.place();
-        let word = cursor.run(is_word);
-        let Some((_, how)) = INSERTS.iter().find(|(spelt, _)| *spelt == word) else {
-            let near = did_you_mean(word, INSERTS.iter().map(|(spelt, _)| *spelt));
-            return Err(cursor.error_at(place, format!("`db` has no `{word}`{near}")));
+        let what = match cursor.run(is_word) {
+            "begin" => return Ok(What::Database(DatabaseCall::Begin)),
+            "commit" => return Ok(What::Database(DatabaseCall::Commit)),
+            "rollback" => return Ok(What::Database(DatabaseCall::Rollback)),
+            "select" => What::Database(DatabaseCall::Select { table: self.table(cursor)? }),
+            "delete" => What::Database(DatabaseCall::Delete { table: self.table(cursor)?, key: self.column(cursor)? }),
+            "save_offset" => {
+                self.require_record(cursor, place, "db.save_offset")?;
+                What::Database(DatabaseCall::SaveOffset { table: self.table(cursor)? })
+            }
+            "seek" => return Err(cursor.error_at(place, "`db.seek` can only be used after `on assigned:`")),
+            word => {
+                let Some(&(_, how)) = INSERTS.iter().find(|(name, _)| *name == word) else {
+                    let near = did_you_mean(word, INSERTS.iter().map(|(name, _)| *name).chain(OTHER_METHODS));
+                    return Err(cursor.error_at(place, format!("`db` has no `{word}`{near}")));
+                };
+                What::Row(Row {
+                    how,
+                    table: self.table(cursor)?,
+                    key: self.column(cursor)?,
+                    value: self.column(cursor)?,
+                })
+            }
         };
-        expect(cursor, "(")?;
-        let place = cursor.place();
-        let table = cursor.run(is_word);
-        if table.is_empty() {
-            return Err(cursor.error_at(place, "expected a table's name, e.g. `orders`"));
-        }
-        expect(cursor, ",")?;
-        let key = self.template(cursor)?;
-        expect(cursor, ",")?;
-        let value = self.template(cursor)?;
         expect(cursor, ")")?;
-        let table = index_of(&mut self.program.tables, table);
-        Ok(What::Row(Row { how: *how, table, key, value }))
+        Ok(what)
+    }
+
+    /// `(` and a table's name.
+    pub(super) fn table(&mut self, cursor: &mut Cursor<'_>) -> Result<u32, SyntaxError> {
+        expect(cursor, "(")?;
+        match cursor.run(is_word) {
+            "" => Err(cursor.error("expected a table's name, e.g. `orders`")),
+            table => Ok(index_of(&mut self.program.tables, table)),
+        }
+    }
+
+    /// `,` and a key or value.
+    fn column(&self, cursor: &mut Cursor<'_>) -> Result<Template, SyntaxError> {
+        expect(cursor, ",")?;
+        self.template(cursor)
     }
 }

@@ -3,7 +3,7 @@
 use super::*;
 use crate::experiment::Asks;
 use crate::experiment::program::Template;
-use crate::node::{AdminCommand, ConfigResource, NewTopic};
+use crate::node::{AdminCommand, ConfigResource, NewTopic, TopicPartition};
 
 fn read(text: &str) -> Result<Program, SyntaxError> {
     let names = Names {
@@ -50,8 +50,7 @@ fn what_a_callback_is_told_is_filled_in_once() {
 
 #[test]
 fn what_is_wrong_is_said_with_its_place_and_what_would_be_right() {
-    let all = "expected one of repeat, send, await, print, construct, flush, close, wait, assign, seek, poll, drain, \
-               for each record, db, produce_raw, reach, create_topic, alter_config, elect, delete_records, reassign, on ok, on error, on throw, partitioner:, interceptor";
+    let all = format!("expected one of {}", WORDS.join(", "));
     let cases = [
         ("sned(a2.acks0, v)", format!("line 1, column 1: `sned` is no statement (did you mean `send`?): {all}")),
         ("send(a2.acks, v)", "line 1, column 6: there is no topic `a2.acks` (did you mean `a2.acks0`?)".into()),
@@ -70,7 +69,7 @@ fn what_is_wrong_is_said_with_its_place_and_what_would_be_right() {
         ("flush\n flush", "line 2, column 2: indent by two spaces for each level".into()),
         (
             "flush\n  flush",
-            "line 2, column 3: only the lines below a `repeat` or `for each record` are indented".into(),
+            "line 2, column 3: only the lines of a block are indented; a block starts with a line that ends in `:`".into(),
         ),
         ("flush now", "line 1, column 7: `now` is too much: expected the end of the line".into()),
         ("wait for AcksLab", "line 1, column 10: a program cannot wait for itself".into()),
@@ -108,7 +107,7 @@ fn what_is_wrong_is_said_with_its_place_and_what_would_be_right() {
         ),
         (
             "flush\n  on ok: told += 1",
-            "line 2, column 3: this belongs right below a send, a construct or a call of an admin client, two spaces \
+            "line 2, column 3: this belongs right below a client call that can fail, two spaces \
              further in"
                 .into(),
         ),
@@ -133,7 +132,8 @@ fn what_is_wrong_is_said_with_its_place_and_what_would_be_right() {
         ("produce_raw(a2.acks0-0, {crc: bad})", "line 1, column 31: expected one of right, wrong".into()),
         (
             "gap = flush",
-            "line 1, column 7: only answers can be kept: expected one of describe, offsets, logs, quorum, produce_raw"
+            "line 1, column 7: `flush` has no result to store: expected one of describe, offsets, logs, quorum, group, \
+             transaction, transaction_log, markers, position, end_offsets, group_metadata, produce_raw"
                 .into(),
         ),
         ("x = describe(a2.acks0-0)", "line 1, column 5: `describe` is for a client of `kind = \"admin\"`".into()),

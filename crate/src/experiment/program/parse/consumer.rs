@@ -1,0 +1,135 @@
+//! Parses the statements of consumers and transactional producers.
+
+use super::{NO_END, Parser, admin, expect};
+use crate::experiment::program::{ConsumerCall, Offsets, PollGoal, StartAt, TransactionCall, What};
+use crate::experiment::syntax::{Cursor, SyntaxError, is_name, is_word};
+use crate::experiment::{Asks, ClientKind};
+use crate::node::TopicPartition;
+
+type Read<T> = Result<T, SyntaxError>;
+
+impl Parser<'_> {
+    pub(super) fn consumer_call(&self, cursor: &mut Cursor<'_>, place: usize, word: &str) -> Read<What> {
+        self.require_kind(ClientKind::Consumer, cursor, place, word)?;
+        Ok(What::Consumer(match word {
+            "subscribe" => self.subscription(cursor)?,
+            "unsubscribe" => ConsumerCall::Unsubscribe,
+            "poll" => ConsumerCall::PollUntil(self.poll_goal(cursor)?),
+            "commit_sync" => ConsumerCall::CommitSync(self.offsets(cursor)?),
+            "commit_async" => ConsumerCall::CommitAsync(self.offsets(cursor)?),
+            _ => ConsumerCall::SeekToCommitted,
+        }))
+    }
+
+    fn subscription(&self, cursor: &mut Cursor<'_>) -> Read<ConsumerCall> {
+        expect(cursor, "(")?;
+        let mut ahead = cursor.clone();
+        let call = if ahead.take_word("pattern") && ahead.take("\"") {
+            *cursor = ahead;
+            ConsumerCall::SubscribePattern(cursor.quoted().ok_or_else(|| cursor.error(NO_END))?.to_string())
+        } else {
+            let mut topics = vec![self.names.topic(cursor)?.to_string()];
+            while cursor.take(",") {
+                topics.push(self.names.topic(cursor)?.to_string());
+            }
+            ConsumerCall::Subscribe(topics)
+        };
+        expect(cursor, ")")?;
+        Ok(call)
+    }
+
+    fn poll_goal(&self, cursor: &mut Cursor<'_>) -> Read<PollGoal> {
+        let goal = match cursor.rest().split_whitespace().collect::<Vec<_>>()[..] {
+            [] => return Err(cursor.error("expected `5 records`, `assigned`, `caught up` or a condition")),
+            ["assigned"] => PollGoal::Assigned,
+            ["caught", "up"] => PollGoal::CaughtUp,
+            [_, "record" | "records"] => PollGoal::Records(admin::number(cursor)?),
+            _ => return self.condition(cursor, false).map(PollGoal::Condition),
+        };
+        cursor.run(|_| true);
+        Ok(goal)
+    }
+
+    /// Nothing, `(record)` or `(t-0, 3)`.
+    fn offsets(&self, cursor: &mut Cursor<'_>) -> Read<Offsets> {
+        if !cursor.take("(") || cursor.take(")") {
+            return Ok(Offsets::Polled);
+        }
+        let place = cursor.place();
+        let offsets = if cursor.clone().run(is_name) == "record" {
+            cursor.run(is_name);
+            self.require_record(cursor, place, "record")?;
+            Offsets::Record
+        } else {
+            let partition = self.names.partition(cursor)?;
+            expect(cursor, ",")?;
+            Offsets::Explicit(partition, admin::number(cursor)?)
+        };
+        expect(cursor, ")")?;
+        Ok(offsets)
+    }
+
+    /// The arguments of `assign` or `seek`.
+    pub(super) fn assign_or_seek(&self, cursor: &mut Cursor<'_>, word: &str) -> Read<What> {
+        expect(cursor, "(")?;
+        let partition = self.names.partition(cursor)?;
+        expect(cursor, ",")?;
+        let what = if word == "seek" && cursor.take_word("timestamp") {
+            What::Consumer(ConsumerCall::SeekToTimestamp { partition, timestamp: admin::number(cursor)? })
+        } else {
+            let TopicPartition { topic, partition } = partition;
+            match word {
+                "seek" => What::Seek { topic, partition, to: start_at(cursor, "beginning", "end")? },
+                _ => What::Assign { topic, partition, from: start_at(cursor, "earliest", "latest")? },
+            }
+        };
+        expect(cursor, ")")?;
+        Ok(what)
+    }
+
+    pub(super) fn handle(&mut self, cursor: &mut Cursor<'_>, place: usize) -> Read<What> {
+        let (all, name) = handle_arguments(cursor);
+        if !all && !self.is_for_each_record() {
+            let message = "`handle` needs a current record: put it below `for each record:`, or write `handle all`";
+            return Err(cursor.error_at(place, message));
+        }
+        if name.is_empty() {
+            return Err(cursor.error("expected a name, e.g. `handle as reread`"));
+        }
+        Ok(What::Handle { all, kept: self.declare_result(cursor, place, name, Asks::Records)? })
+    }
+
+    pub(super) fn transaction_call(&self, cursor: &mut Cursor<'_>, place: usize, word: &str) -> Read<What> {
+        let is_send_offsets = word == "send_offsets";
+        if self.program.used_producer().is_none() && (is_send_offsets || self.kind != ClientKind::Producer) {
+            let producer = if is_send_offsets { "" } else { "a producer, or " };
+            let message = format!("`{word}` is for {producer}a consumer whose program starts with `use PRODUCER`");
+            return Err(cursor.error_at(place, message));
+        }
+        Ok(What::Transaction(match word {
+            "init_transactions" => TransactionCall::Init,
+            "begin_transaction" => TransactionCall::Begin,
+            "send_offsets" => TransactionCall::SendOffsets(self.offsets(cursor)?),
+            "commit_transaction" => TransactionCall::Commit,
+            _ => TransactionCall::Abort,
+        }))
+    }
+}
+
+/// What follows `handle`: whether it says `all`, and the name of the result.
+pub(super) fn handle_arguments<'a>(cursor: &mut Cursor<'a>) -> (bool, &'a str) {
+    let all = cursor.take_word("all");
+    (all, if cursor.take_word("as") { cursor.run(is_word) } else { "handled" })
+}
+
+fn start_at(cursor: &mut Cursor<'_>, beginning: &str, end: &str) -> Read<StartAt> {
+    let place = cursor.place();
+    match cursor.run(is_word) {
+        word if word == beginning => Ok(StartAt::Beginning),
+        word if word == end => Ok(StartAt::End),
+        digits => digits
+            .parse()
+            .map(StartAt::Offset)
+            .map_err(|_| cursor.error_at(place, format!("expected {beginning}, {end} or an offset"))),
+    }
+}

@@ -1,0 +1,80 @@
+//! Control flow: loops, `if`, and exceptions.
+
+use super::Programs;
+use super::running::{Running, State};
+use crate::experiment::program::{Program, What};
+use crate::node::{Duration, Exception, Instant};
+
+impl Running {
+    /// Continues at `target`, leaving the loops that do not contain it.
+    pub(super) fn jump(&mut self, program: &Program, target: usize) {
+        let depth = program.blocks_around(target).filter(|(_, head)| head.is_loop()).count();
+        self.turns.truncate(depth);
+        self.for_each = self.for_each.filter(|level| *level < depth);
+        self.next_step = target;
+    }
+}
+
+impl Programs {
+    /// Runs the first line of a block: enters the block or skips it.
+    pub(super) fn enter_block(&mut self, client: usize, head: &What) -> State {
+        let Some(running) = self.clients.get_mut(client) else { return State::Ended };
+        let enters = match head {
+            What::ForEachRecord { .. } => !running.records.is_empty(),
+            What::RepeatUntil { condition, .. } => !condition.holds(&self.measures),
+            What::If { condition, .. } => condition.holds(&self.measures),
+            // Only an exception enters it.
+            What::Catch { .. } => false,
+            _ => true,
+        };
+        if !enters {
+            running.next_step = head.block_end().map_or(running.next_step, |end| end + 1);
+        } else if head.is_loop() {
+            if matches!(head, What::ForEachRecord { .. }) {
+                running.for_each = Some(running.turns.len());
+            }
+            running.turns.push(0);
+        }
+        State::Ready
+    }
+
+    /// Runs the end of a block: starts the next iteration or leaves the block.
+    pub(super) fn end_block(&mut self, now: Instant, client: usize, program: &Program, head: usize) -> State {
+        let Some(running) = self.clients.get_mut(client) else { return State::Ended };
+        let Some(iteration) = running.turns.last_mut() else { return State::Ready };
+        let (repeats, pause) = match program.steps.get(head).map(|step| &step.what) {
+            Some(What::Repeat { times, every, .. }) => (*iteration + 1 < *times, *every),
+            Some(What::RepeatUntil { condition, every, .. }) => (!condition.holds(&self.measures), *every),
+            Some(What::ForEachRecord { .. }) => (*iteration + 1 < running.records.len() as u64, Duration::ZERO),
+            _ => return State::Ready,
+        };
+        if !repeats {
+            running.jump(program, running.next_step);
+            return State::Ready;
+        }
+        *iteration += 1;
+        running.next_step = head + 1;
+        if pause == Duration::ZERO { State::Ready } else { State::Waiting { until: now + pause } }
+    }
+
+    /// Throws from the current statement: continues in the innermost `catch`, or fails the run.
+    pub(super) fn throw(&mut self, client: usize, exception: Exception) -> State {
+        let words = self.exception_words(&exception);
+        if let Some(running) = self.clients.get_mut(client)
+            && let Some(program) = running.program.and_then(|program| self.experiment.programs.get(program))
+            && let Some(body) = program.catch_body(running.current_step())
+        {
+            running.jump(program, body);
+            running.caught = words;
+            return State::Ready;
+        }
+        self.fail(client, format!("{}: {}", exception.class, self.text_of(&exception)));
+        State::Ended
+    }
+
+    /// The values of `{class}`, `{message}` and `{cause}`.
+    pub(super) fn exception_words(&self, exception: &Exception) -> Vec<(&'static str, String)> {
+        let cause = exception.cause.as_ref().map_or_else(String::new, |cause| self.plain(cause.to_string()));
+        vec![("class", exception.class.to_string()), ("message", self.text_of(exception)), ("cause", cause)]
+    }
+}

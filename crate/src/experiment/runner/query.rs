@@ -1,0 +1,146 @@
+//! The client calls of each query, and the fields of its result.
+
+use bytes::Bytes;
+
+use super::asking::{EARLIEST, LATEST};
+use super::calls::{Calls, Interrupt, call};
+use crate::coordinator::partition_for;
+use crate::experiment::expression::Value;
+use crate::experiment::program::Query;
+use crate::experiment::suffix::{Suffix, TRANSACTION_STATE_TOPIC};
+use crate::experiment::{Answer, Field};
+use crate::node::Command::{self, Admin};
+use crate::node::{AdminCommand, ConfigResource, MemberDescription, TopicPartition};
+use crate::record::{Batch, Batches, EndTransactionMarker};
+
+pub(super) fn run(query: &Query, suffix: &Suffix, calls: &mut Calls<'_>) -> Result<Answer, Interrupt> {
+    Ok(match query {
+        Query::Group(id) => group(suffix.id(id), suffix, calls)?,
+        Query::Transaction(id) => {
+            let describe = AdminCommand::DescribeTransaction { transactional_id: suffix.id(id) };
+            let transaction = call!(calls, Admin(describe) => Transaction);
+            vec![
+                (Field::State, Value::Text(transaction.state.clone())),
+                (Field::Coordinator, Value::Int(transaction.coordinator.into())),
+                (Field::ProducerId, Value::Int(transaction.producer_id)),
+                (Field::ProducerEpoch, Value::Int(transaction.producer_epoch.into())),
+                (Field::Partitions, Value::Texts(suffix.labels(&transaction.partitions))),
+            ]
+        }
+        Query::TransactionLog(id) => vec![(Field::States, Value::Texts(transaction_states(&suffix.id(id), calls)?))],
+        Query::Markers(partition) => markers(suffix.partition(partition), calls)?,
+        Query::Position(partition) => {
+            let offset = call!(calls, Command::Position { partition: suffix.partition(partition) } => Offset);
+            vec![(Field::Offset, Value::Int(*offset))]
+        }
+        Query::EndOffsets(topic) => {
+            let topic = suffix.topic(topic);
+            let count = *call!(calls, Command::PartitionsFor { topic: topic.clone() } => Partitions);
+            let partitions = (0..count).map(|partition| TopicPartition { topic: topic.clone(), partition }).collect();
+            let mut offsets = call!(calls, Command::EndOffsets { partitions } => Offsets).clone();
+            offsets.sort_unstable();
+            vec![(Field::Offsets, Value::List(offsets.iter().map(|(_, offset)| *offset).collect()))]
+        }
+        Query::GroupMetadata => {
+            let metadata = call!(calls, Command::GroupMetadata => GroupMetadata);
+            vec![(Field::Generation, Value::Int(metadata.generation_id.into()))]
+        }
+    })
+}
+
+fn group(group: String, suffix: &Suffix, calls: &mut Calls<'_>) -> Result<Answer, Interrupt> {
+    let description = call!(calls, Admin(AdminCommand::DescribeGroup { group: group.clone() }) => Group);
+    let list_offsets = AdminCommand::ListGroupOffsets { group, require_stable: false };
+    let mut committed: Vec<_> = call!(calls, Admin(list_offsets) => Offsets).iter().collect();
+    committed.sort_by_key(|&(partition, _)| (suffix.strip(&partition.topic), partition.partition));
+    let mut lag = Vec::new();
+    for (partition, offset) in &committed {
+        lag.push(calls.list_offset(partition, LATEST)?.saturating_sub(*offset));
+    }
+    let mut members: Vec<&MemberDescription> = description.members.iter().collect();
+    members.sort_by_key(|&member| &member.client_id);
+    let assignment = |member: &&MemberDescription| {
+        format!("{}: {}", member.client_id, suffix.labels(&member.assignment).join(" ")).trim_end().to_string()
+    };
+    Ok(vec![
+        (Field::State, Value::Text(description.state.clone())),
+        (Field::Protocol, Value::Text(description.protocol.clone())),
+        (Field::Assignor, Value::Text(description.assignor.clone())),
+        (Field::Coordinator, Value::Int(description.coordinator.into())),
+        (Field::Members, Value::Texts(members.iter().map(|member| member.client_id.clone()).collect())),
+        (Field::Assignment, Value::Texts(members.iter().map(assignment).collect())),
+        (Field::PartitionCounts, Value::List(members.iter().map(|member| member.assignment.len() as i64).collect())),
+        (Field::Committed, Value::List(committed.iter().map(|(_, offset)| *offset).collect())),
+        (Field::Lag, Value::List(lag)),
+    ])
+}
+
+fn markers(partition: TopicPartition, calls: &mut Calls<'_>) -> Result<Answer, Interrupt> {
+    let (batches, high_watermark) = read_log(&partition, calls)?;
+    let last_stable_offset = *call!(calls, Admin(AdminCommand::LastStableOffset { partition }) => Offset);
+    let markers: Vec<_> = batches.iter().filter_map(|batch| Some((batch, EndTransactionMarker::of(batch)?))).collect();
+    let types = markers.iter().map(|(_, marker)| if marker.committed { "COMMIT" } else { "ABORT" }.to_string());
+    Ok(vec![
+        (Field::Count, Value::Int(markers.len() as i64)),
+        (Field::Offsets, Value::List(markers.iter().map(|(batch, _)| batch.base_offset()).collect())),
+        (Field::Types, Value::Texts(types.collect())),
+        (Field::ProducerEpochs, Value::List(markers.iter().map(|(batch, _)| batch.producer_epoch().into()).collect())),
+        (Field::LastStableOffset, Value::Int(last_stable_offset)),
+        (Field::HighWatermark, Value::Int(high_watermark)),
+    ])
+}
+
+/// The state in each of an id's records in the transaction log.
+fn transaction_states(id: &str, calls: &mut Calls<'_>) -> Result<Vec<String>, Interrupt> {
+    let describe = AdminCommand::DescribeTransaction { transactional_id: id.to_string() };
+    let resource = ConfigResource::Broker(call!(calls, Admin(describe) => Transaction).coordinator);
+    let partitions = call!(calls, Admin(AdminCommand::DescribeConfigs { resource }) => Configs)
+        .iter()
+        .find(|entry| entry.name == "transaction.state.log.num.partitions")
+        .and_then(|entry| entry.value.as_ref()?.parse().ok().filter(|count| *count > 0))
+        .ok_or_else(Interrupt::unexpected_reply)?;
+    let partition =
+        TopicPartition { topic: TRANSACTION_STATE_TOPIC.to_string(), partition: partition_for(id, partitions) };
+    let mut states = Vec::new();
+    for batch in read_log(&partition, calls)?.0 {
+        let records = batch.records().into_iter().flatten().map_while(Result::ok);
+        states.extend(records.filter_map(|record| state_of(id, record.key?, record.value?)).map(str::to_string));
+    }
+    Ok(states)
+}
+
+/// The state in a transaction log record, if the record belongs to `id`.
+fn state_of(id: &str, key: &[u8], value: &[u8]) -> Option<&'static str> {
+    /// After the record type and the length of the id.
+    const ID_AT: usize = 4;
+    /// After the version, producer id, producer epoch and timeout, in every version of TransactionLogValue.
+    const STATUS_AT: usize = 16;
+    const STATES: [&str; 8] = [
+        "Empty",
+        "Ongoing",
+        "PrepareCommit",
+        "PrepareAbort",
+        "CompleteCommit",
+        "CompleteAbort",
+        "Dead",
+        "PrepareEpochFence",
+    ];
+    STATES.get(usize::from(*value.get(STATUS_AT)?)).copied().filter(|_| key.get(ID_AT..) == Some(id.as_bytes()))
+}
+
+/// A partition's batches, including control batches, and its high watermark.
+fn read_log(partition: &TopicPartition, calls: &mut Calls<'_>) -> Result<(Vec<Batch<Bytes>>, i64), Interrupt> {
+    let mut offset = calls.list_offset(partition, EARLIEST)?;
+    let leader =
+        call!(calls, Admin(AdminCommand::DescribePartition { partition: partition.clone() }) => Partition).leader;
+    let mut batches = Vec::new();
+    loop {
+        let fetch = AdminCommand::FetchReplica { partition: partition.clone(), offset, of: leader };
+        let read = call!(calls, Admin(fetch) => Replica);
+        batches.extend(Batches::new(read.records.clone()).map_while(Result::ok));
+        match batches.last().map(Batch::next_offset) {
+            Some(next) if offset < next && next < read.high_watermark => offset = next,
+            _ => return Ok((batches, read.high_watermark)),
+        }
+    }
+}
