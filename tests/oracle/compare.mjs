@@ -1,6 +1,6 @@
 // `npm run test:oracle [-- NAME…]`: our clients and our experiments against Apache Kafka 4.3.0. The experiment's cluster
 // section becomes the settings of `tests/oracle/kafka up`, and what befalls its nodes `--on` hooks.
-// `npm run test:oracle -- --record FILE` makes a file of recorded facts again (record.mjs).
+// `npm run test:oracle -- --record NAME…` makes files of recorded facts again (record.mjs).
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
@@ -16,7 +16,7 @@ const SERVE_MS_MAX = 60_000;
 
 const { values, positionals } = parseArgs({ options: { record: { type: "string" } }, allowPositionals: true });
 const known = values.record === undefined ? experiments : recordable();
-const wanted = values.record === undefined ? positionals : [values.record];
+const wanted = values.record === undefined ? positionals : [values.record, ...positionals];
 const unknown = wanted.filter((name) => !known.includes(name));
 if (unknown.length > 0) {
   console.error(`there is no ${unknown.join(", ")} here: there are ${known.join(", ")}`);
@@ -30,13 +30,12 @@ process.env.ORACLE_HOME = oracleHome();
 process.env.ORACLE_PORT = String(PORT);
 process.on("exit", () => oracle(oracleHome(), PORT, "down"));
 
-const build = spawnSync("cargo", ["build", "--release", "--bin", "steplog"], { cwd: install.root, stdio: "inherit" });
+// Recording only reads the experiments from our binary.
+const profile = values.record === undefined ? ["--release"] : [];
+const build = spawnSync("cargo", ["build", ...profile, "--bin", "steplog"], { cwd: install.root, stdio: "inherit" });
 if (build.status !== 0) process.exit(1);
 
-if (values.record !== undefined) {
-  await record(values.record, PORT);
-  process.exit(0);
-}
+if (values.record !== undefined) process.exit((await record(wanted, PORT)) ? 0 : 1);
 const kafka = join(install.root, "tests/oracle/kafka");
 
 /** The commands that do to a node what an experiment's faults want. */

@@ -12,7 +12,7 @@ const ANSWERED_ID = 4;
 
 /**
  * A proxy in front of each broker, whose own ports are `brokers`. `faults` are the values of `Frame` in `steplog list --json`,
- * each with its `index` among all faults; frames are counted from `begin(index)` on.
+ * each with a unique `index`; frames are counted from `begin(index)` on.
  */
 export async function frameProxies(faults, brokers) {
   const traps = faults.map((fault) => ({ ...fault, seen: 0, isCounting: false }));
@@ -59,13 +59,9 @@ function carry(client, broker, befalls) {
     await wait(silence_ms);
     close();
   };
-  for (const end of [client, broker])
-    end
-      .on("error", () => {})
-      .on("close", close)
-      .setNoDelay(true);
+  for (const end of [client, broker]) end.on("error", () => {}).setNoDelay(true);
 
-  inOrder(client, async (frame) => {
+  inOrder(client, close, async (frame) => {
     if (stopped) return;
     const length = frame.readInt16BE(CLIENT_ID);
     const name = frame.toString("utf8", CLIENT_ID + 2, CLIENT_ID + 2 + length);
@@ -82,7 +78,7 @@ function carry(client, broker, befalls) {
       request.answered = () => stop(ms);
     }
   });
-  inOrder(broker, async (frame) => {
+  inOrder(broker, close, async (frame) => {
     const request = asked.get(frame.readInt32BE(ANSWERED_ID));
     request.answers += 1;
     if (request.answered) return request.answered();
@@ -95,10 +91,11 @@ function carry(client, broker, befalls) {
   });
 }
 
-/** Cuts what comes into frames; each waits for those before it. */
-function inOrder(socket, handle) {
+/** Cuts what comes into frames; each waits for those before it. As in TCP, a close does not overtake a held frame. */
+function inOrder(socket, close, handle) {
   let buffered = Buffer.alloc(0);
   let before = Promise.resolve();
+  socket.on("close", () => before.then(close));
   socket.on("data", (bytes) => {
     buffered = Buffer.concat([buffered, bytes]);
     while (buffered.length >= 4 && buffered.length >= 4 + buffered.readInt32BE(0)) {

@@ -13,6 +13,9 @@ const PROGRAM = "tests/oracle/programs/experiment";
 const CONTROLLER = 100;
 /** Several JVMs on one machine: they start sooner so, and have little to do. */
 const LIGHT_JVM = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC";
+/** Experiments that run on one cluster at a time. Each is a JVM that mostly waits. */
+const CONCURRENCY = 3;
+const RUN_MS_MAX = 600_000;
 
 /** What `kafka up` needs to know of an experiment's cluster: brokers 1 to N, and node 100 if the controller is one of its own. */
 export function cluster({ name, nodes, features = {} }) {
@@ -42,9 +45,15 @@ export function cluster({ name, nodes, features = {} }) {
   ];
 }
 
-/** `experiment` is an element of `steplog list --json`. */
-export async function runWithKafkaClient(experiment, port) {
-  const frameFaults = experiment.faults.flatMap(({ what }, index) => (what.Frame ? [{ ...what.Frame, index }] : []));
+/**
+ * Runs elements of `steplog list --json` that can share a cluster (shared-cluster.ts) on a fresh one. Returns what each
+ * measured, or its error, by name.
+ */
+export async function runWithKafkaClient(experiments, port) {
+  const [experiment] = experiments;
+  const frameFaults = experiments.flatMap(({ name, faults }) =>
+    faults.flatMap(({ what }, index) => (what.Frame ? [{ ...what.Frame, index: `${name}/${index}` }] : [])),
+  );
   const brokers = experiment.nodes.filter(({ roles }) => roles.includes("broker")).map(({ id }) => id);
   const ports = new Map(brokers.map((id) => [id, port + 10 * (id - 1)]));
   const proxies = frameFaults.length > 0 ? await frameProxies(frameFaults, ports) : undefined;
@@ -53,10 +62,28 @@ export async function runWithKafkaClient(experiment, port) {
   );
   const listening = oracle(oracleHome(), port, "up", ...cluster(experiment), ...advertised);
   const address = proxies ? [...proxies.ports.values()].map((port) => `127.0.0.1:${port}`).join() : listening;
-  const directory = temporaryDirectory("experiment");
-  const file = join(directory, "experiment.json");
+  const results = new Map();
+  const queue = experiments.values();
+  const worker = async () => {
+    for (const next of queue)
+      results.set(next.name, await runPrograms(next, { port, address, proxies }).catch((error) => error));
+  };
+  await Promise.all(Array.from({ length: CONCURRENCY }, worker));
+  proxies?.close();
+  oracle(oracleHome(), port, "down");
+  return results;
+}
+
+let runner;
+
+async function runPrograms(experiment, { port, address, proxies }) {
+  const file = join(temporaryDirectory("experiment"), "experiment.json");
   writeFileSync(file, JSON.stringify(experiment));
-  const child = spawn(...compiled(directory, address, file), { stdio: ["pipe", "pipe", "inherit"] });
+  const [command, options] = (runner ??= compiled(temporaryDirectory("classes")));
+  const child = spawn(command, [...options, address, file], {
+    stdio: ["pipe", "pipe", "inherit"],
+    timeout: RUN_MS_MAX,
+  });
   const end = () => child.kill("SIGKILL");
   process.on("exit", end);
   const hooks = [];
@@ -77,25 +104,23 @@ export async function runWithKafkaClient(experiment, port) {
       seen = at + 1;
       if (word === "begin") begun = Number(what);
       if (word !== "fault") continue;
-      if (experiment.faults[what].what.Frame) proxies.begin(Number(what));
+      if (experiment.faults[what].what.Frame) proxies.begin(`${experiment.name}/${what}`);
       else befall(experiment, experiment.faults[what].what, phase, Number(node), act);
     }
   });
   const code = await new Promise((resolve) => child.once("close", resolve));
   process.off("exit", end);
-  proxies?.close();
   if (code !== 0) throw new Error(`${PROGRAM} ended with ${code}: ${output}`);
   const { drained, ...told } = JSON.parse(output.trim().split("\n").at(-1));
   const logs = drained.map(({ partition, leader, from, to }) => [
     partition,
     batchesOf(port, leader, partition, from, to),
   ]);
-  oracle(oracleHome(), port, "down");
   return { ...told, hooks, logs: Object.fromEntries(logs) };
 }
 
 /** The command that runs the compiled program. */
-function compiled(directory, ...args) {
+function compiled(directory) {
   const [command, [...options]] = javaCommand(PROGRAM);
   const classPath = options.indexOf("-cp") + 1;
   const sources = readdirSync(join(root, PROGRAM)).map((file) => join(root, PROGRAM, file));
@@ -104,7 +129,7 @@ function compiled(directory, ...args) {
   });
   if (result.status !== 0) throw new Error(`javac: ${result.stderr}`);
   options[classPath] += `:${directory}`;
-  return [command, [...options.slice(0, classPath + 1), "Experiment", ...args]];
+  return [command, [...LIGHT_JVM.split(" "), ...options.slice(0, classPath + 1), "Experiment"]];
 }
 
 /** Does to a node what a fault wants, when it `begins` or `ends`. */

@@ -9,6 +9,7 @@ import { experiments, listed } from "../support/experiments.mjs";
 import { root } from "../support/install.mjs";
 import { javaCommand, oracle, oracleHome } from "../support/processes.mjs";
 import { hook, runWithKafkaClient } from "./kafka-client.mjs";
+import { shareClusters } from "./shared-cluster.ts";
 
 const FACTS = join(root, "tests/oracle/facts");
 const TOPIC = "outage";
@@ -27,22 +28,34 @@ export function recordable() {
   return [...new Set([...experiments, ...names.filter(isOutage)])].sort();
 }
 
-/** Runs it `RUNS` times on fresh clusters and writes the file. */
-export async function record(name, port) {
-  await (isOutage(name) ? recordOutage(name, port) : recordExperiment(name, port));
-  console.log(`wrote tests/oracle/facts/${name}.json`);
+/** Runs each `RUNS` times on fresh clusters and writes its file. Returns whether all succeeded. */
+export async function record(names, port) {
+  for (const name of names.filter(isOutage)) await recordOutage(name, port);
+  const experiments = names.filter((name) => !isOutage(name)).map((name) => listed(name, "debug"));
+  let written = 0;
+  for (const set of shareClusters(experiments)) written += await recordExperiments(set, port);
+  return written === experiments.length;
 }
 
-async function recordExperiment(name, port) {
-  const experiment = listed(name);
-  const observed = [];
-  for (let run = 1; run <= RUNS; run += 1) {
-    observed.push({ run, ...(await runWithKafkaClient(experiment, port)) });
-    const { sends, elapsed_ms } = observed.at(-1);
-    const failed = sends.filter((sent) => sent.error_class !== null).length;
-    console.log(`run ${run} of ${RUNS}: ${sends.length} sent, ${failed} failed, ${elapsed_ms} ms`);
+/** Returns how many files it wrote. An experiment that fails in any run keeps its old file. */
+async function recordExperiments(experiments, port) {
+  const observed = new Map(experiments.map((experiment) => [experiment, []]));
+  for (let run = 1; run <= RUNS && observed.size > 0; run += 1) {
+    const results = await runWithKafkaClient([...observed.keys()], port);
+    for (const [experiment, runs] of observed) {
+      const result = results.get(experiment.name);
+      const failed = result instanceof Error;
+      console.log(`${experiment.name}, run ${run} of ${RUNS}: ${failed ? result.message : `${result.elapsed_ms} ms`}`);
+      if (failed) observed.delete(experiment);
+      else runs.push({ run, ...result });
+    }
   }
-  const { nodes, features, topics, faults } = experiment;
+  for (const [experiment, runs] of observed) writeRecording(experiment, runs);
+  return observed.size;
+}
+
+function writeRecording(experiment, observed) {
+  const { name, nodes, features, topics, faults } = experiment;
   const clients = experiment.clients.map(({ name, config, lines }) => ({ name, config, lines }));
   // What the chapter says is no recording: it is kept.
   const { book } = existsSync(path(name)) ? read(name) : {};
@@ -54,6 +67,7 @@ async function recordExperiment(name, port) {
     observed,
   };
   writeFileSync(path(name), `${inLines(file)}\n`);
+  console.log(`wrote tests/oracle/facts/${name}.json`);
 }
 
 /** JSON in which what fits into a line stands in one: a send, a step, a batch. */
@@ -88,6 +102,7 @@ async function recordOutage(name, port) {
   for (const { class: thrown, message } of observed.flatMap((run) => run.failure_kinds))
     texts[thrown] = [...new Set([...(texts[thrown] ?? []), message])].sort();
   writeFileSync(path(name), JSON.stringify({ ...file, observed, stable, varying, texts }, null, 1));
+  console.log(`wrote tests/oracle/facts/${name}.json`);
 }
 
 /** One run: a fresh cluster, the program, the two faults; what came of it. */

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use serde_json::Value as Json;
 use steplog::experiment::expression::{Type, Value};
 use steplog::experiment::program::What;
-use steplog::experiment::{Acked, Answer, Drained, Experiment, Field, Measures, Outcome, Sent, Thrown};
+use steplog::experiment::{Acked, Answer, Drained, Experiment, Measures, Outcome, Sent, Thrown};
 use steplog::node::{Duration, FetchedBatch, RawAnswer, TopicPartition};
 use steplog::record::Batch;
 
@@ -41,7 +41,7 @@ pub fn measures(experiment: &Experiment, run: &Json) -> Measures {
         answers: entries(&run["answers"])
             .map(|(name, given)| (name, array(given).iter().map(answer).collect()))
             .collect(),
-        kept: entries(&run["kept"]).map(|(name, told)| (name, kept(told))).collect(),
+        kept: entries(&run["kept"]).map(|(name, told)| (name.clone(), kept(experiment, &name, told))).collect(),
         reached: entries(&run["reached"]).map(|(label, at)| (label, span(at))).collect(),
         printed,
         tables: entries(&run["tables"]).map(|(name, rows)| (name, rows_of(rows))).collect(),
@@ -66,15 +66,17 @@ fn answer(json: &Json) -> RawAnswer {
     }
 }
 
-/// What an admin client was told, field by field.
-fn kept(told: &Json) -> Answer {
-    let fields = Field::ALL.iter().filter(|(name, ..)| told.get(name).is_some());
+/// A stored result, field by field.
+fn kept(experiment: &Experiment, name: &str, told: &Json) -> Answer {
+    let mut results = experiment.programs.iter().flat_map(|program| &program.kept);
+    let fields = results.find(|(known, _)| known == name).into_iter().flat_map(|(_, asks)| asks.fields());
     let value = |json: &Json, of: Type| match of {
         Type::Number => Value::Int(json.as_i64().unwrap()),
+        Type::Text => Value::Text(text(json)),
         Type::Texts => Value::Texts(array(json).iter().map(text).collect()),
         _ => Value::List(array(json).iter().map(|number| number.as_i64().unwrap()).collect()),
     };
-    fields.map(|(name, field, _, of)| (*field, value(&told[name], *of))).collect()
+    fields.map(|(name, field, of)| (field, value(&told[name], of))).collect()
 }
 
 fn text(json: &Json) -> String {
@@ -131,7 +133,11 @@ fn drained(experiment: &Experiment, run: &Json, ids: &BTreeMap<(String, String),
         for partition in 0..partitions {
             for hex in array(&run["logs"][format!("{topic}-{partition}")]) {
                 let bytes = bytes(hex);
-                for record in Batch::new(&bytes[..]).unwrap().records().unwrap() {
+                let batch = Batch::new(&bytes[..]).unwrap();
+                if batch.is_control_batch() {
+                    continue;
+                }
+                for record in batch.records().unwrap() {
                     let record = record.unwrap();
                     let name = record.value.or(record.key).unwrap_or_default();
                     let name = String::from_utf8(name.to_vec()).unwrap();

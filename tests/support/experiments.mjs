@@ -38,8 +38,8 @@ export async function run(build, name, ...args) {
 }
 
 /** What `steplog list --json` tells of an experiment: its nodes, topics and clients with Kafka's keys. */
-export function listed(name) {
-  const result = spawnSync(binary("release"), ["list", "--json"], { cwd: root, encoding: "utf8" });
+export function listed(name, build = "release") {
+  const result = spawnSync(binary(build), ["list", "--json"], { cwd: root, maxBuffer: 1 << 26, encoding: "utf8" });
   if (result.status !== 0) throw new Error(`steplog list --json: ${result.stderr}`);
   const all = JSON.parse(result.stdout);
   const found = all.find((experiment) => experiment.name === name);

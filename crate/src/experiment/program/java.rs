@@ -245,6 +245,7 @@ fn java_words(template: &Template, depth: usize, of: &str) -> String {
             "i" => turn(depth),
             word if modulus(word).is_some() => word.replacen('i', &turn(depth), 1),
             "metadata" | "partitions" | "sends" | "acks" | "errors" => word.to_string(),
+            "partition_count" => "partitions.size()".to_string(),
             "count" => "records.count()".to_string(),
             "class" => "exception.getClass().getSimpleName()".to_string(),
             "message" => "exception.getMessage()".to_string(),

@@ -39,7 +39,10 @@ impl Programs {
 
     fn run_listener(&mut self, client: usize, mut listener: Listener, out: &mut Vec<Order>) {
         let Some(at) = self.clients.get(client).map(|running| running.subscribed_at) else { return };
-        let words = [("partitions", format!("[{}]", self.suffix.labels(&listener.partitions).join(", ")))];
+        let words = [
+            ("partitions", format!("[{}]", self.suffix.labels(&listener.partitions).join(", "))),
+            ("partition_count", listener.partitions.len().to_string()),
+        ];
         for action in self.actions(client, at.step, listener.on).into_iter().skip(listener.actions_run) {
             listener.actions_run += 1;
             match action {

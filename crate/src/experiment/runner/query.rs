@@ -12,6 +12,8 @@ use crate::experiment::{Answer, Field};
 use crate::node::Command::{self, Admin};
 use crate::node::{AdminCommand, ConfigResource, MemberDescription, TopicPartition};
 use crate::record::{Batch, Batches, EndTransactionMarker};
+use crate::wire::messages::transaction_records::{TransactionLogKey, TransactionLogValue};
+use crate::wire::prefixed::{decode_key, decode_versioned};
 
 pub(super) fn run(query: &Query, suffix: &Suffix, calls: &mut Calls<'_>) -> Result<Answer, Interrupt> {
     Ok(match query {
@@ -111,10 +113,6 @@ fn transaction_states(id: &str, calls: &mut Calls<'_>) -> Result<Vec<String>, In
 
 /// The state in a transaction log record, if the record belongs to `id`.
 fn state_of(id: &str, key: &[u8], value: &[u8]) -> Option<&'static str> {
-    /// After the record type and the length of the id.
-    const ID_AT: usize = 4;
-    /// After the version, producer id, producer epoch and timeout, in every version of TransactionLogValue.
-    const STATUS_AT: usize = 16;
     const STATES: [&str; 8] = [
         "Empty",
         "Ongoing",
@@ -125,7 +123,9 @@ fn state_of(id: &str, key: &[u8], value: &[u8]) -> Option<&'static str> {
         "Dead",
         "PrepareEpochFence",
     ];
-    STATES.get(usize::from(*value.get(STATUS_AT)?)).copied().filter(|_| key.get(ID_AT..) == Some(id.as_bytes()))
+    let key: TransactionLogKey = decode_key(&Bytes::copy_from_slice(key)).ok()?;
+    let value: TransactionLogValue = decode_versioned(&Bytes::copy_from_slice(value)).ok()?;
+    STATES.get(usize::try_from(value.transaction_status).ok()?).copied().filter(|_| key.transactional_id == id)
 }
 
 /// A partition's batches, including control batches, and its high watermark.

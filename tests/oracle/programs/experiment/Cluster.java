@@ -55,6 +55,12 @@ final class Cluster implements Closeable {
         }
     }
 
+    Map<String, Object> askUntilAnswered(String what, TopicPartition of) throws InterruptedException {
+        Map<String, Object> answer;
+        while ((answer = ask(what, of)) == null) Thread.sleep(Program.AGAIN_AFTER_MS);
+        return answer;
+    }
+
     /** One record for a partition, sent to the first bootstrap server whoever leads, and what it was answered. */
     Map<String, Object> produce(TopicPartition to, short acks, String value) throws IOException {
         var records = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(value.getBytes()));
@@ -122,10 +128,33 @@ final class Cluster implements Closeable {
     private List<Object> log(InetSocketAddress broker, TopicPartition of) throws IOException {
         if (broker == null) throw new IOException("not in the cluster");
         long start = offset(broker, of, EARLIEST, DEBUGGING), end = offset(broker, of, LATEST, DEBUGGING);
-        long next = start, highWatermark;
+        List<RecordBatch> batches = new ArrayList<>();
+        long highWatermark = fetch(broker, of, start, batches);
         var digest = new CRC32C();
         List<String> epochs = new ArrayList<>();
         Integer last = null;
+        for (RecordBatch batch : batches) {
+            if (last == null || last != batch.partitionLeaderEpoch()) epochs.add(batch.partitionLeaderEpoch() + "@" + batch.baseOffset());
+            last = batch.partitionLeaderEpoch();
+            var bytes = ByteBuffer.allocate(batch.sizeInBytes());
+            batch.writeTo(bytes);
+            digest.update(bytes.flip());
+        }
+        return List.of(start, end, highWatermark, digest.getValue(), String.join(" ", epochs));
+    }
+
+    /** The leader's batches below the high watermark, including control batches. */
+    List<RecordBatch> batches(TopicPartition of) throws IOException {
+        var leader = node((int) (long) (Long) describe(of).get("leader"));
+        if (leader == null) throw new IOException("no leader");
+        List<RecordBatch> batches = new ArrayList<>();
+        fetch(leader, of, offset(leader, of, EARLIEST, CONSUMER), batches);
+        return batches;
+    }
+
+    /** Collects the batches from an offset on, and returns the high watermark. */
+    private long fetch(InetSocketAddress broker, TopicPartition of, long next, List<RecordBatch> batches) throws IOException {
+        long highWatermark;
         do {
             var partition = new FetchRequestData.FetchPartition().setPartition(of.partition()).setFetchOffset(next)
                 .setCurrentLeaderEpoch(-1).setLastFetchedEpoch(-1).setLogStartOffset(-1).setPartitionMaxBytes(1 << 20);
@@ -138,16 +167,12 @@ final class Cluster implements Closeable {
             highWatermark = found.highWatermark();
             long before = next;
             for (RecordBatch batch : FetchResponse.recordsOrFail(found).batches()) {
-                if (last == null || last != batch.partitionLeaderEpoch()) epochs.add(batch.partitionLeaderEpoch() + "@" + batch.baseOffset());
-                last = batch.partitionLeaderEpoch();
-                var bytes = ByteBuffer.allocate(batch.sizeInBytes());
-                batch.writeTo(bytes);
-                digest.update(bytes.flip());
+                batches.add(batch);
                 next = batch.nextOffset();
             }
             if (next == before) break;
         } while (next < highWatermark);
-        return List.of(start, end, highWatermark, digest.getValue(), String.join(" ", epochs));
+        return highWatermark;
     }
 
     private long offset(InetSocketAddress broker, TopicPartition of, long timestamp, int who) throws IOException {

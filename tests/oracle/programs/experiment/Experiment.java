@@ -24,7 +24,7 @@ public class Experiment {
         createTopics(bootstrap, experiment.get("topics"));
         List<Program> all = new ArrayList<>();
         for (JsonNode client : experiment.get("clients"))
-            if (!client.get("steps").isNull()) all.add(new Program(client, bootstrap));
+            if (!client.get("steps").isNull()) all.add(new Program(client, experiment.get("clients"), bootstrap));
         for (Program program : all) program.learnTopics();
         Measured.begin();
         System.out.println("begin " + System.currentTimeMillis());
@@ -69,9 +69,9 @@ public class Experiment {
                 if (!Measured.drained(topic.get("name").asText())) continue;
                 for (int partition = 0; partition < topic.get("partitions").asInt(); partition++) {
                     var of = new TopicPartition(topic.get("name").asText(), partition);
-                    var offsets = cluster.ask("Offsets", of);
+                    var offsets = cluster.askUntilAnswered("Offsets", of);
                     drained.add(Map.of(
-                        "partition", of.toString(), "leader", cluster.ask("Describe", of).get("leader"),
+                        "partition", of.toString(), "leader", cluster.askUntilAnswered("Describe", of).get("leader"),
                         "from", offsets.get("earliest"), "to", offsets.get("latest")));
                 }
             }

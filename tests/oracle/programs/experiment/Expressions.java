@@ -29,6 +29,10 @@ final class Expressions {
                 return ms(Measured.endedAt(of.asText()));
             case "Fate":
                 return Measured.hasComeTo(of.get(0).asText(), of.get(1).asText(), of.get(2).asLong());
+            case "Counter":
+                return Measured.counter(of.asText());
+            case "Rows":
+                return (long) Measured.table(of.asText()).size();
             case "Kept":
                 return Measured.kept(of.get(0).asText(), snake(of.get(1).asText()));
             case "Asked":

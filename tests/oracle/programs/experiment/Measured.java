@@ -1,4 +1,6 @@
 import java.util.*;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /** What a run measured: the programs fill it, conditions read it, and at the end it is printed. Times are ms since t = 0. */
 final class Measured {
@@ -24,6 +26,7 @@ final class Measured {
     private static final Map<String, Integer> counters = new TreeMap<>();
     private static final Map<String, Map<String, Object>> kept = new TreeMap<>();
     private static final Map<String, List<Map<String, Object>>> answers = new TreeMap<>();
+    private static final Map<String, List<ConsumerRecord<String, String>>> handled = new TreeMap<>();
 
     static void begin() {
         begun = System.nanoTime();
@@ -46,6 +49,19 @@ final class Measured {
         counters.merge(counter, 1, Integer::sum);
     }
 
+    static synchronized long counter(String name) {
+        return counters.getOrDefault(name, 0);
+    }
+
+    static synchronized void handled(String name, List<ConsumerRecord<String, String>> records) {
+        var all = handled.computeIfAbsent(name, none -> new ArrayList<>());
+        all.addAll(records);
+        kept(name, Map.of(
+            "count", (long) all.size(), "offsets", all.stream().map(ConsumerRecord::offset).toList(),
+            "partitions", all.stream().map(record -> (long) record.partition()).toList(),
+            "values", all.stream().map(record -> "" + record.value()).toList()));
+    }
+
     static synchronized void drains(String topic) {
         drained.add(topic);
     }
@@ -55,7 +71,7 @@ final class Measured {
     }
 
     static synchronized List<String[]> table(String name) {
-        return tables.computeIfAbsent(name, none -> new ArrayList<>());
+        return tables.computeIfAbsent(name, none -> new CopyOnWriteArrayList<>());
     }
 
     static synchronized void ended(String client) {
@@ -67,7 +83,7 @@ final class Measured {
     }
 
     static synchronized void kept(String name, Map<String, Object> answer) {
-        kept.put(name, answer);
+        kept.put(name, new TreeMap<>(answer));
     }
 
     static synchronized void answered(String name, Map<String, Object> answer) {

@@ -3,6 +3,7 @@ import java.time.Duration;
 import java.util.*;
 import java.util.concurrent.*;
 import org.apache.kafka.clients.admin.*;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.*;
@@ -17,8 +18,10 @@ import org.apache.kafka.common.serialization.*;
 final class Program implements Runnable {
     final String name, bootstrap;
     final JsonNode steps, counterNames, tableNames, keptNames, answerNames;
-    final Map<String, String> config;
-    final KafkaProducer<String, String> producer;
+    /** The client of this program, and the producer that it sends with: the same client, the one named by `use`, or null. */
+    final JsonNode client, producerClient;
+    Map<String, String> config;
+    KafkaProducer<String, String> producer;
     /** An admin client's; and what it and raw clients ask with. Null for others. */
     final Admin admin;
     final Cluster cluster;
@@ -26,31 +29,73 @@ final class Program implements Runnable {
     KafkaConsumer<String, String> consumer;
     /** What was polled or drained last. */
     List<ConsumerRecord<String, String>> records = List.of();
-    /** The turns of the blocks that it is in, outermost first. */
-    final Deque<long[]> turns = new ArrayDeque<>();
+    final ControlFlow flow = new ControlFlow(this);
+    final Database database = new Database(this);
+    /** The template words of the last exception caught. */
+    Map<String, String> caught = Map.of();
+    /** Between a crash and the restart, callbacks do nothing. */
+    volatile boolean isDown;
     CompletableFuture<Void> last;
+    JsonNode lastSend;
 
-    Program(JsonNode client, String bootstrap) {
+    Program(JsonNode client, JsonNode clients, String bootstrap) {
+        this.client = client;
         name = client.get("name").asText();
         steps = client.get("steps");
         counterNames = client.get("counters");
         tableNames = client.get("tables");
         this.bootstrap = bootstrap;
-        config = Experiment.settings(client.get("config"));
-        config.putIfAbsent("client.id", name);
-        config.put("bootstrap.servers", bootstrap);
-        boolean produces = client.get("kind").asText().equals("Producer");
-        producer = produces ? new KafkaProducer<>(withPlugins(client), new StringSerializer(), new StringSerializer()) : null;
+        JsonNode sendsWith = client.get("kind").asText().equals("Producer") ? client : null;
+        for (JsonNode other : clients) if (other.get("name").equals(steps.at("/0/what/Use/client"))) sendsWith = other;
+        producerClient = sendsWith;
+        start(configOf(client));
         boolean asks = client.get("kind").asText().equals("Admin");
         admin = asks ? Admin.create(new HashMap<String, Object>(config)) : null;
         cluster = asks || client.get("kind").asText().equals("Raw") ? new Cluster(bootstrap) : null;
         answerNames = client.path("answers");
         keptNames = client.path("kept");
+        for (JsonNode result : keptNames) if (result.get(1).asText().equals("Records")) Measured.handled(result.get(0).asText(), List.of());
+    }
+
+    Map<String, String> configOf(JsonNode client) {
+        var config = Experiment.settings(client.get("config"));
+        config.putIfAbsent("client.id", client.get("name").asText());
+        config.put("bootstrap.servers", bootstrap);
+        return config;
+    }
+
+    void start(Map<String, String> config) {
+        this.config = config;
+        isDown = false;
+        if (producerClient != null) producer = new KafkaProducer<>(withPlugins(producerClient), new StringSerializer(), new StringSerializer());
+    }
+
+    /** Stops the clients without flushing, committing, aborting or leaving the group. */
+    void kill() throws ReflectiveOperationException {
+        isDown = true;
+        if (producer != null) producer.close(Duration.ZERO);
+        if (consumer != null) ConsumerStatements.kill(consumer, config);
+        consumer = null;
+        records = List.of();
+        database.rollback();
+    }
+
+    void restart(JsonNode statement) throws Exception {
+        kill();
+        sleep(statement.get("after").asLong());
+        var next = configOf(client);
+        statement.get("config").fields().forEachRemaining(field -> next.compute(field.getKey(), (key, old) -> field.getValue().textValue()));
+        start(next);
+    }
+
+    KafkaConsumer<String, String> consumer() {
+        if (consumer == null) consumer = new KafkaConsumer<>(new HashMap<>(config), new StringDeserializer(), new StringDeserializer());
+        return consumer;
     }
 
     /** The program's partitioner and interceptors, which find their rules among the settings. */
     Map<String, Object> withPlugins(JsonNode client) {
-        Map<String, Object> settings = new HashMap<>(config);
+        Map<String, Object> settings = new HashMap<>(client == this.client ? config : configOf(client));
         JsonNode partitioner = client.path("partitioner"), interceptors = client.path("interceptors");
         if (partitioner.has("rules")) {
             settings.put("partitioner.class", Plugins.Rules.class);
@@ -72,8 +117,15 @@ final class Program implements Runnable {
     @Override
     public void run() {
         try {
-            for (int at = 0; at < steps.size(); at = step(at)) {}
-        } catch (Exception e) {
+            for (int at = 0; at < steps.size(); ) {
+                try {
+                    at = step(at);
+                } catch (Exception error) {
+                    caught = words(error);
+                    at = flow.handle(error);
+                }
+            }
+        } catch (Exception | AssertionError e) {
             new IllegalStateException(name, e).printStackTrace();
             System.exit(1);
         }
@@ -88,9 +140,9 @@ final class Program implements Runnable {
     }
 
     void seek(TopicPartition partition, JsonNode to) {
-        if (to.has("Offset")) consumer.seek(partition, to.get("Offset").asLong());
-        else if (to.asText().equals("End")) consumer.seekToEnd(List.of(partition));
-        else consumer.seekToBeginning(List.of(partition));
+        if (to.has("Offset")) consumer().seek(partition, to.get("Offset").asLong());
+        else if (to.asText().equals("End")) consumer().seekToEnd(List.of(partition));
+        else consumer().seekToBeginning(List.of(partition));
     }
 
     /** A field of what the cluster says now. */
@@ -103,9 +155,7 @@ final class Program implements Runnable {
     void keep(JsonNode step, JsonNode of) throws InterruptedException {
         JsonNode question = of.get("question");
         TopicPartition about = question.get("of").isNull() ? null : partition(question.get("of"));
-        Map<String, Object> answer;
-        while ((answer = cluster.ask(question.get("asks").asText(), about)) == null) Thread.sleep(AGAIN_AFTER_MS);
-        Measured.kept(keptNames.get(of.get("kept").asInt()).get(0).asText(), answer);
+        Measured.kept(resultName(of), cluster.askUntilAnswered(question.get("asks").asText(), about));
         act(step, "Ok", turn(), Map.of());
     }
 
@@ -131,6 +181,8 @@ final class Program implements Runnable {
                 topic.get("configs").forEach(pair -> configs.put(pair.get(0).asText(), pair.get(1).asText()));
                 yield admin.createTopics(List.of(Experiment.newTopic(topic).configs(configs))).all();
             }
+            case "DeleteTopics" -> admin.deleteTopics(List.of(of.get("topics").get(0).asText())).all();
+            case "CreatePartitions" -> admin.createPartitions(Map.of(of.get("topic").asText(), NewPartitions.increaseTo(of.get("total").asInt()))).all();
             case "AlterConfigs" -> {
                 JsonNode whose = of.get("resource");
                 var resource = whose.has("Topic") ? new ConfigResource(ConfigResource.Type.TOPIC, whose.get("Topic").asText())
@@ -159,51 +211,84 @@ final class Program implements Runnable {
             }
             default -> throw new IllegalArgumentException("this program does not know " + kind);
         };
+        call(step, done::get);
+    }
+
+    interface Call {
+        void run() throws Exception;
+    }
+
+    /** Makes a blocking call and runs the step's `on ok` or `on error` lines. */
+    void call(JsonNode step, Call call) throws Exception {
         try {
-            done.get();
+            call.run();
             act(step, "Ok", turn(), Map.of());
-        } catch (ExecutionException failure) {
-            boolean isTold = false;
-            for (JsonNode callback : step.withArray("callbacks")) isTold |= callback.get("on").asText().equals("Error");
-            if (!isTold) throw failure;
-            act(step, "Error", turn(), words(failure.getCause()));
+        } catch (Exception thrown) {
+            Exception error = thrown instanceof ExecutionException ? (Exception) thrown.getCause() : thrown;
+            if (actions(step, "Error").isEmpty()) throw error;
+            act(step, "Error", turn(), words(error));
         }
     }
 
     long turn() {
-        return turns.isEmpty() ? 0 : turns.peek()[0];
+        return flow.iteration();
+    }
+
+    /** The current record of `for each record`, or null. */
+    ConsumerRecord<String, String> record() {
+        return flow.recordIndex().map(records::get).orElse(null);
+    }
+
+    String resultName(JsonNode statement) {
+        return keptNames.get(statement.get("kept").asInt()).get(0).asText();
+    }
+
+    /** The variant name of a serialized Rust enum. */
+    static String variant(JsonNode value) {
+        return value.isTextual() ? value.asText() : value.fieldNames().next();
+    }
+
+    void poll(Duration timeout) {
+        for (var record : consumer().poll(timeout)) {
+            records.add(record);
+            Measured.polled(record.value());
+        }
     }
 
     /** Runs one step; returns which comes next. */
     int step(int at) throws Exception {
         JsonNode step = steps.get(at), what = step.get("what");
-        String kind = what.isTextual() ? what.asText() : what.fieldNames().next();
+        String kind = variant(what);
         JsonNode of = what.get(kind);
         switch (kind) {
-            case "Repeat" -> turns.push(new long[] {0});
-            case "ForEachRecord" -> {
-                if (records.isEmpty()) return of.get("end").asInt() + 1;
-                turns.push(new long[] {0});
+            case "Repeat", "RepeatUntil", "ForEachRecord", "If", "Try", "Catch" -> {
+                return flow.enter(at);
             }
-            case "Row" -> row(of);
             case "End" -> {
-                JsonNode repeat = steps.get(of.get("head").asInt()).get("what").get("Repeat");
-                if (++turns.peek()[0] < (repeat == null ? records.size() : repeat.get("times").asLong())) {
-                    sleep(repeat == null ? 0 : repeat.get("every").asLong());
-                    return of.get("head").asInt() + 1;
-                }
-                turns.pop();
+                return flow.end();
             }
+            case "Crash" -> {
+                kill();
+                return flow.skipToRestart(at);
+            }
+            case "Restart" -> restart(of);
+            case "Use" -> {}
+            case "Row" -> database.insert(of);
+            case "Database" -> database.run(of);
+            case "Consumer" -> new ConsumerStatements(this).run(step, of);
+            case "Transaction" -> call(step, () -> new ConsumerStatements(this).transaction(of));
+            case "Query" -> call(step, () -> new Queries(this).run(of));
+            case "Handle" -> Measured.handled(resultName(of), of.get("all").asBoolean() ? records : List.of(record()));
             case "Send" -> send(step, of);
-            case "Await" -> await(step);
-            case "Print" -> Measured.print(fill(of.asText(), turn(), Map.of()));
+            case "Await" -> await();
+            case "Print" -> Measured.print(fill(of));
             case "PrintConfig" -> Measured.print(of.get("key").asText() + " = " + setting(of.get("key").asText()));
             case "Construct" -> construct(step, of);
             case "Flush" -> producer.flush();
-            case "Close" -> {
+            case "Close" -> call(step, () -> {
                 if (producer != null) producer.close();
                 if (consumer != null) consumer.close();
-            }
+            });
             case "Wait" -> sleep(of.asLong());
             case "WaitFor" -> {
                 while (Measured.endedAt(of.get("client").asText()) == null) Thread.sleep(2);
@@ -216,15 +301,13 @@ final class Program implements Runnable {
             case "Ask" -> keep(step, of);
             case "Admin" -> change(step, of);
             case "Assign" -> {
-                consumer = new KafkaConsumer<>(new HashMap<>(config), new StringDeserializer(), new StringDeserializer());
-                consumer.assign(List.of(partition(of)));
+                consumer().assign(List.of(partition(of)));
                 seek(partition(of), of.get("from"));
             }
-            case "Seek" -> seek(partition(of), of.get("to"));
+            case "Seek" -> call(step, () -> seek(partition(of), of.get("to")));
             case "Poll" -> {
                 records = new ArrayList<>();
-                consumer.poll(Duration.ofNanos(of.asLong() * 1000)).forEach(records::add);
-                for (var record : records) Measured.polled(record.value());
+                call(step, () -> poll(Duration.ofNanos(of.asLong() * 1000)));
             }
             case "Drain" -> drain(of.get("topic").asText());
             default -> throw new IllegalArgumentException("this program does not know " + kind);
@@ -240,7 +323,7 @@ final class Program implements Runnable {
     void drain(String topic) {
         Measured.drains(topic);
         boolean readsThem = false;
-        for (JsonNode step : steps) readsThem |= step.get("what").has("ForEachRecord");
+        for (JsonNode step : steps) readsThem |= step.get("what").has("ForEachRecord") || step.get("what").has("Handle");
         if (!readsThem) return;
         records = new ArrayList<>();
         try (var consumer = new KafkaConsumer<>(new HashMap<>(config), new StringDeserializer(), new StringDeserializer())) {
@@ -253,31 +336,21 @@ final class Program implements Runnable {
         }
     }
 
-    void row(JsonNode of) {
-        var record = records.get((int) turn());
-        var words = Map.of("key", "" + record.key(), "value", "" + record.value(), "offset", "" + record.offset());
-        String[] row = {fill(of.get("key").asText(), turn(), words), fill(of.get("value").asText(), turn(), words)};
-        var rows = Measured.table(tableNames.get(of.get("table").asInt()).asText());
-        String how = of.get("how").asText();
-        var there = rows.stream().filter(known -> known[0].equals(row[0]) && !how.equals("Always")).findFirst();
-        if (there.isEmpty()) rows.add(row);
-        else if (how.equals("Upsert")) there.get()[1] = row[1];
-    }
-
     void send(JsonNode step, JsonNode of) throws Exception {
         long turn = turn();
         var sent = new Measured.Sent();
-        sent.client = name;
+        sent.client = producerClient.get("name").asText();
         sent.topic = of.get("topic").asText();
-        sent.key = datum(of.get("key"), turn);
-        sent.value = datum(of.get("value"), turn);
+        sent.key = datum(of.get("key"));
+        sent.value = datum(of.get("value"));
         Measured.sends(sent);
         var told = new CompletableFuture<Void>();
         last = told;
+        lastSend = step;
         try {
             var headers = new RecordHeaders();
             for (JsonNode header : of.withArray("headers")) {
-                String value = datum(header.get(1), turn);
+                String value = datum(header.get(1));
                 headers.add(header.get(0).asText(), value == null ? null : value.getBytes("UTF-8"));
             }
             JsonNode partition = of.get("partition"), timestamp = of.get("timestamp");
@@ -307,18 +380,19 @@ final class Program implements Runnable {
             sent.threw = true;
             sent.told_ms = Measured.now();
             failed(sent, error);
+            told.complete(null);
+            if (actions(step, "Throw").isEmpty()) throw error;
             act(step, "Throw", turn, words(error));
-            told.completeExceptionally(error);
         }
         sent.returned_ms = Measured.now();
-        if (of.path("awaited").asBoolean()) await(step);
+        if (of.path("awaited").asBoolean()) await();
     }
 
-    void await(JsonNode step) throws InterruptedException {
+    void await() throws InterruptedException, ExecutionException {
         try {
             last.get();
-        } catch (ExecutionException ignored) {
-            // What the callback was told has been noted.
+        } catch (ExecutionException error) {
+            if (actions(lastSend, "Error").isEmpty()) throw error;
         }
     }
 
@@ -335,12 +409,28 @@ final class Program implements Runnable {
     }
 
     void act(JsonNode step, String on, long turn, Map<String, String> words) {
-        for (JsonNode callback : step.withArray("callbacks")) {
-            if (!callback.get("on").asText().equals(on)) continue;
-            JsonNode action = callback.get("action");
-            if (action.has("Print")) Measured.print(fill(action.get("Print").asText(), turn, words));
-            else Measured.count(counterNames.get(action.get("Count").asInt()).asText());
-        }
+        for (JsonNode action : actions(step, on)) printOrCount(action, turn, words);
+    }
+
+    List<JsonNode> actions(JsonNode step, String on) {
+        List<JsonNode> actions = new ArrayList<>();
+        for (JsonNode callback : step.get("callbacks")) if (!isDown && callback.get("on").asText().equals(on)) actions.add(callback.get("action"));
+        return actions;
+    }
+
+    void printOrCount(JsonNode action, long turn, Map<String, String> words) {
+        if (action.has("Print")) Measured.print(fill(action.get("Print").asText(), turn, words));
+        else Measured.count(counterNames.get(action.get("Count").asInt()).asText());
+    }
+
+    /** Fills a template with the current iteration, record and exception. */
+    String fill(JsonNode template) {
+        var words = new HashMap<>(caught);
+        var record = record();
+        if (record != null) words.putAll(Map.of(
+            "key", Objects.toString(record.key(), ""), "value", Objects.toString(record.value(), ""),
+            "offset", "" + record.offset(), "partition", "" + record.partition(), "topic", record.topic()));
+        return fill(template.asText(), turn(), words);
     }
 
     static String fill(String text, long turn, Map<String, String> words) {
@@ -354,16 +444,16 @@ final class Program implements Runnable {
         return filled.append(text.substring(at)).toString();
     }
 
-    static String datum(JsonNode datum, long turn) {
+    String datum(JsonNode datum) {
         if (datum == null || datum.isNull()) return null;
-        String text = fill(datum.get("text").asText(), turn, Map.of());
+        String text = fill(datum.get("text"));
         JsonNode size = datum.get("size");
         return size == null || size.isNull() ? text : text + ".".repeat(Math.max(0, size.asInt() - text.length()));
     }
 
     /** As given, or by default. */
     String setting(String key) {
-        var known = ProducerConfig.configDef().configKeys().get(key);
+        var known = (client == producerClient ? ProducerConfig.configDef() : ConsumerConfig.configDef()).configKeys().get(key);
         return config.getOrDefault(key, ConfigDef.convertToString(known.defaultValue, known.type));
     }
 

@@ -20,7 +20,9 @@ impl Parser<'_> {
             "revoked" => On::Revoked,
             "lost" => On::Lost,
             _ => {
-                return Err(cursor.error_at(place, "expected `on` and one of ok, error, throw, assigned, revoked, lost"));
+                return Err(
+                    cursor.error_at(place, "expected `on` and one of ok, error, throw, assigned, revoked, lost")
+                );
             }
         };
         expect(cursor, ":")?;
@@ -35,7 +37,7 @@ impl Parser<'_> {
         let words: &[&str] = match (on, &step.what) {
             (On::Ok, What::Send(_)) => &METADATA,
             (On::Ok, _) => &[],
-            (On::Assigned | On::Revoked | On::Lost, _) => &["partitions"],
+            (On::Assigned | On::Revoked | On::Lost, _) => &["partitions", "partition_count"],
             _ => &EXCEPTION,
         };
         let action = match cursor.take_word("print") {
