@@ -200,4 +200,84 @@ pub enum Note {
     FollowsFrom {
         event: EventId,
     },
+    // --- group coordinator ---
+    /// A group has a new state or generation, or its coordinator has loaded it.
+    GroupStateChanged {
+        group: String,
+        state: GroupState,
+        /// The generation of a classic group, or the epoch of a consumer group.
+        generation: i32,
+    },
+    MemberJoined {
+        group: String,
+        member_id: String,
+        client_id: String,
+    },
+    MemberRemoved {
+        group: String,
+        member_id: String,
+        reason: RemovalReason,
+    },
+    /// The member owns these partitions, including those it has yet to revoke.
+    MemberAssigned {
+        group: String,
+        member_id: String,
+        /// The generation of a classic group, or the member epoch in a consumer group.
+        generation: i32,
+        partitions: Vec<TopicPartition>,
+    },
+    /// The coordinator appended a commit. It responds once the record is replicated.
+    OffsetCommitted {
+        group: String,
+        partition: TopicPartition,
+        offset: i64,
+        /// Set if the offset takes effect only when this producer's transaction commits.
+        producer_id: Option<i64>,
+    },
+    /// A committed offset expired, or was deleted by request or with its topic.
+    OffsetDeleted {
+        group: String,
+        partition: TopicPartition,
+    },
+}
+
+/// The state of a group, named as in Kafka.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+#[non_exhaustive]
+pub enum GroupState {
+    /// The group has no members, but may have offsets.
+    Empty,
+    /// Classic protocol: the coordinator waits for the members to join.
+    PreparingRebalance,
+    /// Classic protocol: the coordinator waits for the leader's assignment.
+    CompletingRebalance,
+    /// Consumer protocol: the target assignment is older than the group epoch.
+    Assigning,
+    /// Consumer protocol: some member has not reached its target assignment.
+    Reconciling,
+    Stable,
+    /// The group is deleted or does not exist.
+    Dead,
+}
+
+impl std::fmt::Display for GroupState {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        std::fmt::Debug::fmt(self, f)
+    }
+}
+
+/// Why the coordinator removed a member from its group.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+#[non_exhaustive]
+pub enum RemovalReason {
+    /// The member or an administrator requested it.
+    Left,
+    /// No heartbeat arrived within the session timeout.
+    SessionTimeout,
+    /// The member did not rejoin, sync or revoke partitions within the rebalance timeout.
+    RebalanceTimeout,
+    /// Another member joined with the same `group.instance.id`.
+    Replaced,
+    /// The group has more members than `group.max.size`.
+    GroupFull,
 }

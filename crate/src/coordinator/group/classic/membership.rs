@@ -1,0 +1,140 @@
+//! The members of a classic group: their identity, sessions, held requests and removal.
+
+use super::{ClassicGroup, ClassicMember, join_error};
+use crate::coordinator::RequestToken;
+use crate::coordinator::group::shard::Deadline;
+use crate::coordinator::group::{Context, Identity, millis};
+use crate::node::{GroupState, Note, RemovalReason};
+use crate::wire::ErrorCode;
+
+impl ClassicGroup {
+    /// Starts the sessions of a group that was loaded or converted.
+    pub fn activate(&mut self, cx: &mut Context<'_>) {
+        for member_id in self.members.keys() {
+            self.renew_session(cx, member_id);
+        }
+        if self.members.len() > cx.shared.classic_size_max {
+            self.rebalance(cx);
+        }
+    }
+
+    /// Releases the requests and timers of a group that became a consumer group.
+    pub fn deactivate(&mut self, cx: &mut Context<'_>) {
+        self.fail_held_requests(cx, ErrorCode::REBALANCE_IN_PROGRESS);
+        cx.cancel(self.phase_timer());
+    }
+
+    pub fn heartbeat(&self, cx: &mut Context<'_>, identity: Identity<'_>, generation: i32) -> Result<(), ErrorCode> {
+        self.check_generation(identity, generation)?;
+        self.renew_session(cx, identity.member_id);
+        if self.state == GroupState::PreparingRebalance { Err(ErrorCode::REBALANCE_IN_PROGRESS) } else { Ok(()) }
+    }
+
+    /// Returns the result for each member.
+    pub fn leave(&mut self, cx: &mut Context<'_>, leaving: &[Identity<'_>]) -> Vec<ErrorCode> {
+        let errors: Vec<ErrorCode> =
+            leaving.iter().map(|identity| self.leave_one(cx, *identity).err().unwrap_or(ErrorCode::NONE)).collect();
+        if errors.contains(&ErrorCode::NONE) && self.state != GroupState::Empty {
+            self.rebalance(cx);
+        }
+        errors
+    }
+
+    fn leave_one(&mut self, cx: &mut Context<'_>, identity: Identity<'_>) -> Result<(), ErrorCode> {
+        let member_id = match identity.instance_id {
+            // An administrator removes a static member by its instance id alone.
+            Some(instance_id) if identity.member_id.is_empty() => {
+                self.static_members.get(instance_id).ok_or(ErrorCode::UNKNOWN_MEMBER_ID)?.clone()
+            }
+            _ if self.pending_members.remove(identity.member_id) => identity.member_id.to_string(),
+            _ => self.check_member(identity).map(|_| identity.member_id.to_string())?,
+        };
+        self.remove_member(cx, &member_id, RemovalReason::Left);
+        Ok(())
+    }
+
+    /// A member cannot send heartbeats while its request is held, so its session does not expire then.
+    pub fn on_session_timeout(&mut self, cx: &mut Context<'_>, member_id: &str) {
+        let is_waiting = self.held_requests.contains_key(member_id) && !self.new_members.contains(member_id);
+        if self.pending_members.remove(member_id) {
+            self.complete_join_if_ready(cx);
+        } else if self.members.contains_key(member_id) && !is_waiting {
+            self.remove_member(cx, member_id, RemovalReason::SessionTimeout);
+            self.rebalance(cx);
+        }
+    }
+
+    pub fn renew_session(&self, cx: &mut Context<'_>, member_id: &str) {
+        if let Some(member) = self.members.get(member_id) {
+            cx.schedule(Deadline::Session.of(&self.id, member_id), millis(member.session_timeout_ms));
+        }
+    }
+
+    pub(super) fn check_member(&self, identity: Identity<'_>) -> Result<&ClassicMember, ErrorCode> {
+        if let Some(instance_id) = identity.instance_id
+            && self.static_members.get(instance_id).ok_or(ErrorCode::UNKNOWN_MEMBER_ID)? != identity.member_id
+        {
+            return Err(ErrorCode::FENCED_INSTANCE_ID);
+        }
+        self.members.get(identity.member_id).ok_or(ErrorCode::UNKNOWN_MEMBER_ID)
+    }
+
+    pub fn check_generation(&self, identity: Identity<'_>, generation: i32) -> Result<(), ErrorCode> {
+        self.check_member(identity)?;
+        if generation == self.generation { Ok(()) } else { Err(ErrorCode::ILLEGAL_GENERATION) }
+    }
+
+    pub fn insert_member(&mut self, member_id: String, member: ClassicMember) {
+        if let Some(instance_id) = &member.instance_id {
+            self.static_members.insert(instance_id.clone(), member_id.clone());
+        }
+        self.leader.get_or_insert_with(|| member_id.clone());
+        self.members.insert(member_id, member);
+    }
+
+    pub(super) fn remove_member(&mut self, cx: &mut Context<'_>, member_id: &str, reason: RemovalReason) {
+        let Some(member) = self.members.remove(member_id) else { return };
+        if let Some(instance_id) = &member.instance_id {
+            self.static_members.remove(instance_id);
+        }
+        if self.is_leader(member_id) {
+            self.leader = self.members.keys().next().cloned();
+        }
+        self.release_member(cx, member_id, reason);
+    }
+
+    /// Drops what refers to a member id that is no longer in the group.
+    pub(super) fn release_member(&mut self, cx: &mut Context<'_>, member_id: &str, reason: RemovalReason) {
+        if let Some(token) = self.held_requests.remove(member_id) {
+            match reason {
+                RemovalReason::Replaced => self.fail_request(cx, token, member_id, ErrorCode::FENCED_INSTANCE_ID),
+                _ => self.fail_request(cx, token, "", ErrorCode::UNKNOWN_MEMBER_ID),
+            }
+        }
+        self.unsynced_members.remove(member_id);
+        self.new_members.remove(member_id);
+        cx.cancel(Deadline::Session.of(&self.id, member_id));
+        cx.note(Note::MemberRemoved { group: self.id.clone(), member_id: member_id.to_string(), reason });
+    }
+
+    /// Holds a request until the current phase ends. It supersedes an earlier request of the same member.
+    pub(super) fn hold(&mut self, cx: &mut Context<'_>, member_id: &str, token: RequestToken) {
+        if let Some(superseded) = self.held_requests.insert(member_id.to_string(), token) {
+            self.fail_request(cx, superseded, member_id, ErrorCode::REBALANCE_IN_PROGRESS);
+        }
+    }
+
+    pub(super) fn fail_held_requests(&mut self, cx: &mut Context<'_>, error: ErrorCode) {
+        for (member_id, token) in std::mem::take(&mut self.held_requests) {
+            self.fail_request(cx, token, &member_id, error);
+            self.renew_session(cx, &member_id);
+        }
+    }
+
+    fn fail_request(&self, cx: &mut Context<'_>, token: RequestToken, member_id: &str, error: ErrorCode) {
+        match self.state {
+            GroupState::PreparingRebalance => cx.respond_now(token, join_error(member_id, error)),
+            _ => cx.fail(token, error),
+        }
+    }
+}

@@ -1,0 +1,197 @@
+//! Members that use the classic protocol inside a consumer group, during a rolling upgrade or downgrade.
+//!
+//! Their generation is their member epoch and none of them leads. JoinGroup reconciles the member, SyncGroup returns its
+//! assignment, and Heartbeat tells it to rejoin when there is something to reconcile.
+
+use std::sync::Arc;
+
+use super::{Assignment, ConsumerGroup, Draft, Member, MemberState, generate_member_id};
+use crate::coordinator::group::classic::{ClassicMember, MEMBER_ID_REQUIRED_VERSION, join_error};
+use crate::coordinator::group::embedded::{self, CONSUMER_PROTOCOL_TYPE};
+use crate::coordinator::group::shard::Deadline;
+use crate::coordinator::group::{ApiError, Client, Context, GroupResponse, GroupShard, Identity, millis};
+use crate::metadata::MetadataImage;
+use crate::node::{GroupState, RemovalReason};
+use crate::wire::ErrorCode;
+use crate::wire::messages::consumer_protocol::ConsumerProtocolSubscription;
+use crate::wire::messages::group_records::{ClassicMemberMetadata, ClassicProtocol};
+use crate::wire::messages::join_group::{JoinGroupRequest, JoinGroupResponse};
+use crate::wire::messages::sync_group::{SyncGroupRequest, SyncGroupResponse};
+use crate::wire::prefixed::decode_versioned;
+
+/// The classic APIs carry no error message.
+fn code((error, _): ApiError) -> ErrorCode {
+    error
+}
+
+fn owned_partitions(image: &MetadataImage, subscription: &ConsumerProtocolSubscription) -> Assignment {
+    let topics = subscription.owned_partitions.iter();
+    topics.flat_map(|topic| embedded::partition_ids(image, &topic.topic, &topic.partitions)).collect()
+}
+
+impl Member {
+    /// Takes the metadata that a classic member sent in JoinGroup.
+    pub fn set_classic_metadata(&mut self, classic: ClassicMember, subscription: ConsumerProtocolSubscription) {
+        self.subscribe(subscription.topics);
+        let metadata = &mut self.metadata;
+        metadata.instance_id = classic.instance_id.or(metadata.instance_id.take());
+        metadata.rack_id = subscription.rack_id.filter(|rack| !rack.is_empty()).or(metadata.rack_id.take());
+        metadata.client_id = classic.client_id;
+        metadata.client_host = classic.client_host;
+        metadata.rebalance_timeout_ms = classic.rebalance_timeout_ms;
+        metadata.subscribed_topic_regex = Some(String::new());
+        metadata.classic_member_metadata = Some(ClassicMemberMetadata {
+            session_timeout_ms: classic.session_timeout_ms,
+            supported_protocols: classic.protocols,
+            ..Default::default()
+        });
+    }
+}
+
+impl Draft {
+    pub fn classic_join(
+        mut self,
+        shard: &mut GroupShard,
+        cx: &mut Context<'_>,
+        client: &Client,
+        request: &JoinGroupRequest,
+    ) -> Result<GroupResponse, ErrorCode> {
+        let is_new = request.member_id.is_empty();
+        let member_id = if is_new { generate_member_id(cx.rng) } else { request.member_id.clone() };
+        let identity = Identity::new(&member_id, &request.group_instance_id);
+        let classic = ClassicMember::new(client, request);
+        self.check_capacity(&member_id, cx.shared.consumer_size_max).map_err(code)?;
+        let protocol = self.check_protocols(&request.protocol_type, &classic.protocols)?;
+        if is_new && identity.instance_id.is_none() && client.api_version >= MEMBER_ID_REQUIRED_VERSION {
+            return Ok(join_error(&member_id, ErrorCode::MEMBER_ID_REQUIRED));
+        }
+        let replaces_consumer =
+            self.static_member(identity.instance_id).is_some_and(|(_, old)| old.classic().is_none());
+        if is_new || identity.instance_id.is_none() {
+            self.add_member(&member_id, identity.instance_id);
+        }
+        let mut member = Member::clone(self.check_member(identity).map_err(code)?);
+        let subscription = decode_versioned(&protocol.metadata).map_err(|_| ErrorCode::UNKNOWN_SERVER_ERROR)?;
+        let reported = owned_partitions(cx.image, &subscription);
+        member.set_classic_metadata(classic, subscription);
+        let changed = self.update_member(cx.image, shard.metadata_version, &member_id, member).map_err(code)?;
+        if replaces_consumer && self.can_downgrade(cx.shared) {
+            self.reconcile(cx.image, &member_id, changed, Some(&reported));
+            shard.downgrade(cx, &self, self.state() != GroupState::Stable)?;
+        } else {
+            self.update_targets(cx);
+            self.reconcile(cx.image, &member_id, changed, Some(&reported));
+            self.edit().rejoining.remove(&member_id);
+            self.commit(shard, cx)?;
+            self.renew_session(cx, &member_id);
+            cx.cancel(Deadline::Rebalance.of(&self.id, &member_id));
+            cx.schedule(Deadline::Sync.of(&self.id, &member_id), millis(request.rebalance_timeout_ms));
+        }
+        Ok(GroupResponse::Join(JoinGroupResponse {
+            generation_id: self.check_member(identity).map_err(code)?.current.epoch,
+            protocol_type: Some(request.protocol_type.clone()),
+            protocol_name: Some(protocol.name),
+            member_id,
+            ..Default::default()
+        }))
+    }
+
+    /// LeaveGroup also removes members of the consumer protocol, on behalf of an administrator.
+    pub fn classic_leave(
+        mut self,
+        shard: &mut GroupShard,
+        cx: &mut Context<'_>,
+        leaving: &[Identity<'_>],
+    ) -> Result<Vec<ErrorCode>, ErrorCode> {
+        let mut errors = Vec::new();
+        for identity in leaving {
+            let found = match self.static_member(identity.instance_id) {
+                Some((member_id, _)) if identity.member_id.is_empty() => Ok(member_id.clone()),
+                _ => self.check_member(*identity).map(|_| identity.member_id.to_string()),
+            };
+            let removed = found.map(|member_id| self.remove_member(member_id, RemovalReason::Left));
+            errors.push(removed.err().map_or(ErrorCode::NONE, code));
+        }
+        self.commit_removals(shard, cx)?;
+        Ok(errors)
+    }
+}
+
+impl ConsumerGroup {
+    pub fn classic_sync(
+        &mut self,
+        cx: &mut Context<'_>,
+        request: SyncGroupRequest,
+    ) -> Result<SyncGroupResponse, ErrorCode> {
+        let identity = Identity::new(&request.member_id, &request.group_instance_id);
+        let member = self.check_generation(identity, request.generation_id)?;
+        let protocol = member
+            .classic()
+            .and_then(|classic| classic.supported_protocols.first())
+            .filter(|protocol| request.protocol_name.as_ref().is_none_or(|name| *name == protocol.name))
+            .filter(|_| request.protocol_type.as_ref().is_none_or(|given| given == CONSUMER_PROTOCOL_TYPE))
+            .ok_or(ErrorCode::INCONSISTENT_GROUP_PROTOCOL)?;
+        // A member that must revoke partitions learns which from this response.
+        if member.current.epoch < self.assignment_epoch && member.current.state != MemberState::UnrevokedPartitions {
+            return Err(self.require_rejoin(cx, identity.member_id, &member));
+        }
+        cx.cancel(Deadline::Sync.of(&self.id, identity.member_id));
+        self.renew_session(cx, identity.member_id);
+        Ok(SyncGroupResponse {
+            assignment: embedded::encode_assignment(cx.image, &protocol.metadata, member.current.assigned.keys())?,
+            protocol_type: request.protocol_type,
+            protocol_name: request.protocol_name,
+            ..Default::default()
+        })
+    }
+
+    pub fn classic_heartbeat(
+        &mut self,
+        cx: &mut Context<'_>,
+        identity: Identity<'_>,
+        generation: i32,
+    ) -> Result<(), ErrorCode> {
+        let member = self.check_generation(identity, generation)?;
+        self.renew_session(cx, identity.member_id);
+        let can_advance = match member.current.state {
+            MemberState::Stable => false,
+            MemberState::UnrevokedPartitions => true,
+            MemberState::UnreleasedPartitions => self.unreleased_partitions(&member).is_empty(),
+        };
+        // Without a member of the consumer protocol, only a rejoin computes the next target.
+        let needs_target = self.assignment_epoch < self.epoch && self.has_only_classic_members();
+        if can_advance || needs_target || member.current.epoch < self.assignment_epoch {
+            return Err(self.require_rejoin(cx, identity.member_id, &member));
+        }
+        Ok(())
+    }
+
+    pub fn has_only_classic_members(&self) -> bool {
+        self.members.values().all(|member| member.classic().is_some())
+    }
+
+    fn require_rejoin(&mut self, cx: &mut Context<'_>, member_id: &str, member: &Member) -> ErrorCode {
+        if self.rejoining.insert(member_id.to_string()) {
+            cx.schedule(Deadline::Rebalance.of(&self.id, member_id), millis(member.metadata.rebalance_timeout_ms));
+        }
+        ErrorCode::REBALANCE_IN_PROGRESS
+    }
+
+    fn check_generation(&self, identity: Identity<'_>, generation: i32) -> Result<Arc<Member>, ErrorCode> {
+        let member = self.check_member(identity).map_err(code)?;
+        member.classic().ok_or(ErrorCode::UNKNOWN_MEMBER_ID)?;
+        if member.current.epoch == generation { Ok(Arc::clone(member)) } else { Err(ErrorCode::ILLEGAL_GENERATION) }
+    }
+
+    /// Classic members must share a protocol, or the group could not be downgraded. Returns the preferred one.
+    fn check_protocols(
+        &self,
+        protocol_type: &str,
+        protocols: &[ClassicProtocol],
+    ) -> Result<ClassicProtocol, ErrorCode> {
+        let others = self.members.values().filter_map(|member| Some(member.classic()?.supported_protocols.as_slice()));
+        let is_supported = protocol_type == CONSUMER_PROTOCOL_TYPE
+            && !embedded::common_protocols(others.chain([protocols])).is_empty();
+        protocols.first().filter(|_| is_supported).cloned().ok_or(ErrorCode::INCONSISTENT_GROUP_PROTOCOL)
+    }
+}

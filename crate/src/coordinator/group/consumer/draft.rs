@@ -1,0 +1,195 @@
+//! An uncommitted change to a consumer group. A draft that fails validation or cannot be appended is dropped, and
+//! leaves no trace in the group, its timers or the notes.
+
+use std::sync::Arc;
+
+use super::assignor::MemberSpec;
+use super::{Assignment, ConsumerGroup, JOIN_EPOCH, PartitionId, with_names};
+use crate::config::group_key;
+use crate::coordinator::group::shard::{Deadline, Group, note_state};
+use crate::coordinator::group::{Context, GroupShard};
+use crate::metadata::MetadataImage;
+use crate::node::{Duration, Note, RemovalReason};
+use crate::wire::ErrorCode;
+
+/// Kafka's delay before a timer whose append failed runs again.
+const TIMER_RETRY_BACKOFF: Duration = Duration::from_ms(500);
+
+/// A copy-on-write view of a group: a heartbeat that changes nothing does not copy it.
+pub struct Draft {
+    group: Arc<ConsumerGroup>,
+    joined: Option<String>,
+    removed: Vec<(String, RemovalReason)>,
+}
+
+impl std::ops::Deref for Draft {
+    type Target = ConsumerGroup;
+
+    fn deref(&self) -> &ConsumerGroup {
+        &self.group
+    }
+}
+
+impl ConsumerGroup {
+    pub fn draft(self: &Arc<Self>) -> Draft {
+        Draft { group: Arc::clone(self), joined: None, removed: Vec::new() }
+    }
+}
+
+impl Draft {
+    pub(super) fn edit(&mut self) -> &mut ConsumerGroup {
+        Arc::make_mut(&mut self.group)
+    }
+
+    /// Adds the member unless it exists. A static member takes over the partitions of its instance's previous member.
+    pub(super) fn add_member(&mut self, member_id: &str, instance_id: Option<&str>) {
+        let predecessor = self.static_member(instance_id).map(|(id, member)| (id.clone(), Arc::clone(member)));
+        if let Some((old_id, mut member)) = predecessor {
+            self.remove_member(old_id, RemovalReason::Replaced);
+            let current = &mut Arc::make_mut(&mut member).current;
+            (current.epoch, current.previous_epoch) = (JOIN_EPOCH, JOIN_EPOCH);
+            self.edit().members.insert(member_id.to_string(), member);
+        } else if self.members.contains_key(member_id) {
+            return;
+        }
+        self.edit().member_mut(member_id).metadata.instance_id = instance_id.map(str::to_string);
+        self.joined = Some(member_id.to_string());
+    }
+
+    pub(super) fn remove_member(&mut self, member_id: String, reason: RemovalReason) {
+        self.edit().rejoining.remove(&member_id);
+        if self.edit().members.remove(&member_id).is_some() {
+            self.removed.push((member_id, reason));
+        }
+    }
+
+    pub fn expire_member(mut self, shard: &mut GroupShard, cx: &mut Context<'_>, member_id: String, missed: Deadline) {
+        let task = missed.of(&self.id, &member_id);
+        let reason = match missed {
+            Deadline::Session => RemovalReason::SessionTimeout,
+            Deadline::Rebalance | Deadline::Sync => RemovalReason::RebalanceTimeout,
+        };
+        self.remove_member(member_id, reason);
+        if self.commit_removals(shard, cx).is_err() {
+            cx.schedule(task, TIMER_RETRY_BACKOFF);
+        }
+    }
+
+    /// Computes the targets for the group epoch, at most once per `consumer.assignment.interval.ms`.
+    pub(super) fn update_targets(&mut self, cx: &Context<'_>) {
+        if self.assignment_epoch >= self.epoch {
+            return;
+        }
+        let interval_ms =
+            cx.image.group_configs(&self.id, cx.config).get(group_key!("consumer.assignment.interval.ms" as i32));
+        let age_ms = cx.now.wall_ms.saturating_sub(self.assignment_timestamp_ms);
+        if self.assignment_timestamp_ms != 0 && (0..i64::from(interval_ms)).contains(&age_ms) {
+            return;
+        }
+        let specs = self.members.values().map(|member| MemberSpec {
+            instance_id: member.metadata.instance_id.as_deref(),
+            topics: self.topics_of(member, cx.image),
+            previous: &member.target,
+        });
+        let assignor = self.preferred_assignor().unwrap_or(cx.shared.default_assignor());
+        let targets = assignor.assign(&specs.collect::<Vec<_>>());
+        let group = self.edit();
+        for (member, target) in group.members.values_mut().zip(targets) {
+            if member.target != target {
+                Arc::make_mut(member).target = target;
+            }
+        }
+        group.assignment_epoch = group.epoch;
+        group.assignment_timestamp_ms = cx.now.wall_ms;
+    }
+
+    /// Moves a member one step towards its target. It gives up unsubscribed topics even before the target changes.
+    pub(super) fn reconcile(
+        &mut self,
+        image: &MetadataImage,
+        member_id: &str,
+        subscription_changed: bool,
+        reported: Option<&Assignment>,
+    ) {
+        let Some(member) = self.members.get(member_id) else { return };
+        let stays = member.current.is_reconciled(self.assignment_epoch) || member.current.awaits_revocation(reported);
+        if stays && !subscription_changed {
+            return;
+        }
+        let topics = self.topics_of(member, image);
+        let is_subscribed = |(topic_id, _): &PartitionId| topics.contains_key(topic_id);
+        let mut next = member.current.clone();
+        if stays {
+            next.retain(is_subscribed, reported);
+        } else {
+            next.revoking.clear();
+            next.retain(|partition| is_subscribed(partition) && member.target.contains(partition), reported);
+            if next.revoking.is_empty() {
+                let target = member.target.iter().copied().filter(is_subscribed);
+                next.advance(self.assignment_epoch, target, &self.unreleased_partitions(member));
+            }
+        }
+        if next != member.current {
+            self.edit().member_mut(member_id).current = next;
+        }
+    }
+
+    /// Commits a draft that only removes members. The group becomes classic again if only classic members remain.
+    pub(super) fn commit_removals(mut self, shard: &mut GroupShard, cx: &mut Context<'_>) -> Result<(), ErrorCode> {
+        if self.removed.is_empty() {
+            return Ok(());
+        }
+        if self.can_downgrade(cx.shared) {
+            return shard.downgrade(cx, &self, true);
+        }
+        self.edit().drop_unused_regexes();
+        self.edit().bump_epoch(cx.image);
+        self.commit(shard, cx)
+    }
+
+    /// Appends the differences from the shard's group, and replaces that group.
+    pub(super) fn commit(&self, shard: &mut GroupShard, cx: &mut Context<'_>) -> Result<(), ErrorCode> {
+        let (old, mut records) = match shard.groups.get(&self.id) {
+            Some(Group::Consumer(old)) if Arc::ptr_eq(old, &self.group) => return Ok(()),
+            Some(Group::Consumer(old)) => (Some(Arc::clone(old)), Vec::new()),
+            classic => (None, classic.map(Group::tombstones).unwrap_or_default()),
+        };
+        records.extend(self.records_since(old.as_deref()));
+        cx.append_without_replay(&records)?;
+        let replaced = shard.groups.insert(self.id.clone(), Group::Consumer(Arc::clone(&self.group)));
+        if let Some(Group::Classic(mut classic)) = replaced {
+            classic.deactivate(cx);
+            self.start_timers(cx);
+        }
+        self.publish_membership(cx);
+        for (member_id, before, member) in self.changed_members(old.as_deref()) {
+            if before.is_none_or(|before| before.current != member.current) {
+                self.update_revocation_timer(cx, member_id, member);
+                cx.note(Note::MemberAssigned {
+                    group: self.id.clone(),
+                    member_id: member_id.clone(),
+                    generation: member.current.epoch,
+                    partitions: with_names(cx.image, member.current.owned()),
+                });
+            }
+        }
+        if old.is_none_or(|old| (old.state(), old.epoch) != (self.state(), self.epoch)) {
+            note_state(cx, &self.id, self.state(), self.epoch);
+        }
+        Ok(())
+    }
+
+    /// Notes who has joined and who was removed, and stops the timers of the latter.
+    pub fn publish_membership(&self, cx: &mut Context<'_>) {
+        for (member_id, reason) in &self.removed {
+            self.cancel_timers(cx, member_id);
+            cx.note(Note::MemberRemoved { group: self.id.clone(), member_id: member_id.clone(), reason: *reason });
+        }
+        if let Some(member_id) = self.joined.clone()
+            && let Some(member) = self.members.get(&member_id)
+        {
+            let client_id = member.metadata.client_id.clone();
+            cx.note(Note::MemberJoined { group: self.id.clone(), member_id, client_id });
+        }
+    }
+}

@@ -1,0 +1,128 @@
+//! A member of a consumer group, and the reconciliation of its assignment (Kafka's `CurrentAssignmentBuilder`).
+//!
+//! A member first revokes the partitions that are not in its target. Only then does it enter the target's epoch, and it
+//! receives each new partition once the previous owner has released it. So no partition ever has two owners.
+
+use super::{Assignment, JOIN_EPOCH, LEAVE_EPOCH, PartitionId};
+use crate::ordered::BTreeMap;
+use crate::wire::messages::group_records::{ClassicMemberMetadata, ConsumerGroupMemberMetadataValue};
+
+/// Partitions, each with the epoch in which the member received it (KIP-1251).
+pub type AssignmentEpochs = BTreeMap<PartitionId, i32>;
+
+/// Each field is stored in a record of its own.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Member {
+    pub metadata: ConsumerGroupMemberMetadataValue,
+    pub target: Assignment,
+    pub current: CurrentAssignment,
+}
+
+#[derive(Debug, Clone, PartialEq)]
+pub struct CurrentAssignment {
+    pub epoch: i32,
+    pub previous_epoch: i32,
+    pub state: MemberState,
+    pub assigned: AssignmentEpochs,
+    /// Partitions that the member owns until it confirms their revocation.
+    pub revoking: AssignmentEpochs,
+}
+
+/// The numbers are those in the record.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum MemberState {
+    Stable = 0,
+    UnrevokedPartitions = 1,
+    UnreleasedPartitions = 2,
+}
+
+impl Default for Member {
+    fn default() -> Member {
+        let metadata = ConsumerGroupMemberMetadataValue {
+            instance_id: None,
+            rack_id: None,
+            server_assignor: None,
+            classic_member_metadata: None,
+            ..Default::default()
+        };
+        Member { metadata, target: Assignment::new(), current: CurrentAssignment::default() }
+    }
+}
+
+impl Member {
+    /// Present if the member uses the classic protocol.
+    pub fn classic(&self) -> Option<&ClassicMemberMetadata> {
+        self.metadata.classic_member_metadata.as_ref()
+    }
+
+    pub fn regex(&self) -> Option<&str> {
+        self.metadata.subscribed_topic_regex.as_deref().filter(|regex| !regex.is_empty())
+    }
+
+    pub fn subscribe(&mut self, mut topics: Vec<String>) {
+        topics.sort_unstable();
+        topics.dedup();
+        self.metadata.subscribed_topic_names = topics;
+    }
+}
+
+impl Default for CurrentAssignment {
+    fn default() -> CurrentAssignment {
+        CurrentAssignment {
+            epoch: JOIN_EPOCH,
+            previous_epoch: LEAVE_EPOCH,
+            state: MemberState::Stable,
+            assigned: BTreeMap::new(),
+            revoking: BTreeMap::new(),
+        }
+    }
+}
+
+impl CurrentAssignment {
+    pub fn is_reconciled(&self, assignment_epoch: i32) -> bool {
+        self.state == MemberState::Stable && self.epoch == assignment_epoch
+    }
+
+    pub fn owned(&self) -> impl Iterator<Item = &PartitionId> {
+        self.assigned.keys().chain(self.revoking.keys())
+    }
+
+    /// The epoch in which the member received a partition that it still owns.
+    pub fn epoch_of(&self, partition: &PartitionId) -> Option<i32> {
+        self.assigned.get(partition).or(self.revoking.get(partition)).copied()
+    }
+
+    /// `reported` is what the member says it owns. A heartbeat leaves that out if it has not changed.
+    pub fn awaits_revocation(&self, reported: Option<&Assignment>) -> bool {
+        self.revoking.keys().any(|partition| reported.is_none_or(|reported| reported.contains(partition)))
+    }
+
+    /// Takes partitions away within the current epoch.
+    pub fn retain(&mut self, keep: impl Fn(&PartitionId) -> bool, reported: Option<&Assignment>) {
+        let (kept, revoked): (AssignmentEpochs, _) =
+            std::mem::take(&mut self.assigned).into_iter().partition(|(partition, _)| keep(partition));
+        self.assigned = kept;
+        if !revoked.is_empty() {
+            self.previous_epoch = self.epoch;
+        }
+        self.revoking.extend(revoked);
+        if self.awaits_revocation(reported) {
+            self.state = MemberState::UnrevokedPartitions;
+        } else {
+            self.revoking.clear();
+        }
+    }
+
+    /// Enters the target's epoch, with all of the target that is free.
+    pub fn advance(&mut self, epoch: i32, target: impl Iterator<Item = PartitionId>, unreleased: &Assignment) {
+        self.previous_epoch = std::mem::replace(&mut self.epoch, epoch);
+        self.state = MemberState::Stable;
+        for partition in target {
+            if unreleased.contains(&partition) {
+                self.state = MemberState::UnreleasedPartitions;
+            } else {
+                self.assigned.entry(partition).or_insert(epoch);
+            }
+        }
+    }
+}

@@ -1,0 +1,191 @@
+//! Groups of the consumer protocol (KIP-848), in which the coordinator computes the assignment.
+//!
+//! A change of members, subscriptions or topics raises the group epoch ([`subscription`]). The [`assignor`] computes a
+//! target assignment for that epoch, and each member moves towards its part of it in its own heartbeats ([`member`]).
+//! An operation edits a [`Draft`] of the group, whose differences become the appended [`records`].
+
+mod assignor;
+mod classic_members;
+mod draft;
+mod heartbeat;
+mod member;
+mod records;
+mod subscription;
+
+use std::sync::Arc;
+
+pub use assignor::{Assignment, Assignor, PartitionId};
+pub use draft::Draft;
+pub use member::{CurrentAssignment, Member, MemberState};
+
+use super::shard::Deadline;
+use super::{ApiError, Context, Identity, millis};
+use crate::config::group_key;
+use crate::metadata::MetadataImage;
+use crate::node::{GroupState, Rng, TopicPartition};
+use crate::ordered::{BTreeMap, BTreeSet};
+use crate::wire::messages::group_records::ConsumerGroupRegularExpressionValue;
+use crate::wire::{ErrorCode, Uuid};
+
+pub const JOIN_EPOCH: i32 = 0;
+pub const LEAVE_EPOCH: i32 = -1;
+/// A static member that leaves with this epoch keeps its partitions until its session expires.
+pub const STATIC_LEAVE_EPOCH: i32 = -2;
+/// The epoch of a new group's empty assignment, so that no member is ever left at the join epoch.
+pub const INITIAL_EPOCH: i32 = 1;
+
+#[derive(Debug, Clone)]
+pub struct ConsumerGroup {
+    pub id: String,
+    pub epoch: i32,
+    /// The group epoch for which the members' targets were computed.
+    pub assignment_epoch: i32,
+    pub members: BTreeMap<String, Arc<Member>>,
+    /// When the targets were computed, or 0.
+    assignment_timestamp_ms: i64,
+    /// A hash of the subscribed topics at the group epoch (KIP-1101).
+    metadata_hash: i64,
+    /// The topics that each regular expression matches.
+    regexes: BTreeMap<String, ConsumerGroupRegularExpressionValue>,
+    /// The shard's metadata version for which `metadata_hash` is known to be current.
+    topics_checked: Option<u64>,
+    /// The same for `regexes`.
+    regexes_checked: Option<u64>,
+    /// Classic members that were told to rejoin.
+    rejoining: BTreeSet<String>,
+}
+
+impl ConsumerGroup {
+    pub fn new(id: String) -> ConsumerGroup {
+        ConsumerGroup {
+            id,
+            epoch: INITIAL_EPOCH,
+            assignment_epoch: INITIAL_EPOCH,
+            members: BTreeMap::new(),
+            assignment_timestamp_ms: 0,
+            metadata_hash: 0,
+            regexes: BTreeMap::new(),
+            topics_checked: None,
+            regexes_checked: None,
+            rejoining: BTreeSet::new(),
+        }
+    }
+
+    pub fn state(&self) -> GroupState {
+        if self.members.is_empty() {
+            GroupState::Empty
+        } else if self.epoch > self.assignment_epoch {
+            GroupState::Assigning
+        } else if self.members.values().all(|member| member.current.is_reconciled(self.assignment_epoch)) {
+            GroupState::Stable
+        } else {
+            GroupState::Reconciling
+        }
+    }
+
+    /// The assignor that most members request, if any does.
+    pub fn preferred_assignor(&self) -> Option<Assignor> {
+        let votes = |assignor: &Assignor| {
+            let requested = self.members.values().filter_map(|member| member.metadata.server_assignor.as_deref());
+            requested.filter(|name| *name == assignor.name()).count()
+        };
+        [Assignor::Range, Assignor::Uniform].into_iter().max_by_key(votes).filter(|assignor| votes(assignor) > 0)
+    }
+
+    /// Starts the timers of a group that was loaded or converted.
+    pub fn start_timers(&self, cx: &mut Context<'_>) {
+        for (member_id, member) in &self.members {
+            self.renew_session(cx, member_id);
+            self.update_revocation_timer(cx, member_id, member);
+        }
+    }
+
+    pub fn cancel_timers(&self, cx: &mut Context<'_>, member_id: &str) {
+        for deadline in [Deadline::Session, Deadline::Rebalance, Deadline::Sync] {
+            cx.cancel(deadline.of(&self.id, member_id));
+        }
+    }
+
+    fn renew_session(&self, cx: &mut Context<'_>, member_id: &str) {
+        let timeout_ms = match self.members.get(member_id).and_then(|member| member.classic()) {
+            Some(classic) => classic.session_timeout_ms,
+            None => cx.image.group_configs(&self.id, cx.config).get(group_key!("consumer.session.timeout.ms" as i32)),
+        };
+        cx.schedule(Deadline::Session.of(&self.id, member_id), millis(timeout_ms));
+    }
+
+    fn update_revocation_timer(&self, cx: &mut Context<'_>, member_id: &str, member: &Member) {
+        let task = Deadline::Rebalance.of(&self.id, member_id);
+        if member.current.revoking.is_empty() || member.classic().is_some() {
+            cx.cancel(task);
+        } else {
+            cx.schedule(task, millis(member.metadata.rebalance_timeout_ms));
+        }
+    }
+
+    /// Creates the member if it does not exist.
+    fn member_mut(&mut self, member_id: &str) -> &mut Member {
+        Arc::make_mut(self.members.entry(member_id.to_string()).or_default())
+    }
+
+    fn static_member(&self, instance_id: Option<&str>) -> Option<(&String, &Arc<Member>)> {
+        instance_id?;
+        self.members.iter().find(|(_, member)| member.metadata.instance_id.as_deref() == instance_id)
+    }
+
+    fn check_member(&self, Identity { member_id, instance_id }: Identity<'_>) -> Result<&Arc<Member>, ApiError> {
+        let unknown = |message| (ErrorCode::UNKNOWN_MEMBER_ID, Some(message));
+        let member = self.members.get(member_id);
+        let Some(instance) = instance_id else {
+            return member.ok_or_else(|| unknown(format!("Member {member_id} is not a member of group {}.", self.id)));
+        };
+        member.filter(|member| member.metadata.instance_id.as_deref() == instance_id).ok_or_else(|| {
+            let Some((owner, _)) = self.static_member(instance_id) else {
+                return unknown(format!("Instance id {instance} is unknown."));
+            };
+            let message =
+                format!("Static member {member_id} with instance id {instance} was fenced by member {owner}.");
+            (ErrorCode::FENCED_INSTANCE_ID, Some(message))
+        })
+    }
+
+    fn check_capacity(&self, member_id: &str, size_max: usize) -> Result<(), ApiError> {
+        if self.members.len() < size_max || self.members.contains_key(member_id) {
+            return Ok(());
+        }
+        let message = format!("The consumer group has reached its maximum capacity of {size_max} members.");
+        Err((ErrorCode::GROUP_MAX_SIZE_REACHED, Some(message)))
+    }
+
+    /// The partitions of a member's target that other members still own.
+    fn unreleased_partitions(&self, member: &Member) -> Assignment {
+        let is_missing = |id: &&PartitionId| member.target.contains(*id) && member.current.epoch_of(id).is_none();
+        self.members.values().flat_map(|other| other.current.owned()).filter(is_missing).copied().collect()
+    }
+}
+
+fn generate_member_id(rng: &mut Rng) -> String {
+    loop {
+        if let Some(id) = Uuid::from_random(rng.bytes16()) {
+            return id.to_string();
+        }
+    }
+}
+
+/// Groups partitions as messages and records do.
+pub fn by_topic<'a>(partitions: impl Iterator<Item = &'a PartitionId>) -> impl Iterator<Item = (Uuid, Vec<i32>)> {
+    let mut topics: BTreeMap<Uuid, Vec<i32>> = BTreeMap::new();
+    for &(topic_id, index) in partitions {
+        topics.entry(topic_id).or_default().push(index);
+    }
+    topics.into_iter()
+}
+
+/// Sorted by name. Partitions of deleted topics are left out.
+pub fn with_names<'a>(image: &MetadataImage, partitions: impl Iterator<Item = &'a PartitionId>) -> Vec<TopicPartition> {
+    let name =
+        |&(id, partition): &PartitionId| Some(TopicPartition { topic: image.topic_by_id(id)?.name.clone(), partition });
+    let mut named: Vec<TopicPartition> = partitions.filter_map(name).collect();
+    named.sort_unstable();
+    named
+}

@@ -1,0 +1,171 @@
+//! Converts between a consumer group and its records. Kafka's loader checks the order of tombstones, so it is kept.
+
+use std::sync::Arc;
+
+use super::member::AssignmentEpochs;
+use super::{ConsumerGroup, CurrentAssignment, Member, MemberState, by_topic};
+use crate::coordinator::group::record::{ConsumerRecord, GroupRecord};
+use crate::wire::messages::group_records::{
+    ConsumerGroupCurrentMemberAssignmentValue, ConsumerGroupMetadataValue, ConsumerGroupTargetAssignmentMemberValue,
+    ConsumerGroupTargetAssignmentMetadataValue, TopicPartition, TopicPartitions,
+};
+
+impl ConsumerGroup {
+    /// After compaction a member's records can come in any order, and a tombstone can lack its value.
+    pub fn replay(&mut self, record: ConsumerRecord) {
+        match record {
+            ConsumerRecord::GroupEpoch(Some(value)) => {
+                self.epoch = value.epoch;
+                self.metadata_hash = value.metadata_hash;
+            }
+            ConsumerRecord::TargetEpoch(Some(value)) => {
+                self.assignment_epoch = value.assignment_epoch;
+                self.assignment_timestamp_ms = value.assignment_timestamp;
+            }
+            ConsumerRecord::Member(id, Some(value)) => self.member_mut(&id).metadata = *value,
+            ConsumerRecord::Member(id, None) => {
+                self.members.remove(&id);
+            }
+            ConsumerRecord::Target(id, Some(value)) => {
+                let topics = value.topic_partitions.iter();
+                self.member_mut(&id).target =
+                    topics.flat_map(|topic| topic.partitions.iter().map(|&index| (topic.topic_id, index))).collect();
+            }
+            ConsumerRecord::Current(id, Some(value)) => self.member_mut(&id).current = decode_current(&value),
+            ConsumerRecord::Regex(regex, Some(value)) => {
+                self.regexes.insert(regex, value);
+            }
+            ConsumerRecord::Regex(regex, None) => {
+                self.regexes.remove(&regex);
+            }
+            // These only ever accompany the tombstone of their member or group.
+            ConsumerRecord::Target(_, None)
+            | ConsumerRecord::Current(_, None)
+            | ConsumerRecord::TargetEpoch(None)
+            | ConsumerRecord::GroupEpoch(None)
+            | ConsumerRecord::PartitionMetadataTombstone => {}
+        }
+    }
+
+    /// The members that are new or may have changed since `old`, each with its previous state.
+    pub(super) fn changed_members<'a>(
+        &'a self,
+        old: Option<&'a ConsumerGroup>,
+    ) -> impl Iterator<Item = (&'a String, Option<&'a Member>, &'a Member)> {
+        self.members.iter().filter_map(move |(id, member)| match old.and_then(|old| old.members.get(id)) {
+            Some(before) if Arc::ptr_eq(before, member) => None,
+            before => Some((id, before.map(Arc::as_ref), member.as_ref())),
+        })
+    }
+
+    /// The records that turn `old` into this group.
+    pub(super) fn records_since(&self, old: Option<&ConsumerGroup>) -> Vec<GroupRecord> {
+        let mut records = old.map(|old| old.removals(self)).unwrap_or_default();
+        let (mut targets, mut currents) = (Vec::new(), Vec::new());
+        for (id, before, member) in self.changed_members(old) {
+            if before.is_none_or(|before| before.metadata != member.metadata) {
+                records.push(ConsumerRecord::Member(id.clone(), Some(Box::new(member.metadata.clone()))));
+            }
+            if before.is_none_or(|before| before.target != member.target) {
+                targets.push(ConsumerRecord::Target(id.clone(), Some(encode_target(member))));
+            }
+            if before.is_none_or(|before| before.current != member.current) {
+                currents.push(ConsumerRecord::Current(id.clone(), Some(encode_current(&member.current))));
+            }
+        }
+        for (regex, value) in &self.regexes {
+            if old.and_then(|old| old.regexes.get(regex)) != Some(value) {
+                records.push(ConsumerRecord::Regex(regex.clone(), Some(value.clone())));
+            }
+        }
+        if old.is_none_or(|old| old.epoch != self.epoch) {
+            records.push(ConsumerRecord::GroupEpoch(Some(ConsumerGroupMetadataValue {
+                epoch: self.epoch,
+                metadata_hash: self.metadata_hash,
+                ..Default::default()
+            })));
+        }
+        if old.is_none_or(|old| old.assignment_epoch != self.assignment_epoch) {
+            targets.push(ConsumerRecord::TargetEpoch(Some(ConsumerGroupTargetAssignmentMetadataValue {
+                assignment_epoch: self.assignment_epoch,
+                assignment_timestamp: self.assignment_timestamp_ms,
+                ..Default::default()
+            })));
+        }
+        self.with_group_id(records.into_iter().chain(targets).chain(currents))
+    }
+
+    pub fn tombstones(&self) -> Vec<GroupRecord> {
+        use ConsumerRecord::{GroupEpoch, PartitionMetadataTombstone, TargetEpoch};
+        let parts = self.removals(&ConsumerGroup::new(String::new()));
+        self.with_group_id(parts.into_iter().chain([TargetEpoch(None), PartitionMetadataTombstone, GroupEpoch(None)]))
+    }
+
+    /// Tombstones for the members and regular expressions that `next` lacks.
+    fn removals(&self, next: &ConsumerGroup) -> Vec<ConsumerRecord> {
+        use ConsumerRecord::{Current, Member, Regex, Target};
+        let members = self.members.keys().filter(|id| !next.members.contains_key(*id));
+        let regexes = self.regexes.keys().filter(|regex| !next.regexes.contains_key(*regex));
+        members
+            .flat_map(|id| [Current(id.clone(), None), Target(id.clone(), None), Member(id.clone(), None)])
+            .chain(regexes.map(|regex| Regex(regex.clone(), None)))
+            .collect()
+    }
+
+    fn with_group_id(&self, records: impl Iterator<Item = ConsumerRecord>) -> Vec<GroupRecord> {
+        records.map(|record| GroupRecord::Consumer(self.id.clone(), record)).collect()
+    }
+}
+
+fn encode_target(member: &Member) -> ConsumerGroupTargetAssignmentMemberValue {
+    let topics = by_topic(member.target.iter()).map(|(topic_id, partitions)| TopicPartition {
+        topic_id,
+        partitions,
+        ..Default::default()
+    });
+    ConsumerGroupTargetAssignmentMemberValue { topic_partitions: topics.collect(), ..Default::default() }
+}
+
+fn encode_current(current: &CurrentAssignment) -> ConsumerGroupCurrentMemberAssignmentValue {
+    let encode = |assignment: &AssignmentEpochs| {
+        let mut epochs = assignment.values().copied();
+        let topics = by_topic(assignment.keys()).map(|(topic_id, partitions)| TopicPartitions {
+            topic_id,
+            assignment_epochs: Some(epochs.by_ref().take(partitions.len()).collect()),
+            partitions,
+            ..Default::default()
+        });
+        topics.collect()
+    };
+    ConsumerGroupCurrentMemberAssignmentValue {
+        member_epoch: current.epoch,
+        previous_member_epoch: current.previous_epoch,
+        state: current.state as i8,
+        assigned_partitions: encode(&current.assigned),
+        partitions_pending_revocation: encode(&current.revoking),
+        ..Default::default()
+    }
+}
+
+fn decode_current(value: &ConsumerGroupCurrentMemberAssignmentValue) -> CurrentAssignment {
+    let decode = |topics: &[TopicPartitions]| {
+        let partitions = topics.iter().flat_map(|topic| {
+            // Records from before Kafka 4.3 have no epoch per partition.
+            let fallback = std::iter::repeat(value.member_epoch.max(0));
+            let epochs = topic.assignment_epochs.iter().flatten().copied().chain(fallback);
+            topic.partitions.iter().map(|&index| (topic.topic_id, index)).zip(epochs)
+        });
+        partitions.collect()
+    };
+    CurrentAssignment {
+        epoch: value.member_epoch,
+        previous_epoch: value.previous_member_epoch,
+        state: match value.state {
+            0 => MemberState::Stable,
+            1 => MemberState::UnrevokedPartitions,
+            _ => MemberState::UnreleasedPartitions,
+        },
+        assigned: decode(&value.assigned_partitions),
+        revoking: decode(&value.partitions_pending_revocation),
+    }
+}

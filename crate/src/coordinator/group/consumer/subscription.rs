@@ -1,0 +1,143 @@
+//! The topics of a consumer group: subscriptions by name and by regular expression, and the group epoch that follows
+//! their changes.
+
+use regex_lite::Regex;
+use xxhash_rust::xxh3::xxh3_64;
+
+use super::{ConsumerGroup, Draft, Member};
+use crate::coordinator::group::{ApiError, Context};
+use crate::metadata::{MetadataImage, TopicImage};
+use crate::ordered::{BTreeMap, BTreeSet};
+use crate::wire::messages::group_records::ConsumerGroupRegularExpressionValue;
+use crate::wire::{ErrorCode, Uuid};
+
+/// Kafka resolves a group's regular expressions at most this often.
+const REGEX_REFRESH_INTERVAL_MIN_MS: i64 = 10_000;
+
+impl ConsumerGroup {
+    fn topic_names_of<'a>(&'a self, member: &'a Member) -> impl Iterator<Item = &'a String> {
+        let resolved = member.regex().and_then(|regex| self.regexes.get(regex));
+        member.metadata.subscribed_topic_names.iter().chain(resolved.into_iter().flat_map(|value| &value.topics))
+    }
+
+    /// The partition count of each existing topic that the member subscribes to.
+    pub(super) fn topics_of(&self, member: &Member, image: &MetadataImage) -> BTreeMap<Uuid, i32> {
+        let topics = self.topic_names_of(member).filter_map(|name| image.topic(name));
+        topics.map(|topic| (topic.id, topic.partitions.len() as i32)).collect()
+    }
+
+    pub fn subscribed_topics(&self) -> BTreeSet<&String> {
+        self.members.values().flat_map(|member| self.topic_names_of(member)).collect()
+    }
+
+    /// Starts the epoch for changed members, subscriptions or topics.
+    pub(super) fn bump_epoch(&mut self, image: &MetadataImage) {
+        self.epoch = self.epoch.saturating_add(1);
+        self.metadata_hash = self.hash_topics(image);
+    }
+
+    pub(super) fn drop_unused_regexes(&mut self) {
+        let used: BTreeSet<&str> = self.members.values().filter_map(|member| member.regex()).collect();
+        self.regexes.retain(|regex, _| used.contains(regex.as_str()));
+    }
+
+    /// Kafka's hash, so that a group does not rebalance when it moves between Kafka and this coordinator.
+    fn hash_topics(&self, image: &MetadataImage) -> i64 {
+        let topics = self.subscribed_topics().into_iter().filter_map(|name| image.topic(name));
+        let hashes: Vec<u8> = topics.flat_map(|topic| hash_topic(topic, image).to_le_bytes()).collect();
+        if hashes.is_empty() { 0 } else { xxh3_64(&hashes).cast_signed() }
+    }
+}
+
+impl Draft {
+    /// Stores a member's new metadata, and raises the group epoch if the subscribed topics have changed. Returns
+    /// whether the member's subscription has changed.
+    pub(super) fn update_member(
+        &mut self,
+        image: &MetadataImage,
+        metadata_version: u64,
+        member_id: &str,
+        updated: Member,
+    ) -> Result<bool, ApiError> {
+        let before = self.members.get(member_id).cloned().unwrap_or_default();
+        let names_changed = before.metadata.subscribed_topic_names != updated.metadata.subscribed_topic_names;
+        let regex_changed = before.regex() != updated.regex();
+        let unresolved = updated.regex().filter(|regex| regex_changed && !self.regexes.contains_key(*regex));
+        let must_bump = names_changed || (regex_changed && unresolved.is_none());
+        if let Some(regex) = unresolved {
+            compile(regex)?;
+            self.edit().regexes_checked = None;
+        }
+        if before.metadata != updated.metadata {
+            *self.edit().member_mut(member_id) = updated;
+            self.edit().drop_unused_regexes();
+        }
+        if must_bump || self.topics_checked != Some(metadata_version) {
+            self.edit().topics_checked = Some(metadata_version);
+            if must_bump || self.hash_topics(image) != self.metadata_hash {
+                self.edit().bump_epoch(image);
+            }
+        }
+        Ok(names_changed || regex_changed)
+    }
+
+    /// Matches the members' regular expressions against the cluster's topics, if either may have changed.
+    pub(super) fn resolve_regexes(&mut self, cx: &Context<'_>, metadata_version: u64) {
+        let is_recent = |value: &ConsumerGroupRegularExpressionValue| {
+            (0..=REGEX_REFRESH_INTERVAL_MIN_MS).contains(&cx.now.wall_ms.saturating_sub(value.timestamp))
+        };
+        if self.regexes_checked == Some(metadata_version) || self.regexes.values().any(is_recent) {
+            return;
+        }
+        let group = self.edit();
+        group.regexes_checked = Some(metadata_version);
+        let mut has_changed = false;
+        for regex in group.members.values().filter_map(|member| member.regex()).collect::<BTreeSet<_>>() {
+            // An expression that only Kafka's engine accepts keeps the topics that Kafka stored.
+            let Ok(compiled) = compile(regex) else { continue };
+            let topics: Vec<String> =
+                cx.image.topic_ids.keys().filter(|name| compiled.is_match(name)).cloned().collect();
+            let previous = group.regexes.get(regex).map(|value| &value.topics);
+            if previous != Some(&topics) {
+                has_changed |= previous.is_some() || !topics.is_empty();
+                let (version, timestamp) = (cx.image.end_offset - 1, cx.now.wall_ms);
+                let value = ConsumerGroupRegularExpressionValue { topics, version, timestamp, ..Default::default() };
+                group.regexes.insert(regex.to_string(), value);
+            }
+        }
+        if has_changed || group.hash_topics(cx.image) != group.metadata_hash {
+            group.bump_epoch(cx.image);
+        }
+    }
+}
+
+/// The expression must match a whole topic name. It is checked alone first, or `a)(b` would be valid.
+fn compile(regex: &str) -> Result<Regex, ApiError> {
+    Regex::new(regex).and_then(|_| Regex::new(&format!("^(?:{regex})$"))).map_err(|error| {
+        let message = format!("SubscribedTopicRegex `{regex}` is not a valid regular expression: {error}.");
+        (ErrorCode::INVALID_REGULAR_EXPRESSION, Some(message))
+    })
+}
+
+/// Hashes the bytes that Kafka's `Utils.computeTopicHash` streams: little-endian numbers, and UTF-16 strings followed
+/// by their length.
+fn hash_topic(topic: &TopicImage, image: &MetadataImage) -> u64 {
+    const FORMAT_VERSION: u8 = 0;
+    let length = |text: &str| (text.encode_utf16().count() as i32).to_le_bytes();
+    let string = |text: &str| text.encode_utf16().flat_map(u16::to_le_bytes).chain(length(text)).collect::<Vec<u8>>();
+    let mut bytes = vec![FORMAT_VERSION];
+    bytes.extend(topic.id.0.chunks(8).flat_map(|half| half.iter().rev()));
+    bytes.extend(string(&topic.name));
+    bytes.extend((topic.partitions.len() as i32).to_le_bytes());
+    for (index, partition) in &topic.partitions {
+        bytes.extend(index.to_le_bytes());
+        let mut racks: Vec<&str> =
+            partition.replicas.iter().filter_map(|id| image.brokers.get(id)?.rack.as_deref()).collect();
+        racks.sort_unstable();
+        for rack in racks {
+            bytes.extend(length(rack));
+            bytes.extend(string(rack));
+        }
+    }
+    xxh3_64(&bytes)
+}

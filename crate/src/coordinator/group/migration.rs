@@ -1,0 +1,116 @@
+//! Converts a group with members between the classic and the consumer protocol, as `group.consumer.migration.policy`
+//! allows. The first member of the consumer protocol upgrades the group, and the last one to go downgrades it.
+
+use std::sync::Arc;
+
+use bytes::Bytes;
+
+use super::classic::{ClassicGroup, ClassicMember};
+use super::consumer::{ConsumerGroup, Draft, INITIAL_EPOCH, Member};
+use super::embedded::{self, CONSUMER_PROTOCOL_TYPE};
+use super::{Context, GroupSettings, GroupShard};
+use crate::metadata::MetadataImage;
+use crate::node::GroupState;
+use crate::wire::ErrorCode;
+use crate::wire::messages::consumer_protocol::ConsumerProtocolAssignment;
+use crate::wire::prefixed::decode_versioned;
+
+/// The generation becomes the epoch, and each member's assignment its target. The error is the message for the client.
+pub fn upgrade(cx: &Context<'_>, classic: &ClassicGroup) -> Result<ConsumerGroup, String> {
+    let refusal = |reason| format!("Cannot upgrade classic group {} to consumer group because {reason}.", classic.id);
+    if !cx.shared.allows_upgrade {
+        return Err(refusal("online upgrade is disabled"));
+    } else if !classic.is_of_consumers() {
+        return Err(refusal("the group does not use the consumer embedded protocol"));
+    } else if classic.members.len() > cx.shared.consumer_size_max {
+        return Err(refusal("the group size exceeds the consumer group maximum size"));
+    }
+    let mut group = ConsumerGroup::new(classic.id.clone());
+    group.epoch = classic.generation.max(INITIAL_EPOCH);
+    group.assignment_epoch = group.epoch;
+    for (id, member) in &classic.members {
+        group.members.insert(id.clone(), Arc::new(upgrade_member(cx.image, classic, member).map_err(refusal)?));
+    }
+    Ok(group)
+}
+
+fn upgrade_member(
+    image: &MetadataImage,
+    group: &ClassicGroup,
+    classic: &ClassicMember,
+) -> Result<Member, &'static str> {
+    let malformed = |_| "the embedded consumer protocol is malformed";
+    let assignment = match classic.assignment.is_empty() {
+        true => ConsumerProtocolAssignment::default(),
+        false => decode_versioned(&classic.assignment).map_err(malformed)?,
+    };
+    if assignment.user_data.is_some_and(|data| !data.is_empty()) {
+        return Err(
+            "an unsupported custom assignor is in use. Please refer to the documentation or switch to a default \
+                    assignor before re-attempting the upgrade",
+        );
+    }
+    let subscription = decode_versioned(&classic.subscription(&group.protocol_name)).map_err(malformed)?;
+    let mut member = Member::default();
+    member.set_classic_metadata(classic.clone(), subscription);
+    for topic in &assignment.assigned_partitions {
+        member.target.extend(embedded::partition_ids(image, &topic.topic, &topic.partitions));
+    }
+    member.current.epoch = group.generation;
+    member.current.previous_epoch = group.generation;
+    member.current.assigned = member.target.iter().map(|partition| (*partition, group.generation)).collect();
+    Ok(member)
+}
+
+impl ConsumerGroup {
+    pub fn can_downgrade(&self, settings: &GroupSettings) -> bool {
+        settings.allows_downgrade
+            && (1..=settings.classic_size_max).contains(&self.members.len())
+            && self.has_only_classic_members()
+    }
+
+    fn to_classic(&self, cx: &Context<'_>) -> Result<ClassicGroup, ErrorCode> {
+        let mut group = ClassicGroup::new(self.id.clone(), cx.now.wall_ms);
+        group.state = GroupState::Stable;
+        group.generation = self.epoch;
+        group.protocol_type = CONSUMER_PROTOCOL_TYPE.to_string();
+        for (id, member) in &self.members {
+            let metadata = member.metadata.clone();
+            let classic = metadata.classic_member_metadata.unwrap_or_default();
+            let member = ClassicMember {
+                instance_id: metadata.instance_id,
+                client_id: metadata.client_id,
+                client_host: metadata.client_host,
+                rebalance_timeout_ms: metadata.rebalance_timeout_ms,
+                session_timeout_ms: classic.session_timeout_ms,
+                protocols: classic.supported_protocols,
+                assignment: Bytes::new(),
+            };
+            group.insert_member(id.clone(), member);
+        }
+        group.protocol_name = group.select_protocol();
+        for (classic, member) in group.members.values_mut().zip(self.members.values()) {
+            let subscription = classic.subscription(&group.protocol_name);
+            classic.assignment = embedded::encode_assignment(cx.image, &subscription, member.target.iter())?;
+        }
+        Ok(group)
+    }
+}
+
+impl GroupShard {
+    /// Commits the draft as a classic group.
+    pub(super) fn downgrade(&mut self, cx: &mut Context<'_>, draft: &Draft, rebalance: bool) -> Result<(), ErrorCode> {
+        let mut group = draft.to_classic(cx)?;
+        self.append_classic_replacement(cx, &group)?;
+        draft.publish_membership(cx);
+        for member_id in draft.members.keys() {
+            draft.cancel_timers(cx, member_id);
+        }
+        group.activate(cx);
+        if rebalance {
+            group.rebalance(cx);
+        }
+        self.insert_classic(group);
+        Ok(())
+    }
+}

@@ -1,0 +1,73 @@
+//! The checks that any broker makes before it looks for a group's shard (Kafka's `GroupCoordinatorService`).
+
+use super::consumer::{JOIN_EPOCH, LEAVE_EPOCH, STATIC_LEAVE_EPOCH};
+use super::{ApiError, GroupRequest, GroupSettings, Operation};
+use crate::wire::ErrorCode;
+use crate::wire::messages::consumer_group_heartbeat::ConsumerGroupHeartbeatRequest;
+
+pub(crate) fn validate(request: &GroupRequest, settings: &GroupSettings) -> Result<(), ApiError> {
+    let group_id = match &request.operation {
+        Operation::ConsumerHeartbeat(heartbeat) => {
+            return match heartbeat_problem(heartbeat, request.api_version) {
+                Some(problem) => Err((ErrorCode::INVALID_REQUEST, Some(problem.to_string()))),
+                None => validate_assignor(heartbeat.server_assignor.as_deref(), settings),
+            };
+        }
+        Operation::Join(request) => &request.group_id,
+        Operation::Sync(request) => &request.group_id,
+        Operation::Heartbeat(request) => &request.group_id,
+        Operation::Leave(request) => &request.group_id,
+        Operation::CommitTransactionalOffsets(request) => &request.group_id,
+        Operation::DeleteOffsets(request) => &request.group_id,
+        Operation::DescribeConsumerGroup { group_id } => group_id,
+        // Old clients store offsets under the empty group id.
+        Operation::CommitOffsets(_)
+        | Operation::FetchOffsets { .. }
+        | Operation::Describe { .. }
+        | Operation::Delete { .. }
+        | Operation::List(_) => return Ok(()),
+    };
+    match &request.operation {
+        _ if group_id.is_empty() => Err((ErrorCode::INVALID_GROUP_ID, None)),
+        Operation::Join(join) if !settings.classic_session_timeouts_ms.contains(&join.session_timeout_ms) => {
+            Err((ErrorCode::INVALID_SESSION_TIMEOUT, None))
+        }
+        _ => Ok(()),
+    }
+}
+
+fn heartbeat_problem(request: &ConsumerGroupHeartbeatRequest, api_version: i16) -> Option<&'static str> {
+    let is_blank = |text: &String| text.trim().is_empty();
+    let epoch = request.member_epoch;
+    let joins = epoch == JOIN_EPOCH;
+    // From version 1 the client generates its member id (KIP-1082).
+    let needs_member_id = api_version >= 1 || epoch > JOIN_EPOCH || epoch == LEAVE_EPOCH;
+    let checks = [
+        (needs_member_id && is_blank(&request.member_id), "MemberId can't be empty."),
+        (is_blank(&request.group_id), "GroupId can't be empty."),
+        (request.instance_id.as_ref().is_some_and(is_blank), "InstanceId can't be empty."),
+        (request.rack_id.as_ref().is_some_and(is_blank), "RackId can't be empty."),
+        (joins && request.rebalance_timeout_ms == -1, "RebalanceTimeoutMs must be provided in first request."),
+        (
+            joins && !request.topic_partitions.as_ref().is_some_and(Vec::is_empty),
+            "TopicPartitions must be empty when (re-)joining.",
+        ),
+        (
+            joins && request.subscribed_topic_names.is_none() && request.subscribed_topic_regex.is_none(),
+            "Either SubscribedTopicNames or SubscribedTopicRegex must be non-null when (re-)joining.",
+        ),
+        (epoch == STATIC_LEAVE_EPOCH && request.instance_id.is_none(), "InstanceId can't be null."),
+        (epoch < STATIC_LEAVE_EPOCH, "MemberEpoch is invalid."),
+    ];
+    checks.into_iter().find_map(|(fails, problem)| fails.then_some(problem))
+}
+
+fn validate_assignor(name: Option<&str>, settings: &GroupSettings) -> Result<(), ApiError> {
+    let Some(name) = name else { return Ok(()) };
+    let supported: Vec<&str> = settings.assignors.iter().map(|assignor| assignor.name()).collect();
+    if supported.contains(&name) {
+        return Ok(());
+    }
+    let message = format!("ServerAssignor {name} is not supported. Supported assignors: {}.", supported.join(", "));
+    Err((ErrorCode::UNSUPPORTED_ASSIGNOR, Some(message)))
+}
