@@ -13,6 +13,7 @@ mod log_sizes;
 mod places;
 mod run_command;
 mod server_files;
+mod startup_checks;
 #[path = "../support/mod.rs"]
 mod support;
 mod trace_command;

@@ -8,6 +8,8 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use bytes::Bytes;
+use rustix::fs::{FlockOperation, fcntl_lock};
+use rustix::io::Errno;
 
 use super::power_cut::FlushLog;
 use crate::disk::{Disk, DiskError, FileId, FileRange, RangeSource, Slice};
@@ -120,15 +122,26 @@ impl FileDisk {
 }
 
 /// Creates a directory if need be, and keeps other processes out of it as long as the file is open.
+///
+/// Apache Kafka takes an `fcntl` lock and steplog 0.1.0 an `flock`. On Linux neither excludes the other, so both are
+/// taken.
 pub(super) fn lock(directory: &Path) -> Result<File, DiskError> {
     let name = directory.display().to_string();
     std::fs::create_dir_all(directory).map_err(|error| disk_error(&name, error))?;
     let lock = OpenOptions::new().write(true).create(true).truncate(false).open(directory.join(LOCK_FILE));
     let lock = lock.map_err(|error| disk_error(&name, error))?;
     match lock.try_lock() {
+        Ok(()) => {}
+        Err(std::fs::TryLockError::WouldBlock) => return Err(DiskError::Locked { path: name }),
+        Err(std::fs::TryLockError::Error(error)) => return Err(disk_error(&name, error)),
+    }
+    let take_fcntl_lock = || fcntl_lock(&lock, FlockOperation::NonBlockingLockExclusive);
+    // On macOS, NFS and SMB the two kinds do exclude each other, so the conflict may be with our own.
+    let without_flock = |error| lock.unlock().map_or(Err(error), |()| take_fcntl_lock());
+    match take_fcntl_lock().or_else(without_flock) {
         Ok(()) => Ok(lock),
-        Err(std::fs::TryLockError::WouldBlock) => Err(DiskError::Locked { path: name }),
-        Err(std::fs::TryLockError::Error(error)) => Err(disk_error(&name, error)),
+        Err(Errno::AGAIN | Errno::ACCESS) => Err(DiskError::Locked { path: name }),
+        Err(error) => Err(disk_error(&name, error.into())),
     }
 }
 

@@ -18,6 +18,7 @@ pub mod place;
 mod power_cut;
 mod properties;
 mod proxy;
+mod security;
 pub mod server_settings;
 pub mod shell;
 pub mod simulation;

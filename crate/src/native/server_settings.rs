@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use super::properties;
+use super::{properties, security};
 use crate::broker::{ConfigError, ServerConfig};
 use crate::node::Address;
 
@@ -70,7 +70,7 @@ pub fn load(file: Option<&Path>, arguments: &[String]) -> Result<ServerConfig, S
         given.insert(key.trim().to_owned(), (value.to_owned(), Origin::Argument));
     }
     let keys = with_defaults(&given);
-    ServerConfig::from_properties(&keys).map_err(|error| {
+    security::reject_unsupported(&keys).and_then(|()| ServerConfig::from_properties(&keys)).map_err(|error| {
         let origin = key_of(&error).and_then(|key| given.get(key)).map(|(_, origin)| origin.clone());
         SettingsError::Refused { origin, error }
     })
