@@ -37,7 +37,7 @@ impl Producer {
     }
 }
 
-fn administer(bootstrap: &str, command: AdminCommand) -> Reply {
+pub fn administer(bootstrap: &str, command: AdminCommand) -> Reply {
     let config = AdminConfig::parse(&keys(bootstrap, &[])).expect("a valid configuration");
     let mut admin = NativeClient::start(Client::admin("test", config, 1)).expect("a client can be started");
     admin.ask(Command::Admin(command), PATIENCE).expect("an answer")

@@ -5,6 +5,7 @@
 mod broker_process;
 mod clients;
 mod cluster;
+mod compatibility;
 mod decode;
 mod errors;
 mod frame_faults;

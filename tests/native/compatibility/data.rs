@@ -1,0 +1,57 @@
+//! Data directories written by the release open with every record and setting.
+
+use std::process::Command;
+
+use steplog::node::{AdminCommand, ConfigResource, Reply};
+use tempfile::TempDir;
+
+use super::extract;
+use crate::broker_process::Broker;
+use crate::clients::{Producer, administer};
+
+const DIRECTORIES: [&str; 2] = ["data-clean-shutdown", "data-killed-with-internal-topics"];
+
+fn start(directory: &TempDir) -> Broker {
+    Broker::start(&["--set", &format!("log.dirs={}", directory.path().display())])
+}
+
+/// What kcat consumes with these arguments: partition, offset, key, headers and value, sorted.
+fn consume(broker: &Broker, arguments: &[&str]) -> Vec<String> {
+    let mut kcat = Command::new("timeout");
+    kcat.args(["60", "kcat", "-b", &broker.address, "-e", "-f", "%p %o %k %h %s\n"]).args(arguments);
+    let output = kcat.output().unwrap();
+    assert!(output.status.success(), "{output:?}");
+    let mut records: Vec<_> = String::from_utf8(output.stdout).unwrap().lines().map(str::to_owned).collect();
+    records.sort();
+    records
+}
+
+fn written_records() -> Vec<String> {
+    let records = (0..10).map(|offset| {
+        let (codec, index) = (["none", "gzip", "snappy", "lz4", "zstd"][offset / 2], offset % 2);
+        format!("0 {offset} k{index} source=test {codec}-{index}{}", "-paid".repeat(8))
+    });
+    records.chain(["1 0   other".to_owned()]).collect()
+}
+
+fn setting(broker: &Broker, resource: ConfigResource, key: &str) -> String {
+    match administer(&broker.address, AdminCommand::DescribeConfigs { resource }) {
+        Reply::Configs(entries) => entries.into_iter().find(|entry| entry.name == key).unwrap().value.unwrap(),
+        other => panic!("{other:?}"),
+    }
+}
+
+#[test]
+fn a_released_directory_keeps_its_records_and_settings_and_accepts_writes() {
+    for name in DIRECTORIES {
+        let directory = extract(name);
+        let broker = start(&directory);
+        assert_eq!(consume(&broker, &["-C", "-t", "orders"]), written_records(), "{name}");
+        let orders = || ConfigResource::Topic("orders".to_owned());
+        assert_eq!(setting(&broker, orders(), "retention.ms"), "-1");
+        assert_eq!(setting(&broker, orders(), "max.message.bytes"), "500000");
+        assert_eq!(setting(&broker, ConfigResource::Broker(1), "message.max.bytes"), "2000000");
+        let reply = Producer::start(&broker.address, &[]).send("orders", b"new");
+        assert!(matches!(&reply, Some(Reply::Acked(metadata)) if metadata.offset == 10), "{name}: {reply:?}");
+    }
+}

@@ -1,0 +1,85 @@
+//! Released command lines, JSON fields, experiment files, and experiment and fact names.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde::Deserialize;
+use serde_json::Value;
+use steplog::native::experiment;
+
+use super::{FIXTURES, extract};
+use crate::broker_process::{stderr, steplog};
+
+#[derive(Deserialize)]
+struct Released {
+    /// By subcommand.
+    flags: BTreeMap<String, Vec<String>>,
+    commands: Vec<CommandLine>,
+}
+
+#[derive(Deserialize)]
+struct CommandLine {
+    arguments: String,
+    exit: i32,
+    /// As `.facts[].name: string`.
+    fields: BTreeSet<String>,
+}
+
+fn released() -> Released {
+    serde_json::from_slice(&std::fs::read(format!("{FIXTURES}/command-lines.json")).unwrap()).unwrap()
+}
+
+fn fields(value: &Value, path: &str) -> Vec<String> {
+    match value {
+        Value::Object(object) => {
+            object.iter().flat_map(|(key, value)| fields(value, &format!("{path}.{key}"))).collect()
+        }
+        Value::Array(items) => items.iter().flat_map(|item| fields(item, &format!("{path}[]"))).collect(),
+        Value::Bool(_) => vec![format!("{path}: boolean")],
+        Value::Number(_) => vec![format!("{path}: number")],
+        Value::String(_) => vec![format!("{path}: string")],
+        Value::Null => Vec::new(),
+    }
+}
+
+#[test]
+fn every_released_flag_exists() {
+    for (subcommand, flags) in released().flags {
+        let help = String::from_utf8(steplog(&[&subcommand, "--help"]).stdout).unwrap();
+        for flag in flags {
+            assert!(help.lines().any(|line| line.split_whitespace().next() == Some(&flag)), "{subcommand} {flag}");
+        }
+    }
+}
+
+#[test]
+fn released_command_lines_keep_their_exit_codes_and_json_fields() {
+    for command in released().commands {
+        let output = steplog(&command.arguments.split(' ').collect::<Vec<_>>());
+        assert_eq!(output.status.code(), Some(command.exit), "{}: {}", command.arguments, stderr(&output));
+        let documents = serde_json::Deserializer::from_slice(&output.stdout).into_iter().map_while(Result::ok);
+        let printed = documents.flat_map(|document| fields(&document, "")).collect();
+        let missing: Vec<_> = command.fields.difference(&printed).collect();
+        assert!(missing.is_empty(), "{} no longer prints {missing:#?}", command.arguments);
+    }
+}
+
+#[test]
+fn released_experiment_files_run_and_their_names_still_exist() {
+    let directory = extract("experiments");
+    let folders: Vec<_> = directory.path().read_dir().unwrap().map(|entry| entry.unwrap().path()).collect();
+    assert_eq!(folders.len(), 58);
+    for folder in &folders {
+        let path = folder.to_str().unwrap();
+        let released = experiment::find(path).unwrap();
+        let today = experiment::find(&released.name).unwrap();
+        for fact in &released.facts {
+            assert!(today.fact(&fact.name).is_some(), "{} lost its fact {}", today.name, fact.name);
+        }
+        assert!(released.places.iter().all(|mode| today.places.contains(mode)), "{} lost a run mode", today.name);
+        // An unchanged file is run by the tests of today's experiments.
+        if released != today {
+            let output = steplog(&["run", path]);
+            assert!(output.status.success(), "{}{}", String::from_utf8_lossy(&output.stdout), stderr(&output));
+        }
+    }
+}
