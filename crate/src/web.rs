@@ -14,8 +14,8 @@ use self::meta::Meta;
 use crate::experiment::expression::Value;
 use crate::experiment::program::Program;
 use crate::experiment::{Client, Experiment, Judged, Setting};
-use crate::node::Duration;
 use crate::sim::{FrameAction, ProcessState, TraceHash, WriteId};
+use crate::view::link::frame_action;
 use crate::view::{BranchShown, Deed, StepKind, Viewer};
 
 /// A run of one experiment, standing at one position.
@@ -125,6 +125,26 @@ impl Lab {
         told(self.viewer.act_at(ordinal as u64, write, action))
     }
 
+    /// See [`Viewer::link_actions`].
+    pub fn link_actions(&self) -> Vec<String> {
+        self.viewer.link_actions()
+    }
+
+    /// See [`Viewer::apply_link`].
+    pub fn apply_link(&mut self, actions: Vec<String>) -> usize {
+        self.viewer.apply_link(&actions)
+    }
+
+    /// See [`Viewer::apply_version_1_link`].
+    pub fn apply_version_1_link(&mut self, table: &str, hash: &str, actions: Vec<String>) -> usize {
+        self.viewer.apply_version_1_link(table, hash, &actions)
+    }
+
+    /// Runs the experiment again with a client setting changed. Fails with Kafka's message if the value is invalid.
+    pub fn rerun_with(&mut self, client: String, key: String, value: String) -> Result<(), JsError> {
+        self.viewer.rerun_with(Setting { client, key, value }).map_err(failed)
+    }
+
     /// Gives a client another setting from here on. Fails with Kafka's words if it refuses it.
     pub fn set(&mut self, client: String, key: String, value: String) -> Result<(), JsError> {
         self.viewer.set(Setting { client, key, value }).map_err(failed)
@@ -154,11 +174,7 @@ pub fn names_codec(experiment: &[u8]) -> Result<bool, JsError> {
 }
 
 fn action_of(name: &str, span_us: f64) -> Result<FrameAction, JsError> {
-    let span = Duration::from_us(span_us as u64);
-    let actions =
-        [FrameAction::Hold(span), FrameAction::CutBefore(span), FrameAction::CutAfter(span), FrameAction::SendAgain];
-    let action = actions.into_iter().find(|action| action.name() == name);
-    action.ok_or_else(|| JsError::new("no such action"))
+    frame_action(name, span_us as u64).ok_or_else(|| JsError::new("no such action"))
 }
 
 fn told(frame: Result<Option<usize>, crate::sim::Astray>) -> Result<f64, JsError> {

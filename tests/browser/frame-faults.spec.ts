@@ -138,8 +138,8 @@ test("the address leads to the same course and instant, and says so when it no l
   await expect.poll(() => page.url()).not.toContain("#");
 
   await page.goto("about:blank");
-  await Reader.opens(page, address.replace(/engine=[\d.]+/, "engine=0.0.0"), EXPERIMENT);
-  await expect(reader.lab.getByRole("status")).toContainText("another version");
+  await Reader.opens(page, address.replace(/Produce_\d+/, "Produce_9999"), EXPERIMENT);
+  await expect(reader.lab.getByRole("status")).toContainText(/not applied: cut-after.*Produce_9999/);
   await expect(reader.courses).toHaveCount(0);
 });
 

@@ -1,19 +1,19 @@
-// A reader asks what would be with another client setting from some moment on.
+// A reader asks what would be with another client setting, from the start or from some moment on.
 import { Reader, expect, test } from "./reader.js";
 
 const course = (reader: Reader, name: string | RegExp): ReturnType<Reader["button"]> =>
   reader.lab.locator("step-branches thead").getByRole("button", { name });
 
-async function sets(reader: Reader, from: string, to: string): Promise<void> {
+async function sets(reader: Reader, from: string, to: string, button?: string): Promise<void> {
   const program = reader.lab.locator("step-program").first();
   await program.getByRole("button", { name: from }).click();
   await program.getByRole("textbox").fill(to);
-  await program.getByRole("textbox").press("Enter");
+  await (button ? reader.button(button).click() : program.getByRole("textbox").press("Enter"));
 }
 
 test("with acks=all from just before the kill on nothing is lost, and the address leads there", async ({ page }) => {
   const reader = await Reader.opens(page, "/?experiment=acks-0");
-  await sets(reader, "acks=0", "acks=all");
+  await sets(reader, "acks=0", "acks=all", "From here on");
   await expect(course(reader, /as it was/)).toHaveAttribute("aria-pressed", "false");
   await expect(course(reader, /acks=all/)).toHaveAttribute("aria-pressed", "true");
   await expect(reader.lab.locator("step-branches")).toContainText("once you have run to the end");
@@ -74,3 +74,38 @@ test("from the end of a long course a reader comes to the end of a shorter one",
   await expect(track).toHaveAttribute("aria-valuemax", String(shorter));
   await expect(track).toHaveAttribute("aria-valuenow", String(shorter));
 });
+
+test("a setting changed at the end of a run applies from the start", async ({ page }) => {
+  const reader = await Reader.opens(page, "/?experiment=acks-1-loss", "acks-1-loss");
+  await reader.runsToTheEnd();
+  await expect(reader.lab.locator("step-promises .broken")).toHaveCount(1);
+  await sets(reader, "acks=1", "acks=all");
+  await expect(course(reader, /acks=all.*from the start/)).toHaveAttribute("aria-pressed", "true");
+  await expect(reader.lab.locator("step-promises .holds")).toHaveCount(3);
+  await expect.poll(() => page.url()).toMatch(/at=end&act=rerun\./);
+  const facts = await reader.facts();
+  await page.reload();
+  await expect(course(reader, /acks=all/)).toHaveAttribute("aria-pressed", "true");
+  expect(await reader.facts()).toEqual(facts);
+});
+
+for (const [codec, button] of [
+  ["gzip", "Rerun from the start"],
+  ["zstd", "From here on"],
+] as const) {
+  test(`compression.type=${codec} loses no more records, as a setting and in a link`, async ({ page }) => {
+    const reader = await Reader.opens(page, "/?experiment=acks-0");
+    await reader.runsToTheEnd();
+    const lost = (await reader.facts()).get("lost");
+    expect(Number(lost)).toBeGreaterThan(0);
+    await reader.seek(1);
+    await sets(reader, "what if", `compression.type=${codec}`, button);
+    await expect(course(reader, codec)).toHaveAttribute("aria-pressed", "true");
+    await reader.runsToTheEnd();
+    expect((await reader.facts()).get("lost")).toBe(lost);
+    await expect.poll(() => page.url()).toContain("at=end");
+    await page.reload();
+    await expect(course(reader, codec)).toHaveAttribute("aria-pressed", "true");
+    expect((await reader.facts()).get("lost")).toBe(lost);
+  });
+}

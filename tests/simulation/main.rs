@@ -5,6 +5,7 @@ mod experiment_language;
 mod experiments;
 mod experiments_run;
 mod frame_faults;
+mod links;
 mod page_numbers;
 mod replication;
 mod runs;

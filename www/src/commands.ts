@@ -1,6 +1,6 @@
 // What the parts of a lab ask of it. Parts know nothing of the engine: state flows down to them as properties, commands bubble up.
 
-import type { FrameAction, StepKind } from "./engine.js";
+import type { FrameAction, Setting, StepKind } from "./engine.js";
 
 export type Command =
   | { do: "play-or-pause" }
@@ -10,7 +10,7 @@ export type Command =
   | { do: "seek-event"; event: number; frame: number }
   | { do: "select-frame"; frame: number }
   | { do: "act"; frame: number; action: FrameAction; spanUs: number }
-  | { do: "set"; client: string; key: string; value: string }
+  | { do: "set"; setting: Setting; from: "start" | "here" }
   /** Shows another course: at the same instant, at another one, or where a record's fate was decided. */
   | { do: "switch"; branch: number; us?: number; record?: number }
   | { do: "select-record"; record: number }

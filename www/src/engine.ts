@@ -8,7 +8,7 @@
 // What is drawn each frame comes as one Float64Array (see `decodeView`); control calls and details come as plain objects.
 // The Rust side is crate/src/web.rs over crate/src/view/.
 
-import init, { Lab as WasmLab, names_codec, set_codecs } from "../pkg/steplog.js";
+import init, { Lab as WasmLab, names_codec, set_codecs, text_names_codec } from "../pkg/steplog.js";
 import wasmUrl from "../pkg/steplog_bg.wasm?url";
 import codecsUrl from "../pkg/codecs_bg.wasm?url";
 
@@ -406,31 +406,23 @@ export type WhyKind =
 /** What the network can be made to do to a frame: as an experiment's file calls it. */
 export type FrameAction = "hold" | "cut-before" | "cut-after" | "send-again";
 
-/** One entry of the journal: it leads a run of the same experiment, seed and engine to the same course. */
-export type Act = FrameAct | Setting;
-
 interface FrameAct {
   action: FrameAction;
   /** For how long it holds; how long a cut is silent. */
   spanUs: number;
-  /** How many events had happened. */
-  ordinal: number;
-  /** The frame by the event that sent it, and which of its effects did. */
-  write: number;
-  effect: number;
 }
 
-/** From then on a client has another value for one of its keys. */
-interface Setting {
-  action: "set";
-  ordinal: number;
+/** A client's key with another value. */
+export interface Setting {
   client: string;
   key: string;
   value: string;
 }
 
-export type Acted = { us: number } & (
-  (FrameAct & { kind: FrameKind; apiKey: number; firstRecord: number; lastRecord: number }) | Setting
+/** `ordinal` events had happened: 0 for a setting that applies from the start. */
+export type Acted = { us: number; ordinal: number } & (
+  | (FrameAct & { kind: FrameKind; apiKey: number; firstRecord: number; lastRecord: number })
+  | (Setting & { action: "set" })
 );
 
 /** The first thing that one of two courses tells and the other does not, or not then. */
@@ -528,19 +520,29 @@ export class Lab {
     return this.#after(this.#wasm.act(frame, action, spanUs));
   }
 
-  /** From here on the client has another setting, on a course of its own. Throws Kafka's words if it refuses the value. */
-  set(client: string, key: string, value: string): void {
-    this.#wasm.set(client, key, value);
+  /**
+   * Changes a client setting on a new branch, from the start or from this position. Throws Kafka's message if the value is
+   * invalid. Await `loadCodecsFor` first.
+   */
+  set({ client, key, value }: Setting, from: "start" | "here"): void {
+    if (from === "start") this.#wasm.rerun_with(client, key, value);
+    else this.#wasm.set(client, key, value);
     this.#after(0);
   }
 
-  /** Does again what a journal tells; −1 if this run is not the one that is meant. */
-  actAgain(act: Act): number {
-    if (act.action !== "set")
-      return this.#after(this.#wasm.act_at(act.ordinal, act.write, act.effect, act.action, act.spanUs));
-    this.seekEvent(act.ordinal - 1);
-    this.set(act.client, act.key, act.value);
-    return 0;
+  /** The actions that led to the current branch, as a share link holds them. */
+  linkActions(): string[] {
+    return this.#wasm.link_actions();
+  }
+
+  /** Returns how many of the actions could be applied. Await `loadCodecsFor` first. */
+  applyLink(actions: string[]): number {
+    return this.#after(this.#wasm.apply_link(actions));
+  }
+
+  /** The same for a link of release 0.1.0, given the experiment's translation table and the link's hash. */
+  applyVersion1Link(table: string, hash: string, actions: string[]): number {
+    return this.#after(this.#wasm.apply_version_1_link(table, hash, actions));
   }
 
   /** The course that is shown, as an index into `branches()`. */
@@ -555,17 +557,6 @@ export class Lab {
 
   branches(): Branch[] {
     return this.#wasm.branches() as Branch[];
-  }
-
-  /** Everything that led to the course that is shown. */
-  journal(): Act[] {
-    const branches = this.branches();
-    const acts: Act[] = [];
-    for (let at = this.branch; at > 0; at = branches[at]?.parent ?? 0) {
-      const acted = branches[at]?.acted;
-      if (acted) acts.unshift(acted);
-    }
-    return acts;
   }
 
   #after(result: number): number {
@@ -584,20 +575,31 @@ export class Lab {
 }
 
 let ready: Promise<unknown> | undefined;
-let codecs: Promise<void> | undefined;
+let codecs: Promise<unknown> | undefined;
 
 /** The second wasm: only what names a codec waits for it, and no world calls it before it is there. */
 async function loadCodecs(): Promise<void> {
   const { default: initCodecs, compress, decompress } = await import("../pkg/codecs.js");
-  await initCodecs({ module_or_path: codecsUrl });
+  try {
+    await (codecs ??= initCodecs({ module_or_path: codecsUrl }));
+  } catch (error) {
+    // The next attempt fetches it again.
+    codecs = undefined;
+    throw error;
+  }
   set_codecs(compress, decompress);
+}
+
+/** Loads the codecs if one of these setting values or link actions names one. */
+export async function loadCodecsFor(texts: string[]): Promise<void> {
+  if (texts.some(text_names_codec)) await loadCodecs();
 }
 
 /** Loads the wasm once per page. Rejects with a sentence for the reader if the bytes are not an experiment of this version. */
 export async function loadLab(experiment: Promise<Uint8Array>, seed?: bigint): Promise<Lab> {
   ready ??= init({ module_or_path: wasmUrl });
   const [bytes] = await Promise.all([experiment, ready]);
-  if (names_codec(bytes)) await (codecs ??= loadCodecs());
+  if (names_codec(bytes)) await loadCodecs();
   return new Lab(new WasmLab(bytes, seed));
 }
 

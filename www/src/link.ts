@@ -1,53 +1,55 @@
-// What a URL's fragment says of a run: owns its form. In: a run, what its reader did, where it stands. Out: a fragment, and back.
-// The fragment names engine and experiment, so that it can be said when it no longer fits. A run that nobody acted on has none.
+// Share links: the URL fragment that holds an experiment, its seed, the reader's actions and a position.
+// The engine writes and reads the actions (crate/src/view/link). A run that nobody acted on has no fragment.
 
-import type { Act, FrameAction, Meta } from "./engine.js";
+import { loadCodecsFor, type Lab } from "./engine.js";
+import { version1LinkTable } from "./experiments.js";
 
 export interface Link {
-  experiment: string;
-  engine: string;
+  /** Links of release 0.1.0 state no version; they are version 1. */
+  version: string;
+  /** The experiment's hash, in version 1 only. */
   hash: string;
   seed: string;
-  acts: Act[];
-  us: number;
+  actions: string[];
+  /** Microseconds since t = 0, or `end`. */
+  at: string;
 }
 
-const ACTIONS: readonly string[] = ["hold", "cut-before", "cut-after", "send-again"] satisfies FrameAction[];
+const VERSION = "2";
 
-export function fragmentOf(meta: Meta, acts: readonly Act[], us: number): string {
-  const said = new URLSearchParams({
-    lab: meta.name,
-    engine: meta.version,
-    hash: meta.experimentHash,
-    seed: meta.seed,
-    at: String(us),
-  });
-  for (const act of acts)
-    said.append(
-      "act",
-      act.action === "set"
-        ? `set.${act.ordinal}.${act.client}.${act.key}=${act.value}`
-        : [act.action, act.spanUs, act.ordinal, act.write, act.effect].join("."),
-    );
-  return `#${said.toString()}`;
+export function fragmentOf({ meta, us }: Lab, actions: readonly string[]): string {
+  const at = us >= meta.endUs ? "end" : String(us);
+  const parameters = new URLSearchParams({ lab: meta.name, v: VERSION, seed: meta.seed, at });
+  for (const action of actions) parameters.append("act", action);
+  return `#${parameters.toString()}`;
 }
 
 /** What the page's address says of this experiment, if it does. */
 export function linkTo(experiment: string): Link | undefined {
-  const said = new URLSearchParams(location.hash.slice(1));
-  if (said.get("lab") !== experiment) return undefined;
+  const parameters = new URLSearchParams(location.hash.slice(1));
+  if (parameters.get("lab") !== experiment) return undefined;
   return {
-    experiment,
-    engine: said.get("engine") ?? "",
-    hash: said.get("hash") ?? "",
-    seed: said.get("seed") ?? "",
-    acts: said.getAll("act").flatMap((text) => actOf(text) ?? []),
-    us: Number(said.get("at")),
+    version: parameters.get("v") ?? "1",
+    hash: parameters.get("hash") ?? "",
+    seed: parameters.get("seed") ?? "",
+    actions: parameters.getAll("act"),
+    at: parameters.get("at") ?? "",
   };
 }
 
-export function fits(link: Link, meta: Meta): boolean {
-  return link.engine === meta.version && link.hash === meta.experimentHash && Number.isSafeInteger(link.us);
+/** A version 1 link gives the end of its run in microseconds, and the same run may now end slightly later. */
+const END_TOLERANCE_US = 100;
+
+/** Applies a link to a newly loaded lab. Returns the actions that could not be applied. */
+export async function openLink(lab: Lab, { version, hash, actions, at }: Link): Promise<string[]> {
+  await loadCodecsFor(actions);
+  let applied = 0;
+  if (version === VERSION) applied = lab.applyLink(actions);
+  if (version === "1") applied = lab.applyVersion1Link(await version1LinkTable(lab.meta.name), hash, actions);
+  const { endUs, openingUs } = lab.meta;
+  const us = /^\d+$/.test(at) ? Number(at) : openingUs;
+  lab.seek(at === "end" || (version === "1" && us > endUs - END_TOLERANCE_US) ? endUs : us);
+  return actions.slice(applied);
 }
 
 /** Says where the reader is, once it has been quiet for a moment: browsers refuse too many changes. */
@@ -64,13 +66,4 @@ export class Address {
     clearTimeout(this.#timer);
     if (linkTo(experiment)) history.replaceState(history.state, "", location.pathname + location.search);
   }
-}
-
-function actOf(text: string): Act | undefined {
-  const [, at, client, key, value] = /^set\.(\d+)\.([^.]+)\.([^=]+)=(.*)$/s.exec(text) ?? [];
-  if (client && key && value !== undefined) return { action: "set", ordinal: Number(at), client, key, value };
-  const [action = "", ...numbers] = text.split(".");
-  const [spanUs, ordinal, write, effect] = numbers.map(Number);
-  if (!ACTIONS.includes(action) || ![spanUs, ordinal, write, effect].every(Number.isSafeInteger)) return undefined;
-  return { action, spanUs, ordinal, write, effect } as Act;
 }

@@ -15,7 +15,7 @@ impl Difference {
     /// Compares what is told from event `from` on. `acted` is where the reader's own deed stands, which is no news.
     pub(super) fn first(new: &Story, old: &Story, from: u64, acted: u64) -> Option<Difference> {
         let told = |story: &Story| -> Vec<Mark> {
-            let marks = story.marks.iter().filter(|mark| mark.event >= from && !mark.background);
+            let marks = story.marks.iter().filter(|mark| mark.event >= from && mark.at >= 0 && !mark.background);
             marks.copied().collect()
         };
         let (mut here, there) = (told(new), told(old));

@@ -8,11 +8,13 @@
 //! | `file_text` | a log's batches as dump-log prints them, and their bytes |
 //! | `log_sizes` | how many bytes of a batch each of its fields takes |
 //! | `difference` | where two courses of a run part |
+//! | `link` | a reader's actions as the text of a share link, and back |
 //! | `why` | why a record's fate is what it is |
 
 mod difference;
 mod file_text;
 mod inspect;
+pub(crate) mod link;
 mod log_sizes;
 mod story;
 mod viewer;

@@ -14,7 +14,9 @@ use crate::disk::read_file;
 use crate::experiment::{Action, BadConfig, Cold, Experiment, Lab, Place, Report, Setting};
 use crate::log::{LOG_SUFFIX, log_directory_name, segment_file};
 use crate::node::{Command, Input, Instant};
-use crate::sim::{Astray, Event, Events, Fault, FrameAction, ProcessId, Replayable, Store, Timeline, What, WriteId};
+use crate::sim::{
+    Astray, Event, Events, Fault, FrameAction, Position, ProcessId, Replayable, Store, Timeline, What, WriteId,
+};
 
 /// Why an experiment cannot be opened, or a position not be reached.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -60,6 +62,7 @@ pub struct BranchShown {
 /// Something that the reader did.
 pub struct Acted {
     pub at: i64,
+    /// How many events had happened: 0 for a setting that applies from the start.
     pub ordinal: u64,
     pub deed: Deed,
 }
@@ -72,30 +75,80 @@ pub enum Deed {
 }
 
 pub struct Viewer {
-    timeline: Timeline<Lab>,
-    /// By branch.
-    courses: Vec<Course>,
-    begun: Instant,
+    /// The experiment as written, then one run for each setting that was changed from the start.
+    runs: Vec<Run>,
+    branches: Vec<Branch>,
+    /// Index into `branches`.
+    current: u32,
 }
 
-struct Course {
+/// One cluster from its start, with the branches that fork from it.
+struct Run {
+    timeline: Timeline<Lab>,
+    begun: Instant,
+    /// The viewer's number for each branch of the timeline.
+    branches: Vec<u32>,
+    /// The setting that this run changes.
+    setting: Option<Setting>,
+}
+
+struct Branch {
+    run: usize,
+    /// The timeline's number for this branch.
+    in_run: u32,
+    parent: Option<u32>,
     story: Story,
     differs: Option<Difference>,
+}
+
+impl Run {
+    /// Runs an experiment to its end, as the viewer's branch `branch`.
+    fn compute(experiment: Experiment, seed: Option<u64>, branch: u32) -> Result<(Run, Story), Unplayable> {
+        let mut lab = Lab::new(Arc::new(experiment), seed).map_err(Unplayable::Config)?;
+        let mut warm_up = Store::default();
+        lab.warm_up(&mut warm_up).map_err(Unplayable::Cold)?;
+        let (begun, seed, name) = (lab.begun().unwrap_or(lab.now()), lab.seed(), lab.experiment().name.clone());
+        let mut timeline = Timeline::new(seed, &name, lab, warm_up);
+        while timeline.compute(u64::MAX) {}
+        let story = Story::tell(timeline.frontier(), begun, &timeline.lineage(0));
+        Ok((Run { timeline, begun, branches: vec![branch], setting: None }, story))
+    }
 }
 
 impl Viewer {
     /// Runs the experiment to its end and stands at its opening instant. `seed` replaces the experiment's own.
     pub fn open(experiment: Experiment, seed: Option<u64>) -> Result<Viewer, Unplayable> {
-        let mut lab = Lab::new(Arc::new(experiment), seed).map_err(Unplayable::Config)?;
-        let mut warm_up = Store::default();
-        lab.warm_up(&mut warm_up).map_err(Unplayable::Cold)?;
-        let (begun, seed) = (lab.begun().unwrap_or(lab.now()), lab.seed());
-        let (name, opening) = (lab.experiment().name.clone(), lab.experiment().opening.at);
-        let mut timeline = Timeline::new(seed, &name, lab, warm_up);
-        while timeline.compute(u64::MAX) {}
-        let story = Story::tell(timeline.frontier(), begun, &timeline.lineage(0));
-        timeline.seek(begun + opening)?;
-        Ok(Viewer { timeline, courses: vec![Course { story, differs: None }], begun })
+        let opening = experiment.opening.at;
+        let (mut run, story) = Run::compute(experiment, seed, 0)?;
+        run.timeline.seek(run.begun + opening)?;
+        let branch = Branch { run: 0, in_run: 0, parent: None, story, differs: None };
+        Ok(Viewer { runs: vec![run], branches: vec![branch], current: 0 })
+    }
+
+    fn current(&self) -> &Branch {
+        &self.branches[self.current as usize]
+    }
+
+    fn run(&self) -> &Run {
+        &self.runs[self.current().run]
+    }
+
+    fn timeline(&self) -> &Timeline<Lab> {
+        &self.run().timeline
+    }
+
+    fn timeline_mut(&mut self) -> &mut Timeline<Lab> {
+        let run = self.current().run;
+        &mut self.runs[run].timeline
+    }
+
+    fn begun(&self) -> Instant {
+        self.run().begun
+    }
+
+    /// An event of the current branch.
+    pub(super) fn event(&self, ordinal: u64) -> Option<&Event> {
+        self.timeline().event_at(self.current().in_run, ordinal)
     }
 
     pub fn experiment(&self) -> &Experiment {
@@ -104,53 +157,53 @@ impl Viewer {
 
     /// Of the branch that is looked at.
     pub fn story(&self) -> &Story {
-        &self.courses[self.branch() as usize].story
+        &self.current().story
     }
 
     pub fn branch(&self) -> u32 {
-        self.timeline.position().branch
+        self.current
     }
 
     /// The run as it stands at the position.
     pub fn lab(&self) -> &Lab {
-        self.timeline.state()
+        self.timeline().state()
     }
 
     /// Microseconds since t = 0.
     pub fn at(&self) -> i64 {
-        since(self.begun, self.timeline.position().at)
+        since(self.begun(), self.timeline().position().at)
     }
 
     /// When an event of this branch happens.
     pub fn at_event(&self, ordinal: u64) -> i64 {
-        self.timeline.event_at(self.branch(), ordinal).map_or(0, |event| since(self.begun, event.at))
+        self.event(ordinal).map_or(0, |event| since(self.begun(), event.at))
     }
 
     /// How many events have happened.
     pub fn ordinal(&self) -> u64 {
-        self.timeline.position().ordinal
+        self.timeline().position().ordinal
     }
 
     /// Whether the last event has happened.
     pub fn at_end(&self) -> bool {
-        self.ordinal() >= self.timeline.computed(self.branch())
+        self.ordinal() >= self.timeline().computed(self.current().in_run)
     }
 
     /// Stands after the last event at or before `at`.
     pub fn seek(&mut self, at: i64) -> Result<(), Astray> {
-        let at = at.clamp(0, self.story().end);
-        self.timeline.seek(Instant(self.begun.0 + at.unsigned_abs())).map(|_| ())
+        let at = Instant(self.begun().0 + at.clamp(0, self.story().end).unsigned_abs());
+        self.timeline_mut().seek(at).map(|_| ())
     }
 
     /// Stands just after this event.
     pub fn seek_event(&mut self, event: u64) -> Result<(), Astray> {
-        self.timeline.seek_ordinal(event + 1).map(|_| ())
+        self.timeline_mut().seek_ordinal(event + 1).map(|_| ())
     }
 
     /// Moves to the next or previous stop; stays where there is none.
     pub fn step(&mut self, kind: StepKind, forward: bool, fold: bool) -> Result<(), Astray> {
         match self.story().step(kind, forward, self.ordinal(), fold) {
-            Some(ordinal) => self.timeline.seek_ordinal(ordinal).map(|_| ()),
+            Some(ordinal) => self.timeline_mut().seek_ordinal(ordinal).map(|_| ()),
             None => Ok(()),
         }
     }
@@ -164,18 +217,18 @@ impl Viewer {
         let row = self.story().frames.get(frame);
         let Some(write) = row.and_then(|row| row.write()).and_then(WriteId::of) else { return Ok(None) };
         if !self.lab().world().is_under_way(write) {
-            self.timeline.seek_ordinal(write.ordinal + 1)?;
+            self.timeline_mut().seek_ordinal(write.ordinal + 1)?;
         }
         self.act_here(write, action)
     }
 
     /// Does it again as a journal tells: when `ordinal` events had happened.
     pub fn act_at(&mut self, ordinal: u64, write: WriteId, action: FrameAction) -> Result<Option<usize>, Astray> {
-        self.timeline.seek_ordinal(ordinal)?;
+        self.timeline_mut().seek_ordinal(ordinal)?;
         self.act_here(write, action)
     }
 
-    fn act_here(&mut self, write: WriteId, action: FrameAction) -> Result<Option<usize>, Astray> {
+    pub(super) fn act_here(&mut self, write: WriteId, action: FrameAction) -> Result<Option<usize>, Astray> {
         if !self.lab().world().is_under_way(write) {
             return Ok(None);
         }
@@ -196,53 +249,88 @@ impl Viewer {
         Ok(self.fork(Action::Set(setting), is_it)?)
     }
 
+    /// Runs the experiment again from the start with a client setting changed, as a new branch. Earlier settings that
+    /// applied from the start are kept; actions taken during a run are not. The position stays at the same instant, or
+    /// at the end if it was there. On an error nothing changes.
+    pub fn rerun_with(&mut self, setting: Setting) -> Result<(), Unplayable> {
+        let mut experiment = self.experiment().clone();
+        let Some(client) = experiment.clients.iter_mut().find(|client| client.name == setting.client) else {
+            return Err(Unplayable::Config(BadConfig { of: setting.client, why: "there is no such client".into() }));
+        };
+        client.config.insert(setting.key.clone(), setting.value.clone());
+        let (number, parent) = (self.branches.len() as u32, self.run().branches[0]);
+        let (run, story) = Run::compute(experiment, Some(self.lab().seed()), number)?;
+        let at = if self.at_end() { story.end } else { self.at() };
+        let differs = Difference::first(&story, &self.branches[parent as usize].story, 0, 0);
+        self.branches.push(Branch { run: self.runs.len(), in_run: 0, parent: Some(parent), story, differs });
+        self.runs.push(Run { setting: Some(setting), ..run });
+        self.current = number;
+        Ok(self.seek(at)?)
+    }
+
     /// Begins a branch with this action and stands just after `is_it` has happened.
     fn fork(&mut self, action: Action, is_it: impl Fn(&What) -> bool) -> Result<(), Astray> {
-        let from = self.timeline.act(action).ordinal;
-        while self.timeline.compute(u64::MAX) {}
-        let lineage = self.timeline.lineage(self.branch());
-        let story = Story::tell(self.timeline.frontier(), self.begun, &lineage);
+        let Position { branch: in_run, ordinal: from, .. } = self.timeline_mut().act(action);
+        while self.timeline_mut().compute(u64::MAX) {}
+        let lineage = self.timeline().lineage(in_run);
+        let story = Story::tell(self.timeline().frontier(), self.begun(), &lineage);
         let is_it = |event: &&Event| event.id.ordinal >= from && is_it(&event.what);
         let acted = lineage.into_iter().find(is_it).map_or(from, |event| event.id.ordinal);
-        let parent = self.timeline.parent(self.branch());
-        let old = parent.and_then(|parent| self.courses.get(parent.branch as usize));
+        let parent = self.timeline().parent(in_run).map(|parent| self.run().branches[parent.branch as usize]);
+        let old = parent.and_then(|parent| self.branches.get(parent as usize));
         let differs = old.and_then(|old| Difference::first(&story, &old.story, from, acted));
-        self.courses.push(Course { story, differs });
-        self.timeline.seek_ordinal(acted + 1).map(|_| ())
+        let run = self.current().run;
+        self.current = self.branches.len() as u32;
+        self.runs[run].branches.push(self.current);
+        self.branches.push(Branch { run, in_run, parent, story, differs });
+        self.seek_event(acted)
     }
 
     /// Looks at another branch, at the same instant.
     pub fn switch(&mut self, branch: u32) -> Result<(), Astray> {
-        self.timeline.switch(branch).map(|_| ())
+        let Some(&Branch { run, in_run, .. }) = self.branches.get(branch as usize) else { return Ok(()) };
+        let at = Instant(self.runs[run].begun.0 + self.at().unsigned_abs());
+        self.current = branch;
+        self.timeline_mut().switch(in_run)?;
+        self.timeline_mut().seek(at).map(|_| ())
     }
 
     /// Every branch in the order in which they were begun; the first is the experiment as it is.
     pub fn branches(&self) -> impl Iterator<Item = BranchShown> {
-        (0..self.timeline.branch_count()).map(|branch| {
-            let taken = self.timeline.taken(branch);
-            let acted = taken.and_then(|taken| {
-                let deed = match &taken.action {
-                    Action::Fault(Fault::Frame { write, action }) => {
-                        let from = self.timeline.parent(branch)?.branch;
-                        let is_this = |row: &&super::FrameRow| row.write().and_then(WriteId::of) == Some(*write);
-                        let frame = *self.courses.get(from as usize)?.story.frames.iter().find(is_this)?;
-                        Deed::Frame { write: *write, action: *action, frame }
-                    }
-                    Action::Fault(_) => return None,
-                    Action::Set(setting) => Deed::Set(setting.clone()),
-                };
-                Some(Acted { at: since(self.begun, taken.at), ordinal: taken.ordinal, deed })
-            });
-            let course = self.courses.get(branch as usize);
-            let records = course.map_or(&[][..], |course| &course.story.records);
-            BranchShown {
-                parent: self.timeline.parent(branch).map(|parent| parent.branch),
-                acted,
-                differs: course.and_then(|course| course.differs),
-                ends: self.timeline.frontier_of(branch).map(|lab| lab.report(Place::Page, true)),
-                fates: records.iter().map(|record| record.state(u64::MAX)).collect(),
-            }
+        self.branches.iter().map(|branch| BranchShown {
+            parent: branch.parent,
+            acted: self.acted(branch),
+            differs: branch.differs,
+            ends: self.runs[branch.run].timeline.frontier_of(branch.in_run).map(|lab| lab.report(Place::Page, true)),
+            fates: branch.story.records.iter().map(|record| record.state(u64::MAX)).collect(),
         })
+    }
+
+    /// The actions that led to the current branch, oldest first.
+    pub(super) fn journal(&self) -> Vec<Acted> {
+        let ancestors =
+            std::iter::successors(Some(self.current()), |branch| self.branches.get(branch.parent? as usize));
+        let mut actions: Vec<Acted> = ancestors.filter_map(|branch| self.acted(branch)).collect();
+        actions.reverse();
+        actions
+    }
+
+    /// The action that created a branch.
+    fn acted(&self, branch: &Branch) -> Option<Acted> {
+        let run = &self.runs[branch.run];
+        let Some(taken) = run.timeline.taken(branch.in_run) else {
+            return Some(Acted { at: 0, ordinal: 0, deed: Deed::Set(run.setting.clone()?) });
+        };
+        let deed = match &taken.action {
+            Action::Fault(Fault::Frame { write, action }) => {
+                let is_this = |row: &&super::FrameRow| row.write().and_then(WriteId::of) == Some(*write);
+                let frame = *self.branches.get(branch.parent? as usize)?.story.frames.iter().find(is_this)?;
+                Deed::Frame { write: *write, action: *action, frame }
+            }
+            Action::Fault(_) => return None,
+            Action::Set(setting) => Deed::Set(setting.clone()),
+        };
+        Some(Acted { at: since(run.begun, taken.at), ordinal: taken.ordinal, deed })
     }
 
     /// The facts as far as they are known at the position. Only the experiment as it is can be judged by them.
@@ -253,9 +341,13 @@ impl Viewer {
     /// The bytes of what a story's frame carries, with its fields.
     pub fn frame(&self, index: usize) -> Option<Inspected> {
         let frame = self.story().frames.get(index)?;
+        Some(inspect::frame(self.frame_bytes(frame)?, frame))
+    }
+
+    /// A frame of the current branch, with its size prefix.
+    pub(super) fn frame_bytes(&self, frame: &super::FrameRow) -> Option<bytes::Bytes> {
         let super::FrameSource::Written { bytes, .. } = frame.source else { return None };
-        let bytes = super::story::sent_bytes(self.timeline.get(bytes.event)?, bytes)?;
-        Some(inspect::frame(bytes, frame))
+        super::story::sent_bytes(self.timeline().get(bytes.event)?, bytes)
     }
 
     /// The active segment of a shown partition as it lies on its leader's disk at the position.
@@ -293,8 +385,8 @@ impl Viewer {
     /// The chain of causes of what is known of a record at the position.
     pub fn why(&self, record: usize) -> Vec<WhyLink> {
         let Some(story) = self.story().records.get(record) else { return Vec::new() };
-        let id_of = |ordinal| self.timeline.event_at(self.branch(), ordinal).map(|event| event.id);
-        why::of_record(&self.timeline, self.story(), story, record, self.begun, self.ordinal(), id_of)
+        let id_of = |ordinal| self.event(ordinal).map(|event| event.id);
+        why::of_record(self.timeline(), self.story(), story, record, self.begun(), self.ordinal(), id_of)
     }
 
     /// Records that have been sent at the position.

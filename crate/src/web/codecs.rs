@@ -19,6 +19,13 @@ pub fn set_codecs(compress: Function, decompress: Function) {
     FUNCTIONS.set(Some((compress, decompress)));
 }
 
+/// Whether a setting or a link's action names a codec, so that the codecs must be loaded before it is applied.
+#[wasm_bindgen]
+pub fn text_names_codec(text: &str) -> bool {
+    let text = text.to_ascii_lowercase();
+    Codec::ALL.iter().any(|codec| text.contains(codec.name()))
+}
+
 /// What the function gives, or what it throws.
 fn call(
     which: impl Fn(&(Function, Function)) -> &Function,
@@ -27,7 +34,8 @@ fn call(
     number: f64,
 ) -> Result<Vec<u8>, JsValue> {
     FUNCTIONS.with_borrow(|functions| {
-        let function = which(functions.as_ref().ok_or(JsValue::UNDEFINED)?);
+        // Returning an error here would look like a corrupt batch, and the run would show records as lost.
+        let function = which(functions.as_ref().expect("the codec wasm is loaded before a run that uses a codec"));
         let (codec, bytes) = (JsValue::from(codec as u8), JsValue::from(Uint8Array::from(bytes)));
         function.call3(&JsValue::NULL, &codec, &bytes, &number.into()).map(|made| Uint8Array::new(&made).to_vec())
     })

@@ -162,7 +162,7 @@ export class StepBranches extends LitElement {
       ${
         acted
           ? html`${actedText(meta, acted, text)}<small
-                >${seconds(acted.us)}${branch.parent > 0 ? ` · ${text.afterCourse(branch.parent)}` : nothing}</small
+                >${acted.ordinal === 0 ? text.fromTheStart : seconds(acted.us)}${branch.parent > 0 ? ` · ${text.afterCourse(branch.parent)}` : nothing}</small
               >`
           : text.asItWas
       }

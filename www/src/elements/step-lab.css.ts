@@ -68,6 +68,7 @@ export const labStyles = [
       border-bottom: 1px solid var(--_line);
     }
     .stale {
+      overflow-wrap: anywhere;
       margin: 0;
       background: var(--_mark);
     }

@@ -8,6 +8,7 @@ import { CommandEvent, type Command } from "../commands.js";
 import { caption, frameFate, frameLabel } from "../describe.js";
 import {
   FrameKind,
+  loadCodecsFor,
   loadLab,
   RecordState,
   type Branch,
@@ -16,6 +17,7 @@ import {
   type Frame,
   type Lab,
   type RecordCell,
+  type Setting,
   type StepKind,
   type View,
   type WhyLink,
@@ -23,7 +25,7 @@ import {
 import { experimentBytes } from "../experiments.js";
 import { clock } from "../format.js";
 import { commandOf } from "../keyboard.js";
-import { Address, fits, fragmentOf, linkTo } from "../link.js";
+import { Address, fragmentOf, linkTo, openLink } from "../link.js";
 import { languageOf, messages, type Language, type Messages } from "../messages/index.js";
 import { PACES, Playback, type PlaybackHost } from "../playback.js";
 import { Scale } from "../scale.js";
@@ -69,7 +71,8 @@ export class StepLab extends LitElement implements PlaybackHost {
   @state() private answer: "why" | "inspector" | undefined;
   /** The courses of the run, once there are several. */
   @state() private branches: Branch[] = [];
-  @state() private stale = false;
+  /** The actions of the opened link that could not be applied. */
+  @state() private unapplied: string[] = [];
   /** Whose setting was refused, and with which words. */
   @state() private refused: { client: string; words: string } | undefined;
   readonly #address = new Address();
@@ -77,6 +80,7 @@ export class StepLab extends LitElement implements PlaybackHost {
   readonly #playback = new Playback(this);
   #view: View | undefined;
   #facts: Fact[] = [];
+  #linkActions: string[] = [];
   /** Whether the position has changed since `#view` was taken. */
   #moved = false;
 
@@ -135,7 +139,7 @@ export class StepLab extends LitElement implements PlaybackHost {
     if (this.#view.event !== before) this.#facts = lab.facts();
     if (this.#view.atEnd) this.revealed = true;
     this.#moved = false;
-    if (lab.branch > 0 && !this.#playback.playing) this.#address.says(fragmentOf(lab.meta, lab.journal(), lab.us));
+    if (lab.branch > 0 && !this.#playback.playing) this.#address.says(fragmentOf(lab, this.#linkActions));
   }
 
   async #load(): Promise<void> {
@@ -146,16 +150,14 @@ export class StepLab extends LitElement implements PlaybackHost {
       const link = linkTo(experiment);
       const wanted = /^\d+$/.test(link?.seed ?? "") ? (link?.seed ?? seed) : seed;
       const lab = await loadLab(experimentBytes(experiment), wanted === "" ? undefined : BigInt(wanted));
+      lab.seek(lab.meta.openingUs);
+      const unapplied = link ? await openLink(lab, link) : [];
       if (this.experiment !== experiment || this.seed !== seed || !this.isConnected) {
         lab.free();
         return;
       }
-      lab.seek(lab.meta.openingUs);
       this.lab = lab;
-      if (link) {
-        this.stale = !fits(link, lab.meta) || !link.acts.every((act) => lab.actAgain(act) >= 0);
-        if (!this.stale) lab.seek(link.us);
-      }
+      this.unapplied = unapplied;
       this.#hasTurned(lab);
     } catch (error) {
       this.failure = error instanceof Error ? error.message : String(error);
@@ -174,7 +176,7 @@ export class StepLab extends LitElement implements PlaybackHost {
     this.asked = undefined;
     this.answer = undefined;
     this.branches = [];
-    this.stale = false;
+    this.unapplied = [];
     this.refused = undefined;
   }
 
@@ -182,6 +184,7 @@ export class StepLab extends LitElement implements PlaybackHost {
   #hasTurned(lab: Lab): void {
     this.scale = new Scale(lab.beats(this.fold));
     this.branches = lab.branches();
+    this.#linkActions = lab.branch > 0 ? lab.linkActions() : [];
     this.asked = undefined;
     this.inspected = undefined;
     this.answer = undefined;
@@ -236,14 +239,7 @@ export class StepLab extends LitElement implements PlaybackHost {
         return;
       }
       case "set":
-        this.#playback.pause();
-        this.refused = undefined;
-        try {
-          lab.set(what.client, what.key, what.value);
-          this.#hasTurned(lab);
-        } catch (error) {
-          this.refused = { client: what.client, words: error instanceof Error ? error.message : String(error) };
-        }
+        void this.#changeSetting(lab, what.setting, what.from);
         return;
       case "switch":
         this.#playback.pause();
@@ -279,6 +275,19 @@ export class StepLab extends LitElement implements PlaybackHost {
         this.fold = what.fold;
         this.scale = new Scale(lab.beats(what.fold));
         this.#hasMoved();
+    }
+  }
+
+  async #changeSetting(lab: Lab, setting: Setting, from: "start" | "here"): Promise<void> {
+    this.#playback.pause();
+    this.refused = undefined;
+    try {
+      await loadCodecsFor([setting.value]);
+      if (this.lab !== lab) return;
+      lab.set(setting, from);
+      this.#hasTurned(lab);
+    } catch (error) {
+      this.refused = { client: setting.client, words: error instanceof Error ? error.message : String(error) };
     }
   }
 
@@ -365,7 +374,7 @@ export class StepLab extends LitElement implements PlaybackHost {
             covered ? nothing : html`<p class="summary">${meta.summary[language]}</p>`
           }
         </div>
-        ${this.stale ? html`<p class="stale" role="status">${text.linkStale}</p>` : nothing}
+        ${this.unapplied.length > 0 ? html`<p class="stale" role="status">${text.linkUnapplied(this.unapplied)}</p>` : nothing}
         ${
           this.branches.length > 1
             ? html`<step-branches

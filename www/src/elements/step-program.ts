@@ -1,5 +1,5 @@
 // The program that a client runs, with the line it has reached; the same program in Java behind a second tab. Above it the client's
-// settings: choosing one asks what would be if it were another from here on.
+// settings: choosing one asks what would be if it were another, from the start or from here on.
 
 import { LitElement, css, html, nothing, type TemplateResult } from "lit";
 import { customElement, property, state } from "lit/decorators.js";
@@ -170,7 +170,8 @@ export class StepProgram extends LitElement {
                 spellcheck="false"
                 .value=${this.setting}
               />
-              <button class="main">${text.fromHereOn}</button>
+              <button class="main">${text.rerun}</button>
+              <button name="here">${text.fromHereOn}</button>
               ${this.refused ? html`<p role="alert">${this.refused}</p>` : nothing}
             </form>`
       }`;
@@ -185,11 +186,12 @@ export class StepProgram extends LitElement {
     });
   }
 
-  #set(event: Event): void {
+  #set(event: SubmitEvent): void {
     event.preventDefault();
     this.setting = this.renderRoot.querySelector("input")?.value ?? "";
     const [key = "", ...value] = this.setting.trim().split("=");
-    command(this, { do: "set", client: this.program.name, key, value: value.join("=") });
+    const setting = { client: this.program.name, key: key.trim(), value: value.join("=").trim() };
+    command(this, { do: "set", setting, from: event.submitter?.matches("[name=here]") ? "here" : "start" });
   }
 
   #tab(java: boolean, label: string): TemplateResult {

@@ -57,8 +57,10 @@ export const en = {
   programTab: "program",
   javaTab: "Java",
   settings: "settings",
-  settingHint: "Another setting from this moment on",
+  settingHint: "Change a setting",
   whatIf: "what if …",
+  rerun: "Rerun from the start",
+  fromTheStart: "from the start",
   fromHereOn: "From here on",
   waiting: "waiting",
 
@@ -291,7 +293,8 @@ export const en = {
   firstFate: (record: number): string => `what becomes of #${record}`,
   coursesSame: "Every fact ends alike.",
   coursesCovered: "How each of them ends is told once you have run to the end.",
-  linkStale: "This link was made for another version of the experiment or of the engine. Here is the run as it is now.",
+  linkUnapplied: (actions: string[]): string =>
+    `This link may be from another version. These actions do not match this run and were not applied: ${actions.join(", ")}`,
   segmentTitle: (name: string): string => `Segment file of ${name}`,
   toWhy: "Why ↓",
   toBytes: "Bytes ↓",
