@@ -22,11 +22,11 @@ const median = (values) => values.toSorted((a, b) => a - b)[Math.floor(values.le
 const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 
 /** One life of a cluster. */
-async function measure(which, records) {
+async function measure(which, binary, records) {
   const cluster =
     which === "kafka"
       ? startKafkaCluster({})
-      : await startCluster({ directory: join(temporaryDirectory("bench"), "cluster") });
+      : await startCluster({ binary, directory: join(temporaryDirectory("bench"), "cluster") });
   const tool = (...args) =>
     oracle(oracleHome(), 0, "tool", args[0], "--bootstrap-server", cluster.address, ...args.slice(1));
   const pids = [...(await cluster.pids()).values()];
@@ -90,11 +90,11 @@ async function failover(cluster, tool) {
 }
 
 /** Rows as `nativeRows` gives them. */
-export async function clusterRows({ runs, records }) {
+export async function clusterRows({ binary, runs, records }) {
   const results = { steplog: [], kafka: [] };
   for (let run = 0; run < runs; run += 1)
     for (const which of run % 2 === 0 ? ["steplog", "kafka"] : ["kafka", "steplog"])
-      results[which].push(await measure(which, records));
+      results[which].push(await measure(which, binary, records));
   const row = (what, unit, of, goal) => {
     const [ours, theirs] = ["steplog", "kafka"].map((which) => median(results[which].map(of)));
     return { what, ours, theirs, unit, ...goal };

@@ -27,11 +27,11 @@ const LOADS = [
 ];
 export const loadNames = LOADS.map(({ name }) => name);
 
-async function started(which) {
+async function started(which, binary) {
   if (which === "kafka") return startKafka({ port: KAFKA_PORT });
   const directory = join(temporaryDirectory("bench"), "log");
   mkdirSync(directory, { recursive: true });
-  const broker = await startSteplog({ directory });
+  const broker = await startSteplog({ binary, directory });
   // What else runs on the machine would count otherwise; Kafka's five seconds hide it.
   broker.readyMs -= waitedForCoreMs(broker.pid);
   return broker;
@@ -61,8 +61,8 @@ async function costs(which, broker, { name, size, partitions = 1, share = 1, cod
 }
 
 /** One life of a broker, in which it bears every load. */
-async function measure(which, loads, records) {
-  const broker = await started(which);
+async function measure(which, binary, loads, records) {
+  const broker = await started(which, binary);
   await sleep(1000);
   const result = { readyMs: broker.readyMs, idleBytes: residentBytes(broker.pid), loads: {} };
   for (const load of loads) {
@@ -75,13 +75,13 @@ async function measure(which, loads, records) {
 }
 
 /** Rows `{ what, ours, theirs, unit, ratio, most }`: the last two are what the budget allows, of ours / theirs or of ours. */
-export async function nativeRows({ runs, records, names }) {
+export async function nativeRows({ binary, runs, records, names }) {
   const loads = LOADS.filter(({ name }) => names.includes(name));
   const results = { steplog: [], kafka: [] };
   for (let run = 0; run < runs; run += 1)
     for (const which of run % 2 === 0 ? ["steplog", "kafka"] : ["kafka", "steplog"]) {
       console.error(`run ${run + 1} of ${runs}, ${which}`);
-      results[which].push(await measure(which, loads, records));
+      results[which].push(await measure(which, binary, loads, records));
     }
   const row = (what, unit, of, goal) => {
     const [ours, theirs] = ["steplog", "kafka"].map((which) => median(results[which].map(of)));

@@ -1,11 +1,12 @@
 // `npm run bench`: the budgets, measured. Prints ratios beside Apache Kafka 4.3.0; nothing here can fail a test.
-//   --runs N      alternated runs of each broker (5)
-//   --records N   records a run (1000000)
-//   --only engine|native|cluster|page
-//   --loads NAME,NAME…   of the native part: 1KB, 12partitions, 100B, 100KB, gzip, snappy, lz4, zstd (all)
+// README.md lists the options.
 import { spawnSync } from "node:child_process";
 import { parseArgs } from "node:util";
 import * as install from "../support/install.mjs";
+import { steplog } from "../support/processes.mjs";
+import { markdownTable } from "./table.ts";
+
+const PARTS = ["page", "engine", "native", "cluster", "groups", "transactions"];
 
 const { values } = parseArgs({
   options: {
@@ -13,10 +14,24 @@ const { values } = parseArgs({
     records: { type: "string", default: "1000000" },
     only: { type: "string" },
     loads: { type: "string" },
+    binary: { type: "string" },
+    "time-scale": { type: "string", default: "1" },
   },
 });
+function usageError(message) {
+  console.error(message);
+  process.exit(2);
+}
+const positive = (name) =>
+  Number(values[name]) > 0 ? Number(values[name]) : usageError(`--${name} must be a positive number`);
+if (values.only !== undefined && !PARTS.includes(values.only)) usageError(`--only must be one of ${PARTS.join(", ")}`);
+const options = {
+  binary: values.binary ?? steplog,
+  runs: positive("runs"),
+  records: positive("records"),
+  timeScale: positive("time-scale"),
+};
 install.rust();
-install.packages();
 const build = (...command) => {
   if (spawnSync(command[0], command.slice(1), { cwd: install.root, stdio: "inherit" }).status !== 0) process.exit(1);
 };
@@ -33,55 +48,27 @@ if (wants("engine")) {
   const { engineRows } = await import("./engine.mjs");
   rows.push(...engineRows());
 }
-if (wants("native")) {
+if (["native", "cluster", "groups", "transactions"].some(wants)) {
   install.java();
-  build("cargo", "build", "--release", "--bin", "steplog");
+  if (values.binary === undefined) build("cargo", "build", "--release", "--bin", "steplog");
+}
+if (wants("native")) {
   const { loadNames, nativeRows } = await import("./native.mjs");
   const names = values.loads?.split(",") ?? loadNames;
   const unknown = names.filter((name) => !loadNames.includes(name));
-  if (unknown.length > 0) {
-    console.error(`no load called ${unknown.join(", ")}; there are ${loadNames.join(", ")}`);
-    process.exit(2);
-  }
-  rows.push(...(await nativeRows({ runs: Number(values.runs), records: Number(values.records), names })));
+  if (unknown.length > 0) usageError(`no load called ${unknown.join(", ")}; there are ${loadNames.join(", ")}`);
+  rows.push(...(await nativeRows({ ...options, names })));
 }
 if (wants("cluster")) {
-  install.java();
-  build("cargo", "build", "--release", "--bin", "steplog");
   const { clusterRows } = await import("./cluster.mjs");
-  rows.push(...(await clusterRows({ runs: Number(values.runs), records: Number(values.records) })));
+  rows.push(...(await clusterRows(options)));
 }
-
-const number = (value) => (value === undefined ? "" : value.toPrecision(3));
-console.table(
-  Object.fromEntries(
-    rows.map(({ what, ours, theirs, unit, ratio, most, least }) => {
-      const meets =
-        ratio !== undefined
-          ? ours / theirs <= ratio
-          : most !== undefined
-            ? ours <= most
-            : least !== undefined
-              ? ours >= least
-              : undefined;
-      const goal =
-        ratio !== undefined
-          ? `≤ ${ratio} ×`
-          : most !== undefined
-            ? `≤ ${most} ${unit}`
-            : least !== undefined
-              ? `≥ ${least} ${unit}`
-              : "";
-      return [
-        what,
-        {
-          steplog: `${number(ours)} ${unit}`,
-          "Kafka 4.3.0": theirs === undefined ? "" : `${number(theirs)} ${unit}`,
-          ratio: theirs === undefined ? "" : number(ours / theirs),
-          goal,
-          met: meets === undefined ? "" : meets ? "yes" : "NO",
-        },
-      ];
-    }),
-  ),
-);
+if (wants("groups")) {
+  const { groupRows } = await import("./groups.ts");
+  rows.push(...(await groupRows(options)));
+}
+if (wants("transactions")) {
+  const { transactionRows } = await import("./transactions.ts");
+  rows.push(...(await transactionRows(options)));
+}
+console.log(markdownTable(rows));

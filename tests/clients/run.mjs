@@ -1,6 +1,4 @@
-// `npm run test:clients [-- CLIENT…]`: clients that share no code with us produce to our broker, read back, and
-// administer it; then each loses a leader in a cluster of three. README.md says what each is asked. `--binary PATH` takes
-// another build of ours, `--only broker` or `cluster` one half.
+// `npm run test:clients [-- OPTIONS NAME…]`: runs clients that share no code with steplog against it. See README.md.
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
@@ -8,34 +6,42 @@ import * as install from "../support/install.mjs";
 import { startCluster, startSteplog, steplog, temporaryDirectory } from "../support/processes.mjs";
 import { clusterToolRows } from "./cluster-tools.mjs";
 import { failOver } from "./failover.mjs";
-import { VERSIONS, confluentKafka, franzGo, javaClient, kafkajs } from "./installed.mjs";
+import { compile, java } from "./harness/java.ts";
+import { TARGETS } from "./harness/target.ts";
+import { VERSIONS, goProgram, javaClientClassPath, pythonWith } from "./installed.mjs";
 import { kcatRecords, kcatRows, readByKcat, topics } from "./kcat.mjs";
 import { LARGE, digest, records } from "./records.mjs";
+import { SUITES, runSuite } from "./suites/index.ts";
 import { toolRows } from "./tools.mjs";
 
 const MINUTES = 5;
 
 const { values, positionals } = parseArgs({
-  options: { binary: { type: "string", default: steplog }, only: { type: "string" } },
+  options: {
+    binary: { type: "string", default: steplog },
+    only: { type: "string" },
+    on: { type: "string", default: "broker,cluster" },
+  },
   allowPositionals: true,
 });
 
 /** The programs: each prints a line of JSON for each row. */
 const programs = {
   ...Object.fromEntries(
-    VERSIONS["kafka-clients"].map((version) => [`kafka-clients ${version}`, () => javaClient(version)]),
+    VERSIONS["kafka-clients"].map((version) => [
+      `kafka-clients ${version}`,
+      () => java(compile("java", javaClientClassPath(version)), "Client"),
+    ]),
   ),
-  [`confluent-kafka ${VERSIONS["confluent-kafka"]}`]: confluentKafka,
-  [`kafkajs ${VERSIONS.kafkajs}`]: kafkajs,
-  [`franz-go ${VERSIONS["franz-go"]}`]: franzGo,
+  [`confluent-kafka ${VERSIONS["confluent-kafka"]}`]: () => [
+    pythonWith("confluent-kafka"),
+    join(import.meta.dirname, "python/client.py"),
+  ],
+  [`kafkajs ${VERSIONS.kafkajs}`]: () => ["node", join(import.meta.dirname, "js/client.mjs")],
+  [`franz-go ${VERSIONS["franz-go"]}`]: () => [goProgram("client")],
 };
 
-/** Address and topics come after the program, before the arguments that it needs itself. */
-function commandLine(client, address, topic, ...more) {
-  const command = programs[client]();
-  const own = command[0] === "node" ? command.splice(2) : [];
-  return [...command, address, topic, ...own, ...more];
-}
+const commandLine = (client, ...args) => [...programs[client](), ...args];
 
 function programRows(client, address, prefix) {
   const [file, ...args] = commandLine(client, address, prefix);
@@ -48,19 +54,28 @@ function programRows(client, address, prefix) {
 
 const TOOLS = "Kafka's tools";
 const clients = [...Object.keys(programs), "kcat", TOOLS];
-const chosen = clients.filter(
-  (name) => positionals.length === 0 || positionals.some((wanted) => name.startsWith(wanted)),
-);
-const strange = positionals.filter((wanted) => !clients.some((name) => name.startsWith(wanted)));
-if (strange.length > 0) {
-  console.error(`there is no client ${strange.join(", ")}: there are ${clients.join(", ")}`);
+const matches = (name, wanted) => name === wanted || name.startsWith(`${wanted} `);
+const selects = (name) => positionals.length === 0 || positionals.some((wanted) => matches(name, wanted));
+const chosen = clients.filter(selects);
+const allSuites = ["broker", "cluster", ...Object.keys(SUITES)];
+const suites = values.only?.split(",") ?? allSuites;
+const targets = values.on.split(",");
+const namesOf = (suite) => SUITES[suite]?.names ?? clients;
+
+function requireKnown(kind, given, known) {
+  const unknown = given.filter((wanted) => !known.some((name) => matches(name, wanted)));
+  if (unknown.length === 0) return;
+  console.error(`unknown ${kind} ${unknown.join(", ")}. Choose from: ${[...new Set(known)].join(", ")}`);
   process.exit(2);
 }
+requireKnown("suite", suites, allSuites);
+requireKnown("target", targets, Object.keys(TARGETS));
+requireKnown("client or program", positionals, suites.flatMap(namesOf));
 
-install.rust();
 install.kcat();
 install.java();
 if (values.binary === steplog) {
+  install.rust();
   const build = spawnSync("cargo", ["build", "--release", "--bin", "steplog"], { cwd: install.root, stdio: "inherit" });
   if (build.status !== 0) process.exit(1);
 }
@@ -168,14 +183,29 @@ async function onThreeBrokers() {
     });
 }
 
-if (values.only !== "cluster") await onOneBroker();
-if (values.only !== "broker") await onThreeBrokers();
+const runs = (suite, target) => suites.includes(suite) && targets.includes(target) && namesOf(suite).some(selects);
+if (runs("broker", "broker")) await onOneBroker();
+if (runs("cluster", "cluster")) await onThreeBrokers();
 printTable(
   chosen.filter((name) => name !== TOOLS),
   table,
 );
 printTable(["Kafka's tools 4.3.0"], tools);
-console.log("–: this version of the client has no such call; empty: the client offers none\n");
+if (passed > 0) console.log("–: this version of the client has no such call; empty: the client offers none\n");
+
+for (const suite of Object.keys(SUITES))
+  for (const target of targets.filter((target) => runs(suite, target))) {
+    let result;
+    await timed(
+      suite,
+      target,
+      async () => (result = await runSuite({ suite, target, binary: values.binary, selects })),
+    );
+    const rows = Object.values(result.rows);
+    printTable([...new Set(rows.flatMap(Object.keys))], result.rows);
+    passed += rows.flatMap(Object.values).filter((cell) => cell === "ok").length;
+    failures.push(...result.failures);
+  }
 for (const failure of failures) console.log(`FAILED ${failure}`);
 console.log(`${passed} passed, ${failures.length} failed`);
-process.exit(failures.length > 0 ? 1 : 0);
+process.exit(failures.length > 0 || passed === 0 ? 1 : 0);

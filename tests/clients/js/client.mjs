@@ -1,11 +1,9 @@
 // kafkajs against our broker; tests/clients/README.md says what is printed. It reads only in groups, so kcat reads what
-// it sent. Arguments: bootstrap, prefix, the folder that has kafkajs in its node_modules, and "failover" if only that row
-// is wanted.
-import { createRequire } from "node:module";
-import { join } from "node:path";
+// it sent. Arguments: bootstrap, prefix, and "failover" if only that row is wanted.
+import kafkajs from "kafkajs";
 import { LARGE, records } from "../records.mjs";
 
-const [bootstrap, prefix, home, only] = process.argv.slice(2);
+const [bootstrap, prefix, only] = process.argv.slice(2);
 const {
   AclOperationTypes,
   AclPermissionTypes,
@@ -15,7 +13,7 @@ const {
   Kafka,
   ResourcePatternTypes,
   logLevel,
-} = createRequire(join(home, "package.json"))("kafkajs");
+} = kafkajs;
 
 const CODECS = { none: CompressionTypes.None, gzip: CompressionTypes.GZIP };
 const ACKS = { 0: 0, 1: 1, all: -1 };
