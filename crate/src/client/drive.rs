@@ -45,7 +45,11 @@ pub(super) fn drive(client: &mut dyn Driven, input: Input, outbox: &mut Outbox<'
         for completion in std::mem::take(&mut done) {
             client.complete(completion, outbox);
         }
+        client.network().clear_wakeup();
         acted |= client.advance(outbox);
+        if client.is_closed() {
+            return;
+        }
         acted |= client.network().poll(first, &mut done, outbox);
         first = false;
         client.end_round(outbox);

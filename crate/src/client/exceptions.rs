@@ -1,7 +1,7 @@
 //! Kafka's error codes as the exceptions that applications see: class names and default messages (read from
 //! org.apache.kafka.common.protocol.Errors, 4.3.0).
 
-use crate::node::Exception;
+use crate::node::{Exception, TopicPartition};
 use crate::wire::ErrorCode;
 
 /// The exception of a code, with its default message. Unknown codes are UNKNOWN_SERVER_ERROR, as in Kafka's clients.
@@ -14,6 +14,37 @@ pub(super) fn exception_with(error: ErrorCode, message: Option<&str>) -> Excepti
     let index = usize::try_from(error.0).ok().and_then(|code| code.checked_sub(1));
     let (class, default) = index.and_then(|index| CLASSES.get(index)).unwrap_or(&UNKNOWN_SERVER_ERROR);
     Exception::new(class, message.unwrap_or(default).to_owned())
+}
+
+/// An error code of a response as a `Result`.
+pub(super) fn check(error_code: i16) -> Result<(), ErrorCode> {
+    if error_code == 0 { Ok(()) } else { Err(ErrorCode(error_code)) }
+}
+
+pub(super) fn illegal_argument(message: impl Into<String>) -> Exception {
+    Exception::new("IllegalArgumentException", message.into())
+}
+
+pub(super) fn illegal_state(message: impl Into<String>) -> Exception {
+    Exception::new("IllegalStateException", message.into())
+}
+
+pub(super) fn timeout(message: String) -> Exception {
+    Exception::new("TimeoutException", message)
+}
+
+/// What the constructor of OffsetAndMetadata checks.
+pub(super) fn check_offsets(offsets: &[(TopicPartition, i64)]) -> Result<(), Exception> {
+    if offsets.iter().any(|(_, offset)| *offset < 0) {
+        Err(illegal_argument("Invalid negative offset"))
+    } else {
+        Ok(())
+    }
+}
+
+/// Whether it is one of Kafka's RetriableExceptions.
+pub(super) fn is_retriable(exception: &Exception) -> bool {
+    (1..).zip(CLASSES).any(|(code, (class, _))| *class == exception.class && ErrorCode(code).is_retriable())
 }
 
 /// Whether it is one of Kafka's ApiExceptions, which a producer tells to the callback; `send()` throws the others.

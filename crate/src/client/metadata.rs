@@ -4,6 +4,8 @@
 //! In: Metadata responses, failures, topics that somebody wants. Out: the next request and its time. It sends nothing
 //! itself; `network` does.
 
+use std::sync::Arc;
+
 use super::backoff::ExponentialBackoff;
 use super::config::ConnectionConfig;
 use crate::node::{Address, EventId, Exception, Rng, TopicPartition};
@@ -26,11 +28,14 @@ pub(super) struct TopicMetadata {
     /// Zero where the broker gives none.
     pub id: Uuid,
     pub partitions: BTreeMap<i32, PartitionMetadata>,
+    pub is_internal: bool,
+    /// The racks of each partition's replicas. Empty if no broker has a rack.
+    racks: Arc<BTreeMap<i32, BTreeSet<String>>>,
 }
 
 impl TopicMetadata {
     pub fn unknown() -> TopicMetadata {
-        TopicMetadata { id: Uuid::ZERO, partitions: BTreeMap::new() }
+        TopicMetadata { id: Uuid::ZERO, partitions: BTreeMap::new(), is_internal: false, racks: Arc::default() }
     }
 }
 
@@ -61,6 +66,10 @@ pub(super) struct Metadata {
 
     update_version: u32,
     request_version: u32,
+    /// The `request_version` of the last response since the bootstrap.
+    response_version: Option<u32>,
+    /// For a pattern subscription.
+    all_topics: bool,
     last_refresh_ms: i64,
     last_successful_refresh_ms: i64,
     attempts: u32,
@@ -95,6 +104,8 @@ impl Metadata {
             bootstrap: config.bootstrap_servers.clone(),
             update_version: 0,
             request_version: 0,
+            response_version: None,
+            all_topics: false,
             last_refresh_ms: NEVER_MS,
             last_successful_refresh_ms: NEVER_MS,
             attempts: 0,
@@ -120,6 +131,7 @@ impl Metadata {
         self.need_full = true;
         self.update_version += 1;
         self.nodes = (1..).map(|n: i32| -n).zip(self.bootstrap.iter().cloned()).collect();
+        self.response_version = None;
         self.topics.clear();
         self.errors.clear();
     }
@@ -135,6 +147,28 @@ impl Metadata {
     /// Grows with every response and every rebootstrap.
     pub fn update_version(&self) -> u32 {
         self.update_version
+    }
+
+    /// Whether the last response covered every topic in use, so that a missing topic does not exist.
+    pub fn is_current(&self) -> bool {
+        self.response_version == Some(self.request_version)
+    }
+
+    pub fn set_all_topics(&mut self, all_topics: bool) {
+        self.all_topics = all_topics;
+        if all_topics {
+            self.request_update_for_new_topics();
+        }
+    }
+
+    /// Each partition of a topic with the racks of its replicas.
+    pub fn replica_racks(&self, topic: &str) -> Vec<(TopicPartition, BTreeSet<String>)> {
+        let Some(known) = self.topics.get(topic) else { return Vec::new() };
+        let with_racks = |index: &i32| {
+            let racks = known.racks.get(index).cloned().unwrap_or_default();
+            (TopicPartition { topic: topic.to_owned(), partition: *index }, racks)
+        };
+        known.partitions.keys().map(with_racks).collect()
     }
 
     /// How many partitions the topic has, if it is known.
@@ -253,7 +287,7 @@ impl Metadata {
         let topics =
             if partial { self.new_topics.iter().map(topic).collect() } else { self.wanted.keys().map(topic).collect() };
         let request = MetadataRequest {
-            topics: Some(topics),
+            topics: (!self.all_topics).then_some(topics),
             allow_auto_topic_creation: self.allow_auto_topic_creation,
             ..Default::default()
         };
@@ -273,6 +307,7 @@ impl Metadata {
         self.need_partial = update.request_version < self.request_version;
         self.last_refresh_ms = now_ms;
         self.attempts = 0;
+        self.response_version = Some(update.request_version);
         self.update_version += 1;
         self.changed_by = event;
         if !update.partial {
@@ -281,6 +316,7 @@ impl Metadata {
         }
         self.equivalent_responses += 1;
 
+        let racks = response.brokers.iter().filter_map(|broker| Some((broker.node_id, broker.rack.clone()?))).collect();
         let brokers = response.brokers.into_iter().filter_map(|broker| {
             let port = u16::try_from(broker.port).ok()?;
             Some((broker.node_id, Address { host: broker.host, port }))
@@ -300,7 +336,7 @@ impl Metadata {
                 self.need_full |= error.invalidates_metadata();
                 continue;
             }
-            let known = self.take_topic(&name, topic);
+            let known = self.take_topic(&name, topic, &racks);
             topics.insert(name, known);
         }
         if update.partial {
@@ -316,14 +352,14 @@ impl Metadata {
         }
         self.topics = topics;
         let wanted = &self.wanted;
-        self.last_seen_leader_epochs.retain(|partition, _| wanted.contains_key(&partition.topic));
+        self.last_seen_leader_epochs.retain(|partition, _| self.all_topics || wanted.contains_key(&partition.topic));
         self.new_topics.retain(|topic| !answered.contains(topic));
         self.draw_backoffs();
     }
 
     fn is_retained(&mut self, topic: &str, now_ms: i64) -> bool {
         match self.wanted.get(topic) {
-            None => false,
+            None => self.all_topics,
             Some(_) if self.new_topics.contains(topic) => true,
             Some(until) if *until <= now_ms => {
                 self.wanted.remove(topic);
@@ -333,12 +369,21 @@ impl Metadata {
         }
     }
 
-    fn take_topic(&mut self, name: &str, topic: MetadataResponseTopic) -> TopicMetadata {
+    fn take_topic(
+        &mut self,
+        name: &str,
+        topic: MetadataResponseTopic,
+        broker_racks: &BTreeMap<i32, String>,
+    ) -> TopicMetadata {
         let old = self.topics.get(name);
         let is_new_topic = !topic.topic_id.is_zero() && old.is_none_or(|old| old.id != topic.topic_id);
         let mut partitions = BTreeMap::new();
+        let mut racks: BTreeMap<i32, BTreeSet<String>> = BTreeMap::new();
         for partition in topic.partitions {
             let index = partition.partition_index;
+            for rack in partition.replica_nodes.iter().filter_map(|replica| broker_racks.get(replica)) {
+                racks.entry(index).or_default().insert(rack.clone());
+            }
             let told = PartitionMetadata {
                 leader: (partition.leader_id >= 0).then_some(partition.leader_id),
                 leader_epoch: (partition.leader_epoch >= 0).then_some(partition.leader_epoch),
@@ -369,7 +414,7 @@ impl Metadata {
             };
             partitions.insert(index, kept);
         }
-        TopicMetadata { id: topic.topic_id, partitions }
+        TopicMetadata { id: topic.topic_id, partitions, is_internal: topic.is_internal, racks: Arc::new(racks) }
     }
 
     /// Takes over leaders that a response to another request named.

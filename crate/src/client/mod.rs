@@ -1,24 +1,28 @@
-//! Kafka's clients as state machines: the producer, the consumer by assignment and the admin client, and a raw client
+//! Kafka's clients as state machines: the producer, the consumer and the admin client, and a raw client
 //! that sends what no client would; the same code in page and native.
 //!
 //! In: [`Command`]s of a program, bytes of brokers, time. Out: requests as real Kafka frames, and [`Reply`]s with
 //! Kafka's exception names and texts. Files follow Kafka's classes: `network` and `connections` are NetworkClient,
 //! `metadata` is Metadata, `producer/` KafkaProducer with its accumulator and sender, `consumer/` KafkaConsumer with its
-//! fetcher.
+//! fetcher and group membership.
 
 mod admin;
 mod backoff;
 pub mod config;
 mod connections;
 mod consumer;
+mod coordinator;
 mod drive;
 mod exceptions;
+mod group_offsets;
+mod java_hash;
 mod metadata;
 mod network;
 mod outbox;
 mod plugins;
 mod producer;
 mod raw;
+mod topics;
 
 use self::admin::Admin;
 use self::consumer::Consumer;
@@ -65,7 +69,7 @@ impl Client {
     /// A producer that is transactional if the settings have a `transactional.id`.
     pub fn producer_from(name: &str, settings: ProducerSettings, plugins: ProducerPlugins, seed: u64) -> Client {
         let client_id = client_id(name, &settings.producer.connection.client_id);
-        Client { kind: Kind::Producer(Box::new(Producer::new(client_id, settings.producer, plugins, &Rng::new(seed)))) }
+        Client { kind: Kind::Producer(Box::new(Producer::new(client_id, settings, plugins, &Rng::new(seed)))) }
     }
 
     /// A consumer by assignment.
@@ -82,7 +86,7 @@ impl Client {
     /// member id is derived from `name` and `seed`, so give each instance its own seed.
     pub fn consumer_from(name: &str, settings: ConsumerSettings, plugins: ConsumerPlugins, seed: u64) -> Client {
         let client_id = client_id(name, &settings.consumer.connection.client_id);
-        Client { kind: Kind::Consumer(Box::new(Consumer::new(client_id, settings.consumer, plugins, &Rng::new(seed)))) }
+        Client { kind: Kind::Consumer(Box::new(Consumer::new(name, client_id, settings, plugins, &Rng::new(seed)))) }
     }
 
     /// A client that creates topics.
@@ -100,8 +104,8 @@ impl Client {
     /// Goes on with other settings ([`Command::Configure`]). What is under way, and whom it knows, stays.
     pub fn configure(&mut self, keys: &BTreeMap<String, String>) -> Result<(), ConfigError> {
         match &mut self.kind {
-            Kind::Producer(producer) => producer.configure(ProducerConfig::parse(keys)?),
-            Kind::Consumer(consumer) => consumer.configure(ConsumerConfig::parse(keys)?),
+            Kind::Producer(producer) => producer.configure(ProducerSettings::parse(keys)?.producer),
+            Kind::Consumer(consumer) => consumer.configure(ConsumerSettings::parse(keys)?),
             Kind::Admin(_) | Kind::Raw(_) => {}
         }
         Ok(())

@@ -5,7 +5,7 @@ use std::io::Read;
 
 use serde_json::Value;
 use steplog::client::config::KnownKey;
-use steplog::client::{AdminConfig, ConfigError, ConsumerConfig, ProducerConfig};
+use steplog::client::{AdminConfig, ConfigError, ConsumerConfig, ConsumerSettings, ProducerConfig, ProducerSettings};
 
 fn recorded() -> Value {
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/client/config.json.gz");
@@ -23,8 +23,6 @@ const DIFFERENT: &[(&str, &str)] = &[
     ("no key.deserializer", "records are bytes, nothing deserializes them"),
     ("bootstrap.servers unresolvable", "names are resolved by the shell, when it connects"),
     ("unknown key: it is kept and warned about", "an unknown key is an error that names the nearest"),
-    ("transactional.id", "transactions are not served"),
-    ("auto.offset.reset=by_duration:PT1H", "looking up by duration is not served"),
 ];
 
 fn parse(case: &Value) -> Result<(), ConfigError> {
@@ -40,7 +38,7 @@ fn parse(case: &Value) -> Result<(), ConfigError> {
             .iter()
             .any(|start| case["case"].as_str().is_some_and(|name| name.starts_with(start)))
             || case["case"] == "no key.deserializer";
-    if is_consumer { ConsumerConfig::parse(&keys).map(drop) } else { ProducerConfig::parse(&keys).map(drop) }
+    if is_consumer { ConsumerSettings::parse(&keys).map(drop) } else { ProducerSettings::parse(&keys).map(drop) }
 }
 
 #[test]
@@ -75,7 +73,7 @@ fn every_key_of_kafkas_clients_is_known_with_its_default() {
     let recorded = recorded();
     let known = [
         ("producer", ProducerConfig::known_keys()),
-        ("consumer", ConsumerConfig::known_keys()),
+        ("consumer", ConsumerSettings::known_keys()),
         ("admin", AdminConfig::known_keys()),
     ];
     for (client, known) in known {
@@ -111,4 +109,29 @@ fn a_key_that_does_nothing_here_is_named() {
         ("acks".to_owned(), "1".to_owned()),
     ]);
     assert_eq!(ProducerConfig::parse(&keys).expect("valid").no_effect, ["send.buffer.bytes"]);
+}
+
+fn with_bootstrap(key: &str, value: &str) -> BTreeMap<String, String> {
+    [("bootstrap.servers", "localhost:9092"), (key, value)].map(|(key, value)| (key.into(), value.into())).into()
+}
+
+#[test]
+fn by_duration_takes_the_format_of_java_time_duration() {
+    let parse = |text: &str| {
+        let keys = with_bootstrap("auto.offset.reset", &format!("by_duration:{text}"));
+        ConsumerSettings::parse(&keys).ok().map(|settings| settings.reset_by_duration_ms.unwrap())
+    };
+    for (text, ms) in [("PT10M5S", 605_000), ("P1DT1H", 90_000_000), ("pt1.5s", 1500), ("PT0S", 0)] {
+        assert_eq!(parse(text), Some(ms), "{text}");
+    }
+    for text in ["", "1h", "-PT1H", "P", "PT", "P1H", "PT1.5H", "PT5S1M", "P1W", "P999999999999999D"] {
+        assert_eq!(parse(text), None, "{text}");
+    }
+}
+
+#[test]
+fn the_plain_configs_do_not_drop_group_or_transaction_keys_silently() {
+    assert_eq!(ConsumerConfig::parse(&with_bootstrap("group.id", "g")).unwrap().no_effect, ["group.id"]);
+    let transactional = ProducerConfig::parse(&with_bootstrap("transactional.id", "t"));
+    assert!(matches!(transactional, Err(ConfigError::NotServed { key: "transactional.id", .. })));
 }

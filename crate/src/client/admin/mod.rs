@@ -5,18 +5,21 @@
 //! must decide), or to the broker or leader that it is about; again until there is an answer.
 
 mod configs;
+mod coordinated;
 mod partitions;
 mod requests;
 
 use std::sync::Arc;
 
 use super::config::AdminConfig;
+use super::coordinator::CoordinatorKey;
 use super::drive::Driven;
 use super::metadata::Metadata;
 use super::network::{Completion, Network, Outcome, Request, Sent};
 use super::outbox::Outbox;
 use crate::node::{AdminCommand, CallId, Command, EventId, Exception, Reply, Rng};
 
+use coordinated::CoordinatedCall;
 use requests::Whom;
 
 /// KafkaAdminClient lets many calls fly at once; ours are few.
@@ -27,6 +30,7 @@ const MAX_IN_FLIGHT: i32 = 100;
 struct Call {
     call: CallId,
     command: AdminCommand,
+    coordinated: Option<CoordinatedCall>,
     deadline_ms: i64,
     not_before_ms: i64,
     asked: bool,
@@ -38,7 +42,6 @@ pub(super) struct Admin {
     config: Arc<AdminConfig>,
     network: Network,
     calls: Vec<Call>,
-    look_ms: Option<i64>,
     closed: bool,
 }
 
@@ -66,6 +69,7 @@ impl Driven for Admin {
                 let now_ms = outbox.now_ms();
                 self.calls.push(Call {
                     call,
+                    coordinated: CoordinatedCall::of(&command),
                     command,
                     deadline_ms: now_ms.saturating_add(self.config.default_api_timeout_ms),
                     not_before_ms: now_ms,
@@ -78,7 +82,10 @@ impl Driven for Admin {
     }
 
     fn complete(&mut self, done: Completion, outbox: &mut Outbox<'_>) {
-        self.completed(done, outbox);
+        match &done.request {
+            Request::FindCoordinator(key) => self.on_lookup(key, &done, outbox),
+            _ => self.completed(done, outbox),
+        }
     }
 
     fn advance(&mut self, outbox: &mut Outbox<'_>) -> bool {
@@ -90,7 +97,7 @@ impl Admin {
     pub fn new(client_id: String, config: AdminConfig, rng: &Rng) -> Admin {
         let metadata = Metadata::new(&config.connection, None, false, rng.fork("metadata"));
         let network = Network::new(client_id, &config.connection, MAX_IN_FLIGHT, metadata, rng.fork("network"));
-        Admin { config: Arc::new(config), network, calls: Vec::new(), look_ms: None, closed: false }
+        Admin { config: Arc::new(config), network, calls: Vec::new(), closed: false }
     }
 
     pub fn next_timeout_ms(&self) -> Option<i64> {
@@ -98,13 +105,12 @@ impl Admin {
             return None;
         }
         let deadlines = self.calls.iter().map(|call| call.deadline_ms);
-        deadlines.chain(self.look_ms).chain(self.network.next_timeout_ms()).min()
+        deadlines.chain(self.network.next_timeout_ms()).min()
     }
 
     /// Sends what can be sent, and ends what takes too long.
     fn send(&mut self, outbox: &mut Outbox<'_>) -> bool {
         let now_ms = outbox.now_ms();
-        self.look_ms = None;
         let before = self.calls.len();
         self.calls.retain(|call| {
             let late = now_ms >= call.deadline_ms;
@@ -117,9 +123,13 @@ impl Admin {
         });
         let mut acted = self.calls.len() < before;
         for at in 0..self.calls.len() {
-            let Some(call) = self.calls.get(at).filter(|call| !call.asked).cloned() else { continue };
-            if call.not_before_ms > now_ms {
-                self.look_ms = self.look_ms.into_iter().chain([call.not_before_ms]).min();
+            let Some(call) = self.calls.get_mut(at).filter(|call| !call.asked) else { continue };
+            if let Some(coordinated) = &mut call.coordinated {
+                call.asked = coordinated.send(call.call, &mut self.network, outbox);
+                continue;
+            }
+            let call = call.clone();
+            if !self.network.reached(call.not_before_ms, outbox) {
                 continue;
             }
             let node = match requests::whom(&call.command) {
@@ -136,8 +146,7 @@ impl Admin {
                 }
                 continue;
             };
-            if !self.network.ready(node, outbox) {
-                self.look_ms = self.look_ms.into_iter().chain(self.network.poll_at_ms(node, now_ms)).min();
+            if !self.network.ready_or_wake(node, outbox) {
                 continue;
             }
             let timeout_ms = i32::try_from(call.deadline_ms - now_ms).unwrap_or(i32::MAX);
@@ -161,12 +170,23 @@ impl Admin {
         acted
     }
 
+    fn on_lookup(&mut self, key: &CoordinatorKey, done: &Completion, outbox: &mut Outbox<'_>) {
+        self.calls.retain_mut(|call| {
+            let coordinator = call.coordinated.as_mut().map(|coordinated| &mut coordinated.coordinator);
+            let Some(coordinator) = coordinator.filter(|coordinator| coordinator.key == *key) else { return true };
+            let Err(failure) = coordinator.on_lookup(done, &mut self.network, outbox) else { return true };
+            outbox.reply(&[call.called_by], call.call, Reply::Failed(failure));
+            false
+        });
+    }
+
     fn completed(&mut self, done: Completion, outbox: &mut Outbox<'_>) {
         let Request::Admin(asked) = done.request else { return };
         let Some(at) = self.calls.iter().position(|call| call.call == asked) else { return };
         let Some(call) = self.calls.get_mut(at) else { return };
-        let reply = match &done.outcome {
-            Outcome::Response(frame) => requests::reply(&call.command, frame, done.version),
+        let reply = match (&mut call.coordinated, &done.outcome) {
+            (Some(coordinated), _) => coordinated.on_response(&done, self.network.retry_at_ms(outbox)),
+            (None, Outcome::Response(frame)) => requests::reply(&call.command, frame, done.version),
             _ => None,
         };
         let earlier = [call.called_by, done.sent_by];

@@ -32,6 +32,9 @@ use crate::wire::messages::reassignments::{
 const CONSUMER: i32 = -1;
 const DEBUGGING: i32 = -2;
 
+const LATEST: i64 = -1;
+const READ_COMMITTED: i8 = 1;
+
 /// The last version of Fetch that calls topics by name.
 const LAST_FETCH_BY_NAME: i16 = 12;
 
@@ -83,12 +86,16 @@ pub(super) fn send(
             let build = |_| AlterPartitionReassignmentsRequest { topics, timeout_ms, ..Default::default() };
             network.send(sent, request, build, outbox)
         }
-        AdminCommand::ListOffset { partition: TopicPartition { topic, partition }, timestamp, of } => {
-            let partitions =
-                vec![ListOffsetsPartition { partition_index: *partition, timestamp: *timestamp, ..Default::default() }];
-            let topics = vec![ListOffsetsTopic { name: topic.clone(), partitions, ..Default::default() }];
+        AdminCommand::ListOffset { partition, timestamp, of } => {
             let replica_id = if of.is_some() { DEBUGGING } else { CONSUMER };
-            let build = |_| ListOffsetsRequest { replica_id, topics, timeout_ms, ..Default::default() };
+            let build = |_| ListOffsetsRequest { replica_id, ..list_offset(partition, *timestamp, timeout_ms) };
+            network.send(sent, request, build, outbox)
+        }
+        AdminCommand::LastStableOffset { partition } => {
+            let build = |_| ListOffsetsRequest {
+                isolation_level: READ_COMMITTED,
+                ..list_offset(partition, LATEST, timeout_ms)
+            };
             network.send(sent, request, build, outbox)
         }
         AdminCommand::FetchReplica { partition: TopicPartition { topic, partition }, offset, .. } => {
@@ -104,6 +111,13 @@ pub(super) fn send(
         }
         _ => Err(UnsupportedVersion),
     }
+}
+
+fn list_offset(partition: &TopicPartition, timestamp: i64, timeout_ms: i32) -> ListOffsetsRequest {
+    let partitions =
+        vec![ListOffsetsPartition { partition_index: partition.partition, timestamp, ..Default::default() }];
+    let topics = vec![ListOffsetsTopic { name: partition.topic.clone(), partitions, ..Default::default() }];
+    ListOffsetsRequest { replica_id: CONSUMER, topics, timeout_ms, ..Default::default() }
 }
 
 pub(super) fn reply(command: &AdminCommand, frame: &Bytes, version: i16) -> Option<Reply> {
@@ -159,12 +173,14 @@ pub(super) fn reply(command: &AdminCommand, frame: &Bytes, version: i16) -> Opti
                 .map_or((body.error_code, body.error_message), |result| (result.error_code, result.error_message));
             decided((error, message.as_deref()), Reply::Done)
         }
-        AdminCommand::ListOffset { of, .. } => {
+        AdminCommand::ListOffset { .. } | AdminCommand::LastStableOffset { .. } => {
             let body: ListOffsetsResponse = read(frame, version)?;
             let found = body.topics.into_iter().next()?.partitions.into_iter().next()?;
-            match of {
-                Some(_) => Some(for_good(found.error_code, None, Reply::Offset(found.offset))),
-                None => or_failed((found.error_code, None), Reply::Offset(found.offset)),
+            match command {
+                AdminCommand::ListOffset { of: Some(_), .. } => {
+                    Some(for_good(found.error_code, None, Reply::Offset(found.offset)))
+                }
+                _ => or_failed((found.error_code, None), Reply::Offset(found.offset)),
             }
         }
         AdminCommand::FetchReplica { .. } => {

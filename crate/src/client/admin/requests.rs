@@ -33,9 +33,9 @@ pub(super) fn whom(command: &AdminCommand) -> Whom<'_> {
         | AdminCommand::AlterConfigs { resource: ConfigResource::Broker(node), .. }
         | AdminCommand::ListOffset { of: Some(node), .. }
         | AdminCommand::FetchReplica { of: node, .. } => Whom::Node(*node),
-        AdminCommand::ListOffset { partition, of: None, .. } | AdminCommand::DeleteRecords { partition, .. } => {
-            Whom::Leader(partition)
-        }
+        AdminCommand::ListOffset { partition, of: None, .. }
+        | AdminCommand::LastStableOffset { partition }
+        | AdminCommand::DeleteRecords { partition, .. } => Whom::Leader(partition),
         _ => Whom::Anybody,
     }
 }

@@ -5,9 +5,9 @@ use bytes::Bytes;
 
 use super::completed_fetch::CompletedFetch;
 use super::session::Wanted;
-use super::subscription::{EARLIEST_TIMESTAMP, FetchState, LATEST_TIMESTAMP, Position};
+use super::subscription::{FetchState, Position};
 use super::{Consumer, Request};
-use crate::client::config::{IsolationLevel, OffsetReset};
+use crate::client::config::IsolationLevel;
 use crate::client::drive;
 use crate::client::metadata::NewLeader;
 use crate::client::network::{Completion, Outcome, Sent};
@@ -73,10 +73,8 @@ impl Consumer {
         }
         let mut acted = false;
         for (node, wanted) in by_node {
-            if self.network.ready(node, outbox) {
+            if self.network.ready_or_wake(node, outbox) {
                 acted |= self.send_fetch(node, wanted, outbox);
-            } else {
-                self.look_at(self.network.poll_at_ms(node, outbox.now_ms()));
             }
         }
         acted
@@ -278,10 +276,9 @@ impl Consumer {
             ErrorCode::UNKNOWN_LEADER_EPOCH | ErrorCode::UNKNOWN_SERVER_ERROR => Ok(()),
             // Another replica may not have the offset yet, or no more: the leader knows.
             ErrorCode::OFFSET_OUT_OF_RANGE if self.subscription.read_from_leader(partition) => Ok(()),
-            ErrorCode::OFFSET_OUT_OF_RANGE => match self.reset_timestamp() {
+            ErrorCode::OFFSET_OUT_OF_RANGE => match self.reset_timestamp(outbox) {
                 Some(timestamp) => {
-                    let state = FetchState::AwaitReset { timestamp, not_before_ms: i64::MIN, asked: false };
-                    self.subscription.set(partition, state, outbox.event());
+                    self.subscription.set(partition, FetchState::reset_to(timestamp), outbox.event());
                     Ok(())
                 }
                 None => Err(Exception::new(
@@ -307,15 +304,6 @@ impl Consumer {
                     error.0, fetch.next_fetch_offset
                 ),
             )),
-        }
-    }
-
-    /// What auto.offset.reset looks for, if anything.
-    pub(super) fn reset_timestamp(&self) -> Option<i64> {
-        match self.config.auto_offset_reset {
-            OffsetReset::Earliest => Some(EARLIEST_TIMESTAMP),
-            OffsetReset::Latest => Some(LATEST_TIMESTAMP),
-            OffsetReset::None => None,
         }
     }
 

@@ -1,12 +1,16 @@
-//! The consumer by assignment (KafkaConsumer without groups).
+//! The consumer (KafkaConsumer).
 //!
-//! Owns positions and fetched records that the application has not asked for yet. In: Assign, Seek, Poll, EndOffsets,
-//! PartitionsFor, Close. Out: ListOffsets and Fetch requests; `Polled` with records and the batches they came in. As in
-//! Kafka, requests are sent while a `poll()` runs, and the next fetches go out before it returns.
+//! Owns positions and fetched records that the application has not asked for yet. In: the calls in `commands`. Out:
+//! ListOffsets and Fetch requests, and through `group` the requests to the coordinator. As in Kafka, fetches are sent
+//! while a `poll()` runs, and the next ones go out before it returns.
 
+mod assignor;
+mod commands;
 mod completed_fetch;
 mod fetcher;
+mod group;
 mod offsets;
+mod positions;
 mod session;
 mod subscription;
 
@@ -14,17 +18,23 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use self::completed_fetch::CompletedFetch;
-use self::offsets::EndOffsetsCall;
+use self::fetcher::Collected;
+use self::group::{Context, Group};
+pub(super) use self::group::{GroupRequest, decode_assignment};
 pub(super) use self::offsets::Lookup;
+use self::offsets::OffsetsCall;
+use self::positions::PositionCall;
 use self::session::FetchSession;
-use self::subscription::{EARLIEST_TIMESTAMP, FetchState, LATEST_TIMESTAMP, Position, Subscription};
-use super::config::ConsumerConfig;
+pub(super) use self::subscription::Position;
+use self::subscription::Subscription;
+use super::config::{ConsumerConfig, ConsumerSettings, GroupConfig};
+use super::coordinator::{Coordinator, CoordinatorKey};
 use super::drive::Driven;
 use super::metadata::Metadata;
 use super::network::{Completion, Network, Request};
 use super::outbox::Outbox;
 use super::plugins::ConsumerPlugins;
-use crate::node::{CallId, Command, EventId, Exception, Note, Reply, Rng, SeekTo, TopicPartition};
+use crate::node::{CallId, Command, EventId, Exception, Reply, Rng};
 use crate::ordered::{BTreeMap, BTreeSet};
 
 /// Kafka's consumers allow many: each waits for its answer anyway.
@@ -47,9 +57,19 @@ struct PartitionsFor {
     called_by: EventId,
 }
 
+/// What a `group.id` adds to a consumer.
+#[derive(Debug, Clone)]
+struct GroupParts {
+    config: Arc<GroupConfig>,
+    coordinator: Coordinator,
+    group: Group,
+}
+
 #[derive(Debug, Clone)]
 pub(super) struct Consumer {
     config: Arc<ConsumerConfig>,
+    reset_by_duration_ms: Option<i64>,
+    group: Option<GroupParts>,
     plugins: ConsumerPlugins,
     network: Network,
     subscription: Subscription,
@@ -58,12 +78,11 @@ pub(super) struct Consumer {
     fetching: BTreeSet<i32>,
     buffer: VecDeque<CompletedFetch>,
     poll: Option<Poll>,
-    end_offsets: Vec<EndOffsetsCall>,
+    offsets_calls: Vec<OffsetsCall>,
+    position_calls: Vec<PositionCall>,
     partitions_for: Vec<PartitionsFor>,
     /// What the next `poll()` throws.
     failure: Option<Exception>,
-    /// When something can be tried again.
-    look_ms: Option<i64>,
     closed: bool,
 }
 
@@ -78,91 +97,61 @@ impl Driven for Consumer {
 
     fn start(&mut self, outbox: &mut Outbox<'_>) {
         self.plugins.configure(outbox);
+        self.with_group(outbox, |group, cx| group.start(cx));
     }
 
     fn command(&mut self, call: CallId, command: Command, outbox: &mut Outbox<'_>) {
-        let now_ms = outbox.now_ms();
-        let called_by = outbox.event();
-        if self.closed && !matches!(command, Command::Close { .. } | Command::Shutdown) {
-            return illegal_state(call, "This consumer has already been closed.".to_owned(), outbox);
-        }
-        match command {
-            Command::Assign { partitions } => {
-                self.subscription.assign(partitions, called_by);
-                let topics = self.subscription.topics();
-                self.network.metadata.retain(&topics);
-                for topic in &topics {
-                    self.network.metadata.add(topic, now_ms);
-                }
-                outbox.reply(&[], call, Reply::Done);
-            }
-            Command::Seek { partition, to } => self.seek(call, &partition, to, outbox),
-            Command::Poll { .. } if self.subscription.is_empty() => {
-                let text = "Consumer is not subscribed to any topics or assigned any partitions";
-                illegal_state(call, text.to_owned(), outbox);
-            }
-            Command::Poll { .. } if self.poll.is_some() => {
-                let text = "KafkaConsumer is not safe for multi-threaded access.".to_owned();
-                let exception = Exception::new("ConcurrentModificationException", text);
-                outbox.reply(&[], call, Reply::Failed(exception));
-            }
-            Command::Poll { timeout } => {
-                let timeout_ms = i64::try_from(timeout.as_ms()).unwrap_or(i64::MAX);
-                self.poll = Some(Poll { call, deadline_ms: now_ms.saturating_add(timeout_ms), called_by });
-            }
-            Command::EndOffsets { partitions } => {
-                for partition in &partitions {
-                    self.network.metadata.add(&partition.topic, now_ms);
-                }
-                self.end_offsets.push(EndOffsetsCall {
-                    call,
-                    partitions,
-                    found: BTreeMap::new(),
-                    asked: BTreeSet::new(),
-                    since_ms: now_ms,
-                    not_before_ms: now_ms,
-                    called_by,
-                });
-            }
-            Command::PartitionsFor { topic } => {
-                self.network.metadata.add(&topic, now_ms);
-                let deadline_ms = now_ms.saturating_add(self.config.default_api_timeout_ms);
-                self.partitions_for.push(PartitionsFor { call, topic, deadline_ms, called_by });
-            }
-            Command::Close { .. } | Command::Shutdown => {
-                self.network.close(outbox);
-                if !self.closed {
-                    self.plugins.close(call, outbox);
-                }
-                self.closed = true;
-                outbox.reply(&[], call, Reply::Done);
-            }
-            _ => {
-                illegal_state(call, "Not a command for a consumer".to_owned(), outbox);
-            }
+        if let Some(result) = self.start_call(call, command, outbox).transpose() {
+            outbox.reply(&[], call, result.unwrap_or_else(Reply::Failed));
         }
     }
 
     fn complete(&mut self, done: Completion, outbox: &mut Outbox<'_>) {
-        self.completed(done, outbox);
+        match done.request.clone() {
+            Request::Fetch => self.fetch_answered(done, outbox),
+            Request::ListOffsets { lookup, partitions } => self.offsets_answered(lookup, partitions, done, outbox),
+            _ => {
+                self.with_group(outbox, |group, cx| group.on_response(&done, cx));
+            }
+        }
     }
 
     fn advance(&mut self, outbox: &mut Outbox<'_>) -> bool {
-        self.look_ms = None;
+        let poll = self.poll.as_ref().map(|poll| poll.call);
+        if let Some(left) = self.with_group(outbox, |group, cx| group.advance(poll, cx)).flatten() {
+            self.finish_leave(left.call, left.closes, outbox);
+            outbox.reply(&[left.called_by], left.call, Reply::Done);
+            return true;
+        }
         let mut acted = self.advance_poll(outbox);
-        acted |= self.ask_end_offsets(outbox);
-        acted |= self.finish_end_offsets(outbox.event(), outbox);
+        self.finish_position_calls(outbox);
+        acted |= self.send_offsets_calls(outbox);
+        acted |= self.finish_offsets_calls(outbox.event(), outbox);
         acted |= self.finish_partitions_for(outbox);
         acted
     }
 }
 
 impl Consumer {
-    pub fn new(client_id: String, config: ConsumerConfig, plugins: ConsumerPlugins, rng: &Rng) -> Consumer {
+    pub fn new(
+        name: &str,
+        client_id: String,
+        settings: ConsumerSettings,
+        plugins: ConsumerPlugins,
+        rng: &Rng,
+    ) -> Consumer {
+        let config = settings.consumer;
+        let group = settings.group.map(|config| GroupParts {
+            coordinator: Coordinator::with_own_connection(CoordinatorKey::Group(config.group_id.clone())),
+            group: Group::new(&config, rng.fork("member").fork(name)),
+            config: Arc::new(config),
+        });
         let metadata = Metadata::new(&config.connection, None, config.allow_auto_create_topics, rng.fork("metadata"));
         let network = Network::new(client_id, &config.connection, MAX_IN_FLIGHT, metadata, rng.fork("network"));
         Consumer {
             config: Arc::new(config),
+            reset_by_duration_ms: settings.reset_by_duration_ms,
+            group,
             plugins,
             network,
             subscription: Subscription::default(),
@@ -170,74 +159,62 @@ impl Consumer {
             fetching: BTreeSet::new(),
             buffer: VecDeque::new(),
             poll: None,
-            end_offsets: Vec::new(),
+            offsets_calls: Vec::new(),
+            position_calls: Vec::new(),
             partitions_for: Vec::new(),
             failure: None,
-            look_ms: None,
             closed: false,
         }
     }
 
-    pub fn configure(&mut self, config: ConsumerConfig) {
-        self.network.configure(&config.connection, MAX_IN_FLIGHT);
-        self.config = Arc::new(config);
+    /// The group id, instance id and protocol stay as they are.
+    pub fn configure(&mut self, settings: ConsumerSettings) {
+        self.network.configure(&settings.consumer.connection, MAX_IN_FLIGHT);
+        self.config = Arc::new(settings.consumer);
+        self.reset_by_duration_ms = settings.reset_by_duration_ms;
+        if let (Some(parts), Some(new)) = (&mut self.group, settings.group) {
+            let GroupConfig { group_id, instance_id, protocol, .. } = (*parts.config).clone();
+            parts.config = Arc::new(GroupConfig { group_id, instance_id, protocol, ..new });
+        }
     }
 
     pub fn next_timeout_ms(&self) -> Option<i64> {
         if self.closed {
             return None;
         }
-        let poll = self.poll.iter().map(|poll| poll.deadline_ms);
         let timeout_ms = self.config.default_api_timeout_ms;
-        let ends = self.end_offsets.iter().map(|query| query.since_ms.saturating_add(timeout_ms));
+        let ends = self.offsets_calls.iter().map(|query| query.since_ms.saturating_add(timeout_ms));
         let partitions = self.partitions_for.iter().map(|call| call.deadline_ms);
-        let own = poll.chain(ends).chain(partitions).chain(self.look_ms);
-        self.network.next_timeout_ms().into_iter().chain(own).min()
+        ends.chain(partitions).chain(self.network.next_timeout_ms()).min()
     }
 
-    /// There is something to do then, if nothing happens before.
-    fn look_at(&mut self, at_ms: Option<i64>) {
-        self.look_ms = self.look_ms.into_iter().chain(at_ms).min();
+    fn group(&self) -> Option<&Group> {
+        self.group.as_ref().map(|parts| &parts.group)
     }
 
-    fn seek(&mut self, call: CallId, partition: &TopicPartition, to: SeekTo, outbox: &mut Outbox<'_>) {
-        let reset = |timestamp| FetchState::AwaitReset { timestamp, not_before_ms: i64::MIN, asked: false };
-        let state = match to {
-            SeekTo::Offset(offset) if offset < 0 => {
-                let message = "seek offset must not be a negative number".to_owned();
-                let exception = Exception::new("IllegalArgumentException", message);
-                return outbox.reply(&[], call, Reply::Failed(exception));
-            }
-            SeekTo::Offset(offset) => FetchState::Fetching(Position { offset, offset_epoch: None }),
-            SeekTo::Beginning => reset(EARLIEST_TIMESTAMP),
-            SeekTo::End => reset(LATEST_TIMESTAMP),
-        };
-        if !self.subscription.set(partition, state, outbox.event()) {
-            let text = format!("No current assignment for partition {}-{}", partition.topic, partition.partition);
-            return illegal_state(call, text, outbox);
-        }
-        if let FetchState::Fetching(Position { offset, .. }) = state {
-            outbox.note(&[], Note::PositionSet { partition: partition.clone(), offset });
-        }
-        outbox.reply(&[], call, Reply::Done);
+    /// Returns `None` without a `group.id`.
+    fn with_group<T>(
+        &mut self,
+        outbox: &mut Outbox<'_>,
+        action: impl FnOnce(&mut Group, &mut Context<'_, '_>) -> T,
+    ) -> Option<T> {
+        let GroupParts { config, coordinator, group } = self.group.as_mut()?;
+        let (consumer, network, subscription) = (&*self.config, &mut self.network, &mut self.subscription);
+        let cause = group.changed_by;
+        Some(action(group, &mut Context { config, consumer, coordinator, network, subscription, outbox, cause }))
     }
 
-    fn completed(&mut self, done: Completion, outbox: &mut Outbox<'_>) {
-        match done.request.clone() {
-            Request::Fetch => self.fetch_answered(done, outbox),
-            Request::ListOffsets { lookup, partitions } => self.offsets_answered(lookup, partitions, done, outbox),
-            Request::Produce(_) | Request::InitProducerId | Request::Admin(_) => {}
-        }
-    }
-
-    /// Goes on with the `poll()` that runs, if one does. True if something changed.
+    /// Continues the running `poll()`, if any. Returns whether something changed.
     fn advance_poll(&mut self, outbox: &mut Outbox<'_>) -> bool {
-        let Some(poll) = self.poll.clone() else { return false };
-        if let Some(exception) = self.initialize_positions(outbox) {
-            return self.fail_poll(&poll, exception, outbox);
-        }
-        let mut acted = self.reset_positions(outbox);
-        match self.collect(outbox) {
+        let in_listener = self.group().is_some_and(Group::in_listener);
+        let Some(poll) = self.poll.clone().filter(|_| !in_listener) else { return false };
+        let mut acted = match self.update_positions(outbox) {
+            Ok(sent) => sent,
+            Err(exception) => return self.fail_poll(&poll, exception, outbox),
+        };
+        let holds_records = self.group().is_some_and(Group::holds_records);
+        let collected = if holds_records { Ok(Collected::default()) } else { self.collect(outbox) };
+        match collected {
             Err(exception) => return self.fail_poll(&poll, exception, outbox),
             Ok(collected) if !collected.records.is_empty() || collected.advanced => {
                 // The next fetches fly while the application works on these.
@@ -252,46 +229,23 @@ impl Consumer {
             }
             Ok(_) => acted |= self.send_fetches(outbox),
         }
-        if outbox.now_ms() >= poll.deadline_ms {
-            self.poll = None;
-            let reply = Reply::Polled { records: Vec::new(), batches: Vec::new() };
-            outbox.reply(&[poll.called_by], poll.call, reply);
+        if self.network.reached(poll.deadline_ms, outbox) {
+            self.end_poll_empty(outbox);
             return true;
         }
         acted
+    }
+
+    fn end_poll_empty(&mut self, outbox: &mut Outbox<'_>) {
+        if let Some(poll) = self.poll.take() {
+            outbox.reply(&[poll.called_by], poll.call, Reply::Polled { records: Vec::new(), batches: Vec::new() });
+        }
     }
 
     fn fail_poll(&mut self, poll: &Poll, exception: Exception, outbox: &mut Outbox<'_>) -> bool {
         self.poll = None;
         outbox.reply(&[poll.called_by, self.network.metadata.changed_by], poll.call, Reply::Failed(exception));
         true
-    }
-
-    /// Partitions without a position are reset by auto.offset.reset. Gives what `poll()` throws.
-    fn initialize_positions(&mut self, outbox: &mut Outbox<'_>) -> Option<Exception> {
-        if let Some(exception) = self.failure.take() {
-            return Some(exception);
-        }
-        let topics = self.subscription.topics();
-        if let Some(exception) = topics.iter().find_map(|topic| self.network.metadata.exception(topic)) {
-            return Some(exception);
-        }
-        let initializing = self.subscription.initializing();
-        let Some(timestamp) = self.reset_timestamp() else {
-            let list: Vec<String> = initializing.iter().map(|p| format!("{}-{}", p.topic, p.partition)).collect();
-            return (!list.is_empty()).then(|| {
-                Exception::new(
-                    "NoOffsetForPartitionException",
-                    format!("Undefined offset with no reset policy for partitions: [{}]", list.join(", ")),
-                )
-            });
-        };
-        for partition in initializing {
-            let set_by = self.subscription.get(&partition).map_or(outbox.event(), |assigned| assigned.set_by);
-            let state = FetchState::AwaitReset { timestamp, not_before_ms: i64::MIN, asked: false };
-            self.subscription.set(&partition, state, set_by);
-        }
-        None
     }
 
     fn finish_partitions_for(&mut self, outbox: &mut Outbox<'_>) -> bool {
@@ -318,8 +272,4 @@ impl Consumer {
         });
         self.partitions_for.len() < before
     }
-}
-
-fn illegal_state(call: CallId, message: String, outbox: &mut Outbox<'_>) {
-    outbox.reply(&[], call, Reply::Failed(Exception::new("IllegalStateException", message)));
 }

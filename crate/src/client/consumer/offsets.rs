@@ -1,6 +1,6 @@
-//! Looking up offsets: positions to reset, and end offsets for callers (Kafka's OffsetFetcher).
+//! Looking up offsets: positions to reset, and offsets by timestamp for callers (Kafka's OffsetFetcher).
 
-use super::subscription::{FetchState, LATEST_TIMESTAMP, Position};
+use super::subscription::{FetchState, Position};
 use super::{Consumer, Request};
 use crate::client::config::IsolationLevel;
 use crate::client::drive;
@@ -14,11 +14,12 @@ use crate::wire::messages::list_offsets::{
     ListOffsetsPartition, ListOffsetsRequest, ListOffsetsResponse, ListOffsetsTopic,
 };
 
-/// A caller's question for end offsets.
+/// A `beginningOffsets()`, `endOffsets()` or `offsetsForTimes()` that has not returned.
 #[derive(Debug, Clone)]
-pub(super) struct EndOffsetsCall {
+pub(super) struct OffsetsCall {
     pub call: CallId,
-    pub partitions: Vec<TopicPartition>,
+    pub timestamps: Vec<(TopicPartition, i64)>,
+    /// −1 where no record is as new as the timestamp.
     pub found: BTreeMap<TopicPartition, i64>,
     pub asked: BTreeSet<TopicPartition>,
     pub since_ms: i64,
@@ -26,33 +27,48 @@ pub(super) struct EndOffsetsCall {
     pub called_by: EventId,
 }
 
+impl OffsetsCall {
+    pub fn new(call: CallId, timestamps: Vec<(TopicPartition, i64)>, outbox: &Outbox<'_>) -> OffsetsCall {
+        let (found, asked, now_ms) = (BTreeMap::new(), BTreeSet::new(), outbox.now_ms());
+        OffsetsCall {
+            call,
+            timestamps,
+            found,
+            asked,
+            since_ms: now_ms,
+            not_before_ms: now_ms,
+            called_by: outbox.event(),
+        }
+    }
+}
+
 /// What a lookup was for.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(in crate::client) enum Lookup {
     Reset,
-    EndOffsets(CallId),
+    Call(CallId),
 }
 
 impl Consumer {
     /// Asks for the positions of partitions that wait for a reset. True if something was sent.
     pub(super) fn reset_positions(&mut self, outbox: &mut Outbox<'_>) -> bool {
         let due = self.subscription.resets_due(outbox.now_ms());
-        self.look_at(self.subscription.next_reset_ms(outbox.now_ms()));
+        self.network.wake_at(self.subscription.next_reset_ms(outbox.now_ms()));
         self.look_up(due, Lookup::Reset, outbox)
     }
 
-    pub(super) fn ask_end_offsets(&mut self, outbox: &mut Outbox<'_>) -> bool {
+    pub(super) fn send_offsets_calls(&mut self, outbox: &mut Outbox<'_>) -> bool {
         let now_ms = outbox.now_ms();
         let mut acted = false;
-        for at in 0..self.end_offsets.len() {
-            let Some(query) = self.end_offsets.get(at) else { continue };
+        for at in 0..self.offsets_calls.len() {
+            let Some(query) = self.offsets_calls.get(at) else { continue };
             if query.not_before_ms > now_ms {
-                self.look_at(Some(query.not_before_ms));
+                self.network.wake_at(Some(query.not_before_ms));
                 continue;
             }
-            let open = |p: &&TopicPartition| !query.found.contains_key(p) && !query.asked.contains(p);
-            let open = query.partitions.iter().filter(open).map(|p| (p.clone(), LATEST_TIMESTAMP)).collect();
-            let lookup = Lookup::EndOffsets(query.call);
+            let open = |(p, _): &&(TopicPartition, i64)| !query.found.contains_key(p) && !query.asked.contains(p);
+            let open = query.timestamps.iter().filter(open).cloned().collect();
+            let lookup = Lookup::Call(query.call);
             acted |= self.look_up(open, lookup, outbox);
         }
         acted
@@ -68,10 +84,8 @@ impl Consumer {
         }
         let mut acted = false;
         for (node, partitions) in by_node {
-            if self.network.ready(node, outbox) {
+            if self.network.ready_or_wake(node, outbox) {
                 acted |= self.send_lookup(node, partitions, lookup.clone(), outbox);
-            } else {
-                self.look_at(self.network.poll_at_ms(node, outbox.now_ms()));
             }
         }
         acted
@@ -119,8 +133,8 @@ impl Consumer {
                     let set_by = self.subscription.get(&partition).map(|assigned| assigned.set_by);
                     self.subscription.set(&partition, state, set_by.unwrap_or_default());
                 }
-                Lookup::EndOffsets(call) => {
-                    for query in self.end_offsets.iter_mut().filter(|query| query.call == *call) {
+                Lookup::Call(call) => {
+                    for query in self.offsets_calls.iter_mut().filter(|query| query.call == *call) {
                         query.asked.insert(partition.clone());
                     }
                 }
@@ -159,21 +173,21 @@ impl Consumer {
                 self.lookup_failed(&lookup, Exception::new("TopicAuthorizationException", message), outbox);
             }
             match answer {
-                Some((ErrorCode::NONE, offset, epoch)) if offset >= 0 => {
+                Some((ErrorCode::NONE, offset, epoch)) if offset >= 0 || timestamp >= 0 && lookup != Lookup::Reset => {
                     let epoch = (epoch >= 0).then_some(epoch);
                     self.offset_found(&lookup, partition, timestamp, offset, epoch, done.sent_by, outbox);
                 }
                 _ => self.look_up_again(&lookup, &partition, timestamp, outbox),
             }
         }
-        self.finish_end_offsets(done.sent_by, outbox);
+        self.finish_offsets_calls(done.sent_by, outbox);
     }
 
     fn lookup_failed(&mut self, lookup: &Lookup, exception: Exception, outbox: &mut Outbox<'_>) {
         match lookup {
             Lookup::Reset => self.failure = Some(exception),
-            Lookup::EndOffsets(call) => {
-                self.end_offsets.retain(|query| query.call != *call);
+            Lookup::Call(call) => {
+                self.offsets_calls.retain(|query| query.call != *call);
                 outbox.reply(&[], *call, Reply::Failed(exception));
             }
         }
@@ -202,8 +216,8 @@ impl Consumer {
                     outbox.note(&[sent_by], Note::PositionSet { partition, offset });
                 }
             }
-            Lookup::EndOffsets(call) => {
-                for query in self.end_offsets.iter_mut().filter(|query| query.call == *call) {
+            Lookup::Call(call) => {
+                for query in self.offsets_calls.iter_mut().filter(|query| query.call == *call) {
                     query.found.insert(partition.clone(), offset);
                 }
             }
@@ -221,8 +235,8 @@ impl Consumer {
                     self.subscription.set(partition, state, outbox.event());
                 }
             }
-            Lookup::EndOffsets(call) => {
-                for query in self.end_offsets.iter_mut().filter(|query| query.call == *call) {
+            Lookup::Call(call) => {
+                for query in self.offsets_calls.iter_mut().filter(|query| query.call == *call) {
                     query.asked.remove(partition);
                     query.not_before_ms = not_before_ms;
                 }
@@ -231,14 +245,15 @@ impl Consumer {
     }
 
     /// Answers callers whose offsets are all there, and those whose time is over.
-    pub(super) fn finish_end_offsets(&mut self, sent_by: EventId, outbox: &mut Outbox<'_>) -> bool {
+    pub(super) fn finish_offsets_calls(&mut self, sent_by: EventId, outbox: &mut Outbox<'_>) -> bool {
         let now_ms = outbox.now_ms();
         let timeout_ms = self.config.default_api_timeout_ms;
-        let before = self.end_offsets.len();
-        self.end_offsets.retain(|query| {
+        let before = self.offsets_calls.len();
+        self.offsets_calls.retain(|query| {
             let earlier = [query.called_by, sent_by];
-            let found = query.partitions.iter().map(|p| Some((p.clone(), *query.found.get(p)?)));
-            if let Some(offsets) = found.collect::<Option<Vec<_>>>() {
+            let found = query.timestamps.iter().map(|(p, _)| Some((p.clone(), *query.found.get(p)?)));
+            if let Some(mut offsets) = found.collect::<Option<Vec<_>>>() {
+                offsets.retain(|(_, offset)| *offset >= 0);
                 outbox.reply(&earlier, query.call, Reply::Offsets(offsets));
                 return false;
             }
@@ -251,6 +266,6 @@ impl Consumer {
             }
             true
         });
-        self.end_offsets.len() < before
+        self.offsets_calls.len() < before
     }
 }

@@ -9,7 +9,7 @@ pub(super) const EARLIEST_TIMESTAMP: i64 = -2;
 
 /// The offset of the next record, and the leader epoch of the one before it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) struct Position {
+pub(in crate::client) struct Position {
     pub offset: i64,
     pub offset_epoch: Option<i32>,
 }
@@ -19,6 +19,8 @@ pub(super) struct Position {
 pub(super) enum FetchState {
     /// Neither a position nor a wish.
     Initializing,
+    /// The group has no offset for the partition, so `auto.offset.reset` applies.
+    NoCommittedOffset,
     /// The position of this timestamp is wanted; not to be asked before then.
     AwaitReset {
         timestamp: i64,
@@ -26,6 +28,12 @@ pub(super) enum FetchState {
         asked: bool,
     },
     Fetching(Position),
+}
+
+impl FetchState {
+    pub fn reset_to(timestamp: i64) -> FetchState {
+        FetchState::AwaitReset { timestamp, not_before_ms: i64::MIN, asked: false }
+    }
 }
 
 #[derive(Debug, Clone)]
@@ -96,7 +104,7 @@ impl Subscription {
     pub fn position(&self, partition: &TopicPartition) -> Option<Position> {
         match self.assigned.get(partition)?.state {
             FetchState::Fetching(position) => Some(position),
-            FetchState::Initializing | FetchState::AwaitReset { .. } => None,
+            FetchState::Initializing | FetchState::NoCommittedOffset | FetchState::AwaitReset { .. } => None,
         }
     }
 
@@ -110,10 +118,24 @@ impl Subscription {
         false
     }
 
-    /// Without a position and without a wish for one.
-    pub fn initializing(&self) -> Vec<TopicPartition> {
-        let initializing = |(_, assigned): &(&TopicPartition, &Assigned)| assigned.state == FetchState::Initializing;
-        self.assigned.iter().filter(initializing).map(|(partition, _)| partition.clone()).collect()
+    pub fn in_state(&self, state: FetchState) -> Vec<TopicPartition> {
+        let matching = self.assigned.iter().filter(|(_, assigned)| assigned.state == state);
+        matching.map(|(partition, _)| partition.clone()).collect()
+    }
+
+    /// The assignment, sorted.
+    pub fn partitions(&self) -> Vec<TopicPartition> {
+        self.assigned.keys().cloned().collect()
+    }
+
+    /// The assigned partitions that are not in the sorted list `others`.
+    pub fn partitions_except(&self, others: &[TopicPartition]) -> Vec<TopicPartition> {
+        self.assigned.keys().filter(|partition| others.binary_search(partition).is_err()).cloned().collect()
+    }
+
+    /// What a commit without arguments commits.
+    pub fn positions(&self) -> BTreeMap<TopicPartition, Position> {
+        self.assigned.keys().filter_map(|partition| Some((partition.clone(), self.position(partition)?))).collect()
     }
 
     /// Partitions whose reset can be asked for now, with the timestamp.

@@ -4,60 +4,26 @@
 //! request, in Kafka's order of events. The metadata lives here because connections decide when it can be asked for,
 //! and when it is given up: once every known node is unreachable the client rebootstraps (KIP-899).
 
+mod request;
 mod updates;
+mod wakeups;
 
 use bytes::Bytes;
 
+pub(super) use self::request::{Completion, Outcome, Request, Sent, UnsupportedVersion};
 use crate::client::backoff::ExponentialBackoff;
 use crate::client::config::ConnectionConfig;
 use crate::client::connections::{Backoffs, Connection, InFlight, State};
-use crate::client::consumer::Lookup;
 use crate::client::metadata::{Metadata, Update};
 use crate::client::outbox::Outbox;
-use crate::client::producer::BatchId;
 use crate::disk::Slice;
-use crate::node::{CallId, ConnId, ConnectToken, EffectKind, EventId, Input, Note, OpenedBy, Rng, TopicPartition};
+use crate::node::{Address, ConnId, ConnectToken, EffectKind, EventId, Input, Note, OpenedBy, Rng};
 use crate::ordered::BTreeMap;
 use crate::wire::messages::api_versions::{ApiVersionsRequest, ApiVersionsResponse};
 use crate::wire::messages::metadata::MetadataResponse;
 use crate::wire::{self, ApiKey, ErrorCode, Message, RequestHeader};
 
 const SOFTWARE_NAME: &str = "steplog";
-
-/// What became of a request.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) enum Outcome {
-    /// The frame of the response, header included.
-    Response(Bytes),
-    /// No response is expected, and the send buffer has taken the request.
-    Written,
-    Disconnected,
-    TimedOut,
-}
-
-#[derive(Debug, Clone)]
-pub(super) struct Completion {
-    pub request: Request,
-    pub node: i32,
-    pub version: i16,
-    pub outcome: Outcome,
-    /// The event in which the request was sent.
-    pub sent_by: EventId,
-}
-
-/// The node serves no version of this API that we speak.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) struct UnsupportedVersion;
-
-/// What a client asked: all clients' requests in one type, so that there is one network for all of them.
-#[derive(Debug, Clone)]
-pub(super) enum Request {
-    Produce(Vec<BatchId>),
-    InitProducerId,
-    Fetch,
-    ListOffsets { lookup: Lookup, partitions: Vec<(TopicPartition, i64)> },
-    Admin(CallId),
-}
 
 #[derive(Debug, Clone)]
 pub(super) enum Purpose {
@@ -72,6 +38,7 @@ struct Settings {
     backoffs: Backoffs,
     request_timeout_ms: i64,
     reconnect_backoff_ms: i64,
+    retry_backoff_ms: i64,
     max_idle_ms: i64,
     rebootstraps: bool,
     rebootstrap_trigger_ms: i64,
@@ -90,6 +57,7 @@ impl Settings {
             },
             request_timeout_ms: config.request_timeout_ms,
             reconnect_backoff_ms: config.reconnect_backoff_ms,
+            retry_backoff_ms: config.retry_backoff_ms,
             max_idle_ms: config.connections_max_idle_ms,
             rebootstraps: config.rebootstrap,
             rebootstrap_trigger_ms: config.metadata_recovery_rebootstrap_trigger_ms,
@@ -118,6 +86,15 @@ pub(super) struct Network {
     /// before the next metadata update is tried.
     defers_update: bool,
     changed_by: EventId,
+    /// Addresses from FindCoordinator, which the metadata may not list.
+    coordinators: BTreeMap<i32, Address>,
+    /// Requests that failed outside `handle` and `poll`. The next `poll` reports them.
+    failed: Vec<Completion>,
+    /// `submit` or `disconnect` was called since the last `poll`.
+    acted: bool,
+    wakeup_ms: Option<i64>,
+    /// The newest finalized-features epoch in an ApiVersions response, and its transaction.version.
+    transaction_version: (i64, i16),
 }
 
 impl Network {
@@ -143,6 +120,11 @@ impl Network {
             look_again_ms: None,
             defers_update: false,
             changed_by: EventId::default(),
+            coordinators: BTreeMap::new(),
+            failed: Vec::new(),
+            acted: false,
+            wakeup_ms: None,
+            transaction_version: (-1, 0),
         }
     }
 
@@ -167,6 +149,18 @@ impl Network {
     /// The last attempt to connect failed and the back-off has not passed.
     pub fn is_unavailable(&self, node: i32, now_ms: i64) -> bool {
         self.connections.get(&node).is_some_and(|c| c.is_disconnected() && !c.can_connect(now_ms))
+    }
+
+    pub fn is_disconnected(&self, node: i32) -> bool {
+        self.connections.get(&node).is_none_or(Connection::is_disconnected)
+    }
+
+    pub fn has_transactions_v2(&self) -> bool {
+        self.transaction_version.1 >= 2
+    }
+
+    pub fn add_coordinator(&mut self, node: i32, address: Address) {
+        self.coordinators.insert(node, address);
     }
 
     /// Whether a request can go to the node; if not, connects when that may be tried.
@@ -195,7 +189,7 @@ impl Network {
     }
 
     fn connect(&mut self, node: i32, outbox: &mut Outbox<'_>) {
-        let Some(address) = self.metadata.nodes().get(&node).cloned() else { return };
+        let Some(address) = self.metadata.nodes().get(&node).or(self.coordinators.get(&node)).cloned() else { return };
         let now_ms = outbox.now_ms();
         let (backoffs, rng) = (self.settings.backoffs, &mut self.rng);
         let connection = self
@@ -241,6 +235,23 @@ impl Network {
         self.send_frame(sent, Purpose::Of(request), version, &body, outbox)
     }
 
+    /// Like [`send`](Self::send), but an unsupported version arrives as a completion, like every other failure.
+    pub fn submit(&mut self, sent: Sent<'_>, request: Request, body: impl Message, outbox: &mut Outbox<'_>) {
+        self.acted = true;
+        if self.send(sent, request.clone(), |_| body, outbox).is_err() {
+            let (node, sent_by) = (sent.node, outbox.event());
+            self.failed.push(Completion { request, node, version: -1, outcome: Outcome::Unsupported, sent_by });
+        }
+    }
+
+    /// Closes a connection. Its requests complete in the next `poll`.
+    pub fn disconnect(&mut self, node: i32, outbox: &mut Outbox<'_>) {
+        let mut failed = Vec::new();
+        self.give_up(node, true, &mut failed, outbox);
+        self.failed.append(&mut failed);
+        self.acted = true;
+    }
+
     fn send_frame<M: Message>(
         &mut self,
         sent: Sent<'_>,
@@ -270,7 +281,7 @@ impl Network {
             correlation_id,
             version,
             sent_ms: now_ms,
-            timeout_ms: self.settings.request_timeout_ms,
+            timeout_ms: self.settings.request_timeout_ms.max(sent.min_timeout_ms),
             ends_at: connection.bytes_sent,
             written: false,
             expects_response: sent.expects_response,
@@ -430,6 +441,9 @@ impl Network {
             self.give_up(node, false, done, outbox);
             return Some(());
         }
+        let feature = response.finalized_features.iter().find(|feature| feature.name == "transaction.version");
+        let level = feature.map_or(0, |feature| feature.max_version_level);
+        self.transaction_version = self.transaction_version.max((response.finalized_features_epoch, level));
         connection.versions =
             response.api_keys.iter().map(|api| (api.api_key, api.min_version, api.max_version)).collect();
         connection.changed_by = outbox.event();
@@ -500,7 +514,9 @@ impl Network {
         }
         let looks = if first { !defers } else { self.look_again_ms.is_none() };
         let mut acted = looks && self.maybe_update_metadata(outbox);
+        acted |= std::mem::take(&mut self.acted);
         let before = done.len();
+        done.append(&mut self.failed);
         let max_idle_ms = self.settings.max_idle_ms;
         let late = self.connections.iter().filter(|(_, c)| c.next_timeout_ms(max_idle_ms).is_some_and(|t| t <= now_ms));
         for node in late.map(|(node, _)| *node).collect::<Vec<_>>() {
@@ -549,27 +565,7 @@ impl Network {
         let rebootstrap = self.update_attempt_since_ms.filter(|_| self.settings.rebootstraps);
         let rebootstrap =
             rebootstrap.map(|since| since.saturating_add(self.settings.rebootstrap_trigger_ms).saturating_add(1));
-        connections.chain(update).chain(rebootstrap).min()
-    }
-}
-
-/// Where a request goes, and why.
-#[derive(Debug, Clone, Copy)]
-pub(super) struct Sent<'a> {
-    pub node: i32,
-    /// False for acks=0: the request is complete once it is written.
-    pub expects_response: bool,
-    /// The highest version to use, if not all that we know.
-    pub latest: i16,
-    /// The events that it waited for.
-    pub earlier: &'a [EventId],
-    /// The batches in a Produce request.
-    pub batches: &'a [u64],
-}
-
-impl Sent<'_> {
-    pub fn to(node: i32) -> Sent<'static> {
-        Sent { node, expects_response: true, latest: i16::MAX, earlier: &[], batches: &[] }
+        connections.chain(update).chain(rebootstrap).chain(self.wakeup_ms).min()
     }
 }
 

@@ -14,7 +14,9 @@ use crate::client::config::{ConnectionConfig, ProducerConfig};
 use crate::client::metadata::{Metadata, TopicMetadata};
 use crate::node::{EventId, ProducerRecord, Rng, TopicPartition};
 use crate::ordered::{BTreeMap, BTreeSet};
-use crate::record::{Batch, Compression, CompressionRatio, NO_SEQUENCE, ProducerIdentity, one_record_size_upper_bound};
+use crate::record::{
+    Batch, BatchBuilder, Compression, CompressionRatio, NO_SEQUENCE, ProducerIdentity, one_record_size_upper_bound,
+};
 
 #[derive(Debug, Clone, Default)]
 struct TopicQueues {
@@ -67,6 +69,7 @@ pub(super) struct Accumulator {
     drain_index: BTreeMap<i32, usize>,
     latencies: BTreeMap<i32, NodeLatency>,
     next_batch: BatchId,
+    transactional: bool,
     pub closed: bool,
     pub flushing: bool,
 }
@@ -93,7 +96,7 @@ pub(super) struct Ready {
 }
 
 impl Accumulator {
-    pub fn new(config: &ProducerConfig, rng: Rng) -> Accumulator {
+    pub fn new(config: &ProducerConfig, transactional: bool, rng: Rng) -> Accumulator {
         Accumulator {
             settings: Settings::of(config),
             rng,
@@ -104,6 +107,7 @@ impl Accumulator {
             drain_index: BTreeMap::new(),
             latencies: BTreeMap::new(),
             next_batch: 0,
+            transactional,
             closed: false,
             flushing: false,
         }
@@ -187,7 +191,9 @@ impl Accumulator {
         self.next_batch += 1;
         let limit = usize::try_from(size).unwrap_or(usize::MAX);
         let ratio = self.topics.get(&at.topic).map_or(CompressionRatio::ONE, |topic| topic.estimated_ratio);
-        self.batches.insert(id, ProducerBatch::new(id, at, limit, (self.settings.compression, ratio), now_ms, event));
+        let builder =
+            BatchBuilder::new().compressed(self.settings.compression, ratio).transactional(self.transactional);
+        self.batches.insert(id, ProducerBatch::new(id, at, limit, builder, now_ms, event));
         id
     }
 
@@ -213,10 +219,10 @@ impl Accumulator {
         topic.sticky.produced(bytes, batch_size, enable_switch, known, &mut self.rng)
     }
 
-    /// Which nodes have a partition with a batch that should go now. `memory_waiters`: somebody waits for memory.
-    pub fn ready(&mut self, metadata: &Metadata, memory_waiters: bool, now_ms: i64) -> Ready {
+    /// Which nodes have a partition with a batch that should go now. `urgent` overrides linger.ms.
+    pub fn ready(&mut self, metadata: &Metadata, urgent: bool, now_ms: i64) -> Ready {
         let mut ready = Ready::default();
-        let everything = memory_waiters || self.closed || self.flushing;
+        let everything = urgent || self.closed || self.flushing;
         for (topic, queues) in &mut self.topics {
             let partition_count = metadata.topics().get(topic).map_or(0, |known| known.partitions.len());
             let mut loads = (self.settings.adaptive && queues.partitions.len() >= partition_count).then(Vec::new);

@@ -4,7 +4,7 @@ use bytes::Bytes;
 
 use crate::node::{CallId, EventId, ProducerRecord, TopicPartition};
 use crate::record::{
-    Batch, BatchBuilder, Compression, CompressionRatio, NO_SEQUENCE, ProducerIdentity, RECORD_BATCH_OVERHEAD,
+    Batch, BatchBuilder, CompressionRatio, NO_SEQUENCE, ProducerIdentity, RECORD_BATCH_OVERHEAD,
     one_record_size_upper_bound,
 };
 
@@ -64,7 +64,7 @@ impl ProducerBatch {
         id: BatchId,
         partition: TopicPartition,
         write_limit: usize,
-        (compression, estimated_ratio): (Compression, CompressionRatio),
+        builder: BatchBuilder,
         created_ms: i64,
         event: EventId,
     ) -> ProducerBatch {
@@ -85,7 +85,7 @@ impl ProducerBatch {
             compression_ratio: CompressionRatio::ONE,
             producer: ProducerIdentity::NONE,
             sequence_was_reset: false,
-            content: Content::Open(BatchBuilder::new().compressed(compression, estimated_ratio)),
+            content: Content::Open(builder),
             write_limit,
             takes_no_more: false,
             last_attempt_ms: created_ms,

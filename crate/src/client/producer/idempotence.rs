@@ -75,6 +75,18 @@ fn key(batch: &ProducerBatch) -> (ProducerIdAndEpoch, i32) {
     (id, batch.producer.base_sequence)
 }
 
+/// Whether the producer cannot continue after a send has failed with this exception.
+pub(super) fn is_fatal(exception: &Exception) -> bool {
+    const FATAL: &[&str] = &[
+        "ClusterAuthorizationException",
+        "TransactionalIdAuthorizationException",
+        "ProducerFencedException",
+        "UnsupportedVersionException",
+        "InvalidPidMappingException",
+    ];
+    FATAL.contains(&exception.class)
+}
+
 impl Idempotence {
     pub fn new() -> Idempotence {
         Idempotence {
@@ -85,6 +97,11 @@ impl Idempotence {
             to_rewrite: BTreeSet::new(),
             bump_required: false,
         }
+    }
+
+    /// For a new epoch from the transaction coordinator.
+    pub fn with_id(id: ProducerIdAndEpoch) -> Idempotence {
+        Idempotence { id, state: State::Ready, ..Idempotence::new() }
     }
 
     pub fn set_id(&mut self, id: ProducerIdAndEpoch) {
@@ -160,14 +177,7 @@ impl Idempotence {
     /// A batch has failed for good. `adjust`: the broker has seen or may yet see its sequences, so they must not be
     /// used again.
     pub fn failed(&mut self, batch: &ProducerBatch, exception: &Exception, adjust: bool) {
-        const FATAL: &[&str] = &[
-            "ClusterAuthorizationException",
-            "TransactionalIdAuthorizationException",
-            "ProducerFencedException",
-            "UnsupportedVersionException",
-            "InvalidPidMappingException",
-        ];
-        if FATAL.contains(&exception.class) {
+        if is_fatal(exception) {
             self.state = State::Fatal(exception.clone());
         }
         self.remove_in_flight(batch);
@@ -264,6 +274,16 @@ impl Idempotence {
                     self.request_bump(partition);
                 }
                 true
+            }
+            _ => error.is_retriable(),
+        }
+    }
+
+    /// Like `can_retry`, but without the option of a local epoch bump. `has_gap`: an earlier batch has failed for good.
+    pub fn can_retry_in_transaction(&self, batch: &ProducerBatch, error: ErrorCode, has_gap: bool) -> bool {
+        match error {
+            ErrorCode::OUT_OF_ORDER_SEQUENCE_NUMBER => {
+                !has_gap && !self.is_next_sequence(&batch.partition, batch.producer.base_sequence)
             }
             _ => error.is_retriable(),
         }

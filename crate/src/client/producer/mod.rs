@@ -1,8 +1,8 @@
 //! The producer (KafkaProducer with its sender thread folded in).
 //!
-//! Owns the records between `send()` and their callbacks. In: Send, Flush, Close, PartitionsFor. Out: Produce and
-//! InitProducerId requests; `Returned`, `Acked` and `Failed` replies. `send()` blocks like Kafka's, for metadata and for
-//! buffer memory: its `Returned` comes only then.
+//! Owns the records between `send()` and their callbacks. In: Send, Flush, Close, PartitionsFor, Transaction. Out:
+//! Produce and coordinator requests; `Returned`, `Acked` and `Failed` replies. `send()` blocks like Kafka's, for metadata
+//! and for buffer memory: its `Returned` comes only then.
 
 mod accumulator;
 mod batch;
@@ -13,6 +13,7 @@ mod round_robin;
 mod send;
 mod sender;
 mod settle;
+mod transaction;
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -23,15 +24,19 @@ use self::idempotence::Idempotence;
 pub use self::partitioner::{murmur2, partition_for_key};
 pub use self::round_robin::RoundRobinPartitioner;
 use self::send::{Blocked, BlockedCall, Waiting};
-use super::config::ProducerConfig;
+use self::transaction::Transactions;
+use super::config::{ProducerConfig, ProducerSettings};
 use super::drive::Driven;
+use super::exceptions::illegal_state;
 use super::metadata::Metadata;
 use super::network::{Completion, Network, Request};
 use super::outbox::Outbox;
 use super::plugins::ProducerPlugins;
-use crate::node::{CallId, Command, Duration, EventId, Exception, Reply, Rng, TopicPartition};
+use crate::node::{CallId, Command, Duration, EventId, Exception, Reply, Rng, TopicPartition, TransactionCommand};
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::record::Record;
+
+const CLOSED: &str = "Cannot perform operation after producer has been closed";
 
 /// A `flush()` and the batches it waits for.
 #[derive(Debug, Clone)]
@@ -55,6 +60,7 @@ pub(super) struct Producer {
     network: Network,
     accumulator: Accumulator,
     idempotence: Option<Idempotence>,
+    transactions: Option<Transactions>,
     /// Batches in requests whose fate is open, oldest first.
     in_flight: BTreeMap<TopicPartition, Vec<BatchId>>,
     /// Batches drained and not yet sent, within one round of the sender.
@@ -81,10 +87,6 @@ impl Driven for Producer {
     }
 
     fn command(&mut self, call: CallId, command: Command, outbox: &mut Outbox<'_>) {
-        let refused = |outbox: &mut Outbox<'_>, message: &str| {
-            let exception = Exception::new("IllegalStateException", message.to_owned());
-            outbox.reply(&[], call, Reply::Failed(exception));
-        };
         match command {
             Command::Send(record) => self.send(call, record, outbox),
             Command::PartitionsFor { topic } => self.call(call, Blocked::PartitionsFor { topic }, outbox),
@@ -96,12 +98,24 @@ impl Driven for Producer {
             Command::Close { .. } if self.closed => outbox.reply(&[], call, Reply::Done),
             Command::Close { timeout } => self.close(call, timeout, outbox),
             Command::Shutdown => self.close(call, Duration::from_ms(u64::MAX / 2000), outbox),
-            _ => refused(outbox, "Not a command for a producer"),
+            Command::Transaction(command) => {
+                if let Err(failure) = self.transactional_call(call, command, outbox) {
+                    outbox.reply(&[], call, Reply::Failed(failure));
+                }
+            }
+            _ => outbox.reply(&[], call, Reply::Failed(illegal_state("Not a command for a producer"))),
         }
     }
 
     fn complete(&mut self, done: Completion, outbox: &mut Outbox<'_>) {
-        self.completed(done, outbox);
+        match (&mut self.transactions, &done.request) {
+            (Some(transactions), Request::Transaction | Request::FindCoordinator(_)) => {
+                if let Some(id) = transactions.on_response(&done, &mut self.network, outbox) {
+                    self.idempotence = Some(Idempotence::with_id(id));
+                }
+            }
+            _ => self.completed(done, outbox),
+        }
     }
 
     fn advance(&mut self, outbox: &mut Outbox<'_>) -> bool {
@@ -115,7 +129,8 @@ impl Driven for Producer {
 }
 
 impl Producer {
-    pub fn new(client_id: String, config: ProducerConfig, mut plugins: ProducerPlugins, rng: &Rng) -> Producer {
+    pub fn new(client_id: String, settings: ProducerSettings, mut plugins: ProducerPlugins, rng: &Rng) -> Producer {
+        let config = settings.producer;
         if config.round_robin && plugins.partitioner.is_none() {
             plugins.partitioner = Some(Box::new(RoundRobinPartitioner::default()));
         }
@@ -124,8 +139,9 @@ impl Producer {
         Producer {
             plugins,
             network,
-            accumulator: Accumulator::new(&config, rng.fork("accumulator")),
+            accumulator: Accumulator::new(&config, settings.transaction.is_some(), rng.fork("accumulator")),
             idempotence: config.idempotence.then(Idempotence::new),
+            transactions: settings.transaction.map(Transactions::new),
             in_flight: BTreeMap::new(),
             drained: Vec::new(),
             blocked: VecDeque::new(),
@@ -153,6 +169,27 @@ impl Producer {
         let blocked = self.blocked.iter().map(|call| call.since_ms.saturating_add(self.config.max_block_ms));
         let closing = self.closing.iter().map(|closing| closing.deadline_ms);
         self.network.next_timeout_ms().into_iter().chain(self.sender_look_ms).chain(blocked).chain(closing).min()
+    }
+
+    fn transactional_call(
+        &mut self,
+        call: CallId,
+        command: TransactionCommand,
+        outbox: &mut Outbox<'_>,
+    ) -> Result<(), Exception> {
+        if self.is_closing() {
+            return Err(illegal_state(CLOSED));
+        }
+        match &mut self.transactions {
+            Some(transactions) => transactions.call(call, command, self.config.max_block_ms, outbox),
+            None if self.config.idempotence => {
+                Err(illegal_state("Transactional method invoked on a non-transactional producer."))
+            }
+            None => Err(illegal_state(
+                "Cannot use transactional methods without enabling transactions by setting the transactional.id \
+                 configuration property",
+            )),
+        }
     }
 
     fn is_closing(&self) -> bool {
@@ -188,13 +225,19 @@ impl Producer {
 
     fn close_if_done(&mut self, outbox: &mut Outbox<'_>) {
         let Some(closing) = self.closing.clone() else { return };
-        let idle = !self.accumulator.has_undrained() && !self.network.has_in_flight();
+        let in_transaction = self.transactions.as_ref().is_some_and(Transactions::is_ongoing);
+        let idle = !in_transaction && !self.accumulator.has_undrained() && !self.network.has_in_flight();
         let late = outbox.now_ms() >= closing.deadline_ms;
         if !idle && !late {
             return;
         }
         let reason = Exception::new("KafkaException", "Producer is closed forcefully.".to_owned());
         self.abort_batches(&reason, outbox);
+        if let Some(transactions) = &mut self.transactions {
+            transactions
+                .fail_fatally(Exception::new("KafkaException", "The producer closed forcefully".to_owned()), outbox);
+            transactions.reply(&mut self.network, outbox);
+        }
         self.network.close(outbox);
         self.closed = true;
         self.closing = None;

@@ -1,5 +1,6 @@
 //! org.apache.kafka.clients.producer.RoundRobinPartitioner, with the order of partitions that it really has.
 
+use crate::client::java_hash;
 use crate::client::metadata::Metadata;
 use crate::client::plugins::{Partitioner, Partitions};
 use crate::node::ProducerRecord;
@@ -36,12 +37,7 @@ impl Partitioner for RoundRobinPartitioner {
 /// partitions that it knows. It is why three partitions may be taken as 0, 2, 1.
 pub(super) fn available(metadata: &Metadata, topic: &str) -> Vec<i32> {
     let known: usize = metadata.topics().values().map(|topic| topic.partitions.len()).sum();
-    let mut buckets = known.next_power_of_two();
-    // A HashMap is at most three quarters full.
-    if known > buckets / 4 * 3 {
-        buckets *= 2;
-    }
-    let mask = u32::try_from(buckets - 1).unwrap_or(u32::MAX);
+    let mask = java_hash::mask(known);
     let partitions = metadata.topics().get(topic).into_iter().flat_map(|topic| &topic.partitions);
     let available: BTreeSet<(u32, i32)> = partitions
         .filter(|(_, known)| known.leader.is_some())
@@ -52,9 +48,9 @@ pub(super) fn available(metadata: &Metadata, topic: &str) -> Vec<i32> {
 
 /// Where TopicPartition.hashCode puts a partition.
 fn bucket(topic: &str, partition: i32, mask: u32) -> u32 {
-    let of_topic = topic.encode_utf16().fold(0_u32, |hash, unit| hash.wrapping_mul(31).wrapping_add(unit.into()));
+    let of_topic = java_hash::of_string(topic);
     let hash = 31_u32.wrapping_add(partition as u32).wrapping_mul(31).wrapping_add(of_topic);
-    (hash ^ (hash >> 16)) & mask
+    java_hash::bucket(hash, mask)
 }
 
 #[cfg(test)]

@@ -65,8 +65,7 @@ impl Producer {
         if !self.is_closing() {
             return self.call(call, what, outbox);
         }
-        let message = "Cannot perform operation after producer has been closed".to_owned();
-        let exception = Exception::new("IllegalStateException", message);
+        let exception = exceptions::illegal_state(super::CLOSED);
         self.fail_call(&self.blocked_call(call, what, outbox), exception, outbox);
     }
 
@@ -135,6 +134,9 @@ impl Producer {
         let is_told = exceptions::is_api_exception(&exception);
         if is_told {
             outbox.reply(&earlier, blocked.call, Reply::Failed(exception.clone()));
+            if let Some(transactions) = &mut self.transactions {
+                transactions.on_record_rejected(&exception, outbox);
+            }
         }
         self.plugins.on_acknowledgement(&metadata, Some(&exception), blocked.call, outbox);
         let last = if is_told { Reply::Returned } else { Reply::Threw(exception) };
@@ -260,6 +262,12 @@ impl Producer {
 
     fn append(&mut self, mut blocked: BlockedCall, granted: Option<u64>, outbox: &mut Outbox<'_>) {
         let Blocked::Send(record) = &blocked.what else { return };
+        if let Some(transactions) = &self.transactions
+            && let Err(failure) = transactions.check_send(&record.topic, blocked.partition)
+        {
+            self.accumulator.memory.deallocate(granted.unwrap_or(0));
+            return self.fail_call(&blocked, failure, outbox);
+        }
         let topics = self.network.metadata.topics();
         let known = topics.get(&record.topic).cloned().unwrap_or_else(TopicMetadata::unknown);
         let timestamp = record.timestamp.unwrap_or(outbox.at.now.wall_ms);
@@ -267,6 +275,9 @@ impl Producer {
         match self.accumulator.append(record, blocked.partition, &known, waiter, granted, outbox.now_ms()) {
             Appended::In { batch, partition, is_new } => {
                 let earlier = [blocked.called_by];
+                if let Some(transactions) = &mut self.transactions {
+                    transactions.add_partition(&partition, blocked.called_by);
+                }
                 if is_new {
                     outbox.note(&earlier, Note::BatchCreated { batch, partition });
                 }

@@ -4,6 +4,7 @@
 use super::batch::BatchId;
 use super::idempotence::State;
 use super::settle::Verdict;
+use super::transaction::Transactions;
 use super::{Producer, Request};
 use crate::client::exceptions;
 use crate::client::network::{Sent, UnsupportedVersion};
@@ -18,12 +19,15 @@ use crate::wire::messages::produce::{PartitionProduceData, ProduceRequest, Topic
 /// From this version on topics go by id (KIP-516).
 const PRODUCE_TOPIC_IDS: i16 = 13;
 /// The last stable version: 6 is not advertised by Kafka 4.3.
-const INIT_PRODUCER_ID_LATEST: i16 = 5;
+pub(super) const INIT_PRODUCER_ID_LATEST: i16 = 5;
 
 impl Producer {
     /// One round of the sender. True if something was sent or settled.
     pub(super) fn run_sender(&mut self, outbox: &mut Outbox<'_>) -> bool {
         self.sender_look_ms = None;
+        if self.transactions.is_some() {
+            return self.run_transactional_sender(outbox);
+        }
         if let Some(idempotence) = &mut self.idempotence {
             idempotence.resolve();
             if let State::Fatal(exception) = &idempotence.state {
@@ -39,6 +43,34 @@ impl Producer {
             }
         }
         self.send_producer_data(outbox)
+    }
+
+    fn run_transactional_sender(&mut self, outbox: &mut Outbox<'_>) -> bool {
+        let discarded = self.discard_batches(outbox);
+        let has_batches = !self.accumulator.incomplete().is_empty();
+        let Some(transactions) = &mut self.transactions else { return false };
+        if self.closing.is_some() && !has_batches {
+            transactions.abort_on_close();
+        }
+        transactions.send_request(has_batches, &mut self.network, outbox);
+        transactions.reply(&mut self.network, outbox);
+        if !transactions.holds_batches() {
+            return self.send_producer_data(outbox) || discarded;
+        }
+        let expired = self.expire(outbox.now_ms(), outbox);
+        self.sender_look_ms = self.next_expiry_ms();
+        expired || discarded
+    }
+
+    /// Fails the unsent batches of a failed or aborting transaction, or all of them after a fatal error.
+    fn discard_batches(&mut self, outbox: &mut Outbox<'_>) -> bool {
+        let Some(transactions) = &self.transactions else { return false };
+        let Some(reason) = transactions.discard_reason() else { return false };
+        let mut ids = self.accumulator.incomplete();
+        ids.retain(|id| {
+            transactions.is_fatal() || self.accumulator.batch(*id).is_some_and(|batch| !batch.has_sequence())
+        });
+        self.abort(&ids, &reason, outbox)
     }
 
     fn ask_producer_id(&mut self, not_before_ms: i64, outbox: &mut Outbox<'_>) -> bool {
@@ -85,8 +117,8 @@ impl Producer {
 
     fn send_producer_data(&mut self, outbox: &mut Outbox<'_>) -> bool {
         let now_ms = outbox.now_ms();
-        let memory_waiters = self.waits_for_memory();
-        let ready = self.accumulator.ready(&self.network.metadata, memory_waiters, now_ms);
+        let urgent = self.waits_for_memory() || self.transactions.as_ref().is_some_and(Transactions::is_ending);
+        let ready = self.accumulator.ready(&self.network.metadata, urgent, now_ms);
         let mut look_ms = ready.next_check_ms;
         if !ready.unknown_leader_topics.is_empty() {
             for topic in &ready.unknown_leader_topics {
@@ -173,6 +205,7 @@ impl Producer {
             outbox.note(&[batch.created_by, batch.moved_by], Note::BatchExpired { batch: id, records, age_ms });
             let expired = Exception::new("TimeoutException", message);
             self.fail_batch(id, &expired, |_| expired.clone(), false, outbox);
+            self.fail_transaction(&expired, outbox);
             if let (true, Some(idempotence), Some(batch)) =
                 (in_retry, &mut self.idempotence, self.accumulator.batch(id))
             {
@@ -218,9 +251,11 @@ impl Producer {
         // A broker that gives no topic ids is spoken to by name.
         let has_ids = topic_data.iter().all(|topic| !topic.topic_id.is_zero());
         let latest = if has_ids { i16::MAX } else { PRODUCE_TOPIC_IDS - 1 };
+        let transactions = self.transactions.as_ref();
+        let latest = latest.min(transactions.map_or(i16::MAX, Transactions::latest_produce_version));
         let (acks, timeout_ms) = (self.config.acks, self.config.connection.request_timeout_ms);
         let build = |_| ProduceRequest {
-            transactional_id: None,
+            transactional_id: transactions.map(Transactions::transactional_id),
             acks,
             timeout_ms: i32::try_from(timeout_ms).unwrap_or(i32::MAX),
             topic_data,

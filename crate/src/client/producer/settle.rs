@@ -58,7 +58,7 @@ impl Producer {
             (Request::InitProducerId, _) => {
                 self.set_needs_id(outbox.now_ms().saturating_add(self.config.connection.retry_backoff_ms));
             }
-            (Request::Fetch | Request::ListOffsets { .. } | Request::Admin(_), _) => {}
+            _ => {}
         }
     }
 
@@ -104,6 +104,7 @@ impl Producer {
                 (ErrorCode::REQUEST_TIMED_OUT, Some(message))
             }
             Outcome::Disconnected => (ErrorCode::NETWORK_EXCEPTION, Some(format!("Disconnected from node {node}"))),
+            Outcome::Unsupported => (ErrorCode::UNSUPPORTED_VERSION, None),
             Outcome::Written => (ErrorCode::NONE, None),
             Outcome::Response(frame) => match wire::decode_response::<ProduceResponse>(&frame, version) {
                 Ok((_, response)) => return self.produce_response(node, ids, response, sent_by, outbox),
@@ -121,7 +122,7 @@ impl Producer {
     fn produce_response(
         &mut self,
         node: i32,
-        ids: Vec<BatchId>,
+        mut ids: Vec<BatchId>,
         response: ProduceResponse,
         sent_by: EventId,
         outbox: &mut Outbox<'_>,
@@ -135,8 +136,8 @@ impl Producer {
             };
             for partition in topic.partition_responses {
                 let at = TopicPartition { topic: name.clone(), partition: partition.index };
-                let batch = |id: &&BatchId| self.accumulator.batch(**id).is_some_and(|batch| batch.partition == at);
-                let Some(id) = ids.iter().find(batch).copied() else { continue };
+                let batch = |id: &BatchId| self.accumulator.batch(*id).is_some_and(|batch| batch.partition == at);
+                let Some(id) = ids.iter().position(batch).map(|at| ids.remove(at)) else { continue };
                 let error = ErrorCode(partition.error_code);
                 let leader = &partition.current_leader;
                 if matches!(error, ErrorCode::NOT_LEADER_OR_FOLLOWER | ErrorCode::FENCED_LEADER_EPOCH) {
@@ -148,6 +149,10 @@ impl Producer {
                 }
                 self.settle(id, verdict(partition), sent_by, outbox);
             }
+        }
+        // The topic id has left the metadata since the request was sent: the topic was deleted.
+        for id in ids {
+            self.settle(id, Verdict::of(ErrorCode::UNKNOWN_TOPIC_ID, None), sent_by, outbox);
         }
         let nodes = response.node_endpoints.into_iter().filter_map(|node| {
             let port = u16::try_from(node.port).ok()?;
@@ -197,9 +202,12 @@ impl Producer {
         let retries = u32::try_from(self.config.retries).unwrap_or(0);
         !batch.has_reached_delivery_timeout(self.config.delivery_timeout_ms, now_ms)
             && batch.attempts < retries
-            && match &mut self.idempotence {
-                None => verdict.error.is_retriable(),
-                Some(idempotence) => idempotence.can_retry(batch, verdict.error, verdict.log_start_offset),
+            && match (&mut self.idempotence, &self.transactions) {
+                (None, _) => verdict.error.is_retriable(),
+                (Some(idempotence), Some(transactions)) => {
+                    idempotence.can_retry_in_transaction(batch, verdict.error, transactions.has_failed_send())
+                }
+                (Some(idempotence), None) => idempotence.can_retry(batch, verdict.error, verdict.log_start_offset),
             }
     }
 
@@ -300,7 +308,14 @@ impl Producer {
             }
         };
         self.fail_batch(id, &top, of_record, adjust, outbox);
+        self.fail_transaction(&top, outbox);
         self.accumulator.remove(id);
+    }
+
+    pub(super) fn fail_transaction(&mut self, failure: &Exception, outbox: &mut Outbox<'_>) {
+        if let Some(transactions) = &mut self.transactions {
+            transactions.on_batch_failed(failure, outbox);
+        }
     }
 
     /// Fires the callbacks with exceptions. The batch stays known until `Accumulator::remove`.
@@ -341,8 +356,11 @@ impl Producer {
 
     /// Fails everything whose fate is unknown. True if there was something.
     pub(super) fn abort_batches(&mut self, reason: &Exception, outbox: &mut Outbox<'_>) -> bool {
-        let ids = self.accumulator.incomplete();
-        for id in &ids {
+        self.abort(&self.accumulator.incomplete(), reason, outbox)
+    }
+
+    pub(super) fn abort(&mut self, ids: &[BatchId], reason: &Exception, outbox: &mut Outbox<'_>) -> bool {
+        for id in ids {
             self.accumulator.unqueue(*id);
             let in_flight = self.accumulator.batch(*id).is_some_and(|batch| batch.in_flight);
             self.fail_batch(*id, reason, |_| reason.clone(), false, outbox);

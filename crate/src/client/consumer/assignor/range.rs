@@ -1,0 +1,93 @@
+//! Kafka's RangeAssignor: each topic is cut into consecutive ranges, and the first members get one partition more.
+
+use super::{Member, Owners, Partitions, Racks, is_rack_aware, static_members_first};
+use crate::node::TopicPartition;
+use crate::ordered::BTreeMap;
+
+/// The assignment of one topic in progress.
+struct Topic<'a> {
+    subscribers: Vec<usize>,
+    partitions: Vec<(&'a TopicPartition, &'a Racks)>,
+    rack_aware: bool,
+    owners: Owners<'a>,
+    counts: Vec<usize>,
+    quota: usize,
+    /// How many more members may exceed the quota by one.
+    extras: usize,
+}
+
+pub(super) fn assign<'a>(members: &[Member], partitions: &'a Partitions) -> Owners<'a> {
+    let order = static_members_first(members);
+    let partitions: Vec<_> = partitions.iter().collect();
+    // Topics with the same subscribers and partition count stay co-partitioned.
+    let mut groups: BTreeMap<(Vec<usize>, usize), Vec<Topic<'a>>> = BTreeMap::new();
+    for of_topic in partitions.chunk_by(|(a, _), (b, _)| a.topic == b.topic) {
+        let topic = Topic::new(of_topic, &order, members);
+        groups.entry((topic.subscribers.clone(), of_topic.len())).or_default().push(topic);
+    }
+    let rack_aware = groups.values().flatten().any(|topic| topic.rack_aware);
+    let mut owners = Owners::new();
+    for ((subscribers, count), mut topics) in groups {
+        if rack_aware && (topics.len() > 1 || topics[0].rack_aware) {
+            assign_by_rack(&mut topics, &subscribers, count, members);
+        }
+        for mut topic in topics {
+            topic.assign_ranges(|_, _| true);
+            owners.extend(topic.owners);
+        }
+    }
+    owners
+}
+
+fn assign_by_rack(topics: &mut [Topic<'_>], subscribers: &[usize], partition_count: usize, members: &[Member]) {
+    if let [topic] = topics {
+        return topic.assign_ranges(|member, racks| members[member].matches(racks));
+    }
+    for index in 0..partition_count {
+        let fits = |member: &usize| {
+            topics.iter().all(|topic| topic.has_room(*member) && members[*member].matches(topic.partitions[index].1))
+        };
+        if let Some(member) = subscribers.iter().copied().find(fits) {
+            topics.iter_mut().for_each(|topic| topic.assign(index, member));
+        }
+    }
+}
+
+impl<'a> Topic<'a> {
+    fn new(partitions: &[(&'a TopicPartition, &'a Racks)], order: &[usize], members: &[Member]) -> Topic<'a> {
+        let name = &partitions[0].0.topic;
+        let subscribers: Vec<usize> =
+            order.iter().copied().filter(|member| members[*member].topics.contains(name)).collect();
+        let racks = partitions.iter().map(|(_, racks)| *racks);
+        Topic {
+            rack_aware: is_rack_aware(subscribers.iter().map(|member| &members[*member]), racks),
+            quota: partitions.len() / subscribers.len().max(1),
+            extras: partitions.len() % subscribers.len().max(1),
+            partitions: partitions.to_vec(),
+            owners: Owners::new(),
+            counts: vec![0; members.len()],
+            subscribers,
+        }
+    }
+
+    fn has_room(&self, member: usize) -> bool {
+        self.counts[member] < self.quota + usize::from(self.extras > 0)
+    }
+
+    fn assign(&mut self, index: usize, member: usize) {
+        self.owners.insert(self.partitions[index].0, member);
+        self.counts[member] += 1;
+        self.extras -= usize::from(self.counts[member] > self.quota);
+    }
+
+    fn assign_ranges(&mut self, allowed: impl Fn(usize, &Racks) -> bool) {
+        for member in self.subscribers.clone() {
+            for index in 0..self.partitions.len() {
+                let (partition, racks) = self.partitions[index];
+                if self.has_room(member) && !self.owners.contains_key(&partition) && allowed(member, racks) {
+                    self.assign(index, member);
+                }
+            }
+        }
+    }
+}

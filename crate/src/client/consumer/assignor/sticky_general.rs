@@ -1,0 +1,103 @@
+//! Sticky assignment for members with different subscriptions: unowned partitions go to the least loaded subscriber, then
+//! partitions move while their owner has at least two more than another subscriber.
+
+use std::cmp::Reverse;
+
+use super::{Member, Owners, Partitions};
+use crate::node::TopicPartition;
+use crate::ordered::BTreeMap;
+
+struct Balancer<'a, 'm> {
+    members: &'m [Member],
+    owners: Owners<'a>,
+    counts: Vec<usize>,
+    /// The owner that each moved partition had before balancing.
+    moved_from: Owners<'a>,
+}
+
+pub(super) fn assign<'a>(
+    members: &[Member],
+    partitions: &'a Partitions,
+    previous: Owners<'a>,
+    rack_aware: bool,
+) -> Owners<'a> {
+    let in_rack = |partition: &TopicPartition, member: usize| {
+        !rack_aware || partitions.get(partition).is_some_and(|racks| members[member].matches(racks))
+    };
+    let mut balancer =
+        Balancer { members, owners: Owners::new(), counts: vec![0; members.len()], moved_from: BTreeMap::new() };
+    for (partition, owner) in &previous {
+        if members[*owner].topics.contains(&partition.topic) && in_rack(partition, *owner) {
+            balancer.assign(partition, *owner);
+        }
+    }
+    let all_kept = balancer.owners.len() == previous.len();
+    // The partitions with the fewest subscribers choose first.
+    let mut all: Vec<&TopicPartition> = partitions.keys().collect();
+    all.sort_by_cached_key(|partition| balancer.subscribers(partition).count());
+    let unowned: Vec<_> = all.iter().copied().filter(|partition| !balancer.owners.contains_key(partition)).collect();
+    balancer.place(&unowned, in_rack);
+    balancer.place(&unowned, |_, _| true);
+    if all_kept {
+        // Moving only unowned partitions may be enough, and revokes nothing.
+        balancer.balance(&unowned);
+    }
+    balancer.balance(&all);
+    balancer.owners
+}
+
+impl<'a> Balancer<'a, '_> {
+    fn subscribers(&self, partition: &TopicPartition) -> impl Iterator<Item = usize> {
+        (0..self.members.len()).filter(|member| self.members[*member].topics.contains(&partition.topic))
+    }
+
+    fn least_loaded(&self, candidates: impl Iterator<Item = usize>) -> Option<usize> {
+        candidates.min_by_key(|member| (self.counts[*member], &self.members[*member].id))
+    }
+
+    fn assign(&mut self, partition: &'a TopicPartition, member: usize) {
+        self.counts[member] += 1;
+        if let Some(old) = self.owners.insert(partition, member) {
+            self.counts[old] -= 1;
+            self.moved_from.entry(partition).or_insert(old);
+        }
+    }
+
+    fn place(&mut self, partitions: &[&'a TopicPartition], allowed: impl Fn(&TopicPartition, usize) -> bool) {
+        for partition in partitions {
+            let member = self.least_loaded(self.subscribers(partition).filter(|member| allowed(partition, *member)));
+            if let Some(member) = member.filter(|_| !self.owners.contains_key(partition)) {
+                self.assign(partition, member);
+            }
+        }
+    }
+
+    /// Terminates because every move lowers the sum of the squared counts.
+    fn balance(&mut self, partitions: &[&'a TopicPartition]) {
+        let mut moved = true;
+        while std::mem::take(&mut moved) {
+            for partition in partitions {
+                let Some(owner) = self.owners.get(partition).copied() else { continue };
+                let Some(target) = self.better_owner(partition, owner) else { continue };
+                // Undo an opposite move within the topic rather than swap two partitions.
+                let opposite = self.moved_from.iter().find(|(other, from)| {
+                    **from == target && other.topic == partition.topic && self.owners.get(*other) == Some(&owner)
+                });
+                self.assign(opposite.map_or(*partition, |(other, _)| *other), target);
+                moved = true;
+            }
+        }
+    }
+
+    /// Prefers a member that owned the partition in an older generation.
+    fn better_owner(&self, partition: &TopicPartition, owner: usize) -> Option<usize> {
+        let candidates = || self.subscribers(partition).filter(|member| self.counts[*member] + 1 < self.counts[owner]);
+        let newest = self.members.iter().map(|member| member.generation).max()?;
+        let owned_earlier = |member: &usize| {
+            let member = &self.members[*member];
+            member.generation < newest && member.owned.contains(partition)
+        };
+        let earlier = candidates().filter(owned_earlier).min_by_key(|member| Reverse(self.members[*member].generation));
+        earlier.or_else(|| self.least_loaded(candidates()))
+    }
+}

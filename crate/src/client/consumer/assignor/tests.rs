@@ -1,0 +1,102 @@
+use serde_json::Value;
+
+use super::*;
+use crate::client::topics::display;
+use crate::node::Rng;
+
+const ALL: [Assignor; 4] = [Assignor::Range, Assignor::RoundRobin, Assignor::Sticky, Assignor::CooperativeSticky];
+
+fn strings(list: &Value) -> Vec<String> {
+    list.as_array().into_iter().flatten().map(|item| item.as_str().unwrap().to_owned()).collect()
+}
+
+/// Partition n has one replica, in rack n modulo the number of racks.
+fn partitions(topics: &Value, racks: &[String], members: &[Member]) -> Partitions {
+    let mut partitions = Partitions::new();
+    for topic in members.iter().flat_map(|member| &member.topics) {
+        for index in 0..topics[topic].as_u64().unwrap_or(0) as usize {
+            let rack = racks.iter().cycle().nth(index).cloned();
+            partitions
+                .insert(TopicPartition { topic: topic.clone(), partition: index as i32 }, rack.into_iter().collect());
+        }
+    }
+    partitions
+}
+
+/// Replays the rounds of a recorded case. Returns the number of assignments compared.
+fn replay(case: &Value, assignor: Assignor) -> usize {
+    let Some(results) = case["result"][assignor.name()].as_array() else { return 0 };
+    let mut topics = &case["topics"];
+    let mut owned: BTreeMap<String, Vec<TopicPartition>> = BTreeMap::new();
+    let mut generation = 0;
+    for (round, result) in case["rounds"].as_array().unwrap().iter().zip(results) {
+        topics = round.get("topics").unwrap_or(topics);
+        for expected in result["rebalances"].as_array().unwrap_or(&vec![result.clone()]) {
+            let member = |(id, given): (&String, &Value)| {
+                let topics: BTreeSet<String> = strings(&given["topics"]).into_iter().collect();
+                let reported =
+                    |partition: &&TopicPartition| assignor == Assignor::Sticky || topics.contains(&partition.topic);
+                Member {
+                    id: id.clone(),
+                    instance_id: given["instance"].as_str().map(str::to_owned),
+                    rack: given["rack"].as_str().map(str::to_owned),
+                    owned: owned.get(id).into_iter().flatten().filter(reported).cloned().collect(),
+                    generation: if owned.contains_key(id) { generation } else { -1 },
+                    topics,
+                }
+            };
+            let members: Vec<Member> = round["members"].as_object().unwrap().iter().map(member).collect();
+            let assigned = assign(assignor, &members, &partitions(topics, &strings(&case["racks"]), &members));
+            generation += 1;
+            owned = members.into_iter().map(|member| member.id).zip(assigned).collect();
+            for (id, ours) in &owned {
+                let ours: BTreeSet<String> = ours.iter().map(display).collect();
+                let kafkas: BTreeSet<String> = strings(&expected["assignment"][id]).into_iter().collect();
+                assert_eq!(ours, kafkas, "{} with {assignor:?}, generation {generation}, member {id}", case["case"]);
+            }
+        }
+    }
+    generation as usize
+}
+
+#[test]
+fn assignments_equal_those_recorded_from_kafkas_assignors() {
+    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/client/assignors.json.gz");
+    let cases: Vec<Value> =
+        serde_json::from_reader(flate2::read::GzDecoder::new(std::fs::File::open(path).unwrap())).unwrap();
+    let compared: usize = cases.iter().flat_map(|case| ALL.map(|assignor| replay(case, assignor))).sum();
+    assert_eq!((cases.len(), compared), (26, 182));
+}
+
+#[test]
+fn every_partition_gets_one_subscribed_owner_whatever_members_claim() {
+    let racks = ["r0", "r1", "r2"].map(str::to_owned);
+    for seed in 0..300 {
+        let mut rng = Rng::new(seed);
+        let topics = serde_json::json!({ "a": rng.below(7), "b": rng.below(7), "c": 4 });
+        let count = 1 + rng.below(5);
+        let member = |id: u64| Member {
+            id: id.to_string(),
+            instance_id: None,
+            rack: racks.get(rng.below(5) as usize).cloned(),
+            topics: ["a", "b", "c"]
+                .into_iter()
+                .filter(|_| seed % 2 == 0 || rng.below(2) == 0)
+                .map(str::to_owned)
+                .collect(),
+            owned: (0..4).map(|_| TopicPartition { topic: "a".to_owned(), partition: rng.below(9) as i32 }).collect(),
+            generation: rng.below(3) as i32 - 1,
+        };
+        let members: Vec<Member> = (0..count).map(member).collect();
+        let partitions = partitions(&topics, &racks, &members);
+        for assignor in [Assignor::Range, Assignor::RoundRobin, Assignor::Sticky] {
+            let assigned = assign(assignor, &members, &partitions);
+            for (member, assigned) in members.iter().zip(&assigned) {
+                assert!(assigned.iter().all(|partition| member.topics.contains(&partition.topic)), "seed {seed}");
+            }
+            let mut all = assigned.concat();
+            all.sort();
+            assert!(all.iter().eq(partitions.keys()), "seed {seed}, {assignor:?}");
+        }
+    }
+}

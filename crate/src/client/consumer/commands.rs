@@ -1,0 +1,210 @@
+//! The methods of KafkaConsumer: argument checks, and the calls that return at once.
+
+use super::group::{CommitKind, Group};
+use super::offsets::OffsetsCall;
+use super::positions::PositionCall;
+use super::subscription::{EARLIEST_TIMESTAMP, FetchState, LATEST_TIMESTAMP, Position};
+use super::{Consumer, PartitionsFor, Poll};
+use crate::client::exceptions::{check_offsets, illegal_argument, illegal_state};
+use crate::client::outbox::Outbox;
+use crate::client::{group_offsets, topics};
+use crate::node::{CallId, Command, Duration, Exception, Note, Reply, SeekTo, SubscribeTo, TopicPartition};
+
+/// The reply of a call that returns at once, or `None` if it comes later.
+type Started = Result<Option<Reply>, Exception>;
+
+impl Consumer {
+    pub(super) fn start_call(&mut self, call: CallId, command: Command, outbox: &mut Outbox<'_>) -> Started {
+        match command {
+            Command::ListenerReturned => {
+                self.with_group(outbox, |group, cx| group.listener_returned(cx));
+                Ok(None)
+            }
+            Command::Close { .. } | Command::Shutdown if self.closed => Ok(Some(Reply::Done)),
+            _ if self.closed => Err(illegal_state("This consumer has already been closed.")),
+            Command::Close { timeout } => self.close(call, millis(timeout), outbox),
+            Command::Shutdown => {
+                self.with_group(outbox, |group, _| group.remove_listener());
+                self.close(call, i64::MAX, outbox)
+            }
+            Command::Unsubscribe => self.unsubscribe(call, outbox),
+            Command::Subscribe { to, listener } => self.subscribe(call, to, listener, outbox),
+            Command::Assign { partitions } => self.assign(call, partitions, outbox),
+            Command::Assignment => Ok(Some(Reply::Assignment(self.subscription.partitions()))),
+            Command::GroupMetadata => Ok(Some(Reply::GroupMetadata(self.group().ok_or_else(no_group)?.metadata()))),
+            Command::Poll { timeout } => self.start_poll(call, timeout, outbox),
+            Command::Seek { partition, to } => self.seek(&partition, to, outbox),
+            Command::Position { partition } => {
+                let deadline_ms = self.api_deadline_ms(outbox);
+                self.position_calls.push(PositionCall { call, partition, deadline_ms, called_by: outbox.event() });
+                Ok(None)
+            }
+            Command::CommitSync { offsets } => self.commit(CommitKind::Sync(call), offsets, outbox).map(|()| None),
+            Command::CommitAsync { offsets } => {
+                let result = self.commit(CommitKind::Async(call), offsets, outbox);
+                Ok(Some(result.map_or_else(Reply::Threw, |()| Reply::Returned)))
+            }
+            Command::Committed { partitions } => {
+                self.with_group(outbox, |group, cx| group.committed(call, partitions, cx)).ok_or_else(no_group)?;
+                Ok(None)
+            }
+            Command::BeginningOffsets { partitions } => {
+                self.list_offsets(call, at(partitions, EARLIEST_TIMESTAMP), outbox)
+            }
+            Command::EndOffsets { partitions } => self.list_offsets(call, at(partitions, LATEST_TIMESTAMP), outbox),
+            Command::OffsetsForTimes { timestamps } => self.offsets_for_times(call, timestamps, outbox),
+            Command::PartitionsFor { topic } => {
+                self.network.metadata.add(&topic, outbox.now_ms());
+                let deadline_ms = self.api_deadline_ms(outbox);
+                self.partitions_for.push(PartitionsFor { call, topic, deadline_ms, called_by: outbox.event() });
+                Ok(None)
+            }
+            _ => Err(illegal_state("Not a command for a consumer")),
+        }
+    }
+
+    fn api_deadline_ms(&self, outbox: &Outbox<'_>) -> i64 {
+        outbox.now_ms().saturating_add(self.config.default_api_timeout_ms)
+    }
+
+    /// Only one `poll()`, `unsubscribe()` or `close()` runs at a time.
+    fn check_idle(&self) -> Result<(), Exception> {
+        if self.poll.is_some() || self.group().is_some_and(Group::is_leaving) {
+            let message = "KafkaConsumer is not safe for multi-threaded access.".to_owned();
+            return Err(Exception::new("ConcurrentModificationException", message));
+        }
+        Ok(())
+    }
+
+    fn start_poll(&mut self, call: CallId, timeout: Duration, outbox: &Outbox<'_>) -> Started {
+        if self.subscription.is_empty() && !self.group().is_some_and(Group::is_subscribed) {
+            return Err(illegal_state("Consumer is not subscribed to any topics or assigned any partitions"));
+        }
+        self.check_idle()?;
+        let deadline_ms = outbox.now_ms().saturating_add(millis(timeout));
+        self.poll = Some(Poll { call, deadline_ms, called_by: outbox.event() });
+        Ok(None)
+    }
+
+    fn subscribe(&mut self, call: CallId, to: SubscribeTo, listener: bool, outbox: &mut Outbox<'_>) -> Started {
+        if self.group().is_some() && to == SubscribeTo::Topics(Vec::new()) {
+            return self.unsubscribe(call, outbox);
+        }
+        self.with_group(outbox, |group, cx| group.subscribe(to, listener, cx)).ok_or_else(no_group)??;
+        Ok(Some(Reply::Done))
+    }
+
+    fn assign(&mut self, call: CallId, partitions: Vec<TopicPartition>, outbox: &mut Outbox<'_>) -> Started {
+        if self.group().is_some() && partitions.is_empty() {
+            return self.unsubscribe(call, outbox);
+        }
+        self.with_group(outbox, |group, cx| group.before_manual_assignment(cx)).transpose()?;
+        self.set_assignment(partitions, outbox);
+        Ok(Some(Reply::Done))
+    }
+
+    fn set_assignment(&mut self, partitions: Vec<TopicPartition>, outbox: &Outbox<'_>) {
+        self.subscription.assign(partitions, outbox.event());
+        let topics = self.subscription.topics();
+        self.network.metadata.set_all_topics(false);
+        self.network.metadata.retain(&topics);
+        for topic in &topics {
+            self.network.metadata.add(topic, outbox.now_ms());
+        }
+    }
+
+    fn unsubscribe(&mut self, call: CallId, outbox: &mut Outbox<'_>) -> Started {
+        self.leave(call, false, self.config.default_api_timeout_ms, outbox)
+    }
+
+    fn close(&mut self, call: CallId, timeout_ms: i64, outbox: &mut Outbox<'_>) -> Started {
+        self.end_poll_empty(outbox);
+        self.leave(call, true, timeout_ms, outbox)
+    }
+
+    fn leave(&mut self, call: CallId, closes: bool, timeout_ms: i64, outbox: &mut Outbox<'_>) -> Started {
+        self.check_idle()?;
+        if self.with_group(outbox, |group, cx| group.begin_leave(call, closes, timeout_ms, cx)).is_some() {
+            return Ok(None);
+        }
+        self.finish_leave(call, closes, outbox);
+        Ok(Some(Reply::Done))
+    }
+
+    /// The end of `unsubscribe()` or `close()`, once the consumer is in no group.
+    pub(super) fn finish_leave(&mut self, call: CallId, closes: bool, outbox: &mut Outbox<'_>) {
+        self.set_assignment(Vec::new(), outbox);
+        self.buffer.clear();
+        if closes {
+            self.network.close(outbox);
+            self.plugins.close(call, outbox);
+            self.closed = true;
+        }
+    }
+
+    fn commit(
+        &mut self,
+        kind: CommitKind,
+        offsets: Option<Vec<(TopicPartition, i64)>>,
+        outbox: &mut Outbox<'_>,
+    ) -> Result<(), Exception> {
+        let offsets = match offsets {
+            Some(offsets) => check_offsets(&offsets).map(|()| group_offsets::without_epochs(&offsets))?,
+            None => self.subscription.positions(),
+        };
+        self.with_group(outbox, |group, cx| group.commit(kind, offsets, cx)).ok_or_else(no_group)
+    }
+
+    fn seek(&mut self, partition: &TopicPartition, to: SeekTo, outbox: &mut Outbox<'_>) -> Started {
+        let state = match to {
+            SeekTo::Offset(..0) => return Err(illegal_argument("seek offset must not be a negative number")),
+            SeekTo::Offset(offset) => FetchState::Fetching(Position { offset, offset_epoch: None }),
+            SeekTo::Beginning => FetchState::reset_to(EARLIEST_TIMESTAMP),
+            SeekTo::End => FetchState::reset_to(LATEST_TIMESTAMP),
+        };
+        if !self.subscription.set(partition, state, outbox.event()) {
+            return Err(illegal_state(format!("No current assignment for partition {}", topics::display(partition))));
+        }
+        if let FetchState::Fetching(Position { offset, .. }) = state {
+            outbox.note(&[], Note::PositionSet { partition: partition.clone(), offset });
+        }
+        Ok(Some(Reply::Done))
+    }
+
+    fn offsets_for_times(
+        &mut self,
+        call: CallId,
+        timestamps: Vec<(TopicPartition, i64)>,
+        outbox: &Outbox<'_>,
+    ) -> Started {
+        if let Some((partition, time)) = timestamps.iter().find(|(_, time)| *time < 0) {
+            let partition = topics::display(partition);
+            return Err(illegal_argument(format!(
+                "The target time for partition {partition} is {time}. The target time cannot be negative."
+            )));
+        }
+        self.list_offsets(call, timestamps, outbox)
+    }
+
+    fn list_offsets(&mut self, call: CallId, timestamps: Vec<(TopicPartition, i64)>, outbox: &Outbox<'_>) -> Started {
+        for (partition, _) in &timestamps {
+            self.network.metadata.add(&partition.topic, outbox.now_ms());
+        }
+        self.offsets_calls.push(OffsetsCall::new(call, timestamps, outbox));
+        Ok(None)
+    }
+}
+
+fn at(partitions: Vec<TopicPartition>, timestamp: i64) -> Vec<(TopicPartition, i64)> {
+    partitions.into_iter().map(|partition| (partition, timestamp)).collect()
+}
+
+fn millis(duration: Duration) -> i64 {
+    i64::try_from(duration.as_ms()).unwrap_or(i64::MAX)
+}
+
+fn no_group() -> Exception {
+    let message = "To use the group management or offset commit APIs, you must provide a valid group.id in the \
+                   consumer configuration.";
+    Exception::new("InvalidGroupIdException", message.to_owned())
+}

@@ -1,0 +1,449 @@
+//! Membership with the classic protocol: JoinGroup, SyncGroup and Heartbeat (Kafka's AbstractCoordinator and
+//! ConsumerCoordinator).
+
+use super::membership::{LeaveRequest, Membership, Step};
+use super::protocol::{self, LastAssignment};
+use super::subscribed::Subscribed;
+use super::{Context, GroupRequest};
+use crate::client::config::Assignor;
+use crate::client::consumer::assignor::{self, Member, Partitions};
+use crate::client::exceptions::{check, exception, exception_with, illegal_state};
+use crate::client::metadata::Metadata;
+use crate::client::network::{Completion, Sent};
+use crate::node::{Exception, GroupMetadata, RebalanceEvent, TopicPartition};
+use crate::ordered::{BTreeMap, BTreeSet};
+use crate::wire::messages::heartbeat::{HeartbeatRequest, HeartbeatResponse};
+use crate::wire::messages::join_group::{JoinGroupRequest, JoinGroupRequestProtocol, JoinGroupResponse};
+use crate::wire::messages::leave_group::{LeaveGroupRequest, MemberIdentity};
+use crate::wire::messages::sync_group::{SyncGroupRequest, SyncGroupRequestAssignment, SyncGroupResponse};
+use crate::wire::{ErrorCode, WireError};
+
+const PROTOCOL_TYPE: &str = "consumer";
+const NO_GENERATION: i32 = -1;
+/// The coordinator may hold a JoinGroup for the whole rebalance timeout. The request times out this much later.
+const JOIN_TIMEOUT_MARGIN_MS: i64 = 5000;
+
+const NOT_A_MEMBER: &str = "Offset commit cannot be completed since the consumer is not part of an active group for \
+    auto partition assignment; it is likely that the consumer was kicked out of the group.";
+const MEMBER_REBALANCING: &str = "Offset commit cannot be completed since the consumer is undergoing a rebalance for \
+    auto partition assignment. You can try completing the rebalance by calling poll() and then retry the operation.";
+const GROUP_REBALANCING: &str = "Offset commit cannot be completed since the consumer group is executing a rebalance \
+    at the moment. You can try completing the rebalance by calling poll() and then retry commit again";
+const ALREADY_REBALANCED: &str = "Commit cannot be completed since the group has already rebalanced and assigned the \
+    partitions to another member. This means that the time between subsequent calls to poll() was longer than the \
+    configured max.poll.interval.ms, which typically implies that the poll loop is spending too much time message \
+    processing. You can address this either by increasing max.poll.interval.ms or by reducing the maximum size of \
+    batches returned in poll() with max.poll.records.";
+
+/// Where the member stands with the coordinator.
+#[derive(Debug, Clone)]
+enum State {
+    Unjoined,
+    /// JoinGroup is in flight.
+    Joining,
+    /// SyncGroup is to be sent. Only the leader has `members`.
+    Joined {
+        assignor: Assignor,
+        members: Vec<Member>,
+        skip_assignment: bool,
+    },
+    /// SyncGroup is in flight.
+    Syncing {
+        assignor: Assignor,
+    },
+    /// JoinGroup or SyncGroup failed.
+    Retrying,
+    Stable {
+        heartbeat_in_flight: bool,
+    },
+}
+
+/// What `poll()` does next for a rebalance.
+#[derive(Debug, Clone)]
+enum Phase {
+    Idle,
+    Revoke,
+    Join,
+    /// The assignment has arrived.
+    RevokeMoved(LastAssignment),
+    Assign(Vec<TopicPartition>),
+}
+
+#[derive(Debug, Clone)]
+pub(super) struct ClassicMember {
+    state: State,
+    phase: Phase,
+    /// Increases with each join and reset. Responses of earlier rounds are ignored.
+    round: u64,
+    member_id: String,
+    generation: i32,
+    metadata: GroupMetadata,
+    /// Set while the member has to join.
+    rejoin_reason: Option<String>,
+    joined_topics: BTreeSet<String>,
+    /// The partition counts that the leader's assignment was based on. Empty on other members.
+    assigned_counts: BTreeMap<String, Option<i32>>,
+    last_assignment: Option<LastAssignment>,
+    next_join_ms: i64,
+    next_heartbeat_ms: i64,
+    session_deadline_ms: i64,
+}
+
+impl Membership for ClassicMember {
+    fn next_step(&mut self, subscribed: &Subscribed, cx: &mut Context<'_, '_>) -> Result<Option<Step>, Exception> {
+        let (phase, step) = match std::mem::replace(&mut self.phase, Phase::Idle) {
+            Phase::Idle if self.needs_rejoin(subscribed, &cx.network.metadata) => (Phase::Revoke, Step::AutoCommit),
+            Phase::Idle => return Ok(None),
+            Phase::Revoke => (Phase::Join, self.release_before_join(subscribed, cx)),
+            Phase::Join => {
+                self.phase = Phase::Join;
+                return self.send_join(subscribed, cx).map(|()| None).map_err(malformed);
+            }
+            Phase::RevokeMoved(assignment) => self.accept(assignment, subscribed, cx),
+            Phase::Assign(partitions) => (Phase::Idle, Step::Assign(partitions)),
+        };
+        self.phase = phase;
+        Ok(Some(step))
+    }
+
+    fn send_requests(&mut self, _: &Subscribed, cx: &mut Context<'_, '_>) -> Result<(), Exception> {
+        self.send_heartbeat(cx);
+        self.send_sync(cx).map_err(malformed)
+    }
+
+    fn on_response(&mut self, round: u64, done: &Completion, cx: &mut Context<'_, '_>) -> Result<(), Exception> {
+        match self.state {
+            _ if round != self.round => Ok(()),
+            State::Joining => self.on_join(done, cx),
+            State::Syncing { assignor } => self.on_sync(assignor, done, cx),
+            State::Stable { .. } => self.on_heartbeat(done, cx),
+            State::Unjoined | State::Joined { .. } | State::Retrying => Ok(()),
+        }
+    }
+
+    fn is_active(&self) -> bool {
+        matches!(self.state, State::Stable { .. })
+    }
+
+    fn leave(&mut self, reason: &str, cx: &Context<'_, '_>) -> Option<LeaveRequest> {
+        let member_id = std::mem::take(&mut self.member_id);
+        self.reset("consumer pro-actively leaving the group");
+        // A static member keeps its partitions until its session expires (KIP-345).
+        if member_id.is_empty() || cx.config.instance_id.is_some() {
+            return None;
+        }
+        let members = vec![MemberIdentity { member_id, reason: Some(reason.to_owned()), ..Default::default() }];
+        Some(LeaveRequest::Classic(LeaveGroupRequest {
+            group_id: cx.config.group_id.clone(),
+            members,
+            ..Default::default()
+        }))
+    }
+
+    fn metadata(&self) -> &GroupMetadata {
+        &self.metadata
+    }
+
+    fn committer(&self) -> Result<GroupMetadata, Exception> {
+        match self.state {
+            State::Stable { .. } => Ok(self.current_metadata()),
+            State::Unjoined => Err(Exception::new("CommitFailedException", NOT_A_MEMBER.to_owned())),
+            _ => Err(exception_with(ErrorCode::REBALANCE_IN_PROGRESS, Some(MEMBER_REBALANCING))),
+        }
+    }
+
+    fn on_commit_error(&mut self, error: ErrorCode, sent_generation: i32) -> Option<Exception> {
+        match error {
+            ErrorCode::REBALANCE_IN_PROGRESS => {
+                self.request_rejoin("offset commit failed since group is already rebalancing");
+                Some(exception_with(error, Some(GROUP_REBALANCING)))
+            }
+            ErrorCode::UNKNOWN_MEMBER_ID | ErrorCode::ILLEGAL_GENERATION => {
+                if sent_generation == self.generation {
+                    self.reset_after(error, "OFFSET_COMMIT");
+                }
+                Some(Exception::new("CommitFailedException", ALREADY_REBALANCED.to_owned()))
+            }
+            _ => None,
+        }
+    }
+
+    fn boxed(&self) -> Box<dyn Membership> {
+        Box::new(self.clone())
+    }
+}
+
+impl ClassicMember {
+    pub fn new(metadata: GroupMetadata) -> ClassicMember {
+        ClassicMember {
+            state: State::Unjoined,
+            phase: Phase::Idle,
+            round: 0,
+            member_id: String::new(),
+            generation: NO_GENERATION,
+            metadata,
+            rejoin_reason: Some(String::new()),
+            joined_topics: BTreeSet::new(),
+            assigned_counts: BTreeMap::new(),
+            last_assignment: None,
+            next_join_ms: i64::MIN,
+            next_heartbeat_ms: i64::MIN,
+            session_deadline_ms: i64::MAX,
+        }
+    }
+
+    fn current_metadata(&self) -> GroupMetadata {
+        GroupMetadata { generation_id: self.generation, member_id: self.member_id.clone(), ..self.metadata.clone() }
+    }
+
+    fn request_rejoin(&mut self, reason: &str) {
+        self.rejoin_reason = Some(reason.to_owned());
+    }
+
+    fn reset(&mut self, reason: &str) {
+        self.state = State::Unjoined;
+        self.phase = Phase::Idle;
+        self.generation = NO_GENERATION;
+        self.round += 1;
+        self.request_rejoin(reason);
+    }
+
+    fn reset_after(&mut self, error: ErrorCode, api: &str) {
+        if error != ErrorCode::ILLEGAL_GENERATION {
+            self.member_id.clear();
+        }
+        self.reset(&format!("encountered {} from {api} response", error.name()));
+    }
+
+    fn needs_rejoin(&mut self, subscribed: &Subscribed, metadata: &Metadata) -> bool {
+        if self.rejoin_reason.is_none() {
+            let changed = |(topic, count): (&String, &Option<i32>)| metadata.partition_count(topic) != *count;
+            if self.joined_topics != subscribed.topics {
+                self.request_rejoin("subscription has changed");
+            } else if metadata.is_current() && self.assigned_counts.iter().any(changed) {
+                self.request_rejoin("cached metadata has changed");
+            }
+        }
+        self.rejoin_reason.is_some()
+    }
+
+    /// An eager member revokes everything. A cooperative one revokes only topics it no longer subscribes to (KIP-429).
+    fn release_before_join(&self, subscribed: &Subscribed, cx: &Context<'_, '_>) -> Step {
+        let mut owned = cx.subscription.partitions();
+        if self.generation == NO_GENERATION {
+            return Step::release_if_any(RebalanceEvent::Lost, owned);
+        }
+        if cx.config.assignors != [Assignor::CooperativeSticky] {
+            return Step::Release(RebalanceEvent::Revoked, owned);
+        }
+        owned.retain(|partition| !subscribed.topics.contains(&partition.topic));
+        Step::release_if_any(RebalanceEvent::Revoked, owned)
+    }
+
+    fn accept(&mut self, assignment: LastAssignment, subscribed: &Subscribed, cx: &Context<'_, '_>) -> (Phase, Step) {
+        self.metadata = self.current_metadata();
+        let partitions = assignment.partitions.clone();
+        if !partitions.iter().all(|partition| subscribed.includes(&partition.topic)) {
+            self.request_rejoin("received assignment does not match the current subscription");
+            return (Phase::Idle, Step::Continue);
+        }
+        self.last_assignment = Some(assignment);
+        let revoked = cx.subscription.partitions_except(&partitions);
+        if !revoked.is_empty() {
+            self.request_rejoin("need to revoke partitions and re-join");
+        }
+        (Phase::Assign(partitions), Step::release_if_any(RebalanceEvent::Revoked, revoked))
+    }
+
+    fn send_join(&mut self, subscribed: &Subscribed, cx: &mut Context<'_, '_>) -> Result<(), WireError> {
+        let in_progress = matches!(self.state, State::Joining | State::Joined { .. } | State::Syncing { .. });
+        let topics_unknown = subscribed.pattern.is_some() && !cx.network.metadata.is_current();
+        if in_progress || topics_unknown {
+            return Ok(());
+        }
+        let Some(node) = cx.coordinator_from(self.next_join_ms) else { return Ok(()) };
+        let member = Member {
+            rack: cx.rack(),
+            topics: subscribed.topics.clone(),
+            owned: cx.subscription.partitions(),
+            generation: self.generation,
+            ..Member::default()
+        };
+        let protocols = cx.config.assignors.iter().map(|assignor| {
+            let metadata = protocol::encode_subscription(*assignor, &member, self.last_assignment.as_ref())?;
+            Ok(JoinGroupRequestProtocol { name: assignor.name().to_owned(), metadata, ..Default::default() })
+        });
+        let body = JoinGroupRequest {
+            group_id: cx.config.group_id.clone(),
+            session_timeout_ms: cx.config.session_timeout_ms,
+            rebalance_timeout_ms: cx.config.max_poll_interval_ms,
+            member_id: self.member_id.clone(),
+            group_instance_id: cx.config.instance_id.clone(),
+            protocol_type: PROTOCOL_TYPE.to_owned(),
+            protocols: protocols.collect::<Result<_, WireError>>()?,
+            reason: self.rejoin_reason.clone(),
+            ..Default::default()
+        };
+        self.joined_topics = member.topics;
+        self.state = State::Joining;
+        self.round += 1;
+        let min_timeout_ms = i64::from(cx.config.max_poll_interval_ms) + JOIN_TIMEOUT_MARGIN_MS;
+        let sent = Sent { min_timeout_ms, earlier: &[cx.cause], ..Sent::to(node) };
+        cx.send(sent, GroupRequest::Membership(self.round), body);
+        Ok(())
+    }
+
+    fn on_join(&mut self, done: &Completion, cx: &mut Context<'_, '_>) -> Result<(), Exception> {
+        self.state = State::Retrying;
+        let response =
+            done.response().unwrap_or_else(|error| JoinGroupResponse { error_code: error.0, ..Default::default() });
+        match ErrorCode(response.error_code) {
+            ErrorCode::NONE => {}
+            ErrorCode::MEMBER_ID_REQUIRED => {
+                self.request_rejoin(&format!("need to re-join with the given member-id: {}", response.member_id));
+                self.member_id = response.member_id;
+                return Ok(());
+            }
+            error => return self.on_rebalance_error(error, "JOIN_GROUP", done.node, cx),
+        }
+        self.member_id = response.member_id;
+        self.generation = response.generation_id;
+        let name = response.protocol_name.unwrap_or_default();
+        let Some(assignor) = cx.config.assignors.iter().copied().find(|assignor| assignor.name() == name) else {
+            return Err(illegal_state(format!("Coordinator selected invalid assignment protocol: {name}")));
+        };
+        let members = response.members.into_iter().map(|member| protocol::decode_subscription(assignor, member));
+        let members: Vec<Member> = members.collect::<Result<_, _>>().map_err(malformed)?;
+        for topic in members.iter().flat_map(|member| &member.topics) {
+            cx.network.metadata.add(topic, cx.outbox.now_ms());
+        }
+        self.state = State::Joined { assignor, members, skip_assignment: response.skip_assignment };
+        Ok(())
+    }
+
+    fn send_sync(&mut self, cx: &mut Context<'_, '_>) -> Result<(), WireError> {
+        let State::Joined { assignor, members, skip_assignment } = &self.state else { return Ok(()) };
+        if !members.is_empty() && !cx.network.metadata.is_current() {
+            return Ok(());
+        }
+        let Some(node) = cx.coordinator_from(i64::MIN) else { return Ok(()) };
+        let metadata = &cx.network.metadata;
+        let topics = members.iter().flat_map(|member| &member.topics);
+        self.assigned_counts = topics.map(|topic| (topic.clone(), metadata.partition_count(topic))).collect();
+        let mut assignments = Vec::new();
+        // A static leader that restarts keeps the group's assignment (KIP-814).
+        if !skip_assignment {
+            let partitions: Partitions =
+                self.assigned_counts.keys().flat_map(|topic| metadata.replica_racks(topic)).collect();
+            for (member, assigned) in members.iter().zip(assignor::assign(*assignor, members, &partitions)) {
+                let assignment = protocol::encode_assignment(&assigned)?;
+                assignments.push(SyncGroupRequestAssignment {
+                    member_id: member.id.clone(),
+                    assignment,
+                    ..Default::default()
+                });
+            }
+        }
+        let body = SyncGroupRequest {
+            group_id: cx.config.group_id.clone(),
+            generation_id: self.generation,
+            member_id: self.member_id.clone(),
+            group_instance_id: cx.config.instance_id.clone(),
+            protocol_type: Some(PROTOCOL_TYPE.to_owned()),
+            protocol_name: Some(assignor.name().to_owned()),
+            assignments,
+            ..Default::default()
+        };
+        self.state = State::Syncing { assignor: *assignor };
+        cx.send(Sent { earlier: &[cx.cause], ..Sent::to(node) }, GroupRequest::Membership(self.round), body);
+        Ok(())
+    }
+
+    fn on_sync(&mut self, assignor: Assignor, done: &Completion, cx: &mut Context<'_, '_>) -> Result<(), Exception> {
+        self.state = State::Retrying;
+        let result =
+            done.response().and_then(|response: SyncGroupResponse| check(response.error_code).map(|()| response));
+        let partitions = match result {
+            Ok(response) => protocol::decode_assignment(&response.assignment).map_err(malformed)?,
+            Err(error) => return self.on_rebalance_error(error, "SYNC_GROUP", done.node, cx),
+        };
+        self.state = State::Stable { heartbeat_in_flight: false };
+        self.phase = Phase::RevokeMoved(LastAssignment { assignor, generation: self.generation, partitions });
+        self.rejoin_reason = None;
+        self.next_heartbeat_ms = cx.after(cx.config.heartbeat_interval_ms);
+        self.session_deadline_ms = cx.after(cx.config.session_timeout_ms);
+        Ok(())
+    }
+
+    fn on_rebalance_error(
+        &mut self,
+        error: ErrorCode,
+        api: &str,
+        node: i32,
+        cx: &mut Context<'_, '_>,
+    ) -> Result<(), Exception> {
+        cx.coordinator.on_error(node, error);
+        self.request_rejoin(&format!("rebalance failed due to {}", exception(error).class));
+        match error {
+            ErrorCode::UNKNOWN_MEMBER_ID | ErrorCode::ILLEGAL_GENERATION => self.reset_after(error, api),
+            ErrorCode::REBALANCE_IN_PROGRESS => {}
+            ErrorCode::GROUP_MAX_SIZE_REACHED => {
+                let group = &cx.config.group_id;
+                let message = format!("Consumer group {group} already has the configured maximum number of members.");
+                return Err(exception_with(error, Some(&message)));
+            }
+            error if error.is_retriable() => self.next_join_ms = cx.retry_at_ms(),
+            error => return Err(exception(error)),
+        }
+        Ok(())
+    }
+
+    fn send_heartbeat(&mut self, cx: &mut Context<'_, '_>) {
+        let State::Stable { heartbeat_in_flight } = self.state else { return };
+        if !cx.coordinator.is_known() || cx.reached(self.session_deadline_ms) {
+            // No response for a whole session: the coordinator has probably moved. The next one gets a full session.
+            cx.coordinator.disconnect(cx.network, cx.outbox);
+            self.session_deadline_ms = cx.after(cx.config.session_timeout_ms);
+        }
+        if heartbeat_in_flight {
+            return;
+        }
+        let Some(node) = cx.coordinator_from(self.next_heartbeat_ms) else { return };
+        let body = HeartbeatRequest {
+            group_id: cx.config.group_id.clone(),
+            generation_id: self.generation,
+            member_id: self.member_id.clone(),
+            group_instance_id: cx.config.instance_id.clone(),
+            ..Default::default()
+        };
+        self.state = State::Stable { heartbeat_in_flight: true };
+        self.next_heartbeat_ms = cx.after(cx.config.heartbeat_interval_ms);
+        cx.send(Sent::to(node), GroupRequest::Membership(self.round), body);
+    }
+
+    fn on_heartbeat(&mut self, done: &Completion, cx: &mut Context<'_, '_>) -> Result<(), Exception> {
+        self.state = State::Stable { heartbeat_in_flight: false };
+        match done.response().and_then(|response: HeartbeatResponse| check(response.error_code)) {
+            Ok(()) => {}
+            Err(ErrorCode::REBALANCE_IN_PROGRESS) => self.request_rejoin("group is already rebalancing"),
+            Err(error @ (ErrorCode::UNKNOWN_MEMBER_ID | ErrorCode::ILLEGAL_GENERATION)) => {
+                self.reset_after(error, "HEARTBEAT")
+            }
+            Err(error @ ErrorCode::FENCED_INSTANCE_ID) => {
+                self.reset_after(error, "HEARTBEAT");
+                return Err(exception(error));
+            }
+            Err(error) => {
+                cx.coordinator.on_error(done.node, error);
+                self.next_heartbeat_ms = cx.retry_at_ms();
+                return Ok(());
+            }
+        }
+        self.session_deadline_ms = cx.after(cx.config.session_timeout_ms);
+        Ok(())
+    }
+}
+
+fn malformed(error: WireError) -> Exception {
+    Exception::new("SchemaException", format!("Malformed consumer protocol message: {error}"))
+}

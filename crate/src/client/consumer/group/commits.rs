@@ -1,0 +1,186 @@
+//! Offset commits: `commitSync()`, `commitAsync()` and auto-commit. They are sent in the order in which they were made.
+
+use super::membership::Membership;
+use super::{Context, GroupRequest};
+use crate::client::exceptions::{exception, timeout};
+use crate::client::group_offsets::{self, LAST_VERSION_BY_NAME, Offsets};
+use crate::client::network::{Completion, Sent};
+use crate::client::outbox::Outbox;
+use crate::client::topics;
+use crate::node::{CallId, EventId, Exception, GroupMetadata, Reply};
+use crate::ordered::BTreeMap;
+use crate::wire::ErrorCode;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(in crate::client::consumer) enum CommitKind {
+    Sync(CallId),
+    Async(CallId),
+    /// Every `auto.commit.interval.ms`.
+    Periodic,
+    /// The auto-commit that a rebalance or `close()` waits for.
+    BeforeRelease,
+}
+
+#[derive(Debug, Clone)]
+struct Commit {
+    kind: CommitKind,
+    offsets: Offsets,
+    /// Set while the request is in flight.
+    sent_generation: Option<i32>,
+    not_before_ms: i64,
+    deadline_ms: i64,
+    called_by: EventId,
+}
+
+#[derive(Debug, Clone, Default)]
+pub(super) struct Commits {
+    pending: BTreeMap<u64, Commit>,
+    next_id: u64,
+    /// Results of `commitAsync()` that wait for the application's next call, each with the event that decided it.
+    callbacks: Vec<(CallId, Reply, EventId)>,
+    next_periodic_ms: i64,
+}
+
+impl Commits {
+    pub fn add(&mut self, kind: CommitKind, offsets: Offsets, deadline_ms: i64, outbox: &Outbox<'_>) {
+        let called_by = outbox.event();
+        let commit = Commit { kind, offsets, sent_generation: None, not_before_ms: i64::MIN, deadline_ms, called_by };
+        self.pending.insert(self.next_id, commit);
+        self.next_id += 1;
+    }
+
+    pub fn has(&self, kind: CommitKind) -> bool {
+        self.pending.values().any(|commit| commit.kind == kind)
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.pending.is_empty()
+    }
+
+    /// Commits all positions, if `enable.auto.commit` is set.
+    pub fn auto_commit(&mut self, kind: CommitKind, deadline_ms: i64, cx: &Context<'_, '_>) {
+        let offsets = cx.subscription.positions();
+        if cx.config.enable_auto_commit && !offsets.is_empty() {
+            self.add(kind, offsets, deadline_ms, cx.outbox);
+        }
+    }
+
+    pub fn restart_interval(&mut self, cx: &Context<'_, '_>) {
+        self.next_periodic_ms = cx.after(cx.config.auto_commit_interval_ms);
+    }
+
+    /// Returns whether the interval had elapsed.
+    pub fn auto_commit_if_due(&mut self, cx: &mut Context<'_, '_>) -> bool {
+        let due = cx.config.enable_auto_commit && !self.has(CommitKind::Periodic) && cx.reached(self.next_periodic_ms);
+        if due {
+            self.restart_interval(cx);
+            self.auto_commit(CommitKind::Periodic, cx.after(cx.consumer.connection.request_timeout_ms), cx);
+        }
+        due
+    }
+
+    pub fn run_callbacks(&mut self, outbox: &mut Outbox<'_>) {
+        for (call, reply, cause) in self.callbacks.drain(..) {
+            outbox.reply(&[cause], call, reply);
+        }
+    }
+
+    /// `member` is absent for a consumer with a manual assignment.
+    pub fn send(&mut self, member: Option<&dyn Membership>, cx: &mut Context<'_, '_>) {
+        let mut blocked = false;
+        for id in self.pending.keys().copied().collect::<Vec<_>>() {
+            let is_oldest = self.pending.keys().next() == Some(&id);
+            let Some(commit) = self.pending.get_mut(&id) else { continue };
+            if commit.offsets.is_empty() && is_oldest {
+                self.finish(id, Ok(()), cx.outbox);
+            } else if cx.reached(commit.deadline_ms) {
+                let expired = commit.timeout(cx.consumer.default_api_timeout_ms);
+                self.finish(id, Err(expired), cx.outbox);
+            } else if commit.sent_generation.is_none() && !commit.offsets.is_empty() && !blocked {
+                let standalone = || Ok(GroupMetadata::new(cx.config.group_id.clone()));
+                match member.map_or_else(standalone, Membership::committer) {
+                    Ok(committer) => blocked = !commit.send(id, committer, cx),
+                    Err(refused) => self.finish(id, Err(refused), cx.outbox),
+                }
+            }
+        }
+    }
+
+    pub fn on_response(&mut self, id: u64, done: &Completion, member: &mut dyn Membership, cx: &mut Context<'_, '_>) {
+        let Err(error) = group_offsets::commit_result(done) else { return self.finish(id, Ok(()), cx.outbox) };
+        cx.coordinator.on_error(done.node, error);
+        let Some(commit) = self.pending.get_mut(&id) else { return };
+        let sent_generation = commit.sent_generation.take().unwrap_or(-1);
+        let retry = match (commit.kind, error) {
+            // A deleted topic must not hold up a rebalance.
+            (CommitKind::BeforeRelease, ErrorCode::UNKNOWN_TOPIC_OR_PARTITION) => false,
+            (CommitKind::BeforeRelease, ErrorCode::STALE_MEMBER_EPOCH) => member.is_active(),
+            (CommitKind::BeforeRelease | CommitKind::Sync(_), _) => error.is_retriable(),
+            // A retry could overwrite a later commit.
+            (CommitKind::Async(_) | CommitKind::Periodic, _) => false,
+        };
+        if retry {
+            commit.not_before_ms = cx.retry_at_ms();
+            return;
+        }
+        if commit.kind == CommitKind::Periodic && error.is_retriable() {
+            self.next_periodic_ms = cx.retry_at_ms();
+        }
+        let failure = match member.on_commit_error(error, sent_generation) {
+            Some(failure) => failure,
+            None if error.is_retriable() => retriable(exception(error)),
+            None => exception(error),
+        };
+        self.finish(id, Err(failure), cx.outbox);
+    }
+
+    pub fn fail_all(&mut self, failure: &Exception, outbox: &mut Outbox<'_>) {
+        for id in self.pending.keys().copied().collect::<Vec<_>>() {
+            self.finish(id, Err(failure.clone()), outbox);
+        }
+    }
+
+    fn finish(&mut self, id: u64, result: Result<(), Exception>, outbox: &mut Outbox<'_>) {
+        let Some(commit) = self.pending.remove(&id) else { return };
+        let reply = result.map_or_else(Reply::Failed, |()| group_offsets::reply(commit.offsets));
+        match commit.kind {
+            CommitKind::Sync(call) => {
+                self.run_callbacks(outbox);
+                outbox.reply(&[commit.called_by], call, reply);
+            }
+            CommitKind::Async(call) => self.callbacks.push((call, reply, outbox.event())),
+            // Kafka only logs a failed auto-commit.
+            CommitKind::Periodic | CommitKind::BeforeRelease => {}
+        }
+    }
+}
+
+impl Commit {
+    /// Returns whether the request was sent.
+    fn send(&mut self, id: u64, committer: GroupMetadata, cx: &mut Context<'_, '_>) -> bool {
+        let Some(node) = cx.coordinator_from(self.not_before_ms) else { return false };
+        self.sent_generation = Some(committer.generation_id);
+        let sent = Sent { latest: LAST_VERSION_BY_NAME, earlier: &[self.called_by], ..Sent::to(node) };
+        cx.send(sent, GroupRequest::Commit(id), group_offsets::commit_request(committer, &self.offsets));
+        true
+    }
+
+    fn timeout(&self, timeout_ms: i64) -> Exception {
+        if !matches!(self.kind, CommitKind::Sync(_)) {
+            return retriable(exception(ErrorCode::REQUEST_TIMED_OUT));
+        }
+        let offsets = self.offsets.iter().map(|(partition, position)| {
+            let (partition, offset) = (topics::display(partition), position.offset);
+            let epoch = position.offset_epoch.map_or("null".to_owned(), |epoch| epoch.to_string());
+            format!("{partition}=OffsetAndMetadata{{offset={offset}, leaderEpoch={epoch}, metadata=''}}")
+        });
+        let offsets = offsets.collect::<Vec<_>>().join(", ");
+        timeout(format!("Timeout of {timeout_ms}ms expired before successfully committing offsets {{{offsets}}}"))
+    }
+}
+
+pub(super) fn retriable(cause: Exception) -> Exception {
+    let message =
+        "Offset commit failed with a retriable exception. You should retry committing the latest consumed offsets.";
+    Exception::new("RetriableCommitFailedException", message.to_owned()).caused_by(cause)
+}

@@ -1,0 +1,116 @@
+//! Fetches committed offsets, for `committed()` and for newly assigned partitions.
+//!
+//! Requests set `requireStable`, so they are retried while a transaction has offsets pending (KIP-447).
+
+use super::{Context, GroupRequest};
+use crate::client::consumer::subscription::FetchState;
+use crate::client::exceptions::{exception, timeout};
+use crate::client::group_offsets::{self, LAST_VERSION_BY_NAME, Offsets};
+use crate::client::network::{Completion, Sent};
+use crate::client::outbox::Outbox;
+use crate::client::topics;
+use crate::node::{CallId, EventId, Exception, Note, Reply, TopicPartition};
+use crate::ordered::BTreeMap;
+
+#[derive(Debug, Clone)]
+struct OffsetFetch {
+    /// `None` if the result initializes positions.
+    call: Option<CallId>,
+    partitions: Vec<TopicPartition>,
+    in_flight: bool,
+    not_before_ms: i64,
+    deadline_ms: i64,
+    called_by: EventId,
+}
+
+#[derive(Debug, Clone, Default)]
+pub(super) struct OffsetFetches {
+    pending: BTreeMap<u64, OffsetFetch>,
+    next_id: u64,
+}
+
+impl OffsetFetches {
+    pub fn add(&mut self, call: Option<CallId>, partitions: Vec<TopicPartition>, cx: &Context<'_, '_>) {
+        let (deadline_ms, called_by) = (cx.after(cx.consumer.default_api_timeout_ms), cx.outbox.event());
+        let fetch = OffsetFetch { call, partitions, in_flight: false, not_before_ms: i64::MIN, deadline_ms, called_by };
+        self.pending.insert(self.next_id, fetch);
+        self.next_id += 1;
+    }
+
+    /// Requests the offsets of the assigned partitions that have no position.
+    pub fn initialize_positions(&mut self, cx: &Context<'_, '_>) {
+        let partitions = cx.subscription.in_state(FetchState::Initializing);
+        if !partitions.is_empty() && self.pending.values().all(|fetch| fetch.call.is_some()) {
+            self.add(None, partitions, cx);
+        }
+    }
+
+    /// A response to an earlier request may predate the last commit of a partition's previous owner.
+    pub fn on_assignment_changed(&mut self) {
+        self.pending.retain(|_, fetch| fetch.call.is_some());
+    }
+
+    pub fn send(&mut self, cx: &mut Context<'_, '_>) {
+        self.pending.retain(|id, fetch| {
+            if let Some(call) = fetch.call
+                && cx.reached(fetch.deadline_ms)
+            {
+                let message = format!(
+                    "Timeout of {}ms expired before the last committed offset for partitions {} could be determined. \
+                     Try tuning default.api.timeout.ms larger to relax the threshold.",
+                    cx.consumer.default_api_timeout_ms,
+                    topics::display_all(&fetch.partitions)
+                );
+                cx.outbox.reply(&[fetch.called_by], call, Reply::Failed(timeout(message)));
+                return false;
+            }
+            if !fetch.in_flight
+                && let Some(node) = cx.coordinator_from(fetch.not_before_ms)
+            {
+                fetch.in_flight = true;
+                let body = group_offsets::fetch_request(&cx.config.group_id, Some(&fetch.partitions), true);
+                let sent = Sent { latest: LAST_VERSION_BY_NAME, earlier: &[fetch.called_by], ..Sent::to(node) };
+                cx.send(sent, GroupRequest::FetchOffsets(*id), body);
+            }
+            true
+        });
+    }
+
+    /// The next `poll()` throws the error.
+    pub fn on_response(&mut self, id: u64, done: &Completion, cx: &mut Context<'_, '_>) -> Result<(), Exception> {
+        let Some(fetch) = self.pending.remove(&id) else { return Ok(()) };
+        match (group_offsets::fetch_result(done), fetch.call) {
+            (Err(error), _) if error.is_retriable() => {
+                cx.coordinator.on_error(done.node, error);
+                self.pending.insert(id, OffsetFetch { in_flight: false, not_before_ms: cx.retry_at_ms(), ..fetch });
+            }
+            (result, Some(call)) => {
+                let reply = result.map_err(exception).map_or_else(Reply::Failed, group_offsets::reply);
+                cx.outbox.reply(&[fetch.called_by], call, reply);
+            }
+            (result, None) => set_positions(fetch.partitions, &result.map_err(exception)?, done.sent_by, cx),
+        }
+        Ok(())
+    }
+
+    pub fn fail_all(&mut self, failure: &Exception, outbox: &mut Outbox<'_>) {
+        for call in std::mem::take(&mut self.pending).into_values().filter_map(|fetch| fetch.call) {
+            outbox.reply(&[], call, Reply::Failed(failure.clone()));
+        }
+    }
+}
+
+fn set_positions(partitions: Vec<TopicPartition>, committed: &Offsets, sent_by: EventId, cx: &mut Context<'_, '_>) {
+    for partition in partitions {
+        // A seek in the meantime takes precedence.
+        if cx.subscription.get(&partition).is_none_or(|assigned| assigned.state != FetchState::Initializing) {
+            continue;
+        }
+        let position = committed.get(&partition).copied();
+        let state = position.map_or(FetchState::NoCommittedOffset, FetchState::Fetching);
+        cx.subscription.set(&partition, state, cx.outbox.event());
+        if let Some(position) = position {
+            cx.outbox.note(&[sent_by], Note::PositionSet { partition, offset: position.offset });
+        }
+    }
+}

@@ -1,0 +1,281 @@
+//! Membership with the consumer protocol (KIP-848; Kafka's ConsumerMembershipManager).
+//!
+//! A heartbeat response carries the target assignment. `poll()` reconciles it: commit, revoke, assign. The next
+//! heartbeat acknowledges it, which lets the coordinator give the revoked partitions to other members.
+
+use super::membership::{LeaveRequest, Membership, Step};
+use super::subscribed::Subscribed;
+use super::{Context, GroupRequest};
+use crate::client::exceptions::{exception, exception_with};
+use crate::client::metadata::Metadata;
+use crate::client::network::{Completion, Sent};
+use crate::client::topics;
+use crate::node::{Exception, GroupMetadata, RebalanceEvent, Rng, TopicPartition};
+use crate::ordered::BTreeMap;
+use crate::wire::messages::consumer_group_heartbeat::{
+    ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse, TopicPartitions,
+};
+use crate::wire::{ErrorCode, Uuid};
+
+const JOIN_EPOCH: i32 = 0;
+const LEAVE_EPOCH: i32 = -1;
+/// A static member that leaves with this epoch keeps its partitions until its session expires.
+const STATIC_LEAVE_EPOCH: i32 = -2;
+
+/// The name and the sorted partitions of each topic.
+type Assignment = BTreeMap<Uuid, (String, Vec<i32>)>;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum State {
+    /// New, fenced or left. The next `poll()` gives up any partitions and joins.
+    Unjoined,
+    Active,
+    /// The coordinator rejected the member for good.
+    Fatal,
+}
+
+/// The next step towards an assignment.
+#[derive(Debug, Clone, Copy)]
+enum Phase {
+    Revoke,
+    Assign,
+    Acknowledge,
+}
+
+/// The state that is discarded when the member leaves or is fenced.
+#[derive(Debug, Clone, Default)]
+struct Session {
+    epoch: i32,
+    target: Option<BTreeMap<Uuid, Vec<i32>>>,
+    /// The target has changed since the last reconciliation began.
+    target_pending: bool,
+    reconciling: Option<(Phase, Assignment)>,
+    current: Option<Assignment>,
+    must_acknowledge: bool,
+    /// The last heartbeat with all its fields. The next one omits those that are unchanged.
+    sent: Option<ConsumerGroupHeartbeatRequest>,
+    in_flight: bool,
+    next_heartbeat_ms: i64,
+}
+
+#[derive(Debug, Clone)]
+pub(super) struct ConsumerMember {
+    state: State,
+    /// Increases with each session. Responses of earlier rounds are ignored.
+    round: u64,
+    /// Chosen by the client and kept for its lifetime (KIP-1082).
+    member_id: String,
+    metadata: GroupMetadata,
+    session: Session,
+}
+
+impl Membership for ConsumerMember {
+    fn next_step(&mut self, _: &Subscribed, cx: &mut Context<'_, '_>) -> Result<Option<Step>, Exception> {
+        Ok(match self.state {
+            State::Active => self.session.reconcile(cx),
+            _ if !cx.subscription.is_empty() => Some(Step::Release(RebalanceEvent::Lost, cx.subscription.partitions())),
+            State::Unjoined => {
+                self.state = State::Active;
+                Some(Step::Continue)
+            }
+            State::Fatal => None,
+        })
+    }
+
+    fn send_requests(&mut self, subscribed: &Subscribed, cx: &mut Context<'_, '_>) -> Result<(), Exception> {
+        let due_ms = if self.session.must_acknowledge { i64::MIN } else { self.session.next_heartbeat_ms };
+        if self.is_active()
+            && !self.session.in_flight
+            && let Some(node) = cx.coordinator_from(due_ms)
+        {
+            let body = self.next_heartbeat(subscribed, cx);
+            self.session.in_flight = true;
+            cx.send(Sent::to(node), GroupRequest::Membership(self.round), body);
+        }
+        Ok(())
+    }
+
+    fn on_response(&mut self, round: u64, done: &Completion, cx: &mut Context<'_, '_>) -> Result<(), Exception> {
+        if round != self.round {
+            return Ok(());
+        }
+        self.session.in_flight = false;
+        let failed = |error: ErrorCode| ConsumerGroupHeartbeatResponse { error_code: error.0, ..Default::default() };
+        let response = done.response().unwrap_or_else(failed);
+        match ErrorCode(response.error_code) {
+            ErrorCode::NONE => self.on_heartbeat(response, cx),
+            ErrorCode::FENCED_MEMBER_EPOCH | ErrorCode::UNKNOWN_MEMBER_ID => self.end_session(State::Unjoined),
+            error if error.is_retriable() => {
+                cx.coordinator.on_error(done.node, error);
+                // A full request makes the coordinator repeat an assignment whose response was lost.
+                self.session.sent = None;
+                self.session.next_heartbeat_ms = cx.retry_at_ms();
+            }
+            error => {
+                self.end_session(State::Fatal);
+                let mut fatal = exception_with(error, response.error_message.as_deref());
+                if error == ErrorCode::INVALID_REGULAR_EXPRESSION {
+                    fatal.message.insert_str(0, "Invalid RE2J SubscriptionPattern provided in the call to subscribe. ");
+                }
+                return Err(fatal);
+            }
+        }
+        Ok(())
+    }
+
+    fn is_active(&self) -> bool {
+        self.state == State::Active
+    }
+
+    fn leave(&mut self, _: &str, cx: &Context<'_, '_>) -> Option<LeaveRequest> {
+        if !self.is_active() {
+            return None;
+        }
+        self.end_session(State::Unjoined);
+        let epoch = if cx.config.instance_id.is_some() { STATIC_LEAVE_EPOCH } else { LEAVE_EPOCH };
+        Some(LeaveRequest::Consumer(self.bare_heartbeat(epoch)))
+    }
+
+    fn metadata(&self) -> &GroupMetadata {
+        &self.metadata
+    }
+
+    fn committer(&self) -> Result<GroupMetadata, Exception> {
+        let generation_id = if self.session.epoch > JOIN_EPOCH { self.session.epoch } else { -1 };
+        Ok(GroupMetadata { generation_id, ..self.metadata.clone() })
+    }
+
+    fn on_commit_error(&mut self, error: ErrorCode, _: i32) -> Option<Exception> {
+        let reason = match error {
+            ErrorCode::UNKNOWN_MEMBER_ID => "unknown member ID",
+            ErrorCode::STALE_MEMBER_EPOCH => "stale member epoch",
+            _ => return None,
+        };
+        let message = format!("OffsetCommit failed with {reason}. {}", exception(error).message);
+        Some(Exception::new("CommitFailedException", message))
+    }
+
+    fn boxed(&self) -> Box<dyn Membership> {
+        Box::new(self.clone())
+    }
+}
+
+impl ConsumerMember {
+    pub fn new(metadata: GroupMetadata, mut rng: Rng) -> ConsumerMember {
+        let member_id = loop {
+            if let Some(id) = Uuid::from_random(rng.bytes16()) {
+                break id.to_string();
+            }
+        };
+        ConsumerMember { state: State::Unjoined, round: 0, member_id, metadata, session: Session::default() }
+    }
+
+    fn end_session(&mut self, state: State) {
+        self.state = state;
+        self.round += 1;
+        self.session = Session::default();
+    }
+
+    fn bare_heartbeat(&self, member_epoch: i32) -> ConsumerGroupHeartbeatRequest {
+        ConsumerGroupHeartbeatRequest {
+            group_id: self.metadata.group_id.clone(),
+            member_id: self.member_id.clone(),
+            member_epoch,
+            instance_id: self.metadata.group_instance_id.clone(),
+            ..Default::default()
+        }
+    }
+
+    fn next_heartbeat(&mut self, subscribed: &Subscribed, cx: &Context<'_, '_>) -> ConsumerGroupHeartbeatRequest {
+        let bare = self.bare_heartbeat(self.session.epoch);
+        let owned = self.session.current.iter().flatten().map(|(topic_id, (_, partitions))| TopicPartitions {
+            topic_id: *topic_id,
+            partitions: partitions.clone(),
+            ..Default::default()
+        });
+        let full = ConsumerGroupHeartbeatRequest {
+            rack_id: cx.rack(),
+            rebalance_timeout_ms: cx.config.max_poll_interval_ms,
+            subscribed_topic_names: Some(subscribed.topics.iter().cloned().collect()),
+            subscribed_topic_regex: subscribed.pattern.clone(),
+            server_assignor: cx.config.remote_assignor.clone(),
+            topic_partitions: Some(owned.collect()),
+            ..bare.clone()
+        };
+        let acknowledges = std::mem::take(&mut self.session.must_acknowledge);
+        let Some(sent) = self.session.sent.replace(full.clone()) else { return full };
+        ConsumerGroupHeartbeatRequest {
+            subscribed_topic_names: if_changed(full.subscribed_topic_names, sent.subscribed_topic_names),
+            subscribed_topic_regex: if_changed(full.subscribed_topic_regex, sent.subscribed_topic_regex),
+            topic_partitions: full.topic_partitions.filter(|_| acknowledges),
+            ..bare
+        }
+    }
+
+    fn on_heartbeat(&mut self, response: ConsumerGroupHeartbeatResponse, cx: &Context<'_, '_>) {
+        self.session.epoch = response.member_epoch;
+        self.session.next_heartbeat_ms = cx.after(response.heartbeat_interval_ms);
+        self.metadata.generation_id = response.member_epoch;
+        self.metadata.member_id.clone_from(&self.member_id);
+        let Some(assignment) = response.assignment else { return };
+        let topics = assignment.topic_partitions.into_iter().map(|mut topic| {
+            topic.partitions.sort_unstable();
+            (topic.topic_id, topic.partitions)
+        });
+        let target = Some(topics.collect());
+        self.session.target_pending |= self.session.target != target;
+        self.session.target = target;
+    }
+}
+
+impl Session {
+    fn reconcile(&mut self, cx: &mut Context<'_, '_>) -> Option<Step> {
+        let Some((phase, assignment)) = self.reconciling.take() else {
+            let resolved = self.resolve_target(&mut cx.network.metadata)?;
+            let is_new_target = std::mem::take(&mut self.target_pending);
+            if self.current.as_ref() == Some(&resolved) {
+                // The coordinator may be waiting for the revocation of partitions that were never taken.
+                self.must_acknowledge |= is_new_target;
+                return is_new_target.then_some(Step::Continue);
+            }
+            self.reconciling = Some((Phase::Revoke, resolved));
+            return Some(Step::AutoCommit);
+        };
+        let partitions: Vec<TopicPartition> = topics::flatten(assignment.values().cloned());
+        Some(match phase {
+            Phase::Revoke => {
+                self.reconciling = Some((Phase::Assign, assignment));
+                Step::release_if_any(RebalanceEvent::Revoked, cx.subscription.partitions_except(&partitions))
+            }
+            Phase::Assign => {
+                self.reconciling = Some((Phase::Acknowledge, assignment));
+                Step::Assign(partitions)
+            }
+            Phase::Acknowledge => {
+                self.current = Some(assignment);
+                self.must_acknowledge = true;
+                Step::Continue
+            }
+        })
+    }
+
+    /// The part of the target whose topic names are known. Requests metadata for the rest.
+    fn resolve_target(&self, metadata: &mut Metadata) -> Option<Assignment> {
+        let mut resolved = Assignment::new();
+        for (id, partitions) in self.target.as_ref()? {
+            let owned = self.current.as_ref().and_then(|current| current.get(id));
+            match owned.map(|(name, _)| name.as_str()).or_else(|| metadata.topic_name(*id)) {
+                Some(name) => {
+                    resolved.insert(*id, (name.to_owned(), partitions.clone()));
+                }
+                None if !metadata.is_current() => return None,
+                None => metadata.request_update(),
+            }
+        }
+        Some(resolved)
+    }
+}
+
+fn if_changed<T: PartialEq>(now: Option<T>, sent: Option<T>) -> Option<T> {
+    if now == sent { None } else { now }
+}

@@ -1,0 +1,356 @@
+//! The part of a consumer that talks to its group coordinator: membership, rebalances and committed offsets.
+//!
+//! Kafka's consumer has two threads, and the split is kept here. Heartbeats and queued requests are sent at any time.
+//! The assignment changes, listeners run and positions are auto-committed only inside `poll()`, `unsubscribe()` and
+//! `close()`.
+
+mod classic;
+mod commits;
+mod committed;
+mod consumer_protocol;
+mod context;
+mod membership;
+mod protocol;
+mod subscribed;
+
+use self::classic::ClassicMember;
+pub(super) use self::commits::CommitKind;
+use self::commits::Commits;
+use self::committed::OffsetFetches;
+use self::consumer_protocol::ConsumerMember;
+pub(super) use self::context::Context;
+use self::membership::{LeaveRequest, Membership, Step};
+pub(in crate::client) use self::protocol::decode_assignment;
+use self::subscribed::Subscribed;
+use crate::client::config::{GroupConfig, GroupProtocol};
+use crate::client::exceptions::{exception, illegal_state};
+use crate::client::group_offsets::Offsets;
+use crate::client::network::{Completion, Request, Sent};
+use crate::node::{CallId, EventId, Exception, GroupMetadata, RebalanceEvent, Reply, Rng, SubscribeTo, TopicPartition};
+use crate::wire::ErrorCode;
+
+const EXCLUSIVE: &str = "Subscription to topics, partitions and pattern are mutually exclusive";
+
+/// Matches a response from the coordinator with its request.
+#[derive(Debug, Clone, Copy)]
+pub(in crate::client) enum GroupRequest {
+    Membership(u64),
+    Leave,
+    Commit(u64),
+    FetchOffsets(u64),
+}
+
+/// An `unsubscribe()` or `close()` in progress.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Leaving {
+    pub call: CallId,
+    pub closes: bool,
+    pub called_by: EventId,
+    deadline_ms: i64,
+}
+
+#[derive(Debug, Clone)]
+pub(super) struct Group {
+    member: Box<dyn Membership>,
+    subscribed: Option<Subscribed>,
+    commits: Commits,
+    fetches: OffsetFetches,
+    /// Set while the rebalance listener runs: the partitions to drop when it returns.
+    listener: Option<Vec<TopicPartition>>,
+    leaving: Option<Leaving>,
+    unsent_leave: Option<LeaveRequest>,
+    leaves_in_flight: u32,
+    /// When `max.poll.interval.ms` expires.
+    poll_deadline_ms: i64,
+    /// What the next `poll()` throws.
+    pub failure: Option<Exception>,
+    pub changed_by: EventId,
+}
+
+impl Group {
+    pub fn new(config: &GroupConfig, rng: Rng) -> Group {
+        let metadata = GroupMetadata {
+            group_instance_id: config.instance_id.clone(),
+            ..GroupMetadata::new(config.group_id.clone())
+        };
+        Group {
+            member: match config.protocol {
+                GroupProtocol::Classic => Box::new(ClassicMember::new(metadata)),
+                GroupProtocol::Consumer => Box::new(ConsumerMember::new(metadata, rng)),
+            },
+            subscribed: None,
+            commits: Commits::default(),
+            fetches: OffsetFetches::default(),
+            listener: None,
+            leaving: None,
+            unsent_leave: None,
+            leaves_in_flight: 0,
+            poll_deadline_ms: i64::MAX,
+            failure: None,
+            changed_by: EventId::default(),
+        }
+    }
+
+    pub fn start(&mut self, cx: &Context<'_, '_>) {
+        self.commits.restart_interval(cx);
+    }
+
+    pub fn is_subscribed(&self) -> bool {
+        self.subscribed.is_some()
+    }
+
+    pub fn is_leaving(&self) -> bool {
+        self.leaving.is_some()
+    }
+
+    pub fn in_listener(&self) -> bool {
+        self.listener.is_some()
+    }
+
+    /// Positions must not advance between the commit before a rebalance and the revocation.
+    pub fn holds_records(&self) -> bool {
+        self.commits.has(CommitKind::BeforeRelease)
+    }
+
+    pub fn topics(&self) -> impl Iterator<Item = &String> {
+        self.subscribed.iter().flat_map(|subscribed| &subscribed.topics)
+    }
+
+    pub fn metadata(&self) -> GroupMetadata {
+        self.member.metadata().clone()
+    }
+
+    pub fn subscribe(&mut self, to: SubscribeTo, listener: bool, cx: &mut Context<'_, '_>) -> Result<(), Exception> {
+        let mut new = Subscribed::new(to, listener, cx.config)?;
+        match &self.subscribed {
+            None if !cx.subscription.is_empty() => return Err(illegal_state(EXCLUSIVE)),
+            Some(old) if old.pattern.is_some() != new.pattern.is_some() => return Err(illegal_state(EXCLUSIVE)),
+            Some(old) if old.topics == new.topics => {}
+            _ => cx.network.metadata.retain(&new.topics),
+        }
+        for topic in &new.topics {
+            cx.network.metadata.add(topic, cx.outbox.now_ms());
+        }
+        new.refresh(&cx.network.metadata, cx.config.exclude_internal_topics);
+        cx.network.metadata.set_all_topics(new.pattern.is_some());
+        self.subscribed = Some(new);
+        self.changed_by = cx.outbox.event();
+        Ok(())
+    }
+
+    /// Called before `assign()` replaces the assignment.
+    pub fn before_manual_assignment(&mut self, cx: &mut Context<'_, '_>) -> Result<(), Exception> {
+        if self.is_subscribed() {
+            return Err(illegal_state(EXCLUSIVE));
+        }
+        self.commits.auto_commit_if_due(cx);
+        self.fetches.on_assignment_changed();
+        Ok(())
+    }
+
+    pub fn commit(&mut self, kind: CommitKind, offsets: Offsets, cx: &mut Context<'_, '_>) {
+        let timeout_ms = match kind {
+            CommitKind::Sync(_) => cx.consumer.default_api_timeout_ms,
+            _ => cx.consumer.connection.request_timeout_ms,
+        };
+        self.commits.run_callbacks(cx.outbox);
+        self.commits.add(kind, offsets, cx.after(timeout_ms), cx.outbox);
+        self.send_requests(cx);
+    }
+
+    pub fn committed(&mut self, call: CallId, partitions: Vec<TopicPartition>, cx: &Context<'_, '_>) {
+        self.fetches.add(Some(call), partitions, cx);
+    }
+
+    pub fn initialize_positions(&mut self, cx: &mut Context<'_, '_>) {
+        self.fetches.initialize_positions(cx);
+        self.fetches.send(cx);
+    }
+
+    pub fn listener_returned(&mut self, cx: &mut Context<'_, '_>) {
+        if let Some(released) = self.listener.take().filter(|released| !released.is_empty()) {
+            cx.subscription.assign(cx.subscription.partitions_except(&released), cx.outbox.event());
+            self.fetches.on_assignment_changed();
+        }
+    }
+
+    /// Stops calling the listener, for a shutdown in which no program is left to return from it.
+    pub fn remove_listener(&mut self) {
+        if let Some(subscribed) = &mut self.subscribed {
+            subscribed.has_listener = false;
+        }
+    }
+
+    /// `close()` auto-commits first; `unsubscribe()` does not.
+    pub fn begin_leave(&mut self, call: CallId, closes: bool, timeout_ms: i64, cx: &mut Context<'_, '_>) {
+        let deadline_ms = cx.after(timeout_ms.min(cx.consumer.connection.request_timeout_ms));
+        self.listener_returned(cx);
+        if closes {
+            self.commits.auto_commit(CommitKind::BeforeRelease, deadline_ms, cx);
+        }
+        self.changed_by = cx.outbox.event();
+        self.leaving = Some(Leaving { call, closes, called_by: cx.outbox.event(), deadline_ms });
+    }
+
+    pub fn on_response(&mut self, done: &Completion, cx: &mut Context<'_, '_>) {
+        let result = match done.request {
+            Request::Group(GroupRequest::Membership(round)) => {
+                self.changed_by = cx.outbox.event();
+                self.member.on_response(round, done, cx)
+            }
+            Request::Group(GroupRequest::FetchOffsets(id)) => self.fetches.on_response(id, done, cx),
+            Request::Group(GroupRequest::Commit(id)) => {
+                return self.commits.on_response(id, done, &mut *self.member, cx);
+            }
+            Request::Group(GroupRequest::Leave) => {
+                // Not retried: the session timeout removes a member whose request failed.
+                self.leaves_in_flight -= 1;
+                Ok(())
+            }
+            _ => cx.coordinator.on_lookup(done, cx.network, cx.outbox).inspect_err(|failure| {
+                self.commits.fail_all(failure, cx.outbox);
+                self.fetches.fail_all(failure, cx.outbox);
+            }),
+        };
+        if let Err(failure) = result {
+            self.failure = Some(failure);
+        }
+    }
+
+    /// Does all that is possible now. `poll` is the running `poll()`. Returns an `unsubscribe()` or `close()` that has
+    /// finished.
+    pub fn advance(&mut self, poll: Option<CallId>, cx: &mut Context<'_, '_>) -> Option<Leaving> {
+        if poll.is_some() && !self.in_listener() {
+            self.poll_deadline_ms = cx.after(cx.config.max_poll_interval_ms);
+        }
+        loop {
+            self.send_requests(cx);
+            let progressed = match (self.leaving, poll) {
+                _ if self.in_listener() => false,
+                (Some(leaving), _) if self.has_left(leaving, cx) => return self.finish_leave(cx),
+                (Some(leaving), _) => self.leave_step(leaving, cx),
+                (None, Some(call)) => self.poll_step(call, cx),
+                (None, None) => false,
+            };
+            if !progressed {
+                return None;
+            }
+        }
+    }
+
+    /// Commits go first, so that the coordinator handles them before the member leaves or acknowledges a revocation.
+    fn send_requests(&mut self, cx: &mut Context<'_, '_>) {
+        if self.member.is_active() && !self.is_leaving() && cx.reached(self.poll_deadline_ms) {
+            self.unsent_leave = self.member.leave("consumer poll timeout has expired.", cx);
+            self.changed_by = cx.outbox.event();
+        }
+        self.commits.send(self.subscribed.is_some().then_some(&*self.member), cx);
+        self.send_leave(cx);
+        if let Some(subscribed) = &self.subscribed
+            && let Err(failure) = self.member.send_requests(subscribed, cx)
+        {
+            self.failure = Some(failure);
+        }
+        self.fetches.send(cx);
+    }
+
+    fn send_leave(&mut self, cx: &mut Context<'_, '_>) {
+        let Some(request) = self.unsent_leave.take().filter(|_| cx.coordinator.is_known()) else { return };
+        let Some(node) = cx.coordinator_from(i64::MIN) else {
+            self.unsent_leave = cx.coordinator.is_known().then_some(request);
+            return;
+        };
+        self.leaves_in_flight += 1;
+        let sent = Sent { earlier: &[self.changed_by], ..Sent::to(node) };
+        match request {
+            LeaveRequest::Classic(body) => cx.send(sent, GroupRequest::Leave, body),
+            LeaveRequest::Consumer(body) => cx.send(sent, GroupRequest::Leave, body),
+        }
+    }
+
+    /// Returns whether it made progress.
+    fn poll_step(&mut self, call: CallId, cx: &mut Context<'_, '_>) -> bool {
+        self.commits.run_callbacks(cx.outbox);
+        if self.failure.is_some() || self.holds_records() {
+            return false;
+        }
+        let step = self.subscribed.as_mut().map_or(Ok(None), |subscribed| {
+            subscribed.refresh(&cx.network.metadata, cx.config.exclude_internal_topics);
+            self.member.next_step(subscribed, cx)
+        });
+        match step {
+            Ok(Some(step)) => self.run(step, call, cx),
+            Ok(None) => return self.commits.auto_commit_if_due(cx),
+            Err(failure) => self.failure = Some(failure),
+        }
+        true
+    }
+
+    fn run(&mut self, step: Step, call: CallId, cx: &mut Context<'_, '_>) {
+        let (event, partitions, released) = match step {
+            Step::Continue => return,
+            Step::AutoCommit => {
+                return self.commits.auto_commit(
+                    CommitKind::BeforeRelease,
+                    cx.after(cx.config.max_poll_interval_ms),
+                    cx,
+                );
+            }
+            Step::Release(event, partitions) => (event, partitions.clone(), partitions),
+            Step::Assign(partitions) => {
+                let added =
+                    partitions.iter().filter(|partition| cx.subscription.get(partition).is_none()).cloned().collect();
+                cx.subscription.assign(partitions, cx.outbox.event());
+                self.commits.restart_interval(cx);
+                (RebalanceEvent::Assigned, added, Vec::new())
+            }
+        };
+        self.listener = Some(released);
+        if self.subscribed.as_ref().is_some_and(|subscribed| subscribed.has_listener) {
+            cx.outbox.reply(&[self.changed_by], call, Reply::Rebalance { event, partitions });
+        } else {
+            self.listener_returned(cx);
+        }
+    }
+
+    /// Waits for commits, releases the partitions, then leaves. Returns whether it made progress.
+    fn leave_step(&mut self, leaving: Leaving, cx: &mut Context<'_, '_>) -> bool {
+        if !self.is_subscribed() || !(self.commits.is_empty() || cx.reached(leaving.deadline_ms)) {
+            return false;
+        }
+        if cx.subscription.is_empty() {
+            self.abandon_commits(cx);
+            let reason = if leaving.closes {
+                "the consumer is being closed"
+            } else {
+                "the consumer unsubscribed from all topics"
+            };
+            self.unsent_leave = self.member.leave(reason, cx).or(self.unsent_leave.take());
+            self.subscribed = None;
+        } else {
+            let event = if self.member.is_active() { RebalanceEvent::Revoked } else { RebalanceEvent::Lost };
+            self.run(Step::Release(event, cx.subscription.partitions()), leaving.call, cx);
+        }
+        true
+    }
+
+    fn has_left(&self, leaving: Leaving, cx: &mut Context<'_, '_>) -> bool {
+        // A classic `unsubscribe()` does not wait for the response.
+        let awaits_response =
+            self.leaves_in_flight > 0 && (leaving.closes || cx.config.protocol == GroupProtocol::Consumer);
+        let idle = self.commits.is_empty() && self.unsent_leave.is_none() && !awaits_response;
+        !self.is_subscribed() && (idle || cx.reached(leaving.deadline_ms))
+    }
+
+    fn finish_leave(&mut self, cx: &mut Context<'_, '_>) -> Option<Leaving> {
+        self.abandon_commits(cx);
+        self.fetches.on_assignment_changed();
+        self.failure = None;
+        self.leaving.take()
+    }
+
+    fn abandon_commits(&mut self, cx: &mut Context<'_, '_>) {
+        self.commits.fail_all(&commits::retriable(exception(ErrorCode::REQUEST_TIMED_OUT)), cx.outbox);
+        self.commits.run_callbacks(cx.outbox);
+    }
+}

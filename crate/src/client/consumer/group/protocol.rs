@@ -1,0 +1,116 @@
+//! The subscriptions and assignments that classic members exchange through the coordinator (Kafka's ConsumerProtocol),
+//! with the user data of the sticky assignors.
+
+use bytes::{Buf, BufMut, Bytes};
+
+use crate::client::config::Assignor;
+use crate::client::consumer::assignor::Member;
+use crate::client::topics::{flatten, indexes_by_topic};
+use crate::node::TopicPartition;
+use crate::wire::WireError;
+use crate::wire::messages::consumer_protocol::{
+    self, AssignmentTopicPartition, ConsumerProtocolAssignment, ConsumerProtocolSubscription,
+};
+use crate::wire::messages::join_group::JoinGroupResponseMember;
+use crate::wire::prefixed::{decode_versioned, encode_versioned};
+
+const VERSION: i16 = 3;
+
+/// The assignment that a member last received.
+#[derive(Debug, Clone)]
+pub(super) struct LastAssignment {
+    pub assignor: Assignor,
+    pub generation: i32,
+    pub partitions: Vec<TopicPartition>,
+}
+
+pub(super) fn encode_subscription(
+    assignor: Assignor,
+    member: &Member,
+    last: Option<&LastAssignment>,
+) -> Result<Bytes, WireError> {
+    let user_data = match (assignor, last.filter(|last| last.assignor == assignor)) {
+        (Assignor::Sticky, Some(last)) => encode_sticky_data(last),
+        (Assignor::CooperativeSticky, last) => {
+            Some(Bytes::copy_from_slice(&last.map_or(-1, |last| last.generation).to_be_bytes()))
+        }
+        _ => None,
+    };
+    let owned = |topic, partitions| consumer_protocol::TopicPartition { topic, partitions, ..Default::default() };
+    let subscription = ConsumerProtocolSubscription {
+        topics: member.topics.iter().cloned().collect(),
+        user_data,
+        owned_partitions: indexes_by_topic(&member.owned, owned),
+        generation_id: member.generation,
+        rack_id: member.rack.clone(),
+        ..Default::default()
+    };
+    encode_versioned(&subscription, VERSION)
+}
+
+/// Malformed user data counts as none, as in Kafka.
+pub(super) fn decode_subscription(assignor: Assignor, member: JoinGroupResponseMember) -> Result<Member, WireError> {
+    let subscription: ConsumerProtocolSubscription = decode_versioned(&member.metadata)?;
+    let user_data = subscription.user_data.unwrap_or_default();
+    let (owned, generation) = if assignor == Assignor::Sticky {
+        decode_sticky_data(&user_data).unwrap_or((Vec::new(), -1))
+    } else {
+        // Subscriptions before version 2 carry the generation in the user data only.
+        let generation = match user_data.first_chunk() {
+            Some(bytes) if subscription.generation_id < 0 => i32::from_be_bytes(*bytes),
+            _ => subscription.generation_id,
+        };
+        (flatten(subscription.owned_partitions.into_iter().map(|owned| (owned.topic, owned.partitions))), generation)
+    };
+    Ok(Member {
+        id: member.member_id,
+        instance_id: member.group_instance_id,
+        rack: subscription.rack_id.filter(|rack| !rack.is_empty()),
+        topics: subscription.topics.into_iter().collect(),
+        owned,
+        generation,
+    })
+}
+
+/// An eager member owns nothing when it joins, so StickyAssignor sends its previous assignment and generation as user
+/// data: `[topic, [partition]], generation`.
+fn encode_sticky_data(last: &LastAssignment) -> Option<Bytes> {
+    let topics = indexes_by_topic(&last.partitions, |name, indexes| (name, indexes));
+    let mut data = Vec::new();
+    data.put_i32(topics.len().try_into().ok()?);
+    for (name, indexes) in topics {
+        data.put_i16(name.len().try_into().ok()?);
+        data.put_slice(name.as_bytes());
+        data.put_i32(indexes.len().try_into().ok()?);
+        indexes.into_iter().for_each(|index| data.put_i32(index));
+    }
+    data.put_i32(last.generation);
+    Some(data.into())
+}
+
+fn decode_sticky_data(mut data: &[u8]) -> Option<(Vec<TopicPartition>, i32)> {
+    let mut topics = Vec::new();
+    for _ in 0..data.try_get_i32().ok()? {
+        let length = usize::from(data.try_get_u16().ok()?);
+        let name = String::from_utf8(data.split_off(..length)?.to_vec()).ok()?;
+        let count = data.try_get_i32().ok()?;
+        topics.push((name, (0..count).map(|_| data.try_get_i32().ok()).collect::<Option<_>>()?));
+    }
+    // Version 0 has no generation.
+    Some((flatten(topics), data.try_get_i32().unwrap_or(-1)))
+}
+
+pub(super) fn encode_assignment(partitions: &[TopicPartition]) -> Result<Bytes, WireError> {
+    let topic = |topic, partitions| AssignmentTopicPartition { topic, partitions, ..Default::default() };
+    let assigned_partitions = indexes_by_topic(partitions, topic);
+    encode_versioned(&ConsumerProtocolAssignment { assigned_partitions, ..Default::default() }, VERSION)
+}
+
+/// The coordinator sends no bytes to a member that the leader left out.
+pub(in crate::client) fn decode_assignment(bytes: &Bytes) -> Result<Vec<TopicPartition>, WireError> {
+    if bytes.is_empty() {
+        return Ok(Vec::new());
+    }
+    let topics = decode_versioned::<ConsumerProtocolAssignment>(bytes)?.assigned_partitions;
+    Ok(flatten(topics.into_iter().map(|assigned| (assigned.topic, assigned.partitions))))
+}

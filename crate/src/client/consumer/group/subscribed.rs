@@ -1,0 +1,63 @@
+//! The topics or pattern that a consumer subscribes to.
+
+use regex_lite::Regex;
+
+use crate::client::config::{GroupConfig, GroupProtocol};
+use crate::client::exceptions::{illegal_argument, illegal_state};
+use crate::client::metadata::Metadata;
+use crate::node::{Exception, SubscribeTo};
+use crate::ordered::BTreeSet;
+
+#[derive(Debug, Clone)]
+pub(super) struct Subscribed {
+    /// The named topics, or those that matched `regex` in the last metadata.
+    pub topics: BTreeSet<String>,
+    pub pattern: Option<String>,
+    /// Absent with the consumer protocol, where the coordinator evaluates the pattern.
+    regex: Option<Regex>,
+    matched_version: Option<u32>,
+    pub has_listener: bool,
+}
+
+impl Subscribed {
+    pub fn new(to: SubscribeTo, has_listener: bool, config: &GroupConfig) -> Result<Subscribed, Exception> {
+        let (topics, pattern) = match to {
+            SubscribeTo::Topics(topics) if topics.iter().any(|topic| topic.trim().is_empty()) => {
+                return Err(illegal_argument("Topic collection to subscribe to cannot contain null or empty topic"));
+            }
+            SubscribeTo::Pattern(pattern) if pattern.is_empty() => {
+                return Err(illegal_argument("Topic pattern to subscribe to cannot be empty"));
+            }
+            SubscribeTo::Topics(topics) => (topics.into_iter().collect(), None),
+            SubscribeTo::Pattern(pattern) => (BTreeSet::new(), Some(pattern)),
+        };
+        if config.assignors.is_empty() {
+            return Err(illegal_state(
+                "Must configure at least one partition assigner class name to partition.assignment.strategy \
+                 configuration property",
+            ));
+        }
+        let local_pattern = pattern.as_deref().filter(|_| config.protocol == GroupProtocol::Classic);
+        let regex = local_pattern.map(compile).transpose()?;
+        Ok(Subscribed { topics, pattern, regex, matched_version: None, has_listener })
+    }
+
+    /// Matches the pattern again if the metadata has changed.
+    pub fn refresh(&mut self, metadata: &Metadata, exclude_internal: bool) {
+        let Some(regex) = self.regex.as_ref().filter(|_| metadata.is_current()) else { return };
+        if self.matched_version.replace(metadata.update_version()) != Some(metadata.update_version()) {
+            let visible = metadata.topics().iter().filter(|(_, topic)| !(exclude_internal && topic.is_internal));
+            self.topics = visible.map(|(name, _)| name).filter(|name| regex.is_match(name)).cloned().collect();
+        }
+    }
+
+    pub fn includes(&self, topic: &str) -> bool {
+        self.topics.contains(topic) || self.regex.as_ref().is_some_and(|regex| regex.is_match(topic))
+    }
+}
+
+fn compile(pattern: &str) -> Result<Regex, Exception> {
+    // Checked on its own first: the anchoring group would balance a pattern such as `a)(b`.
+    let regex = Regex::new(pattern).and_then(|_| Regex::new(&format!("^(?:{pattern})$")));
+    regex.map_err(|error| Exception::new("PatternSyntaxException", format!("{error}: {pattern}")))
+}

@@ -1,0 +1,90 @@
+//! Gives assigned partitions a position: the group's committed offset, or else the one that `auto.offset.reset` selects.
+
+use super::Consumer;
+use super::group::Group;
+use super::subscription::{EARLIEST_TIMESTAMP, FetchState, LATEST_TIMESTAMP};
+use crate::client::config::OffsetReset;
+use crate::client::exceptions::{illegal_state, timeout};
+use crate::client::outbox::Outbox;
+use crate::client::topics;
+use crate::node::{CallId, EventId, Exception, Reply, TopicPartition};
+
+/// A `position()` that has not returned.
+#[derive(Debug, Clone)]
+pub(super) struct PositionCall {
+    pub call: CallId,
+    pub partition: TopicPartition,
+    pub deadline_ms: i64,
+    pub called_by: EventId,
+}
+
+impl Consumer {
+    /// Requests the missing positions. Returns whether a ListOffsets request was sent, or what the caller throws.
+    pub(super) fn update_positions(&mut self, outbox: &mut Outbox<'_>) -> Result<bool, Exception> {
+        if let Some(failure) =
+            self.failure.take().or_else(|| self.with_group(outbox, |group, _| group.failure.take())?)
+        {
+            return Err(failure);
+        }
+        let mut topics = self.subscription.topics();
+        topics.extend(self.group().into_iter().flat_map(Group::topics).cloned());
+        if let Some(failure) = topics.iter().find_map(|topic| self.network.metadata.exception(topic)) {
+            return Err(failure);
+        }
+        let has_group = self.with_group(outbox, |group, cx| group.initialize_positions(cx)).is_some();
+        let missing = self.subscription.in_state(if has_group {
+            FetchState::NoCommittedOffset
+        } else {
+            FetchState::Initializing
+        });
+        let timestamp = self.reset_timestamp(outbox);
+        for partition in &missing {
+            let set_by = self.subscription.get(partition).map_or(outbox.event(), |assigned| assigned.set_by);
+            self.subscription.set(partition, timestamp.map_or(FetchState::Initializing, FetchState::reset_to), set_by);
+        }
+        if timestamp.is_none() && !missing.is_empty() {
+            let message =
+                format!("Undefined offset with no reset policy for partitions: {}", topics::display_all(&missing));
+            return Err(Exception::new("NoOffsetForPartitionException", message));
+        }
+        Ok(self.reset_positions(outbox))
+    }
+
+    /// The ListOffsets timestamp for `auto.offset.reset`, unless that is `none`.
+    pub(super) fn reset_timestamp(&self, outbox: &Outbox<'_>) -> Option<i64> {
+        match (self.reset_by_duration_ms, self.config.auto_offset_reset) {
+            (Some(duration_ms), _) => Some(outbox.at.now.wall_ms.saturating_sub(duration_ms).max(0)),
+            (None, OffsetReset::Earliest) => Some(EARLIEST_TIMESTAMP),
+            (None, OffsetReset::Latest) => Some(LATEST_TIMESTAMP),
+            (None, OffsetReset::None) => None,
+        }
+    }
+
+    pub(super) fn finish_position_calls(&mut self, outbox: &mut Outbox<'_>) {
+        for waiting in std::mem::take(&mut self.position_calls) {
+            match self.position(&waiting, outbox).transpose() {
+                Some(result) => {
+                    outbox.reply(&[waiting.called_by], waiting.call, result.map_or_else(Reply::Failed, Reply::Offset))
+                }
+                None => self.position_calls.push(waiting),
+            }
+        }
+    }
+
+    fn position(&mut self, waiting: &PositionCall, outbox: &mut Outbox<'_>) -> Result<Option<i64>, Exception> {
+        if self.subscription.get(&waiting.partition).is_none() {
+            return Err(illegal_state("You can only check the position for partitions assigned to this consumer."));
+        }
+        if let Some(position) = self.subscription.position(&waiting.partition) {
+            return Ok(Some(position.offset));
+        }
+        if self.network.reached(waiting.deadline_ms, outbox) {
+            return Err(timeout(format!(
+                "Timeout of {}ms expired before the position for partition {} could be determined",
+                self.config.default_api_timeout_ms,
+                topics::display(&waiting.partition)
+            )));
+        }
+        self.update_positions(outbox).map(|_| None)
+    }
+}

@@ -1,0 +1,130 @@
+//! Finds the coordinator of a group or transactional id, and finds it again after a failover.
+
+use super::exceptions;
+use super::network::{Completion, Network, Request, Sent};
+use super::outbox::Outbox;
+use crate::node::{Address, Exception};
+use crate::wire::ErrorCode;
+use crate::wire::messages::find_coordinator::{FindCoordinatorRequest, FindCoordinatorResponse};
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) enum CoordinatorKey {
+    Group(String),
+    Transaction(String),
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum State {
+    Unknown,
+    LookingUp,
+    /// `contacted`: a connection was open or being opened since the lookup, so losing it invalidates the lookup.
+    Known {
+        node: i32,
+        contacted: bool,
+    },
+}
+
+#[derive(Debug, Clone)]
+pub(super) struct Coordinator {
+    pub key: CoordinatorKey,
+    own_connection: bool,
+    state: State,
+    next_lookup_ms: i64,
+}
+
+impl Coordinator {
+    pub fn new(key: CoordinatorKey) -> Coordinator {
+        Coordinator { key, own_connection: false, state: State::Unknown, next_lookup_ms: i64::MIN }
+    }
+
+    /// Uses a second connection to the broker, so that heartbeats and commits do not queue behind a long fetch.
+    pub fn with_own_connection(key: CoordinatorKey) -> Coordinator {
+        Coordinator { own_connection: true, ..Coordinator::new(key) }
+    }
+
+    pub fn is_known(&self) -> bool {
+        matches!(self.state, State::Known { .. })
+    }
+
+    /// The node, if a request can be sent to it now. Otherwise starts the lookup or connection that is missing.
+    pub fn ready(&mut self, network: &mut Network, outbox: &mut Outbox<'_>) -> Option<i32> {
+        if matches!(self.state, State::Known { node, contacted: true } if network.is_disconnected(node)) {
+            self.state = State::Unknown;
+        }
+        match self.state {
+            State::Known { node, .. } => {
+                let ready = network.ready_or_wake(node, outbox);
+                self.state = State::Known { node, contacted: !network.is_disconnected(node) };
+                return ready.then_some(node);
+            }
+            State::Unknown if network.reached(self.next_lookup_ms, outbox) => self.look_up(network, outbox),
+            State::Unknown | State::LookingUp => {}
+        }
+        None
+    }
+
+    fn look_up(&mut self, network: &mut Network, outbox: &mut Outbox<'_>) {
+        let Some(node) = network.least_loaded_node(outbox.now_ms()) else {
+            return network.wake_at(Some(network.retry_at_ms(outbox)));
+        };
+        if !network.ready_or_wake(node, outbox) {
+            return;
+        }
+        let (key_type, key) = match &self.key {
+            CoordinatorKey::Group(key) => (0, key),
+            CoordinatorKey::Transaction(key) => (1, key),
+        };
+        let body = FindCoordinatorRequest { key_type, coordinator_keys: vec![key.clone()], ..Default::default() };
+        network.submit(Sent::to(node), Request::FindCoordinator(self.key.clone()), body, outbox);
+        self.state = State::LookingUp;
+    }
+
+    /// Handles a FindCoordinator response. Fails if a retry would not help.
+    pub fn on_lookup(
+        &mut self,
+        done: &Completion,
+        network: &mut Network,
+        outbox: &Outbox<'_>,
+    ) -> Result<(), Exception> {
+        self.state = State::Unknown;
+        self.next_lookup_ms = network.retry_at_ms(outbox);
+        let found = done.response::<FindCoordinatorResponse>().and_then(|response| {
+            let found = response.coordinators.into_iter().next().ok_or(ErrorCode::COORDINATOR_NOT_AVAILABLE)?;
+            exceptions::check(found.error_code)?;
+            let port = u16::try_from(found.port).map_err(|_| ErrorCode::COORDINATOR_NOT_AVAILABLE)?;
+            Ok((found.node_id, Address { host: found.host, port }))
+        });
+        match found {
+            Ok((broker, address)) => {
+                let node = if self.own_connection { i32::MAX.saturating_sub(broker) } else { broker };
+                network.add_coordinator(node, address);
+                self.state = State::Known { node, contacted: false };
+                Ok(())
+            }
+            Err(error) if error.is_retriable() => Ok(()),
+            Err(error) => Err(exceptions::exception(error)),
+        }
+    }
+
+    /// Forgets the coordinator if a request to it failed in a way that suggests it has moved.
+    pub fn on_error(&mut self, from: i32, error: ErrorCode) {
+        let moved = matches!(
+            error,
+            ErrorCode::NOT_COORDINATOR
+                | ErrorCode::COORDINATOR_NOT_AVAILABLE
+                | ErrorCode::NETWORK_EXCEPTION
+                | ErrorCode::REQUEST_TIMED_OUT
+        );
+        if moved && matches!(self.state, State::Known { node, .. } if node == from) {
+            self.state = State::Unknown;
+        }
+    }
+
+    /// Forgets an unresponsive coordinator and fails the requests in flight to it.
+    pub fn disconnect(&mut self, network: &mut Network, outbox: &mut Outbox<'_>) {
+        if let State::Known { node, .. } = self.state {
+            network.disconnect(node, outbox);
+            self.state = State::Unknown;
+        }
+    }
+}

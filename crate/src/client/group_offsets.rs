@@ -1,0 +1,92 @@
+//! OffsetCommit and OffsetFetch messages, shared by the consumer and the admin client.
+
+use super::consumer::Position;
+use super::exceptions::check;
+use super::network::Completion;
+use super::topics;
+use crate::node::{GroupMetadata, Reply, TopicPartition};
+use crate::ordered::BTreeMap;
+use crate::wire::ErrorCode;
+use crate::wire::messages::offset_commit::{
+    OffsetCommitRequest, OffsetCommitRequestPartition, OffsetCommitRequestTopic, OffsetCommitResponse,
+};
+use crate::wire::messages::offset_fetch::{
+    OffsetFetchRequest, OffsetFetchRequestGroup, OffsetFetchRequestTopics, OffsetFetchResponse,
+};
+
+/// The last version of both APIs that identifies topics by name.
+pub(super) const LAST_VERSION_BY_NAME: i16 = 9;
+
+pub(super) type Offsets = BTreeMap<TopicPartition, Position>;
+
+pub(super) fn without_epochs(offsets: &[(TopicPartition, i64)]) -> Offsets {
+    offsets
+        .iter()
+        .map(|(partition, offset)| (partition.clone(), Position { offset: *offset, offset_epoch: None }))
+        .collect()
+}
+
+pub(super) fn reply(offsets: Offsets) -> Reply {
+    Reply::Offsets(offsets.into_iter().map(|(partition, position)| (partition, position.offset)).collect())
+}
+
+pub(super) fn commit_request(member: GroupMetadata, offsets: &Offsets) -> OffsetCommitRequest {
+    let entries = offsets.iter().map(|(partition, position)| {
+        let entry = OffsetCommitRequestPartition {
+            partition_index: partition.partition,
+            committed_offset: position.offset,
+            committed_leader_epoch: position.offset_epoch.unwrap_or(-1),
+            ..Default::default()
+        };
+        (partition, entry)
+    });
+    OffsetCommitRequest {
+        group_id: member.group_id,
+        generation_id_or_member_epoch: member.generation_id,
+        member_id: member.member_id,
+        group_instance_id: member.group_instance_id,
+        topics: topics::by_topic(entries, |name, partitions| OffsetCommitRequestTopic {
+            name,
+            partitions,
+            ..Default::default()
+        }),
+        ..Default::default()
+    }
+}
+
+/// The first error of any partition.
+pub(super) fn commit_result(done: &Completion) -> Result<(), ErrorCode> {
+    let response: OffsetCommitResponse = done.response()?;
+    response.topics.iter().flat_map(|topic| &topic.partitions).try_for_each(|partition| check(partition.error_code))
+}
+
+/// `None` requests every partition that has an offset.
+pub(super) fn fetch_request(
+    group: &str,
+    partitions: Option<&[TopicPartition]>,
+    require_stable: bool,
+) -> OffsetFetchRequest {
+    let topic = |name, partition_indexes| OffsetFetchRequestTopics { name, partition_indexes, ..Default::default() };
+    let topics = partitions.map(|partitions| topics::indexes_by_topic(partitions, topic));
+    let group = OffsetFetchRequestGroup { group_id: group.to_owned(), topics, ..Default::default() };
+    OffsetFetchRequest { groups: vec![group], require_stable, ..Default::default() }
+}
+
+/// The partitions that have a committed offset, or the first error.
+pub(super) fn fetch_result(done: &Completion) -> Result<Offsets, ErrorCode> {
+    let response: OffsetFetchResponse = done.response()?;
+    let group = response.groups.first().ok_or(ErrorCode::UNKNOWN_SERVER_ERROR)?;
+    check(group.error_code)?;
+    let mut offsets = Offsets::new();
+    for topic in &group.topics {
+        for entry in &topic.partitions {
+            check(entry.error_code)?;
+            if entry.committed_offset >= 0 {
+                let partition = TopicPartition { topic: topic.name.clone(), partition: entry.partition_index };
+                let offset_epoch = Some(entry.committed_leader_epoch).filter(|epoch| *epoch >= 0);
+                offsets.insert(partition, Position { offset: entry.committed_offset, offset_epoch });
+            }
+        }
+    }
+    Ok(offsets)
+}

@@ -1,0 +1,83 @@
+//! A client's requests and their outcomes.
+
+use bytes::Bytes;
+
+use crate::client::consumer::{GroupRequest, Lookup};
+use crate::client::coordinator::CoordinatorKey;
+use crate::client::producer::BatchId;
+use crate::node::{CallId, EventId, TopicPartition};
+use crate::wire::{self, ErrorCode, Message};
+
+/// What became of a request.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(in crate::client) enum Outcome {
+    /// The frame of the response, header included.
+    Response(Bytes),
+    /// No response is expected, and the send buffer has taken the request.
+    Written,
+    Disconnected,
+    TimedOut,
+    /// Never sent: the node has no version of the API that can carry the request.
+    Unsupported,
+}
+
+#[derive(Debug, Clone)]
+pub(in crate::client) struct Completion {
+    pub request: Request,
+    pub node: i32,
+    pub version: i16,
+    pub outcome: Outcome,
+    /// The event in which the request was sent.
+    pub sent_by: EventId,
+}
+
+impl Completion {
+    /// The decoded response, or the error code that stands for its absence.
+    pub fn response<M: Message>(&self) -> Result<M, ErrorCode> {
+        let response = match &self.outcome {
+            Outcome::Response(frame) => wire::decode_response(frame, self.version).ok(),
+            Outcome::Unsupported => return Err(ErrorCode::UNSUPPORTED_VERSION),
+            Outcome::Written | Outcome::Disconnected | Outcome::TimedOut => None,
+        };
+        response.map(|(_, body)| body).ok_or(ErrorCode::NETWORK_EXCEPTION)
+    }
+}
+
+/// The node serves no version of this API that we speak.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(in crate::client) struct UnsupportedVersion;
+
+/// What a client asked: all clients' requests in one type, so that there is one network for all of them.
+#[derive(Debug, Clone)]
+pub(in crate::client) enum Request {
+    Produce(Vec<BatchId>),
+    InitProducerId,
+    Fetch,
+    ListOffsets { lookup: Lookup, partitions: Vec<(TopicPartition, i64)> },
+    Admin(CallId),
+    FindCoordinator(CoordinatorKey),
+    Group(GroupRequest),
+    Transaction,
+}
+
+/// Where a request goes, and why.
+#[derive(Debug, Clone, Copy)]
+pub(in crate::client) struct Sent<'a> {
+    pub node: i32,
+    /// False for acks=0: the request is complete once it is written.
+    pub expects_response: bool,
+    /// The highest version to use, if not all that we know.
+    pub latest: i16,
+    /// Extends `request.timeout.ms` for a request that the broker may hold for longer.
+    pub min_timeout_ms: i64,
+    /// The events that it waited for.
+    pub earlier: &'a [EventId],
+    /// The batches in a Produce request.
+    pub batches: &'a [u64],
+}
+
+impl Sent<'_> {
+    pub fn to(node: i32) -> Sent<'static> {
+        Sent { node, expects_response: true, latest: i16::MAX, min_timeout_ms: 0, earlier: &[], batches: &[] }
+    }
+}

@@ -1,0 +1,38 @@
+//! Timers of the client above the network.
+//!
+//! They are cleared before each round of `drive`. Whatever still waits registers its instant again, so no timer
+//! outlives its reason.
+
+use super::Network;
+use crate::client::outbox::Outbox;
+
+impl Network {
+    pub fn clear_wakeup(&mut self) {
+        self.wakeup_ms = None;
+    }
+
+    pub fn wake_at(&mut self, at_ms: Option<i64>) {
+        self.wakeup_ms = self.wakeup_ms.into_iter().chain(at_ms).min();
+    }
+
+    /// Whether `at_ms` has been reached. If not, the client is woken then.
+    pub fn reached(&mut self, at_ms: i64, outbox: &Outbox<'_>) -> bool {
+        let reached = at_ms <= outbox.now_ms();
+        self.wake_at((!reached).then_some(at_ms));
+        reached
+    }
+
+    /// Like [`Network::ready`], and wakes the client when a reconnect backoff or throttle ends.
+    pub fn ready_or_wake(&mut self, node: i32, outbox: &mut Outbox<'_>) -> bool {
+        let ready = self.ready(node, outbox);
+        if !ready {
+            self.wake_at(self.poll_at_ms(node, outbox.now_ms()));
+        }
+        ready
+    }
+
+    /// `retry.backoff.ms` from now, and always in the future.
+    pub fn retry_at_ms(&self, outbox: &Outbox<'_>) -> i64 {
+        outbox.now_ms().saturating_add(self.settings.retry_backoff_ms.max(1))
+    }
+}

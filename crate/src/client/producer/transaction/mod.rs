@@ -1,0 +1,368 @@
+//! The transaction state of a producer (the transactional part of Kafka's TransactionManager).
+//!
+//! In: the transactional calls, the partitions written to, and failed sends. Out: one request at a time to a coordinator
+//! (`requests`), and the calls' replies. After an abortable error only `abortTransaction()` works; after a fatal one,
+//! only `close()`.
+
+mod calls;
+mod requests;
+
+use std::collections::VecDeque;
+
+use self::calls::{Operation, Transition, Waiter};
+use self::requests::TxnRequest;
+use super::idempotence::{ProducerIdAndEpoch, is_fatal};
+use crate::client::config::TransactionConfig;
+use crate::client::coordinator::{Coordinator, CoordinatorKey};
+use crate::client::exceptions::{self, exception_with, illegal_argument, illegal_state};
+use crate::client::network::Network;
+use crate::client::outbox::Outbox;
+use crate::node::{CallId, EventId, Exception, GroupMetadata, Reply, TopicPartition, TransactionCommand};
+use crate::ordered::BTreeSet;
+use crate::wire::ErrorCode;
+
+/// From version 12 on, a Produce request adds its partitions to the transaction (KIP-890).
+const LAST_PRODUCE_VERSION_V1: i16 = 11;
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+enum State {
+    Uninitialized,
+    Initializing,
+    Ready,
+    InTransaction,
+    Committing,
+    Aborting,
+    AbortableError(Exception),
+    FatalError(Exception),
+}
+
+impl State {
+    /// As in Kafka's exception messages.
+    fn name(&self) -> &'static str {
+        match self {
+            State::Uninitialized => "UNINITIALIZED",
+            State::Initializing => "INITIALIZING",
+            State::Ready => "READY",
+            State::InTransaction => "IN_TRANSACTION",
+            State::Committing => "COMMITTING_TRANSACTION",
+            State::Aborting => "ABORTING_TRANSACTION",
+            State::AbortableError(_) => "ABORTABLE_ERROR",
+            State::FatalError(_) => "FATAL_ERROR",
+        }
+    }
+}
+
+/// A `sendOffsetsToTransaction()` that the group coordinator has not acknowledged.
+#[derive(Debug, Clone)]
+struct PendingOffsets {
+    group: GroupMetadata,
+    offsets: Vec<(TopicPartition, i64)>,
+    /// AddOffsetsToTxn has succeeded, or is not needed.
+    added: bool,
+    /// Absent once the call has timed out.
+    waiter: Option<Waiter>,
+}
+
+#[derive(Debug, Clone)]
+pub(super) struct Transactions {
+    config: TransactionConfig,
+    state: State,
+    id: ProducerIdAndEpoch,
+    /// transaction.version 2: brokers add partitions implicitly, and every EndTxn bumps the epoch (KIP-890).
+    v2: bool,
+    /// The coordinator may know of this transaction, so ending it takes an EndTxn.
+    started: bool,
+    /// A send has failed and may have left a gap in the sequences. A new epoch restarts them (KIP-360).
+    send_failed: bool,
+    partitions: BTreeSet<TopicPartition>,
+    /// Those of `partitions` that no AddPartitionsToTxn has named yet.
+    new_partitions: Vec<TopicPartition>,
+    offsets: VecDeque<PendingOffsets>,
+    transition: Option<Transition>,
+    coordinator: Coordinator,
+    group_coordinator: Option<Coordinator>,
+    /// Retried until it succeeds or the transaction fails.
+    request: Option<TxnRequest>,
+    in_flight: bool,
+    not_before_ms: i64,
+    /// The application's last call.
+    called_by: EventId,
+}
+
+impl Transactions {
+    pub fn new(config: TransactionConfig) -> Transactions {
+        Transactions {
+            coordinator: Coordinator::new(CoordinatorKey::Transaction(config.transactional_id.clone())),
+            config,
+            state: State::Uninitialized,
+            id: ProducerIdAndEpoch::NONE,
+            v2: false,
+            started: false,
+            send_failed: false,
+            partitions: BTreeSet::new(),
+            new_partitions: Vec::new(),
+            offsets: VecDeque::new(),
+            transition: None,
+            group_coordinator: None,
+            request: None,
+            in_flight: false,
+            not_before_ms: i64::MIN,
+            called_by: EventId::default(),
+        }
+    }
+
+    pub fn transactional_id(&self) -> String {
+        self.config.transactional_id.clone()
+    }
+
+    pub fn latest_produce_version(&self) -> i16 {
+        if self.v2 { i16::MAX } else { LAST_PRODUCE_VERSION_V1 }
+    }
+
+    pub fn is_ending(&self) -> bool {
+        matches!(self.state, State::Committing | State::Aborting)
+    }
+
+    pub fn is_ongoing(&self) -> bool {
+        self.is_ending() || matches!(self.state, State::InTransaction | State::AbortableError(_))
+    }
+
+    pub fn is_fatal(&self) -> bool {
+        matches!(self.state, State::FatalError(_))
+    }
+
+    pub fn has_failed_send(&self) -> bool {
+        self.send_failed
+    }
+
+    /// No batch is sent while a coordinator request is pending: its partition may not be in the transaction yet.
+    pub fn holds_batches(&self) -> bool {
+        self.request.is_some()
+    }
+
+    /// The exception for batches that were never sent, if they are to be discarded.
+    pub fn discard_reason(&self) -> Option<Exception> {
+        let aborted =
+            || Exception::new("TransactionAbortedException", "Failing batch since transaction was aborted".to_owned());
+        self.error().cloned().or_else(|| (self.state == State::Aborting).then(aborted))
+    }
+
+    fn error(&self) -> Option<&Exception> {
+        match &self.state {
+            State::AbortableError(error) | State::FatalError(error) => Some(error),
+            _ => None,
+        }
+    }
+
+    /// Starts a call. Unless it fails here, it replies within `max_block_ms`.
+    pub fn call(
+        &mut self,
+        call: CallId,
+        command: TransactionCommand,
+        max_block_ms: i64,
+        outbox: &mut Outbox<'_>,
+    ) -> Result<(), Exception> {
+        let waiter = Waiter::new(call, max_block_ms, outbox);
+        self.called_by = outbox.event();
+        match command {
+            TransactionCommand::Init => self.start_transition(Operation::Init, waiter),
+            TransactionCommand::Commit => self.start_transition(Operation::Commit, waiter),
+            TransactionCommand::Abort => self.start_transition(Operation::Abort, waiter),
+            TransactionCommand::Begin => self.begin().map(|()| outbox.reply(&[], call, Reply::Done)),
+            TransactionCommand::SendOffsets { offsets, .. } if offsets.is_empty() => {
+                waiter.finish(Ok(()), outbox);
+                Ok(())
+            }
+            TransactionCommand::SendOffsets { offsets, group } => self.send_offsets(offsets, group, waiter),
+        }
+    }
+
+    fn begin(&mut self) -> Result<(), Exception> {
+        self.check_no_transition("beginTransaction")?;
+        self.check_no_error()?;
+        self.enter(State::InTransaction)
+    }
+
+    fn send_offsets(
+        &mut self,
+        offsets: Vec<(TopicPartition, i64)>,
+        group: GroupMetadata,
+        waiter: Waiter,
+    ) -> Result<(), Exception> {
+        exceptions::check_offsets(&offsets)?;
+        if group.generation_id > 0 && group.member_id.is_empty() {
+            return Err(illegal_argument("Passed in group metadata has generationId > 0 but the member.id is unknown"));
+        }
+        self.check_no_transition("sendOffsetsToTransaction")?;
+        self.check_no_error()?;
+        if self.state != State::InTransaction {
+            let state = self.state.name();
+            return Err(illegal_state(format!(
+                "Cannot send offsets if a transaction is not in progress (currentState= {state})"
+            )));
+        }
+        self.started |= self.v2;
+        self.offsets.push_back(PendingOffsets { group, offsets, added: self.v2, waiter: Some(waiter) });
+        Ok(())
+    }
+
+    fn start_transition(&mut self, operation: Operation, waiter: Waiter) -> Result<(), Exception> {
+        if self.transition.as_mut().is_some_and(|transition| transition.resume(operation, waiter)) {
+            return Ok(());
+        }
+        self.check_no_transition(operation.method())?;
+        if operation != Operation::Abort || self.is_fatal() {
+            self.check_no_error()?;
+        }
+        self.enter(match operation {
+            Operation::Init => State::Initializing,
+            Operation::Commit => State::Committing,
+            Operation::Abort => State::Aborting,
+        })?;
+        self.transition = Some(Transition::new(operation, waiter));
+        Ok(())
+    }
+
+    /// A state change that the application requests.
+    fn enter(&mut self, target: State) -> Result<(), Exception> {
+        match (&self.state, &target) {
+            (State::Uninitialized, State::Initializing)
+            | (State::Ready, State::InTransaction)
+            | (State::InTransaction, State::Committing | State::Aborting)
+            | (State::AbortableError(_), State::Aborting) => {
+                self.state = target;
+                Ok(())
+            }
+            (source, _) => Err(illegal_state(format!(
+                "TransactionalId {}: Invalid transition attempted from state {} to state {}",
+                self.config.transactional_id,
+                source.name(),
+                target.name()
+            ))),
+        }
+    }
+
+    fn check_no_transition(&self, method: &str) -> Result<(), Exception> {
+        self.transition.as_ref().map_or(Ok(()), |transition| Err(transition.blocks(method)))
+    }
+
+    fn check_no_error(&self) -> Result<(), Exception> {
+        let Some(error) = self.error() else { return Ok(()) };
+        let what = match error.class {
+            "ProducerFencedException" => "has been fenced by another producer with the same transactionalId",
+            "InvalidProducerEpochException" => "attempted to produce with an old epoch",
+            _ => {
+                let message = "Cannot execute transactional method because we are in an error state".to_owned();
+                return Err(Exception::new("KafkaException", message).caused_by(error.clone()));
+            }
+        };
+        let (name, ProducerIdAndEpoch { producer_id, epoch }) = (&self.config.transactional_id, self.id);
+        let message =
+            format!("Producer with transactionalId '{name}' and (producerId={producer_id}, epoch={epoch}) {what}");
+        Err(Exception::new(error.class, message))
+    }
+
+    /// Whether `send()` may append a record now. `partition` is absent if the accumulator has yet to choose it.
+    pub fn check_send(&self, topic: &str, partition: Option<i32>) -> Result<(), Exception> {
+        self.check_no_error()?;
+        self.check_no_transition("send")?;
+        let when = match &self.state {
+            State::InTransaction => return Ok(()),
+            State::Uninitialized => "before completing a call to initTransactions".to_owned(),
+            // The two spaces are Kafka's.
+            state => format!("while in state  {}", state.name()),
+        };
+        let partition = partition.unwrap_or(0);
+        Err(illegal_state(format!("Cannot add partition {topic}-{partition} to transaction {when}")))
+    }
+
+    pub fn add_partition(&mut self, partition: &TopicPartition, sent_by: EventId) {
+        self.started |= self.v2;
+        if !self.v2 && self.partitions.insert(partition.clone()) {
+            self.new_partitions.push(partition.clone());
+            self.called_by = sent_by;
+        }
+    }
+
+    /// `send()` failed with an ApiException before its record reached a batch.
+    pub fn on_record_rejected(&mut self, failure: &Exception, outbox: &mut Outbox<'_>) {
+        if self.state == State::InTransaction {
+            self.on_batch_failed(failure, outbox);
+        }
+    }
+
+    pub fn on_batch_failed(&mut self, failure: &Exception, outbox: &mut Outbox<'_>) {
+        self.send_failed = true;
+        if is_fatal(failure) {
+            self.fail_fatally(failure.clone(), outbox);
+        } else if exceptions::is_retriable(failure) || failure.class == "InvalidTxnStateException" {
+            let message = "Transaction Request was aborted after exhausting retries.";
+            let abortable = exception_with(ErrorCode::TRANSACTION_ABORTABLE, Some(message));
+            self.fail_abortably(abortable.caused_by(failure.clone()), outbox);
+        } else {
+            self.fail_abortably(failure.clone(), outbox);
+        }
+    }
+
+    /// The first error is kept: later ones are usually its consequences.
+    fn fail_abortably(&mut self, error: Exception, outbox: &mut Outbox<'_>) {
+        self.fail_offsets(&error, outbox);
+        if matches!(self.state, State::InTransaction | State::Committing) {
+            self.finish_transition(Err(error.clone()));
+            self.state = State::AbortableError(error);
+        }
+    }
+
+    pub fn fail_fatally(&mut self, error: Exception, outbox: &mut Outbox<'_>) {
+        self.fail_offsets(&error, outbox);
+        self.finish_transition(Err(error.clone()));
+        self.state = State::FatalError(error);
+    }
+
+    fn fail_offsets(&mut self, error: &Exception, outbox: &mut Outbox<'_>) {
+        for waiter in self.offsets.drain(..).filter_map(|pending| pending.waiter) {
+            waiter.finish(Err(error.clone()), outbox);
+        }
+    }
+
+    fn finish_transition(&mut self, result: Result<(), Exception>) {
+        if let Some(transition) = &mut self.transition {
+            transition.result.get_or_insert(result);
+        }
+    }
+
+    /// `close()` aborts an open transaction.
+    pub fn abort_on_close(&mut self) {
+        if self.is_ongoing() && !self.is_ending() {
+            self.state = State::Aborting;
+        }
+    }
+
+    fn end_transaction(&mut self, network: &Network) {
+        // Before version 2 the epoch is bumped only on request. The upgrade to version 2 takes a bump as well.
+        if !self.v2 && (self.send_failed || network.has_transactions_v2()) {
+            self.state = State::Initializing;
+        } else {
+            self.become_ready(network);
+        }
+        self.started = false;
+        self.send_failed = false;
+        self.partitions.clear();
+        self.new_partitions.clear();
+    }
+
+    fn become_ready(&mut self, network: &Network) {
+        self.state = State::Ready;
+        self.v2 = network.has_transactions_v2();
+        self.finish_transition(Ok(()));
+    }
+
+    /// Replies to the calls that have finished or timed out.
+    pub fn reply(&mut self, network: &mut Network, outbox: &mut Outbox<'_>) {
+        self.transition.take_if(|transition| transition.reply(network, outbox));
+        let request = if self.v2 { "TxnOffsetCommitHandler" } else { "AddOffsetsToTxn" };
+        for pending in &mut self.offsets {
+            Waiter::expire(&mut pending.waiter, request, calls::SEND_OFFSETS_TIMEOUT, network, outbox);
+        }
+    }
+}

@@ -1,0 +1,301 @@
+//! The requests of a transactional producer to its coordinators, and which errors are retried, abortable or fatal.
+
+use super::{State, Transactions};
+use crate::client::coordinator::{Coordinator, CoordinatorKey};
+use crate::client::exceptions::{check, exception};
+use crate::client::network::{Completion, Network, Request, Sent};
+use crate::client::outbox::Outbox;
+use crate::client::producer::idempotence::ProducerIdAndEpoch;
+use crate::client::producer::sender::INIT_PRODUCER_ID_LATEST;
+use crate::client::topics;
+use crate::node::{Exception, GroupMetadata, Note, TopicPartition};
+use crate::record::NO_PRODUCER_ID;
+use crate::wire::ErrorCode;
+use crate::wire::messages::add_offsets_to_txn::{AddOffsetsToTxnRequest, AddOffsetsToTxnResponse};
+use crate::wire::messages::add_partitions_to_txn::{
+    AddPartitionsToTxnRequest, AddPartitionsToTxnResponse, AddPartitionsToTxnTopic,
+};
+use crate::wire::messages::end_txn::{EndTxnRequest, EndTxnResponse};
+use crate::wire::messages::init_producer_id::{InitProducerIdRequest, InitProducerIdResponse};
+use crate::wire::messages::txn_offset_commit::{
+    TxnOffsetCommitRequest, TxnOffsetCommitRequestPartition, TxnOffsetCommitRequestTopic, TxnOffsetCommitResponse,
+};
+
+/// Later versions of AddPartitionsToTxn are for brokers.
+const LAST_ADD_PARTITIONS_VERSION: i16 = 3;
+/// Version 5 of EndTxn and TxnOffsetCommit selects transaction.version 2.
+const LAST_VERSION_V1: i16 = 4;
+/// The markers of the previous transaction are usually written within this time (KAFKA-5477).
+const CONCURRENT_TRANSACTIONS_BACKOFF_MS: i64 = 20;
+
+#[derive(Debug, Clone)]
+pub(super) enum TxnRequest {
+    Init,
+    AddPartitions(Vec<TopicPartition>),
+    AddOffsets { group_id: String },
+    CommitOffsets(GroupMetadata, Vec<(TopicPartition, i64)>),
+    End { commit: bool },
+}
+
+impl Transactions {
+    /// Sends the next request if possible. EndTxn waits while `has_batches`.
+    pub fn send_request(&mut self, has_batches: bool, network: &mut Network, outbox: &mut Outbox<'_>) {
+        if self.in_flight {
+            return;
+        }
+        if self.error().is_some() {
+            self.request = None;
+        } else if self.request.is_none() {
+            self.request = self.next_request(has_batches, network);
+        }
+        let Some(request) = self.request.clone().filter(|_| network.reached(self.not_before_ms, outbox)) else {
+            return;
+        };
+        if let Some(node) = self.coordinator_for(&request).ready(network, outbox) {
+            self.in_flight = true;
+            self.submit(request, node, network, outbox);
+        }
+    }
+
+    fn next_request(&mut self, has_batches: bool, network: &Network) -> Option<TxnRequest> {
+        if !self.new_partitions.is_empty() && self.state != State::Aborting {
+            return Some(TxnRequest::AddPartitions(std::mem::take(&mut self.new_partitions)));
+        }
+        if let Some(pending) = self.offsets.front() {
+            return Some(match pending.added {
+                true => TxnRequest::CommitOffsets(pending.group.clone(), pending.offsets.clone()),
+                false => TxnRequest::AddOffsets { group_id: pending.group.group_id.clone() },
+            });
+        }
+        if self.is_ending() && !has_batches {
+            if self.started {
+                return Some(TxnRequest::End { commit: self.state == State::Committing });
+            }
+            self.end_transaction(network);
+        }
+        (self.state == State::Initializing).then_some(TxnRequest::Init)
+    }
+
+    fn coordinator_for(&mut self, request: &TxnRequest) -> &mut Coordinator {
+        let TxnRequest::CommitOffsets(group, _) = request else { return &mut self.coordinator };
+        let key = CoordinatorKey::Group(group.group_id.clone());
+        self.group_coordinator.take_if(|known| known.key != key);
+        self.group_coordinator.get_or_insert_with(|| Coordinator::new(key))
+    }
+
+    fn submit(&self, request: TxnRequest, node: i32, network: &mut Network, outbox: &mut Outbox<'_>) {
+        let ProducerIdAndEpoch { producer_id, epoch: producer_epoch } = self.id;
+        let transactional_id = self.transactional_id();
+        let latest = match request {
+            TxnRequest::Init => INIT_PRODUCER_ID_LATEST,
+            TxnRequest::AddPartitions(_) => LAST_ADD_PARTITIONS_VERSION,
+            _ if self.v2 => i16::MAX,
+            _ => LAST_VERSION_V1,
+        };
+        let sent = Sent { latest, earlier: &[self.called_by], ..Sent::to(node) };
+        match request {
+            TxnRequest::Init => network.submit(sent, Request::Transaction, self.init_request(), outbox),
+            TxnRequest::AddPartitions(partitions) => {
+                network.submit(sent, Request::Transaction, self.add_partitions_request(&partitions), outbox);
+            }
+            TxnRequest::AddOffsets { group_id } => {
+                let body = AddOffsetsToTxnRequest {
+                    transactional_id,
+                    producer_id,
+                    producer_epoch,
+                    group_id,
+                    ..Default::default()
+                };
+                network.submit(sent, Request::Transaction, body, outbox);
+            }
+            TxnRequest::CommitOffsets(group, offsets) => {
+                network.submit(sent, Request::Transaction, self.offset_commit_request(group, &offsets), outbox);
+            }
+            TxnRequest::End { commit: committed } => {
+                let body =
+                    EndTxnRequest { transactional_id, producer_id, producer_epoch, committed, ..Default::default() };
+                network.submit(sent, Request::Transaction, body, outbox);
+            }
+        }
+    }
+
+    fn init_request(&self) -> InitProducerIdRequest {
+        InitProducerIdRequest {
+            transactional_id: Some(self.transactional_id()),
+            transaction_timeout_ms: self.config.timeout_ms,
+            producer_id: self.id.producer_id,
+            producer_epoch: self.id.epoch,
+            ..Default::default()
+        }
+    }
+
+    fn add_partitions_request(&self, partitions: &[TopicPartition]) -> AddPartitionsToTxnRequest {
+        let topic = |name, partitions| AddPartitionsToTxnTopic { name, partitions, ..Default::default() };
+        AddPartitionsToTxnRequest {
+            v3_and_below_transactional_id: self.transactional_id(),
+            v3_and_below_producer_id: self.id.producer_id,
+            v3_and_below_producer_epoch: self.id.epoch,
+            v3_and_below_topics: topics::indexes_by_topic(partitions, topic),
+            ..Default::default()
+        }
+    }
+
+    fn offset_commit_request(&self, group: GroupMetadata, offsets: &[(TopicPartition, i64)]) -> TxnOffsetCommitRequest {
+        let entries = offsets.iter().map(|(partition, offset)| {
+            let (partition_index, committed_offset) = (partition.partition, *offset);
+            (partition, TxnOffsetCommitRequestPartition { partition_index, committed_offset, ..Default::default() })
+        });
+        let topic = |name, partitions| TxnOffsetCommitRequestTopic { name, partitions, ..Default::default() };
+        TxnOffsetCommitRequest {
+            transactional_id: self.transactional_id(),
+            group_id: group.group_id,
+            producer_id: self.id.producer_id,
+            producer_epoch: self.id.epoch,
+            generation_id: group.generation_id,
+            member_id: group.member_id,
+            group_instance_id: group.group_instance_id,
+            topics: topics::by_topic(entries, topic),
+            ..Default::default()
+        }
+    }
+
+    /// Returns the new producer id and epoch, if the response has them. Sequences then restart at 0.
+    pub fn on_response(
+        &mut self,
+        done: &Completion,
+        network: &mut Network,
+        outbox: &mut Outbox<'_>,
+    ) -> Option<ProducerIdAndEpoch> {
+        if let Request::FindCoordinator(key) = &done.request {
+            let coordinator = match key {
+                CoordinatorKey::Group(_) => self.group_coordinator.as_mut().filter(|known| known.key == *key)?,
+                CoordinatorKey::Transaction(_) => &mut self.coordinator,
+            };
+            if let Err(failure) = coordinator.on_lookup(done, network, outbox) {
+                self.fail_fatally(failure, outbox);
+            }
+            return None;
+        }
+        self.in_flight = false;
+        let request = self.request.take().filter(|_| !self.is_fatal())?;
+        match request.result(done) {
+            Ok(id) => {
+                self.on_success(&request, network, outbox);
+                self.id = id?;
+                let note = Note::ProducerIdAssigned { producer_id: self.id.producer_id, producer_epoch: self.id.epoch };
+                outbox.note(&[done.sent_by], note);
+                return id;
+            }
+            Err(error) if error.is_retriable() => {
+                self.coordinator_for(&request).on_error(done.node, error);
+                self.not_before_ms = network.retry_at_ms(outbox);
+                if matches!((&request, error), (TxnRequest::AddPartitions(_), ErrorCode::CONCURRENT_TRANSACTIONS)) {
+                    self.not_before_ms = self.not_before_ms.min(outbox.now_ms() + CONCURRENT_TRANSACTIONS_BACKOFF_MS);
+                }
+                self.request = Some(request);
+            }
+            Err(error) => {
+                self.send_failed |= error == ErrorCode::UNKNOWN_PRODUCER_ID;
+                match request.abortable_exception(error) {
+                    Some(failure) => self.fail_abortably(failure, outbox),
+                    None => self.fail_fatally(request.fatal_exception(error), outbox),
+                }
+            }
+        }
+        None
+    }
+
+    fn on_success(&mut self, request: &TxnRequest, network: &Network, outbox: &mut Outbox<'_>) {
+        match request {
+            TxnRequest::Init => self.become_ready(network),
+            TxnRequest::AddPartitions(_) => self.started = true,
+            TxnRequest::AddOffsets { .. } => {
+                self.started = true;
+                if let Some(pending) = self.offsets.front_mut() {
+                    pending.added = true;
+                }
+            }
+            TxnRequest::CommitOffsets(..) => {
+                if let Some(waiter) = self.offsets.pop_front().and_then(|pending| pending.waiter) {
+                    waiter.finish(Ok(()), outbox);
+                }
+            }
+            TxnRequest::End { .. } => self.end_transaction(network),
+        }
+    }
+}
+
+impl TxnRequest {
+    fn result(&self, done: &Completion) -> Result<Option<ProducerIdAndEpoch>, ErrorCode> {
+        let id =
+            |producer_id, epoch| (producer_id != NO_PRODUCER_ID).then_some(ProducerIdAndEpoch { producer_id, epoch });
+        match self {
+            TxnRequest::Init => {
+                let response: InitProducerIdResponse = done.response()?;
+                check(response.error_code).map(|()| id(response.producer_id, response.producer_epoch))
+            }
+            TxnRequest::End { .. } => {
+                let response: EndTxnResponse = done.response()?;
+                check(response.error_code).map(|()| id(response.producer_id, response.producer_epoch))
+            }
+            TxnRequest::AddOffsets { .. } => {
+                check(done.response::<AddOffsetsToTxnResponse>()?.error_code).map(|()| None)
+            }
+            TxnRequest::AddPartitions(_) => {
+                let topics = done.response::<AddPartitionsToTxnResponse>()?.results_by_topic_v3_and_below;
+                let partitions = topics.iter().flat_map(|topic| &topic.results_by_partition);
+                let errors = partitions.filter_map(|partition| check(partition.partition_error_code).err());
+                // OPERATION_NOT_ATTEMPTED only says that another partition has the real error.
+                errors.min_by_key(|error| *error == ErrorCode::OPERATION_NOT_ATTEMPTED).map_or(Ok(None), Err)
+            }
+            TxnRequest::CommitOffsets(..) => {
+                let topics = done.response::<TxnOffsetCommitResponse>()?.topics;
+                let mut partitions = topics.iter().flat_map(|topic| &topic.partitions);
+                partitions.try_for_each(|partition| check(partition.error_code)).map(|()| None)
+            }
+        }
+    }
+
+    fn abortable_exception(&self, error: ErrorCode) -> Option<Exception> {
+        match (self, error) {
+            (TxnRequest::Init | TxnRequest::End { commit: false }, _) => None,
+            (TxnRequest::CommitOffsets(..), ErrorCode::UNKNOWN_MEMBER_ID | ErrorCode::ILLEGAL_GENERATION) => {
+                let reason = exception(error).message;
+                let message =
+                    format!("Transaction offset Commit failed due to consumer group metadata mismatch: {reason}");
+                Some(Exception::new("CommitFailedException", message))
+            }
+            (
+                _,
+                ErrorCode::TRANSACTION_ABORTABLE
+                | ErrorCode::UNKNOWN_PRODUCER_ID
+                | ErrorCode::FENCED_INSTANCE_ID
+                | ErrorCode::GROUP_AUTHORIZATION_FAILED
+                | ErrorCode::TOPIC_AUTHORIZATION_FAILED,
+            ) => Some(exception(error)),
+            _ => None,
+        }
+    }
+
+    fn fatal_exception(&self, error: ErrorCode) -> Exception {
+        let prefix = match (self, error) {
+            (_, ErrorCode::INVALID_PRODUCER_EPOCH | ErrorCode::PRODUCER_FENCED) => {
+                return exception(ErrorCode::PRODUCER_FENCED);
+            }
+            (_, ErrorCode::TRANSACTIONAL_ID_AUTHORIZATION_FAILED | ErrorCode::UNSUPPORTED_VERSION) => {
+                return exception(error);
+            }
+            (TxnRequest::Init, _) => "Unexpected error in InitProducerIdResponse;",
+            (TxnRequest::CommitOffsets(..), _) => "Unexpected error in TxnOffsetCommitResponse:",
+            (_, ErrorCode::INVALID_TXN_STATE | ErrorCode::INVALID_PRODUCER_ID_MAPPING) => return exception(error),
+            (TxnRequest::End { .. }, ErrorCode::TRANSACTION_ABORTABLE) => {
+                return Exception::new("KafkaException", "Failed to abort transaction".to_owned())
+                    .caused_by(exception(error));
+            }
+            (TxnRequest::End { .. }, _) => "Unhandled error in EndTxnResponse:",
+            (TxnRequest::AddOffsets { .. }, _) => "Unexpected error in AddOffsetsToTxnResponse:",
+            (TxnRequest::AddPartitions(_), _) => "Could not add partitions to transaction due to errors:",
+        };
+        Exception::new("KafkaException", format!("{prefix} {}", exception(error).message))
+    }
+}

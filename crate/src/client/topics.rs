@@ -1,0 +1,45 @@
+//! Converts between lists of partitions and the per-topic lists of the wire protocol.
+
+use crate::node::TopicPartition;
+use crate::ordered::BTreeMap;
+
+/// Groups per-partition entries by topic name.
+pub(super) fn by_topic<'a, P, T>(
+    entries: impl IntoIterator<Item = (&'a TopicPartition, P)>,
+    topic: impl Fn(String, Vec<P>) -> T,
+) -> Vec<T> {
+    let mut topics: BTreeMap<&str, Vec<P>> = BTreeMap::new();
+    for (partition, entry) in entries {
+        topics.entry(&partition.topic).or_default().push(entry);
+    }
+    topics.into_iter().map(|(name, entries)| topic(name.to_owned(), entries)).collect()
+}
+
+/// Groups partition indexes by topic name.
+pub(super) fn indexes_by_topic<'a, T>(
+    partitions: impl IntoIterator<Item = &'a TopicPartition>,
+    topic: impl Fn(String, Vec<i32>) -> T,
+) -> Vec<T> {
+    by_topic(partitions.into_iter().map(|partition| (partition, partition.partition)), topic)
+}
+
+/// The inverse of [`indexes_by_topic`]: sorted, without duplicates.
+pub(super) fn flatten(topics: impl IntoIterator<Item = (String, Vec<i32>)>) -> Vec<TopicPartition> {
+    let mut partitions = Vec::new();
+    for (topic, indexes) in topics {
+        partitions.extend(indexes.into_iter().map(|partition| TopicPartition { topic: topic.clone(), partition }));
+    }
+    partitions.sort();
+    partitions.dedup();
+    partitions
+}
+
+/// `topic-0`, as Java prints a partition.
+pub(super) fn display(partition: &TopicPartition) -> String {
+    format!("{}-{}", partition.topic, partition.partition)
+}
+
+/// `[topic-0, topic-1]`.
+pub(super) fn display_all<'a>(partitions: impl IntoIterator<Item = &'a TopicPartition>) -> String {
+    format!("[{}]", partitions.into_iter().map(display).collect::<Vec<_>>().join(", "))
+}
