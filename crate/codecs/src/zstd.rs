@@ -1,7 +1,8 @@
 //! Zstandard (RFC 8878).
 
-use structured_zstd::decoding::FrameDecoder;
-use structured_zstd::decoding::errors::FrameDecoderError;
+use std::io::Read;
+
+use structured_zstd::decoding::{ContentChecksum, StreamingDecoder};
 use structured_zstd::encoding::{CompressionLevel, compress_slice_to_vec};
 
 use super::Refused;
@@ -13,20 +14,13 @@ pub fn compress(level: i32, bytes: &[u8]) -> Vec<u8> {
     compress_slice_to_vec(bytes, CompressionLevel::from_level(level))
 }
 
+/// Decodes as a stream, like Kafka. Most producers omit the content size that the one-shot decoder needs for its buffer,
+/// and that decoder ignores the window limit.
 pub fn decompress(bytes: &[u8], limit: usize) -> Result<Vec<u8>, Refused> {
-    let mut decoder = FrameDecoder::new();
-    decoder.set_max_window_size(WINDOW_BYTES_MAX).map_err(|_| Refused::Corrupt)?;
-    let mut room = bytes.len().saturating_mul(8).max(4096);
-    loop {
-        let mut out = vec![0; room.min(limit)];
-        match decoder.decode_all(bytes, &mut out) {
-            Ok(length) => {
-                out.truncate(length);
-                return Ok(out);
-            }
-            Err(FrameDecoderError::TargetTooSmall) if room < limit => room = room.saturating_mul(4),
-            Err(FrameDecoderError::TargetTooSmall) => return Err(Refused::TooLarge),
-            Err(_) => return Err(Refused::Corrupt),
-        }
-    }
+    let mut stream = StreamingDecoder::new(bytes);
+    stream.decoder.set_content_checksum(ContentChecksum::Verify);
+    stream.decoder.set_max_window_size(WINDOW_BYTES_MAX).map_err(|_| Refused::Corrupt)?;
+    let mut out = Vec::with_capacity(bytes.len().min(limit));
+    stream.take((limit as u64).saturating_add(1)).read_to_end(&mut out).map_err(|_| Refused::Corrupt)?;
+    if out.len() > limit { Err(Refused::TooLarge) } else { Ok(out) }
 }
