@@ -1,14 +1,17 @@
-// Builds the site into www/dist: the wasm, the compiled experiments, the book in both languages, and the script. An
-// experiment.toml that is named on the command line is built in with the others.
-import { execFileSync } from "node:child_process";
-import { cpSync } from "node:fs";
-import { join, resolve } from "node:path";
-import { fileURLToPath } from "node:url";
-import { build } from "vite";
+// `npm run build -- [--quick] [--reuse-xtask] [experiment.toml…]`: builds the site into www/dist.
+import { parseArgs } from "node:util";
+import * as install from "../tests/support/install.mjs";
+import "../tests/support/typescript.mjs";
 
-const root = join(fileURLToPath(import.meta.url), "../..");
-
-const files = process.argv.slice(2).map((file) => resolve(file));
-execFileSync("cargo", ["xtask", "web", "experiments", "book", ...files], { cwd: root, stdio: "inherit" });
-await build({ root: join(root, "www"), logLevel: "warn" });
-cpSync(join(root, "book/out"), join(root, "www/dist/book"), { recursive: true });
+try {
+  const { values, positionals: files } = parseArgs({
+    options: { quick: { type: "boolean" }, "reuse-xtask": { type: "boolean" } },
+    allowPositionals: true,
+  });
+  install.rust();
+  const { buildSite } = await import("./scripts/site.ts");
+  await buildSite({ profile: values.quick ? "web" : "web-dist", files, reuseXtask: values["reuse-xtask"] });
+} catch (error) {
+  console.error(error.message);
+  process.exit(1);
+}

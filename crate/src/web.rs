@@ -5,6 +5,7 @@
 
 pub mod codecs;
 mod meta;
+mod panic;
 
 use js_sys::{Float64Array, Uint8Array};
 use serde::Serialize;

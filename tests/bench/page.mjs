@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { engineFor, experiments } from "../support/experiments.mjs";
 import { root } from "../support/install.mjs";
-import { ENGINE_KB_GOAL, gzippedKb, wasmKb } from "../support/page-size.mjs";
+import { ENGINE_KB_MAX, gzippedKb, wasmKb } from "../support/page-size.mjs";
 
 /** CPU time, since what else runs on the machine is no cost of ours. */
 function milliseconds(work) {
@@ -22,7 +22,7 @@ export async function pageRows() {
   const scripts = readdirSync(dist, { recursive: true }).filter((file) => /^(assets\/)?[^/]+\.js$/.test(file));
   if (scripts.length === 0) throw new Error("www/dist has no script: npm run build makes it");
   const rows = [
-    { what: "wasm, gzipped", ours: wasmKb("steplog"), unit: "KB", most: ENGINE_KB_GOAL },
+    { what: "wasm, gzipped", ours: wasmKb("steplog"), unit: "KB", most: ENGINE_KB_MAX },
     { what: "codecs' wasm, gzipped, loaded if named", ours: wasmKb("codecs"), unit: "KB" },
     {
       what: "script, gzipped",

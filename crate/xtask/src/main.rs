@@ -1,10 +1,4 @@
-//! What npm scripts need built: the page's wasm, the experiments as the data it fetches, and the book.
-//!
-//! `cargo xtask web`, `cargo xtask experiments`, `cargo xtask book`. Each writes below the repository's root. The path of an
-//! `experiment.toml` among them adds that experiment to the page's.
-
-// A build helper, not the core: it reads the environment that cargo sets.
-#![allow(clippy::disallowed_methods)]
+//! The steps of the site build that need Rust libraries. `www/scripts/site.ts` runs them.
 
 mod book;
 mod claims;
@@ -17,24 +11,22 @@ use std::process::ExitCode;
 
 type Result<T = ()> = std::result::Result<T, Box<dyn std::error::Error>>;
 
+const USAGE: &str = "usage: cargo xtask (experiments [FILE…] | book | bind MODULE NAME DIRECTORY)";
+
 fn main() -> ExitCode {
-    let tasks: Vec<String> = std::env::args().skip(1).collect();
-    if tasks.is_empty() {
-        eprintln!("usage: cargo xtask (web | experiments | book)… [experiment.toml…]");
-        return ExitCode::from(2);
-    }
-    let (files, tasks): (Vec<String>, Vec<String>) = tasks.into_iter().partition(|task| task.ends_with(".toml"));
-    for task in &tasks {
-        let done = match task.as_str() {
-            "web" => wasm::build(&root()),
-            "experiments" => experiments::compile(&root(), &files),
-            "book" => book::build(&root()),
-            other => Err(format!("no task called {other}; there are web, experiments and book").into()),
-        };
-        if let Err(error) = done {
-            eprintln!("xtask {task}: {error}");
-            return ExitCode::FAILURE;
+    let arguments: Vec<String> = std::env::args().skip(1).collect();
+    let result = match arguments.split_first().map(|(task, rest)| (task.as_str(), rest)) {
+        Some(("experiments", files)) => experiments::compile(&root(), files),
+        Some(("book", [])) => book::build(&root()),
+        Some(("bind", [module, name, directory])) => wasm::bind(module, name, directory),
+        _ => {
+            eprintln!("{USAGE}");
+            return ExitCode::from(2);
         }
+    };
+    if let Err(error) = result {
+        eprintln!("xtask {}: {error}", arguments[0]);
+        return ExitCode::FAILURE;
     }
     ExitCode::SUCCESS
 }

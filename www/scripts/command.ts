@@ -1,0 +1,22 @@
+// Runs build commands in the repository's root. None outlives this process.
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { resolve } from "node:path";
+
+import { root } from "../../tests/support/install.mjs";
+
+export const targetDirectory = resolve(root, process.env["CARGO_TARGET_DIR"] ?? "target");
+
+/** Rejects if the command fails. Its output goes to the terminal. */
+export async function run(program: string, args: string[], env: Record<string, string> = {}): Promise<void> {
+  const child = spawn(program, args, {
+    cwd: root,
+    // Two Cargo processes run at once, and their progress bars would overwrite each other.
+    env: { ...process.env, CARGO_TERM_PROGRESS_WHEN: "never", ...env },
+    stdio: ["ignore", "inherit", "inherit"],
+  });
+  const stop = (): boolean => child.kill();
+  process.once("exit", stop);
+  const [code, signal] = await once(child, "exit").finally(() => process.off("exit", stop));
+  if (code !== 0) throw new Error(`${program} ${args.join(" ")} failed (${signal ?? `exit code ${code}`})`);
+}

@@ -1,0 +1,63 @@
+// Builds the page's two wasm modules and their bindings into www/pkg.
+import { cpSync, existsSync, renameSync, rmSync, statSync } from "node:fs";
+import { homedir } from "node:os";
+import { join } from "node:path";
+
+import { root } from "../../tests/support/install.mjs";
+import { run, targetDirectory } from "./command.js";
+
+/** `web` compiles quickly; `web-dist` is the small build to publish. */
+export type Profile = "web" | "web-dist";
+
+export const xtask = join(targetDirectory, "debug/xtask");
+
+const TARGET = "wasm32-unknown-unknown";
+const MODULES = [
+  { name: "steplog", crate: "steplog", features: "" },
+  { name: "codecs", crate: "steplog-codecs", features: "web" },
+];
+/** What rustc emits by default. Browsers have supported all of it since 2022. */
+const WASM_FEATURES = [
+  "bulk-memory",
+  "nontrapping-float-to-int",
+  "sign-ext",
+  "mutable-globals",
+  "reference-types",
+  "multivalue",
+];
+
+export async function compileWasm(profile: Profile): Promise<void> {
+  // Keeps the builder's home directory out of panic messages.
+  const cargoHome = process.env["CARGO_HOME"] ?? join(homedir(), ".cargo");
+  const rustflags = JSON.stringify([`--remap-path-prefix=${cargoHome}=cargo`]);
+  for (const { crate, features } of MODULES)
+    await run("cargo", [
+      ...["rustc", "--package", crate, "--lib", "--crate-type=cdylib", "--no-default-features", "--features", features],
+      ...["--profile", profile, "--target", TARGET, "--config", `target.${TARGET}.rustflags=${rustflags}`],
+    ]);
+}
+
+const modifiedAt = (path: string): number => (existsSync(path) ? statSync(path).mtimeMs : 0);
+
+export async function bindWasm(profile: Profile): Promise<void> {
+  const directory = join(targetDirectory, TARGET, profile);
+  const bind = async ({ name, crate }: (typeof MODULES)[number]): Promise<void> => {
+    const compiled = join(directory, `${crate.replaceAll("-", "_")}.wasm`);
+    const cached = join(directory, `${name}-bindings`);
+    if (modifiedAt(cached) <= Math.max(modifiedAt(compiled), modifiedAt(import.meta.filename))) {
+      // Renamed at the end, so an interrupted build is not mistaken for a finished one.
+      const staging = `${cached}.tmp`;
+      for (const stale of [cached, staging]) rmSync(stale, { recursive: true, force: true });
+      await run(xtask, ["bind", compiled, name, staging]);
+      if (profile === "web-dist") await optimize(join(staging, `${name}_bg.wasm`));
+      renameSync(staging, cached);
+    }
+    cpSync(cached, join(root, "www/pkg"), { recursive: true });
+  };
+  await Promise.all(MODULES.map(bind));
+}
+
+function optimize(file: string): Promise<void> {
+  const features = WASM_FEATURES.map((feature) => `--enable-${feature}`);
+  return run(join(root, "node_modules/.bin/wasm-opt"), ["-Oz", ...features, file, "-o", file]);
+}
