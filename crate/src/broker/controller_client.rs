@@ -5,12 +5,14 @@ use bytes::Bytes;
 
 use crate::network::connections::RequestId;
 use crate::network::controller_channel::{ControllerChannel, ControllerResponse, encode_controller_request};
-use crate::node::{EventId, Instant};
+use crate::node::{EventId, Instant, Note, Outbox};
 use crate::ordered::{BTreeMap, BTreeSet};
-use crate::wire::messages::create_topics::{CreatableTopic, CreateTopicsRequest};
+use crate::wire::ErrorCode;
+use crate::wire::messages::create_topics::{CreatableTopic, CreateTopicsRequest, CreateTopicsResponse};
 use crate::wire::schema::Message;
 
 use super::api::alter_configs::AlterConfigsCall;
+use super::coordinators::InternalTopic;
 
 /// The purpose of a request in flight.
 #[derive(Debug, Clone, PartialEq)]
@@ -37,6 +39,8 @@ pub(crate) struct ControllerClient {
     calls: BTreeMap<u64, ControllerCall>,
     /// Topics whose automatic creation is in flight.
     auto_creating: BTreeSet<String>,
+    /// The last error reported for each internal topic, so that retries do not repeat it.
+    reported_failures: BTreeMap<String, String>,
 }
 
 impl ControllerClient {
@@ -64,8 +68,26 @@ impl ControllerClient {
         }
     }
 
-    pub fn auto_create_finished(&mut self, topic: &str) {
-        self.auto_creating.remove(topic);
+    /// Reports why an internal topic cannot be created. Clients only see COORDINATOR_NOT_AVAILABLE, and keep retrying.
+    pub fn auto_create_finished(
+        &mut self,
+        out: &mut Outbox<'_>,
+        topic: String,
+        response: Option<CreateTopicsResponse>,
+    ) {
+        self.auto_creating.remove(&topic);
+        let result = response.and_then(|mut response| response.topics.pop());
+        let Some((internal, result)) = InternalTopic::named(&topic).zip(result) else { return };
+        let code = ErrorCode(result.error_code);
+        if !code.is_error() || code.is_retriable() || code == ErrorCode::TOPIC_ALREADY_EXISTS {
+            return;
+        }
+        let error = result.error_message.unwrap_or_else(|| code.name().to_owned());
+        if self.reported_failures.insert(topic.clone(), error.clone()).as_ref() != Some(&error) {
+            let key = internal.replication_factor_key().name();
+            let replication_factor_key = (code == ErrorCode::INVALID_REPLICATION_FACTOR).then(|| key.to_owned());
+            out.note(Note::InternalTopicNotCreated { topic, error, replication_factor_key });
+        }
     }
 
     pub fn take_call(&mut self, response: &ControllerResponse) -> Option<ControllerCall> {

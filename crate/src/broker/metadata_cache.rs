@@ -8,6 +8,7 @@ use crate::node::{Address, ListenerId};
 use crate::ordered::BTreeMap;
 use crate::wire::ErrorCode;
 
+use super::coordinators::InternalTopic;
 use super::replica::PartitionKey;
 
 #[derive(Clone)]
@@ -29,6 +30,19 @@ impl MetadataCache {
     pub fn partition_key(&self, topic: &str, index: i32) -> Result<PartitionKey, ErrorCode> {
         let topic = self.image.topic(topic).filter(|topic| topic.partitions.contains_key(&index));
         topic.map(|topic| (topic.id, index)).ok_or(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION)
+    }
+
+    /// The unfenced broker that leads a partition.
+    pub fn leader(&self, topic: &str, index: i32) -> Result<i32, ErrorCode> {
+        let partition = self.image.topic(topic).and_then(|topic| topic.partitions.get(&index));
+        let leader = self.image.brokers.get(&partition.ok_or(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION)?.leader);
+        leader.filter(|broker| !broker.fenced).map(|broker| broker.broker_id).ok_or(ErrorCode::LEADER_NOT_AVAILABLE)
+    }
+
+    /// The broker that coordinates a group or a transactional id.
+    pub fn coordinator(&self, topic: InternalTopic, key: &str) -> Result<i32, ErrorCode> {
+        let index = topic.partition_for(key, &self.image, &self.config);
+        self.leader(topic.name(), index).or(Err(ErrorCode::COORDINATOR_NOT_AVAILABLE))
     }
 
     /// Where clients of one of our listeners reach a broker: its listener of the same name. What this node has bound

@@ -5,6 +5,7 @@
 
 pub(crate) mod api;
 mod controller_client;
+pub(crate) mod coordinators;
 pub(crate) mod lifecycle;
 pub(crate) mod log_manager;
 mod metadata_cache;
@@ -24,9 +25,9 @@ use crate::wire::messages::write_txn_markers::WriteTxnMarkersResponse;
 
 use self::api::alter_configs::{DEFAULT_LOG_LEVEL, configs_altered};
 use self::api::fetch_sessions::FetchSessions;
-use self::api::init_producer_id::ProducerIds;
 use self::api::produce::Verifications;
 use self::controller_client::{ControllerCall, ControllerClient};
+use self::coordinators::Coordinators;
 use self::lifecycle::Lifecycle;
 use self::log_manager::{Identity, LogDirs, LogManager, random_uuid};
 use self::metadata_cache::MetadataCache;
@@ -44,6 +45,7 @@ pub use crate::server::{BatchState, PartitionEnds, PartitionState, SegmentState,
 pub(crate) struct Broker {
     pub metadata: MetadataCache,
     pub replicas: ReplicaManager,
+    pub coordinators: Coordinators,
     pub lifecycle: Lifecycle,
     pub connections: Connections,
     /// The level of the only logger. A change lasts until the next restart.
@@ -51,10 +53,9 @@ pub(crate) struct Broker {
     controller: ControllerClient,
     unpublished: Unpublished,
     verifications: Verifications,
-    /// Results of the markers that this broker's coordinator wrote to local partitions, by token.
-    marker_responses: VecDeque<(u64, WriteTxnMarkersResponse)>,
+    /// Results of the markers that this broker's coordinator wrote to local partitions.
+    marker_responses: VecDeque<WriteTxnMarkersResponse>,
     fetch_sessions: FetchSessions,
-    producer_ids: ProducerIds,
     #[cfg(feature = "administration")]
     telemetry_rng: Rng,
 }
@@ -79,7 +80,7 @@ impl Broker {
             verifications: Verifications::default(),
             marker_responses: VecDeque::new(),
             fetch_sessions: FetchSessions::new(usize::try_from(session_slots).unwrap_or(0), rng.fork("fetch sessions")),
-            producer_ids: ProducerIds::default(),
+            coordinators: Coordinators::new(&config, &rng),
             #[cfg(feature = "administration")]
             telemetry_rng: rng.fork("telemetry"),
             replicas: ReplicaManager::new(Arc::clone(&config), LogManager::new(config, log_dirs, rng), now),
@@ -91,6 +92,7 @@ impl Broker {
             self.lifecycle.next_timeout(),
             self.controller.channel.next_timeout(),
             self.verifications.next_timeout(),
+            self.coordinators.next_timeout(),
             self.replicas.next_timeout(),
             self.connections.next_timeout(),
         ];
@@ -98,6 +100,8 @@ impl Broker {
     }
 
     pub fn tick(&mut self, cx: &mut Context<'_>) {
+        let (coordinators, mut host) = self.coordinators_with_host();
+        coordinators.tick(cx, &mut host);
         self.controller.channel.tick(cx.now());
         self.tick_lifecycle(cx);
         self.replicas.tick(cx, &self.metadata.image);
@@ -108,12 +112,9 @@ impl Broker {
 
     /// Does the work that requests and timers left behind. Returns false if there was none.
     pub fn advance(&mut self, cx: &mut Context<'_>, peers: &mut Peers) -> bool {
-        self.complete_delayed(cx) || self.replicas.run_fetchers(cx, &self.metadata, peers)
-    }
-
-    /// Called before each request, so that no handler sees stale leadership.
-    pub fn handle_replica_events(&mut self) {
-        while self.replicas.next_event().is_some() {}
+        self.advance_coordinators(cx, peers)
+            || self.complete_delayed(cx)
+            || self.replicas.run_fetchers(cx, &self.metadata, peers)
     }
 
     /// The channel to the active controller, with all pending requests queued in it.
@@ -151,12 +152,10 @@ impl Broker {
             }
             ControllerCall::Forwarded(request) => self.connections.respond_frame(&mut cx, request, response.frame),
             ControllerCall::AlterConfigs(call) => configs_altered(&mut self.connections, &mut cx, call, &response),
-            ControllerCall::AutoCreate { topic } => self.controller.auto_create_finished(&topic),
-            ControllerCall::ProducerIds => {
-                if let Some(body) = response.read() {
-                    self.producer_ids.allocated(&body);
-                }
+            ControllerCall::AutoCreate { topic } => {
+                self.controller.auto_create_finished(&mut cx.out, topic, response.read())
             }
+            ControllerCall::ProducerIds => self.coordinators.on_producer_ids(response.read()),
             ControllerCall::AlterPartition => {
                 self.replicas.handle_alter_partition_response(&mut cx, &self.metadata.image, response.read())
             }

@@ -40,7 +40,9 @@ impl Broker {
         let mut changed: BTreeSet<PartitionKey> = BTreeSet::new();
         let mut created_topics = Vec::new();
         for (offset, record) in &records {
-            match self.metadata.image.replay(*offset, record) {
+            let change = self.metadata.image.replay(*offset, record);
+            self.coordinators.is_metadata_changed |= !matches!(change, Change::Nothing);
+            match change {
                 Change::TopicCreated(id) => created_topics.push(id),
                 Change::Partition(id, index) => {
                     changed.insert((id, index));
@@ -72,6 +74,7 @@ impl Broker {
     /// A snapshot of the metadata stands for all that was applied so far.
     pub fn apply_snapshot(&mut self, cx: &mut Context<'_>, end_offset: i64, records: &[Arc<MetadataRecord>]) {
         self.metadata.image = MetadataImage::of_snapshot(end_offset, records);
+        self.coordinators.is_metadata_changed = true;
         if !self.lifecycle.is_publishing {
             return self.begin_publishing(cx);
         }

@@ -82,22 +82,28 @@ impl<S: Shard> Context<'_, S> {
                 return Err(client_error(ErrorCode::MESSAGE_TOO_LARGE));
             }
         }
+        let base_offset = self.progress.written;
         self.progress.written += i64::from(builder.record_count());
         let batch = builder.build(producer.map_or(ProducerIdentity::NONE, |producer| ProducerIdentity {
             producer_id: producer.id,
             producer_epoch: producer.epoch,
             base_sequence: NO_SEQUENCE,
         }));
-        self.queues.outputs.push_back((self.cause, Output::Append { partition: self.partition, batch }));
+        self.queues.outputs.push_back((self.cause, Output::Append { partition: self.partition, base_offset, batch }));
         Ok(())
     }
 
     /// Responds once everything appended so far is committed, so that no client sees state that a failover could undo.
     pub fn respond(&mut self, token: RequestToken, response: S::Response) {
+        self.respond_result(token, Ok(response));
+    }
+
+    /// Like [`Self::respond`], for an error too.
+    pub fn respond_result(&mut self, token: RequestToken, result: Result<S::Response, ErrorCode>) {
         if self.progress.is_committed() {
-            self.respond_now(token, response);
+            self.queues.complete(self.partition, token, self.cause, result);
         } else {
-            self.queues.hold(self.partition, self.progress.written, self.now.mono, self.event, token, response);
+            self.queues.hold(self.partition, self.progress.written, self.now.mono, self.event, token, result);
         }
     }
 
@@ -134,8 +140,10 @@ impl<S: Shard> Context<'_, S> {
 
 /// Translates the error of an append into one that a coordinator's clients handle
 /// (`CoordinatorOperationExceptionHelper`).
-pub(super) fn client_error(error: ErrorCode) -> ErrorCode {
+pub(crate) fn client_error(error: ErrorCode) -> ErrorCode {
     match error {
+        // The client retries this without looking for another coordinator.
+        ErrorCode::NETWORK_EXCEPTION => ErrorCode::COORDINATOR_LOAD_IN_PROGRESS,
         ErrorCode::UNKNOWN_TOPIC_OR_PARTITION | ErrorCode::NOT_ENOUGH_REPLICAS | ErrorCode::REQUEST_TIMED_OUT => {
             ErrorCode::COORDINATOR_NOT_AVAILABLE
         }

@@ -10,8 +10,9 @@ mod partitioning;
 mod runtime;
 mod shard;
 mod timers;
+pub(crate) mod transaction;
 
-pub(crate) use context::{AppendLimits, Context, Environment};
+pub(crate) use context::{Context, Environment, client_error};
 pub(crate) use partitioning::partition_for;
 pub(crate) use runtime::{Output, Runtime};
 pub(crate) use shard::{CoordinatorRecord, Producer, RecordPosition, RequestToken, Shard};

@@ -22,9 +22,10 @@ const DECOMPRESSED_BYTES_MAX: usize = 128 << 20;
 /// Something that the runtime needs the broker to do.
 #[derive(Debug, Clone)]
 pub(crate) enum Output<R> {
-    /// Append the batch, or call [`Runtime::roll_back`] if that fails.
+    /// Append the batch at this offset, or call [`Runtime::roll_back`] if that fails.
     Append {
         partition: i32,
+        base_offset: i64,
         batch: Bytes,
     },
     Response {
@@ -55,7 +56,7 @@ struct HeldResponse<R> {
     deadline: Instant,
     cause: EventId,
     token: RequestToken,
-    response: R,
+    result: Result<R, ErrorCode>,
 }
 
 /// The unfinished work of all shards, by partition.
@@ -79,9 +80,9 @@ impl<S: Shard> Queues<S> {
         now: Instant,
         cause: EventId,
         token: RequestToken,
-        response: S::Response,
+        result: Result<S::Response, ErrorCode>,
     ) {
-        let held = HeldResponse { until_offset, deadline: now + self.commit_timeout, cause, token, response };
+        let held = HeldResponse { until_offset, deadline: now + self.commit_timeout, cause, token, result };
         self.held.entry(partition).or_default().push_back(held);
     }
 
@@ -183,37 +184,43 @@ impl<S: Shard> Runtime<S> {
         Some((partition, self.shards.get(&partition)?.1.written))
     }
 
-    /// The offset up to which a loaded shard reflects its log.
-    pub fn applied_offset(&self, partition: i32) -> Option<i64> {
-        self.shards.get(&partition).filter(|_| !self.loading.contains(&partition)).map(|(_, progress)| progress.written)
-    }
-
-    /// Applies batches that the shard did not append: its log while it loads, and transaction markers afterwards. The
-    /// last batch may be incomplete. The error says which record cannot be read.
-    pub fn replay(&mut self, partition: i32, batches: Bytes) -> Result<(), String> {
-        let Some((shard, progress)) = self.shards.get_mut(&partition) else { return Ok(()) };
+    /// Applies batches to a loading shard, and returns the offset after them. The last batch may be incomplete. The
+    /// error says which batch cannot be read.
+    pub fn replay(&mut self, partition: i32, batches: Bytes) -> Result<i64, String> {
+        let (shard, progress) = self.shards.get_mut(&partition).ok_or("the partition is not loading")?;
         let start = progress.written;
         for batch in Batches::new(batches).map_while(Result::ok) {
             replay_batch(shard, &batch).map_err(|error| format!("batch at offset {}: {error}", batch.base_offset()))?;
             progress.written = batch.next_offset();
         }
-        if progress.written > start { Ok(()) } else { Err(format!("no valid batch at offset {start}")) }
+        if progress.written > start { Ok(progress.written) } else { Err(format!("no valid batch at offset {start}")) }
     }
 
     /// Activates a shard whose log is replayed up to its end.
     pub fn finish_load(&mut self, env: Environment<'_>, partition: i32, log_end_offset: i64) {
-        self.loading.remove(&partition);
+        if !self.loading.remove(&partition) {
+            return;
+        }
         self.call(env, partition, env.at.event, |shard, cx| {
             cx.progress.written = log_end_offset;
             shard.on_loaded(cx);
         });
     }
 
+    /// Applies a transaction marker that the broker has appended. A loading shard finds it in the log instead.
+    pub fn on_marker(&mut self, partition: i32, producer_id: i64, committed: bool, end_offset: i64) {
+        if let Some((shard, progress)) = self.shards.get_mut(&partition).filter(|_| !self.loading.contains(&partition))
+        {
+            shard.replay_marker(producer_id, committed);
+            progress.written = end_offset;
+        }
+    }
+
     pub fn on_high_watermark(&mut self, env: Environment<'_>, partition: i32, offset: i64) {
         let Some((_, progress)) = self.shards.get_mut(&partition) else { return };
         progress.high_watermark = offset;
         while let Some(held) = self.queues.pop_held_if(partition, |held| held.until_offset <= offset) {
-            self.queues.complete(partition, held.token, held.cause, Ok(held.response));
+            self.queues.complete(partition, held.token, held.cause, held.result);
         }
         self.call(env, partition, env.at.event, |_, _| {});
     }
@@ -268,6 +275,10 @@ impl<S: Shard> Runtime<S> {
     /// The partitions that have a shard, loaded or not.
     pub fn partitions(&self) -> Vec<i32> {
         self.shards.keys().copied().collect()
+    }
+
+    pub fn loaded_shards(&self) -> impl Iterator<Item = &S> {
+        self.shards.keys().filter_map(|partition| self.shard(*partition).ok())
     }
 
     /// A loaded shard, or the error that its clients get.

@@ -85,6 +85,9 @@ fn with_defaults(given: &BTreeMap<String, (String, Origin)>) -> BTreeMap<String,
     if value("controller.quorum.voters").is_some() {
         // It need not be alone: how many replicas Kafka's own topics have is Kafka's to say.
         keys.retain(|key, _| !key.ends_with(".replication.factor") && !key.ends_with(".min.isr"));
+    } else {
+        // A development broker serves its first consumer at once.
+        keys.insert("group.initial.rebalance.delay.ms".to_owned(), "0".to_owned());
     }
     keys.extend(given.iter().map(|(key, (value, _))| (key.clone(), value.clone())));
     // Whoever only moves the clients' listener need not know that a controller has one too.

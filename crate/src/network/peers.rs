@@ -31,6 +31,10 @@ pub(crate) enum Channel {
     Controller(Role, i32),
     /// A follower's fetches.
     Replicas(i32),
+    /// A transaction coordinator's WriteTxnMarkers requests.
+    Markers(i32),
+    /// A leader's AddPartitionsToTxn requests.
+    Verification(i32),
 }
 
 /// What became of a request.
@@ -176,6 +180,8 @@ impl Peers {
             Channel::Quorum(_) => format!("raft-client-{id}"),
             Channel::Controller(..) => id.to_string(),
             Channel::Replicas(_) => format!("broker-{id}-fetcher-0"),
+            Channel::Markers(_) => format!("broker-{id}-txn-marker-sender"),
+            Channel::Verification(_) => format!("AddPartitionsManager-client-{id}"),
         };
         RequestHeader {
             request_api_key: api_key,

@@ -10,6 +10,7 @@ mod group;
 mod input;
 mod note;
 mod outbox;
+pub(crate) mod pattern;
 mod raw;
 mod rng;
 mod rule;

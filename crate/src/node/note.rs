@@ -239,6 +239,30 @@ pub enum Note {
         group: String,
         partition: TopicPartition,
     },
+    /// The transaction coordinator appended a new state for the id, such as `Ongoing` or `PrepareCommit`.
+    TransactionStateChanged {
+        transactional_id: String,
+        state: String,
+        producer_id: i64,
+        producer_epoch: i16,
+    },
+    /// The coordinator aborts a transaction that was open for longer than `transaction.timeout.ms`.
+    TransactionTimedOut {
+        transactional_id: String,
+        timeout_ms: i32,
+    },
+    /// The controller refused to create a coordinator's topic.
+    InternalTopicNotCreated {
+        topic: String,
+        error: String,
+        /// The broker key to lower, if there are too few brokers.
+        replication_factor_key: Option<String>,
+    },
+    /// A partition of a coordinator's topic cannot be read, so its groups or transactional ids are not served.
+    CoordinatorLoadFailed {
+        partition: TopicPartition,
+        error: String,
+    },
 }
 
 /// The state of a group, named as in Kafka.

@@ -9,6 +9,7 @@ mod transactions;
 
 use std::sync::Arc;
 
+use crate::broker::Broker;
 use crate::config::ServerConfig;
 use crate::disk::Disk;
 use crate::network::Context;
@@ -16,6 +17,8 @@ use crate::node::{At, Effect, EffectKind, ExitReason, Input, Instant, Node, Outb
 
 use self::router::Router;
 
+pub use crate::coordinator::group::{GroupSnapshot, MemberSnapshot};
+pub use crate::coordinator::transaction::TransactionSnapshot;
 pub use state::{BatchState, PartitionEnds, PartitionState, SegmentState, ServerState, TopicState};
 pub use transactions::{OpenTransaction, PartitionTransactions};
 
@@ -78,8 +81,26 @@ impl<D: Disk> Server<D> {
 
     /// What this node knows of one partition; `None` if it does not run or has not heard of it.
     pub fn partition_ends(&self, topic: &str, partition: i32) -> Option<PartitionEnds<'_>> {
+        PartitionEnds::of(self.broker()?, topic, partition)
+    }
+
+    /// The groups that this node coordinates.
+    pub fn groups(&self) -> Vec<GroupSnapshot> {
+        let Some(broker) = self.broker() else { return Vec::new() };
+        let shards = broker.coordinators.groups.runtime.loaded_shards();
+        shards.flat_map(|shard| shard.snapshots(&broker.metadata.image)).collect()
+    }
+
+    /// The transactional ids that this node coordinates.
+    pub fn transactions(&self) -> Vec<TransactionSnapshot> {
+        let Some(broker) = self.broker() else { return Vec::new() };
+        broker.coordinators.transactions.runtime.loaded_shards().flat_map(|shard| shard.snapshots()).collect()
+    }
+
+    /// `None` unless the server runs and has the broker role.
+    fn broker(&self) -> Option<&Broker> {
         match &self.stage {
-            Stage::Running(router) => PartitionEnds::of(router.broker.as_ref()?, topic, partition),
+            Stage::Running(router) => router.broker.as_ref(),
             Stage::New | Stage::Ended => None,
         }
     }

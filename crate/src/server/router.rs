@@ -4,6 +4,7 @@
 use std::sync::Arc;
 
 use crate::broker::Broker;
+use crate::broker::coordinators::LOAD_TURN;
 use crate::broker::lifecycle::BrokerState;
 use crate::broker::log_manager::{StartError, identify};
 use crate::broker::publisher::{PARTITIONS_PER_TURN, PUBLISH_TURN};
@@ -163,6 +164,11 @@ impl Router {
                     broker.continue_publishing(cx, PARTITIONS_PER_TURN);
                 }
             }
+            Input::Slice(LOAD_TURN) => {
+                if let Some((coordinators, mut host)) = self.broker.as_mut().map(Broker::coordinators_with_host) {
+                    coordinators.continue_loading(cx, &mut host);
+                }
+            }
             Input::Slice(_) => {
                 if let Some(broker) = &mut self.broker {
                     broker.continue_loading(cx).map_err(StartError::exit_reason)?;
@@ -220,7 +226,8 @@ impl Router {
         } else if let Some((role, request)) = self.next_request(cx.now()) {
             self.send_to_controller(cx, role, request)?;
         } else if let Some(broker) = &mut self.broker {
-            broker.handle_replica_events();
+            let (coordinators, mut host) = broker.coordinators_with_host();
+            coordinators.handle_events(cx, &mut host);
             if let Some((id, request)) = broker.connections.next_request(cx) {
                 broker.serve(&mut cx.because([id.cause]), id, &request);
             } else {
@@ -273,7 +280,7 @@ impl Router {
                 self.peers.disconnect_unless(&mut cx.out, |channel| match channel {
                     Channel::Controller(_, node) => Some(node) == leader || leader.is_none(),
                     Channel::Quorum(node) => voters.contains_key(&node),
-                    Channel::Replicas(_) => true,
+                    Channel::Replicas(_) | Channel::Markers(_) | Channel::Verification(_) => true,
                 });
             }
         }
@@ -347,6 +354,11 @@ impl Router {
             Channel::Controller(role, _) => {
                 if let Some(channel) = self.channel(role) {
                     channel.handle_peer_response(completed, cx.now(), cx.event());
+                }
+            }
+            Channel::Markers(_) | Channel::Verification(_) => {
+                if let Some(broker) = &mut self.broker {
+                    broker.coordinators.peer_responses.push_back(completed);
                 }
             }
             Channel::Replicas(_) => {

@@ -3,7 +3,7 @@
 use crate::disk::Disk;
 use crate::log::AbortedTxn;
 
-use super::{Server, Stage};
+use super::Server;
 
 /// See [`Server::partition_transactions`].
 #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize)]
@@ -29,8 +29,7 @@ pub struct OpenTransaction {
 impl<D: Disk> Server<D> {
     /// `None` if the node is down, has no replica of the partition, or cannot read its transaction index.
     pub fn partition_transactions(&self, topic: &str, partition: i32) -> Option<PartitionTransactions> {
-        let Stage::Running(router) = &self.stage else { return None };
-        let broker = router.broker.as_ref()?;
+        let broker = self.broker()?;
         let partition = broker.replicas.partition(broker.metadata.partition_key(topic, partition).ok()?).ok()?;
         let log = &partition.log;
         let open = log.producers().iter().filter_map(|(producer_id, state)| {

@@ -1,13 +1,10 @@
-//! FindCoordinator: who keeps the state of a group, a transactional id or a share partition: the leader of that
-//! partition of an internal topic to which the key's hash leads (`KafkaApis.getCoordinator`). An internal topic is made
-//! the first time somebody asks.
-
-use Setting::{Is, Of};
+//! FindCoordinator. A key's coordinator is the leader of its partition in an internal topic, which the first request
+//! creates.
 
 use crate::broker::controller_client::ControllerClient;
+use crate::broker::coordinators::InternalTopic;
 use crate::broker::metadata_cache::MetadataCache;
 use crate::network::connections::RequestId;
-use crate::wire::messages::create_topics::{CreatableTopic, CreatableTopicConfig};
 use crate::wire::messages::find_coordinator::{Coordinator, FindCoordinatorRequest, FindCoordinatorResponse};
 use crate::wire::{ErrorCode, Uuid};
 
@@ -19,57 +16,6 @@ const FIRST_WITH_SHARE_KEYS: i16 = 6;
 const GROUP: i8 = 0;
 const TRANSACTION: i8 = 1;
 const SHARE: i8 = 2;
-
-/// An internal topic, and the server's keys that shape it.
-struct InternalTopic {
-    name: &'static str,
-    partitions: &'static str,
-    replication_factor: &'static str,
-    /// A config of the topic with its value, or with the server's key that has the value.
-    configs: &'static [(&'static str, Setting)],
-}
-
-enum Setting {
-    Is(&'static str),
-    Of(&'static str),
-}
-
-static INTERNAL_TOPICS: [InternalTopic; 3] = [
-    InternalTopic {
-        name: "__consumer_offsets",
-        partitions: "offsets.topic.num.partitions",
-        replication_factor: "offsets.topic.replication.factor",
-        configs: &[
-            ("cleanup.policy", Is("compact")),
-            ("compression.type", Is("producer")),
-            ("segment.bytes", Of("offsets.topic.segment.bytes")),
-        ],
-    },
-    InternalTopic {
-        name: "__transaction_state",
-        partitions: "transaction.state.log.num.partitions",
-        replication_factor: "transaction.state.log.replication.factor",
-        configs: &[
-            ("unclean.leader.election.enable", Is("false")),
-            ("compression.type", Is("uncompressed")),
-            ("cleanup.policy", Is("compact")),
-            ("min.insync.replicas", Of("transaction.state.log.min.isr")),
-            ("segment.bytes", Of("transaction.state.log.segment.bytes")),
-        ],
-    },
-    InternalTopic {
-        name: "__share_group_state",
-        partitions: "share.coordinator.state.topic.num.partitions",
-        replication_factor: "share.coordinator.state.topic.replication.factor",
-        configs: &[
-            ("cleanup.policy", Is("delete")),
-            ("compression.type", Is("uncompressed")),
-            ("segment.bytes", Of("share.coordinator.state.topic.segment.bytes")),
-            ("min.insync.replicas", Of("share.coordinator.state.topic.min.isr")),
-            ("retention.ms", Is("-1")),
-        ],
-    },
-];
 
 pub(crate) fn handle_find_coordinator(
     metadata: &MetadataCache,
@@ -127,46 +73,18 @@ fn coordinator_address(
     key_type: i8,
     key: &str,
 ) -> Result<(i32, crate::node::Address), ErrorCode> {
-    let hash = match key_type {
-        GROUP | TRANSACTION => java_hash(key),
-        SHARE if request.api_version >= FIRST_WITH_SHARE_KEYS && is_share_key(key) => java_hash(key),
+    let topic = match key_type {
+        GROUP => InternalTopic::ConsumerOffsets,
+        TRANSACTION => InternalTopic::TransactionState,
+        SHARE if request.api_version >= FIRST_WITH_SHARE_KEYS && is_share_key(key) => InternalTopic::ShareGroupState,
         _ => return Err(ErrorCode::INVALID_REQUEST),
     };
-    let internal = INTERNAL_TOPICS.get(key_type.unsigned_abs() as usize).ok_or(ErrorCode::INVALID_REQUEST)?;
-    let Some(topic) = metadata.image.topic(internal.name) else {
-        create_internal(metadata, controller, request, internal);
-        return Err(ErrorCode::COORDINATOR_NOT_AVAILABLE);
-    };
-    let partitions = i32::try_from(topic.partitions.len()).unwrap_or(i32::MAX).max(1);
-    let partition = hash.checked_abs().unwrap_or(0) % partitions;
-    let leader = topic.partitions.get(&partition).and_then(|partition| metadata.image.brokers.get(&partition.leader));
-    let leader = leader.filter(|broker| !broker.fenced).ok_or(ErrorCode::COORDINATOR_NOT_AVAILABLE)?;
-    let address = metadata.endpoint(leader, request.listener).ok_or(ErrorCode::COORDINATOR_NOT_AVAILABLE)?;
-    Ok((leader.broker_id, address))
-}
-
-fn create_internal(
-    metadata: &MetadataCache,
-    controller: &mut ControllerClient,
-    request: RequestId,
-    internal: &InternalTopic,
-) {
-    let value = |key: &str| metadata.config.value(key).unwrap_or_default().to_string();
-    let configs = internal.configs.iter().map(|(name, setting)| {
-        let value = match setting {
-            Is(value) => (*value).to_string(),
-            Of(key) => value(key),
-        };
-        CreatableTopicConfig { name: (*name).to_string(), value: Some(value), ..Default::default() }
-    });
-    let topic = CreatableTopic {
-        name: internal.name.to_string(),
-        num_partitions: value(internal.partitions).parse().unwrap_or(-1),
-        replication_factor: value(internal.replication_factor).parse().unwrap_or(-1),
-        configs: configs.collect(),
-        ..Default::default()
-    };
-    controller.auto_create(topic, request.cause);
+    if metadata.image.topic(topic.name()).is_none() {
+        controller.auto_create(topic.creatable(&metadata.config), request.cause);
+    }
+    let id = metadata.coordinator(topic, key)?;
+    let address = metadata.image.brokers.get(&id).and_then(|broker| metadata.endpoint(broker, request.listener));
+    Ok((id, address.ok_or(ErrorCode::COORDINATOR_NOT_AVAILABLE)?))
 }
 
 const INVALID_REQUEST_TEXT: &str = "This most likely occurs because of a request being malformed by the client library \
@@ -181,22 +99,9 @@ fn is_share_key(key: &str) -> bool {
     partition && topic_id && parts.next().is_some_and(|group| !group.trim().is_empty())
 }
 
-/// `String.hashCode` of Java, over UTF-16 code units.
-fn java_hash(text: &str) -> i32 {
-    text.encode_utf16().fold(0, |hash: i32, unit| hash.wrapping_mul(31).wrapping_add(i32::from(unit)))
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn a_key_hashes_as_in_java() {
-        assert_eq!(java_hash(""), 0);
-        assert_eq!(java_hash("a"), 97);
-        assert_eq!(java_hash("Aa"), java_hash("BB"));
-        assert_eq!(java_hash("polygenelubricants"), i32::MIN);
-    }
 
     #[test]
     fn a_share_key_names_group_topic_id_and_partition() {

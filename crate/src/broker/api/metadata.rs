@@ -2,6 +2,7 @@
 //! (`KafkaApis.handleTopicMetadataRequest`, `AutoTopicCreationManager`).
 
 use crate::broker::controller_client::ControllerClient;
+use crate::broker::coordinators::InternalTopic;
 use crate::broker::metadata_cache::MetadataCache;
 use crate::controller::check_topic_name;
 use crate::metadata::{PartitionRegistration, TopicImage};
@@ -26,7 +27,7 @@ pub(crate) const ALL_CLUSTER_OPERATIONS: i32 = 0b1_1111_1010_0000;
 
 /// Topics that Kafka keeps for itself.
 pub(crate) fn is_internal(topic: &str) -> bool {
-    matches!(topic, "__consumer_offsets" | "__transaction_state" | "__share_group_state")
+    InternalTopic::named(topic).is_some()
 }
 
 pub(crate) fn handle_metadata(
@@ -143,6 +144,9 @@ fn missing_topic(
 }
 
 fn auto_create(metadata: &MetadataCache, controller: &mut ControllerClient, request: RequestId, name: &str) {
+    if let Some(internal) = InternalTopic::named(name) {
+        return controller.auto_create(internal.creatable(&metadata.config), request.cause);
+    }
     let topic = CreatableTopic {
         name: name.to_string(),
         num_partitions: metadata.config.num_partitions,

@@ -7,6 +7,7 @@
 pub(crate) mod administration;
 pub(super) mod alter_configs;
 pub(crate) mod api_versions;
+mod coordinated;
 pub(super) mod delayed;
 mod delete_records;
 pub(crate) mod describe_cluster;
@@ -14,11 +15,12 @@ mod describe_topic_partitions;
 mod fetch;
 pub(super) mod fetch_sessions;
 mod find_coordinator;
-pub(super) mod init_producer_id;
+mod group;
 pub(super) mod list_offsets;
 mod metadata;
 mod offset_for_leader_epoch;
 pub(super) mod produce;
+pub(super) mod transaction;
 pub(super) mod write_txn_markers;
 
 use crate::network::Context;
@@ -50,7 +52,7 @@ impl Broker {
 
     /// `None` if the request is malformed or has no handler.
     fn dispatch(&mut self, cx: &mut Context<'_>, request: RequestId, frame: &RequestFrame) -> Option<()> {
-        let Broker { metadata, replicas, controller, connections, producer_ids, log_level, .. } = self;
+        let Broker { metadata, replicas, controller, connections, log_level, .. } = self;
         macro_rules! respond {
             ($response:expr) => {{
                 let response = $response;
@@ -73,15 +75,6 @@ impl Broker {
             ApiKey::FIND_COORDINATOR => {
                 respond!(find_coordinator::handle_find_coordinator(metadata, controller, request, &frame.read()?))
             }
-            ApiKey::INIT_PRODUCER_ID => respond!(init_producer_id::handle_init_producer_id(
-                metadata,
-                replicas,
-                controller,
-                producer_ids,
-                cx,
-                request,
-                &frame.read()?
-            )),
             ApiKey::DELETE_RECORDS => {
                 delete_records::handle_delete_records(metadata, replicas, connections, cx, request, &frame.read()?)
             }
@@ -112,10 +105,13 @@ impl Broker {
             | ApiKey::DESCRIBE_QUORUM => {
                 controller.forward(frame.bytes().clone(), ControllerCall::Forwarded(request), request.cause, cx.now())
             }
-            #[cfg(feature = "administration")]
-            _ => return self.dispatch_administration(cx, request, frame),
-            #[cfg(not(feature = "administration"))]
-            _ => return None,
+            _ => {
+                let handled =
+                    self.dispatch_group(cx, request, frame).or_else(|| self.dispatch_transaction(cx, request, frame));
+                #[cfg(feature = "administration")]
+                let handled = handled.or_else(|| self.dispatch_administration(cx, request, frame));
+                return handled;
+            }
         }
         Some(())
     }

@@ -22,8 +22,8 @@ use super::delayed::Delayed;
 #[derive(Debug, Clone, Copy)]
 pub(crate) enum MarkerSource {
     Remote(RequestId),
-    /// The transaction coordinator of this broker, with its token.
-    Local(u64),
+    /// The transaction coordinator of this broker.
+    Local,
 }
 
 /// A WriteTxnMarkers that waits for the ISR.
@@ -46,7 +46,7 @@ pub(crate) struct MarkerHandler<'a> {
     pub metadata: &'a MetadataCache,
     pub replicas: &'a mut ReplicaManager,
     pub connections: &'a mut Connections,
-    pub local_responses: &'a mut VecDeque<(u64, WriteTxnMarkersResponse)>,
+    pub local_responses: &'a mut VecDeque<WriteTxnMarkersResponse>,
 }
 
 impl MarkerHandler<'_> {
@@ -69,7 +69,7 @@ impl MarkerHandler<'_> {
             let deadline = cx.now() + self.metadata.config.get(broker_key!("request.timeout.ms" as Duration));
             let conn = match source {
                 MarkerSource::Remote(request) => Some(request.conn),
-                MarkerSource::Local(_) => None,
+                MarkerSource::Local => None,
             };
             self.replicas.purgatory.add(Wait { partitions, deadline, conn }, Delayed::Markers(markers));
         }
@@ -124,7 +124,7 @@ impl MarkerHandler<'_> {
             MarkerSource::Remote(request) => {
                 self.connections.respond(&mut cx.because(markers.causes), request, &response)
             }
-            MarkerSource::Local(token) => self.local_responses.push_back((token, response)),
+            MarkerSource::Local => self.local_responses.push_back(response),
         }
     }
 }

@@ -92,6 +92,16 @@ impl ReplicaManager {
         Ok(appended)
     }
 
+    /// The size of the largest batch that a coordinator can append now, or the error that any append would get.
+    pub fn append_limit(&self, key: PartitionKey) -> Result<usize, ErrorCode> {
+        let partition = self.led_partition(key)?;
+        if !partition.has_enough_replicas() {
+            return Err(ErrorCode::NOT_ENOUGH_REPLICAS);
+        }
+        let config = partition.log.config();
+        Ok(usize::try_from(config.max_message_bytes.min(config.segment_bytes)).unwrap_or(usize::MAX))
+    }
+
     /// The result of an acks=all append that ended at `end_offset`, or `None` while it is still being replicated.
     /// The fetches that completed it are added to `causes`.
     pub fn replication_result(

@@ -231,6 +231,16 @@ fn until_serving(serving: oneshot::Sender<Address>, leads: watch::Sender<Option<
         Report::Note { note: Note::StrayLog { directory }, .. } => {
             eprintln!("steplog: a log that is no replica of this broker is put aside as {directory}");
         }
+        Report::Note { note: Note::InternalTopicNotCreated { topic, error, replication_factor_key }, .. } => {
+            let advice = replication_factor_key.map(|key| format!(" Start more brokers, or lower {key}."));
+            eprintln!(
+                "steplog: no coordinator is available: cannot create {topic}. {error}{}",
+                advice.unwrap_or_default()
+            );
+        }
+        Report::Note { note: Note::CoordinatorLoadFailed { partition, error }, .. } => {
+            eprintln!("steplog: cannot load the coordinator of {}-{}: {error}", partition.topic, partition.partition);
+        }
         Report::Note { note: Note::QuorumLeader { leader, .. }, .. } => {
             leads.send_replace(leader);
         }

@@ -19,7 +19,7 @@ use self::request::{PartitionBatch, PendingProduce, Rejection, TopicBatches};
 use super::delayed::Delayed;
 use super::metadata::is_internal;
 
-pub(crate) use verification::{VerificationRequest, Verifications};
+pub(crate) use verification::Verifications;
 
 /// A Produce with acks=all that waits for the ISR.
 #[derive(Debug, Clone)]

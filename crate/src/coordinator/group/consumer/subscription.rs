@@ -7,6 +7,7 @@ use xxhash_rust::xxh3::xxh3_64;
 use super::{ConsumerGroup, Draft, Member};
 use crate::coordinator::group::{ApiError, Context};
 use crate::metadata::{MetadataImage, TopicImage};
+use crate::node::pattern::whole_name_regex;
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::wire::messages::group_records::ConsumerGroupRegularExpressionValue;
 use crate::wire::{ErrorCode, Uuid};
@@ -111,9 +112,8 @@ impl Draft {
     }
 }
 
-/// The expression must match a whole topic name. It is checked alone first, or `a)(b` would be valid.
 fn compile(regex: &str) -> Result<Regex, ApiError> {
-    Regex::new(regex).and_then(|_| Regex::new(&format!("^(?:{regex})$"))).map_err(|error| {
+    whole_name_regex(regex).map_err(|error| {
         let message = format!("SubscribedTopicRegex `{regex}` is not a valid regular expression: {error}.");
         (ErrorCode::INVALID_REGULAR_EXPRESSION, Some(message))
     })

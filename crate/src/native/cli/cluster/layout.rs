@@ -137,6 +137,7 @@ fn keys(roles: &Roles, ports: &Ports, id: i32) -> BTreeMap<String, String> {
         ("listeners", listeners.join(",")),
         ("controller.listener.names", "CONTROLLER".to_owned()),
         ("controller.quorum.voters", voters.collect::<Vec<_>>().join(",")),
+        ("group.initial.rebalance.delay.ms", "0".to_owned()),
     ];
     // Kafka's own topics want three brokers.
     let brokers = with_role(roles, Role::Broker).count();

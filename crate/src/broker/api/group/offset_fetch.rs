@@ -1,0 +1,120 @@
+//! OffsetFetch.
+
+use super::{GroupApi, GroupCall};
+use crate::broker::coordinators::{Call, error_code};
+use crate::coordinator::group::{GroupResponse, Operation};
+use crate::metadata::MetadataImage;
+use crate::wire::messages::offset_fetch::{
+    OffsetFetchRequest, OffsetFetchRequestGroup, OffsetFetchRequestTopics, OffsetFetchResponse,
+    OffsetFetchResponseGroup, OffsetFetchResponsePartition, OffsetFetchResponsePartitions, OffsetFetchResponseTopic,
+    OffsetFetchResponseTopics,
+};
+use crate::wire::{ErrorCode, Uuid};
+
+const FIRST_WITH_GROUP_ERROR: i16 = 2;
+const FIRST_BATCHED: i16 = 8;
+const FIRST_WITH_TOPIC_IDS: i16 = 10;
+
+pub fn offset_fetch(api: &GroupApi<'_>, body: OffsetFetchRequest) -> GroupCall {
+    let (version, require_stable) = (api.version, body.require_stable);
+    let by_id = version >= FIRST_WITH_TOPIC_IDS;
+    let groups = if version >= FIRST_BATCHED { body.groups } else { vec![single_group(body)] };
+    let (mut parts, mut requested) = (Vec::new(), Vec::new());
+    for mut group in groups {
+        let unknown = if by_id { resolve_topic_ids(&mut group, api.image) } else { Vec::new() };
+        requested.push((group.clone(), unknown));
+        parts.push(api.part(api.shard_of(&group.group_id), Operation::FetchOffsets { group, require_stable }));
+    }
+    Call::many(parts, move |results, image| {
+        let mut groups = results.into_iter().zip(&requested).map(|(result, (request, unknown))| match result {
+            Ok(GroupResponse::FetchOffsets(group)) if group.error_code != 0 => {
+                failed_group(request, group.error_code, version)
+            }
+            Ok(GroupResponse::FetchOffsets(mut group)) => {
+                if by_id {
+                    add_topic_ids(&mut group, image);
+                }
+                group.topics.extend(unknown.iter().cloned());
+                group
+            }
+            // Older Java consumers treat COORDINATOR_NOT_AVAILABLE as fatal in this response.
+            Err(ErrorCode::COORDINATOR_NOT_AVAILABLE) => failed_group(request, ErrorCode::NOT_COORDINATOR.0, version),
+            other => failed_group(request, error_code(&other), version),
+        });
+        if version >= FIRST_BATCHED {
+            OffsetFetchResponse { groups: groups.collect(), ..Default::default() }
+        } else {
+            single_response(groups.next().unwrap_or_default())
+        }
+    })
+}
+
+/// Names the group's topics. Those with an unknown id are removed, and their responses returned.
+fn resolve_topic_ids(group: &mut OffsetFetchRequestGroup, image: &MetadataImage) -> Vec<OffsetFetchResponseTopics> {
+    let Some(topics) = &mut group.topics else { return Vec::new() };
+    for topic in topics.iter_mut() {
+        topic.name = image.topic_by_id(topic.topic_id).map(|known| known.name.clone()).unwrap_or_default();
+    }
+    let unknown = topics.extract_if(.., |topic| topic.name.is_empty());
+    unknown.map(|topic| failed_topic(&topic, ErrorCode::UNKNOWN_TOPIC_ID.0)).collect()
+}
+
+/// Looks up the ids that older commits did not store, and drops the topics that no longer exist.
+fn add_topic_ids(group: &mut OffsetFetchResponseGroup, image: &MetadataImage) {
+    for topic in group.topics.iter_mut().filter(|topic| topic.topic_id.is_zero()) {
+        topic.topic_id = image.topic(&topic.name).map_or(Uuid::ZERO, |known| known.id);
+    }
+    group.topics.retain(|topic| !topic.topic_id.is_zero());
+}
+
+fn failed_group(request: &OffsetFetchRequestGroup, error_code: i16, version: i16) -> OffsetFetchResponseGroup {
+    let mut group = OffsetFetchResponseGroup { group_id: request.group_id.clone(), error_code, ..Default::default() };
+    if version < FIRST_WITH_GROUP_ERROR {
+        group.topics = request.topics.iter().flatten().map(|topic| failed_topic(topic, error_code)).collect();
+    }
+    group
+}
+
+fn failed_topic(topic: &OffsetFetchRequestTopics, error_code: i16) -> OffsetFetchResponseTopics {
+    let partitions = topic.partition_indexes.iter().map(|&partition_index| OffsetFetchResponsePartitions {
+        partition_index,
+        committed_offset: -1,
+        error_code,
+        ..Default::default()
+    });
+    OffsetFetchResponseTopics {
+        name: topic.name.clone(),
+        topic_id: topic.topic_id,
+        partitions: partitions.collect(),
+        ..Default::default()
+    }
+}
+
+fn single_group(body: OffsetFetchRequest) -> OffsetFetchRequestGroup {
+    let topics = body.topics.map(|topics| {
+        let topics = topics.into_iter().map(|topic| OffsetFetchRequestTopics {
+            name: topic.name,
+            partition_indexes: topic.partition_indexes,
+            ..Default::default()
+        });
+        topics.collect()
+    });
+    OffsetFetchRequestGroup { group_id: body.group_id, topics, ..Default::default() }
+}
+
+fn single_response(group: OffsetFetchResponseGroup) -> OffsetFetchResponse {
+    let partition = |partition: OffsetFetchResponsePartitions| OffsetFetchResponsePartition {
+        partition_index: partition.partition_index,
+        committed_offset: partition.committed_offset,
+        committed_leader_epoch: partition.committed_leader_epoch,
+        metadata: partition.metadata,
+        error_code: partition.error_code,
+        ..Default::default()
+    };
+    let topics = group.topics.into_iter().map(|topic| OffsetFetchResponseTopic {
+        name: topic.name,
+        partitions: topic.partitions.into_iter().map(partition).collect(),
+        ..Default::default()
+    });
+    OffsetFetchResponse { error_code: group.error_code, topics: topics.collect(), ..Default::default() }
+}

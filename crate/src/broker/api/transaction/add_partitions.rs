@@ -1,0 +1,121 @@
+//! AddPartitionsToTxn and AddOffsetsToTxn.
+
+use super::{TransactionApi, TransactionCall};
+use crate::broker::coordinators::{Call, InternalTopic, error_code};
+use crate::coordinator::Producer;
+use crate::coordinator::transaction::{EPOCH_BUMP_VERSION, Operation, TransactionResponse};
+use crate::node::TopicPartition;
+use crate::ordered::BTreeMap;
+use crate::wire::ErrorCode;
+use crate::wire::messages::add_offsets_to_txn::{AddOffsetsToTxnRequest, AddOffsetsToTxnResponse};
+use crate::wire::messages::add_partitions_to_txn::{
+    AddPartitionsToTxnPartitionResult, AddPartitionsToTxnRequest, AddPartitionsToTxnResponse, AddPartitionsToTxnResult,
+    AddPartitionsToTxnTopicResult, AddPartitionsToTxnTransaction,
+};
+
+const FIRST_WITH_PRODUCER_FENCED: i16 = 2;
+/// From this version the request comes from a partition leader, for several producers.
+const FIRST_FROM_BROKER: i16 = 4;
+
+pub fn add_partitions_to_txn(api: &TransactionApi<'_>, body: AddPartitionsToTxnRequest) -> TransactionCall {
+    let is_from_broker = api.version >= FIRST_FROM_BROKER;
+    let (mut parts, mut requested) = (Vec::new(), Vec::new());
+    for transaction in if is_from_broker { body.transactions } else { vec![single_transaction(body)] } {
+        let topics = transaction.topics.iter();
+        let partitions: Vec<_> = topics
+            .flat_map(|topic| {
+                topic.partitions.iter().map(|&partition| TopicPartition { topic: topic.name.clone(), partition })
+            })
+            .collect();
+        let rejected: BTreeMap<_, _> =
+            partitions.iter().filter_map(|one| Some((one.clone(), rejection(api, one)?))).collect();
+        let producer = Producer { id: transaction.producer_id, epoch: transaction.producer_epoch };
+        let operation = if transaction.verify_only {
+            Operation::Verify { producer, partitions }
+        } else {
+            let client_version = if is_from_broker { EPOCH_BUMP_VERSION } else { 0 };
+            Operation::AddPartitions { producer, partitions, client_version }
+        };
+        let part = api.part(transaction.transactional_id.clone(), operation);
+        parts.push(if rejected.is_empty() { part } else { Err(ErrorCode::OPERATION_NOT_ATTEMPTED) });
+        requested.push((transaction, rejected));
+    }
+    let translate = api.error_translation(FIRST_WITH_PRODUCER_FENCED);
+    Call::many(parts, move |results, _| {
+        let results = results.iter().zip(&requested).map(|(result, (transaction, rejected))| {
+            transaction_result(transaction, |partition| match (rejected.get(partition), result) {
+                (Some(error), _) => error.0,
+                (_, Ok(TransactionResponse::Missing(missing))) if missing.contains(partition) => {
+                    ErrorCode::TRANSACTION_ABORTABLE.0
+                }
+                (_, Ok(_)) => ErrorCode::NONE.0,
+                (_, other) => translate(error_code(other)),
+            })
+        });
+        let mut response = AddPartitionsToTxnResponse::default();
+        if is_from_broker {
+            response.results_by_transaction = results.collect();
+        } else {
+            response.results_by_topic_v3_and_below = results.flat_map(|result| result.topic_results).collect();
+        }
+        response
+    })
+}
+
+pub fn add_offsets_to_txn(api: &TransactionApi<'_>, body: AddOffsetsToTxnRequest) -> TransactionCall {
+    let topic = InternalTopic::ConsumerOffsets;
+    let partition = topic.partition_for(&body.group_id, api.image, api.config);
+    let operation = Operation::AddPartitions {
+        producer: Producer { id: body.producer_id, epoch: body.producer_epoch },
+        partitions: vec![TopicPartition { topic: topic.name().to_owned(), partition }],
+        client_version: 0,
+    };
+    let translate = api.error_translation(FIRST_WITH_PRODUCER_FENCED);
+    Call::one(api.part(body.transactional_id, operation), move |result| AddOffsetsToTxnResponse {
+        error_code: translate(result.err().unwrap_or(ErrorCode::NONE).0),
+        ..Default::default()
+    })
+}
+
+/// Why the partition cannot be part of the transaction.
+fn rejection(api: &TransactionApi<'_>, partition: &TopicPartition) -> Option<ErrorCode> {
+    if api.version < FIRST_FROM_BROKER && InternalTopic::named(&partition.topic).is_some() {
+        return Some(ErrorCode::TOPIC_AUTHORIZATION_FAILED);
+    }
+    let exists =
+        api.image.topic(&partition.topic).is_some_and(|topic| topic.partitions.contains_key(&partition.partition));
+    (!exists).then_some(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION)
+}
+
+fn single_transaction(body: AddPartitionsToTxnRequest) -> AddPartitionsToTxnTransaction {
+    AddPartitionsToTxnTransaction {
+        transactional_id: body.v3_and_below_transactional_id,
+        producer_id: body.v3_and_below_producer_id,
+        producer_epoch: body.v3_and_below_producer_epoch,
+        topics: body.v3_and_below_topics,
+        ..Default::default()
+    }
+}
+
+fn transaction_result(
+    transaction: &AddPartitionsToTxnTransaction,
+    error_of: impl Fn(&TopicPartition) -> i16,
+) -> AddPartitionsToTxnResult {
+    let topics = transaction.topics.iter().map(|topic| {
+        let partitions = topic.partitions.iter().map(|&partition| AddPartitionsToTxnPartitionResult {
+            partition_index: partition,
+            partition_error_code: error_of(&TopicPartition { topic: topic.name.clone(), partition }),
+            ..Default::default()
+        });
+        AddPartitionsToTxnTopicResult {
+            name: topic.name.clone(),
+            results_by_partition: partitions.collect(),
+            ..Default::default()
+        }
+    });
+    AddPartitionsToTxnResult {
+        transactional_id: transaction.transactional_id.clone(),
+        topic_results: topics.collect(),
+        ..Default::default()
+    }
+}

@@ -1,0 +1,42 @@
+//! Batches work for other brokers, with one request in flight to each.
+
+use crate::ordered::{BTreeMap, BTreeSet};
+
+#[derive(Debug, Clone)]
+pub(super) struct BrokerQueues<T> {
+    /// No list in it is empty.
+    queued: BTreeMap<i32, Vec<T>>,
+    in_flight: BTreeMap<i32, Vec<T>>,
+}
+
+impl<T> BrokerQueues<T> {
+    pub fn new() -> Self {
+        BrokerQueues { queued: BTreeMap::new(), in_flight: BTreeMap::new() }
+    }
+
+    pub fn push(&mut self, broker: i32, item: T) {
+        self.queued.entry(broker).or_default().push(item);
+    }
+
+    /// The items of the next request to an idle broker. A response identifies items by `key`, so a batch has each key
+    /// at most once.
+    pub fn next_batch<K: Ord>(&mut self, key: impl Fn(&T) -> K) -> Option<(i32, &[T])> {
+        let (&broker, queue) = self.queued.iter_mut().find(|(broker, _)| !self.in_flight.contains_key(broker))?;
+        let mut keys = BTreeSet::new();
+        let batch = queue.extract_if(.., |item| keys.insert(key(item))).collect();
+        if queue.is_empty() {
+            self.queued.remove(&broker);
+        }
+        Some((broker, self.in_flight.entry(broker).or_insert(batch)))
+    }
+
+    /// The items of the request that has ended. If the broker was unreachable, also those queued behind it, so that
+    /// they can be routed again.
+    pub fn finish(&mut self, broker: i32, was_reachable: bool) -> Vec<T> {
+        let mut items = self.in_flight.remove(&broker).unwrap_or_default();
+        if !was_reachable {
+            items.extend(self.queued.remove(&broker).unwrap_or_default());
+        }
+        items
+    }
+}

@@ -1,0 +1,204 @@
+//! Connects one coordinator runtime to the partitions of its internal topic and to the clients that wait for it.
+
+use std::collections::VecDeque;
+
+use bytes::Bytes;
+
+use super::InternalTopic;
+use super::call::{Call, PartResult, Responder};
+use crate::broker::metadata_cache::MetadataCache;
+use crate::broker::replica::{AppendOrigin, Isolation, ReadParams, ReplicaEvent, ReplicaManager};
+use crate::coordinator::{Environment, Output, RequestToken, Runtime, Shard};
+use crate::network::Context;
+use crate::network::connections::{Connections, RequestId};
+use crate::node::{Note, TopicPartition};
+use crate::ordered::BTreeMap;
+use crate::record::Batch;
+use crate::wire::{ErrorCode, Uuid};
+
+/// How much of a log is replayed before other inputs get their turn.
+const LOAD_BYTES_PER_TURN: u64 = 1 << 20;
+
+/// The parts of the broker that a coordinator uses.
+pub(crate) struct Host<'a> {
+    pub metadata: &'a MetadataCache,
+    pub replicas: &'a mut ReplicaManager,
+    pub connections: &'a mut Connections,
+}
+
+/// Who receives a response.
+#[derive(Debug, Clone, Copy)]
+pub(crate) enum Caller {
+    Client(RequestId),
+    /// This broker, through [`Service::local_responses`].
+    Local {
+        api_version: i16,
+    },
+}
+
+/// A call whose parts have not all finished.
+#[derive(Clone)]
+struct OpenCall<S: Shard> {
+    caller: Caller,
+    responder: Responder<S>,
+    results: Vec<PartResult<S>>,
+    remaining: usize,
+}
+
+#[derive(Clone)]
+pub(crate) struct Service<S: Shard> {
+    pub runtime: Runtime<S>,
+    pub(super) local_responses: VecDeque<Option<Bytes>>,
+    topic: InternalTopic,
+    /// Known from the first election on.
+    topic_id: Uuid,
+    /// By the token of the first part. The other parts have the tokens that follow it.
+    calls: BTreeMap<u64, OpenCall<S>>,
+    next_token: u64,
+}
+
+impl<S: Shard> Service<S> {
+    pub(super) fn new(topic: InternalTopic, runtime: Runtime<S>) -> Self {
+        Service {
+            runtime,
+            local_responses: VecDeque::new(),
+            topic,
+            topic_id: Uuid::ZERO,
+            calls: BTreeMap::new(),
+            next_token: 0,
+        }
+    }
+
+    /// Runs a call's operations. The caller receives the response when all of them have finished.
+    pub fn submit(&mut self, cx: &mut Context<'_>, host: &mut Host<'_>, caller: Caller, call: Call<S>) {
+        let (first, count) = (self.next_token, call.parts.len());
+        self.next_token += count as u64;
+        let results = vec![Err(ErrorCode::UNKNOWN_SERVER_ERROR); count];
+        let open = OpenCall { caller, responder: call.responder, results, remaining: count };
+        if count == 0 {
+            return self.respond(cx, host, open);
+        }
+        self.calls.insert(first, open);
+        for (token, part) in (first..).map(RequestToken).zip(call.parts) {
+            match part {
+                Ok((shard, request)) => self.drive(cx, host, |runtime, env| runtime.handle(env, shard, token, request)),
+                Err(error) => self.finish_part(cx, host, token, Err(error)),
+            }
+        }
+    }
+
+    /// Calls the runtime, then carries out what it has produced.
+    pub(super) fn drive(
+        &mut self,
+        cx: &mut Context<'_>,
+        host: &mut Host<'_>,
+        call: impl FnOnce(&mut Runtime<S>, Environment<'_>),
+    ) {
+        let append_limits = &|index| host.replicas.append_limit((self.topic_id, index));
+        let MetadataCache { config, image, .. } = host.metadata;
+        call(&mut self.runtime, Environment { at: cx.out.at(), config, image, append_limits });
+        while let Some((cause, output)) = self.runtime.poll_output() {
+            let cx = &mut cx.because([cause]);
+            match output {
+                Output::Append { partition, base_offset, batch } => {
+                    if self.append(cx, host, partition, base_offset, batch).is_none() {
+                        self.runtime.roll_back(cx.event(), partition);
+                    }
+                }
+                Output::Response { token, result } => self.finish_part(cx, host, token, result),
+                Output::Note(note) => cx.out.note(note),
+            }
+        }
+    }
+
+    /// `None` if the append fails, or if the log has records that the shard has not seen.
+    fn append(
+        &self,
+        cx: &mut Context<'_>,
+        host: &mut Host<'_>,
+        index: i32,
+        base_offset: i64,
+        batch: Bytes,
+    ) -> Option<()> {
+        let key = (self.topic_id, index);
+        host.replicas.led_partition(key).ok().filter(|partition| partition.log.log_end_offset() == base_offset)?;
+        let batch = Batch::new(batch).ok()?;
+        host.replicas.append(cx, &host.metadata.image, key, AppendOrigin::Coordinator, &batch).ok().map(drop)
+    }
+
+    fn finish_part(&mut self, cx: &mut Context<'_>, host: &mut Host<'_>, token: RequestToken, result: PartResult<S>) {
+        let Some((&first, call)) = self.calls.range_mut(..=token.0).next_back() else { return };
+        let Some(slot) = call.results.get_mut((token.0 - first) as usize) else { return };
+        *slot = result;
+        call.remaining -= 1;
+        if call.remaining == 0
+            && let Some(call) = self.calls.remove(&first)
+        {
+            self.respond(cx, host, call);
+        }
+    }
+
+    fn respond(&mut self, cx: &mut Context<'_>, host: &mut Host<'_>, call: OpenCall<S>) {
+        let encode =
+            |version, correlation_id| (call.responder)(call.results, &host.metadata.image, version, correlation_id);
+        match call.caller {
+            Caller::Client(request) => {
+                host.connections.respond_frame(cx, request, encode(request.api_version, request.correlation_id));
+            }
+            Caller::Local { api_version } => self.local_responses.push_back(encode(api_version, 0)),
+        }
+    }
+
+    pub(super) fn on_replica_event(&mut self, cx: &mut Context<'_>, host: &mut Host<'_>, event: &ReplicaEvent) {
+        match *event {
+            ReplicaEvent::Elected { key, ref partition, leader_epoch } if partition.topic == self.topic.name() => {
+                self.topic_id = key.0;
+                let Ok(partition) = host.replicas.led_partition(key) else { return };
+                let (high_watermark, is_empty) = (partition.high_watermark(), partition.log.log_end_offset() == 0);
+                self.drive(cx, host, |runtime, env| {
+                    runtime.on_election(env.at.event, key.1, leader_epoch, high_watermark);
+                    if is_empty {
+                        runtime.finish_load(env, key.1, 0);
+                    }
+                });
+            }
+            ReplicaEvent::Resigned { key } | ReplicaEvent::Removed { key } if key.0 == self.topic_id => {
+                self.drive(cx, host, |runtime, env| runtime.unload(env.at.event, key.1));
+            }
+            ReplicaEvent::HighWatermark { key, offset } if key.0 == self.topic_id => {
+                self.drive(cx, host, |runtime, env| runtime.on_high_watermark(env, key.1, offset));
+            }
+            ReplicaEvent::MarkerAppended { key, producer_id, commit, end_offset } if key.0 == self.topic_id => {
+                self.runtime.on_marker(key.1, producer_id, commit, end_offset);
+            }
+            _ => {}
+        }
+    }
+
+    /// Replays the next slice of one partition that is loading. A partition that cannot be read gets no coordinator:
+    /// serving a part of its state would lose commits.
+    pub(super) fn continue_loading(&mut self, cx: &mut Context<'_>, host: &mut Host<'_>) {
+        let Some((index, offset)) = self.runtime.next_load() else { return };
+        if let Err(error) = self.load_slice(cx, host, index, offset) {
+            let partition = TopicPartition { topic: self.topic.name().to_owned(), partition: index };
+            cx.out.note(Note::CoordinatorLoadFailed { partition, error });
+            self.drive(cx, host, |runtime, env| runtime.unload(env.at.event, index));
+        }
+    }
+
+    fn load_slice(&mut self, cx: &mut Context<'_>, host: &mut Host<'_>, index: i32, offset: i64) -> Result<(), String> {
+        let key = (self.topic_id, index);
+        let log = &host.replicas.led_partition(key).map_err(ErrorCode::name)?.log;
+        let (offset, end) = (offset.max(log.log_start_offset()), log.log_end_offset());
+        let params =
+            ReadParams { offset, max_bytes: LOAD_BYTES_PER_TURN, isolation: Isolation::LogEnd, min_one_batch: true };
+        let replayed = match host.replicas.read(cx.disk, key, params).map_err(ErrorCode::name)?.records {
+            Some(records) => self.runtime.replay(index, records.to_bytes().map_err(|error| error.to_string())?)?,
+            None => end,
+        };
+        if replayed >= end {
+            self.drive(cx, host, |runtime, env| runtime.finish_load(env, index, end));
+        }
+        Ok(())
+    }
+}

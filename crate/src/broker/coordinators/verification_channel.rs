@@ -1,0 +1,212 @@
+//! Asks the transaction coordinator to add or verify a partition before a leader appends a transaction's first batch
+//! to it, for Produce and TxnOffsetCommit (KIP-890; `AddPartitionsToTxnManager`).
+
+use super::{Call, Caller, InternalTopic, decode, send};
+use crate::broker::Broker;
+use crate::broker::api::transaction::{TransactionApi, add_partitions_to_txn};
+use crate::broker::replica::{PartitionKey, VerificationGuard};
+use crate::coordinator::group::GroupShard;
+use crate::coordinator::transaction::by_topic;
+use crate::coordinator::{Producer, client_error};
+use crate::network::Context;
+use crate::network::connections::RequestId;
+use crate::network::peers::{Channel, Peers};
+use crate::node::{EventId, TopicPartition};
+use crate::ordered::BTreeMap;
+use crate::record::NO_SEQUENCE;
+use crate::wire::messages::add_partitions_to_txn::{
+    AddPartitionsToTxnRequest, AddPartitionsToTxnResponse, AddPartitionsToTxnTopic, AddPartitionsToTxnTransaction,
+};
+use crate::wire::{ErrorCode, Message};
+
+const FIRST_OFFSET_COMMIT_WITH_ABORTABLE: i16 = 4;
+/// From this version the client sends no AddOffsetsToTxn.
+const FIRST_OFFSET_COMMIT_THAT_ADDS_PARTITION: i16 = 5;
+
+#[derive(Clone)]
+pub(super) struct Verification {
+    transactional_id: String,
+    producer: Producer,
+    partitions: Vec<TopicPartition>,
+    verify_only: bool,
+    cause: EventId,
+    waiter: Waiter,
+}
+
+#[derive(Clone)]
+enum Waiter {
+    Produce { id: u64 },
+    OffsetCommit { request: RequestId, call: Call<GroupShard>, key: PartitionKey, guard: VerificationGuard },
+}
+
+impl Broker {
+    /// Runs a TxnOffsetCommit once its `__consumer_offsets` partition is known to be part of the transaction.
+    pub(in crate::broker) fn verify_offset_commit(
+        &mut self,
+        cx: &mut Context<'_>,
+        request: RequestId,
+        transactional_id: String,
+        producer: Producer,
+        call: Call<GroupShard>,
+    ) {
+        let Some(&Ok((shard, _))) = call.parts.first() else {
+            return self.submit_offset_commit(cx, request, call, Ok(()));
+        };
+        let verify_only = request.api_version < FIRST_OFFSET_COMMIT_THAT_ADDS_PARTITION;
+        match self.take_offsets_guard(shard, producer, verify_only, cx.wall_ms()) {
+            Ok(Some((key, guard))) => {
+                let partitions =
+                    vec![TopicPartition { topic: InternalTopic::ConsumerOffsets.name().to_owned(), partition: shard }];
+                let (cause, waiter) = (request.cause, Waiter::OffsetCommit { request, call, key, guard });
+                self.route_verification(
+                    cx,
+                    Verification { transactional_id, producer, partitions, verify_only, cause, waiter },
+                );
+            }
+            result => self.submit_offset_commit(cx, request, call, result.map(drop)),
+        }
+    }
+
+    /// `None` if the transaction coordinator need not be asked.
+    fn take_offsets_guard(
+        &mut self,
+        shard: i32,
+        Producer { id, epoch }: Producer,
+        verify_only: bool,
+        now_ms: i64,
+    ) -> Result<Option<(PartitionKey, VerificationGuard)>, ErrorCode> {
+        self.coordinators.groups.runtime.shard(shard)?;
+        let key = self.metadata.partition_key(InternalTopic::ConsumerOffsets.name(), shard)?;
+        if verify_only && !self.replicas.is_verification_enabled(&self.metadata.image) {
+            return self.replicas.check_verification(key, id, epoch, None).map(|()| None);
+        }
+        let guard = self.replicas.start_verification(key, id, epoch, NO_SEQUENCE, !verify_only, now_ms)?;
+        Ok(guard.map(|guard| (key, guard)))
+    }
+
+    fn submit_offset_commit(
+        &mut self,
+        cx: &mut Context<'_>,
+        request: RequestId,
+        call: Call<GroupShard>,
+        verified: Result<(), ErrorCode>,
+    ) {
+        let call = match verified {
+            Ok(()) => call,
+            Err(ErrorCode::PRODUCER_FENCED) => call.rejected(ErrorCode::INVALID_PRODUCER_EPOCH),
+            Err(ErrorCode::TRANSACTION_ABORTABLE) if request.api_version < FIRST_OFFSET_COMMIT_WITH_ABORTABLE => {
+                call.rejected(ErrorCode::INVALID_TXN_STATE)
+            }
+            Err(error) => call.rejected(client_error(error)),
+        };
+        let (coordinators, mut host) = self.coordinators_with_host();
+        coordinators.groups.submit(&mut cx.because([request.cause]), &mut host, Caller::Client(request), call);
+    }
+
+    pub(super) fn advance_verifications(&mut self, cx: &mut Context<'_>, peers: &mut Peers) -> bool {
+        let local = self.metadata.config.node_id;
+        if let Some(frame) = self.coordinators.transactions.local_responses.pop_front() {
+            self.on_verification_response(cx, local, decode(frame));
+        } else if let Some(request) = self.verifications.next_request() {
+            let verification = Verification {
+                transactional_id: request.transactional_id,
+                producer: Producer { id: request.producer_id, epoch: request.producer_epoch },
+                partitions: request.partitions,
+                verify_only: request.verify_only,
+                cause: request.cause,
+                waiter: Waiter::Produce { id: request.id },
+            };
+            self.route_verification(cx, verification);
+        } else if let Some((broker, batch)) =
+            self.coordinators.verifications.next_batch(|one| one.transactional_id.clone())
+        {
+            let cx = &mut cx.because(batch.iter().map(|one| one.cause));
+            let body = AddPartitionsToTxnRequest {
+                transactions: batch.iter().map(transaction).collect(),
+                ..Default::default()
+            };
+            if broker == local {
+                let (coordinators, mut host) = self.coordinators_with_host();
+                let api_version = AddPartitionsToTxnRequest::SCHEMA.last_version;
+                let api =
+                    TransactionApi { version: api_version, config: &host.metadata.config, image: &host.metadata.image };
+                coordinators.transactions.submit(
+                    cx,
+                    &mut host,
+                    Caller::Local { api_version },
+                    add_partitions_to_txn(&api, body),
+                );
+            } else if !send(cx, peers, &self.metadata, Channel::Verification, broker, &body) {
+                self.on_verification_response(cx, broker, None);
+            }
+        } else {
+            return false;
+        }
+        true
+    }
+
+    fn route_verification(&mut self, cx: &mut Context<'_>, verification: Verification) {
+        match self.metadata.coordinator(InternalTopic::TransactionState, &verification.transactional_id) {
+            Ok(broker) => self.coordinators.verifications.push(broker, verification),
+            Err(error) => self.resume(cx, verification, |_, _| error),
+        }
+    }
+
+    pub(super) fn on_verification_response(
+        &mut self,
+        cx: &mut Context<'_>,
+        broker: i32,
+        response: Option<AddPartitionsToTxnResponse>,
+    ) {
+        let mut errors = BTreeMap::new();
+        for transaction in response.iter().flat_map(|response| &response.results_by_transaction) {
+            for topic in &transaction.topic_results {
+                for partition in &topic.results_by_partition {
+                    let key = (transaction.transactional_id.as_str(), &topic.name, partition.partition_index);
+                    errors.insert(key, ErrorCode(partition.partition_error_code));
+                }
+            }
+        }
+        for verification in self.coordinators.verifications.finish(broker, response.is_some()) {
+            self.resume(cx, verification, |id, one| {
+                errors.get(&(id, &one.topic, one.partition)).copied().unwrap_or(ErrorCode::NETWORK_EXCEPTION)
+            });
+        }
+    }
+
+    /// Continues the request that waited, with the error for each transactional id and partition.
+    fn resume(
+        &mut self,
+        cx: &mut Context<'_>,
+        verification: Verification,
+        error_of: impl Fn(&str, &TopicPartition) -> ErrorCode,
+    ) {
+        let Verification { transactional_id, producer, partitions, waiter, .. } = verification;
+        let results: Vec<_> = partitions.iter().map(|one| (one.clone(), error_of(&transactional_id, one))).collect();
+        match waiter {
+            Waiter::Produce { id } => self.produce_handler().complete_verification(cx, id, &results),
+            Waiter::OffsetCommit { request, call, key, guard } => {
+                let verified = match results.iter().find(|(_, error)| error.is_error()) {
+                    Some((_, error)) => Err(*error),
+                    None => self.replicas.check_verification(key, producer.id, producer.epoch, Some(guard)),
+                };
+                self.submit_offset_commit(cx, request, call, verified);
+            }
+        }
+    }
+}
+
+fn transaction(verification: &Verification) -> AddPartitionsToTxnTransaction {
+    AddPartitionsToTxnTransaction {
+        transactional_id: verification.transactional_id.clone(),
+        producer_id: verification.producer.id,
+        producer_epoch: verification.producer.epoch,
+        verify_only: verification.verify_only,
+        topics: by_topic(&verification.partitions, |name, partitions| AddPartitionsToTxnTopic {
+            name,
+            partitions,
+            ..Default::default()
+        }),
+        ..Default::default()
+    }
+}

@@ -1,0 +1,305 @@
+//! The state of one transactional id and its transitions (Kafka's `TransactionMetadata`). A transition returns the next
+//! state and changes nothing: the shard appends it to the log first.
+
+use crate::coordinator::Producer;
+use crate::node::TopicPartition;
+use crate::ordered::BTreeSet;
+use crate::record::{NO_PRODUCER_EPOCH, NO_PRODUCER_ID, NO_TIMESTAMP};
+use crate::wire::ErrorCode;
+
+/// From this transaction.version on, every commit and abort increments the producer epoch (KIP-890).
+pub(crate) const EPOCH_BUMP_VERSION: i16 = 2;
+
+/// The last epoch that a client may use. The one after it is reserved for fencing.
+const CLIENT_EPOCH_MAX: i16 = i16::MAX - 1;
+
+/// The discriminants are those of the transaction log.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum State {
+    Empty = 0,
+    Ongoing = 1,
+    PrepareCommit = 2,
+    PrepareAbort = 3,
+    CompleteCommit = 4,
+    CompleteAbort = 5,
+}
+
+impl State {
+    pub const ALL: [State; 6] = [
+        State::Empty,
+        State::Ongoing,
+        State::PrepareCommit,
+        State::PrepareAbort,
+        State::CompleteCommit,
+        State::CompleteAbort,
+    ];
+
+    pub fn name(self) -> &'static str {
+        match self {
+            State::Empty => "Empty",
+            State::Ongoing => "Ongoing",
+            State::PrepareCommit => "PrepareCommit",
+            State::PrepareAbort => "PrepareAbort",
+            State::CompleteCommit => "CompleteCommit",
+            State::CompleteAbort => "CompleteAbort",
+        }
+    }
+
+    /// Whether the outcome is decided and its markers are not all written.
+    pub fn is_prepared(self) -> bool {
+        matches!(self, State::PrepareCommit | State::PrepareAbort)
+    }
+}
+
+/// Allocates a producer id.
+pub(super) type NewProducerId<'a> = &'a mut dyn FnMut() -> Result<i64, ErrorCode>;
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct TransactionMetadata {
+    pub producer: Producer,
+    /// The producer id before the last transition, which identifies a retry after the id has changed.
+    pub previous_producer_id: i64,
+    /// The id that replaces an exhausted one when the prepared transaction completes.
+    pub next_producer_id: i64,
+    /// The epoch before the producer's own last increment. It is not stored in the log.
+    pub last_producer_epoch: i16,
+    pub timeout_ms: i32,
+    pub state: State,
+    /// Once prepared, only the partitions that still need their marker.
+    pub partitions: BTreeSet<TopicPartition>,
+    pub start_ms: i64,
+    pub last_update_ms: i64,
+    /// The transaction.version of the client's requests.
+    pub client_version: i16,
+}
+
+impl TransactionMetadata {
+    /// The state after the first InitProducerId.
+    pub fn new(producer_id: i64, timeout_ms: i32, now_ms: i64) -> Self {
+        TransactionMetadata {
+            producer: Producer { id: producer_id, epoch: 0 },
+            previous_producer_id: producer_id,
+            next_producer_id: NO_PRODUCER_ID,
+            last_producer_epoch: NO_PRODUCER_EPOCH,
+            timeout_ms,
+            state: State::Empty,
+            partitions: BTreeSet::new(),
+            start_ms: NO_TIMESTAMP,
+            last_update_ms: now_ms,
+            client_version: 0,
+        }
+    }
+
+    fn with_state(&self, state: State, now_ms: i64) -> Self {
+        TransactionMetadata { state, previous_producer_id: self.producer.id, last_update_ms: now_ms, ..self.clone() }
+    }
+
+    fn is_epoch_exhausted(&self) -> bool {
+        self.producer.epoch >= CLIENT_EPOCH_MAX
+    }
+
+    /// Whether the producer still uses the id that was replaced when its epochs ran out.
+    fn was_rotated_from(&self, producer: Producer) -> bool {
+        producer.id == self.previous_producer_id && producer.epoch >= CLIENT_EPOCH_MAX
+    }
+
+    /// Checks the identity that a producer claims in InitProducerId (KIP-360).
+    pub fn check_init(&self, expected: Option<Producer>) -> Result<(), ErrorCode> {
+        if expected.is_some_and(|expected| expected.id != self.producer.id && !self.was_rotated_from(expected)) {
+            Err(ErrorCode::PRODUCER_FENCED)
+        } else if self.state.is_prepared() {
+            Err(ErrorCode::CONCURRENT_TRANSACTIONS)
+        } else {
+            Ok(())
+        }
+    }
+
+    /// Starts the next epoch while no transaction is open. A retry gets the epoch of its first attempt.
+    pub fn init(
+        &self,
+        expected_epoch: Option<i16>,
+        timeout_ms: i32,
+        now_ms: i64,
+        new_id: NewProducerId<'_>,
+    ) -> Result<Self, ErrorCode> {
+        let mut next =
+            TransactionMetadata { timeout_ms, start_ms: NO_TIMESTAMP, ..self.with_state(State::Empty, now_ms) };
+        if expected_epoch.is_none_or(|epoch| epoch == self.producer.epoch) {
+            next.last_producer_epoch = expected_epoch.unwrap_or(NO_PRODUCER_EPOCH);
+            if self.is_epoch_exhausted() {
+                next.producer = Producer { id: new_id()?, epoch: 0 };
+            } else {
+                next.producer.epoch += 1;
+            }
+        } else if expected_epoch != Some(self.last_producer_epoch) {
+            return Err(ErrorCode::PRODUCER_FENCED);
+        }
+        Ok(next)
+    }
+
+    /// Checks that the producer may write to the current transaction, or begin one.
+    pub fn check_writer(&self, producer: Producer) -> Result<(), ErrorCode> {
+        if self.state.is_prepared() && producer == self.next_producer() {
+            Err(ErrorCode::CONCURRENT_TRANSACTIONS)
+        } else if producer.id != self.producer.id {
+            Err(ErrorCode::INVALID_PRODUCER_ID_MAPPING)
+        } else if producer.epoch != self.producer.epoch || self.state.is_prepared() {
+            Err(ErrorCode::PRODUCER_FENCED)
+        } else {
+            Ok(())
+        }
+    }
+
+    /// `None` if the open transaction already has all of the partitions.
+    pub fn add_partitions(&self, partitions: &[TopicPartition], client_version: i16, now_ms: i64) -> Option<Self> {
+        let is_open = self.state == State::Ongoing;
+        if is_open && partitions.iter().all(|partition| self.partitions.contains(partition)) {
+            return None;
+        }
+        let start_ms = if is_open { self.start_ms } else { now_ms };
+        let mut next = TransactionMetadata { start_ms, client_version, ..self.with_state(State::Ongoing, now_ms) };
+        next.partitions.extend(partitions.iter().cloned());
+        Some(next)
+    }
+
+    /// Handles EndTxn. `None` for a retry of the request that ended the last transaction.
+    pub fn end(
+        &self,
+        producer: Producer,
+        commit: bool,
+        client_version: i16,
+        now_ms: i64,
+        new_id: NewProducerId<'_>,
+    ) -> Result<Option<Self>, ErrorCode> {
+        let bumps_epoch = client_version >= EPOCH_BUMP_VERSION;
+        let is_rotated = bumps_epoch && self.was_rotated_from(producer) && self.producer.epoch == 0;
+        if bumps_epoch && self.state.is_prepared() && producer == self.next_producer() {
+            // The producer already ends its next transaction.
+            return Err(ErrorCode::CONCURRENT_TRANSACTIONS);
+        }
+        if producer.id != self.producer.id && !is_rotated {
+            return Err(ErrorCode::INVALID_PRODUCER_ID_MAPPING);
+        }
+        let is_current = producer.epoch == self.producer.epoch;
+        let is_retry = is_rotated || producer.epoch.checked_add(i16::from(bumps_epoch)) == Some(self.producer.epoch);
+        let prepare = |new_id| self.prepare(commit, client_version, now_ms, new_id).map(Some);
+        match (self.state, commit) {
+            (State::Ongoing, _) if is_current => prepare(new_id),
+            (State::Ongoing | State::Empty, _) if !is_current => Err(ErrorCode::PRODUCER_FENCED),
+            (State::PrepareCommit, true) | (State::PrepareAbort, false) if is_retry => {
+                Err(ErrorCode::CONCURRENT_TRANSACTIONS)
+            }
+            (State::CompleteCommit, true) | (State::CompleteAbort, false) if is_retry => Ok(None),
+            // The client cannot know whether its partitions were added, so it may abort an empty transaction.
+            (State::Empty | State::CompleteCommit | State::CompleteAbort, false) if bumps_epoch && is_current => {
+                prepare(new_id)
+            }
+            _ if is_current || is_retry => Err(ErrorCode::INVALID_TXN_STATE),
+            _ => Err(ErrorCode::PRODUCER_FENCED),
+        }
+    }
+
+    /// Aborts the open transaction in a new epoch, after a timeout or for a new producer instance.
+    pub fn fence(&self, cluster_version: i16, now_ms: i64, new_id: NewProducerId<'_>) -> Result<Self, ErrorCode> {
+        if cluster_version >= EPOCH_BUMP_VERSION {
+            return self.prepare(false, cluster_version, now_ms, new_id);
+        }
+        let mut next = self.prepare(false, 0, now_ms, new_id)?;
+        next.producer.epoch = self.producer.epoch.saturating_add(1);
+        next.last_producer_epoch = NO_PRODUCER_EPOCH;
+        Ok(next)
+    }
+
+    fn prepare(
+        &self,
+        commit: bool,
+        client_version: i16,
+        now_ms: i64,
+        new_id: NewProducerId<'_>,
+    ) -> Result<Self, ErrorCode> {
+        let mut next = self.with_state(if commit { State::PrepareCommit } else { State::PrepareAbort }, now_ms);
+        next.client_version = client_version;
+        if self.state != State::Ongoing {
+            next.start_ms = now_ms;
+        }
+        if client_version >= EPOCH_BUMP_VERSION {
+            next.producer.epoch = self.producer.epoch.saturating_add(1);
+            next.last_producer_epoch = self.producer.epoch;
+            if self.is_epoch_exhausted() {
+                next.next_producer_id = new_id()?;
+            }
+        }
+        Ok(next)
+    }
+
+    /// The id and epoch of the next transaction.
+    pub fn next_producer(&self) -> Producer {
+        match self.next_producer_id {
+            NO_PRODUCER_ID => self.producer,
+            id => Producer { id, epoch: 0 },
+        }
+    }
+
+    /// The state once every marker is written.
+    pub fn complete(&self, now_ms: i64) -> Self {
+        let state = if self.state == State::PrepareCommit { State::CompleteCommit } else { State::CompleteAbort };
+        TransactionMetadata {
+            producer: self.next_producer(),
+            next_producer_id: NO_PRODUCER_ID,
+            ..self.with_state(state, now_ms)
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn metadata(state: State, epoch: i16) -> TransactionMetadata {
+        TransactionMetadata { state, producer: Producer { id: 7, epoch }, ..TransactionMetadata::new(7, 60_000, 0) }
+    }
+
+    fn end(from: &TransactionMetadata, epoch: i16, commit: bool, version: i16) -> &'static str {
+        match from.end(Producer { id: 7, epoch }, commit, version, 1, &mut || Ok(8)) {
+            Ok(next) => next.map_or("NONE", |next| next.state.name()),
+            Err(error) => error.name(),
+        }
+    }
+
+    /// The cases that Kafka's `TransactionCoordinator.endTransaction` documents.
+    #[test]
+    fn ending_without_an_open_transaction_follows_kafkas_table() {
+        let (fenced, invalid) = ("PRODUCER_FENCED", "INVALID_TXN_STATE");
+        for (version, state, expected) in [
+            (2, State::Empty, [fenced, "PrepareAbort", fenced, invalid]),
+            (2, State::CompleteAbort, ["NONE", "PrepareAbort", invalid, invalid]),
+            (2, State::CompleteCommit, [invalid, "PrepareAbort", "NONE", invalid]),
+            (0, State::Empty, [fenced, invalid, fenced, invalid]),
+            (0, State::CompleteAbort, [fenced, "NONE", fenced, invalid]),
+            (0, State::CompleteCommit, [fenced, invalid, fenced, "NONE"]),
+        ] {
+            let requests = [(4, false), (5, false), (4, true), (5, true)];
+            let results = requests.map(|(epoch, commit)| end(&metadata(state, 5), epoch, commit, version));
+            assert_eq!(results, expected, "{state:?} in version {version}");
+        }
+    }
+
+    #[test]
+    fn a_commit_in_the_last_epoch_changes_the_producer_id_and_can_be_retried() {
+        let open = metadata(State::Ongoing, 32766);
+        let prepared = open.end(open.producer, true, 2, 1, &mut || Ok(8)).unwrap().unwrap();
+        assert_eq!(prepared.producer, Producer { id: 7, epoch: 32767 });
+        assert_eq!(prepared.check_writer(Producer { id: 8, epoch: 0 }), Err(ErrorCode::CONCURRENT_TRANSACTIONS));
+        let complete = prepared.complete(2);
+        assert_eq!(complete.producer, Producer { id: 8, epoch: 0 });
+        assert_eq!(end(&complete, 32766, true, 2), "NONE");
+    }
+
+    #[test]
+    fn a_retried_epoch_increment_gets_the_same_epoch_and_an_older_one_is_fenced() {
+        let init = |from: &TransactionMetadata, epoch| from.init(Some(epoch), 60_000, 1, &mut || Ok(8));
+        let first = init(&metadata(State::CompleteAbort, 5), 5).unwrap();
+        assert_eq!((first.producer.epoch, init(&first, 5).unwrap().producer.epoch), (6, 6));
+        assert_eq!(init(&first, 4), Err(ErrorCode::PRODUCER_FENCED));
+    }
+}

@@ -1,0 +1,263 @@
+//! The transactional ids of one `__transaction_state` partition: requests, timeouts and expiry.
+
+use std::collections::VecDeque;
+
+use super::markers::{Completion, Marker};
+use super::metadata::{State, TransactionMetadata};
+use super::record::TransactionRecord;
+use super::{ProducerIds, TransactionSnapshot};
+use crate::config::broker_key;
+use crate::coordinator::{Context, Producer, RecordPosition, RequestToken, Shard};
+use crate::node::{Duration, Note, Rule, TopicPartition};
+use crate::ordered::{BTreeMap, BTreeSet};
+use crate::wire::ErrorCode;
+
+/// The wait before a failed marker or a failed final record is written again.
+pub(super) const RETRY_BACKOFF: Duration = Duration::from_ms(100);
+
+pub(super) type Cx<'a> = Context<'a, TransactionShard>;
+
+#[derive(Debug, Clone)]
+pub(crate) struct TransactionRequest {
+    pub transactional_id: String,
+    pub operation: Operation,
+}
+
+#[derive(Debug, Clone)]
+pub(crate) enum Operation {
+    /// `expected` is the identity of a producer that increments its own epoch.
+    Init {
+        timeout_ms: i32,
+        expected: Option<Producer>,
+    },
+    AddPartitions {
+        producer: Producer,
+        partitions: Vec<TopicPartition>,
+        client_version: i16,
+    },
+    /// Checks that the partitions are part of the open transaction (KIP-890).
+    Verify {
+        producer: Producer,
+        partitions: Vec<TopicPartition>,
+    },
+    End {
+        producer: Producer,
+        commit: bool,
+        client_version: i16,
+    },
+    Describe,
+}
+
+#[derive(Debug, Clone)]
+pub(crate) enum TransactionResponse {
+    /// For `Init` and `End`: the identity of the next transaction.
+    Producer(Producer),
+    /// For `AddPartitions` and `Verify`: the requested partitions that are not part of the transaction.
+    Missing(BTreeSet<TopicPartition>),
+    Described(TransactionSnapshot),
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Task {
+    /// Aborts the id's transaction if it has timed out, or removes the id if it is idle for too long.
+    Expire(String),
+    SendMarkers(Completion, Vec<TopicPartition>),
+    MarkerResults(Completion, Vec<(ErrorCode, TopicPartition)>),
+}
+
+/// What the transaction shards of one broker share.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Shared {
+    pub producer_ids: ProducerIds,
+    /// For the broker to deliver.
+    pub markers: VecDeque<Marker>,
+    pub(super) completions: u64,
+}
+
+#[derive(Debug, Clone, Default)]
+pub(crate) struct TransactionShard {
+    pub(super) transactions: BTreeMap<String, TransactionMetadata>,
+    pub(super) completions: BTreeSet<Completion>,
+}
+
+impl Shard for TransactionShard {
+    type Request = TransactionRequest;
+    type Response = TransactionResponse;
+    type Record = TransactionRecord;
+    type Task = Task;
+    type Shared = Shared;
+
+    fn replay(&mut self, _: RecordPosition, record: TransactionRecord) {
+        match record.metadata {
+            Some(metadata) => self.transactions.insert(record.transactional_id, metadata),
+            None => self.transactions.remove(&record.transactional_id),
+        };
+    }
+
+    fn on_loaded(&mut self, cx: &mut Cx<'_>) {
+        for id in self.transactions.keys().cloned().collect::<Vec<_>>() {
+            self.schedule_next_step(cx, &id);
+        }
+    }
+
+    fn handle(&mut self, cx: &mut Cx<'_>, token: RequestToken, request: TransactionRequest) {
+        let result = self.execute(cx, &request.transactional_id, request.operation);
+        cx.respond_result(token, result);
+    }
+
+    fn run(&mut self, cx: &mut Cx<'_>, task: Task) {
+        match task {
+            Task::Expire(id) => self.expire(cx, &id),
+            Task::SendMarkers(completion, partitions) => self.send_markers(cx, completion, partitions),
+            Task::MarkerResults(completion, results) => self.on_marker_results(cx, completion, results),
+        }
+    }
+}
+
+impl TransactionShard {
+    pub fn snapshots(&self) -> impl Iterator<Item = TransactionSnapshot> {
+        self.transactions.iter().map(|(id, metadata)| TransactionSnapshot::new(id, metadata))
+    }
+
+    fn execute(&mut self, cx: &mut Cx<'_>, id: &str, operation: Operation) -> Result<TransactionResponse, ErrorCode> {
+        let now_ms = cx.now.wall_ms;
+        let current = self.transactions.get(id).ok_or(ErrorCode::INVALID_PRODUCER_ID_MAPPING);
+        // With fencing switched off, a producer of any epoch counts as the current one.
+        let unfenced = current.ok().filter(|_| !cx.config.rules.holds(Rule::ProducerFencing)).map(|one| one.producer);
+        let (response, next) = match operation {
+            Operation::Init { timeout_ms, expected } => {
+                return self.init(cx, id, timeout_ms, expected).map(TransactionResponse::Producer);
+            }
+            Operation::AddPartitions { producer, partitions, client_version } => {
+                let current = current?;
+                current.check_writer(unfenced.unwrap_or(producer))?;
+                (
+                    TransactionResponse::Missing(BTreeSet::new()),
+                    current.add_partitions(&partitions, client_version, now_ms),
+                )
+            }
+            Operation::Verify { producer, partitions } => {
+                let current = current?;
+                current.check_writer(unfenced.unwrap_or(producer))?;
+                let missing = partitions.into_iter().filter(|partition| !current.partitions.contains(partition));
+                (TransactionResponse::Missing(missing.collect()), None)
+            }
+            Operation::End { producer, commit, client_version } => {
+                let current = current?;
+                let next = current.end(unfenced.unwrap_or(producer), commit, client_version, now_ms, &mut || {
+                    cx.shared.producer_ids.generate()
+                })?;
+                (TransactionResponse::Producer(next.as_ref().unwrap_or(current).next_producer()), next)
+            }
+            Operation::Describe => {
+                let current = current.or(Err(ErrorCode::TRANSACTIONAL_ID_NOT_FOUND))?;
+                (TransactionResponse::Described(TransactionSnapshot::new(id, current)), None)
+            }
+        };
+        if let Some(next) = next {
+            self.store(cx, id, next)?;
+        }
+        Ok(response)
+    }
+
+    fn init(
+        &mut self,
+        cx: &mut Cx<'_>,
+        id: &str,
+        timeout_ms: i32,
+        expected: Option<Producer>,
+    ) -> Result<Producer, ErrorCode> {
+        let now_ms = cx.now.wall_ms;
+        let next = match self.transactions.get(id) {
+            None => TransactionMetadata::new(cx.shared.producer_ids.generate()?, timeout_ms, now_ms),
+            Some(current) => {
+                current.check_init(expected)?;
+                if current.state == State::Ongoing {
+                    // The client retries until the abort is complete.
+                    self.fence(cx, id)?;
+                    return Err(ErrorCode::CONCURRENT_TRANSACTIONS);
+                }
+                let expected_epoch = expected.map(|producer| producer.epoch);
+                current.init(expected_epoch, timeout_ms, now_ms, &mut || cx.shared.producer_ids.generate())?
+            }
+        };
+        let producer = next.producer;
+        self.store(cx, id, next)?;
+        cx.note(Note::ProducerIdAssigned { producer_id: producer.id, producer_epoch: producer.epoch });
+        Ok(producer)
+    }
+
+    fn fence(&mut self, cx: &mut Cx<'_>, id: &str) -> Result<(), ErrorCode> {
+        let current = self.transactions.get(id).ok_or(ErrorCode::INVALID_PRODUCER_ID_MAPPING)?;
+        let next = current.fence(cluster_version(cx), cx.now.wall_ms, &mut || cx.shared.producer_ids.generate())?;
+        self.store(cx, id, next)
+    }
+
+    /// Appends and applies a transition.
+    pub(super) fn store(&mut self, cx: &mut Cx<'_>, id: &str, next: TransactionMetadata) -> Result<(), ErrorCode> {
+        let note = Note::TransactionStateChanged {
+            transactional_id: id.to_owned(),
+            producer_id: next.producer.id,
+            producer_epoch: next.producer.epoch,
+            state: next.state.name().to_owned(),
+        };
+        self.append(cx, id, Some(next))?;
+        cx.note(note);
+        self.schedule_next_step(cx, id);
+        Ok(())
+    }
+
+    fn append(&mut self, cx: &mut Cx<'_>, id: &str, metadata: Option<TransactionMetadata>) -> Result<(), ErrorCode> {
+        let record =
+            TransactionRecord { transactional_id: id.to_owned(), metadata, is_flexible: cluster_version(cx) > 0 };
+        cx.append(self, vec![record])
+    }
+
+    /// Arranges what happens to the id if no client acts: completion, timeout or expiry.
+    fn schedule_next_step(&mut self, cx: &mut Cx<'_>, id: &str) {
+        let Some(metadata) = self.transactions.get(id) else { return };
+        if metadata.state.is_prepared() {
+            cx.cancel(Task::Expire(id.to_owned()));
+            return self.begin_completion(cx, id, metadata.partitions.iter().cloned().collect());
+        }
+        // Kafka scans all ids at fixed intervals. One timer at the first scan after the deadline has the same effect.
+        let (deadline_ms, interval) = deadline_and_scan_interval(cx, metadata);
+        let remaining_ms = deadline_ms.saturating_sub(cx.now.wall_ms).max(1).unsigned_abs();
+        let due = cx.now.mono + Duration::from_ms(remaining_ms);
+        let scan = due.0.checked_next_multiple_of(interval.0).unwrap_or(due.0);
+        cx.schedule(Task::Expire(id.to_owned()), Duration::from_us(scan - cx.now.mono.0));
+    }
+
+    fn expire(&mut self, cx: &mut Cx<'_>, id: &str) {
+        let Some(metadata) = self.transactions.get(id) else { return };
+        let is_due = deadline_and_scan_interval(cx, metadata).0 <= cx.now.wall_ms;
+        let is_done = is_due
+            && match metadata.state {
+                State::Ongoing => {
+                    let timeout_ms = metadata.timeout_ms;
+                    cx.note(Note::TransactionTimedOut { transactional_id: id.to_owned(), timeout_ms });
+                    self.fence(cx, id).is_ok()
+                }
+                _ => self.append(cx, id, None).is_ok(),
+            };
+        if !is_done {
+            self.schedule_next_step(cx, id);
+        }
+    }
+}
+
+fn cluster_version(cx: &Cx<'_>) -> i16 {
+    cx.image.feature_level("transaction.version")
+}
+
+/// The wall-clock time at which an open transaction times out or an idle id expires, and how often Kafka checks it.
+fn deadline_and_scan_interval(cx: &Cx<'_>, metadata: &TransactionMetadata) -> (i64, Duration) {
+    if metadata.state == State::Ongoing {
+        let interval = broker_key!("transaction.abort.timed.out.transaction.cleanup.interval.ms" as Duration);
+        (metadata.start_ms.saturating_add(i64::from(metadata.timeout_ms) + 1), cx.config.get(interval))
+    } else {
+        let idle_ms = cx.config.get(broker_key!("transactional.id.expiration.ms" as i32));
+        let interval = broker_key!("transaction.remove.expired.transaction.cleanup.interval.ms" as Duration);
+        (metadata.last_update_ms.saturating_add(i64::from(idle_ms)), cx.config.get(interval))
+    }
+}
