@@ -1,5 +1,6 @@
 //! Tests of the simulator, and of clusters, experiments and views that run in it.
 
+mod clients;
 mod determinism;
 mod experiment_language;
 mod experiments;
