@@ -30,7 +30,7 @@ pub(super) struct TopicMetadata {
     pub partitions: BTreeMap<i32, PartitionMetadata>,
     pub is_internal: bool,
     /// The racks of each partition's replicas. Empty if no broker has a rack.
-    racks: Arc<BTreeMap<i32, BTreeSet<String>>>,
+    pub racks: Arc<BTreeMap<i32, BTreeSet<String>>>,
 }
 
 impl TopicMetadata {

@@ -124,12 +124,14 @@ mod tests {
 
     use super::*;
     use crate::client::metadata::PartitionMetadata;
-    use crate::wire::Uuid;
 
     fn topic(leaders: &[Option<i32>]) -> TopicMetadata {
         let partition =
             |(i, leader): (i32, &Option<i32>)| (i, PartitionMetadata { leader: *leader, leader_epoch: None });
-        TopicMetadata { id: Uuid::ZERO, partitions: (0..).zip(leaders).map(partition).collect::<BTreeMap<_, _>>() }
+        TopicMetadata {
+            partitions: (0..).zip(leaders).map(partition).collect::<BTreeMap<_, _>>(),
+            ..TopicMetadata::unknown()
+        }
     }
 
     #[test]

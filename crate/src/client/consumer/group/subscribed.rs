@@ -5,6 +5,7 @@ use regex_lite::Regex;
 use crate::client::config::{GroupConfig, GroupProtocol};
 use crate::client::exceptions::{illegal_argument, illegal_state};
 use crate::client::metadata::Metadata;
+use crate::node::pattern::whole_name_regex;
 use crate::node::{Exception, SubscribeTo};
 use crate::ordered::BTreeSet;
 
@@ -57,7 +58,5 @@ impl Subscribed {
 }
 
 fn compile(pattern: &str) -> Result<Regex, Exception> {
-    // Checked on its own first: the anchoring group would balance a pattern such as `a)(b`.
-    let regex = Regex::new(pattern).and_then(|_| Regex::new(&format!("^(?:{pattern})$")));
-    regex.map_err(|error| Exception::new("PatternSyntaxException", format!("{error}: {pattern}")))
+    whole_name_regex(pattern).map_err(|error| Exception::new("PatternSyntaxException", format!("{error}: {pattern}")))
 }
