@@ -128,6 +128,11 @@ fn finish(json: bool, experiment: &Experiment, report: &Report, measures: &Measu
         let line = failure.line.map(|line| format!(", line {}", line + 1)).unwrap_or_default();
         eprintln!("steplog: the program of {}{line}: {}", failure.client, failure.what);
     }
+    if !report.ok && measures.failures.is_empty() {
+        for program in experiment.programs.iter().filter(|program| !measures.ended.contains_key(&program.client)) {
+            eprintln!("steplog: the program of {} did not finish; check what it waits for", program.client);
+        }
+    }
     for (index, fault) in experiment.faults.iter().enumerate() {
         if matches!(fault.what, Harm::Frame(_)) && !measures.fault_at.contains_key(&index) {
             eprintln!("steplog: fault {} met no frame", index + 1);
