@@ -74,12 +74,14 @@ export async function runWithKafkaClient(experiments, port) {
   return results;
 }
 
-let runner;
+/** Created once per process. */
+let directory, runner;
 
 async function runPrograms(experiment, { port, address, proxies }) {
-  const file = join(temporaryDirectory("experiment"), "experiment.json");
+  directory ??= temporaryDirectory("experiment");
+  const file = join(directory, `${experiment.name}.json`);
   writeFileSync(file, JSON.stringify(experiment));
-  const [command, options] = (runner ??= compiled(temporaryDirectory("classes")));
+  const [command, options] = (runner ??= compiled(directory));
   const child = spawn(command, [...options, address, file], {
     stdio: ["pipe", "pipe", "inherit"],
     timeout: RUN_MS_MAX,

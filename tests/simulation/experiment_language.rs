@@ -38,13 +38,13 @@ roles = ["broker", "controller"]
     )
 }
 
-fn experiment(cluster: &str, rest: &str) -> Result<Experiment, FileError> {
+pub fn experiment(cluster: &str, rest: &str) -> Result<Experiment, FileError> {
     read("made-up", "experiment.toml", &file(cluster, rest))
 }
 
-const TOPIC: &str = "[[topic]]\nname = \"t\"\nassignment = [[1], [1]]\n";
+pub const TOPIC: &str = "[[topic]]\nname = \"t\"\nassignment = [[1], [1]]\n";
 
-fn client(name: &str, kind: &str, program: &str) -> String {
+pub fn client(name: &str, kind: &str, program: &str) -> String {
     format!("[[client]]\nname = \"{name}\"\nkind = \"{kind}\"\nprogram = \"\"\"\n{program}\n\"\"\"\n")
 }
 
@@ -155,7 +155,7 @@ fn mistakes_in_what_several_nodes_need_are_named_with_what_would_be_right() {
     assert!(error.message.contains("real nodes keep every rule"), "{error}");
 }
 
-fn measured(rest: &str) -> Measures {
+pub fn measured(rest: &str) -> Measures {
     measured_with(TOPIC, rest)
 }
 

@@ -317,6 +317,18 @@ fn the_experiments_on_acks_duplicates_and_order_run_in_all_four_places() {
     }
 }
 
+#[test]
+fn every_group_and_transaction_experiment_supports_all_run_modes() {
+    let uses_coordinator =
+        |client: &Client| ["group.id", "transactional.id"].iter().any(|key| client.config.contains_key(*key));
+    let mut experiments = experiment::all().unwrap();
+    experiments.retain(|experiment| experiment.clients.iter().any(uses_coordinator));
+    assert!(experiments.iter().any(|experiment| experiment.name == "at-most-once"));
+    for experiment in experiments {
+        assert_eq!(experiment.places, Place::ALL, "{}", experiment.name);
+    }
+}
+
 /// hello with one text replaced.
 fn hello_with(from: &str, to: &str) -> String {
     let path: &Path = &root().join("tests/experiments/hello/experiment.toml");

@@ -1,11 +1,13 @@
 //! Tests of the simulator, and of clusters, experiments and views that run in it.
 
+mod application_programs;
 mod clients;
 mod determinism;
 mod experiment_language;
 mod experiments;
 mod experiments_run;
 mod frame_faults;
+mod late_requests;
 mod links;
 mod page_numbers;
 mod replication;
