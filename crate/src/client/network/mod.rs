@@ -4,6 +4,7 @@
 //! request, in Kafka's order of events. The metadata lives here because connections decide when it can be asked for,
 //! and when it is given up: once every known node is unreachable the client rebootstraps (KIP-899).
 
+mod handshake;
 mod request;
 mod updates;
 mod wakeups;
@@ -19,11 +20,8 @@ use crate::client::outbox::Outbox;
 use crate::disk::Slice;
 use crate::node::{Address, ConnId, ConnectToken, EffectKind, EventId, Input, Note, OpenedBy, Rng};
 use crate::ordered::BTreeMap;
-use crate::wire::messages::api_versions::{ApiVersionsRequest, ApiVersionsResponse};
 use crate::wire::messages::metadata::MetadataResponse;
-use crate::wire::{self, ApiKey, ErrorCode, Message, RequestHeader};
-
-const SOFTWARE_NAME: &str = "steplog";
+use crate::wire::{self, Message, RequestHeader};
 
 #[derive(Debug, Clone)]
 pub(super) enum Purpose {
@@ -211,16 +209,6 @@ impl Network {
         outbox.emit(&earlier, EffectKind::Connect { token, address });
     }
 
-    /// The highest version of an API that both sides speak.
-    fn version_for<M: Message>(&self, node: i32) -> Result<i16, UnsupportedVersion> {
-        let connection = self.connections.get(&node).ok_or(UnsupportedVersion)?;
-        let key = M::SCHEMA.kind.key();
-        let (_, lowest, highest) =
-            connection.versions.iter().find(|(api, _, _)| *api == key).ok_or(UnsupportedVersion)?;
-        let version = M::SCHEMA.last_version.min(*highest);
-        if version < M::SCHEMA.first_version.max(*lowest) { Err(UnsupportedVersion) } else { Ok(version) }
-    }
-
     /// Sends a request to a node that is [`ready`](Self::ready). `build` makes the body for the version in use;
     /// `earlier` are the events that the request waited for.
     pub fn send<M: Message>(
@@ -318,35 +306,6 @@ impl Network {
         }
     }
 
-    fn opened(&mut self, conn: ConnId, token: ConnectToken, outbox: &mut Outbox<'_>) {
-        let node = self.by_token.remove(&token);
-        let Some((node, connection)) = node.and_then(|node| Some((node, self.connections.get_mut(&node)?))) else {
-            // Given up in the meantime.
-            return outbox.emit(&[], EffectKind::Close(conn));
-        };
-        if connection.state != State::Connecting(token) {
-            return outbox.emit(&[], EffectKind::Close(conn));
-        }
-        let connect_event = connection.changed_by;
-        connection.checking_api_versions(conn, &self.settings.backoffs, &mut self.rng);
-        self.by_conn.insert(conn, node);
-        self.ask_api_versions(node, ApiVersionsRequest::SCHEMA.last_version, connect_event, outbox);
-        if let Some(connection) = self.connections.get_mut(&node) {
-            connection.changed_by = outbox.event();
-        }
-    }
-
-    fn ask_api_versions(&mut self, node: i32, version: i16, cause: EventId, outbox: &mut Outbox<'_>) {
-        let body = ApiVersionsRequest {
-            client_software_name: SOFTWARE_NAME.to_owned(),
-            client_software_version: env!("CARGO_PKG_VERSION").to_owned(),
-            ..Default::default()
-        };
-        let sent = Sent { earlier: &[cause], ..Sent::to(node) };
-        // A connection is there and the version is ours: nothing to fail.
-        let _ = self.send_frame(sent, Purpose::ApiVersions, version, &body, outbox);
-    }
-
     fn written(&mut self, conn: ConnId, up_to: u64, done: &mut Vec<Completion>, outbox: &mut Outbox<'_>) {
         let Some((node, connection)) = Self::of_conn(&self.by_conn, &mut self.connections, conn) else { return };
         connection.last_used_ms = outbox.now_ms();
@@ -414,41 +373,6 @@ impl Network {
                 Some(())
             }
         }
-    }
-
-    fn api_versions_answered(
-        &mut self,
-        node: i32,
-        frame: &Bytes,
-        asked: i16,
-        done: &mut Vec<Completion>,
-        outbox: &mut Outbox<'_>,
-    ) -> Option<()> {
-        // A broker that does not know our version answers in version 0 whatever was asked.
-        let error = ErrorCode(i16::from_be_bytes(*frame.get(4..)?.first_chunk()?));
-        let version = if error == ErrorCode::UNSUPPORTED_VERSION { 0 } else { asked };
-        let (_, response) = wire::decode_response::<ApiVersionsResponse>(frame, version).ok()?;
-        let connection = self.connections.get_mut(&node)?;
-        let conn = connection.conn()?;
-        if error == ErrorCode::UNSUPPORTED_VERSION && asked > 0 {
-            let named = response.api_keys.iter().find(|api| api.api_key == ApiKey::API_VERSIONS.0);
-            let version = named.map_or(0, |api| api.max_version.clamp(0, asked - 1));
-            let cause = connection.changed_by;
-            self.ask_api_versions(node, version, cause, outbox);
-            return Some(());
-        }
-        if error.is_error() {
-            self.give_up(node, false, done, outbox);
-            return Some(());
-        }
-        let feature = response.finalized_features.iter().find(|feature| feature.name == "transaction.version");
-        let level = feature.map_or(0, |feature| feature.max_version_level);
-        self.transaction_version = self.transaction_version.max((response.finalized_features_epoch, level));
-        connection.versions =
-            response.api_keys.iter().map(|api| (api.api_key, api.min_version, api.max_version)).collect();
-        connection.changed_by = outbox.event();
-        connection.ready(conn, &self.settings.backoffs, &mut self.rng);
-        Some(())
     }
 
     fn connect_failed(&mut self, node: i32, done: &mut Vec<Completion>, outbox: &mut Outbox<'_>) {

@@ -114,3 +114,54 @@ pub(in crate::client) fn decode_assignment(bytes: &Bytes) -> Result<Vec<TopicPar
     let topics = decode_versioned::<ConsumerProtocolAssignment>(bytes)?.assigned_partitions;
     Ok(flatten(topics.into_iter().map(|assigned| (assigned.topic, assigned.partitions))))
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    // Serialized by kafka-clients 4.3.0 for a member in rack "r" that was assigned t-1 and t-3 in generation 7.
+    const RANGE: &str = "000300000001000174ffffffff0000000000000007000172";
+    const STICKY: &str =
+        "0003000000010001740000001700000001000174000000020000000100000003000000070000000000000007000172";
+    const COOPERATIVE: &str = "00030000000100017400000004000000070000000100017400000002000000010000000300000007000172";
+    const ASSIGNMENT: &str = "000300000001000174000000020000000100000003ffffffff";
+
+    fn partitions() -> Vec<TopicPartition> {
+        flatten([("t".to_owned(), vec![1, 3])])
+    }
+
+    #[test]
+    fn subscriptions_have_the_java_clients_bytes() {
+        for (assignor, javas, owned, claimed) in [
+            (Assignor::Range, RANGE, vec![], vec![]),
+            (Assignor::Sticky, STICKY, vec![], partitions()),
+            (Assignor::CooperativeSticky, COOPERATIVE, partitions(), partitions()),
+        ] {
+            let member = Member {
+                rack: Some("r".into()),
+                topics: ["t".into()].into(),
+                owned,
+                generation: 7,
+                ..Member::default()
+            };
+            let last = LastAssignment { assignor, generation: 7, partitions: partitions() };
+            let metadata = encode_subscription(assignor, &member, Some(&last)).unwrap();
+            assert_eq!(format!("{metadata:x}"), javas);
+            let decoded =
+                decode_subscription(assignor, JoinGroupResponseMember { metadata, ..Default::default() }).unwrap();
+            assert_eq!((decoded.owned, decoded.generation, decoded.rack), (claimed, 7, member.rack));
+        }
+    }
+
+    #[test]
+    fn an_assignment_has_the_java_clients_bytes() {
+        let bytes = encode_assignment(&partitions()).unwrap();
+        assert_eq!(format!("{bytes:x}"), ASSIGNMENT);
+        assert_eq!(decode_assignment(&bytes).unwrap(), partitions());
+    }
+
+    #[test]
+    fn sticky_user_data_with_counts_beyond_its_size_is_ignored() {
+        assert_eq!(decode_sticky_data(b"\x7f\xff\xff\xff\x00\x01t\x7f\xff\xff\xff"), None);
+    }
+}

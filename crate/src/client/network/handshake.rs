@@ -1,0 +1,88 @@
+//! The ApiVersions exchange that opens every connection, and the versions that follow from it.
+
+use bytes::Bytes;
+
+use super::{Completion, Network, Purpose, Sent, UnsupportedVersion};
+use crate::client::connections::State;
+use crate::client::outbox::Outbox;
+use crate::node::{ConnId, ConnectToken, EffectKind, EventId};
+use crate::wire::messages::api_versions::{ApiVersionsRequest, ApiVersionsResponse};
+use crate::wire::{self, ApiKey, ErrorCode, Message};
+
+const SOFTWARE_NAME: &str = "steplog";
+
+impl Network {
+    pub(super) fn opened(&mut self, conn: ConnId, token: ConnectToken, outbox: &mut Outbox<'_>) {
+        let node = self.by_token.remove(&token);
+        let Some((node, connection)) = node.and_then(|node| Some((node, self.connections.get_mut(&node)?))) else {
+            // Given up in the meantime.
+            return outbox.emit(&[], EffectKind::Close(conn));
+        };
+        if connection.state != State::Connecting(token) {
+            return outbox.emit(&[], EffectKind::Close(conn));
+        }
+        let connect_event = connection.changed_by;
+        connection.checking_api_versions(conn, &self.settings.backoffs, &mut self.rng);
+        self.by_conn.insert(conn, node);
+        self.ask_api_versions(node, ApiVersionsRequest::SCHEMA.last_version, connect_event, outbox);
+        if let Some(connection) = self.connections.get_mut(&node) {
+            connection.changed_by = outbox.event();
+        }
+    }
+
+    fn ask_api_versions(&mut self, node: i32, version: i16, cause: EventId, outbox: &mut Outbox<'_>) {
+        let body = ApiVersionsRequest {
+            client_software_name: SOFTWARE_NAME.to_owned(),
+            client_software_version: env!("CARGO_PKG_VERSION").to_owned(),
+            ..Default::default()
+        };
+        let sent = Sent { earlier: &[cause], ..Sent::to(node) };
+        // A connection is there and the version is ours: nothing to fail.
+        let _ = self.send_frame(sent, Purpose::ApiVersions, version, &body, outbox);
+    }
+
+    pub(super) fn api_versions_answered(
+        &mut self,
+        node: i32,
+        frame: &Bytes,
+        asked: i16,
+        done: &mut Vec<Completion>,
+        outbox: &mut Outbox<'_>,
+    ) -> Option<()> {
+        // A broker that does not know our version answers in version 0 whatever was asked.
+        let error = ErrorCode(i16::from_be_bytes(*frame.get(4..)?.first_chunk()?));
+        let version = if error == ErrorCode::UNSUPPORTED_VERSION { 0 } else { asked };
+        let (_, response) = wire::decode_response::<ApiVersionsResponse>(frame, version).ok()?;
+        let connection = self.connections.get_mut(&node)?;
+        let conn = connection.conn()?;
+        if error == ErrorCode::UNSUPPORTED_VERSION && asked > 0 {
+            let named = response.api_keys.iter().find(|api| api.api_key == ApiKey::API_VERSIONS.0);
+            let version = named.map_or(0, |api| api.max_version.clamp(0, asked - 1));
+            let cause = connection.changed_by;
+            self.ask_api_versions(node, version, cause, outbox);
+            return Some(());
+        }
+        if error.is_error() {
+            self.give_up(node, false, done, outbox);
+            return Some(());
+        }
+        let feature = response.finalized_features.iter().find(|feature| feature.name == "transaction.version");
+        let level = feature.map_or(0, |feature| feature.max_version_level);
+        self.transaction_version = self.transaction_version.max((response.finalized_features_epoch, level));
+        connection.versions =
+            response.api_keys.iter().map(|api| (api.api_key, api.min_version, api.max_version)).collect();
+        connection.changed_by = outbox.event();
+        connection.ready(conn, &self.settings.backoffs, &mut self.rng);
+        Some(())
+    }
+
+    /// The highest version of an API that both sides speak.
+    pub(super) fn version_for<M: Message>(&self, node: i32) -> Result<i16, UnsupportedVersion> {
+        let connection = self.connections.get(&node).ok_or(UnsupportedVersion)?;
+        let key = M::SCHEMA.kind.key();
+        let (_, lowest, highest) =
+            connection.versions.iter().find(|(api, _, _)| *api == key).ok_or(UnsupportedVersion)?;
+        let version = M::SCHEMA.last_version.min(*highest);
+        if version < M::SCHEMA.first_version.max(*lowest) { Err(UnsupportedVersion) } else { Ok(version) }
+    }
+}
