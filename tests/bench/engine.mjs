@@ -5,7 +5,7 @@ import { root } from "../support/install.mjs";
 
 export function engineRows() {
   const { events, seconds } = JSON.parse(
-    execFileSync(join(root, "target/release/examples/engine-speed"), { encoding: "utf8" }),
+    execFileSync(join(root, "target/dist/examples/engine-speed"), { encoding: "utf8" }),
   );
   return [{ what: "engine: events per second and core", ours: events / seconds / 1e6, unit: "M/s", least: 1 }];
 }

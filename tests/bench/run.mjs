@@ -1,9 +1,9 @@
 // `npm run bench`: the budgets, measured. Prints ratios beside Apache Kafka 4.3.0; nothing here can fail a test.
 // README.md lists the options.
 import { spawnSync } from "node:child_process";
+import { join } from "node:path";
 import { parseArgs } from "node:util";
 import * as install from "../support/install.mjs";
-import { steplog } from "../support/processes.mjs";
 import { markdownTable } from "./table.ts";
 
 const PARTS = ["page", "engine", "native", "cluster", "groups", "transactions"];
@@ -26,7 +26,7 @@ const positive = (name) =>
   Number(values[name]) > 0 ? Number(values[name]) : usageError(`--${name} must be a positive number`);
 if (values.only !== undefined && !PARTS.includes(values.only)) usageError(`--only must be one of ${PARTS.join(", ")}`);
 const options = {
-  binary: values.binary ?? steplog,
+  binary: values.binary ?? join(install.root, "target/dist/steplog"),
   runs: positive("runs"),
   records: positive("records"),
   timeScale: positive("time-scale"),
@@ -44,13 +44,13 @@ if (wants("page")) {
   rows.push(...(await pageRows()));
 }
 if (wants("engine")) {
-  build("cargo", "build", "--release", "--example", "engine-speed");
+  build("cargo", "build", "--profile", "dist", "--example", "engine-speed");
   const { engineRows } = await import("./engine.mjs");
   rows.push(...engineRows());
 }
 if (["native", "cluster", "groups", "transactions"].some(wants)) {
   install.java();
-  if (values.binary === undefined) build("cargo", "build", "--release", "--bin", "steplog");
+  if (values.binary === undefined) build("cargo", "build", "--profile", "dist", "--bin", "steplog");
 }
 if (wants("native")) {
   const { loadNames, nativeRows } = await import("./native.mjs");

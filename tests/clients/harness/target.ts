@@ -12,6 +12,9 @@ import {
 } from "../../support/processes.mjs";
 import { eventually, run } from "./program.ts";
 
+// Every broker and temporary directory registers its own cleanup on exit.
+process.setMaxListeners(0);
+
 export type Settings = Record<string, string | number>;
 
 export interface Target {

@@ -13,6 +13,7 @@ const MASKS: Masks = [
   [/127\.0\.0\.1:\d+/g, "127.0.0.1:<port>"],
   [/(?<=TransactionDurationMs.*)\d{13}\s+\d+/s, "<start and duration>"],
   [/\b(?!17000000)\d{13}\b/g, "<ms>"],
+  [/^\tat .*\n/gm, ""], // Stack frames.
   [/[ \t]+/g, " "],
   // The Java producer has two texts for this error; a race between its threads selects one.
   [
@@ -26,7 +27,7 @@ const CLUSTER_MASKS: Masks = [
   [/(?<=pid |producerId"?[:=] ?|^(?=\d+ \d+ -?\d+ -?\d+ <ms>))\d+/gm, "<producer id>"],
   [/(?<=txnindex_hex: 0000)\w{16}/, "<producer id>"],
   [/^\d (\S+-id) \d+|^(\S+-id) \d \d+/gm, "$1$2 <node> <producer id>"],
-  [/<port> \(\d\)/g, "<port> (<node>)"],
+  [/(?<=<port> \((id: )?)\d/g, "<node>"],
   // The restarted broker need not be the coordinator.
   [/(?<=broker_log.*coordinatorEpoch: )\d+/, "<epoch>"],
 ];

@@ -34,7 +34,8 @@ export function quickstart(context: Context) {
       assert.deepEqual(await run([...assign, `assign-${codec}`, codec], JSON_LINES), JSON_LINES);
     const roundTrip = async (producer: Command, topic: string) => {
       await run([...producer, topic], JSON_LINES);
-      assert.deepEqual(await readValues(target, topic), JSON_LINES);
+      const values = await readValues(target, topic);
+      assert.deepEqual(values, JSON_LINES, `the ${values.length} records read differ from those sent`);
     };
     await check("confluent-kafka assign()", () => confluent("none"));
     await check("Kafka's quickstart", () => kafkaQuickstart(target));

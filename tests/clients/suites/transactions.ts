@@ -118,6 +118,8 @@ class Pipeline {
 
 /** A transaction stays open until all its peers are ready, and must not time out meanwhile (franz-go: 40 s). */
 const CLIENTS_AT_ONCE = 5;
+/** Its commit blocks while the previous coordinator is down, on Apache Kafka too. */
+const NEEDS_COORDINATOR_RESTART = "kafka-python";
 
 export async function transactions(context: Context) {
   const clients = CLIENTS.filter(({ name }) => context.selects(name));
@@ -133,11 +135,16 @@ export async function transactions(context: Context) {
       await check("aborts", (pipeline) => pipeline.abort());
       await check("restarts", (pipeline) => pipeline.restart());
       const coordinator = await firstPartitionLeader(target, "__transaction_state");
+      const commitOpenTransactions = (needsRestart: boolean) => {
+        const subset = pipelines.filter(({ name }) => (name === NEEDS_COORDINATOR_RESTART) === needsRestart);
+        return inParallel(context, subset)("coordinator killed", (pipeline) => pipeline.commitOpenTransaction());
+      };
       await withNodeKilled(target, coordinator, async () => {
         // Some clients exhaust their default retries before the controller notices a dead broker.
         if (target.nodes > 1) await firstPartitionLeader(target, "__transaction_state", coordinator);
-        await check("coordinator killed", (pipeline) => pipeline.commitOpenTransaction());
+        await commitOpenTransactions(false);
       });
+      await commitOpenTransactions(true);
       await check("is fenced", (pipeline) => pipeline.fence());
       await check("read_committed", (pipeline) => pipeline.readCommitted());
     });
