@@ -47,6 +47,9 @@ pub enum Invariant {
     NoAbortedReads,
     AtomicTransactions,
     ExactlyOnce,
+    AcknowledgedCommitIsKept,
+    OneOwnerPerGeneration,
+    MonotonicPolls,
 }
 
 impl std::fmt::Display for Invariant {
@@ -60,6 +63,9 @@ impl std::fmt::Display for Invariant {
             Invariant::NoAbortedReads => "read_committed consumers see only committed records",
             Invariant::AtomicTransactions => "a transaction commits on all of its partitions or on none",
             Invariant::ExactlyOnce => "every input record is processed exactly once",
+            Invariant::AcknowledgedCommitIsKept => "no acknowledged offset commit is lost",
+            Invariant::OneOwnerPerGeneration => "a partition has one owner per group generation",
+            Invariant::MonotonicPolls => "a consumer's offsets increase unless it seeks or rebalances",
         })
     }
 }

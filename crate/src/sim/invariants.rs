@@ -7,8 +7,8 @@
 use super::fault::Fault;
 use super::process::ProcessId;
 use super::trace::{Event, What};
-use crate::node::{EffectKind, EventId, Note, Reply, TopicPartition};
-use crate::ordered::BTreeMap;
+use crate::node::{AdminCommand, Command, EffectKind, EventId, Input, Note, Reply, TopicPartition};
+use crate::ordered::{BTreeMap, BTreeSet};
 
 /// A promise that does not hold.
 #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize)]
@@ -90,6 +90,7 @@ pub struct Invariants {
     /// Whose event it was, by ordinal; clients and faults count as nobody's.
     nodes: Vec<Option<ProcessId>>,
     broken: Vec<Broken>,
+    deleted_topics: BTreeSet<String>,
 }
 
 impl Invariants {
@@ -113,14 +114,31 @@ impl Invariants {
         replica.is_some_and(|replica| replica.has(offset, leader_epoch))
     }
 
+    /// False once a client has requested the deletion of the topic. Notes identify topics by name, so a topic that is
+    /// created again cannot be distinguished from the deleted one, and is not checked either.
+    pub(crate) fn covers(&self, partition: &TopicPartition) -> bool {
+        !self.deleted_topics.contains(&partition.topic)
+    }
+
+    /// The node that has led the partition in the highest epoch so far.
+    pub fn latest_leader(&self, partition: &TopicPartition) -> Option<ProcessId> {
+        self.partitions.get(partition)?.leaders.last_key_value().map(|(_, leader)| *leader)
+    }
+
     /// Offset and leader epoch of the last batch that was below anybody's high watermark.
     pub fn last_committed(&self, partition: &TopicPartition) -> Option<(i64, i32)> {
-        let (_, last) = self.partitions.get(partition)?.committed.last_key_value()?;
+        let (_, last) =
+            self.partitions.get(partition).filter(|_| self.covers(partition))?.committed.last_key_value()?;
         Some((last.last_offset, last.leader_epoch))
     }
 
     /// Takes the next event.
     pub fn observe(&mut self, event: &Event) {
+        if let What::Handled { input: Input::Command(_, command), .. } = &event.what
+            && let Command::Admin(AdminCommand::DeleteTopics { topics }) = command
+        {
+            self.deleted_topics.extend(topics.iter().cloned());
+        }
         let (process, effects) = match &event.what {
             What::Handled { process, effects, .. } => (process, effects),
             // Its next life finds no log to tell of.
@@ -246,14 +264,16 @@ impl Invariants {
     }
 
     fn breach(&mut self, event: EventId, partition: &TopicPartition, how: Breach) {
-        self.broken.push(Broken { event, partition: partition.clone(), how });
+        if self.covers(partition) {
+            self.broken.push(Broken { event, partition: partition.clone(), how });
+        }
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::node::{Causes, Effect, Input, Instant, RecordMetadata};
+    use crate::node::{Causes, Effect, Instant, RecordMetadata};
     use crate::sim::Cause;
 
     fn partition() -> TopicPartition {

@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex};
 
 use super::{Outcome, print};
 use crate::native::experiment;
-use crate::native::simulation::{Failure, run, watch, write};
+use crate::native::simulation::{EventLog, Failure, read, run, watch_and_log, write};
 use crate::node::{Rule, RuleText};
 
 /// Within how many seeds each rule has to be missed.
@@ -32,6 +32,9 @@ pub struct Arguments {
     /// Print the experiment of this seed instead of running it.
     #[arg(long, value_name = "SEED", conflicts_with_all = ["experiment", "each_rule"])]
     print: Option<u64>,
+    /// Run only this seed, and print its faults, client calls, replies and state changes.
+    #[arg(long, value_name = "SEED", conflicts_with_all = ["seeds", "from", "each_rule", "print"])]
+    trace: Option<u64>,
 }
 
 fn rule_named(name: &str) -> Result<Rule, String> {
@@ -41,25 +44,24 @@ fn rule_named(name: &str) -> Result<Rule, String> {
 }
 
 pub fn execute(arguments: Arguments) -> Outcome {
-    let Arguments { experiment, seeds, from, without, each_rule, print: wanted } = arguments;
+    let Arguments { experiment, seeds, from, without, each_rule, print: wanted, trace } = arguments;
     if let Some(seed) = wanted {
         print(&write(seed, without));
         return Outcome::Success;
     }
     let rules = Rule::ALL.iter().filter(|text| each_rule || Some(text.rule) == without);
     let rules: Vec<&RuleText> = rules.collect();
-    let (passed, failed) = if rules.is_empty() {
+    let (passed, failed) = if rules.is_empty() || trace.is_some() {
         let given = match experiment.as_deref().map(experiment::find).transpose() {
             Ok(given) => given.map(Arc::new),
             Err(error) => return Outcome::Wrong(error.to_string()),
         };
-        let seeds = seeds.unwrap_or(200);
+        let (from, seeds) = trace.map_or((from, seeds.unwrap_or(200)), |seed| (seed, 1));
+        let log = trace.map(|_| print as EventLog);
         let failed = on_all_cores(from..from.saturating_add(seeds), |seed| {
-            let outcome = match &given {
-                Some(experiment) => watch(Arc::clone(experiment), Some(seed)),
-                None => run(seed, None),
-            };
-            outcome.inspect_err(|failure| tell(seed, failure, given.is_none())).is_err()
+            let experiment = given.clone().map_or_else(|| read(seed, &write(seed, without)), Ok);
+            let outcome = experiment.and_then(|experiment| watch_and_log(experiment, Some(seed), log));
+            outcome.inspect_err(|failure| tell(seed, failure, given.is_none() && without.is_none())).is_err()
         });
         (seeds.saturating_sub(failed), failed)
     } else {

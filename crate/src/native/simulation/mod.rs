@@ -3,6 +3,8 @@
 //! In: a seed, and perhaps a rule that the cluster does without. Out: what broke, if anything did. The simulator runs it,
 //! so a seed that fails fails again, here and in the page.
 
+mod event_log;
+mod history;
 mod in_sync;
 mod scenario;
 mod stories;
@@ -13,10 +15,12 @@ use super::experiment;
 use crate::experiment::{Experiment, Lab, Place};
 use crate::node::{Duration, Invariant, Rule, TopicPartition};
 use crate::ordered::BTreeMap;
-use crate::sim::{Breach, Broken, Event, Invariants, Replayable, Trace};
+use crate::sim::{Breach, Broken, Event, Invariants, Replayable};
 
+use history::History;
 use in_sync::{InSync, Unsafe};
 
+pub use history::Violation;
 pub use scenario::write;
 
 /// Long after the last fault is over; whoever is not done by then never will be.
@@ -36,6 +40,8 @@ pub enum Failure {
     Fact(String),
     /// The cluster did not come up, or did not recover.
     Stuck(String),
+    /// A guarantee of consumers, groups or transactions does not hold at this event.
+    Violated(u64, Violation),
 }
 
 impl Failure {
@@ -49,6 +55,7 @@ impl Failure {
             },
             Failure::Unsafe(_, _, Unsafe::InSyncWithout { .. }) => Invariant::InSyncHasCommitted,
             Failure::Unsafe(_, _, Unsafe::TakenInVain { .. }) => Invariant::NothingTakenInVain,
+            Failure::Violated(_, violation) => violation.invariant,
             Failure::Fact(_) | Failure::Stuck(_) => return None,
         })
     }
@@ -78,41 +85,66 @@ impl std::fmt::Display for Failure {
                     }
                 }
             }
+            Failure::Violated(event, Violation { partition, description, .. }) => {
+                write!(f, "{}-{}, event {event}: {description}", partition.topic, partition.partition)
+            }
             Failure::Fact(text) | Failure::Stuck(text) => f.write_str(text),
         }
     }
 }
 
-/// Watches and keeps nothing.
+/// Receives the lines of each event.
+pub(crate) type EventLog = fn(&str);
+
+/// All checkers of one run.
 struct Watch {
     invariants: Invariants,
     in_sync: InSync,
     /// With rules switched off, only what they are said to keep is looked for; else this is empty.
     only: Vec<Invariant>,
-    found: Option<Failure>,
+    history: History,
+    log: Option<EventLog>,
 }
 
 impl Watch {
-    fn over(lab: &Lab) -> Watch {
+    fn over(lab: &Lab, log: Option<EventLog>) -> Watch {
         let topics = lab.experiment().topics.iter().filter(|topic| topic.name == scenario::TOPIC);
         let min_isr = |config: &BTreeMap<String, String>| config.get("min.insync.replicas")?.parse().ok();
         let min_isr = topics.filter_map(|topic| Some((topic.name.clone(), min_isr(&topic.config)?))).collect();
         let in_sync = InSync::new(lab.servers().clone(), min_isr);
         let off = Rule::ALL.iter().filter(|text| lab.experiment().cluster.rules_off.contains(&text.rule));
-        Watch { invariants: Invariants::default(), in_sync, only: off.map(|text| text.breaks).collect(), found: None }
+        Watch {
+            invariants: Invariants::default(),
+            in_sync,
+            only: off.map(|text| text.breaks).collect(),
+            history: History::new(lab),
+            log,
+        }
     }
-}
 
-impl Trace for Watch {
-    fn event(&mut self, event: Event) {
-        self.invariants.observe(&event);
+    fn observe(&mut self, event: &Event, lab: &Lab) -> Result<(), Failure> {
+        if let Some(log) = self.log {
+            log(&event_log::format(event, lab));
+        }
+        self.invariants.observe(event);
         let broken = self.invariants.take_broken().into_iter().filter(counts).map(Failure::Broken);
-        let found = self.in_sync.observe(&event, &self.invariants);
+        let found = self.in_sync.observe(event, &self.invariants);
         let found = found.map(|(partition, what)| Failure::Unsafe(event.id.ordinal, partition, what));
+        let violations = self.history.observe(event, lab, &self.invariants).into_iter();
+        let violations = violations.map(|violation| Failure::Violated(event.id.ordinal, violation));
+        self.first_wanted(broken.chain(found).chain(violations))
+    }
+
+    fn finish(&self, lab: &Lab) -> Result<(), Failure> {
+        let violations = self.history.finish(lab, &self.invariants).into_iter();
+        self.first_wanted(violations.map(|violation| Failure::Violated(lab.next_ordinal() - 1, violation)))
+    }
+
+    fn first_wanted(&self, mut failures: impl Iterator<Item = Failure>) -> Result<(), Failure> {
         let is_wanted = |failure: &Failure| {
             self.only.is_empty() || failure.breaks().is_some_and(|broken| self.only.contains(&broken))
         };
-        self.found = self.found.take().or(broken.chain(found).find(is_wanted));
+        failures.find(is_wanted).map_or(Ok(()), Err)
     }
 }
 
@@ -123,29 +155,37 @@ fn counts(broken: &Broken) -> bool {
 
 /// Runs a seed to its end or to the first promise that breaks.
 pub fn run(seed: u64, without: Option<Rule>) -> Result<(), Failure> {
-    read_and_watch(seed, &write(seed, without))
+    watch(read(seed, &write(seed, without))?, None)
 }
 
 /// The same with one of the stories below `stories/`: a rule's, or one that Kafka's own rules do not cover.
 pub fn retell(story: &str, seed: u64, without: Option<Rule>) -> Result<(), Failure> {
-    read_and_watch(seed, &scenario::retell(story, seed, without))
+    watch(read(seed, &scenario::retell(story, seed, without))?, None)
 }
 
-fn read_and_watch(seed: u64, text: &str) -> Result<(), Failure> {
+/// Parses the experiment that [`write`] generated.
+pub(crate) fn read(seed: u64, text: &str) -> Result<Arc<Experiment>, Failure> {
     let experiment = experiment::read(&format!("seed-{seed}"), "experiment.toml", text);
-    watch(Arc::new(experiment.map_err(|error| Failure::Stuck(error.to_string()))?), None)
+    experiment.map(Arc::new).map_err(|error| Failure::Stuck(error.to_string()))
 }
 
 /// The same for any experiment, with its own seed or another one.
 pub fn watch(experiment: Arc<Experiment>, seed: Option<u64>) -> Result<(), Failure> {
+    watch_and_log(experiment, seed, None)
+}
+
+pub(crate) fn watch_and_log(
+    experiment: Arc<Experiment>,
+    seed: Option<u64>,
+    log: Option<EventLog>,
+) -> Result<(), Failure> {
     let stuck = |error: &dyn std::fmt::Display| Failure::Stuck(error.to_string());
     let mut lab = Lab::new(experiment, seed).map_err(|error| stuck(&error))?;
-    let mut watch = Watch::over(&lab);
-    lab.warm_up(&mut watch).map_err(|error| stuck(&error))?;
-    while lab.elapsed() < RUN_MAX && lab.step(&mut watch) {
-        if let Some(failure) = watch.found.take() {
-            return Err(failure);
-        }
+    let mut watch = Watch::over(&lab, log);
+    let mut events: Vec<Event> = Vec::new();
+    lab.warm_up(&mut events).map_err(|error| stuck(&error))?;
+    while lab.elapsed() < RUN_MAX && lab.step(&mut events) {
+        events.drain(..).try_for_each(|event| watch.observe(&event, &lab))?;
         if lab.next_ordinal() > EVENTS_MAX {
             return Err(Failure::Stuck(format!("never at rest, at {} ms", lab.elapsed().as_ms())));
         }
@@ -154,13 +194,22 @@ pub fn watch(experiment: Arc<Experiment>, seed: Option<u64>) -> Result<(), Failu
         return Err(Failure::Stuck(format!("{}: {}", failure.client, failure.what)));
     }
     if !lab.programs().ended() {
-        return Err(Failure::Stuck(format!("not done after {} s", RUN_MAX.as_ms() / 1000)));
+        return Err(Failure::Stuck(format!("not done after {} s: {}", RUN_MAX.as_ms() / 1000, unfinished(&lab))));
     }
+    watch.finish(&lab)?;
     let report = lab.report(Place::Run, true);
     match report.facts.iter().find(|fact| fact.holds == Some(false)) {
         Some(fact) => Err(Failure::Fact(format!("{} is {:?}", fact.name, fact.value))),
         None => Ok(()),
     }
+}
+
+/// The programs that are still running, with their lines.
+fn unfinished(lab: &Lab) -> String {
+    let clients = lab.experiment().clients.iter().enumerate();
+    let lines =
+        clients.filter_map(|(index, client)| Some(format!("{}:{}", client.name, lab.programs().line_of(index)?)));
+    lines.collect::<Vec<_>>().join(", ")
 }
 
 #[cfg(test)]

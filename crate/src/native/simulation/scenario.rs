@@ -1,6 +1,11 @@
 //! One seed, one experiment: a cluster, a load, and what befalls them. It is written as the file that an author would
 //! write, so that whatever is found can be opened in the page, run with real processes, and cut down by hand.
 
+mod administration;
+mod groups;
+mod pipeline;
+mod request_faults;
+
 use std::fmt::Write;
 
 use crate::node::{Rng, Rule, RuleText};
@@ -27,7 +32,17 @@ struct Scenario {
     /// Whether each record lands once and in order. A leader that was restarted knows the last batch of each producer, not the
     /// last five: what others have overtaken meanwhile is refused, and then sent anew with all behind it.
     is_exact: bool,
+    /// Whether an admin client changes configs, and deletes and recreates a topic.
+    has_scratch_topic: bool,
     text: String,
+}
+
+/// What runs beside the producers.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Workload {
+    ProducersOnly,
+    Group,
+    Pipeline,
 }
 
 /// What can befall a cluster. A seed takes few kinds and those often: faults of many kinds would hide each other's work.
@@ -52,9 +67,10 @@ enum Kind {
 /// The experiment's file. `off` is a rule that the cluster does without.
 pub fn write(seed: u64, off: Option<Rule>) -> String {
     let mut scenario = Scenario::begin(seed, off);
-    if scenario.rng.below(4) == 0 {
+    if scenario.rng.below(6) == 0 {
         let story = stories::any(&mut scenario.rng);
-        return scenario.retell(story);
+        let rule = Rule::ALL.iter().find(|text| Some(text.rule) == off);
+        return scenario.retell(rule.map_or(story, |rule| rule.name));
     }
     let producers = scenario.improvise();
     scenario.end(producers)
@@ -71,6 +87,10 @@ const BROKERS: u64 = 3;
 pub(super) const TOPIC: &str = "t";
 /// Of this one the leader alone acknowledges.
 pub(super) const QUICK_TOPIC: &str = "quick";
+/// The exactly-once pipeline writes one record here for each record of [`TOPIC`].
+pub(super) const OUTPUT_TOPIC: &str = "pipeline_output";
+/// The read_committed consumer that reads every transactional topic after the last transaction has ended.
+pub(super) const AUDITOR: &str = "final_auditor";
 
 /// Producers are called a, b, c: their values must differ.
 fn producer_name(producer: u64) -> char {
@@ -87,6 +107,18 @@ impl Scenario {
         choices[self.rng.below(choices.len() as u64) as usize]
     }
 
+    /// Adds a client. `program` and `config` are whole lines, and may be empty.
+    fn client(&mut self, name: &str, kind: &str, program: &str, config: &str) {
+        self.add(format_args!("[[client]]\nname = \"{name}\"\nkind = \"{kind}\"\n"));
+        if !program.is_empty() {
+            self.add(format_args!("program = \"\"\"\n{program}\"\"\"\n"));
+        }
+        if !config.is_empty() {
+            self.add(format_args!("\n[client.config]\n{config}"));
+        }
+        self.text.push('\n');
+    }
+
     fn begin(seed: u64, off: Option<Rule>) -> Scenario {
         let rng = Rng::new(seed).fork("scenario");
         let mut scenario = Scenario {
@@ -95,6 +127,7 @@ impl Scenario {
             pillar: None,
             quiet_at_ms: PEACE_AT_MS,
             is_exact: false,
+            has_scratch_topic: false,
             text: String::new(),
         };
         scenario.head(seed, off);
@@ -187,6 +220,29 @@ rules_off = [{rules_off}]
         let restarts = [Kind::Kill, Kind::Shutdown, Kind::PowerCut, Kind::LogDir];
         let in_flight = self.one_of(&[1, 5]);
         self.is_exact = in_flight == 1 || !kinds.iter().any(|kind| restarts.contains(kind));
+        let workload = self.one_of(&[Workload::ProducersOnly, Workload::Group, Workload::Pipeline, Workload::Pipeline]);
+        self.cluster(workload);
+        let producers = self.workload(workload, in_flight);
+        if kinds.contains(&Kind::Elections) {
+            let topic = match workload {
+                Workload::ProducersOnly => TOPIC,
+                Workload::Group => self.one_of(&[TOPIC, "__consumer_offsets"]),
+                Workload::Pipeline => self.one_of(&[OUTPUT_TOPIC, "__consumer_offsets", "__transaction_state"]),
+            };
+            if topic.starts_with("__") {
+                // A program can only name topics that its experiment declares.
+                self.topic(topic, 1, 2);
+            }
+            self.elections(topic);
+        }
+        // Groups and transactions have faults of their own, and need some healthy time to make progress.
+        let fewest = if workload == Workload::ProducersOnly { 3 } else { 1 };
+        self.faults(&kinds, fewest);
+        producers
+    }
+
+    fn cluster(&mut self, workload: Workload) {
+        let coordinators = if workload == Workload::ProducersOnly { String::new() } else { self.coordinator_config() };
         let combined = self.rng.below(2) == 0;
         self.nodes(combined);
         // The pillar must never fall behind so far that the others go on without it.
@@ -203,34 +259,52 @@ rules_off = [{rules_off}]
 "broker.heartbeat.interval.ms" = {heartbeat}
 "log.dirs" = "/one,/two"
 "metadata.log.dir" = "/metadata"
-
+"auto.create.topics.enable" = false
+{coordinators}
 [links]
 delay = "{delay}"
 jitter = "{jitter}"
 
 "#
         ));
-        let is_quick = self.rng.below(3) == 0;
-        let (partitions, min_isr) = (self.one_of(&[1, 1, 1, 2]), self.one_of(&[1, 2, 2]));
+    }
+
+    /// Adds topics and clients. Returns how many producers wait for all replicas.
+    fn workload(&mut self, workload: Workload, in_flight: u64) -> u64 {
+        let (partitions, producers, intervals): (_, _, &[u64]) = match workload {
+            Workload::ProducersOnly => (self.one_of(&[1, 1, 1, 2]), self.one_of(&[1, 2]), &[20, 50, 100, 300]),
+            Workload::Group | Workload::Pipeline => (self.one_of(&[2, 3]), 1, &[150, 300]),
+        };
+        let min_isr = self.one_of(&[1, 2, 2]);
         self.topic(TOPIC, partitions, min_isr);
-        if is_quick {
-            self.topic(QUICK_TOPIC, 1, min_isr);
-            // What its producer is told is no promise, but what was committed is.
-            self.producer('q', QUICK_TOPIC, 1, "1", in_flight);
-        }
-        let producers = 1 + self.rng.below(2);
         for producer in 0..producers {
-            self.producer(producer_name(producer), TOPIC, partitions, "all", in_flight);
-        }
-        if kinds.contains(&Kind::Elections) {
-            self.elections();
+            self.producer(producer_name(producer), TOPIC, partitions, "all", in_flight, intervals);
         }
         self.recovery(partitions);
-        if self.rng.below(4) == 0 {
-            self.early_reader();
+        self.has_scratch_topic = self.rng.below(4) == 0;
+        if self.has_scratch_topic {
+            self.administration();
         }
+        match workload {
+            Workload::Group => self.consumer_group(partitions),
+            Workload::Pipeline => self.pipeline(partitions, min_isr),
+            Workload::ProducersOnly => {
+                if self.rng.below(3) == 0 {
+                    self.topic(QUICK_TOPIC, 1, min_isr);
+                    // What its producer is told is no promise, but what was committed is.
+                    self.producer('q', QUICK_TOPIC, 1, "1", in_flight, intervals);
+                }
+                if self.rng.below(4) == 0 {
+                    self.early_reader();
+                }
+            }
+        }
+        producers
+    }
+
+    fn faults(&mut self, kinds: &[Kind], fewest: u64) {
         let mut at = 200;
-        for _ in 0..3 + self.rng.below(6) {
+        for _ in 0..fewest + self.rng.below(6) {
             // Some follow each other closely.
             at = if self.rng.below(2) == 0 {
                 at + self.rng.below(1000)
@@ -238,10 +312,9 @@ jitter = "{jitter}"
                 200 + self.rng.below(PEACE_AT_MS - 2000)
             };
             at = at.min(PEACE_AT_MS - 1000);
-            let kind = self.one_of(&kinds);
+            let kind = self.one_of(kinds);
             self.fault(kind, at);
         }
-        producers
     }
 
     fn kinds(&mut self) -> Vec<Kind> {
@@ -268,94 +341,55 @@ config = {{ "min.insync.replicas" = {min_isr} }}
 
     /// Its first record in each partition is awaited: until a leader knows a producer it takes any of its batches for the
     /// next one, and a batch that another has overtaken is sent anew.
-    fn producer(&mut self, name: char, topic: &str, partitions: u64, acks: &str, in_flight: u64) {
-        let every = self.one_of(&[20, 50, 100, 300]);
+    fn producer(&mut self, name: char, topic: &str, partitions: u64, acks: &str, in_flight: u64, intervals: &[u64]) {
+        let every = self.one_of(intervals);
         let count = (PEACE_AT_MS + 1000) / every;
         let linger = self.one_of(&[0, 0, 5, 50]);
         let first = |partition: u64| format!("await send({topic}, first-{name}-{partition}, partition {partition})\n");
         let first: String = (0..partitions).map(first).collect();
-        self.add(format_args!(
-            r#"[[client]]
-name = "{name}"
-kind = "producer"
-program = """
-{first}repeat {count} every {every} ms:
-  send({topic}, "{name}{{i % 7}}", {name}{{i}})
-flush
-close
-"""
-
-[client.config]
-acks = "{acks}"
-"linger.ms" = {linger}
-"max.in.flight.requests.per.connection" = {in_flight}
-
-"#
-        ));
+        let send = format!("send({topic}, \"{name}{{i % 7}}\", {name}{{i}})");
+        let program = format!("{first}repeat {count} every {every} ms:\n  {send}\nflush\nclose\n");
+        let config = format!(
+            "acks = \"{acks}\"\n\"linger.ms\" = {linger}\n\"max.in.flight.requests.per.connection\" = {in_flight}\n"
+        );
+        self.client(&name.to_string(), "producer", &program, &config);
     }
 
     fn reader(&mut self, producers: u64) {
         let waits: String = (0..producers).map(|producer| format!("wait for {}\n", producer_name(producer))).collect();
         let quiet = 500 + self.quiet_at_ms - PEACE_AT_MS;
-        self.add(format_args!(
-            r#"[[client]]
-name = "reader"
-kind = "consumer"
-program = """
-{waits}wait {quiet} ms
-drain({TOPIC})
-close
-"""
-config = {{ "auto.offset.reset" = "earliest" }}
-
-"#
-        ));
+        let program = format!("{waits}wait {quiet} ms\ndrain({TOPIC})\nclose\n");
+        self.client("reader", "consumer", &program, "\"auto.offset.reset\" = \"earliest\"\n");
     }
 
     /// A cluster that keeps its promises may still be stuck: in the end every replica must be in sync again.
     fn recovery(&mut self, partitions: u64) {
         let whole = |index| format!("wait until count(isr({TOPIC}-{index})) == count(replicas({TOPIC}-{index}))\n");
         let waits: String = (0..partitions).map(whole).collect();
-        self.add(format_args!(
-            "[[client]]\nname = \"recovery\"\nkind = \"admin\"\nprogram = \"\"\"\nwait for reader\n{waits}close\n\"\"\"\n\n"
-        ));
+        self.client("recovery", "admin", &format!("wait for reader\n{waits}close\n"), "");
     }
 
     /// Reads while others write and nodes fail.
     fn early_reader(&mut self) {
         let times = 10 + self.rng.below(100);
-        self.add(format_args!(
-            r#"[[client]]
-name = "early"
-kind = "consumer"
-program = """
-assign({TOPIC}-0, earliest)
-repeat {times}:
-  poll 200 ms
-close
-"""
-
-"#
-        ));
+        let program = format!("assign({TOPIC}-0, earliest)\nrepeat {times}:\n  poll 200 ms\nclose\n");
+        self.client("early", "consumer", &program, "");
     }
 
     /// Changes who is preferred, and gives them the lead; or takes a broker's replica away, and gives it back.
-    fn elections(&mut self) {
+    fn elections(&mut self, topic: &str) {
         let (times, every) = (2 + self.rng.below(8), 300 + self.rng.below(900));
         let wait = self.rng.below(every);
         let mut turn = String::new();
         // The pillar must keep its replica.
         let orders = &["[2, 1, 3]", "[3, 1, 2]", "[2, 3]", "[3, 1]"][..if self.pillar.is_some() { 2 } else { 4 }];
         for order in [self.one_of(orders), "[1, 2, 3]"] {
-            for call in [format!("reassign({TOPIC}-0, {order})"), format!("elect({TOPIC}-0, preferred)")] {
+            for call in [format!("reassign({topic}-0, {order})"), format!("elect({topic}-0, preferred)")] {
                 turn += &format!("  {call}\n    on error: print \"{{class}}\"\n");
             }
             turn += &format!("  wait {wait} ms\n");
         }
-        self.add(format_args!(
-            "[[client]]\nname = \"elections\"\nkind = \"admin\"\nprogram = \"\"\"\nrepeat {times} every {every} \
-             ms:\n{turn}close\n\"\"\"\n\n"
-        ));
+        self.client("elections", "admin", &format!("repeat {times} every {every} ms:\n{turn}close\n"), "");
     }
 
     /// Any broker but the pillar, and this one.
@@ -429,9 +463,11 @@ close
 
     fn facts(&mut self, producers: u64) {
         // What the quick producer was told is not judged.
-        let lost: Vec<String> =
-            (0..producers).map(|producer| format!("count(by(lost, {}))", producer_name(producer))).collect();
-        let (lost, is_exact) = (lost.join(" + "), self.is_exact);
+        let count = |list: &str| {
+            let terms = (0..producers).map(|producer| format!("count(by({list}, {}))", producer_name(producer)));
+            terms.collect::<Vec<_>>().join(" + ")
+        };
+        let (lost, twice, is_exact) = (count("lost"), count("landed_twice"), self.is_exact);
         let mut fact = |name: &str, en: &str, zh: &str, is: &str, expected: &str| {
             self.add(format_args!(
                 "[[fact]]\nname = \"{name}\"\ntext = {{ en = \"{en}\", zh = \"{zh}\" }}\nis = '{is}'\nkind = \
@@ -442,7 +478,7 @@ close
         if !is_exact {
             return;
         }
-        fact("landed_twice", "ids that landed twice", "落盘两次的编号", "landed_twice", "[]");
+        fact("landed_twice", "ids that landed twice", "落盘两次的编号", &twice, "0");
         for producer in 0..producers {
             let name = producer_name(producer);
             for partition in 0..3 {

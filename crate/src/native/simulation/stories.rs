@@ -21,6 +21,10 @@ stories! {
     "clean-elections",
     "unclean-stop-costs-eligibility",
     "partition-epochs",
+    "producer-fencing",
+    "transaction-verification",
+    "last-stable-offset",
+    "prepare-before-markers",
     // In these Kafka 4.3.0 can lose records with all its rules.
     "elected-again-unawares",
     "isr-change-forgotten",

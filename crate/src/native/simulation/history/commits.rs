@@ -1,0 +1,92 @@
+//! A group's stored offset is that of its last acknowledged commit, or of a commit that was appended later.
+//!
+//! Offsets may decrease, so commits are ordered by the events in which a coordinator appended them.
+
+use super::{Call, Check, Scope, violation};
+use crate::node::{Command, Invariant, Reply, TopicPartition, TransactionCommand};
+use crate::ordered::BTreeMap;
+
+/// The commits of one group for one partition.
+#[derive(Default)]
+struct Appends {
+    /// Event ordinals and offsets, in order.
+    all: Vec<(u64, i64)>,
+    /// The index of the last one that was acknowledged.
+    acknowledged: Option<usize>,
+}
+
+struct Commit {
+    started: u64,
+    group: String,
+    offsets: Vec<(TopicPartition, i64)>,
+}
+
+#[derive(Default)]
+pub(super) struct Commits {
+    groups: BTreeMap<String, BTreeMap<TopicPartition, Appends>>,
+    /// The commits in each producer's current transaction.
+    transactional: BTreeMap<String, Vec<Commit>>,
+}
+
+impl Commits {
+    pub fn on_append(&mut self, event: u64, group: &str, partition: &TopicPartition, offset: i64) {
+        self.appends(group, partition).all.push((event, offset));
+    }
+
+    pub fn on_expiry(&mut self, group: &str, partition: &TopicPartition) {
+        self.appends(group, partition).acknowledged = None;
+    }
+
+    pub fn on_call(&mut self, call: Call<'_>, scope: Scope<'_>) -> Check {
+        let Call { client, started, .. } = call;
+        match (call.command, call.reply) {
+            (Command::CommitSync { .. } | Command::CommitAsync { .. }, Some(Reply::Offsets(offsets))) => {
+                let group = client.group.clone().unwrap_or_default();
+                self.acknowledge(&Commit { started, group, offsets: offsets.clone() }, scope)?;
+            }
+            (Command::Transaction(TransactionCommand::SendOffsets { offsets, group }), Some(Reply::Done)) => {
+                let commit = Commit { started, group: group.group_id.clone(), offsets: offsets.clone() };
+                self.transactional.entry(client.name.clone()).or_default().push(commit);
+            }
+            (Command::Transaction(command), Some(Reply::Done)) => {
+                let commits = self.transactional.remove(&client.name).unwrap_or_default();
+                if *command == TransactionCommand::Commit {
+                    commits.iter().try_for_each(|commit| self.acknowledge(commit, scope))?;
+                }
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+
+    /// Checks the offsets of the group's current coordinator.
+    pub fn check_stored(&self, group: &str, stored: &[(TopicPartition, i64)], scope: Scope<'_>) -> Check {
+        for (partition, appends) in self.groups.get(group).into_iter().flatten() {
+            let Some(index) = appends.acknowledged.filter(|_| scope(partition)) else { continue };
+            let found: Vec<i64> = stored.iter().filter(|(of, _)| of == partition).map(|(_, offset)| *offset).collect();
+            if !appends.all[index..].iter().any(|(_, offset)| found.contains(offset)) {
+                let (_, offset) = appends.all[index];
+                let description = format!("group {group} committed offset {offset}, but its coordinator has {found:?}");
+                return violation(Invariant::AcknowledgedCommitIsKept, partition, description);
+            }
+        }
+        Ok(())
+    }
+
+    fn acknowledge(&mut self, commit: &Commit, scope: Scope<'_>) -> Check {
+        for (partition, offset) in commit.offsets.iter().filter(|(partition, _)| scope(partition)) {
+            let appends = self.appends(&commit.group, partition);
+            let index = appends.all.iter().position(|(event, appended)| *event > commit.started && appended == offset);
+            if index.is_none() {
+                let description = format!("a commit of offset {offset} was acknowledged but never appended");
+                return violation(Invariant::AcknowledgedCommitIsKept, partition, description);
+            }
+            appends.acknowledged = appends.acknowledged.max(index);
+        }
+        Ok(())
+    }
+
+    fn appends(&mut self, group: &str, partition: &TopicPartition) -> &mut Appends {
+        self.groups.entry(group.to_owned()).or_default().entry(partition.clone()).or_default()
+    }
+}

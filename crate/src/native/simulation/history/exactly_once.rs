@@ -1,0 +1,43 @@
+//! The pipeline's committed output has exactly one record for each input record. Its value is `partition@offset`.
+
+use super::{Call, Check, violation};
+use crate::native::simulation::scenario::{OUTPUT_TOPIC, TOPIC};
+use crate::node::{ConsumerRecord, Invariant, Reply, TopicPartition};
+use crate::ordered::{BTreeMap, BTreeSet};
+
+#[derive(Default)]
+pub(super) struct ExactlyOnce {
+    /// Partitions and offsets.
+    inputs: BTreeSet<(i32, i64)>,
+    /// The partition and offset of each value.
+    outputs: BTreeMap<String, (i32, i64)>,
+}
+
+impl ExactlyOnce {
+    pub fn on_call(&mut self, call: Call<'_>) -> Check {
+        let Some(Reply::Polled { records, .. }) = call.reply else { return Ok(()) };
+        for ConsumerRecord { partition, offset, value, .. } in records {
+            let position = (partition.partition, *offset);
+            if partition.topic == TOPIC {
+                self.inputs.insert(position);
+            } else if partition.topic == OUTPUT_TOPIC && call.client.is_read_committed {
+                let input = String::from_utf8_lossy(value.as_deref().unwrap_or_default());
+                if *self.outputs.entry(input.to_string()).or_insert(position) != position {
+                    let description = format!("duplicate: offset {offset} is a second output for {TOPIC}-{input}");
+                    return violation(Invariant::ExactlyOnce, partition, description);
+                }
+            }
+        }
+        Ok(())
+    }
+
+    pub fn audit(&self) -> Check {
+        for &(partition, offset) in &self.inputs {
+            if !self.outputs.contains_key(&format!("{partition}@{offset}")) {
+                let partition = TopicPartition { topic: TOPIC.to_owned(), partition };
+                return violation(Invariant::ExactlyOnce, &partition, format!("offset {offset} has no output"));
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,227 @@
+//! Checks the guarantees of consumers, groups and transactions against the history of client calls.
+//!
+//! In: each event, and the cluster after it. Out: [`Violation`]s. This file pairs replies with their commands; each
+//! checker is a plain model that knows nothing of the simulator.
+
+mod commits;
+mod exactly_once;
+mod ownership;
+mod polls;
+#[cfg(test)]
+mod tests;
+mod transactions;
+
+use super::scenario::{AUDITOR, OUTPUT_TOPIC};
+use crate::config::broker_key;
+use crate::coordinator::partition_for;
+use crate::disk::MemoryDisk;
+use crate::experiment::Lab;
+use crate::node::{
+    CallId, Command, Duration, EffectKind, GroupState, Input, Instant, Invariant, Note, Reply, TopicPartition,
+};
+use crate::ordered::BTreeMap;
+use crate::server::Server;
+use crate::sim::{Event, Invariants, ProcessId, Replayable, What};
+
+/// A guarantee to clients that does not hold.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Violation {
+    pub invariant: Invariant,
+    pub partition: TopicPartition,
+    pub description: String,
+}
+
+type Check = Result<(), Violation>;
+
+fn violation(invariant: Invariant, partition: &TopicPartition, description: String) -> Check {
+    Err(Violation { invariant, partition: partition.clone(), description })
+}
+
+/// A client, from its start to its crash.
+#[derive(Debug, Default)]
+struct Client {
+    name: String,
+    group: Option<String>,
+    is_read_committed: bool,
+}
+
+/// A client's call, with one of its replies or at its start.
+#[derive(Clone, Copy)]
+struct Call<'a> {
+    client: &'a Client,
+    /// The ordinal of the event in which the call started, which identifies it.
+    started: u64,
+    command: &'a Command,
+    reply: Option<&'a Reply>,
+}
+
+/// Selects the partitions to which the guarantees apply: those of topics that were never deleted.
+type Scope<'a> = &'a dyn Fn(&TopicPartition) -> bool;
+
+#[derive(Default)]
+struct Checkers {
+    commits: commits::Commits,
+    exactly_once: Option<exactly_once::ExactlyOnce>,
+    ownership: ownership::Ownership,
+    polls: polls::Polls,
+    transactions: transactions::Transactions,
+}
+
+impl Checkers {
+    fn on_start(&mut self, client: &Client) {
+        self.ownership.on_start(client);
+        self.polls.on_start(client);
+    }
+
+    fn on_call(&mut self, call: Call<'_>, scope: Scope<'_>) -> impl Iterator<Item = Violation> + use<> {
+        let results = [
+            self.polls.on_call(call, scope),
+            self.ownership.on_call(call, scope),
+            self.commits.on_call(call, scope),
+            self.transactions.on_call(call, scope),
+            self.exactly_once.as_mut().map_or(Ok(()), |pipeline| pipeline.on_call(call)),
+        ];
+        results.into_iter().filter_map(Result::err)
+    }
+
+    /// The checks that need the auditor's complete read.
+    fn audit(&self, scope: Scope<'_>) -> impl Iterator<Item = Violation> + use<> {
+        let pipeline = self.exactly_once.as_ref().and_then(|pipeline| pipeline.audit().err());
+        self.transactions.audit(scope).err().into_iter().chain(pipeline)
+    }
+}
+
+#[derive(Default)]
+pub(super) struct History {
+    checkers: Checkers,
+    has_auditor: bool,
+    clients: BTreeMap<ProcessId, Client>,
+    calls: BTreeMap<(ProcessId, CallId), (u64, Command)>,
+}
+
+impl History {
+    pub fn new(lab: &Lab) -> History {
+        let experiment = lab.experiment();
+        let has_auditor = experiment.clients.iter().any(|client| client.name == AUDITOR);
+        let has_pipeline = has_auditor && experiment.topics.iter().any(|topic| topic.name == OUTPUT_TOPIC);
+        let checkers = Checkers { exactly_once: has_pipeline.then(Default::default), ..Checkers::default() };
+        History { checkers, has_auditor, ..History::default() }
+    }
+
+    /// Takes the next event, which `logs` has already observed.
+    pub fn observe(&mut self, event: &Event, lab: &Lab, logs: &Invariants) -> Vec<Violation> {
+        match &event.what {
+            What::Booted { process } => self.start_client(*process, lab),
+            What::Handled { process, input, .. } if self.clients.contains_key(process) => {
+                return self.observe_client(*process, input, event, &|partition| logs.covers(partition));
+            }
+            What::Handled { process, .. } => {
+                let results = event.notes().map(|note| self.observe_server(*process, event, note, lab, logs));
+                return results.filter_map(Result::err).collect();
+            }
+            _ => {}
+        }
+        Vec::new()
+    }
+
+    /// The checks after every program has ended.
+    pub fn finish(&self, lab: &Lab, logs: &Invariants) -> Vec<Violation> {
+        let mut found = Vec::new();
+        for process in lab.servers().values() {
+            found.extend(self.check_groups(*process, lab, logs).err());
+        }
+        if self.has_auditor {
+            found.extend(self.checkers.audit(&|partition| logs.covers(partition)));
+        }
+        found
+    }
+
+    fn start_client(&mut self, process: ProcessId, lab: &Lab) {
+        let mut clients = lab.clients().iter().zip(&lab.experiment().clients);
+        let Some((_, client)) = clients.find(|(id, _)| **id == process) else { return };
+        let config = lab.config_of(client);
+        let client = Client {
+            name: client.name.clone(),
+            group: config.get("group.id").cloned(),
+            is_read_committed: config.get("isolation.level").is_some_and(|level| level == "read_committed"),
+        };
+        self.checkers.on_start(&client);
+        self.clients.insert(process, client);
+    }
+
+    fn observe_client(&mut self, process: ProcessId, input: &Input, event: &Event, scope: Scope<'_>) -> Vec<Violation> {
+        let mut found = Vec::new();
+        let Some(client) = self.clients.get(&process) else { return found };
+        if let Input::Command(id, command) = input {
+            let started = event.id.ordinal;
+            self.calls.insert((process, *id), (started, command.clone()));
+            found.extend(self.checkers.on_call(Call { client, started, command, reply: None }, scope));
+        }
+        for effect in event.effects() {
+            if let EffectKind::Reply(id, reply) = &effect.kind
+                && let Some((started, command)) = self.calls.get(&(process, *id))
+            {
+                let call = Call { client, started: *started, command, reply: Some(reply) };
+                found.extend(self.checkers.on_call(call, scope));
+            }
+        }
+        found
+    }
+
+    fn observe_server(
+        &mut self,
+        process: ProcessId,
+        event: &Event,
+        note: &Note,
+        lab: &Lab,
+        logs: &Invariants,
+    ) -> Check {
+        match note {
+            Note::OffsetCommitted { group, partition, offset, .. } => {
+                self.checkers.commits.on_append(event.id.ordinal, group, partition, *offset);
+            }
+            Note::OffsetDeleted { group, partition } if offsets_may_expire(process, lab) => {
+                self.checkers.commits.on_expiry(group, partition);
+            }
+            // A coordinator also reports the state of each group that it loads.
+            Note::GroupStateChanged { group, state, .. } => {
+                if matches!(state, GroupState::Empty | GroupState::Dead) {
+                    self.checkers.ownership.on_empty(group);
+                }
+                return self.check_groups(process, lab, logs);
+            }
+            Note::MemberAssigned { .. } => return self.check_groups(process, lab, logs),
+            _ => {}
+        }
+        Ok(())
+    }
+
+    fn check_groups(&self, process: ProcessId, lab: &Lab, logs: &Invariants) -> Check {
+        let Some(server) = server(process, lab) else { return Ok(()) };
+        let partitions = server.config().get(broker_key!("offsets.topic.num.partitions" as i32));
+        for group in server.groups() {
+            let members = group.members.iter().map(|member| (member.member_id.as_str(), member.assignment.as_slice()));
+            ownership::check_assignment(members)?;
+            let partition = partition_for(&group.group_id, partitions);
+            // A deposed coordinator does not have the commits that its successor acknowledged.
+            if logs.latest_leader(&TopicPartition { topic: "__consumer_offsets".into(), partition }) == Some(process) {
+                // A transaction is acknowledged before its markers are written, so its offsets may still be pending.
+                let stored = [group.offsets, group.pending_offsets].concat();
+                self.checkers.commits.check_stored(&group.group_id, &stored, &|partition| logs.covers(partition))?;
+            }
+        }
+        Ok(())
+    }
+}
+
+fn server(process: ProcessId, lab: &Lab) -> Option<&Server<MemoryDisk>> {
+    lab.world().machine(process)?.as_server()
+}
+
+fn offsets_may_expire(process: ProcessId, lab: &Lab) -> bool {
+    server(process, lab).is_some_and(|server| {
+        let minutes = server.config().get(broker_key!("offsets.retention.minutes" as i32));
+        lab.now() >= Instant::ZERO + Duration::from_ms(60_000 * u64::from(minutes.unsigned_abs()))
+    })
+}

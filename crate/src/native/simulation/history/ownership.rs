@@ -1,0 +1,80 @@
+//! A partition has one owner per generation, both in the coordinator's state and as the members see it.
+
+use super::{Call, Check, Client, Scope, violation};
+use crate::node::{Command, GroupMetadata, Invariant, RebalanceEvent, Reply, TopicPartition};
+use crate::ordered::BTreeMap;
+
+#[derive(Default)]
+pub(super) struct Ownership {
+    /// For each client with a listener: its partitions, and the last generation in which it reported each.
+    owned: BTreeMap<String, BTreeMap<TopicPartition, Option<i32>>>,
+    /// The client by group, generation and partition.
+    owners: BTreeMap<(String, i32, TopicPartition), String>,
+}
+
+impl Ownership {
+    pub fn on_start(&mut self, client: &Client) {
+        self.owned.remove(&client.name);
+    }
+
+    /// An empty group may be replaced by one whose generations start again, for example with the other protocol.
+    pub fn on_empty(&mut self, group: &str) {
+        self.owners.retain(|(known, ..), _| known != group);
+    }
+
+    pub fn on_call(&mut self, call: Call<'_>, scope: Scope<'_>) -> Check {
+        let name = &call.client.name;
+        match (call.command, call.reply) {
+            (Command::Subscribe { listener: false, .. } | Command::Assign { .. }, None) => self.on_start(call.client),
+            (_, Some(Reply::Rebalance { event, partitions })) => {
+                let owned = self.owned.entry(name.clone()).or_default();
+                match event {
+                    RebalanceEvent::Assigned => owned.extend(partitions.iter().map(|added| (added.clone(), None))),
+                    RebalanceEvent::Revoked | RebalanceEvent::Lost => {
+                        owned.retain(|kept, _| !partitions.contains(kept))
+                    }
+                }
+            }
+            (_, Some(Reply::Polled { records, .. })) => {
+                if let Some(owned) = self.owned.get(name)
+                    && let Some(record) = records.iter().find(|record| !owned.contains_key(&record.partition))
+                {
+                    let description = format!("{name} polled offset {} without owning the partition", record.offset);
+                    return violation(Invariant::OneOwnerPerGeneration, &record.partition, description);
+                }
+            }
+            (_, Some(Reply::GroupMetadata(group))) if group.generation_id > 0 => return self.claim(name, group, scope),
+            _ => {}
+        }
+        Ok(())
+    }
+
+    fn claim(&mut self, name: &str, group: &GroupMetadata, scope: Scope<'_>) -> Check {
+        let generation = group.generation_id;
+        for (partition, reported) in self.owned.get_mut(name).into_iter().flatten() {
+            if reported.replace(generation) == Some(generation) || !scope(partition) {
+                continue;
+            }
+            let key = (group.group_id.clone(), generation, partition.clone());
+            if let Some(other) = self.owners.insert(key, name.to_owned()).filter(|other| other != name) {
+                let description = format!("{other} and {name} both own the partition in generation {generation}");
+                return violation(Invariant::OneOwnerPerGeneration, partition, description);
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Checks a coordinator's current assignment, given as each member's id and partitions.
+pub(super) fn check_assignment<'a>(members: impl Iterator<Item = (&'a str, &'a [TopicPartition])>) -> Check {
+    let mut owners = BTreeMap::new();
+    for (member, partitions) in members {
+        for partition in partitions {
+            if let Some(other) = owners.insert(partition, member) {
+                let description = format!("the coordinator assigned the partition to both {other} and {member}");
+                return violation(Invariant::OneOwnerPerGeneration, partition, description);
+            }
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,138 @@
+//! Compares what read_committed consumers read with how producers ended their transactions: aborted reads, lost writes
+//! and torn transactions.
+//!
+//! A producer commits only after all of its sends are acknowledged, so a committed record is identified by its offset.
+
+use bytes::Bytes;
+
+use super::{AUDITOR, Call, Check, Client, Scope, violation};
+use crate::node::{Command, ConsumerRecord, Invariant, Reply, TopicPartition, TransactionCommand};
+use crate::ordered::{BTreeMap, BTreeSet};
+
+type Position = (TopicPartition, i64);
+
+/// A transaction's state as its producer knows it.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum State {
+    Open,
+    /// The commit has not returned, or has failed. Either outcome is correct.
+    Committing,
+    Committed,
+    Aborted,
+}
+
+struct Transaction {
+    producer: String,
+    state: State,
+    acknowledged: Vec<Position>,
+    /// One of its records that a read_committed consumer has returned.
+    read: Option<Position>,
+}
+
+impl Transaction {
+    fn check_read(&self) -> Check {
+        let (state, (partition, offset)) = match (self.state, &self.read) {
+            (State::Open, Some(read)) => ("had not committed", read),
+            (State::Aborted, Some(read)) => ("aborted", read),
+            _ => return Ok(()),
+        };
+        let description = format!("aborted read: offset {offset} is from a transaction that {} {state}", self.producer);
+        violation(Invariant::NoAbortedReads, partition, description)
+    }
+}
+
+/// The maps refer to transactions by their index in `all`.
+#[derive(Default)]
+pub(super) struct Transactions {
+    all: Vec<Transaction>,
+    by_producer: BTreeMap<String, usize>,
+    by_send: BTreeMap<u64, usize>,
+    by_position: BTreeMap<Position, usize>,
+    /// For each topic and value, whether it was sent in transactions only.
+    is_transactional: BTreeMap<(String, Option<Bytes>), bool>,
+    audited: BTreeSet<Position>,
+}
+
+impl Transactions {
+    pub fn on_call(&mut self, call: Call<'_>, scope: Scope<'_>) -> Check {
+        let client = call.client;
+        match (call.command, call.reply) {
+            (Command::Transaction(command), None) => self.transition(client, command, false)?,
+            (Command::Transaction(command), Some(Reply::Done)) => self.transition(client, command, true)?,
+            (Command::Send(record), None) => {
+                let current = self.by_producer.get(&client.name);
+                self.by_send.extend(current.map(|index| (call.started, *index)));
+                let key = (record.topic.clone(), record.value.clone());
+                *self.is_transactional.entry(key).or_insert(true) &= current.is_some();
+            }
+            (_, Some(Reply::Acked(metadata))) => {
+                if let Some(index) = self.by_send.remove(&call.started) {
+                    let position = (metadata.partition.clone(), metadata.offset);
+                    self.by_position.insert(position.clone(), index);
+                    self.all[index].acknowledged.push(position);
+                }
+            }
+            (_, Some(Reply::Polled { records, .. })) if client.is_read_committed => {
+                for record in records.iter().filter(|record| scope(&record.partition)) {
+                    self.read(client, record)?;
+                }
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+
+    /// Checks that the auditor has read all of every transaction that was committed, or that anyone read a part of.
+    pub fn audit(&self, scope: Scope<'_>) -> Check {
+        for Transaction { producer, state, acknowledged, read } in &self.all {
+            let missing = acknowledged.iter().find(|position| scope(&position.0) && !self.audited.contains(position));
+            let Some((partition, offset)) = missing else { continue };
+            if let Some((TopicPartition { topic, partition: index }, visible)) = read {
+                let description = format!(
+                    "torn transaction of {producer}: offset {offset} is missing, but offset {visible} of \
+                     {topic}-{index} was read"
+                );
+                return violation(Invariant::AtomicTransactions, partition, description);
+            }
+            if *state == State::Committed {
+                let description = format!("lost write: {producer} committed offset {offset}, which cannot be read");
+                return violation(Invariant::AcknowledgedIsKept, partition, description);
+            }
+        }
+        Ok(())
+    }
+
+    fn transition(&mut self, client: &Client, command: &TransactionCommand, is_done: bool) -> Check {
+        if is_done && *command == TransactionCommand::Begin {
+            let producer = client.name.clone();
+            self.by_producer.insert(producer.clone(), self.all.len());
+            self.all.push(Transaction { producer, state: State::Open, acknowledged: Vec::new(), read: None });
+        }
+        let Some(transaction) = self.by_producer.get(&client.name).map(|index| &mut self.all[*index]) else {
+            return Ok(());
+        };
+        transaction.state = match (transaction.state, command, is_done) {
+            (State::Open, TransactionCommand::Commit, false) => State::Committing,
+            (State::Committing, TransactionCommand::Commit, true) => State::Committed,
+            (State::Open | State::Committing, TransactionCommand::Abort, true) => State::Aborted,
+            _ => return Ok(()),
+        };
+        transaction.check_read()
+    }
+
+    fn read(&mut self, client: &Client, record: &ConsumerRecord) -> Check {
+        let position = (record.partition.clone(), record.offset);
+        if client.name == AUDITOR {
+            self.audited.insert(position.clone());
+        }
+        if let Some(transaction) = self.by_position.get(&position).map(|index| &mut self.all[*index]) {
+            transaction.read = Some(position);
+            return transaction.check_read();
+        }
+        if self.is_transactional.get(&(position.0.topic, record.value.clone())) == Some(&true) {
+            let description = format!("aborted read: offset {} is a failed, pending or duplicated send", record.offset);
+            return violation(Invariant::NoAbortedReads, &record.partition, description);
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,155 @@
+//! A consumer group on the input topic, whose members join late, stall, leave and crash.
+
+use super::administration::SCRATCH_TOPIC;
+use super::{Scenario, TOPIC};
+
+const GROUP: &str = "g";
+const MAX_POLL_INTERVAL_MS: u64 = 3000;
+
+const CLASSIC_APIS: &[&str] = &["JoinGroup", "SyncGroup", "Heartbeat", "OffsetCommit", "OffsetFetch", "Fetch"];
+const CONSUMER_APIS: &[&str] = &["ConsumerGroupHeartbeat", "OffsetCommit", "OffsetFetch", "Fetch"];
+
+/// The checker of ownership needs the listener's calls, and the generation after each poll.
+pub(super) const LISTENER: &str = "  on assigned: assignments += 1\n";
+pub(super) const POLL: &str = "poll 300 ms\nmembership = group_metadata()\n";
+
+/// The settings that a group's members share.
+#[derive(Clone, Copy)]
+pub(super) struct Group {
+    /// Each member picks one. With both, the group migrates between them while it runs.
+    protocols: &'static [&'static str],
+    classic_assignor: &'static str,
+}
+
+/// The parts of a program that runs until the label `done` and restarts after any exception.
+pub(super) struct Service<'a> {
+    pub setup: &'a str,
+    pub iteration: &'a str,
+    /// Each run but the last ends with one of these, and is then killed.
+    pub endings: &'a [&'a str],
+}
+
+pub(super) fn indent(lines: &str) -> String {
+    lines.lines().map(|line| format!("  {line}\n")).collect()
+}
+
+/// A `try` block whose `catch` prints the exception and runs `recovery`.
+pub(super) fn try_catch(body: &str, recovery: &str) -> String {
+    format!("try:\n{}catch:\n  print \"{{class}}: {{message}}\"\n{}", indent(body), indent(recovery))
+}
+
+impl Scenario {
+    /// Broker keys for small internal topics, and for timeouts that expire within a run.
+    pub(super) fn coordinator_config(&mut self) -> String {
+        let (partitions, min_isr) = (self.one_of(&[1, 1, 2]), self.one_of(&[1, 2, 2]));
+        let (rebalance_delay, assignment_interval) = (self.one_of(&[0, 300]), self.one_of(&[0, 1000]));
+        let (commit_timeout, roll) = (self.one_of(&[500, 5000]), self.one_of(&[1500, 3_600_000]));
+        format!(
+            r#""min.insync.replicas" = {min_isr}
+"log.roll.ms" = {roll}
+"offsets.topic.num.partitions" = 1
+"offsets.topic.replication.factor" = 3
+"offsets.commit.timeout.ms" = {commit_timeout}
+"group.initial.rebalance.delay.ms" = {rebalance_delay}
+"group.min.session.timeout.ms" = 2000
+"group.consumer.assignment.interval.ms" = {assignment_interval}
+"group.consumer.min.session.timeout.ms" = 2000
+"group.consumer.session.timeout.ms" = 2000
+"group.consumer.min.heartbeat.interval.ms" = 400
+"group.consumer.heartbeat.interval.ms" = 400
+"transaction.state.log.num.partitions" = {partitions}
+"transaction.state.log.replication.factor" = 3
+"transaction.state.log.min.isr" = {min_isr}
+"transaction.abort.timed.out.transaction.cleanup.interval.ms" = 500
+"#
+        )
+    }
+
+    pub(super) fn group(&mut self) -> Group {
+        let protocols: [&[&str]; 5] =
+            [&["classic"], &["classic"], &["consumer"], &["consumer"], &["classic", "consumer"]];
+        let assignors = ["Range", "RoundRobin", "Sticky", "CooperativeSticky", "CooperativeSticky"];
+        Group { protocols: self.one_of(&protocols), classic_assignor: self.one_of(&assignors) }
+    }
+
+    /// Members that process every record at least once.
+    pub(super) fn consumer_group(&mut self, partitions: u64) {
+        let group = self.group();
+        for index in 1..=self.one_of(&[2, 2, 3]) {
+            let topics = match self.rng.below(3) {
+                0 if self.has_scratch_topic => format!("{TOPIC}, {SCRATCH_TOPIC}"),
+                1 => format!("pattern \"{TOPIC}|{SCRATCH_TOPIC}\""),
+                _ => TOPIC.to_owned(),
+            };
+            let on_revoked = self.one_of(&["", "  on revoked: commit_sync\n"]);
+            let setup = format!("subscribe({topics})\n{LISTENER}{on_revoked}");
+            let commit = self.one_of(&[Some("commit_sync"), Some("commit_sync"), Some("commit_async"), None]);
+            let config = format!("\"enable.auto.commit\" = {}\n\"auto.commit.interval.ms\" = 500\n", commit.is_none());
+            let commit = commit.map_or_else(String::new, |call| format!("{call}\n  on error: print \"{{class}}\"\n"));
+            let iteration = format!("{POLL}{commit}");
+            let stall = format!("{POLL}{}{commit}{}", self.stall(), iteration.repeat(3));
+            let resubscribe = format!("unsubscribe\n{setup}{}", iteration.repeat(3));
+            let endings = [POLL, "close\n", &stall, &resubscribe];
+            let program = self.service(&Service { setup: &setup, iteration: &iteration, endings: &endings });
+            self.member(&format!("member{index}"), group, &program, &config);
+        }
+        // The lag of a deleted topic is undefined.
+        let committed = if self.has_scratch_topic { String::new() } else { wait_for_commits(partitions) };
+        let polled = "repeat every 500 ms until count(minus(by(ok, a), polled)) == 0:\n  wait 1 ms\n";
+        self.client("supervisor", "admin", &format!("wait for reader\n{polled}{committed}reach done\nclose\n"), "");
+    }
+
+    /// A pause that may exceed `max.poll.interval.ms` and `transaction.timeout.ms`.
+    pub(super) fn stall(&mut self) -> String {
+        format!("wait {} ms\n", MAX_POLL_INTERVAL_MS - 1000 + self.rng.below(3000))
+    }
+
+    pub(super) fn service(&mut self, service: &Service<'_>) -> String {
+        let (setup, iteration, every) = (service.setup, indent(service.iteration), self.one_of(&[150, 300, 600]));
+        let mut program = format!("wait {} ms\n", self.one_of(&[1, 1, 500, 3000]));
+        for _ in 0..self.rng.below(3) {
+            let (times, ending) = (1 + self.rng.below(3000 / every), self.one_of(service.endings));
+            program += &try_catch(&format!("{setup}repeat {times} every {every} ms:\n{iteration}{ending}"), "");
+            program += &format!("restart after {} ms\n", self.one_of(&[1, 300, 2500]));
+        }
+        let last_run = format!("{setup}repeat every {every} ms until reached(done):\n{iteration}close\n");
+        program + "repeat until reached(done):\n" + &indent(&try_catch(&last_run, "restart after 300 ms\n"))
+    }
+
+    pub(super) fn member(&mut self, name: &str, group: Group, program: &str, config: &str) {
+        let protocol = self.one_of(group.protocols);
+        let (poll_records, request_timeout) = (self.one_of(&[10, 500]), self.one_of(&[1500, 30_000]));
+        let mut config = format!(
+            r#"{config}"group.id" = "{GROUP}"
+"group.protocol" = "{protocol}"
+"auto.offset.reset" = "earliest"
+"max.poll.interval.ms" = {MAX_POLL_INTERVAL_MS}
+"max.poll.records" = {poll_records}
+"request.timeout.ms" = {request_timeout}
+"default.api.timeout.ms" = 5000
+"metadata.max.age.ms" = 3000
+"#
+        );
+        if self.rng.below(4) == 0 {
+            config += &format!("\"group.instance.id\" = \"{name}\"\n");
+        }
+        if protocol == "classic" {
+            config += &format!(
+                r#""partition.assignment.strategy" = "org.apache.kafka.clients.consumer.{}Assignor"
+"session.timeout.ms" = 2000
+"heartbeat.interval.ms" = 400
+"#,
+                group.classic_assignor
+            );
+        } else {
+            config += &format!("\"group.remote.assignor\" = \"{}\"\n", self.one_of(&["uniform", "range"]));
+        }
+        self.client(name, "consumer", program, &config);
+        self.client_faults(name, if protocol == "classic" { CLASSIC_APIS } else { CONSUMER_APIS });
+    }
+}
+
+/// An admin client's statement that waits until the group has committed all of its input.
+pub(super) fn wait_for_commits(partitions: u64) -> String {
+    format!("progress = group({GROUP}) until progress.lag == {:?}\n", vec![0; partitions as usize])
+}
