@@ -1,6 +1,6 @@
 //! The experiment's nodes as processes of our own binary: own directories, own ports, faults by signals.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsString;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -17,6 +17,7 @@ use crate::native::proxy::Proxies;
 use crate::native::shell::Clock;
 use crate::native::{power_cut, properties};
 use crate::node::{Address, TopicPartition};
+use crate::record::Batches;
 
 /// A node that does not serve by then never will.
 const READY_WITHIN: std::time::Duration = std::time::Duration::from_secs(30);
@@ -224,12 +225,8 @@ impl Processes {
         TopicPartition { topic, partition }: &TopicPartition,
         batches: &[&[u8]],
     ) -> Result<String, PlaceError> {
-        let fetched = batches.concat();
         let name = format!("{topic}-{partition}");
-        let has = |node: &Node| {
-            let file = node.log_of(&name).unwrap_or_default();
-            file.windows(fetched.len().max(1)).any(|part| part == fetched)
-        };
+        let has = |node: &Node| log_contains(node.log_of(&name).unwrap_or_default(), batches);
         let same: Vec<String> = self.nodes.iter().filter(|(_, node)| has(node)).map(|(id, _)| id.to_string()).collect();
         let sizes: Vec<String> = batches.iter().map(|batch| batch.len().to_string()).collect();
         let fetched = format!("{name}: fetched {} batches of {} bytes", batches.len(), listed(&sizes));
@@ -239,6 +236,21 @@ impl Processes {
             _ => Ok(format!("{fetched}; the same bytes are in the files of nodes {}", same.join(", "))),
         }
     }
+}
+
+/// Whether a log has every fetched batch, with nothing between them that a consumer must return. Consumers skip markers
+/// and aborted batches, and several consumers may fetch the same batch.
+fn log_contains(log: Vec<u8>, fetched: &[&[u8]]) -> bool {
+    let mut missing: BTreeSet<&[u8]> = fetched.iter().copied().collect();
+    let mut started = false;
+    for batch in Batches::new(log.into()).map_while(Result::ok) {
+        if missing.remove(&batch.bytes()[..]) {
+            started = true;
+        } else if started && !batch.is_transactional() {
+            break;
+        }
+    }
+    missing.is_empty()
 }
 
 /// A few in full, many by their ends.
