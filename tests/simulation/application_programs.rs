@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use steplog::experiment::{Lab, Programs};
-use steplog::node::Duration;
+use steplog::node::{Address, Duration};
 use steplog::sim::NoTrace;
 
 use crate::experiment_language::{TOPIC, client, experiment, measured};
@@ -127,6 +127,20 @@ poll until caught up
 for each record:
   print "{topic}-{partition}@{offset}""#;
     assert_eq!(printed(&clients(program)), ["revoked [t-0, t-1]", "t-0@1", "t-0@2"]);
+}
+
+#[test]
+fn internal_topics_are_replicated_when_the_cluster_has_several_brokers() {
+    let experiment = experiment("[[cluster.node]]\nid = 2\nroles = [\"broker\"]", "").unwrap();
+    let properties =
+        experiment.cluster.nodes[0].properties(&experiment, |node, _| Address { host: node.host(), port: 9092 });
+    assert_eq!(properties["offsets.topic.replication.factor"], "2");
+    assert_eq!(properties["transaction.state.log.replication.factor"], "2");
+}
+
+#[test]
+fn the_first_member_of_a_group_is_assigned_without_delay() {
+    assert!(run_for_a_second("subscribe(t)\npoll until assigned").programs().ended());
 }
 
 #[test]

@@ -88,10 +88,16 @@ impl ServerNode {
         let (roles, listeners): (Vec<&str>, Vec<String>) = roles.unzip();
         let voters = experiment.cluster.nodes.iter().filter(|node| node.roles.contains(&Role::Controller));
         let voters: Vec<String> = voters.map(|node| format!("{}@{}", node.id, at(node, Role::Controller))).collect();
+        let brokers = experiment.cluster.nodes.iter().filter(|node| node.roles.contains(&Role::Broker)).count();
         for (key, value) in [
             ("process.roles", roles.join(",")),
             ("listeners", listeners.join(",")),
             ("controller.quorum.voters", voters.join(",")),
+            // The settings with which experiments are recorded on Apache Kafka.
+            ("group.initial.rebalance.delay.ms", "0".to_string()),
+            ("offsets.topic.replication.factor", brokers.clamp(1, 3).to_string()),
+            ("transaction.state.log.replication.factor", brokers.clamp(1, 3).to_string()),
+            ("transaction.state.log.min.isr", brokers.clamp(1, 2).to_string()),
         ] {
             properties.insert(key.to_string(), value);
         }
