@@ -37,9 +37,6 @@ export function linkTo(experiment: string): Link | undefined {
   };
 }
 
-/** A version 1 link gives the end of its run in microseconds, and the same run may now end slightly later. */
-const END_TOLERANCE_US = 100;
-
 /** Applies a link to a newly loaded lab. Returns the actions that could not be applied. */
 export async function openLink(lab: Lab, { version, hash, actions, at }: Link): Promise<string[]> {
   await loadCodecsFor(actions);
@@ -48,7 +45,7 @@ export async function openLink(lab: Lab, { version, hash, actions, at }: Link): 
   if (version === "1") applied = lab.applyVersion1Link(await version1LinkTable(lab.meta.name), hash, actions);
   const { endUs, openingUs } = lab.meta;
   const us = /^\d+$/.test(at) ? Number(at) : openingUs;
-  lab.seek(at === "end" || (version === "1" && us > endUs - END_TOLERANCE_US) ? endUs : us);
+  lab.seek(at === "end" ? endUs : us);
   return actions.slice(applied);
 }
 

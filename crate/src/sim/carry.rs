@@ -117,7 +117,7 @@ impl<M: Machine> World<M> {
             Ok(bytes) => {
                 self.spring(connection, side, cause, &bytes);
                 if let Some(connection) = self.connections.get_mut(&connection) {
-                    connection.pipes[side].write(cause, bytes, false);
+                    connection.write(side, cause, bytes);
                 }
                 self.pump(connection, side);
             }

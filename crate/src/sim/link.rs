@@ -10,6 +10,7 @@ use super::ProcessId;
 use super::frame_fault::{Cut, FrameAction, Hold, Swallow};
 use super::trace::{Cause, LostWhy};
 use crate::node::{Address, CloseReason, ConnId, ConnectToken, Duration, EventId, Instant, Rng};
+use crate::wire::ApiKey;
 
 /// What connects two processes, one way.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -85,6 +86,8 @@ pub(super) struct Pipe {
     pub hold: Option<Hold>,
     pub cut: Option<Cut>,
     pub swallow: Vec<Swallow>,
+    /// Its first write is an ApiVersions response.
+    starts_with_api_versions: bool,
     written: u64,
     send_buffered: u64,
     window_used: u64,
@@ -103,6 +106,7 @@ impl Pipe {
             hold: None,
             cut: None,
             swallow: Vec::new(),
+            starts_with_api_versions: false,
             written: 0,
             send_buffered: 0,
             window_used: 0,
@@ -138,6 +142,8 @@ impl Pipe {
         }
         let write = self.unsent.pop_front()?;
         self.window_used += len;
+        let is_api_versions = self.starts_with_api_versions && write.up_to == len;
+        let len = if is_api_versions { timed_api_versions_len(&write.bytes) } else { len };
         self.flying.push_back(write);
         let on_wire = match self.spec.bytes_per_second {
             0 => Duration::ZERO,
@@ -245,10 +251,28 @@ impl Connection {
         Connection { ends: [from, to], pipes: specs.map(Pipe::new), token, address, established: false }
     }
 
+    pub fn write(&mut self, side: usize, cause: Cause, bytes: Bytes) {
+        if side == 0 && self.pipes[0].written == 0 {
+            self.pipes[1].starts_with_api_versions = bytes.get(4..6) == Some(&ApiKey::API_VERSIONS.0.to_be_bytes());
+        }
+        self.pipes[side].write(cause, bytes, false);
+    }
+
     /// Nobody can use it any more and nothing of it is under way.
     pub fn over(&self) -> bool {
         self.ends.iter().all(|end| !end.open) && self.pipes.iter().all(|pipe| pipe.flying.is_empty() && !pipe.blocked())
     }
+}
+
+/// How many bytes of an ApiVersions response (v3 or later) count against the bandwidth: APIs beyond the number that
+/// release 0.1.0 advertised do not. Otherwise serving more APIs would delay every connection by a microsecond and reorder
+/// events, and that release's share links name events by ordinal.
+fn timed_api_versions_len(response: &[u8]) -> u64 {
+    const TIMED_APIS: u8 = 42;
+    const BYTES_PER_API: u64 = 7;
+    // After size, correlation id and error code: the array's length plus one.
+    let added = response.get(10).map_or(0, |length| length.saturating_sub(TIMED_APIS + 1));
+    (response.len() as u64).saturating_sub(u64::from(added) * BYTES_PER_API)
 }
 
 /// Each end of connection `n` has a [`ConnId`] of its own: 2n for who connected, 2n + 1 for who accepted.

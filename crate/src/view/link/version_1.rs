@@ -6,7 +6,7 @@
 
 use super::{ACTIONS_MAX, Position, frame_action};
 use crate::ordered::BTreeMap;
-use crate::sim::{FrameAction, WriteId};
+use crate::sim::{FrameAction, TraceHash, WriteId};
 use crate::view::Viewer;
 
 /// The release's run of an experiment, without any action of a reader.
@@ -93,21 +93,22 @@ impl<'a> Action<'a> {
 }
 
 impl Viewer {
-    /// As [`Viewer::apply_link`], for a link of release 0.1.0 on a newly opened viewer. `table` is the experiment's
-    /// translation table and `hash` the link's experiment hash.
+    /// As [`Viewer::apply_link`], for a link of release 0.1.0 on a newly opened viewer. `hash` is the link's experiment
+    /// hash, and `table` the experiment's translation table, or empty if it has none.
     ///
-    /// The table covers a link's first action. Later ones count events on a branch that no table can list; they are
-    /// applied only if this version still numbers the experiment's events as the release did.
+    /// The engine numbers the events of an unchanged experiment as the release did, so ordinals apply directly. If the
+    /// run no longer matches its table, only the first action can be translated: later ones count events on a branch
+    /// that no table can list.
     pub fn apply_version_1_link(&mut self, table: &str, hash: &str, actions: &[String]) -> usize {
-        let Some(table) = Table::parse(table).filter(|table| table.hash == hash && table.seed == self.lab().seed())
-        else {
-            return 0;
-        };
         let actions = actions.iter().take(ACTIONS_MAX).map_while(|text| Action::parse(text));
-        if table.has_ordinals_of(self) {
-            actions.map_while(|action| action.apply_by_ordinal(self)).count()
-        } else {
-            actions.take(1).map_while(|action| action.apply_translated(&table, self)).count()
+        let mut todays_hash = TraceHash::default();
+        todays_hash.bytes(&self.experiment().to_bytes());
+        match Table::parse(table).filter(|table| table.hash == hash && table.seed == self.lab().seed()) {
+            Some(table) if !table.has_ordinals_of(self) => {
+                actions.take(1).map_while(|action| action.apply_translated(&table, self)).count()
+            }
+            None if u64::from_str_radix(hash, 16) != Ok(todays_hash.value()) => 0,
+            _ => actions.map_while(|action| action.apply_by_ordinal(self)).count(),
         }
     }
 }
