@@ -81,6 +81,10 @@ impl Lab {
         numbers(&view(&self.viewer, from_us as i64, fold))
     }
 
+    pub fn state(&self) -> Result<JsValue, JsError> {
+        to_js(&self.viewer.state())
+    }
+
     pub fn facts(&self) -> Result<JsValue, JsError> {
         to_js(&facts_now(self.viewer.report().facts))
     }
@@ -160,7 +164,8 @@ impl Lab {
     }
 
     pub fn branches(&self) -> Result<JsValue, JsError> {
-        to_js(&self.viewer.branches().map(BranchNow::from).collect::<Vec<_>>())
+        let branch = |(number, branch)| BranchNow::new(branch, self.viewer.difference_text(number).unwrap_or_default());
+        to_js(&(0..).zip(self.viewer.branches()).map(branch).collect::<Vec<_>>())
     }
 
     pub fn hash(&self) -> String {
@@ -207,10 +212,11 @@ fn view(viewer: &Viewer, from: i64, fold: bool) -> Vec<i64> {
     let clients = programs.map(|program| client_of(viewer.experiment(), program).map(|(index, _)| index));
     rows(&mut words, clients, |client| {
         let line = client.and_then(|client| viewer.lab().programs().line_of(client));
-        let calls = client.and_then(|client| story.calls.get(&client)).map_or(&[][..], Vec::as_slice);
-        let begun = calls.partition_point(|(begun, _)| *begun < ordinal);
-        let waits = calls.get(..begun).and_then(<[_]>::last);
-        let blocked = waits.is_some_and(|(_, answered)| answered.is_none_or(|answered| answered >= ordinal));
+        // A program also waits for the producer that it drives with `use`.
+        let driven = story.calls.iter().filter(|(of, _)| Some(viewer.lab().programs().owner_of(**of)) == client);
+        let latest =
+            driven.filter_map(|(_, calls)| calls[..calls.partition_point(|(begun, _)| *begun < ordinal)].last());
+        let blocked = latest.max().is_some_and(|(_, answered)| answered.is_none_or(|answered| answered >= ordinal));
         [line.map_or(-1, i64::from), i64::from(blocked)]
     });
     let lane_of = |process| index_or_minus_one(story.lanes.iter().position(|lane| lane.process == process));
@@ -376,10 +382,11 @@ struct DifferenceNow {
     kind: u8,
     a: i64,
     b: i64,
+    detail: String,
 }
 
-impl From<BranchShown> for BranchNow {
-    fn from(branch: BranchShown) -> BranchNow {
+impl BranchNow {
+    fn new(branch: BranchShown, difference_text: &str) -> BranchNow {
         let acted = branch.acted.map(|acted| {
             let when = ActedNow { us: acted.at, ordinal: acted.ordinal, ..ActedNow::default() };
             match acted.deed {
@@ -406,6 +413,7 @@ impl From<BranchShown> for BranchNow {
             kind: differs.mark.kind as u8,
             a: differs.mark.a,
             b: differs.mark.b,
+            detail: difference_text.to_owned(),
         });
         let ends = branch.ends.map_or_else(Vec::new, |report| facts_now(report.facts));
         let fates = branch.fates.into_iter().map(|state| state.map_or(-1, |state| state as i64)).collect();

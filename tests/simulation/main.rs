@@ -8,12 +8,9 @@ mod experiments;
 mod experiments_run;
 mod frame_faults;
 mod late_requests;
-mod links;
-mod page_numbers;
 mod replication;
 mod runs;
 mod sim;
 #[path = "../support/mod.rs"]
 mod support;
 mod view;
-mod view_replicas;

@@ -72,7 +72,7 @@ export function frameFate(frame: Frame, us: number, text: Messages): string {
 
 /** A mark in a few words; `previous` is the mark on the same line before it, whose record need not be named again. */
 export function markLabel(mark: Omit<Mark, "background">, text: Messages, previous?: Mark): string {
-  const { a, b } = mark;
+  const { a, b, detail } = mark;
   const say = text.mark;
   switch (mark.kind) {
     case MarkKind.SendCalled:
@@ -154,21 +154,71 @@ export function markLabel(mark: Omit<Mark, "background">, text: Messages, previo
       return say.cutAfter;
     case MarkKind.SentAgain:
       return say.sentAgain;
+    case MarkKind.CommitMarker:
+      return say.commitMarker(a);
+    case MarkKind.AbortMarker:
+      return say.abortMarker(a);
+    case MarkKind.GroupState:
+      return say.groupState(detail, a);
+    case MarkKind.MemberJoined:
+      return say.memberJoined(detail);
+    case MarkKind.MemberLeft:
+      return say.memberLeft(detail);
+    case MarkKind.SessionTimedOut:
+      return say.sessionTimedOut(detail);
+    case MarkKind.RebalanceTimedOut:
+      return say.rebalanceTimedOut(detail);
+    case MarkKind.MemberReplaced:
+      return say.memberReplaced(detail);
+    case MarkKind.GroupFull:
+      return say.groupFull(detail);
+    case MarkKind.OffsetCommitted:
+      return say.offsetCommitted(detail, a);
+    case MarkKind.OffsetPending:
+      return say.offsetPending(detail, a);
+    case MarkKind.OffsetDeleted:
+      return say.offsetDeleted(detail);
+    case MarkKind.TransactionState:
+      return say.transactionState(detail, a);
+    case MarkKind.TransactionTimedOut:
+      return say.transactionTimedOut(detail, span(a * 1e3));
+    case MarkKind.Processed:
+      return say.processed(detail);
+    case MarkKind.CoordinatorFailed:
+      return say.coordinatorFailed;
+    case MarkKind.MemberAssigned:
+    case MarkKind.Called:
+      return detail;
+    case MarkKind.CallFailed:
+      return detail.replace(/:.*/s, "");
   }
+}
+
+/** Marks whose label leaves out their detail. */
+const WITH_DETAIL: readonly MarkKind[] = [MarkKind.Failed, MarkKind.Configured, MarkKind.CoordinatorFailed];
+
+function markInFull(mark: Mark, text: Messages): string {
+  if (mark.kind === MarkKind.CallFailed) return mark.detail;
+  const label = markLabel(mark, text);
+  return mark.detail && WITH_DETAIL.includes(mark.kind) ? `${label}. ${mark.detail}` : label;
 }
 
 /** With instant, node, and the exception's own text: for titles and for the live region. */
 export function markSentence(meta: Meta, mark: Mark, text: Messages): string {
-  const pointer = mark.kind === MarkKind.Failed ? mark.b : mark.kind === MarkKind.Configured ? mark.a : -1;
-  const exception = meta.strings[pointer];
-  const sentence = `${seconds(mark.us)}, ${laneName(meta, mark.lane, text)}: ${markLabel(mark, text)}`;
-  return exception ? `${sentence}. ${exception}` : sentence;
+  return `${seconds(mark.us)}, ${laneName(meta, mark.lane, text)}: ${markInFull(mark, text)}`;
 }
 
 /** What has just happened, in one sentence: the event on which the lab stands. */
 export function caption(meta: Meta, view: View, text: Messages): string {
   const mark = view.marks.findLast((known) => known.event === view.event);
-  if (mark) return markSentence(meta, mark, text).replace(`${seconds(mark.us)}, `, "");
+  if (mark) {
+    // One event of a coordinator holds cause and effect, such as a timeout and the rebalance after it.
+    const marks =
+      mark.kind >= MarkKind.GroupState
+        ? view.marks.filter(({ event, lane }) => event === mark.event && lane === mark.lane)
+        : [mark];
+    return `${laneName(meta, mark.lane, text)}: ${marks.map((each) => markInFull(each, text)).join(" · ")}`;
+  }
   const frame =
     view.frames.findLast((known) => known.sentUs === view.us) ??
     view.frames.findLast((known) => known.endUs === view.us);

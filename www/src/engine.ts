@@ -11,6 +11,7 @@
 import init, { Lab as WasmLab, names_codec, set_codecs, text_names_codec } from "../pkg/steplog.js";
 import wasmUrl from "../pkg/steplog_bg.wasm?url";
 import codecsUrl from "../pkg/codecs_bg.wasm?url";
+import type { StateView } from "./state.js";
 
 /** Text in every language of the book. */
 export interface Localized {
@@ -239,6 +240,38 @@ export enum MarkKind {
   CutBefore = 51,
   CutAfter = 52,
   SentAgain = 53,
+  /** a: offset. */
+  CommitMarker = 54,
+  AbortMarker = 55,
+  // From here on, b is the index of a text in `strings`.
+  /** a: generation; text: `group: state`. */
+  GroupState = 60,
+  /** Text of this and the next five: the client id. */
+  MemberJoined = 61,
+  MemberLeft = 62,
+  SessionTimedOut = 63,
+  RebalanceTimedOut = 64,
+  MemberReplaced = 65,
+  GroupFull = 66,
+  /** a: generation; text: the client id and its partitions. */
+  MemberAssigned = 67,
+  /** a: offset. Text of this and the next two: the partition. */
+  OffsetCommitted = 68,
+  /** Sent to a transaction. a: offset. */
+  OffsetPending = 69,
+  OffsetDeleted = 70,
+  /** a: producer epoch; text: `transactional id: state`. */
+  TransactionState = 71,
+  /** a: timeout in ms; text: the transactional id. */
+  TransactionTimedOut = 72,
+  /** Text: the error. */
+  CoordinatorFailed = 73,
+  /** Text: the Java method or callback. */
+  Called = 74,
+  /** Text: `class: message`. */
+  CallFailed = 75,
+  /** a: number of records; text: their partition and offsets. */
+  Processed = 76,
 }
 
 export interface Mark {
@@ -248,6 +281,8 @@ export interface Mark {
   kind: MarkKind;
   a: number;
   b: number;
+  /** The text in `strings` that `a` or `b` points to; empty if there is none. */
+  detail: string;
   background: boolean;
 }
 
@@ -489,7 +524,12 @@ export class Lab {
 
   /** What is there at this position; frames and marks only as far as they touch `fromUs` to now. */
   view(fromUs: number, fold: boolean): View {
-    return decodeView(this.#wasm.view(fromUs, fold));
+    return decodeView(this.#wasm.view(fromUs, fold), this.#meta.strings);
+  }
+
+  /** Groups, transactions and application state at this position. */
+  state(): StateView {
+    return this.#wasm.state() as StateView;
   }
 
   facts(): Fact[] {
@@ -617,7 +657,7 @@ export async function loadLab(experiment: Promise<Uint8Array>, seed?: bigint): P
  *   n, then n × (event, us, lane, kind, a, b, background)                   marks, by us
  *   n, then n × (record, partition, offset, state, told)                    records, by record
  */
-export function decodeView(words: Float64Array): View {
+export function decodeView(words: Float64Array, strings: readonly string[]): View {
   let at = 0;
   const next = (): number => words[at++] ?? 0;
   const rows = <Row>(row: () => Row): Row[] => Array.from({ length: next() }, row);
@@ -673,7 +713,12 @@ export function decodeView(words: Float64Array): View {
       a: next(),
       b: next(),
       background: next() === 1,
-    })),
+    })).map((mark) => ({ ...mark, detail: strings[textIndex(mark)] ?? "" })),
     records: rows(() => ({ record: next(), partition: next(), offset: next(), state: next(), told: next() })),
   };
+}
+
+function textIndex({ kind, a, b }: Pick<Mark, "kind" | "a" | "b">): number {
+  if (kind === MarkKind.Configured) return a;
+  return kind === MarkKind.Failed || kind >= MarkKind.GroupState ? b : -1;
 }

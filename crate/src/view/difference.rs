@@ -1,6 +1,6 @@
 //! Where two courses of a run part: the first thing that one of them tells and the other does not, or not then.
 
-use super::story::{Mark, MarkKind, Story};
+use super::story::{Mark, Story};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Difference {
@@ -20,9 +20,9 @@ impl Difference {
         };
         let (mut here, there) = (told(new), told(old));
         here.retain(|mark| mark.event != acted);
-        // Exceptions are numbered by each story for itself.
+        // Texts are numbered by each story for itself.
         let text = |story: &Story, mark: &Mark| match mark.kind {
-            MarkKind::Failed => story.strings.get(mark.b as usize).cloned(),
+            kind if kind.has_text() => story.strings.get(mark.b as usize).cloned(),
             _ => Some(mark.b.to_string()),
         };
         let same = |a: &Mark, b: &Mark| (a.lane, a.kind, a.a) == (b.lane, b.kind, b.a) && text(new, a) == text(old, b);

@@ -4,6 +4,7 @@
 //! |---|---|
 //! | `story` | a whole run as rows: lanes, frames, marks, records, where steps stop |
 //! | `viewer` | one position in a run, and what is there |
+//! | `state` | groups, transactions and application state at a position |
 //! | `inspect` | the bytes of a frame or segment beside their fields |
 //! | `file_text` | a log's batches as dump-log prints them, and their bytes |
 //! | `log_sizes` | how many bytes of a batch each of its fields takes |
@@ -16,6 +17,7 @@ mod file_text;
 mod inspect;
 pub(crate) mod link;
 mod log_sizes;
+mod state;
 mod story;
 mod viewer;
 mod why;
@@ -24,6 +26,10 @@ pub use difference::Difference;
 pub use file_text::file_text;
 pub use inspect::{BATCH_HEADER, Field, Inspected, frame_fields};
 pub use log_sizes::{BatchSizes, FieldSize, RECORD_FIELDS};
+pub use state::{
+    ApplicationView, CoordinatorView, GroupView, MarkerView, MemberView, OffsetView, ProcessedView, RowView, StateView,
+    TransactionView, TransactionalLogView,
+};
 pub use story::*;
 pub use viewer::{Acted, BranchShown, Deed, Unplayable, Viewer};
 pub use why::{WhyKind, WhyLink};

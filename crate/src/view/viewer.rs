@@ -109,9 +109,24 @@ impl Run {
         lab.warm_up(&mut warm_up).map_err(Unplayable::Cold)?;
         let (begun, seed, name) = (lab.begun().unwrap_or(lab.now()), lab.seed(), lab.experiment().name.clone());
         let mut timeline = Timeline::new(seed, &name, lab, warm_up);
-        while timeline.compute(u64::MAX) {}
-        let story = Story::tell(timeline.frontier(), begun, &timeline.lineage(0));
+        let story = compute_story(&mut timeline, begun, Vec::new());
         Ok((Run { timeline, begun, branches: vec![branch], setting: None }, story))
+    }
+}
+
+/// Computes the timeline's current branch to its end. `processed_in` is that of the story that it forks from.
+fn compute_story(timeline: &mut Timeline<Lab>, begun: Instant, mut processed_in: Vec<Vec<u64>>) -> Story {
+    processed_in.resize(timeline.frontier().clients().len(), Vec::new());
+    loop {
+        let lab = timeline.frontier();
+        for (client, events) in processed_in.iter_mut().enumerate() {
+            // The first pass drops what the parent processed after the fork.
+            events.resize(lab.programs().processed(client).len(), lab.next_ordinal().saturating_sub(1));
+        }
+        if !timeline.compute(1) {
+            let events = timeline.lineage(timeline.position().branch);
+            return Story::with_processing(timeline.frontier(), begun, &events, processed_in);
+        }
     }
 }
 
@@ -271,9 +286,9 @@ impl Viewer {
     /// Begins a branch with this action and stands just after `is_it` has happened.
     fn fork(&mut self, action: Action, is_it: impl Fn(&What) -> bool) -> Result<(), Astray> {
         let Position { branch: in_run, ordinal: from, .. } = self.timeline_mut().act(action);
-        while self.timeline_mut().compute(u64::MAX) {}
+        let (begun, processed_in) = (self.begun(), self.story().processed_in.clone());
+        let story = compute_story(self.timeline_mut(), begun, processed_in);
         let lineage = self.timeline().lineage(in_run);
-        let story = Story::tell(self.timeline().frontier(), self.begun(), &lineage);
         let is_it = |event: &&Event| event.id.ordinal >= from && is_it(&event.what);
         let acted = lineage.into_iter().find(is_it).map_or(from, |event| event.id.ordinal);
         let parent = self.timeline().parent(in_run).map(|parent| self.run().branches[parent.branch as usize]);
@@ -306,8 +321,16 @@ impl Viewer {
         })
     }
 
+    /// The text of the mark at which a branch first differs from its parent, if that mark has one.
+    pub fn difference_text(&self, branch: u32) -> Option<&str> {
+        let branch = self.branches.get(branch as usize)?;
+        let differs = branch.differs.filter(|differs| differs.mark.kind.has_text())?;
+        let owner = if differs.here { branch } else { self.branches.get(branch.parent? as usize)? };
+        owner.story.strings.get(differs.mark.b as usize).map(String::as_str)
+    }
+
     /// The actions that led to the current branch, oldest first.
-    pub(super) fn journal(&self) -> Vec<Acted> {
+    pub(crate) fn journal(&self) -> Vec<Acted> {
         let ancestors =
             std::iter::successors(Some(self.current()), |branch| self.branches.get(branch.parent? as usize));
         let mut actions: Vec<Acted> = ancestors.filter_map(|branch| self.acted(branch)).collect();

@@ -8,7 +8,7 @@ use crate::experiment::program::Program;
 use crate::experiment::{Ask, Expected, Fact, FactKind, Text};
 use crate::ordered::BTreeSet;
 use crate::sim::{Breach, Broken};
-use crate::view::{Decision, ShownPartition, Viewer};
+use crate::view::{Decision, Deed, ShownPartition, Viewer};
 use crate::wire::ApiKey;
 
 #[derive(Serialize)]
@@ -185,10 +185,16 @@ impl<'a> ProgramMeta<'a> {
             java.iter().position(|java| java.of == of).unwrap_or(0)
         };
         let java_line = (0..program.lines.len() as u32).map(first).collect();
+        // Without the overrides of `restart`, which the program's own lines show.
+        let mut config = client.config.clone();
+        config.extend(viewer.journal().into_iter().filter_map(|acted| match acted.deed {
+            Deed::Set(setting) if setting.client == client.name => Some((setting.key, setting.value)),
+            _ => None,
+        }));
         Some(ProgramMeta {
             name: &program.client,
             lane: index_or_minus_one(lane),
-            config: viewer.lab().config_of(client).into_iter().collect(),
+            config: config.into_iter().collect(),
             lines: program
                 .lines
                 .iter()

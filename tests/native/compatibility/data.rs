@@ -55,3 +55,19 @@ fn a_released_directory_keeps_its_records_and_settings_and_accepts_writes() {
         assert!(matches!(&reply, Some(Reply::Acked(metadata)) if metadata.offset == 10), "{name}: {reply:?}");
     }
 }
+
+#[test]
+fn the_internal_topics_that_the_release_created_serve_groups_and_transactions() {
+    let directory = extract("data-killed-with-internal-topics");
+    let group = ["-G", "billing", "-X", "auto.offset.reset=earliest", "orders"];
+    assert_eq!(consume(&start(&directory), &group), written_records());
+
+    let broker = start(&directory);
+    let value = tempfile::NamedTempFile::new().unwrap();
+    std::fs::write(&value, "new").unwrap();
+    let mut kcat = Command::new("timeout");
+    kcat.args(["60", "kcat", "-b", &broker.address, "-P", "-t", "orders", "-p", "1", "-X", "transactional.id=billing"]);
+    let output = kcat.arg(value.path()).output().unwrap();
+    assert!(output.status.success(), "{output:?}");
+    assert_eq!(consume(&broker, &group), ["1 1   new"], "the group resumes at its committed offsets");
+}

@@ -19,15 +19,25 @@ const ALARMS: ReadonlySet<MarkKind> = new Set([
   MarkKind.Dying,
   MarkKind.Killed,
   MarkKind.Refused,
+  MarkKind.CallFailed,
+  MarkKind.CoordinatorFailed,
+  MarkKind.SessionTimedOut,
+  MarkKind.RebalanceTimedOut,
+  MarkKind.TransactionTimedOut,
 ]);
 
-/** These change who leads, or what a log holds. */
+/** These change who leads, what a log holds, or how far a group has come. */
 const TURNS: ReadonlySet<MarkKind> = new Set([
   MarkKind.BecameLeader,
   MarkKind.Truncated,
   MarkKind.Started,
   MarkKind.Continued,
   MarkKind.Serving,
+  MarkKind.CommitMarker,
+  MarkKind.AbortMarker,
+  MarkKind.MemberAssigned,
+  MarkKind.OffsetCommitted,
+  MarkKind.Processed,
 ]);
 
 export interface MarkLabel {
@@ -63,13 +73,13 @@ function groups(marks: Mark[], scale: Scale): { y: number; marks: Mark[] }[] {
   return found;
 }
 
-/** One line per mark, marks of one kind together; the high watermark is left to the log unless it is all there is to say. */
+/** One line per mark, repeated producer and log marks together; the high watermark is left to the log unless it is all there is to say. */
 function linesOf(marks: Mark[], text: Messages): string[] {
   const told = marks.filter((mark) => mark.kind !== MarkKind.HighWatermark);
   const lines: { first: Mark; previous: Mark | undefined; count: number }[] = [];
   for (const mark of told.length > 0 ? told : marks.slice(-1)) {
     const last = lines.at(-1);
-    if (last?.first.kind === mark.kind) last.count += 1;
+    if (last?.first.kind === mark.kind && mark.kind < MarkKind.CommitMarker) last.count += 1;
     else lines.push({ first: mark, previous: last?.first, count: 1 });
   }
   return lines

@@ -29,6 +29,7 @@ import { Address, fragmentOf, linkTo, openLink } from "../link.js";
 import { languageOf, messages, type Language, type Messages } from "../messages/index.js";
 import { PACES, Playback, type PlaybackHost } from "../playback.js";
 import { Scale } from "../scale.js";
+import type { StateView } from "../state.js";
 import { StepDiagram } from "./step-diagram.js";
 import { labStyles } from "./step-lab.css.js";
 import "./step-branches.js";
@@ -80,6 +81,7 @@ export class StepLab extends LitElement implements PlaybackHost {
   readonly #playback = new Playback(this);
   #view: View | undefined;
   #facts: Fact[] = [];
+  #state: StateView | undefined;
   #linkActions: string[] = [];
   /** Whether the position has changed since `#view` was taken. */
   #moved = false;
@@ -136,7 +138,10 @@ export class StepLab extends LitElement implements PlaybackHost {
   #look(lab: Lab): void {
     const before = this.#view?.event;
     this.#view = lab.view(StepDiagram.fromUs(this.scale, lab.us), this.fold);
-    if (this.#view.event !== before) this.#facts = lab.facts();
+    if (this.#view.event !== before) {
+      this.#facts = lab.facts();
+      this.#state = lab.state();
+    }
     if (this.#view.atEnd) this.revealed = true;
     this.#moved = false;
     if (lab.branch > 0 && !this.#playback.playing) this.#address.says(fragmentOf(lab, this.#linkActions));
@@ -423,6 +428,8 @@ export class StepLab extends LitElement implements PlaybackHost {
                           .meta=${meta}
                           .partition=${index}
                           .state=${view.partitions[index]}
+                          .groups=${this.#state?.groups ?? []}
+                          .transactions=${this.#state?.logs[index]}
                           .records=${view.records}
                           .selected=${this.asked?.cell.record}
                           .text=${text}

@@ -9,6 +9,7 @@ import { command } from "../commands.js";
 import { laneName, recordStateText } from "../describe.js";
 import { RecordState, type Meta, type PartitionState, type RecordCell } from "../engine.js";
 import type { Messages } from "../messages/index.js";
+import type { GroupView, MarkerView, TransactionalLogView } from "../state.js";
 import { logFileButton } from "./log-file-button.js";
 import { shared } from "./theme.js";
 
@@ -32,6 +33,8 @@ export class StepLog extends LitElement {
   @property({ attribute: false }) meta!: Meta;
   @property({ attribute: false }) partition = 0;
   @property({ attribute: false }) state!: PartitionState;
+  @property({ attribute: false }) groups: GroupView[] = [];
+  @property({ attribute: false }) transactions: TransactionalLogView | null | undefined;
   @property({ attribute: false }) records!: RecordCell[];
   @property({ attribute: false }) selected: number | undefined;
   @property({ attribute: false }) text!: Messages;
@@ -126,6 +129,17 @@ export class StepLog extends LitElement {
         border: 1.5px solid var(--_warn);
         background: var(--_data-fill);
       }
+      .aborted {
+        border-color: var(--_warn);
+        text-decoration: line-through;
+      }
+      .open {
+        border: 1.5px dashed var(--_data);
+      }
+      .marker {
+        grid-column: span 2;
+        border-color: var(--_soft);
+      }
       .cell[aria-selected="true"] {
         outline: 2px solid var(--_accent);
         outline-offset: 0;
@@ -175,9 +189,13 @@ export class StepLog extends LitElement {
     const { text, state } = this;
     const partition = this.meta.partitions[this.partition];
     const name = partition ? text.log(partition.topic, partition.partition) : "";
-    const cells = inLogOrder(this.records.filter((record) => this.#isHere(record)));
+    const cells = inLogOrder(
+      this.records.filter((record) => this.#isHere(record)),
+      this.transactions?.markers ?? [],
+    );
     const hidden = Math.max(0, cells.length - CELLS_MAX);
     const shown = cells.slice(hidden);
+    const last = shown.findLast((cell) => "record" in cell);
     return html`
       <header>
         <h3>${name} · ${state.leader < 0 ? text.noLeader : laneName(this.meta, state.leader, text)}</h3>
@@ -185,26 +203,28 @@ export class StepLog extends LitElement {
       </header>
       <div class="pins">
         <span>${text.start} <b>${state.logStart}</b></span>
+        ${this.transactions ? html`<span>LSO <b>${this.transactions.lastStableOffset}</b></span>` : nothing}
         <span>${text.highWatermark} <b>${state.highWatermark}</b></span>
         <span>${text.end} <b>${state.logEnd}</b></span>
+        ${this.#groupOffsets()}
       </div>
-      <div
-        class="cells"
-        role="listbox"
-        aria-label=${text.cells}
-        tabindex=${shown.length === 0 ? 0 : -1}
-        @keydown=${this.#keys}
-      >
+      <div class="cells" role="listbox" aria-label=${text.cells} tabindex=${last ? -1 : 0} @keydown=${this.#keys}>
         ${hidden > 0 ? html`<span class="earlier" role="presentation">${text.cellsEarlier(hidden)}</span>` : nothing}
         ${repeat(
           shown,
-          (cell) => cell.record,
-          (cell) => this.#cell(cell, shown),
+          (cell) => ("record" in cell ? cell.record : `marker ${cell.offset}`),
+          (cell) => ("record" in cell ? this.#cell(cell, last) : this.#marker(cell)),
         )}
         <span class="cell end" role="presentation">${state.logEnd}</span>
       </div>
       <ul aria-hidden="true">
         ${LEGEND.map((kind) => html`<li><i class="cell ${stateClass[kind]}"></i>${recordStateText(kind, text)}</li>`)}
+        ${
+          this.transactions
+            ? html`<li><i class="cell open"></i>${text.inOpenTransaction}</li>
+                <li><i class="cell aborted"></i>${text.aborted}</li>`
+            : nothing
+        }
       </ul>
     `;
   }
@@ -214,14 +234,38 @@ export class StepLog extends LitElement {
     return record.partition === this.partition || (record.partition < 0 && this.partition === 0);
   }
 
-  #cell(cell: RecordCell, shown: RecordCell[]): TemplateResult {
+  #groupOffsets(): TemplateResult[] {
+    const here = this.meta.partitions[this.partition];
+    const shown = (value: number | null): string => String(value ?? this.text.nothingYet);
+    return this.groups.flatMap(({ id, offsets }) =>
+      offsets
+        .filter(
+          ({ partition, committed }) =>
+            committed !== null && partition.topic === here?.topic && partition.partition === here.partition,
+        )
+        .map(({ committed, lag }) => html`<span>${this.text.groupOffset(id, shown(committed), shown(lag))}</span>`),
+    );
+  }
+
+  #marker({ offset, committed }: MarkerView): TemplateResult {
+    const label = committed ? this.text.mark.commitMarker(offset) : this.text.mark.abortMarker(offset);
+    return html`<span class="cell marker" role="presentation" title=${label}>${committed ? "COMMIT" : "ABORT"}</span>`;
+  }
+
+  #appearance({ offset, state }: RecordCell): [style: string, description: string] {
+    if (this.transactions?.aborted.includes(offset)) return ["aborted", this.text.aborted];
+    if (this.transactions?.open.includes(offset)) return ["open", this.text.inOpenTransaction];
+    return [stateClass[state], recordStateText(state, this.text)];
+  }
+
+  #cell(cell: RecordCell, last: RecordCell | undefined): TemplateResult {
     const { text } = this;
-    const state = recordStateText(cell.state, text);
+    const [style, state] = this.#appearance(cell);
     const label = cell.offset < 0 ? text.cell(cell.record, state) : text.cellAt(cell.record, cell.offset, state);
     const pin = cell.offset >= 0 && (cell.offset === this.state.highWatermark || cell.offset === this.state.logStart);
-    const stop = this.#focus ?? this.selected ?? shown.at(-1)?.record;
+    const stop = this.#focus ?? this.selected ?? last?.record;
     return html`<div
-      class="cell ${stateClass[cell.state]} ${pin ? "pin" : ""}"
+      class="cell ${style} ${pin ? "pin" : ""}"
       role="option"
       aria-selected=${cell.record === this.selected}
       aria-label=${label}
@@ -272,11 +316,11 @@ export class StepLog extends LitElement {
 }
 
 /** By offset; what is in no log stands after the last record sent before it that is. */
-function inLogOrder(records: RecordCell[]): RecordCell[] {
+function inLogOrder(records: RecordCell[], markers: MarkerView[]): (RecordCell | MarkerView)[] {
   let last = -1;
-  const placed = records.map((record) => {
+  const placed = [...records, ...markers].map((record) => {
     if (record.offset >= 0) last = record.offset;
     return { record, place: record.offset >= 0 ? record.offset : last + 0.5 };
   });
-  return placed.sort((a, b) => a.place - b.place || a.record.record - b.record.record).map(({ record }) => record);
+  return placed.sort((a, b) => a.place - b.place).map(({ record }) => record);
 }

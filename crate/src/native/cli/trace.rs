@@ -11,7 +11,7 @@ use super::run::parse_instant;
 use super::{Outcome, print};
 use crate::experiment::Lab;
 use crate::native::experiment;
-use crate::node::{ConnId, Duration, EffectKind, Input, Instant, Note, Reply};
+use crate::node::{Command, ConnId, Duration, EffectKind, Input, Instant, Note, Reply};
 use crate::sim::{self, Cause, Event, Fault, Frame, Frames, ProcessId, Store, What, WriteId};
 use crate::wire::ApiKey;
 
@@ -120,7 +120,11 @@ impl Teller<'_> {
                 Input::Slice(_) => tell("slice", Json::Null),
                 Input::Tick => tell("tick", Json::Null),
                 Input::Command(call, command) => {
-                    tell("command", json!({"call": call.0, "command": variant(json!(command))}));
+                    let mut details = json!({"call": call.0, "command": variant(json!(command))});
+                    if let Command::Transaction(operation) = command {
+                        details["operation"] = variant(json!(operation));
+                    }
+                    tell("command", details);
                 }
             },
             What::Fault(Fault::Frame { write, action }) => {
@@ -163,6 +167,10 @@ impl Teller<'_> {
                         Reply::Acked(metadata) => told["offset"] = metadata.offset.into(),
                         Reply::Failed(exception) | Reply::Threw(exception) => {
                             told["exception"] = format!("{}: {}", exception.class, exception.message).into();
+                        }
+                        Reply::Polled { records, .. } => told["records"] = records.len().into(),
+                        Reply::Rebalance { event, partitions } => {
+                            (told["event"], told["partitions"]) = (json!(event), json!(partitions));
                         }
                         _ => {}
                     }
@@ -272,11 +280,19 @@ fn note_text(note: &Json) -> String {
 
 fn fields_text(fields: &Json) -> String {
     let Some(fields) = fields.as_object() else { return plain(fields) };
-    let of = |(name, value): (&String, &Json)| match (value["topic"].as_str(), &value["partition"]) {
-        (Some(topic), partition) => format!("{name} {topic}-{partition}"),
-        _ => format!("{name} {}", plain(value)),
-    };
-    fields.iter().map(of).collect::<Vec<_>>().join(", ")
+    let present = fields.iter().filter(|(_, value)| !value.is_null());
+    present.map(|(name, value)| format!("{name} {}", field_text(value))).collect::<Vec<_>>().join(", ")
+}
+
+/// Partitions are written `topic-0`, in lists too.
+fn field_text(value: &Json) -> String {
+    match (value["topic"].as_str(), value.as_array()) {
+        (Some(topic), _) => format!("{topic}-{}", value["partition"]),
+        (_, Some(items)) if items.iter().all(Json::is_object) => {
+            format!("[{}]", items.iter().map(field_text).collect::<Vec<_>>().join(","))
+        }
+        _ => plain(value),
+    }
 }
 
 /// Text without quotes, anything else as JSON.

@@ -9,7 +9,6 @@ use crate::disk::Slice;
 use crate::node::{CloseReason, ConnId, EffectKind, Input, OpenedBy};
 use crate::ordered::BTreeMap;
 use crate::sim::{Cause, Event, Frame, Outcome, ProcessId, What};
-use crate::wire::{self, ApiKey, messages::fetch::FetchResponse};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum FrameKind {
@@ -74,10 +73,14 @@ pub(super) fn tell(telling: &Telling<'_>, story: &mut Story) {
             carries.entry(*frame).and_modify(|range| range.1 = record).or_insert((record, record));
         }
     }
+    let responses: BTreeMap<Cause, &Frame> =
+        telling.frames.all().iter().filter_map(|frame| Some((frame.header?.answers?, frame))).collect();
     let frames = telling.frames.all().iter().enumerate();
     let row = |(index, frame): (usize, &Frame)| {
         let original = frame.copy_of.and_then(|write| telling.frames.all().iter().position(|one| one.write == write));
-        telling.row(frame, story.end, carries.get(&original.unwrap_or(index)).copied())
+        let request = frame.header.and_then(|header| telling.frames.by_write(header.answers?)).unwrap_or(frame);
+        let background = telling.is_background(request, responses.get(&request.write).copied());
+        telling.row(frame, story.end, carries.get(&original.unwrap_or(index)).copied(), background)
     };
     let mut rows: Vec<FrameRow> = frames.filter_map(row).collect();
     rows.extend(telling.control_rows());
@@ -88,7 +91,7 @@ pub(super) fn tell(telling: &Telling<'_>, story: &mut Story) {
 }
 
 impl Telling<'_> {
-    fn row(&self, frame: &Frame, run_end: i64, records: Option<(i64, i64)>) -> Option<FrameRow> {
+    fn row(&self, frame: &Frame, run_end: i64, records: Option<(i64, i64)>, background: bool) -> Option<FrameRow> {
         let (outcome, ended, end) = match frame.outcome {
             Outcome::Pending => (UNDER_WAY, None, run_end),
             Outcome::Delivered { event, at } => (DELIVERED, Some(event.ordinal), super::since(self.begun, at)),
@@ -114,44 +117,13 @@ impl Telling<'_> {
             correlation_id: frame.header.map_or(-1, |header| header.correlation_id),
             size: frame.size,
             records: records.unwrap_or((-1, -1)),
-            background: outcome != LOST && self.is_background(frame),
+            background: outcome != LOST && background,
         })
-    }
-
-    /// What the experiment's focus does not name, and fetches that bring nothing.
-    fn is_background(&self, frame: &Frame) -> bool {
-        let Some(header) = frame.header else { return false };
-        let key = ApiKey(header.api_key);
-        let named = self.experiment.focus.apis.iter().any(|api| api == key.name());
-        if !named {
-            return true;
-        }
-        let idle =
-            |answer: &Frame| self.bytes(answer.write).is_some_and(|bytes| brings_nothing(&bytes, header.api_version));
-        if key != ApiKey::FETCH {
-            return false;
-        }
-        match header.answers {
-            Some(_) => idle(frame),
-            None => {
-                let answers = |other: &&Frame| other.header.is_some_and(|header| header.answers == Some(frame.write));
-                self.frames.all().iter().find(answers).is_some_and(idle)
-            }
-        }
-    }
-
-    /// What an effect sent, with its size prefix.
-    pub(super) fn bytes(&self, write: Cause) -> Option<Bytes> {
-        let index = self.events.binary_search_by_key(&write.event.ordinal, |event| event.id.ordinal).ok()?;
-        sent_bytes(self.events.get(index)?, write)
     }
 
     /// Connection attempts, refusals, resets and orderly ends.
     fn control_rows(&self) -> Vec<FrameRow> {
-        let by_id = |cause: Cause| {
-            let index = self.events.binary_search_by_key(&cause.event.ordinal, |event| event.id.ordinal).ok()?;
-            self.events.get(index).copied()
-        };
+        let by_id = |cause: Cause| self.event(cause.event.ordinal);
         let mut rows = Vec::new();
         // Who is at which end, for segments that name only the connection.
         let mut ends: BTreeMap<ConnId, ProcessId> = BTreeMap::new();
@@ -205,18 +177,6 @@ impl Telling<'_> {
         }
         rows
     }
-}
-
-/// Whether a Fetch response (with its size prefix) has neither records nor an error.
-fn brings_nothing(response: &Bytes, version: i16) -> bool {
-    let body = response.slice(4.min(response.len())..);
-    let Ok((_, response)) = wire::decode_response::<FetchResponse>(&body, version) else { return false };
-    let empty = |records: &Slice| match records {
-        Slice::Bytes(bytes) => bytes.is_empty(),
-        Slice::File(range) => range.len == 0,
-    };
-    let mut partitions = response.responses.iter().flat_map(|topic| &topic.partitions);
-    partitions.all(|partition| partition.error_code == 0 && partition.records.as_ref().is_none_or(empty))
 }
 
 /// The bytes that one effect of an event sent; what lies in files is not there.

@@ -1,5 +1,6 @@
 //! What is written beside the lanes: what a program heard, what a log did, what befell a process.
 
+use super::coordination::Labeler;
 use super::{Story, Telling};
 use crate::node::{CallId, Command, Effect, EffectKind, Input, Note, Reply};
 use crate::sim::{Event, Fault, FrameAction, What, WriteId};
@@ -45,9 +46,33 @@ pub enum MarkKind {
     CutBefore = 51,
     CutAfter = 52,
     SentAgain = 53,
+    CommitMarker = 54,
+    AbortMarker = 55,
+    GroupState = 60,
+    MemberJoined = 61,
+    MemberLeft = 62,
+    SessionTimedOut = 63,
+    RebalanceTimedOut = 64,
+    MemberReplaced = 65,
+    GroupFull = 66,
+    MemberAssigned = 67,
+    OffsetCommitted = 68,
+    OffsetPending = 69,
+    OffsetDeleted = 70,
+    TransactionState = 71,
+    TransactionTimedOut = 72,
+    CoordinatorFailed = 73,
+    Called = 74,
+    CallFailed = 75,
+    Processed = 76,
 }
 
 impl MarkKind {
+    /// Whether a mark's `b` is an index into the story's strings.
+    pub(in crate::view) const fn has_text(self) -> bool {
+        matches!(self, MarkKind::Failed) || self as u8 >= MarkKind::GroupState as u8
+    }
+
     /// Whether a reader who steps by moments stops here: what happens rarely and changes the story.
     pub(super) const fn is_moment(self) -> bool {
         use MarkKind::{
@@ -92,6 +117,7 @@ pub(super) fn tell(telling: &Telling<'_>, story: &mut Story) {
     // What a call asked for, by (lane, call): its answer `Done` does not say.
     let mut asked = crate::ordered::BTreeMap::new();
     let mut leaders = crate::ordered::BTreeMap::new();
+    let mut labeler = Labeler::default();
     for event in telling.events {
         if let What::Fault(Fault::Frame { write, action }) = &event.what {
             marks.extend(telling.frame_fault(event, *write, *action));
@@ -121,8 +147,11 @@ pub(super) fn tell(telling: &Telling<'_>, story: &mut Story) {
             What::Fault(Fault::MendLink { between, .. }) => {
                 mark(MarkKind::LinkMended, telling.lane(between.1).map_or(-1, |lane| lane as i64), -1, false);
             }
-            What::Handled { input, effects, .. } => {
+            What::Handled { process, input, effects } => {
                 if let Input::Command(call, command) = input {
+                    if let Some(label) = labeler.command(lane, *call, command, telling.sets(*process, "group.id")) {
+                        label.emit(&mut story.strings, &mut mark);
+                    }
                     match command {
                         Command::Send(_) => mark(MarkKind::SendCalled, telling.record(story, event), -1, true),
                         Command::Flush => _ = asked.insert((lane, *call), MarkKind::Flushed),
@@ -135,6 +164,9 @@ pub(super) fn tell(telling: &Telling<'_>, story: &mut Story) {
                     }
                 }
                 for effect in effects {
+                    if let Some(label) = labeler.effect(lane, &effect.kind) {
+                        label.emit(&mut story.strings, &mut mark);
+                    }
                     match &effect.kind {
                         EffectKind::Note(Note::WaitingForMetadata { call, .. }) => {
                             mark(MarkKind::WaitingForMetadata, record_of(story, lane, *call), -1, false);
@@ -218,8 +250,13 @@ fn note_mark(telling: &Telling<'_>, note: &Note, mark: &mut impl FnMut(MarkKind,
         Note::Rebootstrapped => mark(MarkKind::Rebootstrapped, -1, -1, false),
         Note::Disconnected { .. } => mark(MarkKind::Disconnected, -1, -1, true),
         Note::ConnectionFailed { node_id, .. } => mark(MarkKind::ConnectionFailed, i64::from(*node_id), -1, true),
-        Note::Appended { partition, base_offset, last_offset, .. } if shown(partition) => {
-            mark(MarkKind::Appended, *base_offset, *last_offset, false);
+        Note::Appended { partition, base_offset, last_offset, leader_epoch, .. } if shown(partition) => {
+            let kind = match telling.marker(partition, *base_offset, *leader_epoch) {
+                Some(marker) if marker.committed => MarkKind::CommitMarker,
+                Some(_) => MarkKind::AbortMarker,
+                None => MarkKind::Appended,
+            };
+            mark(kind, *base_offset, *last_offset, false);
         }
         Note::DuplicateBatch { partition, base_offset } if shown(partition) => {
             mark(MarkKind::DuplicateBatch, *base_offset, -1, false);

@@ -3,6 +3,8 @@
 //! In: the experiment, the names of the world's processes, and every event of the run. Out: rows for the page, each with
 //! the ordinal of the event that makes it true, so that "what is there at this position" is a comparison of numbers.
 
+mod background;
+mod coordination;
 mod frames;
 mod marks;
 mod records;
@@ -16,8 +18,9 @@ pub use steps::StepKind;
 
 use std::collections::BinaryHeap;
 
+use super::state::{MarkerView, markers};
 use crate::experiment::{ADMIN, Experiment, Lab};
-use crate::node::{Instant, Note};
+use crate::node::{Instant, Note, TopicPartition};
 use crate::ordered::BTreeMap;
 use crate::sim::{Broken, Cause, Event, Fault, Frames, ProcessId, What};
 
@@ -30,7 +33,7 @@ pub struct Lane {
     pub client: Option<usize>,
 }
 
-/// One absence of a server.
+/// One absence of a server, or of a client that crashed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Outage {
     pub lane: usize,
@@ -83,7 +86,7 @@ pub struct Story {
     pub decisions: Vec<Decision>,
     /// What the cluster promises and did not keep.
     pub broken: Vec<Broken>,
-    /// What marks point to: exceptions with their texts.
+    /// What marks point to: exceptions, settings, names and calls.
     pub strings: Vec<String>,
     /// By client of the experiment.
     pub lines: BTreeMap<usize, Vec<LineChange>>,
@@ -93,6 +96,8 @@ pub struct Story {
     pub end: i64,
     /// Where each kind of step stops: event ordinals, ascending.
     stops: steps::Stops,
+    /// By client: the event in which its program processed each record.
+    pub(super) processed_in: Vec<Vec<u64>>,
 }
 
 /// Microseconds from `begun` to `at`; negative in the warm-up.
@@ -108,9 +113,29 @@ struct Telling<'a> {
     frames: &'a Frames,
     lane_of: BTreeMap<ProcessId, usize>,
     partition_of: BTreeMap<ShownPartition, usize>,
+    /// Parallel to the experiment's clients.
+    clients: &'a [ProcessId],
+    /// By shown partition.
+    markers: Vec<Vec<MarkerView>>,
 }
 
 impl Telling<'_> {
+    fn event(&self, ordinal: u64) -> Option<&Event> {
+        self.events.get(self.events.binary_search_by_key(&ordinal, |event| event.id.ordinal).ok()?).copied()
+    }
+
+    /// Whether the process is a client for which the experiment sets this key.
+    fn sets(&self, process: ProcessId, key: &str) -> bool {
+        let mut clients = self.clients.iter().zip(&self.experiment.clients);
+        clients.any(|(of, client)| *of == process && client.config.contains_key(key))
+    }
+
+    /// The transaction marker that the leader of this epoch wrote at this offset, if it wrote one.
+    fn marker(&self, partition: &TopicPartition, offset: i64, leader_epoch: i32) -> Option<&MarkerView> {
+        let markers = self.markers.get(self.partition(&partition.topic, partition.partition)?)?;
+        markers.iter().find(|marker| (marker.offset, marker.leader_epoch) == (offset, leader_epoch))
+    }
+
     fn at(&self, event: &Event) -> i64 {
         since(self.begun, event.at)
     }
@@ -132,8 +157,14 @@ impl Telling<'_> {
 }
 
 impl Story {
-    /// Tells the run whose events these are. `lab` may stand anywhere in it.
+    /// Tells the run whose events these are. `lab` may stand anywhere in it; transaction markers that it has not
+    /// written yet appear as ordinary appends.
     pub fn tell(lab: &Lab, begun: Instant, events: &[&Event]) -> Story {
+        Story::with_processing(lab, begun, events, Vec::new())
+    }
+
+    /// The same with marks for processed records, which leave no event of their own.
+    pub(super) fn with_processing(lab: &Lab, begun: Instant, events: &[&Event], processed_in: Vec<Vec<u64>>) -> Story {
         let experiment = lab.experiment().as_ref();
         let frames = Frames::of(events.iter().copied());
         let lanes = lanes(lab);
@@ -143,6 +174,8 @@ impl Story {
             begun,
             events,
             frames: &frames,
+            clients: lab.clients(),
+            markers: partitions.iter().map(|partition| markers(lab, partition)).collect(),
             lane_of: lanes.iter().enumerate().map(|(index, lane)| (lane.process, index)).collect(),
             partition_of: partitions.iter().cloned().enumerate().map(|(index, shown)| (shown, index)).collect(),
         };
@@ -153,12 +186,15 @@ impl Story {
             decisions: telling.decisions(),
             lanes,
             partitions,
+            processed_in,
             ..Story::default()
         };
         records::tell(&telling, &mut story);
         marks::tell(&telling, &mut story);
+        coordination::add_processed(lab, &mut story);
         frames::tell(&telling, &mut story);
         story.fold_idle_clients();
+        story.fold_closed_clients();
         for event in events {
             if let What::Line { program, line } = &event.what {
                 let change = LineChange { event: event.id.ordinal, line: *line };
@@ -182,6 +218,22 @@ impl Story {
         }
         for mark in &mut self.marks {
             mark.background |= idle(mark.lane, mark.event);
+        }
+    }
+
+    /// A `restart` after `close` kills a client that has already ended. That is no crash and no outage.
+    fn fold_closed_clients(&mut self) {
+        let mut closed = vec![false; self.lanes.len()];
+        for mark in &mut self.marks {
+            match mark.kind {
+                MarkKind::Closed => closed[mark.lane] = true,
+                MarkKind::Started => closed[mark.lane] = false,
+                MarkKind::Killed if closed[mark.lane] => {
+                    mark.background = true;
+                    self.outages.retain(|outage| (outage.lane, outage.dead) != (mark.lane, mark.at));
+                }
+                _ => {}
+            }
         }
     }
 
@@ -306,7 +358,7 @@ impl Telling<'_> {
                         last.start.get_or_insert(at);
                     }
                 }
-                What::Handled { process, effects, .. } if marks::serves(effects) => {
+                What::Handled { process, effects, .. } if marks::serves(effects) || self.clients.contains(process) => {
                     let lane = of(process);
                     if let Some(last) = outages.iter_mut().rev().find(|outage| Some(outage.lane) == lane) {
                         last.serving.get_or_insert(at);

@@ -108,7 +108,7 @@ pub(super) fn tell(telling: &Telling<'_>, story: &mut Story) {
         let What::Handled { process, input, effects } = &event.what else { continue };
         let client = telling.lane(*process).and_then(|lane| Some((lane, story.lanes.get(lane)?.client?)));
         if let Input::Command(call, command) = input
-            && !matches!(command, Command::Configure { .. })
+            && !matches!(command, Command::Configure { .. } | Command::ListenerReturned)
             && let Some((lane, client)) = client
         {
             let calls = story.calls.entry(client).or_default();
@@ -152,7 +152,9 @@ pub(super) fn tell(telling: &Telling<'_>, story: &mut Story) {
                         }
                     }
                 }
-                EffectKind::Note(Note::Appended { partition, base_offset, leader_epoch, .. }) => {
+                EffectKind::Note(Note::Appended { partition, base_offset, leader_epoch, .. })
+                    if telling.marker(partition, *base_offset, *leader_epoch).is_none() =>
+                {
                     let shown = telling.partition(&partition.topic, partition.partition);
                     let from = std::iter::once(event.id).chain(effect.because.earlier.iter().copied());
                     let frames = from.filter_map(|event| telling.frame_read(event));
@@ -176,7 +178,7 @@ pub(super) fn tell(telling: &Telling<'_>, story: &mut Story) {
                 }
                 EffectKind::Reply(call, reply) => {
                     if let Some((client, index)) = open_calls.get(&(*process, *call)).copied()
-                        && !matches!(reply, Reply::Acked(_) | Reply::Printed(_))
+                        && !matches!(reply, Reply::Acked(_) | Reply::Printed(_) | Reply::Rebalance { .. })
                         && let Some(call) = story.calls.get_mut(&client).and_then(|calls| calls.get_mut(index))
                     {
                         call.1.get_or_insert(ordinal);
@@ -223,8 +225,7 @@ impl Telling<'_> {
 
     /// The frame whose arrival this event is.
     fn frame_read(&self, event: EventId) -> Option<usize> {
-        let index = self.events.binary_search_by_key(&event.ordinal, |event| event.id.ordinal).ok()?;
-        let write = self.frames.of_event(self.events.get(index)?)?.write;
+        let write = self.frames.of_event(self.event(event.ordinal)?)?.write;
         self.frames.all().binary_search_by_key(&write, |frame| frame.write).ok()
     }
 }

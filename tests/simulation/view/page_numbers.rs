@@ -65,3 +65,24 @@ fn the_links_of_why_and_the_actions_on_frames_have_the_same_names_in_rust_and_in
     let action = source("crate/src/sim/frame_fault.rs");
     assert_eq!(quoted(block(&action, "impl FrameAction {")), quoted(&union("export type FrameAction =")));
 }
+
+/// The field names of every type that `head` introduces, without case or underscores.
+fn fields_by_type(text: &str, head: &str) -> BTreeMap<String, Vec<String>> {
+    let names = text.split(head).skip(1).filter_map(|rest| Some(rest.split_once(" {")?.0));
+    let types = names.filter(|name| name.ends_with("View")).map(|name| {
+        let lines =
+            block(text, &format!("{head}{name} {{")).lines().map(str::trim).filter(|line| !line.starts_with('/'));
+        let fields = lines.filter_map(|line| Some(line.trim_start_matches("pub ").split_once(':')?.0));
+        (name.to_owned(), fields.map(|field| field.replace('_', "").to_lowercase()).collect())
+    });
+    types.collect()
+}
+
+#[test]
+fn the_state_has_the_same_fields_in_rust_and_in_typescript() {
+    let files = ["mod", "groups", "transactions", "applications"];
+    let rust = files.map(|file| source(&format!("crate/src/view/state/{file}.rs"))).concat();
+    let page = fields_by_type(&source("www/src/state.ts"), "export interface ");
+    assert!(page.contains_key("GroupView"));
+    assert_eq!(fields_by_type(&rust, "pub struct "), page);
+}

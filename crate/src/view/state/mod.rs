@@ -1,0 +1,79 @@
+//! The state of groups, transactions and applications at the viewer's position. `www/src/state.ts` has the same types.
+
+mod applications;
+mod groups;
+mod transactions;
+
+pub use applications::{ApplicationView, ProcessedView, RowView};
+pub use groups::{GroupView, MemberView, OffsetView};
+pub(super) use transactions::markers;
+pub use transactions::{MarkerView, TransactionView, TransactionalLogView};
+
+use serde::Serialize;
+
+use super::Viewer;
+use crate::broker::{PartitionEnds, Server};
+use crate::config::BrokerKey;
+use crate::coordinator::partition_for;
+use crate::disk::MemoryDisk;
+use crate::experiment::Lab;
+use crate::sim::ProcessState;
+
+/// See [`Viewer::state`].
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct StateView {
+    pub groups: Vec<GroupView>,
+    pub transactions: Vec<TransactionView>,
+    /// Parallel to the story's partitions. `None` without a leader, or before the first transactional write.
+    pub logs: Vec<Option<TransactionalLogView>>,
+    /// Parallel to the experiment's programs.
+    pub applications: Vec<ApplicationView>,
+    /// The committed rows of the programs' database, by table.
+    pub database: Vec<RowView>,
+}
+
+/// The broker that coordinates a group or a transactional id.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct CoordinatorView {
+    pub node: i32,
+    /// The partition of `__consumer_offsets` or `__transaction_state` that stores the id.
+    pub partition: i32,
+    /// If the broker is down or paused, the view shows its last state until another broker takes over.
+    pub running: bool,
+}
+
+/// Every server with its node id, including those that are down.
+fn servers(lab: &Lab) -> impl Iterator<Item = (i32, &Server<MemoryDisk>)> {
+    lab.servers().iter().filter_map(|(node, process)| Some((*node, lab.world().machine(*process)?.as_server()?)))
+}
+
+/// Of the brokers that consider themselves the partition's leader, the one with the highest leader epoch.
+fn latest_leader<'a>(lab: &'a Lab, topic: &str, partition: i32) -> Option<(i32, PartitionEnds<'a>)> {
+    servers(lab)
+        .filter_map(|(node, server)| Some((node, server.partition_ends(topic, partition)?)))
+        .filter(|(node, ends)| ends.registration.leader == *node)
+        .max_by_key(|(_, ends)| ends.registration.leader_epoch)
+}
+
+/// `node` as the coordinator of `id`, or `None` if another broker has replaced it.
+fn coordinator(lab: &Lab, node: i32, id: &str, topic: &str, partitions: BrokerKey<i32>) -> Option<CoordinatorView> {
+    let process = *lab.servers().get(&node)?;
+    let partition = partition_for(id, lab.world().machine(process)?.as_server()?.config().get(partitions));
+    let running = lab.world().state(process) == ProcessState::Running;
+    (latest_leader(lab, topic, partition)?.0 == node).then_some(CoordinatorView { node, partition, running })
+}
+
+impl Viewer {
+    /// Groups, transactions and application state at the position.
+    pub fn state(&self) -> StateView {
+        StateView {
+            groups: groups::groups(self.lab()),
+            transactions: transactions::transactions(self.lab()),
+            logs: (0..self.story().partitions.len()).map(|partition| transactions::log(self, partition)).collect(),
+            applications: applications::applications(self.lab()),
+            database: applications::database(self.lab()),
+        }
+    }
+}

@@ -1,0 +1,133 @@
+//! Transactions: the coordinator's state, and the markers, aborted records and last stable offset of each partition.
+
+use bytes::Bytes;
+use serde::Serialize;
+
+use super::{CoordinatorView, coordinator, servers};
+use crate::broker::Server;
+use crate::config::broker_key;
+use crate::disk::{Disk, MemoryDisk, read_file};
+use crate::experiment::Lab;
+use crate::log::{LOG_SUFFIX, log_directory_name};
+use crate::node::TopicPartition;
+use crate::record::{Batch, Batches, EndTransactionMarker};
+use crate::view::{ShownPartition, Viewer};
+
+/// A transactional id as its coordinator has it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct TransactionView {
+    pub id: String,
+    pub coordinator: CoordinatorView,
+    /// `Empty`, `Ongoing`, `PrepareCommit`, `PrepareAbort`, `CompleteCommit` or `CompleteAbort`.
+    pub state: &'static str,
+    pub producer_id: i64,
+    pub producer_epoch: i16,
+    pub timeout_ms: i32,
+    /// The partitions of the open transaction. Once it is prepared, those that still need their marker.
+    pub partitions: Vec<TopicPartition>,
+}
+
+/// The transactions in the log of a partition's leader.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct TransactionalLogView {
+    /// The first offset that a `read_committed` consumer cannot read.
+    pub last_stable_offset: i64,
+    pub markers: Vec<MarkerView>,
+    /// The offsets of aborted records.
+    pub aborted: Vec<i64>,
+    /// The offsets of records whose transaction has no marker yet.
+    pub open: Vec<i64>,
+}
+
+/// A COMMIT or ABORT control record.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct MarkerView {
+    pub offset: i64,
+    pub committed: bool,
+    pub producer_id: i64,
+    pub producer_epoch: i16,
+    pub leader_epoch: i32,
+}
+
+/// Sorted by id.
+pub(super) fn transactions(lab: &Lab) -> Vec<TransactionView> {
+    let partitions = broker_key!("transaction.state.log.num.partitions" as i32);
+    let mut views = Vec::new();
+    for (node, server) in servers(lab) {
+        views.extend(server.transactions().into_iter().filter_map(|snapshot| {
+            Some(TransactionView {
+                coordinator: coordinator(lab, node, &snapshot.transactional_id, "__transaction_state", partitions)?,
+                id: snapshot.transactional_id,
+                state: snapshot.state,
+                producer_id: snapshot.producer_id,
+                producer_epoch: snapshot.producer_epoch,
+                timeout_ms: snapshot.timeout_ms,
+                partitions: snapshot.partitions,
+            })
+        }));
+    }
+    views.sort_by(|a, b| a.id.cmp(&b.id));
+    views
+}
+
+pub(super) fn log(viewer: &Viewer, partition: usize) -> Option<TransactionalLogView> {
+    let shown = viewer.story().partitions.get(partition)?;
+    let server = viewer.lab().world().machine(viewer.leader(partition)?.1)?.as_server()?;
+    let batches = transactional_batches(server, shown);
+    if batches.is_empty() {
+        return None;
+    }
+    let markers: Vec<_> = batches.iter().filter_map(marker).collect();
+    let (mut aborted, mut open) = (Vec::new(), Vec::new());
+    for batch in batches.iter().filter(|batch| !batch.is_control_batch()) {
+        let offsets = batch.base_offset()..batch.next_offset();
+        let later = &markers[markers.partition_point(|marker| marker.offset < offsets.end)..];
+        match later.iter().find(|marker| marker.producer_id == batch.producer_id()) {
+            Some(marker) if marker.committed => {}
+            Some(_) => aborted.extend(offsets),
+            None => open.extend(offsets),
+        }
+    }
+    let last_stable_offset = server.partition_transactions(&shown.topic, shown.partition)?.last_stable_offset;
+    Some(TransactionalLogView { last_stable_offset, markers, aborted, open })
+}
+
+/// The markers in every replica of a partition.
+pub(in crate::view) fn markers(lab: &Lab, partition: &ShownPartition) -> Vec<MarkerView> {
+    servers(lab)
+        .flat_map(|(_, server)| transactional_batches(server, partition))
+        .filter_map(|batch| marker(&batch))
+        .collect()
+}
+
+fn marker(batch: &Batch<Bytes>) -> Option<MarkerView> {
+    Some(MarkerView {
+        committed: batch.is_control_batch().then(|| EndTransactionMarker::of(batch))??.committed,
+        offset: batch.base_offset(),
+        producer_id: batch.producer_id(),
+        producer_epoch: batch.producer_epoch(),
+        leader_epoch: batch.partition_leader_epoch(),
+    })
+}
+
+/// In offset order.
+fn transactional_batches(server: &Server<MemoryDisk>, partition: &ShownPartition) -> Vec<Batch<Bytes>> {
+    // A copy shares its chunks, and opening files in it leaves the run's own disk unchanged.
+    let mut disk = server.disk().clone();
+    let name = log_directory_name(&partition.topic, partition.partition);
+    let in_other_log_dirs = server.config().log_dirs.iter().map(|log_dir| format!("{log_dir}/{name}"));
+    let mut batches = Vec::new();
+    for directory in in_other_log_dirs.chain([name.clone()]) {
+        for file in disk.list(&directory).unwrap_or_default().iter().filter(|file| file.ends_with(LOG_SUFFIX)) {
+            let segment = read_file(&mut disk, &format!("{directory}/{file}")).unwrap_or_default();
+            batches.extend(Batches::new(segment).map_while(Result::ok).filter(Batch::is_transactional));
+        }
+    }
+    batches
+}
