@@ -69,6 +69,8 @@ pub(super) fn read_entries<T>(
     parse: impl Fn(&[&str]) -> Option<T>,
 ) -> Result<Vec<T>, CheckpointError> {
     let bytes = match read_file(disk, path) {
+        // Kafka creates the file at start-up and leaves it empty until it has an entry to write.
+        Ok(bytes) if bytes.is_empty() => return Ok(Vec::new()),
         Ok(bytes) => bytes,
         Err(DiskError::NotFound { .. }) => return Ok(Vec::new()),
         Err(error) => return Err(error.into()),
@@ -119,12 +121,14 @@ mod tests {
         assert_eq!(bytes, "0\n2\na 0 7\nb-c 12 0\n");
         assert_eq!(read_offset_checkpoint(&mut disk, "recovery-point-offset-checkpoint"), Ok(offsets));
         assert_eq!(read_offset_checkpoint(&mut disk, "missing"), Ok(BTreeMap::new()));
+        disk.replace("empty", b"").unwrap();
+        assert_eq!(read_offset_checkpoint(&mut disk, "empty"), Ok(BTreeMap::new()));
     }
 
     #[test]
     fn a_malformed_checkpoint_says_in_which_line() {
         let mut disk = MemoryDisk::new();
-        for (text, line) in [("", 1), ("1\n0\n", 1), ("0\nx\n", 2), ("0\n2\na 0 7\n", 2), ("0\n1\na 0\n", 3)] {
+        for (text, line) in [("1\n0\n", 1), ("0\nx\n", 2), ("0\n2\na 0 7\n", 2), ("0\n1\na 0\n", 3)] {
             disk.replace("c", text.as_bytes()).unwrap();
             match read_offset_checkpoint(&mut disk, "c") {
                 Err(CheckpointError::Malformed { line: found, .. }) => assert_eq!(found, line, "{text:?}"),
