@@ -3,6 +3,7 @@
 mod broker;
 mod client;
 mod fuzz;
+mod layout;
 mod log;
 mod quorum;
 mod sessions;

@@ -2,7 +2,7 @@
 
 use super::runtime::{Output, Progress, Queues};
 use super::{CoordinatorRecord, Producer, RecordPosition, RequestToken, Shard};
-use crate::broker::ServerConfig;
+use crate::config::ServerConfig;
 use crate::controller::MetadataImage;
 use crate::node::{At, Duration, EventId, Note, Now, Rng};
 use crate::record::{BatchBuilder, NO_SEQUENCE, ProducerIdentity};
