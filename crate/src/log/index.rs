@@ -89,8 +89,12 @@ impl OffsetIndex {
         if self.file.entries == 0 || position > self.last.position {
             return Ok(None);
         }
-        let slot = self.file.partition_point(disk, |entry| self.decode(entry).position < position)?;
-        Ok(Some(self.decode(self.file.entry(disk, slot)?).offset))
+        let slot = match self.file.partition_point(disk, |entry| self.decode(entry).position < position)? {
+            // Kafka's binary search skips an exact match in the first entry, which shows in Fetch responses.
+            0 => u64::from(self.decode(self.file.entry(disk, 0)?).position == position),
+            slot => slot,
+        };
+        (slot < self.file.entries).then(|| Ok(self.decode(self.file.entry(disk, slot)?).offset)).transpose()
     }
 
     /// Drops entries at or after `offset`.

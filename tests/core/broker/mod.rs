@@ -7,3 +7,4 @@ mod lifecycle;
 mod log_dirs;
 mod produce_replies;
 mod topic_changes;
+mod transactions;

@@ -5,3 +5,4 @@ mod compression;
 mod disks;
 mod segments;
 mod torn_tails;
+mod transactions;
