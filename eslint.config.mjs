@@ -3,7 +3,17 @@ import globals from "globals";
 import ts from "typescript-eslint";
 
 export default ts.config(
-  { ignores: ["target/", "node_modules/", "www/pkg/", "www/dist/", "book/out/", "tests/fixtures/"] },
+  {
+    ignores: [
+      "target/",
+      "node_modules/",
+      "www/pkg/",
+      "www/dist/",
+      "book/out/",
+      "tests/fixtures/",
+      "tests/wasm/generated/",
+    ],
+  },
   js.configs.recommended,
   { files: ["**/*.mjs"], languageOptions: { globals: globals.node } },
   { files: ["**/*.ts"], extends: [ts.configs.strict], rules: { "@typescript-eslint/no-explicit-any": "error" } },

@@ -1,4 +1,4 @@
-// Runs the checks of the project one after the other, shows what they print, and sums up what they counted.
+// Runs the checks of the project two at a time, shows what they print, and sums up what they counted.
 import { spawn } from "node:child_process";
 import { root } from "../support/install.mjs";
 
@@ -20,45 +20,75 @@ function run(command, args, env) {
       stdio: ["ignore", "pipe", "pipe"],
     });
     let output = "";
-    const take = (to) => (chunk) => {
-      output += chunk;
-      to.write(chunk);
-    };
-    child.stdout.on("data", take(process.stdout));
-    child.stderr.on("data", take(process.stderr));
+    for (const stream of [child.stdout, child.stderr])
+      stream.setEncoding("utf8").on("data", (text) => (output += text));
     child.on("error", (error) => resolve({ code: 127, output: String(error) }));
     child.on("close", (code) => resolve({ code: code ?? 1, output }));
   });
 }
 
+/** Many checks use one core or mostly wait. */
+const CONCURRENT_CHECKS = 2;
+const REMINDER_MS = 30_000;
+
+/** Prints the check's output in one piece when it ends, so that concurrent checks do not interleave. */
+async function runCheck({ name, command, env, counts }) {
+  const started = Date.now();
+  const seconds = () => Math.round((Date.now() - started) / 1000);
+  console.log(`── ${name}: ${command.join(" ")}`);
+  const reminder = setInterval(() => console.log(`── ${name}: running for ${seconds()} s`), REMINDER_MS);
+  const { code, output } = await run(command[0], command.slice(1), env);
+  clearInterval(reminder);
+  let [passed, failed] = [0, 0];
+  if (counts)
+    for (const { of, read } of COUNTS)
+      for (const match of output.matchAll(of)) {
+        const [a, b] = read(match);
+        passed += a;
+        failed += b;
+      }
+  else passed = code === 0 ? 1 : 0;
+  // A runner that failed without counting a failure (it did not compile, it crashed), or counted nothing at all.
+  if (failed === 0 && (code !== 0 || passed === 0)) failed = 1;
+  console.log(`${output}── ${name}: ${passed} passed, ${failed} failed in ${seconds()} s`);
+  return { passed, failed };
+}
+
+/** Starts each check, in order, as soon as it can run. Returns a map from check to result. */
+async function schedule(checks) {
+  const withNeeds = (check) => [...check.needs.flatMap(withNeeds), check];
+  const waiting = new Set(checks.flatMap(withNeeds));
+  const running = new Map();
+  const results = new Map();
+  const canStart = (check) =>
+    running.size < CONCURRENT_CHECKS &&
+    check.needs.every((need) => results.has(need)) &&
+    ![...running.keys()].some((other) => other.exclusive || check.exclusive);
+  const start = async (check) => {
+    const broken = check.needs.find((need) => results.get(need).failed > 0);
+    if (broken) console.log(`── ${check.name}: not run, because ${broken.name} failed`);
+    results.set(check, broken ? { passed: 0, failed: 1 } : await runCheck(check));
+    return check;
+  };
+  while (waiting.size + running.size > 0) {
+    const next = [...waiting].find(canStart);
+    if (next) {
+      waiting.delete(next);
+      running.set(next, start(next));
+    } else running.delete(await Promise.race(running.values()));
+  }
+  return results;
+}
+
 /**
- * A check is `{ name, command: [program, ...args], env?, counts? }`; `env()` is asked when its turn comes. With `counts` its output must hold a runner's
- * closing line, and those tests are counted; without, the check itself counts as one.
+ * A check is `{ name, command: [program, ...args], needs: [check…], env?, counts?, exclusive? }`. With `counts` its output
+ * must hold a runner's closing line, and those tests are counted; without, the check itself counts as one. Nothing runs
+ * beside an `exclusive` check.
  */
 export async function runAll(checks) {
-  let passed = 0;
-  let failed = 0;
-  const failures = [];
-  for (const { name, command, env, counts } of checks) {
-    const started = Date.now();
-    console.log(`\n── ${name}: ${command.join(" ")}`);
-    const { code, output } = await run(command[0], command.slice(1), await env?.());
-    let [ok, bad] = [0, 0];
-    if (counts)
-      for (const { of, read } of COUNTS)
-        for (const match of output.matchAll(of)) {
-          const [a, b] = read(match);
-          ok += a;
-          bad += b;
-        }
-    else ok = code === 0 ? 1 : 0;
-    // A runner that failed without counting a failure (it did not compile, it crashed), or counted nothing at all.
-    if (bad === 0 && (code !== 0 || ok === 0)) bad = 1;
-    passed += ok;
-    failed += bad;
-    if (bad > 0) failures.push(name);
-    console.log(`── ${name}: ${ok} passed, ${bad} failed in ${Math.round((Date.now() - started) / 1000)} s`);
-  }
+  const results = [...(await schedule(checks))];
+  const [passed, failed] = ["passed", "failed"].map((key) => results.reduce((sum, [, result]) => sum + result[key], 0));
+  const failures = results.filter(([, result]) => result.failed > 0).map(([{ name }]) => name);
   if (failures.length > 0) console.log(`\nfailed: ${failures.join("; ")}`);
   console.log(`${passed} passed, ${failed} failed`);
   process.exitCode = failed > 0 || passed === 0 ? 1 : 0;

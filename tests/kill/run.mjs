@@ -27,6 +27,7 @@ const { values } = parseArgs({
     rounds: { type: "string", default: "20" },
     seed: { type: "string", default: String(Date.now() % 1_000_000) },
     binary: { type: "string" },
+    "no-build": { type: "boolean" },
   },
 });
 const [nodes, rounds, seed] = ["nodes", "rounds", "seed"].map((name) => {
@@ -41,8 +42,10 @@ function cargo(...args) {
 }
 install.rust();
 install.kcat();
-if (!values.binary) cargo("build", "--release", "--bin", "steplog");
-cargo("build", "--example", "kill-load");
+if (!values["no-build"]) {
+  if (!values.binary) cargo("build", "--release", "--bin", "steplog");
+  cargo("build", "--example", "kill-load");
+}
 
 const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 

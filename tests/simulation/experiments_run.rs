@@ -1,9 +1,9 @@
-//! Every experiment on the virtual clock: its structural facts hold for several seeds.
+//! Details of single experiments on the virtual clock. `matrix.rs` checks the facts of all of them.
 
 use std::sync::Arc;
 
 use steplog::experiment::expression::Value;
-use steplog::experiment::{Experiment, FactKind, Lab, Place, Report};
+use steplog::experiment::{Experiment, Lab, Place, Report};
 use steplog::native::experiment;
 use steplog::node::Duration;
 use steplog::sim::NoTrace;
@@ -27,30 +27,6 @@ fn int(report: &Report, name: &str) -> i64 {
         Some(Some(Value::Int(int))) => int,
         other => panic!("{name} is {other:?}"),
     }
-}
-
-#[test]
-fn every_structural_fact_of_every_experiment_holds_with_every_seed() {
-    let mut broken = Vec::new();
-    for experiment in experiment::all().unwrap().into_iter().map(Arc::new) {
-        for seed in SEEDS {
-            let (lab, report) = run(&experiment, seed);
-            for failure in &lab.programs().measures().failures {
-                broken.push(format!("{} seed {seed}: {failure:?}", experiment.name));
-            }
-            for fact in &report.facts {
-                assert_eq!(fact.holds.is_none(), fact.kind == FactKind::Timing);
-                if fact.holds == Some(false) {
-                    let expected = &fact.expected;
-                    broken.push(format!(
-                        "{} seed {seed}: {} is {:?}, not {expected}",
-                        experiment.name, fact.name, fact.value
-                    ));
-                }
-            }
-        }
-    }
-    assert!(broken.is_empty(), "{broken:#?}");
 }
 
 #[test]

@@ -2,12 +2,12 @@
 
 mod application_programs;
 mod clients;
-mod determinism;
 mod experiment_language;
 mod experiments;
 mod experiments_run;
 mod frame_faults;
 mod late_requests;
+mod matrix;
 mod replication;
 mod runs;
 mod sim;

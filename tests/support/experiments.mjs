@@ -64,17 +64,6 @@ export async function engineFor(experiment) {
   return engine;
 }
 
-/** The same run in the page's wasm: its facts and trace hash at the end. */
-export async function runInWasm(name, seed) {
-  const experiment = readFileSync(join(root, `www/public/experiments/${name}.bin`));
-  const { Lab } = await engineFor(experiment);
-  const lab = new Lab(experiment, BigInt(seed));
-  lab.seek(lab.meta().endUs);
-  const result = { hash: lab.hash(), facts: lab.facts() };
-  lab.free();
-  return result;
-}
-
 /** The facts that should hold and do not, one line each. */
 export const broken = (report) =>
   report.facts

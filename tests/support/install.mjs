@@ -60,11 +60,21 @@ export function chromium() {
   return { browser, driver: CHROMEDRIVER };
 }
 
-/** wasm-pack and the test runner that it calls. */
+/** wasm-pack and the test runner that it calls. They handle one small module, so unoptimized builds are fast enough. */
 export function wasmPack() {
-  if (!version("wasm-pack")) install("wasm-pack", "cargo", "install", "wasm-pack", "--locked");
+  const cargo = "cargo install --debug --config profile.dev.debug=false --target-dir target/tools".split(" ");
+  if (!version("wasm-pack")) install("wasm-pack", ...cargo, "wasm-pack", "--locked");
+  // wasm-pack looks for the runner beside `wasm-bindgen`.
+  const binaries = ["--bin", "wasm-bindgen", "--bin", "wasm-bindgen-test-runner"];
   if (!version("wasm-bindgen")?.includes(WASM_BINDGEN))
-    install("wasm-bindgen's test runner", "cargo", "install", "wasm-bindgen-cli", "--version", WASM_BINDGEN);
+    install("wasm-bindgen's test runner", ...cargo, `wasm-bindgen-cli@${WASM_BINDGEN}`, ...binaries);
+}
+
+/** The reference implementations of Kafka's codecs. */
+export function referenceCodecs() {
+  const snappy = version("/usr/bin/python3", "-c", "import kafka.codec, snappy") !== null;
+  if (!snappy || !["gzip", "lz4", "zstd"].every((program) => version(program)))
+    apt("the reference codecs", "gzip", "lz4", "zstd", "python3-kafka", "python3-snappy");
 }
 
 /** kcat, a client that shares no code with ours. */

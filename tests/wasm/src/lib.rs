@@ -1,1 +1,70 @@
-//! A package of its own, because wasm-pack builds every test of the package that it tests.
+//! Bindings to the page's own wasm modules, which `run.ts` copies to `generated/`. The tests load them instead of linking
+//! the engine, so they cover the files that readers get and the engine is compiled only once.
+#![cfg(target_arch = "wasm32")]
+
+use js_sys::{Array, Uint8Array};
+use wasm_bindgen::prelude::*;
+
+#[wasm_bindgen(raw_module = "/generated/steplog.js")]
+extern "C" {
+    #[wasm_bindgen(js_name = default)]
+    async fn init_engine() -> JsValue;
+    fn set_codecs(compress: &JsValue, decompress: &JsValue);
+    pub fn names_codec(experiment: &[u8]) -> bool;
+
+    pub type Lab;
+    #[wasm_bindgen(constructor, catch)]
+    pub fn new(experiment: &[u8], seed: Option<u64>) -> Result<Lab, JsValue>;
+    #[wasm_bindgen(method)]
+    pub fn meta(this: &Lab) -> JsValue;
+    #[wasm_bindgen(method)]
+    pub fn seek(this: &Lab, us: f64);
+    #[wasm_bindgen(method)]
+    pub fn step(this: &Lab, kind: &str, direction: i32, fold: bool);
+    #[wasm_bindgen(method)]
+    pub fn view(this: &Lab, from_us: f64, fold: bool) -> Vec<f64>;
+    #[wasm_bindgen(method)]
+    pub fn facts(this: &Lab) -> Array;
+    #[wasm_bindgen(method)]
+    pub fn hash(this: &Lab) -> String;
+    #[wasm_bindgen(method)]
+    pub fn free(this: &Lab);
+}
+
+#[wasm_bindgen(raw_module = "/generated/codecs.js")]
+extern "C" {
+    #[wasm_bindgen(js_name = default)]
+    async fn init_codecs() -> JsValue;
+    #[wasm_bindgen(thread_local_v2, js_name = compress)]
+    static COMPRESS: JsValue;
+    #[wasm_bindgen(thread_local_v2, js_name = decompress)]
+    static DECOMPRESS: JsValue;
+}
+
+#[wasm_bindgen]
+extern "C" {
+    async fn fetch(url: &str) -> JsValue;
+    type Response;
+    #[wasm_bindgen(method, getter)]
+    fn ok(this: &Response) -> bool;
+    #[wasm_bindgen(method, js_name = arrayBuffer)]
+    async fn array_buffer(this: &Response) -> JsValue;
+}
+
+/// A file below `generated/`.
+pub async fn read(path: &str) -> Vec<u8> {
+    let response: Response = fetch(&format!("/generated/{path}")).await.unchecked_into();
+    assert!(response.ok(), "generated/{path} is missing: use `npm run test:wasm`");
+    Uint8Array::new(&response.array_buffer().await).to_vec()
+}
+
+/// A compiled experiment. Loads the engine, and the codecs if it needs them, as the page does.
+pub async fn load(name: &str) -> Vec<u8> {
+    init_engine().await;
+    let experiment = read(&format!("{name}.bin")).await;
+    if names_codec(&experiment) {
+        init_codecs().await;
+        set_codecs(&COMPRESS.with(JsValue::clone), &DECOMPRESS.with(JsValue::clone));
+    }
+    experiment
+}

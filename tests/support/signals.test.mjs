@@ -5,10 +5,10 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { pathToFileURL } from "node:url";
-import { root } from "../support/install.mjs";
+import { root } from "./install.mjs";
 
 const program = `
-  const { temporaryDirectory } = await import(${JSON.stringify(pathToFileURL(join(root, "tests/support/processes.mjs")))});
+  const { temporaryDirectory } = await import(${JSON.stringify(pathToFileURL(join(root, "tes./processes.mjs")))});
   console.log(temporaryDirectory("signals"));
   setInterval(() => {}, 1000);
 `;
