@@ -17,6 +17,10 @@ pub fn compress(level: i32, bytes: &[u8]) -> Vec<u8> {
 /// Decodes as a stream, like Kafka. Most producers omit the content size that the one-shot decoder needs for its buffer,
 /// and that decoder ignores the window limit.
 pub fn decompress(bytes: &[u8], limit: usize) -> Result<Vec<u8>, Refused> {
+    // zstd-jni reads no frames as an empty stream.
+    if bytes.is_empty() {
+        return Ok(Vec::new());
+    }
     let mut stream = StreamingDecoder::new(bytes);
     stream.decoder.set_content_checksum(ContentChecksum::Verify);
     stream.decoder.set_max_window_size(WINDOW_BYTES_MAX).map_err(|_| Refused::Corrupt)?;
