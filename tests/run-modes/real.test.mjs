@@ -1,10 +1,10 @@
 // With real processes, ports, files, clock and signals: hello, and one experiment of each part of the project: an outage,
-// frames that a proxy cuts, and a leader that dies with what it alone had.
+// frames that a proxy cuts, a leader crash, a consumer group and transactions.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { broken, run } from "../support/experiments.mjs";
 
-for (const name of ["hello", "acks-0", "reorder", "acks-1-loss"])
+for (const name of ["hello", "acks-0", "reorder", "acks-1-loss", "at-most-once", "consume-transform-produce"])
   test(`${name} --real: the structural facts hold`, async () => {
     const { code, report, stderr } = await run("release", name, "--real");
     assert.equal(code, 0, stderr);
