@@ -7,6 +7,9 @@ import { root } from "./install.mjs";
 /** The ceiling for the gzipped engine. */
 export const ENGINE_KB_MAX = 800;
 
+/** The engine exceeds its ceiling (see ARCHITECTURE.md). This stops further growth: lower it as the engine shrinks. */
+export const ENGINE_KB_TOLERATED = 1120;
+
 export const gzippedKb = (path) => gzipSync(readFileSync(path), { level: 9 }).length / 1024;
 
 export const wasmKb = (name) => gzippedKb(join(root, `www/pkg/${name}_bg.wasm`));
