@@ -44,13 +44,13 @@ if (wants("page")) {
   rows.push(...(await pageRows()));
 }
 if (wants("engine")) {
-  build("cargo", "build", "--profile", "dist", "--example", "engine-speed");
+  build("cargo", "dist-build", "--example", "engine-speed");
   const { engineRows } = await import("./engine.mjs");
   rows.push(...engineRows());
 }
 if (["native", "cluster", "groups", "transactions"].some(wants)) {
   install.java();
-  if (values.binary === undefined) build("cargo", "build", "--profile", "dist", "--bin", "steplog");
+  if (values.binary === undefined) build("cargo", "dist-build", "--bin", "steplog");
 }
 if (wants("native")) {
   const { loadNames, nativeRows } = await import("./native.mjs");
