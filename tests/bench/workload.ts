@@ -1,4 +1,5 @@
 // Runs one workload on steplog and on Apache Kafka in alternating windows, after Kafka's cost has stopped falling.
+import { readFileSync, readdirSync } from "node:fs";
 import { Program } from "../clients/harness/program.ts";
 import { TARGETS, type Target } from "../clients/harness/target.ts";
 import { goProgram } from "../clients/installed.mjs";
@@ -44,6 +45,18 @@ export function startBrokers({ binary }: Options) {
   return mapPair({ ours: TARGETS.broker, theirs: TARGETS.kafka }, (start) => start(binary));
 }
 
+/** CPU time of a JVM's compiler threads so far. */
+function compilerMicros(pid: number) {
+  const threads = readdirSync(`/proc/${pid}/task`).map((thread) => `${pid}/task/${thread}`);
+  return threads.reduce((sum, thread) => {
+    try {
+      return readFileSync(`/proc/${thread}/comm`, "utf8").includes("Compiler") ? sum + cpuMicros(thread) : sum;
+    } catch {
+      return sum; // The thread has ended.
+    }
+  }, 0);
+}
+
 interface Load {
   program: Program;
   brokerPid: number;
@@ -69,12 +82,19 @@ export class Workload {
   async warmUp(operation: string): Promise<Row> {
     const started = performance.now();
     const costs: number[] = [];
+    // The cost also plateaus while the compiler works through its queue.
+    const compilerShares: number[] = [];
     const isFlat = () => {
       const change = median(costs.slice(-FLAT_WINDOWS)) / median(costs.slice(-2 * FLAT_WINDOWS, -FLAT_WINDOWS)) - 1;
-      return costs.length >= 2 * FLAT_WINDOWS && Math.abs(change) < FLAT_TOLERANCE;
+      const isCompiled = median(compilerShares.slice(-FLAT_WINDOWS)) < FLAT_TOLERANCE;
+      return costs.length >= 2 * FLAT_WINDOWS && isCompiled && Math.abs(change) < FLAT_TOLERANCE;
     };
-    while (!isFlat() && costs.length < WARM_UP_WINDOWS_MAX)
+    const pid = this.loads.theirs.brokerPid;
+    while (!isFlat() && costs.length < WARM_UP_WINDOWS_MAX) {
+      const [compiler, total] = [compilerMicros(pid), cpuMicros(pid)];
       costs.push((await this.#sample(this.loads.theirs, operation, WARM_UP_WINDOW_MS)).cpuMicros);
+      compilerShares.push((compilerMicros(pid) - compiler) / (cpuMicros(pid) - total));
+    }
     console.error(`Kafka's warm-up, µs per ${operation}: ${costs.map(Math.round).join(" ")}`);
     const what = `warm-up, ${operation}: ${isFlat() ? "until the cost was flat" : "THE COST WAS NOT FLAT YET"}`;
     return { what, theirs: (performance.now() - started) / 1000, unit: "s" };

@@ -35,10 +35,14 @@ def confluent_kafka():
 
 def kafka_python():
     from kafka import KafkaConsumer
+    from kafka.errors import KafkaConnectionError
 
     with KafkaConsumer(topic, bootstrap_servers=bootstrap, group_id=group, auto_offset_reset="earliest") as consumer:
         while not stopping.is_set():
-            print_values(consumer.poll(timeout_ms=500))
+            try:
+                print_values(consumer.poll(timeout_ms=500))
+            except KafkaConnectionError as error:  # poll() can raise while a broker refuses connections.
+                print(error, file=sys.stderr)
 
 
 async def aiokafka():

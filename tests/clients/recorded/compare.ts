@@ -24,7 +24,7 @@ const MASKS: Masks = [
 
 /** The recordings are of one node. In a cluster each broker has its own block of producer ids, and any may coordinate. */
 const CLUSTER_MASKS: Masks = [
-  [/(?<=pid |producerId"?[:=] ?|^(?=\d+ \d+ -?\d+ -?\d+ <ms>))\d+/gm, "<producer id>"],
+  [/(?<=pid |[pP]roducerId"?[:=] ?|^(?=\d+ \d+ -?\d+ -?\d+ <ms>))\d+/gm, "<producer id>"],
   [/(?<=txnindex_hex: 0000)\w{16}/, "<producer id>"],
   [/^\d (\S+-id) \d+|^(\S+-id) \d \d+/gm, "$1$2 <node> <producer id>"],
   [/(?<=<port> \((id: )?)\d/g, "<node>"],

@@ -127,9 +127,15 @@ func main() {
 	count, err := strconv.Atoi(os.Args[3])
 	check(err)
 	idle := make(chan operations, count)
-	for index := range count {
-		idle <- create(fmt.Sprint(topic, "-", index))
+	var workers sync.WaitGroup
+	for worker := range maxInFlight {
+		workers.Go(func() {
+			for index := worker; index < count; index += maxInFlight {
+				idle <- create(fmt.Sprint(topic, "-", index))
+			}
+		})
 	}
+	workers.Wait()
 	fmt.Println("ready")
 	for {
 		var operation string
