@@ -96,16 +96,16 @@ for (const [codec, button] of [
   test(`compression.type=${codec} loses no more records, as a setting and in a link`, async ({ page }) => {
     const reader = await Reader.opens(page, "/?experiment=acks-0");
     await reader.runsToTheEnd();
-    const lost = (await reader.facts()).get("lost");
-    expect(Number(lost)).toBeGreaterThan(0);
+    const lost = await reader.cells("lost").count();
+    expect(lost).toBeGreaterThan(0);
     await reader.seek(1);
     await sets(reader, "what if", `compression.type=${codec}`, button);
     await expect(course(reader, codec)).toHaveAttribute("aria-pressed", "true");
     await reader.runsToTheEnd();
-    expect((await reader.facts()).get("lost")).toBe(lost);
+    await expect(reader.cells("lost")).toHaveCount(lost);
     await expect.poll(() => page.url()).toContain("at=end");
     await page.reload();
     await expect(course(reader, codec)).toHaveAttribute("aria-pressed", "true");
-    expect((await reader.facts()).get("lost")).toBe(lost);
+    await expect(reader.cells("lost")).toHaveCount(lost);
   });
 }

@@ -9,6 +9,8 @@
 const GAP_PX = 62;
 /** A gap of this length takes half of it. */
 const HALF_US = 2_000;
+/** The same for a spacious scale, on which a single network hop has room for three lines of labels. */
+const SPACIOUS_HALF_US = 80;
 /** From here a gap counts as quiet and is drawn as a break. */
 export const QUIET_US = 100_000;
 /** Labels of the time axis keep this distance. */
@@ -31,8 +33,10 @@ export class Scale {
   readonly #ys: Float64Array;
   readonly #quiet: Quiet[] = [];
   readonly #ticks: Tick[] = [];
+  readonly #halfUs: number;
 
-  constructor(beats: Float64Array) {
+  constructor(beats: Float64Array, spacious = false) {
+    this.#halfUs = spacious ? SPACIOUS_HALF_US : HALF_US;
     this.#beats = beats;
     this.#ys = new Float64Array(beats.length);
     let y = 0;
@@ -40,7 +44,7 @@ export class Scale {
     beats.forEach((us, index) => {
       const previous = beats[index - 1] ?? us;
       if (us - previous >= QUIET_US) this.#quiet.push({ fromUs: previous, toUs: us, y });
-      y += gapPixels(us - previous);
+      y += this.#gapPixels(us - previous);
       this.#ys[index] = y;
       if (y - tickY >= TICK_PX) {
         this.#ticks.push({ us, y });
@@ -53,7 +57,7 @@ export class Scale {
   toY(us: number): number {
     const index = this.#last(this.#beats, us);
     if (index < 0) return 0;
-    return (this.#ys[index] ?? 0) + gapPixels(us - (this.#beats[index] ?? us));
+    return (this.#ys[index] ?? 0) + this.#gapPixels(us - (this.#beats[index] ?? us));
   }
 
   /** The inverse of `toY`, to the µs, never past the last beat. */
@@ -62,7 +66,7 @@ export class Scale {
     const beat = this.#beats[Math.max(index, 0)] ?? 0;
     if (index < 0 || index + 1 >= this.#beats.length) return beat;
     const rest = Math.min(y - (this.#ys[index] ?? 0), GAP_PX - 0.001);
-    return Math.min(beat + Math.round((HALF_US * rest) / (GAP_PX - rest)), this.#beats[index + 1] ?? beat);
+    return Math.min(beat + Math.round((this.#halfUs * rest) / (GAP_PX - rest)), this.#beats[index + 1] ?? beat);
   }
 
   quietBetween(fromUs: number, toUs: number): Quiet[] {
@@ -71,6 +75,10 @@ export class Scale {
 
   ticksBetween(fromUs: number, toUs: number): Tick[] {
     return this.#ticks.filter((tick) => tick.us >= fromUs && tick.us <= toUs);
+  }
+
+  #gapPixels(us: number): number {
+    return us <= 0 ? 0 : (GAP_PX * us) / (us + this.#halfUs);
   }
 
   /** Index of the last value that is not above `wanted`, −1 if there is none. */
@@ -84,8 +92,4 @@ export class Scale {
     }
     return low - 1;
   }
-}
-
-function gapPixels(us: number): number {
-  return us <= 0 ? 0 : (GAP_PX * us) / (us + HALF_US);
 }

@@ -84,6 +84,7 @@ export const labStyles = [
     }
     .aside {
       display: grid;
+      align-content: start;
       gap: 14px;
     }
     .stage {
@@ -99,6 +100,12 @@ export const labStyles = [
     }
     .logs {
       --step-cells-height: 276px;
+    }
+    .logs.short {
+      --step-cells-height: 54px;
+    }
+    step-log + step-log {
+      margin-top: 14px;
     }
     .main > .replicas {
       grid-column: 1 / -1;

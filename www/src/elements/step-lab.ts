@@ -25,6 +25,7 @@ import {
 import { experimentBytes } from "../experiments.js";
 import { clock } from "../format.js";
 import { commandOf } from "../keyboard.js";
+import { hasShortLogs, mainProgram, scaleOf } from "../layout.js";
 import { Address, fragmentOf, linkTo, openLink } from "../link.js";
 import { languageOf, messages, type Language, type Messages } from "../messages/index.js";
 import { PACES, Playback, type PlaybackHost } from "../playback.js";
@@ -187,7 +188,7 @@ export class StepLab extends LitElement implements PlaybackHost {
 
   /** Another course is shown. */
   #hasTurned(lab: Lab): void {
-    this.scale = new Scale(lab.beats(this.fold));
+    this.scale = scaleOf(lab, this.fold);
     this.branches = lab.branches();
     this.#linkActions = lab.branch > 0 ? lab.linkActions() : [];
     this.asked = undefined;
@@ -278,7 +279,7 @@ export class StepLab extends LitElement implements PlaybackHost {
         return;
       case "fold":
         this.fold = what.fold;
-        this.scale = new Scale(lab.beats(what.fold));
+        this.scale = scaleOf(lab, what.fold);
         this.#hasMoved();
     }
   }
@@ -355,6 +356,7 @@ export class StepLab extends LitElement implements PlaybackHost {
       partitions.filter((index) => several.has(index)),
       partitions.filter((index) => !several.has(index)),
     ];
+    const main = mainProgram(meta);
     const covered = meta.question !== null && !this.revealed && !this.guesses;
     return html`
       <section class="lab" lang=${language} aria-label=${text.labLabel(meta.title[language])} @keydown=${this.#keys}>
@@ -395,7 +397,7 @@ export class StepLab extends LitElement implements PlaybackHost {
         }
         <div class="main">
           <div class="left">
-            <div class="program">${this.#programs(lab, view, text, 0, 1)}</div>
+            <div class="program">${this.#program(lab, view, text, main)}</div>
             <step-facts
               class="facts"
               .metas=${meta.facts}
@@ -421,7 +423,7 @@ export class StepLab extends LitElement implements PlaybackHost {
           <div class="right">
             ${
               single.length > 0
-                ? html`<div class="logs">
+                ? html`<div class="logs ${hasShortLogs(this.branches) ? "short" : ""}">
                     ${single.map(
                       (index) =>
                         html`<step-log
@@ -446,7 +448,7 @@ export class StepLab extends LitElement implements PlaybackHost {
                 language=${language}
                 ?ended=${view.atEnd}
               ></step-laws>
-              ${this.#programs(lab, view, text, 1)}
+              ${meta.programs.map((_, index) => (index === main ? nothing : this.#program(lab, view, text, index)))}
             </div>
           </div>
           ${
@@ -528,19 +530,15 @@ export class StepLab extends LitElement implements PlaybackHost {
     `;
   }
 
-  /** The first program is the story; the others stand further down. */
-  #programs(lab: Lab, view: View, text: Messages, from: number, to?: number): TemplateResult[] {
-    return lab.meta.programs
-      .slice(from, to)
-      .map(
-        (program, index) =>
-          html`<step-program
-            .program=${program}
-            .state=${view.programs[from + index]}
-            refused=${this.refused?.client === program.name ? this.refused.words : ""}
-            .text=${text}
-          ></step-program>`,
-      );
+  #program(lab: Lab, view: View, text: Messages, index: number): TemplateResult | typeof nothing {
+    const program = lab.meta.programs[index];
+    if (!program) return nothing;
+    return html`<step-program
+      .program=${program}
+      .state=${view.programs[index]}
+      refused=${this.refused?.client === program.name ? this.refused.words : ""}
+      .text=${text}
+    ></step-program>`;
   }
 
   readonly #toAnswer = (): void => {
@@ -549,8 +547,9 @@ export class StepLab extends LitElement implements PlaybackHost {
 
   /** While it plays the caption names the program's line: it changes seldom and keeps its width. */
   #lineNow(lab: Lab, view: View): string {
-    const line = view.programs[0]?.line ?? -1;
-    return lab.meta.programs[0]?.lines[line]?.text ?? "";
+    const main = mainProgram(lab.meta);
+    const line = view.programs[main]?.line ?? -1;
+    return lab.meta.programs[main]?.lines[line]?.text ?? "";
   }
 
   #heading(lab: Lab, inspected: Inspected, view: View, text: Messages): string {
