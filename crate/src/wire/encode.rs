@@ -220,7 +220,7 @@ fn write_null(writer: &mut Writer, field: &Field, ty: &Type) -> Result<(), WireE
         return Err(WireError::new(0, WireErrorKind::Null));
     }
     match ty {
-        Type::Struct(_) => writer.put(&(-1i8).to_be_bytes()),
+        Type::Struct(_) if !field.is_tagged() => writer.put(&(-1i8).to_be_bytes()),
         _ if writer.flexible && !field.old_encoding => writer.unsigned_varint(0),
         Type::String => writer.put(&(-1i16).to_be_bytes()),
         _ => writer.put(&(-1i32).to_be_bytes()),

@@ -104,12 +104,12 @@ impl<'a> Reader<'a> {
         if matches!(ty, Type::Array(_)) { self.count(field, ty) } else { self.length(field, ty) }
     }
 
-    /// The byte before a nullable struct: negative if it is null.
+    /// The byte before a nullable struct: negative if it is null, or zero in a tagged field.
     pub fn presence(&mut self, field: &Field) -> Result<bool, WireError> {
         if !field.may_be_null(self.version) {
             return Ok(true);
         }
-        Ok(i8::from_be_bytes(self.array()?) >= 0)
+        Ok(i8::from_be_bytes(self.array()?) >= i8::from(field.is_tagged()))
     }
 
     /// Text of `length` bytes. Broken UTF-8 is replaced, never refused: so does Kafka.
