@@ -67,6 +67,8 @@ pub struct MetadataImage {
     /// By user and mechanism, the iterations: all that anybody may know.
     pub scram: BTreeMap<(String, i8), i32>,
     pub next_producer_id: i64,
+    /// The offset of the record that created the newest topic.
+    pub(crate) last_topic_offset: i64,
     /// One past the offset of the last replayed record.
     pub end_offset: i64,
 }
@@ -153,6 +155,7 @@ impl MetadataImage {
             MetadataRecord::UnfenceBroker(record) => self.set_fenced(record.id, false),
             MetadataRecord::BrokerRegistrationChange(record) => self.change_broker(record),
             MetadataRecord::Topic(record) => {
+                self.last_topic_offset = offset;
                 let topic = TopicImage { name: record.name.clone(), id: record.topic_id, partitions: BTreeMap::new() };
                 self.topic_ids.insert(record.name.clone(), record.topic_id);
                 if let Some(unified) = unified_name(&record.name) {

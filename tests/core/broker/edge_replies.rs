@@ -12,13 +12,14 @@ use steplog::wire::messages::fetch::FetchResponse;
 use steplog::wire::{ApiKey, Uuid, decode_response};
 
 use crate::support::shell::fields;
-use crate::support::shell::recorded::{Differences, fixture};
+use crate::support::shell::recorded::{Differences, fixture, member_id_pair, replace};
 use crate::support::shell::{Seen, Shell, config};
 
 #[test]
 fn each_crafted_request_gets_kafkas_answer() {
     let mut shell = Shell::start(config(&[
         ("listeners", "PLAINTEXT://127.0.0.1:25092,CONTROLLER://127.0.0.1:24092"),
+        ("group.initial.rebalance.delay.ms", "0"),
         ("offsets.topic.num.partitions", "3"),
         ("transaction.state.log.num.partitions", "3"),
         ("share.coordinator.state.topic.num.partitions", "3"),
@@ -67,7 +68,7 @@ fn correlation_id(seen: &Seen) -> String {
     }
 }
 
-/// Ids of topics and fetch sessions differ from run to run: recorded ones are replaced by ours in requests, and ours by
+/// Ids of topics, members and fetch sessions differ from run to run: recorded ones are replaced by ours in requests, and ours by
 /// recorded ones in answers.
 #[derive(Default)]
 struct Ids {
@@ -91,6 +92,7 @@ impl Ids {
         if let (Some(recorded), Some(ours)) = (session(&case["body"]), session(&body)) {
             self.ours_by_recorded.insert(recorded.to_vec(), ours.to_vec());
         }
+        self.ours_by_recorded.extend(member_id_pair(&case["body"], &body));
         let Some(recorded) = case["body"]["topics"].as_array() else { return };
         let named = |topics: &Value, name: &Value| -> Option<Uuid> {
             let topics = topics["topics"].as_array()?;
@@ -131,14 +133,6 @@ impl Ids {
                 normal(case, decoded(case, &frame.into()).expect("an answer of a served API"))
             }
         }
-    }
-}
-
-fn replace(bytes: &mut [u8], from: &[u8], to: &[u8]) {
-    let mut at = 0;
-    while let Some(found) = bytes[at..].windows(from.len()).position(|window| window == from) {
-        bytes[at + found..at + found + from.len()].copy_from_slice(to);
-        at += found + from.len();
     }
 }
 
@@ -195,6 +189,13 @@ fn normal(case: &Value, mut value: Value) -> Value {
     if case["api_key"] == 55 && value["topics"][0]["partitions"][0]["errorCode"] == 0 {
         value["topics"][0]["partitions"][0]["highWatermark"] = json!("{offset}");
         value["topics"][0]["partitions"][0]["currentVoters"][0]["logEndOffset"] = json!("{offset}");
+    }
+    // Kafka lists groups in the order of hash maps.
+    if case["api_key"] == 16 {
+        sort_by(&mut value["groups"], "groupId");
+    }
+    if case["api_key"] == 42 {
+        sort_by(&mut value["results"], "groupId");
     }
     if case["api_key"] == 43 {
         sort_by(&mut value["replicaElectionResults"], "topic");

@@ -212,13 +212,20 @@ impl Case<'_> {
     }
 
     fn new_producer_id(&mut self) -> i64 {
-        let body = InitProducerIdRequest { transaction_timeout_ms: 60_000, ..Default::default() };
+        self.init_producer_id(None).0
+    }
+
+    /// The producer id and epoch.
+    fn init_producer_id(&mut self, transactional_id: Option<&str>) -> (i64, i16) {
+        let transactional_id = transactional_id.map(str::to_string);
+        let body = InitProducerIdRequest { transactional_id, transaction_timeout_ms: 60_000, ..Default::default() };
         for _ in 0..50 {
             let response: InitProducerIdResponse = self.call(5, &body);
             if response.error_code == 0 {
-                return response.producer_id;
+                return (response.producer_id, response.producer_epoch);
             }
-            assert_eq!(response.error_code, ErrorCode::COORDINATOR_LOAD_IN_PROGRESS.0);
+            let retriable = [ErrorCode::COORDINATOR_LOAD_IN_PROGRESS, ErrorCode::CONCURRENT_TRANSACTIONS];
+            assert!(retriable.contains(&ErrorCode(response.error_code)), "{response:?}");
             self.shell().wait(Duration::from_ms(200));
         }
         panic!("no producer id");
@@ -968,12 +975,34 @@ fn transactions(run: &mut Run) {
         c.transactional("v11, transactional id never initialised, pid 777770", 11, unknown, stranger());
         c.transactional("v12, transactional id never initialised, pid 777770", 12, unknown, stranger());
         c.transactional("v12, transactional bit, pid -1", 12, Some("tx-1"), b().n(1));
-        // What follows begins with an InitProducerId of a transactional id.
-        while let Some(step) = c.steps.get(c.next_step).cloned() {
-            let what = step["request"].as_str().expect("a request");
-            c.differences.compare(&format!("transactional: {what}"), &step, &json!("not sent"));
-            c.next_step += 1;
-        }
+        let id = Some("tx-1");
+        let (producer_id, epoch) = c.init_producer_id(id);
+        let batch = |sequence| b().ids(producer_id, epoch, sequence).n(1);
+        c.transactional("v10, initialised, partition not added", 10, id, batch(0));
+        c.transactional("v11, the same", 11, id, batch(0));
+        c.transactional("v12, seq 5 as first", 12, id, batch(5));
+        c.transactional("v12, seq 0 (leader adds the partition)", 12, id, batch(0));
+        c.transactional("v12, seq 0 again", 12, id, batch(0));
+        c.transactional("v11, seq 1, partition is in the transaction now", 11, id, batch(1));
+        let plain = Some(c.bytes(&batch(2)));
+        c.step("v12, same pid, seq 2, without the transactional bit, transaction open", 12, -1, id, "", 0, plain);
+        c.send("v11, transactionalId null, without the bit, seq 2, transaction open", batch(2));
+
+        let (next_id, next_epoch) = c.init_producer_id(id);
+        let fenced = json!({
+            "request": "InitProducerId of the same transactional id again (fences: aborts, bumps the epoch)",
+            "epoch_before": epoch,
+            "epoch_after": next_epoch,
+            "same_pid": next_id == producer_id,
+            "log_end_offset_after": c.log_end_offset(),
+        });
+        c.differences.compare("transactional: InitProducerId again", &c.steps[c.next_step], &fenced);
+        c.next_step += 1;
+        c.transactional("v12, old epoch, seq 2", 12, id, batch(2));
+        c.transactional("v11, old epoch, seq 2", 11, id, batch(2));
+        c.send("v11, transactionalId null, old epoch, no bit, seq 2", batch(2));
+        c.transactional("v12, new epoch, seq 0", 12, id, b().ids(producer_id, next_epoch, 0).n(1));
+        c.transactional("v12, transactional id with another pid", 12, id, b().ids(producer_id + 1, 0, 0).n(1));
     });
 }
 

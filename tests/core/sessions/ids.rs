@@ -8,6 +8,7 @@ use steplog::wire::tree::{self, Label, Leaf};
 use steplog::wire::{ApiKey, Uuid};
 
 use super::walk;
+use crate::support::shell::recorded::{member_id_pair, replace};
 
 /// Where a batch has its length, checksum, what is summed, and its producer (KIP-98).
 const BATCH_LENGTH_AT: usize = 8;
@@ -20,6 +21,7 @@ const PRODUCER_EPOCH_AT: usize = 51;
 #[derive(Default)]
 pub struct Ids {
     topics: BTreeMap<Uuid, Uuid>,
+    members: BTreeMap<Vec<u8>, Vec<u8>>,
     sessions: BTreeMap<i64, i64>,
     /// The last epoch of each fetch session: a recording leaves out fetches that found nothing, many times over.
     epochs: BTreeMap<i64, i32>,
@@ -35,6 +37,7 @@ impl Ids {
                 self.topics.insert(recorded, *id);
             }
         }
+        self.members.extend(member_id_pair(theirs, ours));
         let number = |value: &Value, field: &str| value[field].as_i64();
         if key == ApiKey::FETCH
             && let (Some(recorded), Some(id)) = (number(theirs, "sessionId"), number(ours, "sessionId"))
@@ -42,9 +45,11 @@ impl Ids {
         {
             self.epochs.insert(recorded, 0);
         }
-        if key == ApiKey::INIT_PRODUCER_ID {
+        if key == ApiKey::INIT_PRODUCER_ID || key == ApiKey::END_TXN {
             let producer = |value: &Value| Some((number(value, "producerId")?, number(value, "producerEpoch")?));
-            if let (Some(recorded), Some(id)) = (producer(theirs), producer(ours)) {
+            if let (Some(recorded), Some(id)) = (producer(theirs), producer(ours))
+                && recorded.0 >= 0
+            {
                 self.producers.insert(recorded, id);
             }
         }
@@ -75,15 +80,23 @@ impl Ids {
                         bytes[end - 4..end].copy_from_slice(&epoch.to_be_bytes());
                     }
                 }
-                (Label::Field("producer_id"), Leaf::Int(id)) => {
+                (Label::Field(name), Leaf::Int(id)) if name.ends_with("producer_id") => {
                     // The epoch is the next field.
-                    let epoch = tree.nodes.get(at + 1).filter(|next| next.label == Label::Field("producer_epoch"));
+                    let epoch = tree
+                        .nodes
+                        .get(at + 1)
+                        .filter(|next| matches!(next.label, Label::Field(name) if name.ends_with("producer_epoch")));
                     if let Some((epoch_node, Leaf::Int(epoch))) = epoch.map(|next| (next, &next.value))
                         && let Some((id, epoch)) = self.producers.get(&(*id, *epoch))
                     {
                         bytes[end - 8..end].copy_from_slice(&id.to_be_bytes());
                         let end = epoch_node.end as usize;
                         bytes[end - 2..end].copy_from_slice(&(*epoch as i16).to_be_bytes());
+                    }
+                }
+                (Label::Field("member_id"), _) => {
+                    for (recorded, ours) in &self.members {
+                        replace(&mut bytes[node.start as usize..end], recorded, ours);
                     }
                 }
                 (_, Leaf::Records { length }) => self.ours_in_batches(&mut bytes[end - *length as usize..end]),

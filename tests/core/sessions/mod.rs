@@ -67,6 +67,9 @@ const GROUPS: &[Group] = &[
     Group { clients: &["edge"], is_warm: false, properties: &[("auto.create.topics.enable", "false")] },
 ];
 
+/// From this session on the tools were recorded on a new broker: its metadata offsets start again.
+const SECOND_TOOLS_BROKER: (&str, &str) = ("kafka-tools", "topics-create-plain");
+
 /// How long an answer may take: longer than any client waits.
 const PATIENCE: Duration = Duration(40_000_000);
 
@@ -93,8 +96,8 @@ struct Replay {
     conns: BTreeMap<String, ConnId>,
     /// Requests of which nothing is asked here, by connection and correlation id.
     skipped: BTreeSet<(String, i32)>,
-    /// Requests that Kafka refused because a new partition did not lead yet.
-    too_early: BTreeSet<(String, i32)>,
+    /// Requests that lost a race on Kafka, each with the listed difference.
+    too_early: BTreeMap<(String, i32), &'static str>,
     last_us: u64,
     exchanges: BTreeMap<String, u32>,
 }
@@ -103,6 +106,7 @@ impl Replay {
     fn new(properties: &[(&str, &str)]) -> Replay {
         let mut all = vec![
             ("listeners", "PLAINTEXT://127.0.0.1:25092,CONTROLLER://127.0.0.1:24092"),
+            ("group.initial.rebalance.delay.ms", "0"),
             ("offsets.topic.num.partitions", "3"),
             ("transaction.state.log.num.partitions", "3"),
             ("share.coordinator.state.topic.num.partitions", "3"),
@@ -116,7 +120,7 @@ impl Replay {
             ids: Ids::default(),
             conns: BTreeMap::new(),
             skipped: BTreeSet::new(),
-            too_early: BTreeSet::new(),
+            too_early: BTreeMap::new(),
             last_us: 0,
             exchanges: BTreeMap::new(),
         }
@@ -136,6 +140,9 @@ impl Replay {
         let mut lines = recording(client).into_iter().peekable();
         while let Some(mut line) = lines.next() {
             if let Some(session) = line.session.take() {
+                if (client, session.as_str()) == SECOND_TOOLS_BROKER {
+                    *self = Replay { client, ..Replay::new(&[]) };
+                }
                 let mut ahead = lines.clone();
                 self.begin(session, ahead.by_ref().take_while(|line| line.session.is_none()));
                 continue;
@@ -168,10 +175,9 @@ impl Replay {
         self.last_us = 0;
         self.skipped.clear();
         self.exchanges.clear();
-        let refused = lines.filter(|line| line.dir == "resp" && line.key == ApiKey::PRODUCE.0 && !line.hex.is_empty());
-        self.too_early = refused
-            .filter(|line| is_too_early(&hex(&line.hex), line.version))
-            .map(|line| (line.conn.clone(), correlation_id(&hex(&line.hex), 0)))
+        self.too_early = lines
+            .filter(|line| line.dir == "resp" && !line.hex.is_empty())
+            .filter_map(|line| lost_race(&line).map(|case| ((line.conn, correlation_id(&hex(&line.hex), 0)), case)))
             .collect();
     }
 
@@ -188,9 +194,8 @@ impl Replay {
             self.skipped.insert((line.conn.clone(), correlation_id(&frame, 4)));
             return;
         }
-        if self.too_early.contains(&(line.conn.clone(), correlation_id(&frame, 4))) {
-            let case = "a partition right after its creation";
-            differences.compare(case, &json!("does not lead yet"), &json!("leads at once"));
+        if let Some(case) = self.too_early.get(&(line.conn.clone(), correlation_id(&frame, 4))) {
+            differences.compare(case, &json!("not ready yet"), &json!("ready at once"));
             self.skipped.insert((line.conn.clone(), correlation_id(&frame, 4)));
             return;
         }
@@ -246,15 +251,27 @@ impl Replay {
     }
 }
 
-/// Kafka's broker knows a new partition a moment before it leads it; the client comes again. So the first try is not
-/// sent: here it would be taken, and the second one would be a duplicate.
-fn is_too_early(answer: &Bytes, version: i16) -> bool {
-    let mut found = false;
-    let answer = fields::response(answer, ApiKey::PRODUCE, version).unwrap_or_default();
-    walk(&answer, &mut |fields| {
-        found |= fields.get("errorCode").is_some_and(|code| *code == json!(ErrorCode::NOT_LEADER_OR_FOLLOWER.0));
+/// The listed difference, if Kafka refused the request for a state that takes no time on our lone node. The client
+/// retried it, so the first attempt is not sent: here it would succeed, and the retry would be a duplicate.
+fn lost_race(response: &Line) -> Option<&'static str> {
+    const PARTITION: &str = "a partition right after its creation";
+    const TRANSACTION: &str = "a transaction right after its last change";
+    let key = ApiKey(response.key);
+    let races: &[(ErrorCode, &str)] = match key {
+        // Produce before version 12 reports CONCURRENT_TRANSACTIONS as NOT_ENOUGH_REPLICAS.
+        ApiKey::PRODUCE => {
+            &[(ErrorCode::NOT_LEADER_OR_FOLLOWER, PARTITION), (ErrorCode::NOT_ENOUGH_REPLICAS, TRANSACTION)]
+        }
+        ApiKey::ADD_PARTITIONS_TO_TXN | ApiKey::ADD_OFFSETS_TO_TXN | ApiKey::TXN_OFFSET_COMMIT | ApiKey::END_TXN => {
+            &[(ErrorCode::CONCURRENT_TRANSACTIONS, TRANSACTION)]
+        }
+        _ => return None,
+    };
+    let mut codes = Vec::new();
+    walk(&fields::response(&hex(&response.hex), key, response.version)?, &mut |fields| {
+        codes.extend(["errorCode", "partitionErrorCode"].iter().filter_map(|name| fields.get(*name)?.as_i64()));
     });
-    found
+    races.iter().find(|(error, _)| codes.contains(&error.0.into())).map(|(_, case)| *case)
 }
 
 fn recording(client: &str) -> Vec<Line> {

@@ -18,6 +18,21 @@ pub fn fixture(name: &str) -> Value {
     serde_json::from_str(&text).unwrap_or_else(|error| panic!("{path}: {error}"))
 }
 
+/// The member id that Kafka generated for a response, with ours. They have the same length.
+pub fn member_id_pair(kafkas: &Value, ours: &Value) -> Option<(Vec<u8>, Vec<u8>)> {
+    let (kafkas, ours) = (kafkas["memberId"].as_str()?, ours["memberId"].as_str()?);
+    (kafkas != ours && kafkas.len() == ours.len()).then(|| (kafkas.into(), ours.into()))
+}
+
+/// Replaces every occurrence of `from` by `to`, which has the same length.
+pub fn replace(bytes: &mut [u8], from: &[u8], to: &[u8]) {
+    let mut at = 0;
+    while let Some(found) = bytes[at..].windows(from.len()).position(|window| window == from) {
+        bytes[at + found..at + found + from.len()].copy_from_slice(to);
+        at += found + from.len();
+    }
+}
+
 /// The two lists of `differences.json` for one set of cases.
 pub struct Differences {
     /// Case → what we answer instead.

@@ -31,6 +31,7 @@ pub fn upgrade(cx: &Context<'_>, classic: &ClassicGroup) -> Result<ConsumerGroup
     for (id, member) in &classic.members {
         group.members.insert(id.clone(), Arc::new(upgrade_member(cx.image, classic, member).map_err(refusal)?));
     }
+    group.metadata_hash = group.hash_topics(cx.image);
     Ok(group)
 }
 

@@ -15,6 +15,8 @@ mod request;
 mod settings;
 mod shard;
 mod snapshot;
+#[cfg(test)]
+mod tests;
 mod validation;
 
 pub(crate) use request::{GroupRequest, GroupResponse, Operation};

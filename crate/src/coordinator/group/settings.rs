@@ -13,6 +13,7 @@ pub(crate) struct GroupSettings {
     pub(super) consumer_size_max: usize,
     /// The first is the default.
     pub(super) assignors: Vec<Assignor>,
+    pub(super) regex_refresh_interval_ms: i64,
     pub(super) allows_upgrade: bool,
     pub(super) allows_downgrade: bool,
     pub(super) offset_metadata_length_max: usize,
@@ -32,6 +33,7 @@ impl GroupSettings {
             classic_size_max: size(config.get(broker_key!("group.max.size" as i32))),
             consumer_size_max: size(config.get(broker_key!("group.consumer.max.size" as i32))),
             assignors: assignors.iter().filter_map(|name| Assignor::parse(name)).collect(),
+            regex_refresh_interval_ms: config.get(broker_key!("group.consumer.regex.refresh.interval.ms" as i64)),
             allows_upgrade: matches!(policy.trim(), "bidirectional" | "upgrade"),
             allows_downgrade: matches!(policy.trim(), "bidirectional" | "downgrade"),
             offset_metadata_length_max: size(config.get(broker_key!("offset.metadata.max.bytes" as i32))),

@@ -22,6 +22,8 @@ pub(crate) struct GroupShard {
     pub(super) offsets: OffsetStore,
     /// Counts metadata updates. A consumer group checks its topics at its next heartbeat after one.
     pub(super) metadata_version: u64,
+    /// The metadata offset at which the shard was loaded. Regular expressions resolved before it are resolved again.
+    pub(super) loaded_at_offset: i64,
 }
 
 #[derive(Debug, Clone)]
@@ -137,9 +139,10 @@ impl Shard for GroupShard {
             note_state(cx, id, group.state(), group.generation());
             match group {
                 Group::Classic(group) => group.activate(cx),
-                Group::Consumer(group) => group.start_timers(cx),
+                Group::Consumer(group) => Arc::make_mut(group).activate(cx),
             }
         }
+        self.loaded_at_offset = cx.image.end_offset - 1;
         self.offsets.watch_all_topics(cx.image);
         cx.schedule(Task::ExpireOffsets, cx.shared.retention_check_interval);
     }

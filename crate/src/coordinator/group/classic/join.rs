@@ -62,7 +62,6 @@ impl ClassicGroup {
             self.pending_members.remove(member_id);
             self.remove_member(cx, member_id, RemovalReason::GroupFull);
             cx.respond_now(token, join_error("", ErrorCode::GROUP_MAX_SIZE_REACHED));
-            self.complete_join_if_ready(cx);
         } else if !self.supports(&request.protocol_type, &member.protocols) {
             cx.respond_now(token, join_error(member_id, ErrorCode::INCONSISTENT_GROUP_PROTOCOL));
         } else if member_id.is_empty() {
@@ -269,6 +268,7 @@ impl ClassicGroup {
         }
         self.generation = self.generation.saturating_add(1);
         self.protocol_name = self.select_protocol();
+        self.subscribed_topics = self.read_subscriptions();
         if self.members.is_empty() {
             cx.cancel(self.phase_timer());
             self.transition(cx, GroupState::Empty);

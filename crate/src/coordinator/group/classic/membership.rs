@@ -10,6 +10,7 @@ use crate::wire::ErrorCode;
 impl ClassicGroup {
     /// Starts the sessions of a group that was loaded or converted.
     pub fn activate(&mut self, cx: &mut Context<'_>) {
+        self.subscribed_topics = self.read_subscriptions();
         for member_id in self.members.keys() {
             self.renew_session(cx, member_id);
         }

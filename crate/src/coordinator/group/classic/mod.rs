@@ -31,6 +31,8 @@ pub struct ClassicGroup {
     pub protocol_type: String,
     pub protocol_name: Option<String>,
     pub members: BTreeMap<String, ClassicMember>,
+    /// The topics of the current generation. `None` if the coordinator cannot read the subscriptions.
+    pub subscribed_topics: Option<BTreeSet<String>>,
     leader: Option<String>,
     /// Member ids by instance id (KIP-345).
     static_members: BTreeMap<String, String>,
@@ -75,6 +77,7 @@ impl ClassicGroup {
             protocol_type: String::new(),
             protocol_name: None,
             members: BTreeMap::new(),
+            subscribed_topics: None,
             leader: None,
             static_members: BTreeMap::new(),
             pending_members: BTreeSet::new(),
@@ -141,11 +144,10 @@ impl ClassicGroup {
         self.protocol_type == CONSUMER_PROTOCOL_TYPE
     }
 
-    /// `None` if the group has members whose subscriptions the coordinator cannot read.
-    pub fn subscribed_topics(&self) -> Option<BTreeSet<String>> {
-        let mut topics = BTreeSet::new();
+    fn read_subscriptions(&self) -> Option<BTreeSet<String>> {
+        let mut topics = self.is_of_consumers().then(BTreeSet::new)?;
         for member in self.members.values() {
-            let subscription = self.is_of_consumers().then(|| member.subscription(&self.protocol_name))?;
+            let subscription = member.subscription(&self.protocol_name);
             topics.extend(embedded::subscribed_topics(&subscription)?);
         }
         Some(topics)

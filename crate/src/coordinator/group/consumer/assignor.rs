@@ -44,14 +44,14 @@ impl Assignor {
         }
     }
 
-    /// `members` are sorted by member id.
-    pub fn assign(self, members: &[MemberSpec<'_>]) -> Vec<Assignment> {
+    /// `members` are sorted by member id. In a homogeneous group they all have the same subscription.
+    pub fn assign(self, members: &[MemberSpec<'_>], is_homogeneous: bool) -> Vec<Assignment> {
         let mut plan = Plan::new(members);
         match self {
             Assignor::Range => plan.assign_ranges(members),
             Assignor::Uniform => {
                 plan.keep_previous(members);
-                if plan.topics.iter().all(|topic| topic.subscribers.len() == members.len()) {
+                if is_homogeneous {
                     plan.fill_quotas();
                 } else {
                     plan.balance();
@@ -146,9 +146,9 @@ impl Plan {
         for topic in &topics {
             let mut loads = self.loads(topic);
             for &partition in self.unassigned.range(all_of(topic.id)) {
-                let Some((load, member)) = loads.pop_first() else { break };
+                let Some((load, initial, member)) = loads.pop_first() else { break };
                 self.assignments[member].insert(partition);
-                loads.insert((load + 1, member));
+                loads.insert((load + 1, initial, member));
             }
         }
         for _ in 0..BALANCING_PASSES_MAX {
@@ -162,19 +162,53 @@ impl Plan {
     fn balance_topic(&mut self, topic: &Topic) -> usize {
         let mut loads = self.loads(topic);
         let mut moved = 0;
-        while let Some((most, from)) = loads.pop_last() {
+        while let Some((most, from_initial, from)) = loads.pop_last() {
             let Some(&partition) = self.assignments[from].range(all_of(topic.id)).next_back() else { continue };
-            let Some((least, to)) = loads.pop_first().filter(|(least, _)| most - least > 1) else { break };
+            let Some((least, to_initial, to)) = loads.pop_first().filter(|(least, ..)| most - least > 1) else { break };
             self.assignments[from].remove(&partition);
             self.assignments[to].insert(partition);
-            loads.extend([(most - 1, from), (least + 1, to)]);
+            loads.extend([(most - 1, from_initial, from), (least + 1, to_initial, to)]);
             moved += 1;
         }
         moved
     }
 
-    /// The subscribers of a topic, ordered by the size of their assignments.
-    fn loads(&self, topic: &Topic) -> BTreeSet<(usize, usize)> {
-        topic.subscribers.iter().map(|&member| (self.assignments[member].len(), member)).collect()
+    /// The subscribers of a topic, ordered by the size of their assignments and, as those change, by their initial size.
+    fn loads(&self, topic: &Topic) -> BTreeSet<(usize, usize, usize)> {
+        let load = |member: usize| self.assignments[member].len();
+        topic.subscribers.iter().map(|&member| (load(member), load(member), member)).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::node::Rng;
+
+    #[test]
+    fn uniform_assignments_of_different_subscriptions_are_complete_balanced_and_sticky() {
+        let (mut rng, mut previous) = (Rng::new(1), vec![Assignment::new(); 8]);
+        for _ in 0..200 {
+            let mut subscribe =
+                || (1..6).filter(|_| rng.below(2) == 0).map(|n| (Uuid([n; 16]), 3 * i32::from(n))).collect();
+            let topics: Vec<BTreeMap<Uuid, i32>> = previous.iter().map(|_| subscribe()).collect();
+            let assign = |previous: &[Assignment]| {
+                let specs = topics.iter().cloned().zip(previous).map(|(topics, previous)| MemberSpec {
+                    instance_id: None,
+                    topics,
+                    previous,
+                });
+                Assignor::Uniform.assign(&specs.collect::<Vec<_>>(), false)
+            };
+            previous = assign(&previous);
+            assert_eq!(assign(&previous), previous);
+            for (subscribed, own) in topics.iter().zip(&previous) {
+                assert!(own.iter().all(|(id, _)| subscribed.contains_key(id)));
+                for partition in subscribed.iter().flat_map(|(&id, &count)| (0..count).map(move |index| (id, index))) {
+                    let owners: Vec<_> = previous.iter().filter(|other| other.contains(&partition)).collect();
+                    assert!(owners.len() == 1 && owners[0].len() <= own.len() + 1);
+                }
+            }
+        }
     }
 }

@@ -81,6 +81,7 @@ impl Draft {
         } else {
             self.update_targets(cx);
             self.reconcile(cx.image, &member_id, changed, Some(&reported));
+            self.resolve_regexes(cx, shard.loaded_at_offset);
             self.edit().rejoining.remove(&member_id);
             self.commit(shard, cx)?;
             self.renew_session(cx, &member_id);

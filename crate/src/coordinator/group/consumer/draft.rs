@@ -92,7 +92,7 @@ impl Draft {
             previous: &member.target,
         });
         let assignor = self.preferred_assignor().unwrap_or(cx.shared.default_assignor());
-        let targets = assignor.assign(&specs.collect::<Vec<_>>());
+        let targets = assignor.assign(&specs.collect::<Vec<_>>(), self.is_homogeneous());
         let group = self.edit();
         for (member, target) in group.members.values_mut().zip(targets) {
             if member.target != target {
@@ -142,7 +142,7 @@ impl Draft {
         if self.can_downgrade(cx.shared) {
             return shard.downgrade(cx, &self, true);
         }
-        self.edit().drop_unused_regexes();
+        self.edit().track_regexes();
         self.edit().bump_epoch(cx.image);
         self.commit(shard, cx)
     }
@@ -159,7 +159,7 @@ impl Draft {
         let replaced = shard.groups.insert(self.id.clone(), Group::Consumer(Arc::clone(&self.group)));
         if let Some(Group::Classic(mut classic)) = replaced {
             classic.deactivate(cx);
-            self.start_timers(cx);
+            self.members.keys().for_each(|member_id| self.renew_session(cx, member_id));
         }
         self.publish_membership(cx);
         for (member_id, before, member) in self.changed_members(old.as_deref()) {

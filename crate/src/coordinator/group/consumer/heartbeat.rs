@@ -72,7 +72,7 @@ impl Draft {
         self.update_targets(cx);
         self.reconcile(cx.image, member_id, subscription_changed, reported.as_ref());
         // Kafka resolves in the background, so the result takes effect with the next heartbeat.
-        self.resolve_regexes(cx, shard.metadata_version);
+        self.resolve_regexes(cx, shard.loaded_at_offset);
         self.commit(shard, cx).map_err(|error| (error, None))?;
         self.renew_session(cx, member_id);
 

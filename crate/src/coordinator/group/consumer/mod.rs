@@ -44,13 +44,12 @@ pub struct ConsumerGroup {
     /// When the targets were computed, or 0.
     assignment_timestamp_ms: i64,
     /// A hash of the subscribed topics at the group epoch (KIP-1101).
-    metadata_hash: i64,
+    pub metadata_hash: i64,
     /// The topics that each regular expression matches.
     regexes: BTreeMap<String, ConsumerGroupRegularExpressionValue>,
     /// The shard's metadata version for which `metadata_hash` is known to be current.
     topics_checked: Option<u64>,
-    /// The same for `regexes`.
-    regexes_checked: Option<u64>,
+    has_unresolved_regex: bool,
     /// Classic members that were told to rejoin.
     rejoining: BTreeSet<String>,
 }
@@ -66,7 +65,7 @@ impl ConsumerGroup {
             metadata_hash: 0,
             regexes: BTreeMap::new(),
             topics_checked: None,
-            regexes_checked: None,
+            has_unresolved_regex: false,
             rejoining: BTreeSet::new(),
         }
     }
@@ -92,10 +91,11 @@ impl ConsumerGroup {
         [Assignor::Range, Assignor::Uniform].into_iter().max_by_key(votes).filter(|assignor| votes(assignor) > 0)
     }
 
-    /// Starts the timers of a group that was loaded or converted.
-    pub fn start_timers(&self, cx: &mut Context<'_>) {
+    /// Starts the timers of a group that was loaded. As in Kafka, classic members too start with the group's session timeout.
+    pub fn activate(&mut self, cx: &mut Context<'_>) {
+        self.track_regexes();
         for (member_id, member) in &self.members {
-            self.renew_session(cx, member_id);
+            cx.schedule(Deadline::Session.of(&self.id, member_id), millis(self.session_timeout_ms(cx)));
             self.update_revocation_timer(cx, member_id, member);
         }
     }
@@ -106,10 +106,14 @@ impl ConsumerGroup {
         }
     }
 
+    fn session_timeout_ms(&self, cx: &Context<'_>) -> i32 {
+        cx.image.group_configs(&self.id, cx.config).get(group_key!("consumer.session.timeout.ms" as i32))
+    }
+
     fn renew_session(&self, cx: &mut Context<'_>, member_id: &str) {
         let timeout_ms = match self.members.get(member_id).and_then(|member| member.classic()) {
             Some(classic) => classic.session_timeout_ms,
-            None => cx.image.group_configs(&self.id, cx.config).get(group_key!("consumer.session.timeout.ms" as i32)),
+            None => self.session_timeout_ms(cx),
         };
         cx.schedule(Deadline::Session.of(&self.id, member_id), millis(timeout_ms));
     }

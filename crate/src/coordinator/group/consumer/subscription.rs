@@ -9,7 +9,6 @@ use crate::coordinator::group::{ApiError, Context};
 use crate::metadata::{MetadataImage, TopicImage};
 use crate::node::pattern::whole_name_regex;
 use crate::ordered::{BTreeMap, BTreeSet};
-use crate::wire::messages::group_records::ConsumerGroupRegularExpressionValue;
 use crate::wire::{ErrorCode, Uuid};
 
 /// Kafka resolves a group's regular expressions at most this often.
@@ -31,19 +30,29 @@ impl ConsumerGroup {
         self.members.values().flat_map(|member| self.topic_names_of(member)).collect()
     }
 
+    /// Whether all members subscribe to the same names, or all to the same regular expression.
+    pub(super) fn is_homogeneous(&self) -> bool {
+        let mut subscriptions =
+            self.members.values().map(|member| (&member.metadata.subscribed_topic_names, member.regex()));
+        let Some((names, regex)) = subscriptions.next() else { return true };
+        (names.is_empty() || regex.is_none()) && subscriptions.all(|other| other == (names, regex))
+    }
+
     /// Starts the epoch for changed members, subscriptions or topics.
     pub(super) fn bump_epoch(&mut self, image: &MetadataImage) {
         self.epoch = self.epoch.saturating_add(1);
         self.metadata_hash = self.hash_topics(image);
     }
 
-    pub(super) fn drop_unused_regexes(&mut self) {
+    /// Drops the expressions that no member uses, and finds out whether any is unresolved.
+    pub fn track_regexes(&mut self) {
         let used: BTreeSet<&str> = self.members.values().filter_map(|member| member.regex()).collect();
         self.regexes.retain(|regex, _| used.contains(regex.as_str()));
+        self.has_unresolved_regex = self.regexes.len() < used.len();
     }
 
     /// Kafka's hash, so that a group does not rebalance when it moves between Kafka and this coordinator.
-    fn hash_topics(&self, image: &MetadataImage) -> i64 {
+    pub fn hash_topics(&self, image: &MetadataImage) -> i64 {
         let topics = self.subscribed_topics().into_iter().filter_map(|name| image.topic(name));
         let hashes: Vec<u8> = topics.flat_map(|topic| hash_topic(topic, image).to_le_bytes()).collect();
         if hashes.is_empty() { 0 } else { xxh3_64(&hashes).cast_signed() }
@@ -67,11 +76,10 @@ impl Draft {
         let must_bump = names_changed || (regex_changed && unresolved.is_none());
         if let Some(regex) = unresolved {
             compile(regex)?;
-            self.edit().regexes_checked = None;
         }
         if before.metadata != updated.metadata {
             *self.edit().member_mut(member_id) = updated;
-            self.edit().drop_unused_regexes();
+            self.edit().track_regexes();
         }
         if must_bump || self.topics_checked != Some(metadata_version) {
             self.edit().topics_checked = Some(metadata_version);
@@ -82,28 +90,28 @@ impl Draft {
         Ok(names_changed || regex_changed)
     }
 
-    /// Matches the members' regular expressions against the cluster's topics, if either may have changed.
-    pub(super) fn resolve_regexes(&mut self, cx: &Context<'_>, metadata_version: u64) {
-        let is_recent = |value: &ConsumerGroupRegularExpressionValue| {
-            (0..=REGEX_REFRESH_INTERVAL_MIN_MS).contains(&cx.now.wall_ms.saturating_sub(value.timestamp))
-        };
-        if self.regexes_checked == Some(metadata_version) || self.regexes.values().any(is_recent) {
+    /// Matches the members' regular expressions against the cluster's topics, if one is unresolved or stale.
+    pub(super) fn resolve_regexes(&mut self, cx: &Context<'_>, loaded_at_offset: i64) {
+        // All of a group's expressions are resolved together, so any of them has the time and version of the last run.
+        let is_due = self.regexes.values().next().map_or(self.has_unresolved_regex, |last| {
+            let age_ms = cx.now.wall_ms.saturating_sub(last.timestamp);
+            let is_stale = last.version < cx.image.last_topic_offset.max(loaded_at_offset)
+                || age_ms > cx.shared.regex_refresh_interval_ms;
+            !(0..=REGEX_REFRESH_INTERVAL_MIN_MS).contains(&age_ms) && (self.has_unresolved_regex || is_stale)
+        });
+        if !is_due {
             return;
         }
         let group = self.edit();
-        group.regexes_checked = Some(metadata_version);
+        group.has_unresolved_regex = false;
         let mut has_changed = false;
         for regex in group.members.values().filter_map(|member| member.regex()).collect::<BTreeSet<_>>() {
+            let value = group.regexes.entry(regex.to_string()).or_default();
+            (value.version, value.timestamp) = (cx.image.end_offset - 1, cx.now.wall_ms);
             // An expression that only Kafka's engine accepts keeps the topics that Kafka stored.
-            let Ok(compiled) = compile(regex) else { continue };
-            let topics: Vec<String> =
-                cx.image.topic_ids.keys().filter(|name| compiled.is_match(name)).cloned().collect();
-            let previous = group.regexes.get(regex).map(|value| &value.topics);
-            if previous != Some(&topics) {
-                has_changed |= previous.is_some() || !topics.is_empty();
-                let (version, timestamp) = (cx.image.end_offset - 1, cx.now.wall_ms);
-                let value = ConsumerGroupRegularExpressionValue { topics, version, timestamp, ..Default::default() };
-                group.regexes.insert(regex.to_string(), value);
+            if let Ok(compiled) = compile(regex) {
+                let topics = cx.image.topic_ids.keys().filter(|name| compiled.is_match(name)).cloned().collect();
+                has_changed |= std::mem::replace(&mut value.topics, topics) != value.topics;
             }
         }
         if has_changed || group.hash_topics(cx.image) != group.metadata_hash {

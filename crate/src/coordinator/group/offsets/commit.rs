@@ -53,11 +53,10 @@ impl GroupShard {
             for partition in requested {
                 let partition_index = partition.partition_index;
                 let mut result = OffsetCommitResponsePartition { partition_index, ..Default::default() };
-                let value = record_value(topic_id, partition, cx.now.wall_ms, request.retention_time_ms);
-                // Despite the name of `offset.metadata.max.bytes`, Kafka counts UTF-16 code units.
-                if value.metadata.encode_utf16().count() > cx.shared.offset_metadata_length_max {
+                if is_too_large(cx, &partition) {
                     result.error_code = ErrorCode::OFFSET_METADATA_TOO_LARGE.0;
                 } else {
+                    let value = record_value(topic_id, partition, cx.now.wall_ms, request.retention_time_ms);
                     notes.push(Note::OffsetCommitted {
                         group: request.group_id.clone(),
                         partition: TopicPartition { topic: name.clone(), partition: partition_index },
@@ -117,11 +116,17 @@ impl GroupShard {
             // Before KIP-447 a producer did not know the member whose offsets it commits.
             (_, Commit::Transactional(_)) if is_anonymous => Ok(()),
             (Some(Group::Classic(group)), _) => check_classic_member(cx, group, commit, request),
-            (Some(Group::Consumer(group)), _) => check_consumer_member(group, commit, request),
+            (Some(Group::Consumer(group)), _) => check_consumer_member(cx, group, commit, request),
             (None, Commit::Plain { api_version: MEMBER_EPOCH_VERSION.. }) => Err(ErrorCode::GROUP_ID_NOT_FOUND),
             (None, _) => Err(ErrorCode::ILLEGAL_GENERATION),
         }
     }
+}
+
+/// Despite the name of `offset.metadata.max.bytes`, Kafka counts UTF-16 code units.
+fn is_too_large(cx: &Context<'_>, partition: &OffsetCommitRequestPartition) -> bool {
+    let metadata = partition.committed_metadata.as_deref().unwrap_or_default();
+    metadata.encode_utf16().count() > cx.shared.offset_metadata_length_max
 }
 
 /// A plain commit also counts as a heartbeat.
@@ -144,6 +149,7 @@ fn check_classic_member(
 
 /// An older epoch is accepted for partitions that the member has owned since then (KIP-1251).
 fn check_consumer_member(
+    cx: &Context<'_>,
     group: &ConsumerGroup,
     commit: Commit,
     request: &OffsetCommitRequest,
@@ -156,7 +162,8 @@ fn check_consumer_member(
     };
     let (epoch, current) = (request.generation_id_or_member_epoch, &member.current);
     let has_owned = |topic: &OffsetCommitRequestTopic| {
-        let mut partitions = topic.partitions.iter().map(|partition| (topic.topic_id, partition.partition_index));
+        let accepted = topic.partitions.iter().filter(|partition| !is_too_large(cx, partition));
+        let mut partitions = accepted.map(|partition| (topic.topic_id, partition.partition_index));
         partitions.all(|partition| current.epoch_of(&partition).is_some_and(|since| since <= epoch))
     };
     let is_valid = epoch == current.epoch || (epoch < current.epoch && request.topics.iter().all(has_owned));

@@ -20,7 +20,8 @@ impl Group {
     /// `None` if the group may be subscribed to any topic.
     fn subscribed_topics(&self) -> Option<BTreeSet<String>> {
         match self {
-            Group::Classic(group) => group.subscribed_topics(),
+            _ if self.is_empty() => Some(BTreeSet::new()),
+            Group::Classic(group) => group.subscribed_topics.clone(),
             Group::Consumer(group) => Some(group.subscribed_topics().into_iter().cloned().collect()),
         }
     }
