@@ -5,7 +5,7 @@ use super::{CoordinatorRecord, Producer, RecordPosition, RequestToken, Shard};
 use crate::config::ServerConfig;
 use crate::controller::MetadataImage;
 use crate::node::{At, Duration, EventId, Note, Now, Rng};
-use crate::record::{BatchBuilder, NO_SEQUENCE, ProducerIdentity};
+use crate::record::{BatchBuilder, ProducerIdentity};
 use crate::wire::ErrorCode;
 
 /// The largest batch that a partition accepts, or the error that any append to it would get now.
@@ -84,11 +84,11 @@ impl<S: Shard> Context<'_, S> {
         }
         let base_offset = self.progress.written;
         self.progress.written += i64::from(builder.record_count());
-        let batch = builder.build(producer.map_or(ProducerIdentity::NONE, |producer| ProducerIdentity {
-            producer_id: producer.id,
-            producer_epoch: producer.epoch,
-            base_sequence: NO_SEQUENCE,
-        }));
+        let mut identity = ProducerIdentity { base_sequence: S::BASE_SEQUENCE, ..ProducerIdentity::NONE };
+        if let Some(producer) = producer {
+            (identity.producer_id, identity.producer_epoch) = (producer.id, producer.epoch);
+        }
+        let batch = builder.build(identity);
         self.queues.outputs.push_back((self.cause, Output::Append { partition: self.partition, base_offset, batch }));
         Ok(())
     }

@@ -3,6 +3,7 @@
 use bytes::Bytes;
 
 use super::Context;
+use crate::record::NO_SEQUENCE;
 use crate::wire::WireError;
 
 /// Identifies a request until the shard responds to it.
@@ -42,6 +43,9 @@ pub(crate) trait Shard: Clone + Default {
     type Task: Clone + Ord;
     /// State that all shards of one broker share.
     type Shared: Clone;
+
+    /// The base sequence that Kafka gives every batch of this topic. It is never checked.
+    const BASE_SEQUENCE: i32 = NO_SEQUENCE;
 
     /// Applies a record, while loading and after an append.
     fn replay(&mut self, position: RecordPosition, record: Self::Record);

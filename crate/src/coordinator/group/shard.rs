@@ -105,6 +105,8 @@ impl Shard for GroupShard {
     type Task = Task;
     type Shared = GroupSettings;
 
+    const BASE_SEQUENCE: i32 = 0;
+
     fn replay(&mut self, position: RecordPosition, record: GroupRecord) {
         match record {
             GroupRecord::Offset(key, value) => {

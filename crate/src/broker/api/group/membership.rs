@@ -44,8 +44,6 @@ pub fn sync_group(api: &GroupApi<'_>, body: SyncGroupRequest) -> GroupCall {
     }
     Call::one(api.part(api.shard_of(&body.group_id), Operation::Sync(body)), move |result| match result {
         Ok(GroupResponse::Sync(response)) => response,
-        // The rebalance was lost with the previous coordinator, so the member must join again.
-        Err(ErrorCode::COORDINATOR_LOAD_IN_PROGRESS) => failed(ErrorCode::REBALANCE_IN_PROGRESS.0),
         other => failed(error_code(&other)),
     })
 }

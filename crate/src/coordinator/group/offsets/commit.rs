@@ -49,6 +49,8 @@ impl GroupShard {
         let (mut records, mut notes, mut response) = (Vec::new(), Vec::new(), OffsetCommitResponse::default());
         for OffsetCommitRequestTopic { name, topic_id, partitions: requested, .. } in request.topics {
             self.offsets.watched_topics.entry(topic_id).or_insert_with(|| name.clone());
+            // Kafka 4.3 stores no topic id with a transactional offset.
+            let stored_id = if commit.producer().is_some() { Uuid::ZERO } else { topic_id };
             let mut partitions = Vec::with_capacity(requested.len());
             for partition in requested {
                 let partition_index = partition.partition_index;
@@ -56,7 +58,7 @@ impl GroupShard {
                 if is_too_large(cx, &partition) {
                     result.error_code = ErrorCode::OFFSET_METADATA_TOO_LARGE.0;
                 } else {
-                    let value = record_value(topic_id, partition, cx.now.wall_ms, request.retention_time_ms);
+                    let value = record_value(stored_id, partition, cx.now.wall_ms, request.retention_time_ms);
                     notes.push(Note::OffsetCommitted {
                         group: request.group_id.clone(),
                         partition: TopicPartition { topic: name.clone(), partition: partition_index },
