@@ -8,7 +8,7 @@ import { pathToFileURL } from "node:url";
 import { root } from "./install.mjs";
 
 const program = `
-  const { temporaryDirectory } = await import(${JSON.stringify(pathToFileURL(join(root, "tes./processes.mjs")))});
+  const { temporaryDirectory } = await import(${JSON.stringify(pathToFileURL(join(root, "tests/support/processes.mjs")))});
   console.log(temporaryDirectory("signals"));
   setInterval(() => {}, 1000);
 `;
