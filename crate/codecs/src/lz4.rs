@@ -10,7 +10,9 @@ const MAGIC: u32 = 0x184D_2204;
 const FLAGS: u8 = 0x60;
 /// Blocks of 64 KiB.
 const BLOCK_DESCRIPTOR: u8 = 0x40;
-const BLOCK_BYTES: usize = 64 * 1024;
+/// Two bytes less than Kafka puts in a block. From 65,535 bytes on, lz4_flex uses a hash that depends on the pointer width,
+/// and wasm and native builds would produce different bytes.
+const BLOCK_BYTES: usize = 64 * 1024 - 2;
 /// Set in a block's length if it is stored as it is.
 const INCOMPRESSIBLE: u32 = 0x8000_0000;
 
