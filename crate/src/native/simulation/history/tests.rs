@@ -26,7 +26,7 @@ struct Script {
 fn script() -> Script {
     let mut script = Script::default();
     script.checkers.on_start(&client("a"));
-    script
+    script.call(AUDITOR, Command::Assign { partitions: vec![partition(TOPIC)] }, Reply::Done)
 }
 
 impl Script {

@@ -50,7 +50,8 @@ pub(super) struct Transactions {
     by_position: BTreeMap<Position, usize>,
     /// For each topic and value, whether it was sent in transactions only.
     is_transactional: BTreeMap<(String, Option<Bytes>), bool>,
-    audited: BTreeSet<Position>,
+    /// The offsets that the auditor has read, for each partition that it was assigned.
+    audited: BTreeMap<TopicPartition, BTreeSet<i64>>,
 }
 
 impl Transactions {
@@ -59,6 +60,9 @@ impl Transactions {
         match (call.command, call.reply) {
             (Command::Transaction(command), None) => self.transition(client, command, false)?,
             (Command::Transaction(command), Some(Reply::Done)) => self.transition(client, command, true)?,
+            (Command::Assign { partitions }, None) if client.name == AUDITOR => {
+                self.audited.extend(partitions.iter().map(|partition| (partition.clone(), BTreeSet::new())));
+            }
             (Command::Send(record), None) => {
                 let current = self.by_producer.get(&client.name);
                 self.by_send.extend(current.map(|index| (call.started, *index)));
@@ -85,7 +89,9 @@ impl Transactions {
     /// Checks that the auditor has read all of every transaction that was committed, or that anyone read a part of.
     pub fn audit(&self, scope: Scope<'_>) -> Check {
         for Transaction { producer, state, acknowledged, read } in &self.all {
-            let missing = acknowledged.iter().find(|position| scope(&position.0) && !self.audited.contains(position));
+            let missing = acknowledged.iter().find(|(partition, offset)| {
+                scope(partition) && self.audited.get(partition).is_some_and(|read| !read.contains(offset))
+            });
             let Some((partition, offset)) = missing else { continue };
             if let Some((TopicPartition { topic, partition: index }, visible)) = read {
                 let description = format!(
@@ -123,7 +129,7 @@ impl Transactions {
     fn read(&mut self, client: &Client, record: &ConsumerRecord) -> Check {
         let position = (record.partition.clone(), record.offset);
         if client.name == AUDITOR {
-            self.audited.insert(position.clone());
+            self.audited.entry(record.partition.clone()).or_default().insert(record.offset);
         }
         if let Some(transaction) = self.by_position.get(&position).map(|index| &mut self.all[*index]) {
             transaction.read = Some(position);

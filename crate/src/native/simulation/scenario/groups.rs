@@ -130,7 +130,10 @@ impl Scenario {
 "metadata.max.age.ms" = 3000
 "#
         );
-        if self.rng.below(4) == 0 {
+        // A static member that restarts between the two rounds of a cooperative rebalance does not trigger the second,
+        // in Kafka too. The partitions that it was to revoke then have no owner.
+        let is_cooperative = protocol == "classic" && group.classic_assignor == "CooperativeSticky";
+        if self.rng.below(4) == 0 && !is_cooperative {
             config += &format!("\"group.instance.id\" = \"{name}\"\n");
         }
         if protocol == "classic" {
