@@ -37,7 +37,7 @@ impl Scenario {
         }
         // A delayed request may have deleted the topic again. No replica may keep records of a deleted topic.
         program += &format!(
-            "wait for reader\n{create}\n  on error: print \"{{class}}\"\nwait for scratch_writer\n\
+            "wait for recovery\n{create}\n  on error: print \"{{class}}\"\nwait for scratch_writer\n\
              wait until count(isr({SCRATCH_TOPIC}-0)) == {BROKERS}\n\
              wait until count(distinct(digest({SCRATCH_TOPIC}-0))) == 1\nclose\n"
         );
