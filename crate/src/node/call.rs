@@ -224,6 +224,10 @@ pub enum AdminCommand {
     LastStableOffset {
         partition: TopicPartition,
     },
+    /// Reply: `Partitions`. Fails for a topic with more partitions than one response holds (2000 by default).
+    CountPartitions {
+        topic: String,
+    },
 }
 
 impl AdminCommand {
@@ -239,7 +243,7 @@ impl AdminCommand {
             AdminCommand::ElectLeaders { .. } => "electLeaders",
             AdminCommand::DeleteRecords { .. } => "deleteRecords",
             AdminCommand::Reassign { .. } => "alterPartitionReassignments",
-            AdminCommand::DescribePartition { .. } => "describeTopics",
+            AdminCommand::DescribePartition { .. } | AdminCommand::CountPartitions { .. } => "describeTopics",
             AdminCommand::DescribeQuorum => "describeMetadataQuorum",
             AdminCommand::ListOffset { .. } | AdminCommand::LastStableOffset { .. } => "listOffsets",
             AdminCommand::FetchReplica { .. } => "fetch",

@@ -50,8 +50,9 @@ pub(super) fn send(
     outbox: &mut Outbox<'_>,
 ) -> Result<(), UnsupportedVersion> {
     match command {
-        AdminCommand::DescribePartition { partition } => {
-            let topics = vec![TopicRequest { name: partition.topic.clone(), ..Default::default() }];
+        AdminCommand::DescribePartition { partition: TopicPartition { topic, .. } }
+        | AdminCommand::CountPartitions { topic } => {
+            let topics = vec![TopicRequest { name: topic.clone(), ..Default::default() }];
             let build = |_| DescribeTopicPartitionsRequest { topics, ..Default::default() };
             network.send(sent, request, build, outbox)
         }
@@ -136,6 +137,15 @@ pub(super) fn reply(command: &AdminCommand, frame: &Bytes, version: i16) -> Opti
             });
             // A topic that has just been made is not known everywhere.
             or_failed((topic.error_code, None), Reply::Partition(state?))
+        }
+        AdminCommand::CountPartitions { .. } => {
+            let body: DescribeTopicPartitionsResponse = read(frame, version)?;
+            if body.next_cursor.is_some() {
+                let message = "The topic has more partitions than one response holds.".to_owned();
+                return Some(Reply::Failed(crate::node::Exception::new("KafkaException", message)));
+            }
+            let topic = body.topics.into_iter().next()?;
+            or_failed((topic.error_code, None), Reply::Partitions(i32::try_from(topic.partitions.len()).ok()?))
         }
         AdminCommand::DescribeQuorum => {
             let body: DescribeQuorumResponse = read(frame, version)?;

@@ -10,7 +10,7 @@ use crate::experiment::program::Query;
 use crate::experiment::suffix::{Suffix, TRANSACTION_STATE_TOPIC};
 use crate::experiment::{Answer, Field};
 use crate::node::Command::{self, Admin};
-use crate::node::{AdminCommand, ConfigResource, MemberDescription, TopicPartition};
+use crate::node::{AdminCommand, MemberDescription, TopicPartition};
 use crate::record::{Batch, Batches, EndTransactionMarker};
 use crate::wire::messages::transaction_records::{TransactionLogKey, TransactionLogValue};
 use crate::wire::prefixed::{decode_key, decode_versioned};
@@ -94,15 +94,9 @@ fn markers(partition: TopicPartition, calls: &mut Calls<'_>) -> Result<Answer, I
 
 /// The state in each of an id's records in the transaction log.
 fn transaction_states(id: &str, calls: &mut Calls<'_>) -> Result<Vec<String>, Interrupt> {
-    let describe = AdminCommand::DescribeTransaction { transactional_id: id.to_string() };
-    let resource = ConfigResource::Broker(call!(calls, Admin(describe) => Transaction).coordinator);
-    let partitions = call!(calls, Admin(AdminCommand::DescribeConfigs { resource }) => Configs)
-        .iter()
-        .find(|entry| entry.name == "transaction.state.log.num.partitions")
-        .and_then(|entry| entry.value.as_ref()?.parse().ok().filter(|count| *count > 0))
-        .ok_or_else(Interrupt::unexpected_reply)?;
-    let partition =
-        TopicPartition { topic: TRANSACTION_STATE_TOPIC.to_string(), partition: partition_for(id, partitions) };
+    let topic = TRANSACTION_STATE_TOPIC.to_string();
+    let partitions = *call!(calls, Admin(AdminCommand::CountPartitions { topic: topic.clone() }) => Partitions);
+    let partition = TopicPartition { topic, partition: partition_for(id, partitions) };
     let mut states = Vec::new();
     for batch in read_log(&partition, calls)?.0 {
         let records = batch.records().into_iter().flatten().map_while(Result::ok);
