@@ -14,6 +14,7 @@ use steplog::wire::messages::produce::{PartitionProduceData, ProduceRequest, Top
 use steplog::wire::messages::quorum::{VotePartition, VoteRequest, VoteResponse, VoteTopic};
 use steplog::wire::{ErrorCode, decode_response, record_type};
 
+use super::group_differences as groups;
 use crate::support::shell;
 use crate::support::shell::{CONTROLLER_LISTENER, Seen, Shell, bomb, config, frame};
 
@@ -309,7 +310,7 @@ fn every_listed_difference_of_behaviour_is_there_and_no_other() {
         .map(|entry| entry["case"].as_str().expect("a case"))
         .collect();
     type Shown = (&'static str, fn() -> bool);
-    let shown: [Shown; 11] = [
+    let shown: [Shown; 15] = [
         ("a restarted lone node does not wait for its own dead session", || {
             let next = Shell::start_on(config(&[]), Shell::start(config(&[])).kill(), 2);
             next.listening && next.now.0 == 0
@@ -396,6 +397,10 @@ fn every_listed_difference_of_behaviour_is_there_and_no_other() {
                 shell.server.partition_ends("orders", 0).is_some_and(|ends| ends.log_end_offset == log_end)
             })
         }),
+        ("reading offsets and describing groups waits for replication", groups::a_read_waits_for_replication),
+        ("ties in a group are broken by id or name", groups::the_lowest_member_id_becomes_the_next_leader),
+        ("regex subscriptions use a subset of the RE2 syntax", groups::some_re2_syntax_is_rejected),
+        ("a migrating group rebalances in two more cases", groups::remaining_classic_members_are_told_to_rejoin),
     ];
     assert_eq!(listed, shown.iter().map(|(name, _)| *name).collect::<Vec<_>>());
     for (name, differs) in shown {

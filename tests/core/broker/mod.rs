@@ -3,6 +3,7 @@
 mod administration;
 mod config_replies;
 mod edge_replies;
+mod group_differences;
 mod lifecycle;
 mod log_dirs;
 mod produce_replies;
