@@ -216,6 +216,12 @@ fn unfinished(lab: &Lab) -> String {
 mod tests {
     use super::*;
 
+    /// In this seed a KIP-848 heartbeat reaches the coordinator after its sender has timed out and reconnected.
+    #[test]
+    fn a_member_gets_an_assignment_that_was_sent_on_an_abandoned_connection() {
+        assert_eq!(run(4584, None), Ok(()));
+    }
+
     #[test]
     fn without_its_rule_each_story_breaks_the_invariant_that_the_rule_names() {
         for text in Rule::ALL {

@@ -67,6 +67,8 @@ pub(super) struct ConsumerMember {
     member_id: String,
     metadata: GroupMetadata,
     session: Session,
+    /// A heartbeat got no response, so the coordinator may still handle it at any time.
+    has_abandoned_heartbeat: bool,
 }
 
 impl Membership for ConsumerMember {
@@ -96,12 +98,14 @@ impl Membership for ConsumerMember {
     }
 
     fn on_response(&mut self, round: u64, done: &Completion, cx: &mut Context<'_, '_>) -> Result<(), Exception> {
+        let response = done.response::<ConsumerGroupHeartbeatResponse>();
+        self.has_abandoned_heartbeat |= response.is_err();
         if round != self.round {
             return Ok(());
         }
         self.session.in_flight = false;
         let failed = |error: ErrorCode| ConsumerGroupHeartbeatResponse { error_code: error.0, ..Default::default() };
-        let response = done.response().unwrap_or_else(failed);
+        let response = response.unwrap_or_else(failed);
         match ErrorCode(response.error_code) {
             ErrorCode::NONE => self.on_heartbeat(response, cx),
             ErrorCode::FENCED_MEMBER_EPOCH | ErrorCode::UNKNOWN_MEMBER_ID => self.end_session(State::Unjoined),
@@ -167,7 +171,14 @@ impl ConsumerMember {
                 break id.to_string();
             }
         };
-        ConsumerMember { state: State::Unjoined, round: 0, member_id, metadata, session: Session::default() }
+        ConsumerMember {
+            state: State::Unjoined,
+            round: 0,
+            member_id,
+            metadata,
+            session: Session::default(),
+            has_abandoned_heartbeat: false,
+        }
     }
 
     fn end_session(&mut self, state: State) {
@@ -204,6 +215,11 @@ impl ConsumerMember {
         };
         let acknowledges = std::mem::take(&mut self.session.must_acknowledge);
         let Some(sent) = self.session.sent.replace(full.clone()) else { return full };
+        // The coordinator sends a new assignment once, possibly in response to the abandoned heartbeat, and repeats it
+        // only for a full request. During a reconciliation the owned partitions are not settled enough to report.
+        if self.has_abandoned_heartbeat && self.session.reconciling.is_none() && !self.session.target_pending {
+            return full;
+        }
         ConsumerGroupHeartbeatRequest {
             subscribed_topic_names: if_changed(full.subscribed_topic_names, sent.subscribed_topic_names),
             subscribed_topic_regex: if_changed(full.subscribed_topic_regex, sent.subscribed_topic_regex),
