@@ -2,13 +2,13 @@
 //! the engine, so they cover the files that readers get and the engine is compiled only once.
 #![cfg(target_arch = "wasm32")]
 
-use js_sys::{Array, Uint8Array};
+use js_sys::{Array, Object, Reflect, Uint8Array};
 use wasm_bindgen::prelude::*;
 
 #[wasm_bindgen(raw_module = "/generated/steplog.js")]
 extern "C" {
     #[wasm_bindgen(js_name = default)]
-    async fn init_engine() -> JsValue;
+    async fn init_engine(options: &Object) -> JsValue;
     fn set_codecs(compress: &JsValue, decompress: &JsValue);
     pub fn names_codec(experiment: &[u8]) -> bool;
 
@@ -34,7 +34,7 @@ extern "C" {
 #[wasm_bindgen(raw_module = "/generated/codecs.js")]
 extern "C" {
     #[wasm_bindgen(js_name = default)]
-    async fn init_codecs() -> JsValue;
+    async fn init_codecs(options: &Object) -> JsValue;
     #[wasm_bindgen(thread_local_v2, js_name = compress)]
     static COMPRESS: JsValue;
     #[wasm_bindgen(thread_local_v2, js_name = decompress)]
@@ -58,12 +58,19 @@ pub async fn read(path: &str) -> Vec<u8> {
     Uint8Array::new(&response.array_buffer().await).to_vec()
 }
 
+/// The bindings have no default path to their module.
+fn init_options(module: &str) -> Object {
+    let options = Object::new();
+    Reflect::set(&options, &"module_or_path".into(), &format!("/generated/{module}_bg.wasm").into()).unwrap();
+    options
+}
+
 /// A compiled experiment. Loads the engine, and the codecs if it needs them, as the page does.
 pub async fn load(name: &str) -> Vec<u8> {
-    init_engine().await;
+    init_engine(&init_options("steplog")).await;
     let experiment = read(&format!("{name}.bin")).await;
     if names_codec(&experiment) {
-        init_codecs().await;
+        init_codecs(&init_options("codecs")).await;
         set_codecs(&COMPRESS.with(JsValue::clone), &DECOMPRESS.with(JsValue::clone));
     }
     experiment
