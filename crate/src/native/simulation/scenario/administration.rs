@@ -17,7 +17,11 @@ const TOPIC_CHANGES: &[&str] = &[
 impl Scenario {
     pub(super) fn administration(&mut self) {
         self.topic(SCRATCH_TOPIC, 1, 1);
-        let sends = format!("repeat 25 every 300 ms:\n  send({SCRATCH_TOPIC}, s{{i}})\nclose\n");
+        // As in Kafka, a follower that truncated learns an idle partition's high watermark only with the next record.
+        let sends = format!(
+            "repeat 25 every 300 ms:\n  send({SCRATCH_TOPIC}, s{{i}})\nwait until reached(scratch_ready)\n\
+             send({SCRATCH_TOPIC}, last, partition 0)\nclose\n"
+        );
         let timeouts = "\"max.block.ms\" = 1000\n\"request.timeout.ms\" = 1000\n\"delivery.timeout.ms\" = 2000\n";
         self.client("scratch_writer", "producer", &sends, timeouts);
 
@@ -37,7 +41,7 @@ impl Scenario {
         }
         // A delayed request may have deleted the topic again. No replica may keep records of a deleted topic.
         program += &format!(
-            "wait for recovery\n{create}\n  on error: print \"{{class}}\"\nwait for scratch_writer\n\
+            "wait for recovery\n{create}\n  on error: print \"{{class}}\"\nreach scratch_ready\nwait for scratch_writer\n\
              wait until count(isr({SCRATCH_TOPIC}-0)) == {BROKERS}\n\
              wait until count(distinct(digest({SCRATCH_TOPIC}-0))) == 1\nclose\n"
         );
