@@ -15,6 +15,7 @@ use crate::sim::FrameAction;
 
 /// A text in both of the book's languages.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 pub struct Text {
     pub en: String,
     pub zh: String,

@@ -19,6 +19,7 @@ impl CallId {
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash, serde::Serialize, serde::Deserialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 pub struct TopicPartition {
     pub topic: String,
     pub partition: i32,
