@@ -7,6 +7,7 @@
 
 pub mod expression;
 mod lab;
+mod lesson;
 mod measures;
 mod member;
 mod names;
@@ -19,6 +20,10 @@ mod suffix;
 pub mod syntax;
 
 pub use lab::{Action, Cold, Lab, Setting};
+pub use lesson::{
+    Anchor, Bar, CellText, Choice, Counter, DecodeLessonError, Fragment, Knob, KnobValue, Lesson, Narration,
+    NarrationStep, Prediction, Presentation, Tab, UnknownChoice, Variant,
+};
 pub use measures::*;
 pub use member::{BadConfig, ClientConfig, Member};
 pub use names::Names;

@@ -1,0 +1,352 @@
+//! A lesson: an experiment with knobs, compiled once for every combination of knob values, and how each is presented.
+//!
+//! `docs/lessons.md` describes the file. The page fetches [`Lesson::to_bytes`].
+
+use std::fmt;
+
+use serde::{Deserialize, Serialize};
+
+use super::expression::{Expr, Value};
+use super::program::{ConsumerCall, What};
+use super::syntax::did_you_mean;
+use super::{Client, ClientKind, Experiment, Measures, Report, Text};
+use crate::ordered::BTreeMap;
+
+/// The first bytes of a compiled lesson. The format version follows as a big-endian `u16`.
+const MAGIC: &[u8; 8] = b"STEPLOG\0";
+
+/// Increase this whenever the serialized form of [`Lesson`], or of a type in it, changes after a release.
+const FORMAT_VERSION: u16 = 1;
+
+/// Everything in one `experiment.toml`. A file without knobs has one variant.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Lesson {
+    pub name: String,
+    pub title: Text,
+    pub about: Text,
+    /// The name of the large experiment of which this is a small version.
+    pub full_size: Option<String>,
+    pub knobs: Vec<Knob>,
+    /// One for each combination of knob values.
+    pub variants: Vec<Variant>,
+}
+
+/// A choice that the reader can change.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Knob {
+    pub name: String,
+    /// Without a label, the name is shown as code.
+    pub label: Option<Text>,
+    pub values: Vec<KnobValue>,
+    pub default: String,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct KnobValue {
+    pub value: String,
+    pub label: Option<Text>,
+}
+
+/// A lesson with every knob set.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Variant {
+    /// The value of every knob, by name.
+    pub choices: BTreeMap<String, String>,
+    pub experiment: Experiment,
+    /// The facts whose expected value does not apply to these choices.
+    pub unjudged: Vec<String>,
+    pub presentation: Presentation,
+}
+
+/// What the page shows of a run. None of it affects the run.
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Presentation {
+    /// The opening tab.
+    pub view: Tab,
+    pub cells: CellText,
+    /// The clients that are drawn.
+    pub clients: Vec<String>,
+    /// The topics that are drawn. Empty means all.
+    pub topics: Vec<String>,
+    pub counters: Vec<Counter>,
+    pub bars: Vec<Bar>,
+    pub steps: Vec<NarrationStep>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "lowercase")]
+#[non_exhaustive]
+pub enum Tab {
+    #[default]
+    Cluster,
+    Sequence,
+    Code,
+    Output,
+    Chart,
+}
+
+/// The part of a record that a log cell shows.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "lowercase")]
+#[non_exhaustive]
+pub enum CellText {
+    #[default]
+    Value,
+    Key,
+    Both,
+}
+
+/// A value that is shown beside the views and evaluated at the reader's position.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Counter {
+    pub label: Text,
+    pub is: Expr,
+    /// Whether a value above zero is highlighted as a problem.
+    pub alarm: bool,
+}
+
+/// A bar in the Chart tab.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Bar {
+    pub label: Text,
+    pub is: Expr,
+    pub unit: String,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct NarrationStep {
+    pub when: Anchor,
+    /// What the text claims. Tests require it to hold at the step's event.
+    pub check: Option<Expr>,
+    pub text: Narration,
+    /// If not empty, only these topics are drawn from this step on.
+    pub topics: Vec<String>,
+    /// The tab that this step opens on.
+    pub view: Option<Tab>,
+    pub question: Option<Prediction>,
+}
+
+/// The event at which a step is shown.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum Anchor {
+    /// t = 0.
+    Start,
+    /// The first event after the previous step's at which the condition holds.
+    When(Expr),
+    /// The run's last event.
+    End,
+}
+
+/// A step's text in both languages.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Narration {
+    pub en: Vec<Fragment>,
+    pub zh: Vec<Fragment>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum Fragment {
+    /// May contain `**bold**` and `` `code` `` markup.
+    Text(String),
+    /// Evaluated at the step's event.
+    Value(Expr),
+}
+
+/// A question that the reader answers before seeing the outcome.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Prediction {
+    pub text: Text,
+    pub choices: Vec<Choice>,
+    /// Evaluated at the last step. It must equal one of the choices.
+    pub answer: Expr,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Choice {
+    pub value: Value,
+    pub label: Option<Text>,
+}
+
+impl Lesson {
+    /// The variant for these knob values. A knob that is not named has its default.
+    pub fn variant(&self, choices: &BTreeMap<String, String>) -> Result<&Variant, UnknownChoice> {
+        for (name, value) in choices {
+            check_choice(&self.knobs, name, value)?;
+        }
+        let is_chosen = |variant: &&Variant| {
+            let chosen = |knob: &Knob| choices.get(&knob.name).unwrap_or(&knob.default).clone();
+            self.knobs.iter().all(|knob| variant.choices.get(&knob.name) == Some(&chosen(knob)))
+        };
+        self.variants.iter().find(is_chosen).ok_or(UnknownChoice::Combination)
+    }
+
+    /// Whether any variant needs the compression codecs.
+    pub fn names_codec(&self) -> bool {
+        self.variants.iter().any(|variant| variant.experiment.names_codec())
+    }
+
+    /// The compiled form: a magic number, the format version, and the lesson in postcard's encoding.
+    pub fn to_bytes(&self) -> Vec<u8> {
+        let header = [MAGIC.as_slice(), &FORMAT_VERSION.to_be_bytes()].concat();
+        // postcard fails only on sequences of unknown length, and no field is one.
+        postcard::to_extend(self, header).unwrap_or_default()
+    }
+
+    pub fn from_bytes(bytes: &[u8]) -> Result<Lesson, DecodeLessonError> {
+        let rest = bytes.strip_prefix(MAGIC).ok_or(DecodeLessonError::NotALesson)?;
+        let (version, body) = rest.split_first_chunk().ok_or(DecodeLessonError::Corrupt)?;
+        let version = u16::from_be_bytes(*version);
+        if version != FORMAT_VERSION {
+            return Err(DecodeLessonError::Version { found: version, supported: FORMAT_VERSION });
+        }
+        match postcard::take_from_bytes(body) {
+            Ok((lesson, [])) => Ok(lesson),
+            _ => Err(DecodeLessonError::Corrupt),
+        }
+    }
+}
+
+/// A lesson without knobs or narration.
+impl From<Experiment> for Lesson {
+    fn from(experiment: Experiment) -> Lesson {
+        let presentation = Presentation::default_for(&experiment);
+        Lesson {
+            name: experiment.name.clone(),
+            title: experiment.title.clone(),
+            about: experiment.about.clone(),
+            full_size: None,
+            knobs: Vec::new(),
+            variants: vec![Variant { choices: BTreeMap::new(), experiment, unjudged: Vec::new(), presentation }],
+        }
+    }
+}
+
+impl Variant {
+    /// The report of a run of this variant, without the verdicts on facts that do not apply to it.
+    pub fn report(&self, mut report: Report, measures: &Measures) -> Report {
+        for fact in report.facts.iter_mut().filter(|fact| self.unjudged.contains(&fact.name)) {
+            fact.holds = None;
+        }
+        report.ok = measures.failures.is_empty() && report.facts.iter().all(|fact| fact.holds != Some(false));
+        report
+    }
+}
+
+impl Presentation {
+    /// The presentation of a file that has no `[lesson]` section, counters, bars or steps.
+    pub fn default_for(experiment: &Experiment) -> Presentation {
+        let drawn = experiment.clients.iter().filter(|client| !only_measures(experiment, client));
+        Presentation {
+            clients: drawn.map(|client| client.name.clone()).collect(),
+            topics: experiment.focus.topics.clone(),
+            ..Presentation::default()
+        }
+    }
+}
+
+/// Whether this is an admin client, or a consumer that reads only with `drain`.
+fn only_measures(experiment: &Experiment, client: &Client) -> bool {
+    let steps = experiment.program_of(&client.name).map_or(&[][..], |program| &program.steps);
+    let drains = steps.iter().any(|step| matches!(step.what, What::Drain { .. }));
+    let polls =
+        steps.iter().any(|step| matches!(step.what, What::Poll(_) | What::Consumer(ConsumerCall::PollUntil(_))));
+    client.kind == ClientKind::Admin || (drains && !polls)
+}
+
+/// Checks that one of `knobs` has this name and value.
+pub(super) fn check_choice(knobs: &[Knob], name: &str, value: &str) -> Result<(), UnknownChoice> {
+    let Some(knob) = knobs.iter().find(|knob| knob.name == name) else {
+        let knobs = knobs.iter().map(|knob| knob.name.clone()).collect();
+        return Err(UnknownChoice::Knob { name: name.to_string(), knobs });
+    };
+    if knob.values.iter().any(|known| known.value == value) {
+        return Ok(());
+    }
+    let values = knob.values.iter().map(|known| known.value.clone()).collect();
+    Err(UnknownChoice::Value { knob: name.to_string(), value: value.to_string(), values })
+}
+
+/// A knob or a value that the lesson does not have.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum UnknownChoice {
+    Knob {
+        name: String,
+        knobs: Vec<String>,
+    },
+    Value {
+        knob: String,
+        value: String,
+        values: Vec<String>,
+    },
+    /// The values are valid, but the lesson has no variant for them. A lesson read from a file always has one.
+    Combination,
+}
+
+impl fmt::Display for UnknownChoice {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            UnknownChoice::Knob { name, knobs } if knobs.is_empty() => {
+                write!(f, "unknown knob `{name}`: this experiment has no knobs")
+            }
+            UnknownChoice::Knob { name, knobs } => {
+                let near = did_you_mean(name, knobs.iter().map(String::as_str));
+                write!(f, "unknown knob `{name}`{near}: the knobs are {}", knobs.join(", "))
+            }
+            UnknownChoice::Value { knob, value, values } => {
+                write!(f, "knob `{knob}` has no value `{value}`: its values are {}", values.join(", "))
+            }
+            UnknownChoice::Combination => f.write_str("the lesson has no variant for these knob values"),
+        }
+    }
+}
+
+impl std::error::Error for UnknownChoice {}
+
+/// Why bytes could not be read as a compiled lesson.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum DecodeLessonError {
+    /// The magic number is missing.
+    NotALesson,
+    Version {
+        found: u16,
+        supported: u16,
+    },
+    Corrupt,
+}
+
+impl fmt::Display for DecodeLessonError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            DecodeLessonError::NotALesson => write!(
+                f,
+                "this is not a compiled lesson, or it is an unversioned one from steplog 0.1.0, and this engine reads \
+                 format version {FORMAT_VERSION}: check the URL, or compile it again"
+            ),
+            DecodeLessonError::Version { found, supported } => write!(
+                f,
+                "this lesson was compiled to format version {found}, but this engine reads version {supported}: \
+                 serve the lesson and the engine from the same steplog build"
+            ),
+            DecodeLessonError::Corrupt => f.write_str("this compiled lesson is truncated or corrupt: compile it again"),
+        }
+    }
+}
+
+impl std::error::Error for DecodeLessonError {}
