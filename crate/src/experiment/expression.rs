@@ -23,6 +23,8 @@
 //! | the cluster now | only in `wait until` of an admin client: the fields of [`Field::ALL`] by themselves, such as `leader(t-0)`, `isr(t-0)`, `log_end(t-0)`, `controller()` |
 //! | operators | `*` `//` (rounds down), `+` `-`, `==` `!=` `<` `<=` `>` `>=`, `not`, `and`, `or` |
 //!
+//! A lesson's narration has further functions, which read the simulator: see [`observation()`] and `docs/narration.md`.
+//!
 //! What has not been measured has no value, and neither has what is computed from it.
 
 use serde::{Deserialize, Serialize};
@@ -31,10 +33,14 @@ use super::measures::Measures;
 use super::question::{Field, Question};
 
 mod function;
+mod observation;
 mod parse;
 
 pub use function::{Function, Type};
-pub use parse::{condition, condition_in, is_measured, node, parse};
+pub use observation::{
+    Argument, ClientObservation, GroupObservation, LogObservation, Observation, SendObservation, TransactionObservation,
+};
+pub use parse::{condition, condition_in, is_measured, node, observation, parse};
 
 /// What an expression is worth.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -81,6 +87,8 @@ pub enum Expr {
     Binary(Operator, Box<Expr>, Box<Expr>),
     /// The key of each row of a table.
     Keys(String),
+    /// Read from the simulator. Only narration, counters and bars have these.
+    Observed(Observation, Vec<Argument>),
 }
 
 /// Lists of send ids.
@@ -244,6 +252,7 @@ impl Expr {
                 Some(Value::List(list(ids.value(measures)?)?.into_iter().filter(of).collect()))
             }
             Expr::Call(function, arguments) => function::call(*function, arguments, measures),
+            Expr::Observed(..) => None,
             Expr::Not(operand) => match operand.value(measures)? {
                 Value::Bool(b) => Some(Value::Bool(!b)),
                 _ => None,

@@ -17,6 +17,7 @@ mod file_text;
 mod inspect;
 pub(crate) mod link;
 mod log_sizes;
+mod snapshot;
 mod state;
 mod story;
 mod viewer;
@@ -26,6 +27,7 @@ pub use difference::Difference;
 pub use file_text::file_text;
 pub use inspect::{BATCH_HEADER, Field, Inspected, frame_fields};
 pub use log_sizes::{BatchSizes, FieldSize, RECORD_FIELDS};
+pub(crate) use snapshot::Snapshot;
 pub use state::{
     ApplicationView, CoordinatorView, GroupView, MarkerView, MemberView, OffsetView, ProcessedView, RowView, StateView,
     TransactionView, TransactionalLogView,

@@ -166,6 +166,11 @@ impl Viewer {
         self.timeline().event_at(self.current().in_run, ordinal)
     }
 
+    /// The run at the position.
+    pub(crate) fn snapshot(&self) -> super::Snapshot<'_> {
+        super::Snapshot::new(self.lab(), self.story(), self.timeline(), self.current().in_run)
+    }
+
     pub fn experiment(&self) -> &Experiment {
         self.lab().experiment()
     }

@@ -1,10 +1,13 @@
 //! Reads an expression and checks its types.
 
 use super::function::{FUNCTIONS, Type};
+use super::observation::signatures;
 use super::{AnswerField, BatchField, Expr, Fate, Ids, Operator, Texts, Value};
 use crate::experiment::Names;
 use crate::experiment::question::{Asks, Field, Question};
 use crate::experiment::syntax::{Cursor, SyntaxError, did_you_mean, is_word};
+
+mod observation;
 
 type Typed = (Expr, Type);
 
@@ -60,14 +63,15 @@ pub fn condition_in(cursor: &mut Cursor<'_>, names: &Names<'_>) -> Result<Expr, 
     whole(cursor, names, Some((Type::Truth, "a condition")))
 }
 
+/// Reads an expression of a lesson's narration, counters or bars, which may also read the simulator directly.
+pub fn observation(text: &str, names: &Names<'_>) -> Result<(Expr, Type), SyntaxError> {
+    Parser { cursor: Cursor::new(1, text), names, depth: 0, observes: true }.until_end()
+}
+
 fn whole(cursor: &mut Cursor<'_>, names: &Names<'_>, wanted: Option<(Type, &str)>) -> Result<Expr, SyntaxError> {
-    let mut parser = Parser { cursor: cursor.clone(), names, depth: 0 };
+    let mut parser = Parser { cursor: cursor.clone(), names, depth: 0, observes: false };
     let start = parser.cursor.place();
-    let (expr, found) = parser.level(0)?;
-    if !parser.cursor.is_at_end() {
-        let rest = parser.cursor.rest().to_string();
-        return Err(parser.cursor.error(format!("`{rest}` is too much: expected an operator or the end")));
-    }
+    let (expr, found) = parser.until_end()?;
     if let Some((wanted, what)) = wanted {
         parser.expect(start, found, wanted, what)?;
     }
@@ -79,9 +83,20 @@ struct Parser<'t, 'n> {
     cursor: Cursor<'t>,
     names: &'n Names<'n>,
     depth: u32,
+    /// Whether the functions of narration are allowed.
+    observes: bool,
 }
 
 impl Parser<'_, '_> {
+    fn until_end(&mut self) -> Result<Typed, SyntaxError> {
+        let typed = self.level(0)?;
+        if !self.cursor.is_at_end() {
+            let rest = self.cursor.rest().to_string();
+            return Err(self.cursor.error(format!("`{rest}` is too much: expected an operator or the end")));
+        }
+        Ok(typed)
+    }
+
     fn level(&mut self, level: usize) -> Result<Typed, SyntaxError> {
         let Some(operators) = LEVELS.get(level) else { return self.unary() };
         let start = self.cursor.place();
@@ -235,6 +250,7 @@ impl Parser<'_, '_> {
 
     fn function(&mut self, place: usize, name: &str) -> Result<Typed, SyntaxError> {
         let typed = match name {
+            name if self.is_observation(name) => self.observed(name)?,
             "said" => self.said()?,
             "ended" => (Expr::Ended(self.client()?), Type::Number),
             "reached" => (Expr::Reached(self.label()?), Type::Truth),
@@ -244,13 +260,7 @@ impl Parser<'_, '_> {
                 (Expr::By(Box::new(ids), self.client()?), Type::List)
             }
             "rows" | "keys" => {
-                let place = self.cursor.place();
-                let table = self.cursor.run(is_word);
-                if !self.names.tables.contains(&table) {
-                    let near = did_you_mean(table, self.names.tables.iter().copied());
-                    return Err(self.cursor.error_at(place, format!("no program writes to a table `{table}`{near}")));
-                }
-                let table = table.to_string();
+                let table = self.table()?;
                 if name == "rows" { (Expr::Rows(table), Type::Number) } else { (Expr::Keys(table), Type::Texts) }
             }
             "dead_at" | "serving_at" => {
@@ -281,6 +291,10 @@ impl Parser<'_, '_> {
             name if let Some((_, field, asks, found)) = Field::ALL.iter().find(|(spelt, ..)| *spelt == name) => {
                 (self.asked(place, name, *field, *asks)?, *found)
             }
+            name if signatures().any(|(spelt, ..)| spelt == name) => {
+                let message = format!("`{name}` reads the simulator: use it only in [[step]], [[counter]] and [[bar]]");
+                return Err(self.cursor.error_at(place, message));
+            }
             name => {
                 let mut named = FUNCTIONS.iter().filter(|(spelt, ..)| *spelt == name).peekable();
                 let Some(mut function) = named.peek().copied() else {
@@ -296,7 +310,8 @@ impl Parser<'_, '_> {
                         "rows",
                         "keys",
                     ]);
-                    let near = did_you_mean(name, all);
+                    let observations = signatures().filter(|_| self.observes).map(|(spelt, ..)| spelt);
+                    let near = did_you_mean(name, all.chain(observations));
                     return Err(self.cursor.error_at(place, format!("there is no function `{name}`{near}")));
                 };
                 let mut arguments: Vec<Expr> = Vec::new();
@@ -337,6 +352,16 @@ impl Parser<'_, '_> {
 
     fn client(&mut self) -> Result<String, SyntaxError> {
         self.names.client(&mut self.cursor).map(str::to_string)
+    }
+
+    fn table(&mut self) -> Result<String, SyntaxError> {
+        let place = self.cursor.place();
+        let table = self.cursor.run(is_word);
+        if !self.names.tables.contains(&table) {
+            let near = did_you_mean(table, self.names.tables.iter().copied());
+            return Err(self.cursor.error_at(place, format!("no program writes to a table `{table}`{near}")));
+        }
+        Ok(table.to_string())
     }
 
     fn label(&mut self) -> Result<String, SyntaxError> {
