@@ -1,7 +1,8 @@
 // Runs one workload on steplog and on Apache Kafka in alternating windows, after Kafka's cost has stopped falling.
 import { readFileSync, readdirSync } from "node:fs";
 import { Program } from "../clients/harness/program.ts";
-import { TARGETS, type Target } from "../clients/harness/target.ts";
+import type { Target } from "../clients/harness/target.ts";
+import { TARGETS } from "../clients/harness/targets.ts";
 import { goProgram } from "../clients/installed.mjs";
 import { cpuMicros } from "../support/processes.mjs";
 import type { Row } from "./table.ts";

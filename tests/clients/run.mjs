@@ -7,7 +7,7 @@ import { startCluster, startSteplog, steplog, temporaryDirectory } from "../supp
 import { clusterToolRows } from "./cluster-tools.mjs";
 import { failOver } from "./failover.mjs";
 import { compile, java } from "./harness/java.ts";
-import { TARGETS } from "./harness/target.ts";
+import { TARGETS } from "./harness/targets.ts";
 import { VERSIONS, goProgram, javaClientClassPath, pythonWith } from "./installed.mjs";
 import { kcatRecords, kcatRows, readByKcat, topics } from "./kcat.mjs";
 import { LARGE, digest, records } from "./records.mjs";

@@ -64,6 +64,11 @@ export function startSteplog({ binary = steplog, directory, settings = {}, args 
   );
 }
 
+/** Our broker with the settings of a server.properties file alone. */
+export function startSteplogFrom(binary, file) {
+  return untilReady(binary, ["broker", file], "ignore");
+}
+
 /**
  * Our cluster, likewise; `address` names every broker. `ask("kill 2")` gives the answer to a command, one after the other, and
  * fails if that is an error; `pids()` gives the processes that run, by node id.

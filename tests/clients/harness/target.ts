@@ -20,6 +20,8 @@ export type Settings = Record<string, string | number>;
 export interface Target {
   address: string;
   nodes: number;
+  /** The replicas of a new topic, with the leader first. Without it the controller chooses. */
+  replicas?: number[];
   /** `kill` is SIGKILL, `stop` is SIGTERM. */
   control(action: "kill" | "stop" | "start", node: number): Promise<unknown>;
   pid(node: number): Promise<number>;
@@ -58,7 +60,7 @@ function fromCluster(cluster: Cluster, nodes: number, logDirectory: Target["logD
   };
 }
 
-async function steplogBroker(binary: string, settings: Settings = {}): Promise<Target> {
+export async function steplogBroker(binary: string, settings: Settings = {}): Promise<Target> {
   const directory = join(temporaryDirectory("clients"), "log");
   const listeners = `PLAINTEXT://127.0.0.1:${await freePort()}`;
   const start = () => startSteplog({ binary, directory, settings: { listeners, ...settings } });
@@ -76,22 +78,15 @@ async function steplogBroker(binary: string, settings: Settings = {}): Promise<T
   };
 }
 
-async function steplogCluster(binary: string, settings: Settings = {}) {
+export async function steplogCluster(binary: string, settings: Settings = {}) {
   const directory = join(temporaryDirectory("clients"), "cluster");
   return fromCluster(await startCluster({ binary, directory, settings }), 3, (node) => join(directory, `node-${node}`));
 }
 
-async function kafka(nodes: number, settings: Settings = {}) {
+export async function kafka(nodes: number, settings: Settings = {}) {
   const cluster = startKafkaCluster({ port: KAFKA_PORT, nodes, settings });
   return fromCluster(cluster, nodes, (node) => join(oracleHome(), String(KAFKA_PORT), `b${node}`));
 }
-
-export const TARGETS = {
-  broker: steplogBroker,
-  cluster: steplogCluster,
-  kafka: (_binary: string, settings?: Settings) => kafka(1, settings),
-  "kafka-cluster": (_binary: string, settings?: Settings) => kafka(3, settings),
-};
 
 /** Kills a node. In a cluster it stays down until `action` is done; a single broker is restarted first. */
 export async function withNodeKilled(target: Target, node: number, action: () => Promise<unknown>) {

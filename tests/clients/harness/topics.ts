@@ -6,7 +6,7 @@ import { eventually, run } from "./program.ts";
 import type { Target } from "./target.ts";
 
 /** The default of offsets.topic.num.partitions and transaction.state.log.num.partitions. */
-const COORDINATOR_PARTITIONS = 50;
+export const COORDINATOR_PARTITIONS = 50;
 
 export const kcat = (target: Target, ...args: string[]) => ["kcat", "-b", target.address, ...args];
 
@@ -18,7 +18,11 @@ async function withAdmin<T>(target: Target, action: (admin: Admin) => Promise<T>
 
 /** Creates topics with a replica on every broker. */
 export async function createTopics(target: Target, names: string[], numPartitions = 1) {
-  const topics = names.map((topic) => ({ topic, numPartitions, replicationFactor: target.nodes }));
+  const { replicas, nodes } = target;
+  const layout = replicas
+    ? { replicaAssignment: Array.from({ length: numPartitions }, (_, partition) => ({ partition, replicas })) }
+    : { numPartitions, replicationFactor: nodes };
+  const topics = names.map((topic) => ({ topic, ...layout }));
   await eventually(() => withAdmin(target, (admin) => admin.createTopics({ topics, waitForLeaders: false })));
 }
 

@@ -2,11 +2,12 @@
 import { CLIENTS } from "../harness/clients.ts";
 import { killPrograms } from "../harness/program.ts";
 import type { Context } from "../harness/suite.ts";
-import { TARGETS } from "../harness/target.ts";
+import { TARGETS } from "../harness/targets.ts";
 import { connect } from "./connect.ts";
 import { MEMBERS, groups } from "./groups.ts";
 import { quickstart } from "./quickstart.ts";
 import { RECORDINGS, recorded } from "./recorded.ts";
+import { restarts } from "./restarts.ts";
 import { streams } from "./streams.ts";
 import { transactionTools } from "./transaction-tools.ts";
 import { transactions } from "./transactions.ts";
@@ -17,6 +18,7 @@ export const SUITES = {
   groups: { run: groups, names: [...MEMBERS.keys()] },
   transactions: { run: transactions, names: CLIENTS.map(({ name }) => name) },
   "transaction-tools": { run: transactionTools, names: ["kcat", "kafka-transactions"] },
+  restarts: { run: restarts, names: ["restarts"] },
   recorded: { run: recorded, names: Object.keys(RECORDINGS) },
   streams: { run: streams, names: ["streams"] },
   connect: { run: connect, names: ["connect"] },
