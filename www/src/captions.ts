@@ -1,0 +1,132 @@
+// Turns the marks of one event into a caption. This is part of the first load, so it imports no view code.
+
+import type { MarkView, TimelineInfo } from "./engine/index.js";
+import { captionMessages } from "./messages/captions.js";
+import type { Language } from "./messages/language.js";
+
+/** Consecutive marks of one lane that are described together, such as the acknowledgements of one batch. */
+export interface MarkRun {
+  first: MarkView;
+  last: MarkView;
+  count: number;
+}
+
+/** What a message about a run is built from. `a` and `b` are the first mark's; their meaning depends on its kind. */
+export interface MarkFacts {
+  a: number;
+  b: number;
+  /** The last mark's `b`: the end of a range of offsets. */
+  lastB: number;
+  count: number;
+  detail: string;
+  /** The quoted values of the first and the last record. Empty if the record has no value. */
+  record: string;
+  lastRecord: string;
+  partition: string;
+  /** The lane's name. */
+  who: string;
+  /** The other end of a link, if it has a lane. */
+  peer: string;
+}
+
+const MAX_SENTENCES = 2;
+const MAX_VALUE_CHARS = 16;
+
+const FAILURES: ReadonlySet<MarkView["kind"]> = new Set([
+  "failed",
+  "batch-expired",
+  "disconnected",
+  "connection-failed",
+  "refused",
+  "truncated",
+  "dying",
+  "killed",
+  "power-cut",
+  "disk-lost",
+  "log-dir-failed",
+  "link-cut",
+  "cut-before",
+  "cut-after",
+  "session-timed-out",
+  "rebalance-timed-out",
+  "transaction-timed-out",
+  "coordinator-failed",
+  "call-failed",
+]);
+
+export function isFailure(mark: MarkView): boolean {
+  return FAILURES.has(mark.kind);
+}
+
+export function laneName(timeline: TimelineInfo, lane: number, language: Language): string {
+  const text = captionMessages[language];
+  const found = timeline.lanes[lane];
+  if (!found) return text.unknownLane;
+  return found.kind === "client" ? found.name : text[found.kind](found.name);
+}
+
+/** A record's value in quotes, so that a numeric value cannot be mistaken for an offset. */
+export function quoted(value: string | undefined): string {
+  if (!value) return "";
+  const characters = [...value];
+  return `“${characters.length > MAX_VALUE_CHARS ? `${characters.slice(0, MAX_VALUE_CHARS).join("")}…` : value}”`;
+}
+
+/** Adds `mark` to `run` if one message can describe both. Returns whether it did. */
+export function extendRun(run: MarkRun, mark: MarkView): boolean {
+  if (!continues(run.last, mark)) return false;
+  run.last = mark;
+  run.count += 1;
+  return true;
+}
+
+function continues(last: MarkView, mark: MarkView): boolean {
+  if (last.kind !== mark.kind || last.lane !== mark.lane) return false;
+  if (last.partition !== mark.partition || last.detail !== mark.detail) return false;
+  switch (mark.kind) {
+    case "appended":
+      return mark.a === last.b + 1;
+    case "ok":
+      return mark.b < 0 ? last.b < 0 : mark.b === last.b + 1;
+    case "send-called":
+    case "failed":
+    case "waiting-for-metadata":
+      return true;
+    default:
+      return false;
+  }
+}
+
+export function markFacts({ first, last, count }: MarkRun, timeline: TimelineInfo, language: Language): MarkFacts {
+  const isLink = first.kind === "link-cut" || first.kind === "link-mended";
+  return {
+    a: first.a,
+    b: first.b,
+    lastB: last.b,
+    count,
+    detail: first.detail,
+    record: quoted(first.record),
+    lastRecord: quoted(last.record),
+    partition: first.partition ?? "",
+    who: laneName(timeline, first.lane, language),
+    peer: isLink && first.a >= 0 ? laneName(timeline, first.a, language) : "",
+  };
+}
+
+export function markSentence(run: MarkRun, timeline: TimelineInfo, language: Language): string {
+  return captionMessages[language].mark[run.first.kind](markFacts(run, timeline, language));
+}
+
+/** One or two plain sentences about these marks, failures preferred. Empty if there are no marks. */
+export function caption(marks: MarkView[], timeline: TimelineInfo, language: Language): string {
+  const runs: MarkRun[] = [];
+  for (const mark of marks) {
+    const previous = runs.at(-1);
+    if (!previous || !extendRun(previous, mark)) runs.push({ first: mark, last: mark, count: 1 });
+  }
+  const chosen = runs
+    .toSorted((one, other) => Number(isFailure(other.first)) - Number(isFailure(one.first)))
+    .slice(0, MAX_SENTENCES);
+  const sentences = runs.filter((run) => chosen.includes(run)).map((run) => markSentence(run, timeline, language));
+  return [...new Set(sentences)].join(captionMessages[language].sentenceSeparator);
+}

@@ -1,0 +1,90 @@
+// The text of "How this is checked".
+
+import type { Checks } from "../engine/index.js";
+import type { Language } from "./language.js";
+
+type Violation = Checks["violations"][number];
+
+const en = {
+  heading: "How this is checked",
+  measuringClients: (names: string[]): string => `Not drawn, because they only set up or measure: ${names.join(", ")}.`,
+  smallVariant:
+    "Tests check this lesson's narration in the simulator, for every combination of its choices. " +
+    "The full-size experiment is the one that is compared with Apache Kafka.",
+  noFacts: "This experiment declares no results to compare with Apache Kafka.",
+  changed: "You changed this run, so its results are not judged. The commands below run it without your changes.",
+
+  facts: "Results",
+  factsNote: "Expected values are recorded from Apache Kafka 4.3.0.",
+  value: "This run",
+  expected: "Expected",
+  book: "Book",
+  source: "Source",
+  holds: "matches",
+  fails: "differs",
+  timing: "depends on timing",
+  notJudged: "not judged",
+  pending: "not known yet",
+  yes: "yes",
+  no: "no",
+  none: "none",
+
+  violations: "Violated guarantees",
+  violation: {
+    "acknowledged-lost": ({ partition, a, b, node }: Violation): string =>
+      `${partition} lost ${b} acknowledged ${b === 1 ? "record at" : "records from"} offset ${a} when broker ${node} became the leader.`,
+    "logs-differ": ({ partition, a, node }: Violation): string =>
+      `At offset ${a} of ${partition}, broker ${node} has a different record from the one that was committed.`,
+    "two-leaders": ({ partition, a, node }: Violation): string =>
+      `Broker ${node} is a second leader of ${partition} in epoch ${a}.`,
+  },
+  failures: "Programs that failed",
+
+  commands: "Run it yourself",
+  run: "In the simulator",
+  real: "With real processes, sockets and files",
+  bootstrap: "Against your own Kafka cluster (faults need --on hooks)",
+  seed: "Seed",
+  hash: "Trace hash",
+};
+
+const zh: typeof en = {
+  heading: "如何验证",
+  measuringClients: (names) => `以下客户端只用于准备或测量，图中没有画出：${names.join("、")}。`,
+  smallVariant: "本课的讲解在模拟器中经过测试，覆盖所有选项组合。与 Apache Kafka 对比的是完整规模的实验。",
+  noFacts: "这个实验没有声明要与 Apache Kafka 对比的结果。",
+  changed: "你修改过这次运行，因此不判定结果。下面的命令不包含你的修改。",
+
+  facts: "结果",
+  factsNote: "预期值来自 Apache Kafka 4.3.0 的实测记录。",
+  value: "本次",
+  expected: "预期",
+  book: "书中",
+  source: "来源",
+  holds: "一致",
+  fails: "不一致",
+  timing: "随时序变化",
+  notJudged: "不判定",
+  pending: "尚无结果",
+  yes: "是",
+  no: "否",
+  none: "无",
+
+  violations: "被违反的保证",
+  violation: {
+    "acknowledged-lost": ({ partition, a, b, node }) =>
+      `Broker ${node} 成为 leader 后，${partition} 从位移 ${a} 起丢失了 ${b} 条已确认的消息。`,
+    "logs-differ": ({ partition, a, node }) => `Broker ${node} 上 ${partition} 位移 ${a} 的消息与已提交的不一致。`,
+    "two-leaders": ({ partition, a, node }) => `${partition} 在纪元 ${a} 出现了第二个 leader：broker ${node}。`,
+  },
+  failures: "运行失败的程序",
+
+  commands: "自己运行",
+  run: "在模拟器中运行",
+  real: "使用真实的进程、socket 和文件",
+  bootstrap: "连接你自己的 Kafka 集群（注入故障需要 --on 钩子）",
+  seed: "随机种子",
+  hash: "Trace 哈希",
+};
+
+export const checksMessages: Record<Language, typeof en> = { en, zh };

@@ -1,0 +1,31 @@
+// Phrases and parsers shared by the two tables that describe marks: captions and the sequence diagram.
+
+import type { Language } from "./language.js";
+
+export const offsets: Record<Language, (first: number, last: number) => string> = {
+  en: (first, last) => (first === last ? `offset ${first}` : `offsets ${first}–${last}`),
+  zh: (first, last) => (first === last ? `位移 ${first}` : `位移 ${first}–${last}`),
+};
+
+/** `TimeoutException: Expiring…` → `TimeoutException`. */
+export function exceptionName(detail: string): string {
+  return detail.replace(/:.*/s, "");
+}
+
+/** `billing: Stable` → the group or transactional id, and its state. */
+export function parseState(detail: string): { id: string; state: string } {
+  const [, id = "", state = detail] = /^(.*): (.*)$/s.exec(detail) ?? [];
+  return { id, state };
+}
+
+/** `c1 ← [orders-0, orders-1]`, or `onPartitionsRevoked [orders-0]` → the name, and the list. */
+export function parsePartitions(detail: string): { name: string; partitions: string } {
+  const [, name = detail, partitions = ""] = /^(.*?) (?:← )?\[(.*)\]$/s.exec(detail) ?? [];
+  return { name, partitions };
+}
+
+/** `orders-0 @3–5` → the partition and the range of offsets. */
+export function parseProcessed(detail: string): { partition: string; first: number; last: number } {
+  const [, partition = detail, first = "0", last = first] = /^(.*) @(\d+)(?:–(\d+))?$/s.exec(detail) ?? [];
+  return { partition, first: Number(first), last: Number(last) };
+}

@@ -1,0 +1,188 @@
+// The sequence diagram's text. Labels are a few words; their tooltips are the sentences of captions.ts.
+
+import type { MarkFacts } from "../captions.js";
+import type { MarkView } from "../engine/index.js";
+import { duration } from "../format.js";
+import type { Language } from "./language.js";
+import { exceptionName, offsets, parsePartitions, parseProcessed, parseState } from "./marks.js";
+
+interface SequenceMessages {
+  diagram: string;
+  hint: string;
+  background: string;
+  backgroundHint: string;
+  empty: string;
+  later: (span: string) => string;
+  /** Prefixes a label with its partition. */
+  inPartition: (partition: string, label: string) => string;
+  mark: Record<MarkView["kind"], (facts: MarkFacts) => string>;
+}
+
+/** `“a”`, or `“a”…“f”`. Empty if the records have no values. */
+function values({ count, record, lastRecord }: MarkFacts): string {
+  if (count === 1) return record;
+  return record && lastRecord && `${record}…${lastRecord}`;
+}
+
+const recordsEn = (m: MarkFacts): string => values(m) || (m.count === 1 ? "record" : `${m.count} records`);
+
+const en: SequenceMessages = {
+  diagram: "Sequence diagram. Time runs down. Up and Down select a frame, and Enter opens it.",
+  hint: "Select an arrow to inspect it",
+  background: "Background traffic",
+  backgroundHint: "Heartbeats, empty fetches, metadata refreshes, connection setup and measuring clients",
+  empty: "Nothing has been sent yet.",
+  later: (span) => `${span} later`,
+  inPartition: (partition, label) => `${partition}: ${label}`,
+  mark: {
+    "send-called": (m) => `send ${recordsEn(m)}`,
+    ok: (m) =>
+      m.b < 0 ? `${recordsEn(m)} reported as sent` : `${recordsEn(m)} acknowledged, ${offsets.en(m.b, m.lastB)}`,
+    failed: (m) => `${recordsEn(m)} failed${m.detail && `: ${exceptionName(m.detail)}`}`,
+    "waiting-for-metadata": () => "waiting for metadata",
+    "batch-expired": (m) => `batch expired after ${duration(m.b * 1e3)}`,
+    "batch-retried": (m) => `retry ${m.a}${m.detail && ` after ${m.detail}`}`,
+    rebootstrapped: () => "metadata discarded",
+    disconnected: () => "disconnected",
+    "connection-failed": (m) => (m.a < 0 ? "cannot connect" : `cannot connect to node ${m.a}`),
+    polled: (m) => (m.a === 1 ? "polled 1 record" : `polled ${m.a} records`),
+    flushed: () => "flush() returned",
+    closed: () => "closed",
+    configured: (m) => m.detail,
+    appended: (m) => `${offsets.en(m.a, m.lastB)} written`,
+    "duplicate-batch": (m) => `duplicate of offset ${m.a} discarded`,
+    refused: (m) => `rejected: ${m.detail}`,
+    "high-watermark": (m) => `high watermark ${m.a}`,
+    "log-loaded": (m) => `log loaded, end offset ${m.a}${m.b > 0 ? `, ${m.b} bytes truncated` : ""}`,
+    "topic-created": () => "topic created",
+    "became-leader": (m) => `leader in epoch ${m.a}`,
+    serving: () => "ready",
+    "connection-refused": () => "connection closed",
+    "producer-id-assigned": (m) => `producer ID ${m.a} assigned`,
+    truncated: (m) => `${offsets.en(m.a, m.b - 1)} truncated`,
+    dying: () => "not responding",
+    killed: () => "crashed",
+    started: () => "starting",
+    continued: () => "resumed",
+    "shutting-down": () => "shutting down",
+    "power-cut": () => "power cut",
+    "disk-lost": () => "disk lost",
+    "link-cut": (m) => (m.peer ? `link to ${m.peer} cut` : "link cut"),
+    "link-mended": (m) => (m.peer ? `link to ${m.peer} restored` : "link restored"),
+    "log-dir-failed": () => "log directory failed",
+    held: (m) => `frame delayed by ${duration(m.a * 1e3)}`,
+    "cut-before": () => "connection cut before delivery",
+    "cut-after": () => "connection cut after delivery",
+    "sent-again": () => "request delivered twice",
+    "commit-marker": (m) => `COMMIT marker at offset ${m.a}`,
+    "abort-marker": (m) => `ABORT marker at offset ${m.a}`,
+    "group-state": (m) => `${m.detail}, generation ${m.a}`,
+    "member-joined": (m) => `${m.detail} joined`,
+    "member-left": (m) => `${m.detail} left`,
+    "session-timed-out": (m) => `${m.detail} removed: session timeout`,
+    "rebalance-timed-out": (m) => `${m.detail} removed: rebalance timeout`,
+    "member-replaced": (m) => `static member ${m.detail} replaced`,
+    "group-full": (m) => `${m.detail} removed: group is full`,
+    "member-assigned": (m) => {
+      const { name, partitions } = parsePartitions(m.detail);
+      return `${name} assigned ${partitions || "no partitions"}`;
+    },
+    "offset-committed": (m) => `${m.detail}: offset ${m.a} committed`,
+    "offset-pending": (m) => `${m.detail}: offset ${m.a} pending in transaction`,
+    "offset-deleted": (m) => `${m.detail}: committed offset deleted`,
+    "transaction-state": (m) => `${m.detail}, epoch ${m.a}`,
+    "transaction-timed-out": (m) => `${m.detail} timed out after ${duration(m.a * 1e3)}`,
+    "coordinator-failed": () => "coordinator unavailable",
+    called: (m) => m.detail,
+    "call-failed": (m) => exceptionName(m.detail),
+    processed: (m) => {
+      const { partition, first, last } = parseProcessed(m.detail);
+      return `${partition}: ${offsets.en(first, last)} processed`;
+    },
+  },
+};
+
+const recordsZh = (m: MarkFacts): string => values(m) || `${m.count} 条消息`;
+
+const zh: SequenceMessages = {
+  diagram: "时序图，时间自上而下。用上下方向键选择一帧，按回车键查看。",
+  hint: "点击箭头查看详情",
+  background: "后台流量",
+  backgroundHint: "心跳、空的拉取、元数据刷新、建立连接，以及用于测量的客户端",
+  empty: "还没有发送任何请求。",
+  later: (span) => `${span} 后`,
+  inPartition: (partition, label) => `${partition}：${label}`,
+  mark: {
+    "send-called": (m) => `发送 ${recordsZh(m)}`,
+    ok: (m) => (m.b < 0 ? `${recordsZh(m)}报告发送成功` : `${recordsZh(m)}已确认，${offsets.zh(m.b, m.lastB)}`),
+    failed: (m) => `${recordsZh(m)}发送失败${m.detail && `：${exceptionName(m.detail)}`}`,
+    "waiting-for-metadata": () => "等待元数据",
+    "batch-expired": (m) => `批次在 ${duration(m.b * 1e3)} 后过期`,
+    "batch-retried": (m) => `第 ${m.a} 次重试${m.detail && `：${m.detail}`}`,
+    rebootstrapped: () => "丢弃元数据",
+    disconnected: () => "连接断开",
+    "connection-failed": (m) => (m.a < 0 ? "连接失败" : `无法连接节点 ${m.a}`),
+    polled: (m) => `拉取到 ${m.a} 条消息`,
+    flushed: () => "flush() 返回",
+    closed: () => "已关闭",
+    configured: (m) => m.detail,
+    appended: (m) => `写入${offsets.zh(m.a, m.lastB)}`,
+    "duplicate-batch": (m) => `丢弃重复批次（位移 ${m.a}）`,
+    refused: (m) => `拒绝写入：${m.detail}`,
+    "high-watermark": (m) => `高水位 ${m.a}`,
+    "log-loaded": (m) => `加载日志，末端位移 ${m.a}${m.b > 0 ? `，截掉 ${m.b} 字节` : ""}`,
+    "topic-created": () => "创建 topic",
+    "became-leader": (m) => `成为 leader，纪元 ${m.a}`,
+    serving: () => "就绪",
+    "connection-refused": () => "关闭连接",
+    "producer-id-assigned": (m) => `分配生产者 ID ${m.a}`,
+    truncated: (m) => `截断${offsets.zh(m.a, m.b - 1)}`,
+    dying: () => "停止响应",
+    killed: () => "宕机",
+    started: () => "启动",
+    continued: () => "恢复运行",
+    "shutting-down": () => "正常关闭",
+    "power-cut": () => "断电",
+    "disk-lost": () => "磁盘损坏",
+    "link-cut": (m) => (m.peer ? `与 ${m.peer} 的网络中断` : "网络中断"),
+    "link-mended": (m) => (m.peer ? `与 ${m.peer} 的网络恢复` : "网络恢复"),
+    "log-dir-failed": () => "日志目录故障",
+    held: (m) => `帧延迟 ${duration(m.a * 1e3)}`,
+    "cut-before": () => "送达前连接断开",
+    "cut-after": () => "送达后连接断开",
+    "sent-again": () => "请求重复送达",
+    "commit-marker": (m) => `COMMIT 标记，位移 ${m.a}`,
+    "abort-marker": (m) => `ABORT 标记，位移 ${m.a}`,
+    "group-state": (m) => {
+      const { id, state } = parseState(m.detail);
+      return `${id}：${state}，第 ${m.a} 代`;
+    },
+    "member-joined": (m) => `${m.detail} 加入`,
+    "member-left": (m) => `${m.detail} 离开`,
+    "session-timed-out": (m) => `${m.detail} 会话超时，被移出`,
+    "rebalance-timed-out": (m) => `${m.detail} 再均衡超时，被移出`,
+    "member-replaced": (m) => `静态成员 ${m.detail} 被取代`,
+    "group-full": (m) => `消费组已满，${m.detail} 被移出`,
+    "member-assigned": (m) => {
+      const { name, partitions } = parsePartitions(m.detail);
+      return partitions ? `${name} 分配到 ${partitions}` : `${name} 没有分配到分区`;
+    },
+    "offset-committed": (m) => `${m.detail}：提交位移 ${m.a}`,
+    "offset-pending": (m) => `${m.detail}：位移 ${m.a} 等待事务提交`,
+    "offset-deleted": (m) => `${m.detail}：删除已提交位移`,
+    "transaction-state": (m) => {
+      const { id, state } = parseState(m.detail);
+      return `${id}：${state}，纪元 ${m.a}`;
+    },
+    "transaction-timed-out": (m) => `事务 ${m.detail} 超时（${duration(m.a * 1e3)}）`,
+    "coordinator-failed": () => "协调器不可用",
+    called: (m) => m.detail,
+    "call-failed": (m) => exceptionName(m.detail),
+    processed: (m) => {
+      const { partition, first, last } = parseProcessed(m.detail);
+      return `${partition}：已处理${offsets.zh(first, last)}`;
+    },
+  },
+};
+
+export const sequenceMessages: Record<Language, SequenceMessages> = { en, zh };

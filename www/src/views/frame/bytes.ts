@@ -1,0 +1,247 @@
+// The byte inspector: decoded fields beside a hex dump. Selecting a field highlights its bytes, and the other way round.
+
+import { LitElement, css, html, nothing, type PropertyValues, type TemplateResult } from "lit";
+import { customElement, property, state } from "lit/decorators.js";
+import { classMap } from "lit/directives/class-map.js";
+
+import type { Bytes } from "../../engine/index.js";
+import { grouped } from "../../format.js";
+import { frameMessages } from "../../messages/frame.js";
+import type { Language } from "../../messages/language.js";
+import { shared } from "../../theme.js";
+
+type Field = Bytes["fields"][number];
+
+/** A segment file can have megabytes, so bytes and their fields are rendered a page at a time. */
+const PAGE_BYTES = 1024;
+const ROW_BYTES = 8;
+
+@customElement("step-bytes")
+export class StepBytes extends LitElement {
+  @property({ attribute: false }) content!: Bytes;
+  @property() heading = "";
+  @property() language: Language = "en";
+  /** Index of the selected field, or −1. */
+  @state() private selected = -1;
+  @state() private shownBytes = PAGE_BYTES;
+
+  static override styles = [
+    shared,
+    css`
+      :host {
+        container-type: inline-size;
+      }
+      h3 {
+        margin: 0 0 6px;
+        padding-inline-end: 32px;
+        font: 600 14px/1.5 var(--_sans);
+        color: var(--_ink);
+        overflow-wrap: anywhere;
+      }
+      .panes {
+        display: grid;
+        grid-template-columns: minmax(0, 1fr) auto;
+        gap: 6px;
+      }
+      .fields,
+      .bytes {
+        position: relative;
+        max-height: 220px;
+        padding: 3px;
+        border: 1px solid var(--_line);
+        border-radius: 6px;
+        overflow: auto;
+        overscroll-behavior: contain;
+        scrollbar-width: thin;
+        font: 11.5px/1.65 var(--_mono);
+        cursor: default;
+      }
+      .field {
+        display: flex;
+        padding: 0 3px;
+        border-radius: 3px;
+      }
+      .indent,
+      .row {
+        white-space: pre;
+      }
+      .entry {
+        min-width: 0;
+        overflow-wrap: anywhere;
+      }
+      .name,
+      .address,
+      .characters {
+        color: var(--_soft);
+      }
+      .address {
+        margin: 0 1ch 0 3px;
+      }
+      .byte {
+        padding: 1px 0.3ch;
+      }
+      .characters {
+        margin: 0 3px 0 1ch;
+      }
+      .row {
+        display: flex;
+      }
+      .row .characters {
+        margin-inline-start: auto;
+        padding-inline-start: 1ch;
+        min-width: 9ch;
+      }
+      .selected {
+        background: var(--_mark);
+        font-weight: 700;
+      }
+      .selected,
+      .selected .name {
+        color: var(--_ink);
+      }
+      .status {
+        display: flex;
+        justify-content: space-between;
+        gap: 12px;
+        margin: 4px 0 0;
+        font-size: 12px;
+        color: var(--_soft);
+      }
+      @container (width < 470px) {
+        .panes {
+          grid-template-columns: minmax(0, 1fr);
+        }
+        .fields {
+          max-height: 130px;
+        }
+        .bytes {
+          max-height: 84px;
+        }
+      }
+    `,
+  ];
+
+  protected override willUpdate(changed: PropertyValues<this>): void {
+    if (!changed.has("content")) return;
+    this.selected = -1;
+    this.shownBytes = PAGE_BYTES;
+  }
+
+  override render(): TemplateResult {
+    const { bytes, fields } = this.content;
+    const text = frameMessages[this.language];
+    const field = fields[this.selected];
+    const range = field && field.end > field.start ? ` · ${text.byteRange(field.start, field.end - 1)}` : "";
+    return html`
+      ${this.heading ? html`<h3>${this.heading}</h3>` : nothing}
+      <div class="panes">
+        <div
+          class="fields"
+          role="listbox"
+          tabindex="0"
+          aria-label=${text.fields}
+          aria-activedescendant=${field ? `field-${this.selected}` : nothing}
+          @keydown=${this.#onKey}
+        >
+          ${fields.map((each, index) => (each.start <= this.shownBytes ? this.#field(each, index) : nothing))}
+        </div>
+        <div
+          class="bytes"
+          role="group"
+          tabindex="0"
+          aria-label=${text.bytes}
+          @keydown=${this.#onKey}
+          @pointerover=${this.#onByte}
+        >
+          ${this.#rows(bytes.subarray(0, this.shownBytes), field)}
+        </div>
+      </div>
+      <p class="status">
+        <span>${text.byteCount(grouped(bytes.length))}${range}</span>
+        ${
+          bytes.length > this.shownBytes
+            ? html`<button class="link" @click=${() => (this.shownBytes *= 2)}>${text.showMore}</button>`
+            : nothing
+        }
+      </p>
+    `;
+  }
+
+  #field(field: Field, index: number): TemplateResult {
+    const selected = index === this.selected;
+    return html`<div
+      class=${classMap({ field: true, selected })}
+      id="field-${index}"
+      role="option"
+      aria-selected=${selected}
+      @pointermove=${() => this.#select(index, ".bytes")}
+      @click=${() => this.#select(index, ".bytes")}
+    >
+      <span class="indent">${" ".repeat(field.depth)}</span>
+      <span class="entry"><span class="name">${field.name}</span> ${field.value}</span>
+    </div>`;
+  }
+
+  #rows(bytes: Uint8Array, field: Field | undefined): TemplateResult[] {
+    const cell = (kind: string, at: number, content: string): TemplateResult => {
+      const selected = field !== undefined && at >= field.start && at < field.end;
+      return html`<span class="${kind} ${selected ? "selected" : ""}" data-at=${at}>${content}</span>`;
+    };
+    return Array.from({ length: Math.ceil(bytes.length / ROW_BYTES) }, (_, row) => {
+      const start = row * ROW_BYTES;
+      const values = [...bytes.subarray(start, start + ROW_BYTES)];
+      const digits = values.map((byte, index) => cell("byte", start + index, hex(byte, 2)));
+      const characters = values.map((byte, index) => cell("character", start + index, printable(byte)));
+      return html`<div class="row">
+        <span class="address" aria-hidden="true">${hex(start, 4)}</span>
+        <span>${digits}</span>
+        <span class="characters" aria-hidden="true">${characters}</span>
+      </div>`;
+    });
+  }
+
+  #onByte({ target }: PointerEvent): void {
+    if (!(target instanceof HTMLElement) || target.dataset["at"] === undefined) return;
+    const at = Number(target.dataset["at"]);
+    // Parents come before their children, so the last match is the innermost field.
+    const index = this.content.fields.findLastIndex(({ start, end }) => at >= start && at < end);
+    this.#select(index, ".fields");
+  }
+
+  #onKey(event: KeyboardEvent): void {
+    const { fields } = this.content;
+    const last = fields.findLastIndex(({ start }) => start <= this.shownBytes);
+    const next = { ArrowDown: this.selected + 1, ArrowUp: this.selected - 1, Home: 0, End: last }[event.key];
+    if (next === undefined || last < 0) return;
+    event.preventDefault();
+    event.stopPropagation();
+    this.#select(Math.min(Math.max(next, 0), last), ".fields", ".bytes");
+  }
+
+  /** Selects a field and scrolls the given panes to it. */
+  #select(index: number, ...panes: string[]): void {
+    if (index === this.selected) return;
+    this.selected = index;
+    void this.updateComplete.then(() => {
+      for (const selector of panes) {
+        const pane = this.renderRoot.querySelector(selector);
+        const target = pane?.querySelector<HTMLElement>(".selected");
+        if (pane && target) reveal(pane, target);
+      }
+    });
+  }
+}
+
+/** Scrolls only the pane. `scrollIntoView` would also scroll the host page. */
+function reveal(pane: Element, { offsetTop, offsetHeight }: HTMLElement): void {
+  if (offsetTop < pane.scrollTop || offsetTop + offsetHeight > pane.scrollTop + pane.clientHeight)
+    pane.scrollTop = offsetTop - pane.clientHeight / 3;
+}
+
+function hex(value: number, digits: number): string {
+  return value.toString(16).padStart(digits, "0");
+}
+
+function printable(byte: number): string {
+  return byte >= 0x20 && byte < 0x7f ? String.fromCharCode(byte) : "·";
+}

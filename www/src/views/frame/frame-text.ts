@@ -1,0 +1,41 @@
+// Names and describes a frame, for the sequence diagram and the frame's details.
+
+import { laneName, quoted } from "../../captions.js";
+import type { FrameView, TimelineInfo } from "../../engine/index.js";
+import { clock } from "../../format.js";
+import { frameMessages } from "../../messages/frame.js";
+import type { Language } from "../../messages/language.js";
+
+export function hasPayload({ kind }: FrameView): boolean {
+  return kind === "request" || kind === "response";
+}
+
+/** The frame's state at `us`. `FrameView.outcome` may still lie in the future. */
+export function outcomeAt(frame: FrameView, us: number): FrameView["outcome"] {
+  return frame.endUs > us ? "in-flight" : frame.outcome;
+}
+
+/** `Produce “a”…“f”`, `Produce response`. */
+export function frameLabel(frame: FrameView, language: Language): string {
+  const text = frameMessages[language];
+  switch (frame.kind) {
+    case "request":
+      return `${frame.api} ${frame.records.map(quoted).filter(Boolean).join("…")}`.trimEnd();
+    case "response":
+      return text.response(frame.api);
+    default:
+      return text[frame.kind];
+  }
+}
+
+/** Sender, receiver, and what has happened to the frame by `us`. */
+export function frameSummary(frame: FrameView, us: number, timeline: TimelineInfo, language: Language): string {
+  const text = frameMessages[language];
+  const outcome = outcomeAt(frame, us);
+  return text.summary(
+    laneName(timeline, frame.from, language),
+    laneName(timeline, frame.to, language),
+    clock(frame.sentUs),
+    outcome === "in-flight" ? text.inFlight : text[outcome](clock(frame.endUs)),
+  );
+}

@@ -1,0 +1,246 @@
+// Places the diagram's arrows and labels. The vertical axis shows order, not duration: each entry goes as high as it can
+// without rising above an earlier entry or touching an earlier label. So no label overlaps another, and none is dropped.
+
+import type { MarkRun } from "../../captions.js";
+import type { FrameView } from "../../engine/index.js";
+import { outcomeAt } from "../frame/frame-text.js";
+import type { Column } from "./columns.js";
+import { isSlow, type Entry } from "./entries.js";
+import type { Font } from "./text.js";
+
+/** At least the height of a line's bounding box in a CJK font. */
+export const LINE_PX = 17;
+export const GAP_BAND_PX = 18;
+/** A pause at least this long is drawn as a band that states its length. */
+const GAP_US = 250_000;
+/** How far an arrow drops if nothing overtakes it. */
+const SLOPE_PX = 6;
+/** Between a lane and its labels. */
+const LABEL_GAP_PX = 9;
+/** A label is wrapped only on a side with this much room. */
+const MIN_WRAP_PX = 110;
+const EDGE_PX = 3;
+const TICK_DISTANCE_PX = 36;
+/** The resolution at which occupied space is tracked. */
+const CELL_PX = 2;
+
+export interface Label {
+  /** The left edge. */
+  x: number;
+  /** The middle of the first line. */
+  y: number;
+  width: number;
+  lines: string[];
+  alignEnd: boolean;
+}
+
+export interface Arrow {
+  frame: FrameView;
+  x1: number;
+  y1: number;
+  x2: number;
+  y2: number;
+  label: Label;
+}
+
+export interface Layout {
+  arrows: Arrow[];
+  notes: { run: MarkRun; x: number; y: number; label: Label }[];
+  /** The lane that is drawn first in each shared column. */
+  firstLanes: number[];
+  /** Where another client takes over a shared column. */
+  names: { lane: number; label: Label }[];
+  gaps: { y: number; lengthUs: number }[];
+  ticks: { us: number; y: number }[];
+  /** Every entry's time and place, ascending in both. */
+  points: { us: number; lane: number; y: number }[];
+  nowY: number;
+}
+
+export interface LayoutOptions {
+  columns: Column[];
+  /** Labels stay between these. */
+  left: number;
+  right: number;
+  nowUs: number;
+  font: Font;
+  nameFont: Font;
+  frameLabel: (frame: FrameView) => string;
+  markLabel: (run: MarkRun) => string;
+  laneName: (lane: number) => string;
+}
+
+export function layOut(entries: Entry[], options: LayoutOptions): Layout {
+  return new Placer(options).place(entries);
+}
+
+class Placer {
+  readonly #options: LayoutOptions;
+  readonly #layout: Layout = {
+    arrows: [],
+    notes: [],
+    firstLanes: [],
+    names: [],
+    gaps: [],
+    ticks: [],
+    points: [],
+    nowY: 0,
+  };
+  /** For each horizontal cell, the lowest occupied y. */
+  readonly #occupied: Float64Array;
+  /** By lane: the y of the last thing drawn on it. */
+  readonly #laneY = new Map<number, number>();
+  /** By column: the lane that was last drawn in it. */
+  readonly #owners = new Map<Column, number>();
+  readonly #arrows = new Map<FrameView, Arrow>();
+  /** The y of the previous entry. */
+  #y = LINE_PX / 2;
+
+  constructor(options: LayoutOptions) {
+    this.#options = options;
+    this.#occupied = new Float64Array(Math.ceil(options.right / CELL_PX) + 1).fill(EDGE_PX);
+  }
+
+  place(entries: Entry[]): Layout {
+    const { nowUs } = this.#options;
+    const layout = this.#layout;
+    const arrivesLater = new Set(entries.flatMap((entry) => (entry.kind === "arrival" ? [entry.frame] : [])));
+    let previousUs = entries[0]?.us ?? nowUs;
+    for (const entry of entries) {
+      this.#advance(entry.us - previousUs);
+      previousUs = entry.us;
+      this.#takeColumn(entry.lane);
+      if (entry.kind === "marks") this.#note(entry.run, entry.lane);
+      else if (entry.kind === "send") this.#send(entry.frame, arrivesLater.has(entry.frame));
+      else this.#arrive(entry.frame);
+      this.#laneY.set(entry.lane, this.#y);
+      layout.points.push({ us: entry.us, lane: entry.lane, y: this.#y });
+      const tick = layout.ticks.at(-1);
+      if (!tick || (entry.us - tick.us >= 1_000 && this.#y - tick.y >= TICK_DISTANCE_PX))
+        layout.ticks.push({ us: entry.us, y: this.#y });
+    }
+    this.#advance(nowUs - previousUs);
+    layout.nowY = Math.max(this.#y + LINE_PX, this.#bottom(0, Infinity) + 8);
+    for (const arrow of layout.arrows)
+      if (outcomeAt(arrow.frame, nowUs) === "in-flight" && arrow.frame.outcome !== "lost" && isSlow(arrow.frame))
+        arrow.y2 = layout.nowY;
+    return layout;
+  }
+
+  #advance(elapsedUs: number): void {
+    if (elapsedUs >= GAP_US) {
+      const y = Math.max(this.#y, this.#bottom(0, Infinity)) + 5;
+      this.#layout.gaps.push({ y, lengthUs: elapsedUs });
+      this.#y = y + GAP_BAND_PX + 3;
+      this.#occupy(0, Infinity, this.#y);
+    } else if (elapsedUs > 0) this.#y += 2;
+  }
+
+  /** Writes the lane's name if it shares a column and another lane was drawn there last. */
+  #takeColumn(lane: number): void {
+    const { columns, nameFont, laneName, left, right } = this.#options;
+    const column = columns.find(({ lanes }) => lanes.includes(lane));
+    if (!column || column.lanes.length === 1 || this.#owners.get(column) === lane) return;
+    const isFirst = !this.#owners.has(column);
+    this.#owners.set(column, lane);
+    // The column's heading names its first lane.
+    if (isFirst) return void this.#layout.firstLanes.push(lane);
+    const lines = nameFont.wrap(laneName(lane), right - left - 2 * EDGE_PX);
+    const width = Math.max(...lines.map((line) => nameFont.width(line)));
+    const x = this.#clamp(column.x - width / 2, width);
+    const top = Math.max(this.#y, this.#bottom(x, x + width)) + 4;
+    this.#layout.names.push({ lane, label: { x, y: top + LINE_PX / 2, width, lines, alignEnd: false } });
+    this.#y = top + lines.length * LINE_PX;
+    this.#occupy(x, x + width, this.#y);
+  }
+
+  /** A dot on the lane, with its label on the side where it ends higher. */
+  #note(run: MarkRun, lane: number): void {
+    const { font, left, right, markLabel } = this.#options;
+    const [x, text] = [this.#x(lane), markLabel(run)];
+    const onSide = (alignEnd: boolean): Label & { from: number; to: number; bottom: number; cost: number } => {
+      const room = (alignEnd ? x - left : right - x) - LABEL_GAP_PX - EDGE_PX;
+      const lines = font.wrap(text, room);
+      const width = Math.max(...lines.map((line) => font.width(line)));
+      const start = alignEnd ? x - LABEL_GAP_PX - width : x + LABEL_GAP_PX;
+      const [from, to] = alignEnd ? [start - EDGE_PX, x + 3] : [x - 3, start + width + EDGE_PX];
+      const y = Math.max(this.#y, this.#laneY.get(lane) ?? 0, this.#bottom(from, to) + LINE_PX / 2);
+      const bottom = y + (lines.length - 0.5) * LINE_PX;
+      const isCramped = width > room || (lines.length > 1 && room < MIN_WRAP_PX);
+      const cost = isCramped ? Infinity : bottom + (lines.length - 1) * LINE_PX;
+      return { x: start, y, width, lines, alignEnd, from, to, bottom, cost };
+    };
+    const isFirst = x === this.#options.columns[0]?.x;
+    const [outer, inner] = [onSide(isFirst), onSide(!isFirst)];
+    const label = inner.cost + LINE_PX / 2 < outer.cost ? inner : outer;
+    this.#layout.notes.push({ run, x, y: label.y, label });
+    this.#occupy(label.from, label.to, label.bottom);
+    this.#y = label.y;
+  }
+
+  /** An arrow with its label above the start. One that is lost or still in flight ends half a column short. */
+  #send(frame: FrameView, arrivesLater: boolean): void {
+    const { columns, font, left, right, frameLabel, nowUs } = this.#options;
+    this.#takeColumn(frame.to);
+    const [x1, target] = [this.#x(frame.from), this.#x(frame.to)];
+    const isDelivered = outcomeAt(frame, nowUs) === "delivered";
+    const [first, second] = columns;
+    const halfColumn = first && second ? (second.x - first.x) / 2 : 0;
+    const x2 = isDelivered ? target : target - Math.sign(target - x1) * halfColumn;
+    const lines = font.wrap(frameLabel(frame), right - left - 2 * EDGE_PX);
+    const width = Math.max(...lines.map((line) => font.width(line)));
+    const alignEnd = target < x1;
+    const x = this.#clamp(alignEnd ? x1 - LABEL_GAP_PX - width : x1 + LABEL_GAP_PX, width);
+    const [from, to] = span(x1, target);
+    const height = lines.length * LINE_PX;
+    const y1 = Math.max(
+      this.#y,
+      (this.#laneY.get(frame.from) ?? 0) + 4,
+      arrivesLater ? 0 : (this.#laneY.get(frame.to) ?? 0),
+      this.#bottom(x - EDGE_PX, x + width + EDGE_PX) + height,
+      this.#bottom(from, to) + 3,
+    );
+    const y2 = y1 + SLOPE_PX;
+    const arrow = { frame, x1, y1, x2, y2, label: { x, y: y1 - height + LINE_PX / 2, width, lines, alignEnd } };
+    this.#layout.arrows.push(arrow);
+    this.#arrows.set(frame, arrow);
+    this.#occupy(x - EDGE_PX, x + width + EDGE_PX, y1);
+    this.#occupy(from, to, isDelivered ? y2 : y2 + 5);
+    if (isDelivered && !arrivesLater) this.#laneY.set(frame.to, y2);
+    this.#y = y1;
+  }
+
+  #arrive(frame: FrameView): void {
+    const arrow = this.#arrows.get(frame);
+    if (!arrow) return;
+    const { x1, x2 } = arrow;
+    const below = Math.max(this.#laneY.get(frame.to) ?? 0, this.#bottom(x2 - 3, x2 + 3));
+    arrow.y2 = this.#y = Math.max(this.#y, arrow.y2, below + 5);
+    this.#occupy(...span(x1, x2), arrow.y2);
+  }
+
+  #x(lane: number): number {
+    return this.#options.columns.find(({ lanes }) => lanes.includes(lane))?.x ?? 0;
+  }
+
+  #clamp(x: number, width: number): number {
+    return Math.max(this.#options.left + EDGE_PX, Math.min(x, this.#options.right - EDGE_PX - width));
+  }
+
+  #cells(from: number, to: number): Float64Array {
+    return this.#occupied.subarray(Math.max(0, Math.floor(from / CELL_PX)), Math.ceil(to / CELL_PX));
+  }
+
+  #bottom(from: number, to: number): number {
+    return this.#cells(from, to).reduce((lowest, y) => Math.max(lowest, y), 0);
+  }
+
+  #occupy(from: number, to: number, bottom: number): void {
+    this.#cells(from, to).forEach((y, index, cells) => (cells[index] = Math.max(y, bottom)));
+  }
+}
+
+/** The space between two lanes, without the lanes' dots. */
+function span(x1: number, x2: number): [from: number, to: number] {
+  return [Math.min(x1, x2) + 6, Math.max(x1, x2) - 6];
+}

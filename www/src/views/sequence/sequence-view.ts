@@ -1,0 +1,293 @@
+// The Sequence tab: one lane per client and node, time running down, one arrow per frame.
+// It loads the recent past and more as the reader scrolls up, and renders only what is near the viewport.
+
+import { LitElement, html, nothing, svg, type PropertyValues, type SVGTemplateResult, type TemplateResult } from "lit";
+import { customElement, property, query, state } from "lit/decorators.js";
+import { repeat } from "lit/directives/repeat.js";
+
+import { isFailure, laneName, markFacts, markSentence, type MarkRun } from "../../captions.js";
+import type { Position, Session, TimelineInfo } from "../../engine/index.js";
+import { clock, duration, seconds } from "../../format.js";
+import { command } from "../../lab/commands.js";
+import type { Language } from "../../messages/language.js";
+import { sequenceMessages } from "../../messages/sequence.js";
+import { shared } from "../../theme.js";
+import { frameLabel, frameSummary, outcomeAt } from "../frame/frame-text.js";
+import { placeColumns, placeHeadings, type Column } from "./columns.js";
+import { entriesOf } from "./entries.js";
+import { LINE_PX, layOut, type Arrow, type Layout } from "./layout.js";
+import { LABEL_FONT_PX, NAME_FONT_PX, sequenceStyles } from "./sequence-view.css.js";
+import { BASELINE_PX, arrowShape, gapShape, labelShape, outageShape, trafficClass } from "./shapes.js";
+import { Font } from "./text.js";
+
+/** History is loaded in pages of this many beats (instants at which something is drawn). */
+const PAGE_BEATS = 64;
+/** Rendered above and below the viewport. Another page is loaded when the reader scrolls this close to the top. */
+const OVERSCAN_PX = 200;
+const BELOW_NOW_PX = 14;
+const AXIS_PX = 62;
+/** A narrower diagram has no time axis. */
+const AXIS_MIN_WIDTH_PX = 520;
+
+@customElement("step-sequence")
+export class StepSequence extends LitElement {
+  @property({ attribute: false }) session!: Session;
+  @property({ attribute: false }) timeline!: TimelineInfo;
+  @property({ attribute: false }) position!: Position;
+  @property({ attribute: false }) fold = true;
+  /** The id of the frame whose details are open. */
+  @property({ attribute: false }) selected: number | undefined;
+  @property({ attribute: false }) playing = false;
+  @property() language: Language = "en";
+
+  @state() private width = 0;
+  @state() private height = 0;
+  @state() private pages = 1;
+  /** The scroll position, measured from the end so that it is unaffected by history added above. */
+  @state() private scrolledBack = 0;
+  /** The id of the frame that the arrow keys are on. */
+  @state() private active: number | undefined;
+  @query(".scroller") private scroller!: HTMLElement | null;
+
+  #beats: Float64Array = new Float64Array();
+  #columns: Column[] = [];
+  #layout: Layout | undefined;
+  #hasEarlier = false;
+  #hasSeveralPartitions = false;
+  #fonts: { label: Font; name: Font } | undefined;
+  #observer: ResizeObserver | undefined;
+
+  static override styles = [shared, sequenceStyles];
+
+  override connectedCallback(): void {
+    super.connectedCallback();
+    this.#observer = new ResizeObserver(([entry]) => {
+      this.width = Math.floor(entry?.contentRect.width ?? 0);
+      this.height = Math.floor(entry?.contentRect.height ?? 0);
+    });
+    void this.updateComplete.then(() => this.scroller && this.#observer?.observe(this.scroller));
+  }
+
+  override disconnectedCallback(): void {
+    super.disconnectedCallback();
+    this.#observer?.disconnect();
+  }
+
+  protected override willUpdate(changed: PropertyValues): void {
+    const any = (...names: string[]): boolean => names.some((name) => changed.has(name));
+    const before = changed.get("position") as Position | undefined;
+    const moved = before !== undefined && (before.us !== this.position.us || before.event !== this.position.event);
+    if (any("session")) this.#hasSeveralPartitions = false;
+    if (any("session", "timeline", "fold")) this.#beats = this.session.beats(this.fold);
+    if (moved || any("session", "fold")) [this.pages, this.scrolledBack, this.active] = [1, 0, undefined];
+    if (this.width === 0) return;
+    if (moved || any("session", "timeline", "fold", "language", "width", "pages")) this.#layOut();
+    while (this.#hasEarlier && this.#top < OVERSCAN_PX) {
+      this.pages *= 2;
+      this.#layOut();
+    }
+  }
+
+  protected override updated(): void {
+    const { scroller } = this;
+    if (scroller && Math.abs(scroller.scrollTop - this.#top) >= 1) scroller.scrollTop = this.#top;
+  }
+
+  get #axisWidth(): number {
+    return this.width < AXIS_MIN_WIDTH_PX ? 0 : AXIS_PX;
+  }
+
+  get #contentHeight(): number {
+    return Math.max(this.height, Math.ceil((this.#layout?.nowY ?? 0) + BELOW_NOW_PX));
+  }
+
+  /** The y at the top of the viewport. */
+  get #top(): number {
+    return Math.max(0, this.#contentHeight - this.height - this.scrolledBack);
+  }
+
+  #layOut(): void {
+    const { timeline, language, fold } = this;
+    const family = (): string => getComputedStyle(this).fontFamily;
+    this.#fonts ??= {
+      label: new Font(`${LABEL_FONT_PX}px ${family()}`),
+      name: new Font(`600 ${NAME_FONT_PX}px ${family()}`),
+    };
+    // Pages start at fixed beats, so what is drawn stays in place while the run plays.
+    const now = this.#beats.findLastIndex((us) => us <= this.position.us);
+    const first = Math.max(0, (Math.floor(now / PAGE_BEATS) - this.pages) * PAGE_BEATS);
+    const fromUs = Math.max(0, first === 0 ? 0 : (this.#beats[first] ?? 0));
+    this.#hasEarlier = fromUs > 0;
+    const view = this.session.sequence(fromUs, fold);
+    const partitions = new Set(view.marks.flatMap(({ partition }) => partition ?? []));
+    this.#hasSeveralPartitions ||= partitions.size > 1 || [...partitions].some((name) => !name.endsWith("-0"));
+
+    this.#columns = placeColumns(timeline.lanes, fold, this.#axisWidth, this.width);
+    const shown = new Set(this.#columns.flatMap(({ lanes }) => lanes));
+    this.#layout = layOut(
+      entriesOf(view, (lane) => shown.has(lane)),
+      {
+        columns: this.#columns,
+        left: this.#axisWidth,
+        right: this.width,
+        nowUs: view.us,
+        font: this.#fonts.label,
+        nameFont: this.#fonts.name,
+        frameLabel: (frame) => frameLabel(frame, language),
+        markLabel: (run) => this.#markLabel(run),
+        laneName: (lane) => laneName(timeline, lane, language),
+      },
+    );
+  }
+
+  #markLabel(run: MarkRun): string {
+    const text = sequenceMessages[this.language];
+    const { kind, partition } = run.first;
+    const label = text.mark[kind](markFacts(run, this.timeline, this.language));
+    return partition && this.#hasSeveralPartitions ? text.inPartition(partition, label) : label;
+  }
+
+  override render(): TemplateResult {
+    const text = sequenceMessages[this.language];
+    const layout = this.#layout;
+    const arrows = layout?.arrows.filter(({ y1, y2 }) => this.#isNear(y1, y2)) ?? [];
+    const hasActive = arrows.some(({ frame }) => frame.id === this.active);
+    return html`
+      ${layout ? this.#headings(layout) : nothing}
+      <div
+        class="scroller"
+        role=${arrows.length > 0 ? "listbox" : "group"}
+        tabindex="0"
+        aria-label=${text.diagram}
+        aria-busy=${this.playing}
+        aria-activedescendant=${hasActive ? `frame-${this.active}` : nothing}
+        @scroll=${this.#onScroll}
+        @keydown=${this.#onKey}
+      >
+        ${layout ? this.#diagram(layout, arrows) : nothing}
+      </div>
+      <div class="toolbar">
+        <label title=${text.backgroundHint}>
+          <input
+            type="checkbox"
+            .checked=${!this.fold}
+            @change=${() => command(this, { do: "fold", fold: !this.fold })}
+          />
+          ${text.background}
+        </label>
+        <span>${layout?.points.length === 0 ? text.empty : text.hint}</span>
+      </div>
+    `;
+  }
+
+  #isNear(from: number, to = from): boolean {
+    return to >= this.#top - OVERSCAN_PX && from <= this.#top + this.height + OVERSCAN_PX;
+  }
+
+  /** A shared column is headed by the client that occupies it at the top of the viewport. */
+  #headings(layout: Layout): TemplateResult {
+    const name = (lane: number): string => laneName(this.timeline, lane, this.language);
+    const headings = placeHeadings(this.#columns, (lane) => this.#fonts?.name.width(name(lane)) ?? 0, this.width);
+    const rows = Math.max(0, ...headings.map(({ row }) => row)) + 1;
+    return html`<svg class="headings" width=${this.width} height=${rows * LINE_PX + 4} aria-hidden="true">
+      ${headings.map(({ x, row }, index) => {
+        const lanes = this.#columns[index]?.lanes ?? [];
+        const above = layout.names.findLast(({ lane, label }) => lanes.includes(lane) && label.y <= this.#top);
+        const owner = above?.lane ?? layout.firstLanes.find((lane) => lanes.includes(lane)) ?? lanes[0] ?? 0;
+        const y = (rows - row - 0.5) * LINE_PX + BASELINE_PX + 1;
+        return svg`<text x=${x} y=${y} text-anchor="middle">${name(owner)}</text>`;
+      })}
+    </svg>`;
+  }
+
+  #diagram(layout: Layout, arrows: Arrow[]): TemplateResult {
+    const { width, timeline, language } = this;
+    const { later } = sequenceMessages[language];
+    const near = <Item extends { y: number }>(items: Item[]): Item[] => items.filter(({ y }) => this.#isNear(y));
+    return html`<svg width=${width} height=${this.#contentHeight} role="none">
+      <g aria-hidden="true">
+        ${this.#columns.map((column) => this.#lane(column, layout))}
+        ${near(layout.gaps).map(({ y, lengthUs }) => gapShape(y, width, later(duration(lengthUs))))}
+        ${near(this.#axisWidth > 0 ? layout.ticks : []).map(
+          ({ us, y }) => svg`<text class="tick" x="2" y=${y + BASELINE_PX}>${seconds(us)}</text>`,
+        )}
+        <line class="now" x2=${width} y1=${layout.nowY} y2=${layout.nowY} />
+      </g>
+      ${repeat(
+        arrows,
+        ({ frame }) => frame.id,
+        (arrow) => this.#arrow(arrow),
+      )}
+      <g aria-hidden="true">
+        ${near(layout.notes).map(
+          ({ run, x, y, label }) => svg`<g class="note ${isFailure(run.first) ? "failure" : ""}">
+            <title>${clock(run.first.us)}: ${markSentence(run, timeline, language)}</title>
+            ${labelShape(label)}<circle cx=${x} cy=${y} r="3" />
+          </g>`,
+        )}
+        ${near(layout.names.map(({ label }) => label)).map((label) => svg`<g class="name">${labelShape(label)}</g>`)}
+      </g>
+    </svg>`;
+  }
+
+  #lane({ x, lanes }: Column, layout: Layout): SVGTemplateResult {
+    const outages = this.timeline.outages.filter(
+      ({ lane, dyingUs }) => lanes.includes(lane) && dyingUs <= this.position.us,
+    );
+    return svg`<line class="lane" x1=${x} x2=${x} y2=${layout.nowY} />
+      <line class="lane future" x1=${x} x2=${x} y1=${layout.nowY} y2=${this.#contentHeight} />
+      ${outages.map((outage) => outageShape(outage, x, layout))}`;
+  }
+
+  #arrow(arrow: Arrow): SVGTemplateResult {
+    const { frame, label } = arrow;
+    const outcome = outcomeAt(frame, this.position.us);
+    const selected = frame.id === this.selected;
+    const classes = [
+      trafficClass(frame),
+      frame.kind,
+      outcome,
+      selected && "selected",
+      frame.id === this.active && "active",
+    ];
+    const summary = frameSummary(frame, this.position.us, this.timeline, this.language);
+    return svg`<g id="frame-${frame.id}" class="frame ${classes.filter(Boolean).join(" ")}" role="option"
+        aria-selected=${selected} @click=${() => this.#inspect(arrow)}>
+      <title>${frameLabel(frame, this.language)}: ${summary}</title>
+      ${labelShape(label)}${arrowShape(arrow, outcome)}
+    </g>`;
+  }
+
+  #inspect({ frame }: Arrow): void {
+    this.active = frame.id;
+    const anchor = this.renderRoot.querySelector(`#frame-${frame.id} .backing`);
+    if (anchor) command(this, { do: "inspect-frame", frame, anchor });
+  }
+
+  #onScroll(): void {
+    const top = this.scroller?.scrollTop ?? 0;
+    if (Math.abs(top - this.#top) >= 1) this.#scrollTo(top);
+  }
+
+  #scrollTo(top: number): void {
+    this.scrolledBack = Math.max(0, this.#contentHeight - this.height - Math.max(0, top));
+  }
+
+  #onKey(event: KeyboardEvent): void {
+    if (!["ArrowUp", "ArrowDown", "Enter", "PageUp", "PageDown"].includes(event.key)) return;
+    event.stopPropagation();
+    const arrows = this.#layout?.arrows ?? [];
+    // The browser scrolls for these.
+    if (event.key.startsWith("Page") || arrows.length === 0) return;
+    event.preventDefault();
+    const index = arrows.findIndex(({ frame, y1 }) => frame.id === this.active && this.#isNear(y1));
+    const step = { ArrowUp: -1, ArrowDown: 1 }[event.key] ?? 0;
+    const lastVisible = arrows.findLast(({ y1 }) => y1 <= this.#top + this.height);
+    const arrow = index < 0 ? (lastVisible ?? arrows[0]) : (arrows[index + step] ?? arrows[index]);
+    if (!arrow) return;
+    this.active = arrow.frame.id;
+    const margin = 2 * LINE_PX;
+    this.#scrollTo(Math.min(Math.max(this.#top, arrow.y1 + margin - this.height), arrow.y1 - margin));
+    if (event.key === "Enter") void this.updateComplete.then(() => this.#inspect(arrow));
+  }
+}

@@ -1,0 +1,50 @@
+// Measures and wraps text for SVG, which does neither itself.
+
+/** A word with the number that follows it, or one CJK character; then any punctuation that must not start a line. */
+const UNBREAKABLE =
+  /(?:[\u2e80-\u9fff]{1,2} \d[\d–.]*|[\u2e80-\u9fff]|[^\s\u2e80-\u9fff，：（]+(?: \d[\d–.,]*)?|.)[\s，。、：）]*/gu;
+/** Bounds the cache: labels contain offsets, so a long run keeps producing new ones. */
+const MAX_CACHED_WIDTHS = 4096;
+
+export class Font {
+  readonly #context = document.createElement("canvas").getContext("2d");
+  readonly #widths = new Map<string, number>();
+
+  /** `font` is a value of the CSS `font` property. */
+  constructor(font: string) {
+    if (this.#context) this.#context.font = font;
+  }
+
+  width(text: string): number {
+    let width = this.#widths.get(text);
+    if (width === undefined) {
+      if (this.#widths.size >= MAX_CACHED_WIDTHS) this.#widths.clear();
+      width = this.#context?.measureText(text).width ?? 0;
+      this.#widths.set(text, width);
+    }
+    return width;
+  }
+
+  /** Lines no wider than `room`. A word that is wider is split. */
+  wrap(text: string, room: number): string[] {
+    if (this.width(text) <= room) return [text];
+    const words = text.match(UNBREAKABLE) ?? [];
+    const pieces = words.flatMap((word) => (this.width(word.trimEnd()) <= room ? [word] : this.#split(word, room)));
+    const lines: string[] = [];
+    let line = "";
+    for (const piece of pieces) {
+      if (line !== "" && this.width((line + piece).trimEnd()) > room) {
+        lines.push(line.trimEnd());
+        line = "";
+      }
+      line += piece;
+    }
+    return [...lines, line.trimEnd()];
+  }
+
+  /** Splits an identifier between its parts, and a part that is still too wide into characters. */
+  #split(word: string, room: number): string[] {
+    const parts = word.replace(/[_.(]|[a-z](?=[A-Z])/g, "$&\n").split("\n");
+    return parts.flatMap((part) => (this.width(part) <= room ? [part] : [...part]));
+  }
+}
