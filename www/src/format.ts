@@ -13,7 +13,7 @@ export function seconds(us: number): string {
 }
 
 /** `4.98 s`, `120 ms`. */
-export function span(us: number): string {
+export function duration(us: number): string {
   return us < 1e6 ? `${Math.round(us / 1e3)} ms` : `${(us / 1e6).toFixed(2)} s`;
 }
 
@@ -27,10 +27,7 @@ export function grouped(value: number): string {
   return signed(String(value).replace(/\B(?=(\d{3})+$)/g, "\u2009"));
 }
 
-export function hex(byte: number): string {
-  return byte.toString(16).padStart(2, "0");
-}
-
-export function printable(byte: number): string {
-  return byte >= 0x20 && byte < 0x7f ? String.fromCharCode(byte) : "·";
+/** `12.5 ms`, `10.4 s`: the time since the start, as short as it can be read. */
+export function elapsed(us: number): string {
+  return us < 1e6 ? `${Number((us / 1e3).toFixed(us < 1e5 ? 1 : 0))} ms` : `${(us / 1e6).toFixed(us < 1e7 ? 2 : 1)} s`;
 }

@@ -1,4 +1,2 @@
-// The script that a page includes: registers <step-lab>, <step-fact> and <step-index>.
-import "./elements/step-lab.js";
-import "./elements/step-fact.js";
-import "./elements/step-index.js";
+// The script that a page includes. It registers <step-lab> and <step-fact>.
+import "./lab/step-lab.js";

@@ -1,0 +1,86 @@
+// Compares branches: the current one with the one before it, and all of them in a table.
+
+import { html, nothing, type TemplateResult } from "lit";
+
+import type { BranchInfo, LessonInfo, UserAction } from "../engine/index.js";
+import { labMessages } from "../messages/lab.js";
+import type { Language } from "../messages/language.js";
+import { opens, raises } from "./commands.js";
+import { countersOf } from "./counters.js";
+import type { RunState } from "./run.js";
+
+function actionText(action: UserAction, language: Language): string {
+  const text = labMessages[language];
+  switch (action.kind) {
+    case "knob":
+      return `${action.name}=${action.value}`;
+    case "setting":
+      return `${action.key}=${action.value} (${"name" in action.target ? action.target.name : text.allBrokers})`;
+    case "reconfigure":
+      return `${action.key}=${action.value} (${action.client}, ${text.midRun})`;
+    case "frame-fault":
+      // A frame's name is FROM.TO.API_SUBJECT.N, with a suffix for a response.
+      return text.faults[action.fault](
+        text.frame(
+          /\.([A-Z][A-Za-z]+)(_[^.]*)?\.\d+(\.response)*$/.exec(action.frame)?.[1] ?? "",
+          action.frame.endsWith(".response"),
+        ),
+      );
+  }
+}
+
+/** A branch's knob values and actions, without those that `other` shares. */
+function describe(branch: BranchInfo, lesson: LessonInfo, language: Language, other?: BranchInfo): string {
+  const knobs = lesson.knobs.flatMap(({ name, label, values }) => {
+    const value = branch.knobs[name];
+    if (value === other?.knobs[name]) return [];
+    const chosen = values.find((candidate) => candidate.value === value)?.label?.[language] ?? value;
+    return label ? labMessages[language].choice(label[language], chosen ?? "") : `${name}=${chosen}`;
+  });
+  const shared = other?.actions.map((action) => actionText(action, language)) ?? [];
+  const actions = branch.actions.map((action) => actionText(action, language)).filter((own) => !shared.includes(own));
+  return [...knobs, ...actions].join(", ");
+}
+
+export function beforeAndAfter({ branches, lesson }: RunState, language: Language): TemplateResult | typeof nothing {
+  const text = labMessages[language];
+  const [before, after] = [branches.find(({ previous }) => previous), branches.find(({ current }) => current)];
+  if (!before || !after) return nothing;
+  const old = before.outcome && after.outcome ? countersOf(before.outcome, language, after.outcome) : [];
+  const compared = (after.outcome ? countersOf(after.outcome, language, before.outcome) : []).flatMap((counter) => {
+    const was = old.find(({ label }) => label === counter.label)?.value;
+    return was === undefined ? [] : [{ ...counter, was }];
+  });
+  const changes = compared.filter(({ was, value }) => was !== value);
+  const [from, to] = [describe(before, lesson, language, after), describe(after, lesson, language, before)];
+  return html`<p class="comparison">
+    <span class="change" title="${from} → ${to}">${from ? `${from} → ` : ""}${to || text.originalRun}</span>
+    ${compared.length > 0 ? html`<span>${changes.length > 0 ? text.result : text.sameResult}</span>` : nothing}
+    ${changes.map(
+      ({ label, was, value, alarm }) =>
+        html`<span
+          >${label} <b>${was} → <span class=${alarm ? "alarm" : ""}>${value}</span></b></span
+        >`,
+    )}
+    <button class="link" @click=${opens({ show: "history" })}>${text.history}</button>
+  </p>`;
+}
+
+export function history({ branches, lesson }: RunState, language: Language): TemplateResult {
+  const text = labMessages[language];
+  const row = (branch: BranchInfo): TemplateResult =>
+    html`<li aria-current=${branch.current ? "true" : "false"}>
+      <button class="link" @click=${raises({ do: "switch", branch: branch.id })}>
+        ${describe(branch, lesson, language) || text.originalRun}
+      </button>
+      <p>
+        ${(branch.outcome ? countersOf(branch.outcome, language) : []).map(
+          ({ label, value, alarm }) => html`<span class=${alarm ? "alarm" : ""}><b>${value}</b> ${label}</span>`,
+        )}
+      </p>
+    </li>`;
+  return html`<h3>${text.history}</h3>
+    <ol class="history">
+      ${branches.map(row)}
+    </ol>`;
+}

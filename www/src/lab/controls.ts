@@ -1,0 +1,151 @@
+// The rows of controls: tabs, knobs, the transport and the footer.
+
+import { html, nothing, type TemplateResult } from "lit";
+import { live } from "lit/directives/live.js";
+
+import { siteUrl } from "../engine/assets.js";
+import type { LessonInfo, StepKind, Tab } from "../engine/index.js";
+import { elapsed } from "../format.js";
+import { labMessages, type LabMessages } from "../messages/lab.js";
+import type { Language } from "../messages/language.js";
+import { command, opens, raises } from "./commands.js";
+import { icon } from "./icons.js";
+import { selectNeighbour } from "./keyboard.js";
+import { beatAt } from "./playback.js";
+import type { Player } from "./player.js";
+
+export function tabs(views: Tab[], selected: Tab, text: LabMessages): TemplateResult {
+  return html`<div class="tabs" role="tablist" aria-label=${text.views} @keydown=${selectNeighbour}>
+    ${views.map(
+      (view) =>
+        html`<button
+          role="tab"
+          aria-selected=${view === selected}
+          aria-controls="view"
+          tabindex=${view === selected ? 0 : -1}
+          @click=${raises({ do: "view", view })}
+        >
+          ${text.tabs[view]}
+        </button>`,
+    )}
+  </div>`;
+}
+
+export function knobs(lesson: LessonInfo, language: Language): TemplateResult {
+  const knob = ({ name, label, values, value: chosen }: LessonInfo["knobs"][number], index: number): TemplateResult =>
+    html`<div class="knob">
+      <span id="knob-${index}" class=${label ? "" : "key"}>${label?.[language] ?? name}</span>
+      <div role="radiogroup" aria-labelledby="knob-${index}" @keydown=${selectNeighbour}>
+        ${values.map(
+          ({ value, label }) =>
+            html`<button
+              role="radio"
+              aria-checked=${value === chosen}
+              tabindex=${value === chosen ? 0 : -1}
+              @click=${value === chosen ? nothing : raises({ do: "apply", action: { kind: "knob", name, value } })}
+            >
+              ${label?.[language] ?? value}
+            </button>`,
+        )}
+      </div>
+    </div>`;
+  return html`<div class="knobs">
+    ${lesson.knobs.map(knob)}
+    <button class="link" @click=${opens({ show: "settings" })}>
+      ${lesson.knobs.length > 0 ? labMessages[language].moreSettings : labMessages[language].settings}
+    </button>
+  </div>`;
+}
+
+export function transport(player: Player, text: LabMessages): TemplateResult {
+  const { playback } = player;
+  const { step, lesson, position } = player.run.state;
+  const atStart = step === undefined ? position.us <= 0 && !player.run.session.latestMarks().length : step === 0;
+  const atEnd = step === undefined ? position.atEnd : step === lesson.stepCount - 1;
+  return html`<div class="transport">
+    <button aria-disabled=${atStart} @click=${raises({ do: "move", direction: -1 })}>${text.back}</button>
+    <button
+      class="next ${atEnd ? "" : "primary"}"
+      @click=${raises(atEnd ? { do: "first" } : { do: "move", direction: 1 })}
+    >
+      ${atEnd ? text.restart : text.next}
+    </button>
+    <button
+      class="square"
+      aria-label=${playback.playing ? text.pause : text.play}
+      @click=${raises({ do: "play-or-pause" })}
+    >
+      ${icon(playback.playing ? "pause" : "play")}
+    </button>
+    ${step === undefined ? scrubber(player, text) : stepper(step, lesson.stepCount, text)}
+    <time>${elapsed(position.us)}</time>
+  </div>`;
+}
+
+function stepper(current: number, count: number, text: LabMessages): TemplateResult {
+  const dot = (_: unknown, step: number): TemplateResult =>
+    html`<li class=${step <= current ? "reached" : ""}>
+      <button
+        aria-label=${text.step(step + 1, count)}
+        aria-current=${step === current ? "step" : "false"}
+        @click=${raises({ do: "step", step })}
+      >
+        ${step + 1}
+      </button>
+    </li>`;
+  return html`<ol class="stepper" aria-label=${text.steps}>
+    ${Array.from({ length: count }, dot)}
+  </ol>`;
+}
+
+function scrubber(player: Player, text: LabMessages): TemplateResult {
+  const { beats, stepBy, playback } = player;
+  const { position } = player.run.state;
+  const seek = ({ target }: Event): void => {
+    if (target instanceof HTMLInputElement) command(target, { do: "seek", us: beats[target.valueAsNumber] ?? 0 });
+  };
+  const choose = ({ target }: Event): void => {
+    if (target instanceof HTMLSelectElement) command(target, { do: "step-by", kind: target.value as StepKind });
+  };
+  return html`<div class="scrubber">
+    <select aria-label=${text.stepBy} @change=${choose}>
+      ${Object.entries(text.stepKinds).map(
+        ([kind, label]) => html`<option value=${kind} .selected=${kind === stepBy}>${label}</option>`,
+      )}
+    </select>
+    <input
+      type="range"
+      aria-label=${text.position}
+      aria-valuetext=${elapsed(position.us)}
+      max=${beats.length - 1}
+      .value=${live(String(beatAt(beats, position.us)))}
+      @input=${seek}
+    />
+    <button class="speed" aria-label=${text.speed(playback.speed)} @click=${raises({ do: "change-speed" })}>
+      ${playback.speed}×
+    </button>
+  </div>`;
+}
+
+export function fullSizeLink({ fullSize }: LessonInfo, language: Language): TemplateResult | typeof nothing {
+  if (!fullSize) return nothing;
+  const open = `?${new URLSearchParams({ lang: language, experiment: fullSize }).toString()}`;
+  return html`<a href=${siteUrl(`./${open}`).href} target="_blank">${labMessages[language].fullSize}</a>`;
+}
+
+export function footer(player: Player, language: Language): TemplateResult {
+  const text = labMessages[language];
+  const { lesson, step } = player.run.state;
+  return html`<div class="footer">
+    ${
+      lesson.stepCount > 0
+        ? html`<button class="link" @click=${raises({ do: "toggle-events" })}>
+            ${step === undefined ? text.lessonMode : text.eventMode}
+          </button>`
+        : nothing
+    }
+    ${fullSizeLink(lesson, language)}
+    <button class="link checks" @click=${opens({ show: "checks" })}>${text.checks}</button>
+    <button class="link" @click=${opens({ show: "share" })}>${text.share}</button>
+  </div>`;
+}

@@ -1,0 +1,109 @@
+// The layout of an open lab. A pure function, so the book can render the same picture at build time.
+
+import { html, nothing, type TemplateResult } from "lit";
+
+import type { Tab } from "../engine/index.js";
+import { clusterMessages } from "../messages/cluster.js";
+import { labMessages } from "../messages/lab.js";
+import type { Language } from "../messages/language.js";
+import { shared, tokens } from "../theme.js";
+import { chartStyles, chartView } from "../views/chart/chart-view.js";
+import { clusterView } from "../views/cluster/cluster-view.js";
+import { clusterStyles } from "../views/cluster/cluster.css.js";
+import type { Space } from "../views/cluster/layout.js";
+import { outputStyles, outputView } from "../views/output/output-view.js";
+import { beforeAndAfter } from "./branches.js";
+import { raises } from "./commands.js";
+import { footer, knobs, tabs, transport } from "./controls.js";
+import { counters } from "./counters.js";
+import { icon } from "./icons.js";
+import { frameStyles } from "./lab.css.js";
+import { narration } from "./narration.js";
+import type { Player } from "./player.js";
+
+export const labStyles = [tokens, shared, frameStyles, clusterStyles, outputStyles, chartStyles];
+
+/** The brokers' room in a 720 px column, until it has been measured. */
+export const DEFAULT_SPACE: Space = { width: 340, height: 350 };
+
+export interface Surroundings {
+  language: Language;
+  space: Space;
+  fullScreen?: boolean;
+  /** Whether there is room for a second view beside the cluster. */
+  split?: boolean;
+  notice?: string;
+  /** The id of the frame whose details are open. */
+  frame?: number;
+  popover?: TemplateResult;
+}
+
+export function labTemplate(player: Player, surroundings: Surroundings): TemplateResult {
+  const { language, space, fullScreen, split, notice, popover } = surroundings;
+  const text = labMessages[language];
+  const { state } = player.run;
+  const { scene } = player.drawing(space);
+  const views = split ? player.tabs.slice(1) : player.tabs;
+  const selected = views.includes(player.view) ? player.view : (views[0] ?? "cluster");
+  return html`<section
+    class="lab ${fullScreen ? "full-screen" : ""}"
+    lang=${language}
+    aria-labelledby="title"
+    tabindex="-1"
+  >
+    <div class="heading">
+      <h2 id="title">${state.lesson.title[language]}</h2>
+      ${tabs(views, selected, text)}
+      <button
+        class="expand"
+        aria-label=${fullScreen ? text.exitFullScreen : text.fullScreen}
+        @click=${raises({ do: "toggle-full-screen" })}
+      >
+        ${icon(fullScreen ? "collapse" : "expand")}
+      </button>
+    </div>
+    ${knobs(state.lesson, language)} ${notice ? html`<p class="notice" role="status">${notice}</p>` : nothing}
+    ${player.step?.question ? nothing : beforeAndAfter(state, language)}
+    <div class="stage">
+      ${split ? html`<div class="view">${view("cluster", player, surroundings)}</div>` : nothing}
+      <div class="view" id="view" role="tabpanel" aria-label=${text.tabs[selected]}>
+        ${view(selected, player, surroundings)}
+      </div>
+    </div>
+    ${counters(scene, language)} ${narration(player, scene, language)} ${transport(player, text)}
+    ${footer(player, language)} ${popover ?? nothing}
+  </section>`;
+}
+
+function view(tab: Tab, player: Player, { language, space, frame }: Surroundings): TemplateResult {
+  const { session, state } = player.run;
+  const { lesson, timeline, position, step } = state;
+  const drawing = player.drawing(space);
+  switch (tab) {
+    case "cluster":
+      return clusterView({ ...drawing, cells: lesson.cells, text: clusterMessages[language] });
+    case "output": {
+      const previousUs = step === undefined ? position.us - 1 : (timeline.steps[step - 1]?.us ?? Infinity);
+      return outputView(drawing.scene, previousUs, labMessages[language]);
+    }
+    case "chart":
+      return chartView(drawing.scene, language);
+    case "sequence":
+      return html`<step-sequence
+        .language=${language}
+        .session=${session}
+        .timeline=${timeline}
+        .position=${position}
+        .fold=${player.fold}
+        .selected=${frame ?? -1}
+        .playing=${player.playback.playing}
+      ></step-sequence>`;
+    case "code":
+      return html`<step-code
+        .language=${language}
+        .session=${session}
+        .lesson=${lesson}
+        .clients=${drawing.scene.clients}
+      ></step-code>`;
+  }
+}

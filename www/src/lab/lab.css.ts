@@ -1,0 +1,577 @@
+import { css } from "lit";
+
+export const frameStyles = css`
+  :host {
+    width: 100%;
+    container: lab / inline-size;
+  }
+  /* Containment would confine the fixed box to the host. */
+  :host([full-screen]) {
+    container-type: normal;
+  }
+  .lab,
+  .waiting {
+    height: var(--step-height, 660px);
+  }
+  .lab {
+    position: relative;
+    display: flex;
+    flex-direction: column;
+    border: 1px solid var(--_line);
+    border-radius: 12px;
+    outline: none;
+    background: var(--_bg);
+  }
+  .lab > * {
+    flex: none;
+  }
+  .lab.full-screen {
+    position: fixed;
+    z-index: 2147483647;
+    inset: 0;
+    height: auto;
+    border: 0;
+    border-radius: 0;
+    container: lab / inline-size;
+  }
+  .waiting {
+    color: var(--_soft);
+  }
+  .failure {
+    padding: 14px 16px;
+    border: 1px solid var(--_lost);
+    border-radius: 12px;
+    background: var(--_lost-fill);
+  }
+  .failure pre {
+    max-height: 300px;
+    overflow: auto;
+    font: 13px/1.5 var(--_mono);
+    white-space: pre-wrap;
+    overflow-wrap: anywhere;
+  }
+  .icon {
+    display: block;
+    width: 16px;
+    height: 16px;
+    fill: none;
+    stroke: currentColor;
+    stroke-width: 1.7;
+    stroke-linecap: round;
+    stroke-linejoin: round;
+  }
+  .icon-play {
+    fill: currentColor;
+  }
+  .alarm {
+    color: var(--_lost);
+  }
+
+  .heading {
+    display: flex;
+    align-items: center;
+    gap: 0 12px;
+    min-height: 42px;
+    padding: 0 8px 0 14px;
+    border-bottom: 1px solid var(--_line);
+  }
+  h2 {
+    flex: 1;
+    min-width: 0;
+    margin: 3px 0;
+    font: 650 15px/1.2 var(--_sans);
+  }
+  .tabs {
+    display: flex;
+    align-self: stretch;
+  }
+  .tabs button {
+    margin-bottom: -1px;
+    padding: 0 7px;
+    border: 0;
+    border-bottom: 2px solid transparent;
+    border-radius: 0;
+    background: none;
+    color: var(--_soft);
+    font-size: 13px;
+    white-space: nowrap;
+    outline-offset: -3px;
+  }
+  .tabs button:hover {
+    color: var(--_ink);
+  }
+  .tabs [aria-selected="true"] {
+    border-color: var(--_accent);
+    color: var(--_accent);
+    font-weight: 600;
+  }
+  .expand,
+  .close {
+    padding: 6px;
+    border-color: transparent;
+    background: none;
+    color: var(--_soft);
+  }
+
+  .knobs {
+    display: flex;
+    flex-wrap: wrap;
+    align-items: center;
+    gap: 4px 16px;
+    min-height: 30px;
+    padding: 5px 14px;
+    background: var(--_panel);
+    font-size: 12.5px;
+  }
+  .knobs > .link {
+    margin-left: auto;
+  }
+  .knob {
+    display: flex;
+    flex-wrap: wrap;
+    align-items: center;
+    gap: 2px 7px;
+  }
+  .knob .key {
+    font: 12px var(--_mono);
+    overflow-wrap: anywhere;
+  }
+  .knob div {
+    display: flex;
+    flex-wrap: wrap;
+    padding: 1px;
+    border: 1px solid var(--_line);
+    border-radius: 8px;
+    background: var(--_bg);
+  }
+  .knob button {
+    min-width: 28px;
+    padding: 3px 8px;
+    border: 0;
+    border-radius: 6px;
+    white-space: nowrap;
+  }
+  .knob button:hover {
+    background: var(--_panel);
+  }
+  .knob button[aria-checked="true"] {
+    background: var(--_ink);
+    color: var(--_bg);
+  }
+  .notice,
+  .comparison {
+    margin: 0;
+    padding: 4px 14px;
+    font-size: 12.5px;
+  }
+  .notice {
+    max-height: 62px;
+    overflow: hidden;
+    background: var(--_warn-fill);
+    overflow-wrap: anywhere;
+  }
+  .comparison {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 0 10px;
+    background: var(--_accent-fill);
+  }
+  .comparison .change {
+    max-width: 100%;
+    overflow: hidden;
+    font-weight: 600;
+    text-overflow: ellipsis;
+    white-space: nowrap;
+  }
+  .comparison .link {
+    margin-left: auto;
+  }
+
+  .lab > .stage {
+    display: flex;
+    flex: 1;
+    min-height: 0;
+  }
+  .view {
+    flex: 1;
+    min-width: 0;
+    container: view / size;
+  }
+  .view + .view {
+    flex: 0.8;
+    border-left: 1px solid var(--_line);
+  }
+  step-sequence,
+  step-code {
+    height: 100%;
+  }
+
+  .counters {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 0 24px;
+    min-height: 34px;
+    padding: 0 14px 4px;
+  }
+  .counters p {
+    margin: 0;
+    font-size: 13px;
+  }
+  .counters b {
+    font-size: 20px;
+    font-variant-numeric: tabular-nums;
+  }
+  .counters p:not(.alarm) span {
+    color: var(--_soft);
+  }
+
+  .narration {
+    display: flex;
+    flex-direction: column;
+    justify-content: center;
+    gap: 4px;
+    min-height: 86px;
+    padding: 7px 14px;
+    border-top: 1px solid var(--_line);
+    font-size: 15px;
+    line-height: 1.42;
+  }
+  .narration p {
+    margin: 0;
+    overflow-wrap: anywhere;
+  }
+  .narration .about {
+    font-size: 14px;
+  }
+  .narration code {
+    padding: 1px 3px;
+    border-radius: 4px;
+    background: var(--_panel);
+    font-size: 0.88em;
+  }
+  .narration .aside {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 0 12px;
+    max-height: 58px;
+    overflow: hidden;
+    color: var(--_soft);
+    font-size: 13px;
+  }
+  .aside b {
+    color: var(--_ink);
+  }
+  .question,
+  .choices {
+    display: flex;
+    flex-wrap: wrap;
+    align-items: center;
+    gap: 4px 6px;
+  }
+  .question p {
+    margin-right: 4px;
+    color: var(--_accent);
+    font-weight: 600;
+  }
+  .question button {
+    min-width: 38px;
+    border-color: var(--_accent);
+    font-size: 14px;
+  }
+  .question [aria-pressed="true"] {
+    background: var(--_accent);
+    color: var(--_on-accent);
+  }
+  .question small {
+    color: var(--_soft);
+  }
+  .verdict {
+    color: var(--_warn);
+    font-size: 13.5px;
+    font-weight: 600;
+  }
+  .verdict.right {
+    color: var(--_data);
+  }
+
+  .transport {
+    display: flex;
+    align-items: center;
+    gap: 6px;
+    padding: 8px 14px 2px;
+    background: var(--_panel);
+  }
+  .transport > button {
+    height: 32px;
+    padding-inline: 12px;
+    white-space: nowrap;
+  }
+  .transport > .next {
+    min-width: 76px;
+  }
+  .transport > .square {
+    padding-inline: 8px;
+  }
+  .transport [aria-disabled="true"] {
+    color: var(--_meta);
+    cursor: default;
+  }
+  .transport time {
+    min-width: 7ch;
+    color: var(--_soft);
+    font: 12px var(--_mono);
+    text-align: end;
+    white-space: nowrap;
+  }
+  .stepper,
+  .scrubber {
+    display: flex;
+    flex: 1;
+    align-items: center;
+    min-width: 0;
+    margin: 0 6px 0 12px;
+    padding: 0;
+  }
+  .stepper li {
+    display: flex;
+    align-items: center;
+  }
+  .stepper li + li {
+    flex: 1;
+  }
+  .stepper li + li::before {
+    content: "";
+    flex: 1;
+    border-top: 2px solid var(--_line);
+  }
+  .stepper li.reached::before {
+    border-color: var(--_accent);
+  }
+  .stepper button {
+    width: 24px;
+    height: 24px;
+    padding: 0;
+    border-color: var(--_lane);
+    border-radius: 50%;
+    font-size: 12px;
+    line-height: 1;
+  }
+  .stepper .reached button {
+    border-color: var(--_accent);
+    color: var(--_accent);
+  }
+  .stepper .reached [aria-current="step"] {
+    background: var(--_accent);
+    color: var(--_on-accent);
+    font-weight: 600;
+  }
+  .scrubber {
+    gap: 8px;
+    margin-inline: 0;
+    font-size: 13px;
+  }
+  .scrubber select,
+  .scrubber button {
+    height: 32px;
+    padding-inline: 6px;
+  }
+  .scrubber input {
+    flex: 1;
+    min-width: 0;
+    accent-color: var(--_accent);
+  }
+  .footer {
+    display: flex;
+    gap: 16px;
+    padding: 1px 14px 2px;
+    border-radius: 0 0 11px 11px;
+    background: var(--_panel);
+    font-size: 12px;
+    line-height: 24px;
+    white-space: nowrap;
+  }
+  .footer :is(.link, a) {
+    color: var(--_soft);
+    text-decoration-color: var(--_lane);
+  }
+  .footer .checks {
+    margin-left: auto;
+  }
+
+  .popover {
+    position: absolute;
+    z-index: 2;
+    top: 0;
+    left: 0;
+    display: flex;
+    width: min(420px, 100% - 16px);
+    max-height: 440px;
+    border: 1px solid var(--_lane);
+    border-radius: 12px;
+    outline: none;
+    background: var(--_bg);
+    box-shadow: 0 8px 28px #0003;
+    font-size: 13px;
+  }
+  .popover:is(.frame, .segment, .checks) {
+    width: min(600px, 100% - 16px);
+  }
+  .popover .content {
+    flex: 1;
+    min-width: 0;
+    padding: 10px 14px 12px;
+    overflow: auto;
+    overscroll-behavior: contain;
+    scrollbar-width: thin;
+    border-radius: 12px;
+  }
+  .popover .close {
+    position: absolute;
+    z-index: 1;
+    top: 5px;
+    right: 5px;
+    background: var(--_bg);
+  }
+  .popover h3 {
+    padding-right: 24px;
+    overflow-wrap: anywhere;
+  }
+  .popover h3 code {
+    font-size: 15px;
+  }
+  .popover .mark {
+    margin-left: 6px;
+    color: var(--_soft);
+    font-weight: 400;
+  }
+  .properties {
+    display: grid;
+    grid-template-columns: auto 1fr;
+    gap: 1px 12px;
+    margin: 6px 0 10px;
+  }
+  .properties dt {
+    color: var(--_soft);
+  }
+  .properties dd {
+    margin: 0;
+    overflow-wrap: anywhere;
+  }
+  .history {
+    margin: 6px -8px 0;
+    padding: 0;
+    list-style: none;
+  }
+  .history li {
+    padding: 4px 8px;
+    border-radius: 8px;
+    overflow-wrap: anywhere;
+  }
+  .history [aria-current="true"] {
+    background: var(--_accent-fill);
+  }
+  .history p {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 0 12px;
+    margin: 0;
+  }
+  .share-link {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr) auto;
+    gap: 4px 8px;
+  }
+  .share-link input {
+    padding: 4px 8px;
+    border: 1px solid var(--_line);
+    border-radius: 7px;
+    background: var(--_panel);
+    font: 12px var(--_mono);
+  }
+
+  @container lab (max-width: 560px) {
+    .lab:not(.full-screen),
+    .waiting {
+      height: var(--step-height, 756px);
+    }
+    .heading {
+      flex-wrap: wrap;
+      padding: 3px 4px 0 10px;
+    }
+    h2 {
+      font-size: 14.5px;
+    }
+    .tabs {
+      order: 1;
+      flex-basis: 100%;
+      height: 28px;
+      margin-left: -7px;
+    }
+    .knobs,
+    .notice,
+    .comparison,
+    .counters,
+    .narration,
+    .transport,
+    .footer {
+      padding-inline: 10px;
+    }
+    .knobs {
+      gap: 3px 12px;
+      padding-block: 4px;
+      font-size: 12px;
+    }
+    .knob button {
+      padding-inline: 6px;
+    }
+    .counters {
+      column-gap: 14px;
+      min-height: 26px;
+      padding-bottom: 2px;
+    }
+    .counters p {
+      font-size: 12px;
+      line-height: 1.25;
+    }
+    .counters b {
+      font-size: 16px;
+    }
+    .narration {
+      padding-block: 5px;
+      font-size: 14px;
+      line-height: 1.36;
+    }
+    .narration .about {
+      font-size: 13px;
+    }
+    .transport {
+      gap: 4px;
+      padding-top: 6px;
+    }
+    .transport > button {
+      padding-inline: 8px;
+    }
+    .transport > .next {
+      min-width: 64px;
+    }
+    .stepper {
+      margin-inline: 4px 0;
+    }
+    .stepper ~ time,
+    .speed {
+      display: none;
+    }
+    .scrubber {
+      gap: 4px;
+    }
+    .scrubber select {
+      width: 64px;
+      padding-inline: 2px;
+      font-size: 12px;
+    }
+    .footer {
+      gap: 10px;
+      font-size: 11.5px;
+    }
+  }
+`;

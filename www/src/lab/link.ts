@@ -1,0 +1,81 @@
+// Share links: an experiment, its seed and knobs, the reader's actions and a position. docs/page.md has the format.
+// The engine writes and reads the actions.
+
+import { version1LinkTable } from "../engine/assets.js";
+import { loadCodecsFor, type Session } from "../engine/index.js";
+import type { Destination, Run } from "./run.js";
+
+export interface Link {
+  /** Links of release 0.1.0 state no version; they are version 1. */
+  version: string;
+  /** The experiment's hash, in version 1 only. */
+  hash: string;
+  seed: string;
+  knobs: string;
+  actions: string[];
+  destination: Destination | undefined;
+  /** Whether its end is missing. The parameter that was cut is left out. */
+  truncated: boolean;
+}
+
+const VERSION = "3";
+/** The last parameter of a complete link. */
+const END = "end";
+/** The query parameter that carries a link on a page whose fragment is not ours. */
+const QUERY = "steplog";
+
+export function linkParameters(name: string, run: Run): string {
+  const { lesson, position, step } = run.state;
+  const parameters = new URLSearchParams({ lab: name, v: VERSION, seed: lesson.seed });
+  if (lesson.knobs.length > 0) parameters.set("knobs", lesson.knobs.map((k) => `${k.name}=${k.value}`).join(","));
+  if (step === undefined) parameters.set("at", position.atEnd ? "end" : String(position.us));
+  else parameters.set("step", String(step + 1));
+  for (const action of run.session.linkActions()) parameters.append("act", action);
+  parameters.set(END, "1");
+  return parameters.toString();
+}
+
+/** The host page's URL with the link added. A fragment that the page uses for itself is kept. */
+export function shareUrl(parameters: string): string {
+  const url = new URL(location.href);
+  url.searchParams.delete(QUERY);
+  if (url.hash === "" || url.hash.startsWith("#lab=")) url.hash = parameters;
+  else url.searchParams.set(QUERY, parameters);
+  return url.href;
+}
+
+/** The link to this experiment in the page's URL, if there is one. */
+export function linkTo(name: string): Link | undefined {
+  const found = [location.hash.slice(1), new URLSearchParams(location.search).get(QUERY) ?? ""]
+    .map((text) => new URLSearchParams(text))
+    .find((parameters) => parameters.get("lab") === name);
+  if (!found) return undefined;
+  const version = found.get("v") ?? "1";
+  const truncated = !found.has(version === VERSION ? END : "at");
+  const parameters = truncated ? new URLSearchParams([...found].slice(0, -1)) : found;
+  return {
+    version,
+    hash: parameters.get("hash") ?? "",
+    seed: /^\d+$/.exec(parameters.get("seed") ?? "")?.[0] ?? "",
+    knobs: parameters.get("knobs") ?? "",
+    actions: parameters.getAll("act"),
+    destination: destinationOf(parameters),
+    truncated,
+  };
+}
+
+function destinationOf(parameters: URLSearchParams): Destination | undefined {
+  const [step, at] = [parameters.get("step") ?? "", parameters.get("at") ?? ""];
+  if (/^[1-9]\d*$/.test(step)) return { step: Number(step) - 1 };
+  if (/^\d+$/.test(at)) return { us: Number(at) };
+  return at === "end" ? "last" : undefined;
+}
+
+/** Queues a link's actions on a new session. Returns those that this version cannot read. */
+export async function applyLink(session: Session, name: string, { version, hash, actions }: Link): Promise<string[]> {
+  await loadCodecsFor(actions);
+  if (version === "1") session.openVersion1Link(await version1LinkTable(name), hash, actions);
+  else if (version === "2" || version === VERSION) session.openLink(actions);
+  else return actions;
+  return [];
+}

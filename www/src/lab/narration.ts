@@ -1,0 +1,105 @@
+// The text below the picture: a lesson's step with its question, or a caption made from the latest event.
+
+import { html, nothing, type TemplateResult } from "lit";
+
+import { caption } from "../captions.js";
+import type { RecordView, Scene, StepView } from "../engine/index.js";
+import { labMessages } from "../messages/lab.js";
+import type { Language } from "../messages/language.js";
+import { listsOf } from "../views/cluster/clients.js";
+import { shortLabel } from "../views/cluster/labels.js";
+import { opens, raises } from "./commands.js";
+import { valueText } from "./counters.js";
+import type { Player } from "./player.js";
+
+/** Renders `**bold**` and `` `code` ``. A backslash escapes the next character; everything else is text. */
+export function markup(text: string): (TemplateResult | string)[] {
+  const unescape = (part: string): string => part.replace(/\\(.)/gs, "$1");
+  const parts = text.match(/\*\*(?:\\.|[^\\])+?\*\*|`(?:\\.|[^\\`])+`|(?:\\.|[^\\*`])+|./gs) ?? [];
+  return parts.map((part) => {
+    if (part.startsWith("**")) return html`<b>${markup(part.slice(2, -2))}</b>`;
+    return part.length > 1 && part.startsWith("`") ? html`<code>${unescape(part.slice(1, -1))}</code>` : unescape(part);
+  });
+}
+
+export function narration(player: Player, scene: Scene, language: Language): TemplateResult {
+  const { step, playback } = player;
+  return html`<div class="narration" aria-live=${playback.playing && !step ? "off" : "polite"}>
+    ${step ? stepText(step, player, scene, language) : eventText(player, scene, language)}
+  </div>`;
+}
+
+function stepText({ text, question }: StepView, player: Player, scene: Scene, language: Language): TemplateResult {
+  const { step, lesson } = player.run.state;
+  if (!question)
+    return html`<p>${markup(text[language])} ${whyLost(player, scene, language)}</p>
+      ${step === lesson.stepCount - 1 ? verdict(player, language) : nothing}`;
+  return html`<p>${markup(text[language])}</p>
+    <div class="question" role="group" aria-labelledby="question">
+      <p id="question">${markup(question.text[language])}</p>
+      <span class="choices">
+        ${question.choices.map(
+          (label, choice) =>
+            html`<button aria-pressed=${player.prediction === choice} @click=${raises({ do: "predict", choice })}>
+              ${label[language]}
+            </button>`,
+        )}
+      </span>
+      ${player.prediction === undefined ? nothing : html`<small>${labMessages[language].predictionNoted}</small>`}
+    </div>`;
+}
+
+function verdict({ prediction, run }: Player, language: Language): TemplateResult | typeof nothing {
+  const text = labMessages[language];
+  const { steps, answer } = run.state.timeline;
+  if (prediction === undefined || answer === undefined) return nothing;
+  const choices = steps.find(({ question }) => question)?.question?.choices ?? [];
+  const [guess, right] = [choices[prediction]?.[language] ?? "", choices[answer]?.[language] ?? ""];
+  return html`<p class="verdict ${prediction === answer ? "right" : ""}">
+    ${prediction === answer ? text.predictionRight(right) : text.predictionWrong(guess, right)}
+  </p>`;
+}
+
+function whyLost({ run }: Player, scene: Scene, language: Language): TemplateResult | typeof nothing {
+  const items = scene.clients.flatMap(listsOf).flatMap(([, list]) => list.items);
+  const records: RecordView[] = items.flatMap((item) => ("record" in item ? item.record : []));
+  const record = records.find(({ mark }) => mark === "lost");
+  if (!record) return nothing;
+  return html`<button class="link" @click=${opens({ show: "record", record })}>
+    ${labMessages[language].whyLost(shortLabel(record, run.state.lesson.cells))}
+  </button>`;
+}
+
+function eventText(player: Player, scene: Scene, language: Language): TemplateResult {
+  const text = labMessages[language];
+  const { session, state } = player.run;
+  const { lesson, position, timeline, opening, branches } = state;
+  const isPlain = lesson.scripted && lesson.stepCount === 0;
+  const isAsWritten = isPlain && lesson.knobs.every(({ value, default: usual }) => value === usual);
+  if (opening && isAsWritten) return html`<p>${(lesson.opening?.question ?? lesson.about)[language]}</p>`;
+  if (position.atEnd && isAsWritten) return conclusion(player, scene, language);
+  const latest = position.atEnd ? text.runEnds : caption(session.latestMarks(), timeline, language);
+  const original = branches.findLast(({ actions }) => actions.length === 0);
+  return html`<p>${latest || text.runStarts} ${whyLost(player, scene, language)}</p>
+    ${
+      !lesson.scripted && original
+        ? html`<p class="aside">
+            ${text.changed}
+            <button class="link" @click=${raises({ do: "switch", branch: original.id })}>${text.reset}</button>
+          </p>`
+        : nothing
+    }`;
+}
+
+/** The end of an experiment without steps: its summary, and the answers to its opening question. */
+function conclusion(player: Player, scene: Scene, language: Language): TemplateResult {
+  const { about, opening } = player.run.state.lesson;
+  const { facts } = player.run.session.checks();
+  return html`<p class="about">${about[language]} ${whyLost(player, scene, language)}</p>
+    <p class="aside">
+      ${opening?.asks.map(
+        ({ label, fact }) =>
+          html`<span>${label[language]} <b>${valueText(facts.find(({ name }) => name === fact)?.value)}</b></span>`,
+      )}
+    </p>`;
+}

@@ -1,0 +1,169 @@
+// What a reader has chosen in an open lab, and what each command does. It touches no DOM, so it also runs at build time.
+
+import type { CodeView, Scene, SceneOptions, StepKind, StepView, Tab, TimelineInfo } from "../engine/index.js";
+import { application } from "../views/cluster/cluster-view.js";
+import { layoutOf, longestLabel, type Layout, type Space } from "../views/cluster/layout.js";
+import type { Command } from "./commands.js";
+import { Playback } from "./playback.js";
+import type { Run, RunState } from "./run.js";
+
+/** Columns in the first request for a scene, before the labels' width is known. */
+const FIRST_COLUMNS = 12;
+const CHIPS = { few: 4, many: 9 };
+/** With more clients than this, each shows few records. */
+const ROOMY_CLIENTS_MAX = 4;
+
+interface Drawing {
+  scene: Scene;
+  layout: Layout;
+  code: CodeView | undefined;
+}
+
+export class Player {
+  readonly run: Run;
+  readonly playback: Playback;
+  stepBy: StepKind = "moment";
+  /** Whether background traffic is hidden. */
+  fold = true;
+  /** The reader's answer to the prediction question. */
+  prediction: number | undefined;
+  /** The tab that the reader or the host page chose; otherwise the lesson decides. */
+  chosenView: Tab | undefined;
+  #around: SceneOptions["around"];
+  #labelColumns = 1;
+  #drawn: { state: RunState; space: Space; drawing: Drawing } | undefined;
+  #beats: { timeline: TimelineInfo; fold: boolean; instants: Float64Array } | undefined;
+
+  constructor(run: Run, changed: () => void) {
+    this.run = run;
+    this.playback = new Playback(run, changed);
+  }
+
+  /** The narration step at the position. */
+  get step(): StepView | undefined {
+    const { timeline, step } = this.run.state;
+    return step === undefined ? undefined : timeline.steps[step];
+  }
+
+  get tabs(): Tab[] {
+    const { hasOutput, hasChart } = this.run.state.lesson;
+    const optional: Tab[] = [...(hasOutput ? (["output"] as const) : []), ...(hasChart ? (["chart"] as const) : [])];
+    return ["cluster", ...optional, "sequence", "code"];
+  }
+
+  get view(): Tab {
+    const wanted = this.chosenView ?? this.step?.view ?? this.run.state.lesson.view;
+    return this.tabs.includes(wanted) ? wanted : "cluster";
+  }
+
+  /** The instants at which something is drawn. The scrubber and playback give each the same room. */
+  get beats(): Float64Array {
+    const { timeline } = this.run.state;
+    if (this.#beats?.timeline !== timeline || this.#beats.fold !== this.fold) {
+      const instants = this.run.session.beats(this.fold).filter((us) => us > 0 && us < timeline.endUs);
+      this.#beats = { timeline, fold: this.fold, instants: Float64Array.of(0, ...instants, timeline.endUs) };
+    }
+    return this.#beats.instants;
+  }
+
+  /** The scene at the position, laid out for this much room. */
+  drawing(space: Space): Drawing {
+    const { state, session } = this.run;
+    if (this.#drawn?.state === state && this.#drawn.space === space) return this.#drawn.drawing;
+    const { lesson, timeline, position } = state;
+    const reached = timeline.steps.filter(({ event }, index) =>
+      state.step === undefined ? event <= position.event : index <= state.step,
+    );
+    const options: SceneOptions = {
+      columns: this.#drawn?.drawing.layout.columns ?? FIRST_COLUMNS,
+      chips: lesson.clients.filter(({ drawn }) => drawn).length > ROOMY_CLIENTS_MAX ? CHIPS.few : CHIPS.many,
+      topics: reached.findLast(({ topics }) => topics.length > 0)?.topics ?? [],
+      ...(this.#around && { around: this.#around }),
+    };
+    let scene = session.scene(options);
+    // Cells only grow, so that they do not jump back and forth between steps.
+    this.#labelColumns = Math.max(this.#labelColumns, longestLabel(scene, lesson.cells));
+    const layout = layoutOf(scene, space, this.#labelColumns);
+    if (layout.columns !== options.columns) scene = session.scene({ ...options, columns: layout.columns });
+    const client = application(scene);
+    this.#drawn = { state, space, drawing: { scene, layout, code: client && session.code(client.name) } };
+    return this.#drawn.drawing;
+  }
+
+  /** Rejects if Kafka refuses a setting. */
+  async handle(command: Command): Promise<void> {
+    if (this.run.replaying && command.do !== "apply") return;
+    switch (command.do) {
+      case "play-or-pause":
+        return this.#playOrPause();
+      case "change-speed":
+        return this.playback.changeSpeed();
+      case "step-by":
+        this.stepBy = command.kind;
+        return;
+      case "fold":
+        this.fold = command.fold;
+        return;
+      case "view":
+        this.chosenView = command.view;
+        return;
+      case "predict":
+        this.prediction = command.choice;
+        return this.playback.pause();
+      case "open-gap":
+        this.#around = { partition: command.partition, offset: command.offset };
+        this.#drawn = undefined;
+        return;
+      default:
+        this.playback.pause();
+        this.#around = undefined;
+        await this.#navigate(command);
+    }
+  }
+
+  #playOrPause(): void {
+    if (this.playback.playing) this.playback.pause();
+    else if (this.step) this.playback.playSteps();
+    else this.playback.playEvents(() => this.beats);
+  }
+
+  async #navigate(command: Command): Promise<unknown> {
+    const { run } = this;
+    const { step, lesson, timeline, position } = run.state;
+    const inEvents = step === undefined && lesson.stepCount > 0;
+    switch (command.do) {
+      case "move":
+        if (step === undefined) return run.stepBy(this.stepBy, command.direction, this.fold);
+        return this.#goToStep(Math.max(0, step + command.direction));
+      case "first":
+        return run.go(inEvents ? { us: 0 } : "first");
+      case "last":
+        return run.go(inEvents ? { us: Infinity } : "last");
+      case "step":
+        return this.#goToStep(command.step);
+      case "seek":
+        return run.go({ us: command.us });
+      case "seek-event":
+        return run.go({ event: command.event });
+      case "toggle-events": {
+        if (step !== undefined) this.stepBy = "event";
+        const latest = timeline.steps.findLastIndex(({ event }) => event <= position.event);
+        return run.go(step === undefined ? { step: Math.max(0, latest) } : "here");
+      }
+      case "apply":
+        this.prediction = undefined;
+        return run.apply(command.action);
+      case "switch":
+        this.prediction = undefined;
+        return run.switchTo(command.branch);
+      default:
+        return undefined;
+    }
+  }
+
+  async #goToStep(step: number): Promise<void> {
+    // A step that names a tab is about what that tab shows.
+    if (this.run.state.timeline.steps[step]?.view) this.chosenView = undefined;
+    await this.run.go({ step });
+  }
+}

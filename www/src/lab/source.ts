@@ -1,0 +1,81 @@
+// Turns the attributes of <step-lab> into a compiled experiment and its options. Errors name the attribute and the fix.
+
+import { compiledExperiment, experimentNames, fetchFile, siteUrl } from "../engine/assets.js";
+import { compile, type Tab } from "../engine/index.js";
+import type { LabMessages } from "../messages/lab.js";
+
+const FILE_CHARACTERS_MAX = 1_000_000;
+const SEED_MAX = 2n ** 64n - 1n;
+const TABS: readonly Tab[] = ["cluster", "sequence", "code", "output", "chart"];
+
+export interface Source {
+  /** What links call it. */
+  name: string;
+  load(): Promise<Uint8Array>;
+}
+
+interface SourceAttributes extends Element {
+  experiment: string;
+  src: string;
+}
+
+export function sourceOf(lab: SourceAttributes, text: LabMessages): Source {
+  const { experiment, src } = lab;
+  const inline = lab.querySelector(':scope > script[type$="/toml"]')?.textContent;
+  if ([experiment, src, inline].filter(Boolean).length !== 1) throw new Error(text.errors.source);
+  const compiled = (name: string, file: string, toml: string): Promise<Uint8Array> => {
+    if (toml.length > FILE_CHARACTERS_MAX) throw new Error(text.errors.tooLarge(file, FILE_CHARACTERS_MAX));
+    if (/^\s*<(!doctype|html)/i.test(toml)) throw new Error(text.errors.notToml(file));
+    return compile(name, file, toml);
+  };
+  if (inline) {
+    const name = lab.id || "inline";
+    return { name, load: async () => compiled(name, "<script>", dedent(inline)) };
+  }
+  if (src) {
+    const url = new URL(src, lab.baseURI);
+    const name = /([^/]+?)(\/experiment)?(\.toml)?$/.exec(url.pathname)?.[1] ?? "experiment";
+    return { name, load: async () => compiled(name, src, await (await fetchFile(url)).text()) };
+  }
+  if (!experimentNames.includes(experiment)) throw new Error(text.errors.experiment(experiment, siteUrl("./").href));
+  return { name: experiment, load: () => compiledExperiment(experiment) };
+}
+
+/** Removes the indentation that an inline file has from the HTML around it. */
+function dedent(text: string): string {
+  const lines = text.replace(/^\r?\n/, "").split("\n");
+  const indents = lines.map((line) => line.search(/\S/)).filter((indent) => indent >= 0);
+  const common = indents.reduce((a, b) => Math.min(a, b), Infinity);
+  return lines.map((line) => line.slice(common)).join("\n");
+}
+
+export function parseSeed(seed: string, text: LabMessages): bigint | undefined {
+  if (seed.trim() === "") return undefined;
+  if (!/^\s*\d{1,20}\s*$/.test(seed) || BigInt(seed) > SEED_MAX) throw new Error(text.errors.seed(seed));
+  return BigInt(seed);
+}
+
+/** Reads `acks=all, min.insync.replicas=2`. Commas, semicolons and spaces all separate. */
+export function parseKnobs(knobs: string, text: LabMessages): Record<string, string> {
+  const pairs = knobs
+    .replace(/\s*=\s*/g, "=")
+    .split(/[\s,;，；]+/)
+    .filter(Boolean)
+    .map((pair) => /^([^=]+)=(.+)$/.exec(pair)?.slice(1));
+  if (!pairs.every((pair) => pair !== undefined)) throw new Error(text.errors.knobs(knobs));
+  return Object.fromEntries(pairs) as Record<string, string>;
+}
+
+/** The attribute counts from 1, the result from 0. */
+export function parseStep(step: string, text: LabMessages): number | "last" | undefined {
+  if (step === "") return undefined;
+  if (step === "last") return step;
+  if (!/^[1-9]\d*$/.test(step)) throw new Error(text.errors.step(step));
+  return Number(step) - 1;
+}
+
+export function parseView(view: string, text: LabMessages): Tab | undefined {
+  const tab = TABS.find((name) => name === view.toLowerCase());
+  if (view !== "" && !tab) throw new Error(text.errors.view(view, TABS.join(", ")));
+  return tab;
+}

@@ -1,0 +1,304 @@
+// <step-lab>: loads an experiment when it comes into view, and connects it to attributes, events and the keyboard.
+// docs/embedding.md describes its interface.
+
+import { LitElement, html, type PropertyValues, type TemplateResult } from "lit";
+import { customElement, property, state } from "lit/decorators.js";
+
+import { openSession, type Tab } from "../engine/index.js";
+import { labMessages } from "../messages/lab.js";
+import { languageOf, type Language } from "../messages/language.js";
+import { Motion } from "../views/cluster/motion.js";
+import { COMMAND, type Command, type Details } from "./commands.js";
+import { shortcut } from "./keyboard.js";
+import { labStyles, labTemplate } from "./lab-template.js";
+import { applyLink, linkParameters, linkTo, shareUrl } from "./link.js";
+import { Player } from "./player.js";
+import type { Popover } from "./popover.js";
+import { Room } from "./room.js";
+import { Run, type Destination, type RunState } from "./run.js";
+import { parseKnobs, parseSeed, parseStep, parseView, sourceOf } from "./source.js";
+
+/** A lab starts to load this far before it scrolls into view. */
+const PRELOAD_MARGIN = "200px";
+
+const VIEW_MODULES: Partial<Record<Tab, () => Promise<unknown>>> = {
+  sequence: () => import("../views/sequence/sequence-view.js"),
+  code: () => import("../views/code/code-view.js"),
+};
+
+/** The `detail` of `step-ready` and `step-change`. */
+export interface LabStatus {
+  experiment: string;
+  /** From 1; undefined between steps and in an experiment that has none. */
+  step: number | undefined;
+  stepCount: number;
+  us: number;
+  atEnd: boolean;
+  knobs: Record<string, string>;
+  /** Whether the reader has changed a knob or setting, or added a fault. */
+  changed: boolean;
+  /** A URL fragment, without `#`, that opens this state. */
+  link: string;
+}
+
+@customElement("step-lab")
+export class StepLab extends LitElement {
+  @property() experiment = "";
+  @property() src = "";
+  @property() seed = "";
+  @property() knobs = "";
+  @property() step = "";
+  @property() view = "";
+  @property({ reflect: true, useDefault: true }) theme = "";
+  @property({ reflect: true, useDefault: true }) override lang = "";
+  @property({ type: Boolean }) autoplay = false;
+  @state() private player: Player | undefined;
+  @state() private failure = "";
+  @state() private details: Popover | undefined;
+  @state() private seen = false;
+  readonly #room = new Room(this);
+  readonly #motion = new Motion();
+  #name = "";
+  #linkProblem: { truncated: boolean; unread: string[] } | undefined;
+  #loading = new AbortController();
+  #connection = new AbortController();
+  #shown: RunState | undefined;
+
+  static override styles = labStyles;
+
+  constructor() {
+    super();
+    this.addEventListener(COMMAND, (event) => {
+      event.stopPropagation();
+      this.#handle((event as CustomEvent<Command>).detail).catch(this.#fail);
+    });
+    this.addEventListener("keydown", this.#keydown);
+  }
+
+  override connectedCallback(): void {
+    super.connectedCallback();
+    const { signal } = (this.#connection = new AbortController());
+    const visibility = new IntersectionObserver(
+      (entries) => {
+        if (entries.at(-1)?.isIntersecting) this.seen = true;
+        else this.player?.playback.pause();
+        this.requestUpdate();
+      },
+      { rootMargin: PRELOAD_MARGIN },
+    );
+    visibility.observe(this);
+    signal.addEventListener("abort", () => visibility.disconnect());
+    addEventListener("hashchange", () => linkTo(this.#name) && void this.#load(), { signal });
+    addEventListener("pointerdown", this.#pointerdown, { signal });
+  }
+
+  override disconnectedCallback(): void {
+    super.disconnectedCallback();
+    this.#connection.abort();
+    this.#unload();
+    this.seen = false;
+  }
+
+  // ---- loading ----
+
+  protected override shouldUpdate(changed: PropertyValues): boolean {
+    const reloads = ["seen", "experiment", "src", "seed", "knobs"].some((name) => changed.has(name));
+    if (reloads && this.seen) void this.#load();
+    else if (this.player) this.#followAttributes(this.player, changed).catch(this.#fail);
+    // The previous picture stays until the new branch can be drawn.
+    return !this.player?.run.replaying;
+  }
+
+  async #followAttributes(player: Player, changed: PropertyValues): Promise<void> {
+    if (changed.has("view")) player.chosenView = parseView(this.view, labMessages[this.#language]);
+    if (changed.has("step")) await player.run.go(this.#start());
+  }
+
+  #start(): Destination {
+    const step = parseStep(this.step, labMessages[this.#language]) ?? "first";
+    return typeof step === "number" ? { step } : step;
+  }
+
+  async #load(): Promise<void> {
+    this.#unload();
+    const { signal } = (this.#loading = new AbortController());
+    const text = labMessages[this.#language];
+    try {
+      const source = sourceOf(this, text);
+      this.#name = source.name;
+      const link = linkTo(source.name);
+      const [start, view] = [link?.destination ?? this.#start(), parseView(this.view, text)];
+      const [seed, knobs] = [parseSeed(link?.seed || this.seed, text), parseKnobs(link?.knobs || this.knobs, text)];
+      const session = await openSession(source.load(), seed, knobs);
+      const changed = (): void => this.requestUpdate();
+      const run = new Run(session, { changed, failed: this.#fail });
+      if (signal.aborted) return run.close();
+      signal.addEventListener("abort", () => run.close());
+      this.#linkProblem = link && { truncated: link.truncated, unread: await applyLink(session, source.name, link) };
+      if (!(await run.go(start))) return;
+      this.player = new Player(run, changed);
+      this.player.chosenView = view;
+      if (this.autoplay && !link && !matchMedia("(prefers-reduced-motion: reduce)").matches)
+        await this.#handle({ do: "play-or-pause" });
+    } catch (error) {
+      if (!signal.aborted) this.#fail(error);
+    }
+  }
+
+  #unload(): void {
+    this.player?.playback.pause();
+    this.#loading.abort();
+    this.player = this.details = this.#shown = undefined;
+    this.failure = "";
+  }
+
+  readonly #fail = (error: unknown): void => {
+    this.#unload();
+    this.failure = error instanceof Error ? error.message : String(error);
+    this.#emit("step-error", { message: this.failure });
+  };
+
+  // ---- commands ----
+
+  async #handle(command: Command): Promise<void> {
+    const { player } = this;
+    if (!player) return;
+    if (command.do === "open") await this.#open(player, command.details, command.anchor);
+    else if (command.do === "inspect-frame")
+      await this.#open(player, { show: "frame", frame: command.frame }, command.anchor);
+    else if (command.do === "close") this.#close();
+    else if (command.do === "toggle-full-screen") this.#room.toggleFullScreen();
+    else if (command.do === "apply") await this.#apply(player, command);
+    else {
+      if (command.do !== "seek-event") this.#close();
+      await player.handle(command);
+      if (command.do === "predict") this.#emit("step-answer", { choice: command.choice });
+    }
+    this.requestUpdate();
+  }
+
+  async #apply(player: Player, command: Command): Promise<void> {
+    const { details } = this;
+    try {
+      await player.handle(command);
+      this.#close();
+    } catch (error) {
+      if (details?.details.show !== "settings" || !(error instanceof Error)) throw error;
+      details.error = error.message;
+    }
+  }
+
+  async #open(player: Player, details: Details, anchor = this.details?.anchor): Promise<void> {
+    player.playback.pause();
+    const { Popover } = await import("./popover.js");
+    const lab = this.renderRoot.querySelector(".lab");
+    if (!anchor || !lab || this.player !== player || player.run.replaying) return;
+    const link = shareUrl(linkParameters(this.#name, player.run));
+    const popover = (this.details = new Popover(details, anchor, lab, player.run, link, this.details));
+    await this.updateComplete;
+    const element = lab.querySelector<HTMLElement>(".popover");
+    if (!element) return;
+    // Its content renders in later microtasks and may change size afterwards.
+    const observer = new ResizeObserver(() => {
+      if (this.details === popover) requestAnimationFrame(() => void popover.place(element, lab));
+      else observer.disconnect();
+    });
+    observer.observe(element);
+    await popover.place(element, lab);
+    if (!element.matches(":focus-within")) element.focus({ preventScroll: true });
+  }
+
+  /** Returns the focus to where the popover was opened from. */
+  #close(): void {
+    const anchor = this.details?.anchor;
+    const hadFocus = this.renderRoot.querySelector(".popover:focus-within");
+    this.details = undefined;
+    if (!hadFocus) return;
+    this.renderRoot.querySelector<HTMLElement>(".lab")?.focus({ preventScroll: true });
+    if (anchor instanceof HTMLElement || anchor instanceof SVGElement) anchor.focus({ preventScroll: true });
+  }
+
+  readonly #pointerdown = (event: Event): void => {
+    const popover = this.renderRoot.querySelector(".popover");
+    if (popover && !event.composedPath().includes(popover)) this.details = undefined;
+  };
+
+  readonly #keydown = (event: KeyboardEvent): void => {
+    if (!this.player || event.ctrlKey || event.metaKey || event.altKey || event.key === "Tab") return;
+    const inPopover = this.renderRoot.querySelector(".popover:focus-within");
+    let command = inPopover ? undefined : shortcut(event, this.player.fold);
+    if (event.key === "Escape") {
+      if (!this.details && !this.#room.fullScreen) return;
+      command = { do: this.details ? "close" : "toggle-full-screen" };
+    }
+    // A host such as mdBook turns pages and opens its search on plain keys, also those typed into our fields.
+    event.stopPropagation();
+    if (!command) return;
+    event.preventDefault();
+    this.#handle(command).catch(this.#fail);
+  };
+
+  // ---- rendering ----
+
+  get #language(): Language {
+    return languageOf(this);
+  }
+
+  override render(): TemplateResult {
+    const language = this.#language;
+    const text = labMessages[language];
+    const { player, details } = this;
+    if (this.failure)
+      return html`<div class="failure" lang=${language} role="alert">
+        <b>${text.failed}</b>
+        <pre>${this.failure}</pre>
+        <button @click=${() => void this.#load()}>${text.retry}</button>
+      </div>`;
+    if (!player) return html`<div class="waiting" lang=${language} aria-busy="true"><slot>${text.loading}</slot></div>`;
+    const { space, fullScreen, split } = this.#room;
+    for (const tab of split ? player.tabs : [player.view]) VIEW_MODULES[tab]?.().catch(this.#fail);
+    const unapplied = [...(this.#linkProblem?.unread ?? []), ...player.run.unapplied];
+    const unappliedNotice = unapplied.length > 0 ? text.linkUnapplied(unapplied) : "";
+    return labTemplate(player, {
+      language,
+      space,
+      fullScreen,
+      split,
+      notice: this.#linkProblem?.truncated ? text.linkTruncated : unappliedNotice,
+      ...(details && { popover: details.render(player.drawing(space).scene, language) }),
+      ...(details?.details.show === "frame" && { frame: details.details.frame.id }),
+    });
+  }
+
+  protected override updated(): void {
+    if (!this.player) return;
+    const { run } = this.player;
+    const [before, now] = [this.#shown, run.state];
+    this.#room.measure(now);
+    this.#shown = now;
+    if (before?.lesson === now.lesson && before.position.event === now.position.event && before.step === now.step)
+      return;
+    const forward = before?.lesson === now.lesson && before.position.event < now.position.event;
+    // After the render that the measurement may have asked for.
+    void this.updateComplete.then(() => this.updateComplete).then(() => this.#motion.update(this.renderRoot, forward));
+    this.#emit(before ? "step-change" : "step-ready", this.#status(run));
+  }
+
+  #status(run: Run): LabStatus {
+    const { lesson, position, step, branches } = run.state;
+    return {
+      experiment: this.#name,
+      step: step === undefined ? undefined : step + 1,
+      stepCount: lesson.stepCount,
+      us: position.us,
+      atEnd: position.atEnd,
+      knobs: Object.fromEntries(lesson.knobs.map(({ name, value }) => [name, value])),
+      changed: branches.length > 1,
+      link: linkParameters(this.#name, run),
+    };
+  }
+
+  #emit(type: string, detail: object): void {
+    this.dispatchEvent(new CustomEvent(type, { detail, bubbles: true, composed: true }));
+  }
+}

@@ -1,0 +1,11 @@
+// The page's languages. Each view has a table per language, so one page can show labs in both.
+
+export type Language = "en" | "zh";
+
+/** The nearest `lang` attribute, also outside a shadow root. Any form of Chinese is `zh`; everything else is `en`. */
+export function languageOf(element: Element): Language {
+  const tag = element.closest("[lang]")?.getAttribute("lang");
+  const root = element.getRootNode();
+  if (!tag && root instanceof ShadowRoot) return languageOf(root.host);
+  return tag?.toLowerCase().startsWith("zh") ? "zh" : "en";
+}

@@ -1,0 +1,65 @@
+// A lesson's bars. Those with the same unit share a scale.
+
+import { css, html, type TemplateResult } from "lit";
+
+import type { Reading, Scene } from "../../engine/index.js";
+import { valueText } from "../../lab/counters.js";
+import type { Language } from "../../messages/language.js";
+
+const amount = ({ value }: Reading): number => (typeof value === "number" ? Math.max(0, value) : 0);
+
+export function chartView({ bars }: Scene, language: Language): TemplateResult {
+  const row = (bar: Reading): TemplateResult => {
+    const most = Math.max(1, ...bars.filter(({ unit }) => unit === bar.unit).map(amount));
+    return html`<dt>${bar.label[language]}</dt>
+      <dd>
+        <svg aria-hidden="true">
+          <rect class="track" width="100%" height="100%" rx="5" />
+          <rect width="${(100 * amount(bar)) / most}%" height="100%" rx="5" />
+        </svg>
+      </dd>
+      <dd><b>${valueText(bar.value)}</b> ${bar.value === undefined ? "" : bar.unit}</dd>`;
+  };
+  return html`<div class="chart" tabindex="0"><dl>${bars.map(row)}</dl></div>`;
+}
+
+export const chartStyles = css`
+  .chart {
+    display: flex;
+    height: 100%;
+    padding: 12px 18px;
+    overflow: auto;
+    outline-offset: -2px;
+  }
+  .chart dl {
+    display: grid;
+    flex: 1;
+    grid-template-columns: fit-content(38%) 1fr auto;
+    align-items: center;
+    gap: 12px;
+    margin: auto 0;
+  }
+  .chart dt {
+    text-align: end;
+  }
+  .chart dd {
+    min-width: 4ch;
+    margin: 0;
+    font-variant-numeric: tabular-nums;
+    text-align: end;
+  }
+  .chart svg {
+    display: block;
+    width: 100%;
+    height: 28px;
+    fill: var(--_accent);
+  }
+  .chart .track {
+    fill: var(--_panel);
+  }
+  @media (prefers-reduced-motion: no-preference) {
+    .chart rect {
+      transition: width 0.4s;
+    }
+  }
+`;

@@ -1,0 +1,80 @@
+// The offsets that are marked on a log, such as the high watermark, and where their labels go so that none overlap.
+
+import type { GroupView, PartitionView, ReplicaView } from "../../engine/index.js";
+import type { ClusterMessages } from "../../messages/cluster.js";
+import { columnsOf, partitionName } from "./labels.js";
+
+export type BoundaryKind =
+  "highWatermark" | "lastStableOffset" | "logStartOffset" | "committedOffset" | "pendingOffset";
+
+export interface Boundary {
+  kind: BoundaryKind;
+  offset: number;
+  label: string;
+}
+
+export interface PlacedBoundary extends Boundary {
+  x: number;
+  /** The label's line below the log, from 0, and its extent. */
+  line: number;
+  left: number;
+  width: number;
+}
+
+const LABEL_CHARACTER = 6.4;
+const LABEL_GAP = 4;
+/** Between bars at the same offset. */
+const BAR_GAP = 3;
+
+export function boundariesOf(
+  partition: PartitionView,
+  replica: ReplicaView,
+  groups: GroupView[],
+  text: ClusterMessages,
+): Boundary[] {
+  const found: Boundary[] = [];
+  const add = (kind: BoundaryKind, offset: number | undefined, name = text[kind]): void => {
+    if (offset !== undefined) found.push({ kind, offset, label: `${name} ${offset}` });
+  };
+  if (replica.logStart > 0) add("logStartOffset", replica.logStart);
+  if (partition.replicas.length > 1) add("highWatermark", replica.highWatermark);
+  if (replica.node !== partition.leader && partition.replicas.length > 1) return found;
+  add("lastStableOffset", partition.lastStableOffset);
+  for (const { id, offsets } of groups) {
+    const progress = offsets.find((offset) => partitionName(offset.partition) === partitionName(partition));
+    add("committedOffset", progress?.committed, groups.length > 1 ? id : undefined);
+    add("pendingOffset", progress?.pending);
+  }
+  return found;
+}
+
+/** Puts each label beside its bar, on the first line where it covers no other label and no other bar. */
+export function placeBoundaries(
+  boundaries: Boundary[],
+  xOf: (offset: number) => number,
+  stripWidth: number,
+): PlacedBoundary[] {
+  const sorted = boundaries.toSorted((a, b) => a.offset - b.offset);
+  const bars = sorted.map((boundary, index) => {
+    const before = sorted.slice(0, index).filter(({ offset }) => xOf(offset) === xOf(boundary.offset)).length;
+    return { ...boundary, x: xOf(boundary.offset) + before * BAR_GAP };
+  });
+  const placed: PlacedBoundary[] = [];
+  for (const bar of bars) {
+    const width = Math.min(stripWidth, columnsOf(bar.label) * LABEL_CHARACTER);
+    const [before, after] = [bar.x - LABEL_GAP - width, bar.x + LABEL_GAP];
+    const inside = [before, after].filter((left) => left >= 0 && left + width <= stripWidth);
+    const lefts = inside.length > 0 ? inside : [Math.max(0, Math.min(after, stripWidth - width))];
+    const isFree = (line: number, left: number): boolean =>
+      placed.every(
+        (other) => other.line !== line || other.left > left + width + LABEL_GAP || left > other.left + other.width,
+      );
+    for (let line = 0; ; line++) {
+      const left = lefts.find((candidate) => isFree(line, candidate));
+      if (left === undefined) continue;
+      placed.push({ ...bar, line, left, width });
+      break;
+    }
+  }
+  return placed;
+}

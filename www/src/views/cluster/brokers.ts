@@ -1,0 +1,94 @@
+// The middle of the cluster view: brokers with their logs, controllers and transactions.
+
+import { html, nothing, type TemplateResult } from "lit";
+
+import type { NodeView, PartitionView, TransactionView } from "../../engine/index.js";
+import { cardHeader, cutPill, pill, statusPill, troubleOf, type Tone } from "./card.js";
+import type { Picture } from "./cluster-view.js";
+import { partitionName } from "./labels.js";
+import { logStrip } from "./log-strip.js";
+
+type Role = "leader" | "inSync" | "eligible" | "outOfSync";
+const ROLE_TONES: Record<Role, Tone> = { leader: "accent", inSync: "good", eligible: "warn", outOfSync: "warn" };
+const TRANSACTION_TONES: Partial<Record<string, Tone>> = {
+  Ongoing: "warn",
+  PrepareCommit: "accent",
+  PrepareAbort: "bad",
+  CompleteCommit: "good",
+  CompleteAbort: "bad",
+};
+
+export function brokers(picture: Picture): TemplateResult {
+  const { nodes, partitions, transactions } = picture.scene;
+  const hasQuorum = nodes.filter(({ controller }) => controller).length > 1;
+  // A healthy dedicated controller is no part of most lessons.
+  const controllers = nodes.filter(({ broker, status }) => !broker && (hasQuorum || status !== "running"));
+  return html`
+    ${partitions.filter(({ replicas }) => replicas.length > 1).map((partition) => summary(partition, picture))}
+    ${nodes.filter(({ broker }) => broker).map((node) => nodeCard(node, hasQuorum, picture))}
+    ${controllers.map((node) => nodeCard(node, hasQuorum, picture))}
+    ${transactions.map((transaction) => transactionCard(transaction, picture))}
+  `;
+}
+
+function summary(partition: PartitionView, { text }: Picture): TemplateResult {
+  const { isr, elr, leader, leaderEpoch, minIsr } = partition;
+  return html`<p class="summary">
+    <b>${partitionName(partition)}</b>
+    ${leader === undefined ? html`<span class="bad">${text.leader(leader)}</span>` : nothing}
+    <span class=${isr.length < minIsr ? "bad" : ""}>ISR ${isr.toSorted((a, b) => a - b).join(", ") || "∅"}</span>
+    ${elr.length > 0 ? html`<span>ELR ${elr.join(", ")}</span>` : nothing}
+    <span>${text.leaderEpoch(leaderEpoch)}</span>
+    ${minIsr > 1 ? html`<span>min ISR ${minIsr}</span>` : nothing}
+  </p>`;
+}
+
+function roleOf({ leader, isr, elr, replicas }: PartitionView, node: number): Role | undefined {
+  if (replicas.length === 1) return undefined;
+  if (leader === node) return "leader";
+  return isr.includes(node) ? "inSync" : elr.includes(node) ? "eligible" : "outOfSync";
+}
+
+function nodeCard(node: NodeView, hasQuorum: boolean, picture: Picture): TemplateResult {
+  const { scene, layout, text } = picture;
+  const logs = scene.partitions.flatMap((partition) => {
+    const replica = partition.replicas.find((candidate) => candidate.node === node.id);
+    return replica ? [{ partition, replica, role: roleOf(partition, node.id) }] : [];
+  });
+  const only = layout.nameWidth === 0 ? logs[0] : undefined;
+  const name = node.broker ? text.broker(node.id) : text.controller(node.id);
+  const pills = html`
+    ${only && !only.role ? html`<span class="note">${partitionName(only.partition)}</span>` : nothing}
+    ${scene.partitions.length === 0 ? html`<span class="note">${text.noTopics}</span>` : nothing}
+    ${only?.role ? pill(text.roles[only.role], ROLE_TONES[only.role]) : nothing} ${statusPill(node.status, picture)}
+    ${hasQuorum && node.activeController ? pill(text.activeController, "plain") : nothing}
+    ${cutPill(String(node.id), picture)}
+  `;
+  return html`<div class="card broker ${troubleOf(node.status)} ${only?.role === "leader" ? "leads" : ""}">
+    ${cardHeader(name, pills, { kind: "brokers" }, picture)}
+    ${logs.map(
+      ({ partition, replica, role }) =>
+        html`<div class="log">
+          ${
+            only
+              ? nothing
+              : html`<div class="log-name" title=${partitionName(partition)}>
+                  <span>${partitionName(partition)}</span>
+                  ${role ? html`<small class=${ROLE_TONES[role]}>${text.roles[role]}</small>` : nothing}
+                </div>`
+          }
+          ${logStrip(partition, replica, picture)}
+        </div>`,
+    )}
+  </div>`;
+}
+
+function transactionCard({ id, state, producerId, producerEpoch }: TransactionView, { text }: Picture): TemplateResult {
+  return html`<div class="card transaction">
+    <header>
+      <h3>${text.transaction(id)}</h3>
+      ${pill(state, TRANSACTION_TONES[state] ?? "plain")}
+    </header>
+    <p class="note">${text.producerEpoch(producerId, producerEpoch)}</p>
+  </div>`;
+}

@@ -1,0 +1,51 @@
+// What the cards of brokers and clients have in common.
+
+import { html, nothing, type TemplateResult } from "lit";
+
+import type { Status, Target } from "../../engine/index.js";
+import { opens } from "../../lab/commands.js";
+import { icon } from "../../lab/icons.js";
+import type { Picture } from "./cluster-view.js";
+
+export type Tone = "plain" | "accent" | "good" | "warn" | "bad";
+
+export function pill(label: string, tone: Tone): TemplateResult {
+  return html`<span class="pill ${tone}">${label}</span>`;
+}
+
+/** The class of a card whose process does not run normally. */
+export function troubleOf(status: Status): "down" | "stalled" | "" {
+  if (status === "paused" || status === "starting") return "stalled";
+  return status === "running" || status === "idle" || status === "closed" ? "" : "down";
+}
+
+export function statusPill(status: Status, { text }: Picture): TemplateResult | typeof nothing {
+  const trouble = troubleOf(status);
+  return trouble ? pill(text.status[status], trouble === "down" ? "bad" : "warn") : nothing;
+}
+
+/** The nodes and clients to which this one's link is cut. */
+export function cutPeers(name: string, { scene }: Picture): string[] {
+  const links = scene.cutLinks.filter((ends) => ends.includes(name));
+  return [...new Set(links.flat())].filter((end) => end !== name);
+}
+
+export function cutPill(name: string, picture: Picture): TemplateResult | typeof nothing {
+  const peers = cutPeers(name, picture);
+  return peers.length > 0 ? pill(picture.text.cutOff(peers.join(", ")), "bad") : nothing;
+}
+
+export function cardHeader(name: string, pills: TemplateResult, target: Target, { text }: Picture): TemplateResult {
+  return html`<header>
+    <h3 title=${name}>${name}</h3>
+    ${pills}
+    <button
+      class="more"
+      tabindex="-1"
+      aria-label=${text.settingsOf(name)}
+      @click=${opens({ show: "settings", target })}
+    >
+      ${icon("more")}
+    </button>
+  </header>`;
+}

@@ -1,0 +1,157 @@
+// The sides of the cluster view: producers, consumers in their groups, and the application's database.
+
+import { html, nothing, type TemplateResult } from "lit";
+
+import type { ClientView, GroupView, RecordList, RecordView, RowView, TopicPartition } from "../../engine/index.js";
+import { opens } from "../../lab/commands.js";
+import { icon } from "../../lab/icons.js";
+import { cardHeader, cutPeers, cutPill, pill, statusPill, troubleOf } from "./card.js";
+import type { Picture } from "./cluster-view.js";
+import { identity, partitionName, recordLabel, shortLabel } from "./labels.js";
+import { Hop } from "./motion.js";
+
+type ListName = keyof Picture["text"]["lists"];
+
+const HOPS: Partial<Record<ListName, Hop>> = { received: Hop.Received, processed: Hop.Processed };
+const ROWS_MAX = 8;
+
+/** The lists on a client's card. One of them is shown even while it is empty, so that the card says what it is for. */
+export function listsOf(client: ClientView): [ListName, RecordList][] {
+  const names: ListName[] = ["buffered", "inFlight", "acknowledged", "failed", "received", "processed"];
+  const main = client.role === "consumer" ? (client.processed ? "processed" : "received") : "acknowledged";
+  return names.flatMap((name) => {
+    const list = client[name];
+    if (!list) return [];
+    const repeatsProcessed = name === "received" && list.total === client.processed?.total;
+    return (name === main && client.role !== "raw") || (list.total > 0 && !repeatsProcessed) ? [[name, list]] : [];
+  });
+}
+
+export function producers(clients: ClientView[], picture: Picture): TemplateResult {
+  return html`${clients.map((client) => clientCard(client, picture))}`;
+}
+
+export function consumers(clients: ClientView[], picture: Picture): TemplateResult {
+  const { groups, database } = picture.scene;
+  const ids = [...new Set(clients.map(({ group }) => group))];
+  const uncommitted = picture.scene.clients.flatMap(({ uncommittedRows }) => uncommittedRows);
+  return html`
+    ${ids.map((id) => {
+      const cards = clients.filter(({ group }) => group === id).map((client) => clientCard(client, picture));
+      const group = groups.find((candidate) => candidate.id === id);
+      return id === undefined ? cards : html`<div class="group">${groupHeader(id, group, picture)} ${cards}</div>`;
+    })}
+    ${database.length + uncommitted.length > 0 ? databaseCard(database, uncommitted, picture) : nothing}
+  `;
+}
+
+function groupHeader(id: string, group: GroupView | undefined, { text }: Picture): TemplateResult {
+  const lags = group?.offsets.flatMap(({ lag }) => lag ?? []) ?? [];
+  const lag = lags.reduce((sum, value) => sum + value, 0);
+  const rebalancing = group && !["stable", "empty", "dead"].includes(group.state.toLowerCase());
+  return html`<header>
+    <h3 title=${id}>${text.group(id)}</h3>
+    ${lags.length > 0 ? pill(text.lag(lag), lag > 0 ? "warn" : "good") : nothing}
+    ${
+      rebalancing
+        ? pill(text.rebalancing, "warn")
+        : group && group.generation > 0
+          ? html`<span class="note">${text.generation(group.generation, group.protocol === "classic")}</span>`
+          : nothing
+    }
+  </header>`;
+}
+
+function clientCard(client: ClientView, picture: Picture): TemplateResult {
+  const { text } = picture;
+  const { name, status, network, error, group, assignment } = client;
+  const isBroken = network?.fault === "lost" || cutPeers(name, picture).length > 0;
+  const isOff = status !== "running";
+  const pills = html`
+    ${statusPill(status, picture)}
+    ${client.restarts > 0 && !troubleOf(status) ? pill(text.restarted, "accent") : nothing} ${cutPill(name, picture)}
+  `;
+  return html`<div class="card client ${troubleOf(status)} ${status}">
+    <span class="wire ${isBroken ? "broken" : network ? "held" : isOff ? "off" : ""}">
+      ${icon(isBroken ? "close" : "arrow")}
+    </span>
+    ${cardHeader(name, pills, { kind: "client", name }, picture)}
+    ${client.readCommitted ? html`<p class="note mono">read_committed</p>` : nothing}
+    ${
+      group !== undefined && status === "running"
+        ? html`<p class="assignment ${assignment.length === 0 ? "none" : ""}">
+            ${assignmentText(assignment) || text.noPartitions}
+          </p>`
+        : nothing
+    }
+    ${listsOf(client).map(([list, records]) => recordList(client, list, records, picture))}
+    ${network ? html`<p class="problem">${text.network(network.api, network.response, network.fault)}</p>` : nothing}
+    ${error ? html`<p class="problem mono" title=${error}>${breakable(error.replace(/:.*/s, ""))}</p>` : nothing}
+  </div>`;
+}
+
+/** `orders-0, 1, 2` for three partitions of one topic. */
+function assignmentText(assignment: TopicPartition[]): string {
+  const names = assignment.map((partition, index) =>
+    assignment[index - 1]?.topic === partition.topic ? partition.partition : partitionName(partition),
+  );
+  return names.join(", ");
+}
+
+/** Lets `TimeoutException` and `NOT_ENOUGH_REPLICAS` wrap between their words. */
+function breakable(name: string): TemplateResult[] {
+  return name.split(/(?<=[a-z])(?=[A-Z])|(?<=_)/).map((word) => html`${word}<wbr />`);
+}
+
+function recordList(client: ClientView, name: ListName, list: RecordList, picture: Picture): TemplateResult {
+  const { text } = picture;
+  const label = name === "acknowledged" && client.acks === "0" ? text.reportedAsSent : text.lists[name];
+  const isElided = list.items.some((item) => "gap" in item);
+  const copies = new Map<string, number>();
+  const items = list.items.map((item) => {
+    if ("gap" in item) return html`<span class="chip gap ${item.mark ?? ""}" title=${text.more(item.gap)}>⋯</span>`;
+    const copy = copies.get(identity(item.record)) ?? 0;
+    copies.set(identity(item.record), copy + 1);
+    return chip(item.record, `${client.name} ${name} ${copy}`, HOPS[name] ?? Hop.Producer, picture);
+  });
+  return html`<div class="list ${name}">
+    <span class="note">${label}${isElided ? html` <b>${list.total}</b>` : nothing}</span>
+    <span class="chips">${items.length > 0 ? items : html`<span class="empty">${text.nothingYet}</span>`}</span>
+  </div>`;
+}
+
+function chip(record: RecordView, place: string, hop: Hop, { cells, text }: Picture): TemplateResult {
+  const label = recordLabel(record, cells);
+  return html`<button
+    class="record chip ${record.mark ?? ""}"
+    tabindex="-1"
+    aria-label=${record.mark ? `${label}, ${text.marks[record.mark]}` : label}
+    data-record=${identity(record)}
+    data-place=${place}
+    data-hop=${hop}
+    @click=${opens({ show: "record", record })}
+  >
+    ${shortLabel(record, cells)}
+  </button>`;
+}
+
+function databaseCard(committed: RowView[], uncommitted: RowView[], { text }: Picture): TemplateResult {
+  const rows = [...committed, ...uncommitted];
+  const table = (name: string): TemplateResult => {
+    const own = rows.filter((row) => row.table === name);
+    const row = (shown: RowView): TemplateResult => {
+      const isRepeated = own.find(({ key }) => key === shown.key) !== shown;
+      const state = uncommitted.includes(shown) ? "open" : isRepeated ? "duplicate" : "";
+      const title = `${shown.key} → ${shown.value ?? "null"}${state === "open" ? ` (${text.uncommittedRow})` : ""}`;
+      return html`<span class="chip ${state}" title=${title}>${shown.key}</span>`;
+    };
+    return html`<div class="list">
+      <span class="note">${name}${own.length > ROWS_MAX ? html` <b>${own.length}</b>` : nothing}</span>
+      <span class="chips">${own.slice(-ROWS_MAX).map(row)}</span>
+    </div>`;
+  };
+  return html`<div class="card database">
+    <header><h3>${text.database}</h3></header>
+    ${[...new Set(rows.map((row) => row.table))].map(table)}
+  </div>`;
+}

@@ -1,0 +1,555 @@
+import { css } from "lit";
+
+export const clusterStyles = css`
+  .cluster {
+    --cell-font: 13px;
+    display: flex;
+    flex-direction: column;
+    height: 100%;
+    padding: 10px 14px 0;
+    overflow: auto;
+    scrollbar-width: thin;
+    outline-offset: -2px;
+    font-size: 13px;
+  }
+  .cluster.large {
+    --cell-font: 14px;
+  }
+  .cluster.normal {
+    --cell-font: 12px;
+  }
+  .cluster.dense {
+    --cell-font: 11px;
+  }
+  .cluster p {
+    margin: 0;
+  }
+  .flow {
+    display: flex;
+    align-items: center;
+    gap: 26px;
+    margin-block: auto;
+  }
+  .side,
+  .brokers,
+  .group {
+    display: flex;
+    flex-direction: column;
+    gap: 6px;
+    min-width: 0;
+  }
+  .producers {
+    flex: 0 0 clamp(128px, 19%, 230px);
+  }
+  .consumers {
+    flex: 0 0 clamp(150px, 24%, 300px);
+  }
+  .brokers {
+    flex: 1;
+  }
+
+  .card {
+    position: relative;
+    padding: 5px 10px;
+    border: 1px solid var(--_line);
+    border-radius: 10px;
+    background: var(--_bg);
+    transition:
+      background-color 0.3s,
+      border-color 0.3s;
+  }
+  .card.client,
+  .card.database {
+    padding-bottom: 8px;
+  }
+  .card.leads {
+    border-color: var(--_accent);
+  }
+  .card.down {
+    border: 1px dashed var(--_lost);
+    background: var(--_lost-fill);
+  }
+  .card.stalled {
+    border: 1px dashed var(--_warn);
+    background: var(--_panel);
+  }
+  .cluster header {
+    display: flex;
+    flex-wrap: wrap;
+    align-items: center;
+    gap: 1px 6px;
+    min-height: 22px;
+  }
+  .card header {
+    padding-right: 14px;
+  }
+  .cluster h3 {
+    max-width: 100%;
+    overflow: hidden;
+    font-size: 13px;
+    text-overflow: ellipsis;
+    white-space: nowrap;
+  }
+  .more {
+    position: absolute;
+    top: 3px;
+    right: 2px;
+    display: grid;
+    place-items: center;
+    width: 24px;
+    height: 24px;
+    padding: 0;
+    border-color: transparent;
+    background: none;
+    color: var(--_soft);
+  }
+  .note {
+    color: var(--_soft);
+    font-size: 12px;
+  }
+  .note b {
+    color: var(--_ink);
+  }
+  .mono {
+    font-family: var(--_mono);
+  }
+  .note.mono {
+    font-size: 11px;
+  }
+  .accent {
+    --tone: var(--_accent);
+    --tone-fill: var(--_accent-fill);
+  }
+  .good {
+    --tone: var(--_data);
+    --tone-fill: var(--_data-fill);
+  }
+  .warn {
+    --tone: var(--_warn);
+    --tone-fill: var(--_warn-fill);
+  }
+  .bad {
+    --tone: var(--_lost);
+    --tone-fill: var(--_lost-fill);
+  }
+  .pill {
+    padding: 0 7px;
+    border-radius: 9px;
+    background: var(--tone-fill, var(--_panel));
+    color: var(--tone, var(--_soft));
+    font-size: 11px;
+    font-weight: 600;
+    line-height: 18px;
+  }
+  .down .pill.bad {
+    background: var(--_lost);
+    color: var(--_bg);
+  }
+
+  .summary {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 0 12px;
+    margin-bottom: -4px;
+    padding-inline: 2px;
+    color: var(--_soft);
+    font-size: 12px;
+    line-height: 15px;
+  }
+  .summary b {
+    color: var(--_ink);
+    font-weight: 600;
+  }
+  .summary .bad {
+    color: var(--_lost);
+    font-weight: 600;
+  }
+  .log {
+    display: flex;
+    align-items: flex-start;
+  }
+  .log-name {
+    display: flex;
+    flex: 1;
+    flex-direction: column;
+    min-width: 0;
+    padding-top: 15px;
+    font: 11.5px/14px var(--_mono);
+  }
+  .large .log-name {
+    padding-top: 28px;
+  }
+  .roomy .log-name {
+    padding-top: 22px;
+  }
+  .dense .log-name {
+    padding-top: 13px;
+  }
+  .dense .log-name:has(small) {
+    padding-top: 3px;
+  }
+  .log-name span {
+    overflow: hidden;
+    text-overflow: ellipsis;
+    white-space: nowrap;
+  }
+  .log-name small {
+    color: var(--tone);
+    font: 600 10.5px/13px var(--_sans);
+  }
+  .strip {
+    flex: none;
+    max-width: 100%;
+    height: auto;
+    overflow: visible;
+  }
+  .ruler {
+    fill: var(--_soft);
+    font: 10px var(--_mono);
+    text-anchor: middle;
+  }
+  .slot {
+    fill: none;
+    stroke: var(--_line);
+    stroke-dasharray: 3 3;
+  }
+  .slot.missing {
+    stroke: var(--_soft);
+  }
+
+  /* A record looks the same as a cell in a log, as a chip in a client, and in the legend. */
+  .cell,
+  .gap,
+  .chip {
+    --fill: var(--_data-fill);
+    --edge: transparent;
+    --text: var(--_ink);
+    --edge-style: solid;
+  }
+  .cell.unreplicated,
+  .chip.unreplicated {
+    --fill: var(--_bg);
+    --edge: var(--_data);
+  }
+  .buffered .chip,
+  .inFlight .chip,
+  .failed .chip {
+    --fill: var(--_bg);
+    --edge: var(--_lane);
+  }
+  .inFlight .chip {
+    --edge: var(--_accent);
+  }
+  .failed .chip {
+    --fill: var(--_panel);
+    --edge: var(--_lost);
+    --edge-style: dashed;
+  }
+  .cluster .gap {
+    --fill: transparent;
+    --edge: transparent;
+    --text: var(--_soft);
+  }
+  .cluster :is(.lost, .skipped) {
+    --fill: var(--_bg);
+    --edge: var(--_lost);
+    --text: var(--_lost);
+    font-weight: 700;
+  }
+  .cluster :is(.diverged, .aborted) {
+    --fill: var(--_panel);
+    --edge: var(--_lane);
+    --text: var(--_soft);
+  }
+  .cluster :is(.lost, .skipped, .diverged, .aborted):not(.gap) {
+    text-decoration: line-through;
+  }
+  .cluster :is(.duplicate, .written) {
+    --fill: var(--_warn-fill);
+    --edge: var(--_warn);
+    --text: var(--_warn);
+    font-weight: 700;
+  }
+  .cluster .reordered {
+    --fill: var(--_ack-fill);
+    --edge: var(--_ack);
+    --text: var(--_ack);
+    font-style: italic;
+    font-weight: 700;
+  }
+  .cluster .open {
+    --fill: var(--_bg);
+    --edge: var(--_warn);
+  }
+  .cluster :is(.open, .written, .diverged) {
+    --edge-style: dashed;
+    stroke-dasharray: 4 2;
+  }
+  .cluster .commit-marker {
+    --fill: var(--_data);
+    --text: var(--_bg);
+  }
+  .cluster .abort-marker {
+    --fill: var(--_soft);
+    --text: var(--_bg);
+  }
+  .record {
+    cursor: pointer;
+  }
+  .record rect {
+    fill: var(--fill);
+    stroke: var(--edge);
+    stroke-width: 1.25;
+    transition:
+      fill 0.3s,
+      stroke 0.3s;
+  }
+  .record:hover rect {
+    stroke: var(--_ink);
+  }
+  .record text {
+    fill: var(--text);
+    font-family: var(--_mono);
+    font-size: var(--cell-font);
+    text-anchor: middle;
+    dominant-baseline: central;
+  }
+  .chips {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 3px;
+  }
+  .chip {
+    min-width: 22px;
+    max-width: 100%;
+    padding: 0 4px;
+    overflow: hidden;
+    border: 1px var(--edge-style) var(--edge);
+    border-radius: 5px;
+    background: var(--fill);
+    color: var(--text);
+    font-family: var(--_mono);
+    font-size: 12px;
+    font-style: normal;
+    line-height: 20px;
+    text-align: center;
+    text-overflow: ellipsis;
+    white-space: nowrap;
+  }
+  .empty {
+    color: var(--_meta);
+    font-size: 12px;
+    font-style: italic;
+    line-height: 22px;
+  }
+  .list {
+    display: flex;
+    flex-direction: column;
+    gap: 1px;
+    margin-top: 2px;
+  }
+
+  .highWatermark {
+    color: var(--_accent);
+  }
+  .lastStableOffset {
+    color: var(--_warn);
+  }
+  .committedOffset,
+  .pendingOffset {
+    color: var(--_ack);
+  }
+  .logStartOffset {
+    color: var(--_soft);
+  }
+  .boundary line {
+    stroke: currentColor;
+    stroke-width: 2;
+    stroke-linecap: round;
+  }
+  .pendingOffset line {
+    stroke-dasharray: 2 4;
+  }
+  .boundary text {
+    fill: currentColor;
+    font: 500 11px var(--_sans);
+  }
+
+  .wire {
+    position: absolute;
+    top: calc(50% - 9px);
+    right: -23px;
+    color: var(--_accent);
+    line-height: 0;
+  }
+  .wire .icon {
+    width: 18px;
+    height: 18px;
+  }
+  .consumers .wire {
+    right: auto;
+    left: -23px;
+  }
+  .group .wire {
+    left: -29px;
+  }
+  .wire.off {
+    color: var(--_lane);
+  }
+  .wire.held {
+    color: var(--_warn);
+  }
+  .wire.broken {
+    color: var(--_lost);
+  }
+  .group {
+    gap: 4px;
+    padding: 3px 5px 5px;
+    border-radius: 13px;
+    background: var(--_panel);
+  }
+  .group > header {
+    padding-inline: 5px;
+  }
+  .group > header h3 {
+    font-size: 12px;
+  }
+  .assignment {
+    color: var(--_accent);
+    font: 600 11.5px/17px var(--_mono);
+  }
+  .assignment.none {
+    color: var(--_soft);
+    font: italic 12px/17px var(--_sans);
+  }
+  .cluster .problem {
+    margin-top: 4px;
+    color: var(--_lost);
+    font-size: 11.5px;
+    font-weight: 600;
+    line-height: 1.25;
+    overflow-wrap: anywhere;
+  }
+  .excerpt {
+    padding-block: 6px;
+    overflow: hidden;
+    border-radius: 10px;
+    background: var(--_panel);
+  }
+  .excerpt pre {
+    min-height: 17px;
+    margin: 0;
+    padding-inline: 10px;
+    overflow: hidden;
+    color: var(--_soft);
+    font: 11.5px/17px var(--_mono);
+    text-overflow: ellipsis;
+  }
+  .excerpt .now {
+    background: var(--_mark);
+    color: var(--_ink);
+  }
+
+  .legend {
+    display: flex;
+    flex: none;
+    flex-wrap: wrap;
+    justify-content: center;
+    gap: 0 14px;
+    min-height: 26px;
+    padding-block: 5px 3px;
+    color: var(--_soft);
+    font-size: 12px;
+  }
+  .legend span {
+    display: flex;
+    align-items: center;
+    gap: 5px;
+  }
+  .legend .chip {
+    min-width: 16px;
+    padding: 0;
+    border-radius: 4px;
+    font-size: 10px;
+    line-height: 14px;
+  }
+  .legend .bar {
+    height: 14px;
+    border-left: 2px solid;
+  }
+
+  @container view (max-width: 560px) {
+    .cluster {
+      padding: 6px 8px 0;
+    }
+    .flow {
+      flex-direction: column;
+      align-items: stretch;
+      gap: 16px;
+    }
+    .side {
+      flex: none;
+      flex-flow: row wrap;
+    }
+    .side > *,
+    .group > .card {
+      flex: 1 1 104px;
+      min-width: 0;
+    }
+    .group {
+      flex-flow: row wrap;
+      flex-basis: 160px;
+    }
+    .group > header {
+      flex-basis: 100%;
+    }
+    .card {
+      padding-block: 2px;
+    }
+    .card.client,
+    .card.database {
+      display: flex;
+      flex-wrap: wrap;
+      align-content: flex-start;
+      align-items: center;
+      gap: 0 12px;
+      padding: 2px 26px 5px 10px;
+    }
+    .card.client header {
+      max-width: 100%;
+      padding-right: 0;
+    }
+    .list {
+      flex-flow: row wrap;
+      align-items: center;
+      gap: 0 6px;
+      max-width: 100%;
+    }
+    .wire,
+    .consumers .wire {
+      top: auto;
+      right: auto;
+      bottom: -16px;
+      left: calc(50% - 7px);
+      rotate: 90deg;
+    }
+    .wire .icon {
+      width: 14px;
+      height: 14px;
+    }
+    .consumers .wire {
+      top: -16px;
+      bottom: auto;
+    }
+    .group .wire,
+    .excerpt {
+      display: none;
+    }
+  }
+  @media (prefers-reduced-motion: reduce) {
+    .card,
+    .record rect {
+      transition: none;
+    }
+  }
+`;

@@ -1,0 +1,88 @@
+// Sizes in the cluster view: the largest cells with which all logs fit into the stage.
+
+import type { CellText, Scene } from "../../engine/index.js";
+import { columnsOf, isMarker, partitionName, shortLabel } from "./labels.js";
+
+/** The room for the column of brokers, in px. */
+export interface Space {
+  width: number;
+  height: number;
+}
+
+export interface Layout {
+  density: Density["name"];
+  cellWidth: number;
+  cellHeight: number;
+  rulerHeight: number;
+  /** Lines reserved below a log for labels such as the high watermark. Without any, a legend explains the bars. */
+  labelLines: number;
+  /** The width of the partition names beside the logs; 0 if there is one partition. */
+  nameWidth: number;
+  stripWidth: number;
+  columns: number;
+  /** Height that the brokers leave unused. */
+  spare: number;
+}
+
+const DENSITIES = [
+  { name: "large", cell: 38, ruler: 16, character: 8.5, labels: true },
+  { name: "roomy", cell: 30, ruler: 14, character: 7.9, labels: true },
+  { name: "normal", cell: 23, ruler: 12, character: 7.3, labels: true },
+  { name: "dense", cell: 18, ruler: 11, character: 6.7, labels: false },
+] as const;
+type Density = (typeof DENSITIES)[number];
+
+export const CELL_GAP = 4;
+export const LABEL_LINE = 15;
+/** These follow cluster.css.ts. */
+const CARD_PADDING_X = 22;
+const CARD_HEIGHT = 42;
+const ROW_GAP = 3;
+const SUMMARY_HEIGHT = 19;
+const TRANSACTION_HEIGHT = 60;
+const NAME_CHARACTER = 7;
+const NAME_WIDTH_MAX = 104;
+/** Larger cells are not worth showing fewer than this many. */
+const COLUMNS_WANTED = 7;
+const COLUMNS_MIN = 3;
+
+/** The width of the longest cell label, in monospace columns. */
+export function longestLabel(scene: Scene, cells: CellText): number {
+  const records = scene.partitions.flatMap(({ replicas }) => replicas.flatMap((replica) => replica.cells));
+  const widths = records.map((record) => (record && !isMarker(record) ? columnsOf(shortLabel(record, cells)) : 0));
+  return Math.max(1, ...widths);
+}
+
+export function layoutOf(scene: Scene, space: Space, labelColumns: number): Layout {
+  const { partitions, nodes, clients } = scene;
+  const rows = partitions.reduce((sum, { replicas }) => sum + replicas.length, 0);
+  const replicated = partitions.filter(({ replicas }) => replicas.length > 1).length;
+  const transactional = new Set(clients.flatMap(({ transactionalId }) => transactionalId ?? [])).size;
+  const hasLabels = replicated > 0 || transactional > 0 || clients.some(({ group }) => group !== undefined);
+  const names = partitions.map((partition) => columnsOf(partitionName(partition)) * NAME_CHARACTER + 8);
+  const nameWidth = partitions.length > 1 ? Math.min(NAME_WIDTH_MAX, Math.max(replicated > 0 ? 74 : 0, ...names)) : 0;
+  const stripWidth = Math.max(120, space.width - CARD_PADDING_X - nameWidth);
+  const fixed =
+    nodes.filter(({ broker }) => broker).length * CARD_HEIGHT +
+    replicated * SUMMARY_HEIGHT +
+    transactional * TRANSACTION_HEIGHT;
+
+  const sized = ({ name, cell, ruler, character, labels }: Density): Layout => {
+    const labelLines = labels && hasLabels ? 1 : 0;
+    const cellWidth = Math.max(cell + 2, Math.ceil(labelColumns * character) + 10);
+    return {
+      density: name,
+      cellWidth,
+      cellHeight: cell,
+      rulerHeight: ruler,
+      labelLines,
+      nameWidth,
+      stripWidth,
+      columns: Math.max(COLUMNS_MIN, Math.floor((stripWidth - CELL_GAP) / (cellWidth + CELL_GAP))),
+      spare: space.height - fixed - rows * (cell + ruler + labelLines * LABEL_LINE + ROW_GAP),
+    };
+  };
+  const fits = ({ spare, columns, density }: Layout): boolean =>
+    spare >= 0 && (columns >= COLUMNS_WANTED || density === "normal");
+  return DENSITIES.map(sized).find(fits) ?? sized(DENSITIES[3]);
+}

@@ -1,0 +1,120 @@
+// One replica's log: cells under an offset ruler, with its boundaries.
+
+import { html, nothing, svg, type SVGTemplateResult, type TemplateResult } from "lit";
+
+import type { PartitionView, RecordView, ReplicaView } from "../../engine/index.js";
+import { opens, raises } from "../../lab/commands.js";
+import { boundariesOf, placeBoundaries, type PlacedBoundary } from "./boundaries.js";
+import type { Picture } from "./cluster-view.js";
+import { identity, isMarker, partitionName, recordLabel, shortLabel } from "./labels.js";
+import { CELL_GAP, LABEL_LINE, type Layout } from "./layout.js";
+import { Hop } from "./motion.js";
+
+/** A short log is followed by empty slots up to this many columns, so that it looks like a log. */
+const SLOTS = 8;
+
+/** How a cell is drawn, which is also its entry in the legend. */
+export function cellState(record: RecordView, partition: PartitionView, replica: ReplicaView): CellState | undefined {
+  const above = partition.replicas.length > 1 && (record.offset ?? 0) >= replica.highWatermark;
+  return record.mark ?? (above ? "unreplicated" : undefined);
+}
+export type CellState = NonNullable<RecordView["mark"]> | "unreplicated";
+
+export function logStrip(partition: PartitionView, replica: ReplicaView, picture: Picture): TemplateResult {
+  const { layout, scene, text } = picture;
+  const { cellWidth, cellHeight, rulerHeight, stripWidth } = layout;
+  const pitch = cellWidth + CELL_GAP;
+  const end = partition.columns.at(-1)?.to ?? replica.logEnd;
+  const slots = Math.max(0, Math.min(SLOTS, layout.columns) - partition.columns.length);
+  const columns = [
+    ...partition.columns,
+    ...Array.from({ length: slots }, (_, index) => ({ from: end + index, to: end + index + 1 })),
+  ];
+  const xOf = (offset: number): number => {
+    const index = columns.findIndex(({ to }) => offset < to);
+    const column = columns[index];
+    return CELL_GAP / 2 + pitch * (column ? index + (offset > column.from ? 0.5 : 0) : columns.length);
+  };
+  const boundaries = placeBoundaries(boundariesOf(partition, replica, scene.groups, text), xOf, stripWidth);
+  const lines = layout.labelLines && Math.max(layout.labelLines, ...boundaries.map(({ line }) => line + 1));
+  const height = rulerHeight + cellHeight + lines * LABEL_LINE + 2;
+  const leaderEnd = partition.replicas.find(({ node }) => node === partition.leader)?.logEnd ?? 0;
+
+  const column = ({ from, to }: { from: number; to: number }, index: number): SVGTemplateResult => {
+    const record = replica.cells[index];
+    const held = from < replica.logEnd && to > replica.logStart;
+    let content = svg`<rect class="slot ${from < leaderEnd ? "missing" : ""}" width=${cellWidth} height=${cellHeight} rx="5" />`;
+    if (record) content = cell(record, partition, replica, picture);
+    else if (held && to - from > 1) content = gap(partition, from, to, replica.gapMarks[index], picture);
+    return svg`<g transform="translate(${CELL_GAP + index * pitch} ${rulerHeight})">
+      ${to - from === 1 ? svg`<text class="ruler" x=${cellWidth / 2} y="-3.5" aria-hidden="true">${from}</text>` : nothing}
+      ${content}
+    </g>`;
+  };
+  return html`<svg
+    class="strip"
+    width=${stripWidth}
+    height=${height}
+    viewBox="0 0 ${stripWidth} ${height}"
+    role="group"
+    aria-label=${text.log(partitionName(partition), replica.node)}
+  >
+    ${columns.map(column)} ${boundaries.map((placed) => boundary(placed, layout))}
+  </svg>`;
+}
+
+function cell(record: RecordView, partition: PartitionView, replica: ReplicaView, picture: Picture): SVGTemplateResult {
+  const { layout, cells, text } = picture;
+  const { cellWidth: width, cellHeight: height } = layout;
+  const state = cellState(record, partition, replica);
+  const name = text.cell(record.offset ?? 0, recordLabel(record, cells));
+  const symbol = record.mark === "commit-marker" ? "✓" : "✕";
+  return svg`<g
+    class="record cell ${state ?? ""}"
+    role="button"
+    tabindex="-1"
+    aria-label=${state ? `${name}, ${text.marks[state]}` : name}
+    data-record=${identity(record)}
+    data-place="${replica.node} ${partition.index} ${record.offset}"
+    data-hop=${replica.node === partition.leader ? Hop.Leader : Hop.Follower}
+    @click=${opens({ show: "record", record })}
+  >
+    <rect width=${width} height=${height} rx="5" />
+    <text x=${width / 2} y=${height / 2}>${isMarker(record) ? symbol : shortLabel(record, cells)}</text>
+  </g>`;
+}
+
+function gap(
+  partition: PartitionView,
+  from: number,
+  to: number,
+  mark: string | undefined,
+  { layout: { cellWidth, cellHeight }, text }: Picture,
+): SVGTemplateResult {
+  return svg`<g
+    class="record gap ${mark ?? ""}"
+    role="button"
+    tabindex="-1"
+    aria-label=${text.gap(from, to - 1)}
+    @click=${raises({ do: "open-gap", partition: partition.index, offset: Math.floor((from + to) / 2) })}
+  >
+    <title>${text.gap(from, to - 1)}</title>
+    <rect width=${cellWidth} height=${cellHeight} rx="5" />
+    <text x=${cellWidth / 2} y=${cellHeight / 2}>⋯</text>
+  </g>`;
+}
+
+function boundary({ kind, label, x, line, left, width }: PlacedBoundary, layout: Layout): SVGTemplateResult {
+  const bottom = layout.rulerHeight + layout.cellHeight;
+  const baseline = bottom + (line + 1) * LABEL_LINE - 2;
+  const isBefore = left + width <= x;
+  return svg`<g class="boundary ${kind}">
+    <title>${label}</title>
+    <line x1=${x} x2=${x} y1=${layout.rulerHeight - 3} y2=${layout.labelLines ? baseline + 1 : bottom + 2} />
+    ${
+      layout.labelLines
+        ? svg`<text x=${isBefore ? left + width : left} y=${baseline} text-anchor=${isBefore ? "end" : "start"}>${label}</text>`
+        : nothing
+    }
+  </g>`;
+}

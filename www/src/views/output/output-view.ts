@@ -1,0 +1,83 @@
+// What the programs have printed, as a table.
+
+import { css, html, type TemplateResult } from "lit";
+
+import type { Scene } from "../../engine/index.js";
+import { elapsed } from "../../format.js";
+import type { LabMessages } from "../../messages/lab.js";
+
+/** Lines printed after `sinceUs` are highlighted. */
+export function outputView({ output }: Scene, sinceUs: number, text: LabMessages): TemplateResult {
+  return html`<div class="output" tabindex="0" role="group" aria-label=${text.tabs.output}>
+    <div>
+      <table>
+        <thead>
+          <tr>
+            <th>${text.output.time}</th>
+            <th>${text.output.line}</th>
+          </tr>
+        </thead>
+        <tbody>
+          ${output.map(
+            ({ us, text: line }) =>
+              html`<tr class=${us > sinceUs ? "new" : ""}>
+                <td>${elapsed(us)}</td>
+                <td>${line}</td>
+              </tr>`,
+          )}
+        </tbody>
+      </table>
+      <p>${output.length === 0 ? text.output.empty : ""}</p>
+    </div>
+  </div>`;
+}
+
+export const outputStyles = css`
+  /* A reversed column starts scrolled to its end. */
+  .output {
+    display: flex;
+    flex-direction: column-reverse;
+    height: 100%;
+    padding-inline: 14px;
+    overflow: auto;
+    scrollbar-width: thin;
+    outline-offset: -2px;
+  }
+  .output > div {
+    margin-bottom: auto;
+  }
+  .output table {
+    width: 100%;
+    border-collapse: collapse;
+    font: 13px/1.4 var(--_mono);
+  }
+  .output th {
+    position: sticky;
+    top: 0;
+    padding: 10px 8px 4px;
+    background: var(--_bg);
+    color: var(--_soft);
+    font: 12px var(--_sans);
+    text-align: start;
+  }
+  .output td {
+    padding: 3px 8px;
+    border-top: 1px solid var(--_line);
+    vertical-align: baseline;
+    overflow-wrap: anywhere;
+  }
+  .output :is(td, th):first-child {
+    width: 11ch;
+    color: var(--_soft);
+    font-size: 12px;
+    text-align: end;
+    white-space: nowrap;
+  }
+  .output .new {
+    background: var(--_mark);
+  }
+  .output p {
+    margin: 8px;
+    color: var(--_soft);
+  }
+`;

@@ -1,0 +1,65 @@
+// One record: what it holds, where it is, and the chain of events behind its state.
+
+import { html, nothing, type TemplateResult } from "lit";
+
+import type { RecordView, Scene, WhyStep } from "../../engine/index.js";
+import { command } from "../../lab/commands.js";
+import type { RunState } from "../../lab/run.js";
+import { clusterMessages } from "../../messages/cluster.js";
+import type { Language } from "../../messages/language.js";
+import { isMarker, partitionName, recordLabel } from "../cluster/labels.js";
+import "../why/why-chain.js";
+
+export function recordDetails(
+  record: RecordView,
+  why: WhyStep[],
+  scene: Scene,
+  { timeline, position }: RunState,
+  language: Language,
+): TemplateResult {
+  const text = clusterMessages[language];
+  const { details } = text;
+  const { key, partition, offset, mark, batch } = record;
+  const label = recordLabel(record, "value");
+  const name = partition && partitionName(partition);
+  const index = scene.partitions.find((candidate) => partitionName(candidate) === name)?.index;
+  const showSegment = ({ currentTarget }: Event): void => {
+    if (currentTarget && name && index !== undefined)
+      command(currentTarget, { do: "open", details: { show: "segment", partition: index, name } });
+  };
+  const row = (term: string, value: unknown): TemplateResult | typeof nothing =>
+    value
+      ? html`<dt>${term}</dt>
+          <dd>${value}</dd>`
+      : nothing;
+  const codec = batch?.codec === "none" ? undefined : batch?.codec;
+  return html`<h3><code>${label}</code> ${mark ? html`<span class="mark">${text.marks[mark]}</span>` : nothing}</h3>
+    <dl class="properties">
+      ${row(details.key, !isMarker(record) && (key ?? "null"))}
+      ${row(details.position, name && offset !== undefined && offset >= 0 && details.offsetIn(offset, name))}
+      ${row(
+        details.batch,
+        batch &&
+          html`${[details.batchSize(batch.count, batch.bytes), codec, text.leaderEpoch(batch.leaderEpoch)].filter(Boolean).join(" · ")}
+            <button class="link" @click=${showSegment}>${details.segment}</button>`,
+      )}
+      ${row(
+        details.producer,
+        batch &&
+          batch.producerId >= 0 &&
+          `${text.producerEpoch(batch.producerId, batch.producerEpoch)}${batch.sequence >= 0 ? ` · ${details.sequence(batch.sequence)}` : ""}`,
+      )}
+    </dl>
+    ${
+      why.length > 0
+        ? html`<h3>${details.why}</h3>
+            <step-why
+              .language=${language}
+              .steps=${why}
+              .timeline=${timeline}
+              .label=${label}
+              .event=${position.event}
+            ></step-why>`
+        : nothing
+    }`;
+}
