@@ -87,7 +87,7 @@ mod parse;
 pub mod plugins;
 mod statement;
 
-pub use java::JavaLine;
+pub use java::{JavaLine, JavaListing};
 pub use parse::{Announced, parse};
 use plugins::{Interceptor, PartitionerRules};
 pub use statement::{ConsumerCall, DatabaseCall, Offsets, PollGoal, Query, TransactionCall};

@@ -6,6 +6,7 @@
 mod broker;
 mod cluster;
 mod decode;
+mod java;
 mod list;
 mod log_sizes;
 mod report;
@@ -72,6 +73,7 @@ enum Command {
     Broker(broker::Arguments),
     Cluster(cluster::Arguments),
     Decode(decode::Arguments),
+    Java(java::Arguments),
     List(list::Arguments),
     LogSizes(log_sizes::Arguments),
     Run(run::Arguments),
@@ -85,6 +87,7 @@ pub fn main() -> ExitCode {
         Command::Broker(arguments) => broker::execute(arguments),
         Command::Cluster(arguments) => cluster::execute(arguments),
         Command::Decode(arguments) => decode::execute(arguments),
+        Command::Java(arguments) => java::execute(arguments),
         Command::List(arguments) => list::execute(arguments),
         Command::LogSizes(arguments) => log_sizes::execute(arguments),
         Command::Run(arguments) => run::execute(arguments),

@@ -1,42 +1,25 @@
-//! What an admin client asks and changes, as Java.
+//! An admin client's calls, and queries of every client.
 
-use super::{java_partition, java_string, send::java_try};
-use crate::experiment::program::{Callback, On, Program};
-use crate::experiment::question::{Asks, Question};
+use super::source::{list, partition, string};
+use super::writer::Writer;
+use crate::experiment::expression::Expr;
+use crate::experiment::program::{Query, Step};
+use crate::experiment::{Asks, Question};
 use crate::node::{AdminCommand, ConfigResource, NewTopic, TopicPartition};
 
-impl Program {
-    /// Each answer gets a variable of its own name.
-    pub(super) fn java_ask(&self, question: &Question, kept: u32, callbacks: &[Callback], depth: usize) -> Vec<String> {
-        let name = self.kept.get(kept as usize).map_or("", |(name, _)| name.as_str());
-        let Some(TopicPartition { topic, partition }) = &question.of else {
-            let asked = format!("QuorumInfo {name} = admin.describeMetadataQuorum().quorumInfo().get();");
-            return self.java_called(vec![asked], callbacks, depth);
-        };
-        let of = java_partition(topic, *partition);
-        let offset = |which: &str| {
-            format!("admin.listOffsets(Map.of({of}, OffsetSpec.{which}())).partitionResult({of}).get().offset()")
-        };
-        let lines = match question.asks {
-            Asks::Offsets => {
-                vec![format!("long[] {name} = {{{}, {}}};", offset("earliest"), offset("latest"))]
-            }
-            // No call of Kafka's Admin asks one replica: `Replicas` stands for the code that sends such requests.
-            Asks::Logs => vec![format!("List<ReplicaLog> {name} = Replicas.logs({of});")],
-            _ => vec![format!(
-                "TopicPartitionInfo {name} = admin.describeTopics(List.of(\"{topic}\")).allTopicNames().get().get(\"{topic}\")\
-                 .partitions().get({partition});"
-            )],
-        };
-        self.java_called(lines, callbacks, depth)
-    }
+/// Java's keywords, and the variables of the generated code.
+const RESERVED: &str = "abstract assert boolean break byte case catch char class const continue default do double else \
+    enum extends false final finally float for goto if implements import instanceof int interface long native new null \
+    package private protected public return short static strictfp super switch synchronized this throw throws transient \
+    true try var void volatile while yield admin args bootstrapServers consumer db e future i killing n originalProps \
+    outputProps producer props record records";
 
-    pub(super) fn java_admin(&self, command: &AdminCommand, callbacks: &[Callback], depth: usize) -> Vec<String> {
-        let of = |partition: &TopicPartition| java_partition(&partition.topic, partition.partition);
+impl Writer<'_> {
+    pub fn admin_call(&mut self, step: &Step, command: &AdminCommand) {
+        let of = |of: &TopicPartition| partition(&of.topic, of.partition);
         let call = match command {
             AdminCommand::CreateTopics { topics } => {
-                let topics: Vec<String> = topics.iter().map(java_topic).collect();
-                format!("createTopics(List.of({}))", topics.join(", "))
+                format!("createTopics(List.of({}))", list(&mut topics.iter().map(new_topic)))
             }
             AdminCommand::AlterConfigs { resource, changes } => {
                 let (kind, name) = match resource {
@@ -44,13 +27,19 @@ impl Program {
                     ConfigResource::Broker(node) => ("BROKER", node.to_string()),
                     ConfigResource::ClusterDefault => ("BROKER", String::new()),
                 };
-                let change = |(key, value): &(String, Option<String>)| match value {
-                    Some(value) => format!("new AlterConfigOp(new ConfigEntry(\"{key}\", \"{value}\"), OpType.SET)"),
-                    None => format!("new AlterConfigOp(new ConfigEntry(\"{key}\", null), OpType.DELETE)"),
+                let change = |(key, value): &(String, Option<String>)| {
+                    let (value, operation) =
+                        value.as_deref().map_or(("null".into(), "DELETE"), |to| (string(to), "SET"));
+                    format!(
+                        "new AlterConfigOp(new ConfigEntry({}, {value}), AlterConfigOp.OpType.{operation})",
+                        string(key)
+                    )
                 };
-                let changes: Vec<String> = changes.iter().map(change).collect();
-                let resource = format!("new ConfigResource(ConfigResource.Type.{kind}, \"{name}\")");
-                format!("incrementalAlterConfigs(Map.of({resource}, List.of({})))", changes.join(", "))
+                let resource = format!("new ConfigResource(ConfigResource.Type.{kind}, {})", string(&name));
+                format!(
+                    "incrementalAlterConfigs(Map.of({resource}, List.of({})))",
+                    list(&mut changes.iter().map(change))
+                )
             }
             AdminCommand::ElectLeaders { partition, unclean } => {
                 let kind = if *unclean { "UNCLEAN" } else { "PREFERRED" };
@@ -60,49 +49,97 @@ impl Program {
                 format!("deleteRecords(Map.of({}, RecordsToDelete.beforeOffset({offset}L)))", of(partition))
             }
             AdminCommand::Reassign { partition, replicas } => {
-                let to = format!("Optional.of(new NewPartitionReassignment({}))", java_list(replicas));
-                format!("alterPartitionReassignments(Map.of({}, {to}))", of(partition))
+                let target = format!("Optional.of(new NewPartitionReassignment({}))", nodes(replicas));
+                format!("alterPartitionReassignments(Map.of({}, {target}))", of(partition))
             }
             AdminCommand::DeleteTopics { topics } => {
-                let topics: Vec<String> = topics.iter().map(|topic| java_string(topic)).collect();
-                format!("deleteTopics(List.of({}))", topics.join(", "))
+                format!("deleteTopics(List.of({}))", list(&mut topics.iter().map(|topic| string(topic))))
             }
             AdminCommand::CreatePartitions { topic, total } => {
-                format!("createPartitions(Map.of({}, NewPartitions.increaseTo({total})))", java_string(topic))
+                format!("createPartitions(Map.of({}, NewPartitions.increaseTo({total})))", string(topic))
             }
-            // A program has no word for the others.
-            _ => return Vec::new(),
+            // The grammar has no statement for the others.
+            _ => return self.leave_out(),
         };
-        self.java_called(vec![format!("admin.{call}.all().get();")], callbacks, depth)
+        self.call(step, &format!("admin.{call}.all().get();"));
     }
 
-    /// What get() throws has the reason as its cause.
-    pub(super) fn java_called(&self, mut lines: Vec<String>, callbacks: &[Callback], depth: usize) -> Vec<String> {
-        lines.extend(self.java_actions(callbacks, On::Ok, depth));
-        let caught = self.java_actions(callbacks, On::Error, depth);
-        if caught.is_empty() {
-            return lines;
+    pub fn ask(&mut self, step: &Step, question: &Question, kept: u32) {
+        match request(question) {
+            Some((class, call)) => self.store(step, class, &call, kept, None),
+            None => self.leave_out(),
         }
-        let caught = caught.iter().map(|action| action.replace("exception.", "exception.getCause().")).collect();
-        java_try(lines, &[("ExecutionException", caught)])
+    }
+
+    pub fn query(&mut self, step: &Step, query: &Query, kept: u32, until: Option<&Expr>) {
+        let (class, call) = match query {
+            Query::Group(id) => ("Group", format!("describeGroup({})", string(id))),
+            Query::Transaction(id) => ("TransactionDescription", format!("describeTransaction({})", string(id))),
+            Query::Position(of) => ("long", format!("consumer.position({})", partition(&of.topic, of.partition))),
+            Query::EndOffsets(topic) => {
+                ("Map<TopicPartition, Long>", format!("consumer.endOffsets(partitionsOf({}))", string(topic)))
+            }
+            Query::GroupMetadata => ("ConsumerGroupMetadata", "consumer.groupMetadata()".to_string()),
+            Query::TransactionLog(_) | Query::Markers(_) => return self.leave_out(),
+        };
+        self.store(step, class, &call, kept, until);
+    }
+
+    fn store(&mut self, step: &Step, class: &'static str, call: &str, kept: u32, until: Option<&Expr>) {
+        let name = self.program.kept.get(kept as usize).map_or("", |(name, _)| name);
+        let variable = identifier(name);
+        if !self.results.iter().any(|(_, known)| *known == variable) {
+            self.results.push((class, variable.clone()));
+        }
+        let mut java = format!("{variable} = {call};");
+        if let Some(condition) = until {
+            java = format!("waitUntil(() -> {{\n{java}\nreturn {};\n}});", self.condition(condition, true));
+        }
+        self.call(step, &java);
+        self.hide(&format!("report(\"result\", {}, {variable});", string(name)));
     }
 }
 
-fn java_topic(topic: &NewTopic) -> String {
-    let configs = topic.configs.iter().map(|(key, value)| format!("\"{key}\", \"{value}\"")).collect::<Vec<String>>();
-    let configs = if configs.is_empty() { String::new() } else { format!(".configs(Map.of({}))", configs.join(", ")) };
-    let name = &topic.name;
-    if topic.assignment.is_empty() {
-        return format!(
-            "new NewTopic(\"{name}\", {}, (short) {}){configs}",
-            topic.partitions, topic.replication_factor
-        );
-    }
-    let of = |(partition, replicas): (usize, &Vec<i32>)| format!("{partition}, {}", java_list(replicas));
-    let assignment: Vec<String> = topic.assignment.iter().enumerate().map(of).collect();
-    format!("new NewTopic(\"{name}\", Map.of({})){configs}", assignment.join(", "))
+/// The type of a question's answer, and the call that returns it.
+pub(super) fn request(question: &Question) -> Option<(&'static str, String)> {
+    let (class, method) = match question.asks {
+        Asks::Describe => ("TopicPartitionInfo", "describePartition"),
+        Asks::Offsets => ("OffsetRange", "listOffsets"),
+        Asks::Quorum => ("QuorumInfo", "describeQuorum"),
+        _ => return None,
+    };
+    let arguments = question.of.as_ref().map(|of| format!("{}, {}", string(&of.topic), of.partition));
+    Some((class, format!("{method}({})", arguments.unwrap_or_default())))
 }
 
-fn java_list(nodes: &[i32]) -> String {
-    format!("List.of({})", nodes.iter().map(i32::to_string).collect::<Vec<String>>().join(", "))
+/// The variable for a result. A capitalized name could hide a class.
+pub(super) fn identifier(name: &str) -> String {
+    let stem = name.trim_end_matches(|c: char| c == '_' || c.is_ascii_digit());
+    let is_free = stem.starts_with(|c: char| c.is_ascii_lowercase()) && !RESERVED.split(' ').any(|word| word == stem);
+    if is_free { name.to_string() } else { format!("{name}_") }
+}
+
+pub(super) fn new_topic(topic: &NewTopic) -> String {
+    let layout = match topic.assignment.as_slice() {
+        [] => format!("{}, (short) {}", topic.partitions, topic.replication_factor),
+        assignment => map((0..).zip(assignment).map(|(index, ids)| format!("{index}, {}", nodes(ids))).collect()),
+    };
+    let mut java = format!("new NewTopic({}, {layout})", string(&topic.name));
+    if !topic.configs.is_empty() {
+        let configs = topic.configs.iter().map(|(key, value)| format!("{}, {}", string(key), string(value)));
+        java += &format!(".configs({})", map(configs.collect()));
+    }
+    java
+}
+
+/// `Map.of` takes at most ten entries.
+fn map(entries: Vec<String>) -> String {
+    match entries.len() {
+        0..=10 => format!("Map.of({})", entries.join(", ")),
+        _ => format!("Map.ofEntries(Map.entry({}))", entries.join("), Map.entry(")),
+    }
+}
+
+fn nodes(ids: &[i32]) -> String {
+    format!("List.of({})", list(&mut ids.iter().map(i32::to_string)))
 }

@@ -1,113 +1,202 @@
-//! Consumer and transaction statements as Java.
+//! A consumer's calls, and what it does with its records: `handle` and the database.
 
-use super::{indent, java_partition, java_string};
+use super::source::{list, number, partition, string};
+use super::writer::{Writer, handles, milliseconds, text};
 use crate::experiment::program::{
-    ConsumerCall, Offsets, On, POLL_UNTIL_TIMEOUT, PollGoal, Program, Step, TransactionCall,
+    ConsumerCall, DatabaseCall, Insert, Offsets, On, POLL_UNTIL_TIMEOUT, PollGoal, Row, StartAt, Step, TransactionCall,
+    What,
 };
+use crate::node::Duration;
 
-impl Program {
-    pub(super) fn java_consumer_call(&self, step: &Step, call: &ConsumerCall, depth: usize) -> Vec<String> {
-        let lines = match call {
+pub(super) const NEW_RECORDS: &str = "records = new ArrayList<>();";
+
+impl Writer<'_> {
+    pub fn uses_records(&self) -> bool {
+        self.has(|what| {
+            matches!(
+                what,
+                What::ForEachRecord { .. }
+                    | What::Handle { .. }
+                    | What::Drain { .. }
+                    | What::Consumer(ConsumerCall::PollUntil(PollGoal::Records(_)))
+                    | What::Transaction(TransactionCall::SendOffsets(Offsets::Polled))
+            )
+        })
+    }
+
+    /// Whether `records` is a list. Otherwise it is whatever one `poll()` returned.
+    pub fn collects_records(&self) -> bool {
+        let mut steps = self.program.steps.iter().enumerate();
+        steps.any(|(index, step)| match step.what {
+            What::Drain { .. } | What::Consumer(ConsumerCall::PollUntil(_)) => true,
+            What::ForEachRecord { .. } => self.counts_iterations(index),
+            _ => false,
+        })
+    }
+
+    pub fn poll(&mut self, step: &Step, timeout: Duration) {
+        let java = match (self.uses_records(), self.collects_records()) {
+            (false, _) => format!("{};", poll(timeout)),
+            (true, false) => format!("records = {};", poll(timeout)),
+            (true, true) => format!("{NEW_RECORDS}\n{}.forEach(records::add);", poll(timeout)),
+        };
+        self.call(step, &java);
+    }
+
+    fn poll_while(&self, unfinished: &str) -> String {
+        let poll = poll(POLL_UNTIL_TIMEOUT);
+        match self.uses_records() {
+            true => format!("{NEW_RECORDS}\ndo {{\n{poll}.forEach(records::add);\n}} while ({unfinished});"),
+            false => format!("do {{\n{poll};\n}} while ({unfinished});"),
+        }
+    }
+
+    pub fn drain(&mut self, topic: &str) {
+        self.show(&format!("consumer.assign(partitionsOf({}));", string(topic)));
+        self.show("consumer.seekToBeginning(consumer.assignment());");
+        self.show(&self.poll_while("!isCaughtUp()"));
+        self.hide("records.forEach(read -> printRecord(\"read\", read));");
+    }
+
+    pub fn seek(&mut self, step: &Step, topic: &str, index: i32, to: StartAt) {
+        let partition = partition(topic, index);
+        let java = match to {
+            StartAt::Beginning => format!("consumer.seekToBeginning(List.of({partition}));"),
+            StartAt::End => format!("consumer.seekToEnd(List.of({partition}));"),
+            StartAt::Offset(offset) => format!("consumer.seek({partition}, {});", number(offset)),
+        };
+        self.call(step, &java);
+    }
+
+    pub fn consumer_call(&mut self, step: &Step, call: &ConsumerCall) {
+        let java = match call {
             ConsumerCall::Subscribe(topics) => {
-                let topics: Vec<String> = topics.iter().map(|topic| java_string(topic)).collect();
-                self.java_subscribe(step, &format!("List.of({})", topics.join(", ")), depth)
+                return self
+                    .subscribe(step, &format!("List.of({})", list(&mut topics.iter().map(|name| string(name)))));
             }
             ConsumerCall::SubscribePattern(pattern) => {
-                self.java_subscribe(step, &format!("Pattern.compile({})", java_string(pattern)), depth)
+                return self.subscribe(step, &format!("Pattern.compile({})", string(pattern)));
             }
-            ConsumerCall::Unsubscribe => vec!["consumer.unsubscribe();".to_string()],
-            ConsumerCall::PollUntil(goal) => self.java_poll_until(step, goal),
+            ConsumerCall::Unsubscribe => "consumer.unsubscribe();".to_string(),
+            ConsumerCall::PollUntil(goal) => {
+                let unfinished = match goal {
+                    PollGoal::Records(count) => format!("records.size() < {}", number(*count as i64)),
+                    PollGoal::Assigned => "consumer.assignment().isEmpty()".to_string(),
+                    PollGoal::CaughtUp => "!isCaughtUp()".to_string(),
+                    PollGoal::Condition(condition) => self.condition(condition, false),
+                };
+                self.poll_while(&unfinished)
+            }
             ConsumerCall::CommitSync(offsets) => {
-                vec![format!("consumer.commitSync({});", java_offsets(offsets).unwrap_or_default())]
+                format!("consumer.commitSync({});", self.offsets(offsets).unwrap_or_default())
             }
-            ConsumerCall::CommitAsync(offsets) => return self.java_commit_async(step, offsets, depth),
-            ConsumerCall::SeekToTimestamp { partition, timestamp } => {
-                let partition = java_partition(&partition.topic, partition.partition);
-                vec![
-                    format!(
-                        "consumer.offsetsForTimes(Map.of({partition}, {timestamp}L)).forEach((partition, found) -> {{"
-                    ),
-                    "    if (found == null) consumer.seekToEnd(List.of(partition));".to_string(),
-                    "    else consumer.seek(partition, found.offset());".to_string(),
-                    "});".to_string(),
-                ]
+            ConsumerCall::CommitAsync(offsets) => {
+                let offsets = self.offsets(offsets);
+                let end = if offsets.is_some() && step.callbacks.is_empty() { ", null);" } else { ");" };
+                let call = format!("consumer.commitAsync({}", offsets.unwrap_or_default());
+                return self.with_callback(step, &call, "offsets", end);
             }
-            ConsumerCall::SeekToCommitted => vec![
-                "consumer.committed(consumer.assignment()).forEach((partition, offset) -> {".to_string(),
-                "    if (offset == null) consumer.seekToBeginning(List.of(partition));".to_string(),
-                "    else consumer.seek(partition, offset);".to_string(),
-                "});".to_string(),
-            ],
+            ConsumerCall::SeekToTimestamp { partition: of, timestamp } => format!(
+                "consumer.offsetsForTimes(Map.of({}, {timestamp}L)).forEach((partition, found) -> {{\n\
+                 if (found == null) consumer.seekToEnd(List.of(partition));\n\
+                 else consumer.seek(partition, found.offset());\n}});",
+                partition(&of.topic, of.partition)
+            ),
+            ConsumerCall::SeekToCommitted => "for (var partition : consumer.assignment()) {\n\
+                 var offset = consumer.committed(Set.of(partition)).get(partition);\n\
+                 if (offset == null) consumer.seekToBeginning(List.of(partition));\n\
+                 else consumer.seek(partition, offset);\n}"
+                .to_string(),
         };
-        self.java_blocking_call(lines, &step.callbacks, depth)
+        self.call(step, &java);
     }
 
-    fn java_subscribe(&self, step: &Step, topics: &str, depth: usize) -> Vec<String> {
-        if !step.callbacks.iter().any(|callback| On::REBALANCE.contains(&callback.on)) {
-            return vec![format!("consumer.subscribe({topics});")];
+    fn subscribe(&mut self, step: &Step, topics: &str) {
+        if !On::REBALANCE.iter().any(|on| handles(step, *on)) {
+            return self.call(step, &format!("consumer.subscribe({topics});"));
         }
-        let mut lines = vec![format!("consumer.subscribe({topics}, new ConsumerRebalanceListener() {{")];
-        for (on, method) in On::REBALANCE.into_iter().zip(["Assigned", "Revoked", "Lost"]) {
-            lines.push(format!("    public void onPartitions{method}(Collection<TopicPartition> partitions) {{"));
-            lines.extend(self.java_actions(&step.callbacks, on, depth).iter().map(|line| indent(2, line)));
-            lines.push("    }".to_string());
-        }
-        lines.push("});".to_string());
-        lines
+        self.guarded(step, &mut |writer| {
+            writer.show(&format!("consumer.subscribe({topics}, new ConsumerRebalanceListener() {{"));
+            for (on, event) in On::REBALANCE.into_iter().zip(["Assigned", "Revoked", "Lost"]) {
+                let method = format!("public void onPartitions{event}(Collection<TopicPartition> partitions) {{");
+                if handles(step, on) {
+                    writer.show(&method);
+                    writer.skip_if_killed();
+                    writer.actions(step, on, &writer.callback_scope());
+                    writer.show("}");
+                } else {
+                    writer.hide(&(method + "}"));
+                }
+            }
+            writer.show("});");
+        });
     }
 
-    fn java_poll_until(&self, step: &Step, goal: &PollGoal) -> Vec<String> {
-        let unfinished = match goal {
-            PollGoal::Records(count) => format!("records.size() < {count}"),
-            PollGoal::Assigned => "consumer.assignment().isEmpty()".to_string(),
-            PollGoal::CaughtUp => "!isAtEndOffsets(consumer)".to_string(),
-            PollGoal::Condition(_) => format!("!({})", self.java_condition(step, "until")),
+    /// The offsets to commit, unless they are the consumer's positions.
+    pub fn offsets(&self, offsets: &Offsets) -> Option<String> {
+        let record = self.scope().subject;
+        let (partition, offset) = match offsets {
+            Offsets::Polled => return None,
+            Offsets::Record => (format!("partitionOf({record})"), format!("{record}.offset() + 1")),
+            Offsets::Explicit(of, offset) => (partition(&of.topic, of.partition), number(*offset)),
         };
-        vec![
-            "records = new ArrayList<>();".to_string(),
-            format!("do consumer.poll(Duration.ofMillis({})).forEach(records::add);", POLL_UNTIL_TIMEOUT.as_ms()),
-            format!("while ({unfinished});"),
-        ]
+        Some(format!("Map.of({partition}, new OffsetAndMetadata({offset}))"))
     }
 
-    fn java_commit_async(&self, step: &Step, offsets: &Offsets, depth: usize) -> Vec<String> {
-        let offsets = java_offsets(offsets).map(|offsets| offsets + ", ");
-        if step.callbacks.is_empty() {
-            return vec![format!(
-                "consumer.commitAsync({});",
-                offsets.map(|offsets| offsets + "null").unwrap_or_default()
-            )];
+    pub fn handle(&mut self, all: bool, kept: u32) {
+        let name = self.program.kept.get(kept as usize).map_or("", |(name, _)| name);
+        self.writes.push(name.to_string());
+        let record = if all { self.new_record() } else { self.scope().subject };
+        if all {
+            self.show(&format!("for (var {record} : records) {{"));
         }
-        let mut lines = vec![format!("consumer.commitAsync({}(offsets, exception) -> {{", offsets.unwrap_or_default())];
-        lines.extend(self.java_callback_body(&step.callbacks, depth));
-        lines.push("});".to_string());
-        lines
+        self.show(&format!("handle({record});"));
+        if self.is_read(name) {
+            self.hide(&format!("increment({});", string(name)));
+        }
+        if all {
+            self.show("}");
+        }
+    }
+
+    fn table(&self, index: u32) -> String {
+        string(self.program.table(index))
+    }
+
+    pub fn insert(&mut self, row: &Row) {
+        let method = match row.how {
+            Insert::Always => "insert",
+            Insert::Once => "insertIfAbsent",
+            Insert::Upsert => "upsert",
+        };
+        let scope = self.scope();
+        let (key, value) = (text(&row.key, &scope), text(&row.value, &scope));
+        self.show(&format!("db.{method}({}, {key}, {value});", self.table(row.table)));
+    }
+
+    pub fn database_call(&mut self, call: &DatabaseCall) {
+        let scope = self.scope();
+        self.show(&match call {
+            DatabaseCall::Begin => "db.begin();".to_string(),
+            DatabaseCall::Commit => "db.commit();".to_string(),
+            DatabaseCall::Rollback => "db.rollback();".to_string(),
+            DatabaseCall::Delete { table, key } => format!("db.delete({}, {});", self.table(*table), text(key, &scope)),
+            DatabaseCall::Select { table } => format!("records = db.select({});", self.table(*table)),
+            DatabaseCall::SaveOffset { table } => {
+                format!("db.upsert({}, partitionOf({1}), {1}.offset() + 1);", self.table(*table), scope.subject)
+            }
+        });
+    }
+
+    pub fn seek_to_saved(&mut self, table: u32) {
+        self.show(&format!(
+            "for (var partition : partitions) {{\nString saved = db.get({}, partition);\n\
+             if (saved != null) consumer.seek(partition, Long.parseLong(saved));\n}}",
+            self.table(table)
+        ));
     }
 }
 
-pub(super) fn java_transaction_call(call: &TransactionCall) -> String {
-    match call {
-        TransactionCall::Init => "producer.initTransactions();".to_string(),
-        TransactionCall::Begin => "producer.beginTransaction();".to_string(),
-        TransactionCall::SendOffsets(offsets) => {
-            let offsets = java_offsets(offsets).unwrap_or_else(|| "nextOffsets(records)".to_string());
-            format!("producer.sendOffsetsToTransaction({offsets}, consumer.groupMetadata());")
-        }
-        TransactionCall::Commit => "producer.commitTransaction();".to_string(),
-        TransactionCall::Abort => "producer.abortTransaction();".to_string(),
-    }
-}
-
-/// The map to commit, unless it is the default.
-fn java_offsets(offsets: &Offsets) -> Option<String> {
-    let (partition, offset) = match offsets {
-        Offsets::Polled => return None,
-        Offsets::Record => {
-            ("new TopicPartition(record.topic(), record.partition())".to_string(), "record.offset() + 1".to_string())
-        }
-        Offsets::Explicit(partition, offset) => {
-            (java_partition(&partition.topic, partition.partition), format!("{offset}L"))
-        }
-    };
-    Some(format!("Map.of({partition}, new OffsetAndMetadata({offset}))"))
+fn poll(timeout: Duration) -> String {
+    format!("consumer.poll(Duration.ofMillis({}))", milliseconds(timeout))
 }

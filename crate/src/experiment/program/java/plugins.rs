@@ -1,137 +1,162 @@
 //! A program's partitioner and interceptors as classes.
 
-use super::{JavaLine, java_words};
+use super::source::{list, pascal_case, string};
+use super::writer::{Scope, Writer, text};
 use crate::experiment::ClientKind;
-use crate::experiment::program::Program;
 use crate::experiment::program::plugins::{Does, Interceptor, Key, PartitionerRules, To, When};
 
-/// The name of the class that a program's partitioner becomes.
-const PARTITIONER: &str = "Rules";
-
-impl Program {
-    /// The classes, before the client that loads them.
-    pub(super) fn java_classes(&self, kind: ClientKind) -> Vec<JavaLine> {
-        let partitioner = self.partitioner.iter().flat_map(java_partitioner);
-        let interceptors = self.interceptors.iter().flat_map(|interceptor| match kind {
-            ClientKind::Consumer => java_consumer_interceptor(interceptor),
-            _ => java_producer_interceptor(interceptor),
-        });
-        partitioner.chain(interceptors).collect()
-    }
-
-    /// The keys that name them.
-    pub(super) fn java_plugin_keys(&self) -> Vec<String> {
-        let put = |key: &str, value: String| format!("p.put(\"{key}\", {value});");
-        let mut lines = Vec::new();
-        if self.partitioner.is_some() {
-            lines.push(put("partitioner.class", format!("{PARTITIONER}.class")));
+impl Writer<'_> {
+    /// Writes the classes, and returns the settings that name them.
+    pub fn plugins(&mut self) -> Vec<String> {
+        let mut settings = Vec::new();
+        if let Some(partitioner) = &self.program.partitioner {
+            self.partitioner(partitioner);
+            settings.push("props.put(\"partitioner.class\", KeyPartitioner.class);".to_string());
         }
-        if !self.interceptors.is_empty() {
-            let classes: Vec<String> = self.interceptors.iter().map(|one| format!("{}.class", one.name)).collect();
-            lines.push(put("interceptor.classes", format!("List.of({})", classes.join(", "))));
-        }
-        lines
-    }
-}
-
-fn java_partitioner(partitioner: &PartitionerRules) -> Vec<JavaLine> {
-    let line = |of: u32, text: &str| JavaLine { text: text.to_string(), of: Some(of) };
-    let head = partitioner.line;
-    let mut lines = vec![
-        line(head, &format!("class {PARTITIONER} implements Partitioner {{")),
-        line(head, "    public void configure(Map<String, ?> configs) {}"),
-        line(
-            head,
-            "    public int partition(String topic, Object key, byte[] keyBytes, Object value, byte[] valueBytes,",
-        ),
-        line(head, "                         Cluster cluster) {"),
-    ];
-    for (of, (key, to)) in (head + 1..).zip(&partitioner.rules) {
-        let condition = match key {
-            Key::Is(text) => format!("if (\"{text}\".equals(key)) "),
-            Key::BeginsWith(start) => format!("if (key != null && key.toString().startsWith(\"{start}\")) "),
-            Key::Null => "if (key == null) ".to_string(),
-            Key::Any => String::new(),
-        };
-        let to = match to {
-            To::Partition(partition) => partition.to_string(),
-            To::Hash(over) => {
-                let list: Vec<String> = over.iter().map(i32::to_string).collect();
-                let hash = "Utils.toPositive(Utils.murmur2(keyBytes == null ? new byte[0] : keyBytes))";
-                format!("List.of({}).get({hash} % {})", list.join(", "), over.len())
+        let mut classes: Vec<String> = Vec::new();
+        for interceptor in &self.program.interceptors {
+            let stem = pascal_case(interceptor.name.trim_end_matches("Interceptor"));
+            let mut class = format!("{stem}Interceptor");
+            if ["Producer", "Consumer"].contains(&stem.as_str()) || classes.contains(&class) {
+                class += &(classes.len() + 1).to_string();
             }
-        };
-        lines.push(line(of, &format!("        {condition}return {to};")));
-    }
-    lines.extend([line(head, "    }"), line(head, "    public void close() {}"), line(head, "}")]);
-    lines
-}
-
-/// A method with what the hooks of these kinds do in it.
-fn method(of: &Interceptor, signature: &str, body: &[(When, &str)], last: Option<&str>, lines: &mut Vec<JavaLine>) {
-    lines.push(JavaLine { text: format!("    {signature} {{"), of: Some(of.line) });
-    for (when, condition) in body {
-        let counter = match when {
-            When::Send => "sends",
-            When::Ack => "acks",
-            When::Error => "errors",
-            _ => "",
-        };
-        let counts = of.hooks.iter().any(|hook| hook.when == When::Close);
-        if counts && !counter.is_empty() {
-            lines.push(JavaLine { text: format!("        {condition}{counter}++;"), of: Some(of.line) });
+            self.interceptor(interceptor, &class);
+            classes.push(class);
         }
-        for hook in of.hooks.iter().filter(|hook| hook.when == *when) {
-            let record = "record.topic(), record.partition(), record.timestamp(), record.key()";
-            let text = match &hook.does {
-                Does::Print(text) => {
-                    let words = if *when == When::Send { "record" } else { "metadata" };
-                    format!("System.out.println({});", java_words(text, 0, words))
-                }
-                Does::Throw(message) => format!("throw new RuntimeException(\"{message}\");"),
-                Does::Prefix(prefix) => {
-                    format!("record = new ProducerRecord<>({record}, \"{prefix}\" + record.value(), record.headers());")
-                }
-                Does::Header(name, value) => format!("record.headers().add(\"{name}\", \"{value}\".getBytes());"),
+        if !classes.is_empty() {
+            settings.push(format!("props.put(\"interceptor.classes\", List.of({}.class));", classes.join(".class, ")));
+        }
+        settings
+    }
+
+    fn partitioner(&mut self, partitioner: &PartitionerRules) {
+        self.line = Some(partitioner.line);
+        self.show(
+            "public static class KeyPartitioner implements Partitioner {\n\
+             public int partition(String topic, Object key, byte[] keyBytes, Object value, byte[] valueBytes, \
+             Cluster cluster) {",
+        );
+        for (line, (key, to)) in (partitioner.line + 1..).zip(&partitioner.rules) {
+            let condition = match key {
+                Key::Is(text) => format!("if ({}.equals(key)) ", string(text)),
+                Key::BeginsWith(start) => format!("if (key != null && key.toString().startsWith({})) ", string(start)),
+                Key::Null => "if (key == null) ".to_string(),
+                Key::Any => String::new(),
             };
-            lines.push(JavaLine { text: format!("        {condition}{text}"), of: Some(hook.line) });
+            let partition = match to {
+                To::Partition(partition) => partition.to_string(),
+                To::Hash(over) => {
+                    format!(
+                        "List.of({}).get(murmur2(keyBytes) % {})",
+                        list(&mut over.iter().map(i32::to_string)),
+                        over.len()
+                    )
+                }
+            };
+            self.line = Some(line);
+            self.show(&format!("{condition}return {partition};"));
         }
+        self.line = Some(partitioner.line);
+        self.show("}");
+        self.hide("public void configure(Map<String, ?> configs) {}\npublic void close() {}");
+        self.show("}\n");
     }
-    if let Some(last) = last {
-        lines.push(JavaLine { text: format!("        {last}"), of: Some(of.line) });
+
+    fn interceptor(&mut self, interceptor: &Interceptor, class: &str) {
+        let is_consumer = self.client.kind == ClientKind::Consumer;
+        let interface = if is_consumer { "Consumer" } else { "Producer" };
+        self.line = Some(interceptor.line);
+        self.show(&format!("public static class {class} implements {interface}Interceptor<String, String> {{"));
+        if counts_calls(interceptor) {
+            self.show("int sends, acks, errors;");
+        }
+        self.method(interceptor, When::Configure, "void configure(Map<String, ?> configs)", None);
+        if is_consumer {
+            let signature = "ConsumerRecords<String, String> onConsume(ConsumerRecords<String, String> polled)";
+            self.method(interceptor, When::Consume, signature, Some("return polled;"));
+            self.hide("public void onCommit(Map<TopicPartition, OffsetAndMetadata> offsets) {}");
+        } else {
+            let signature = "ProducerRecord<String, String> onSend(ProducerRecord<String, String> record)";
+            self.method(interceptor, When::Send, signature, Some("return record;"));
+            self.on_acknowledgement(interceptor);
+        }
+        self.method(interceptor, When::Close, "void close()", None);
+        self.show("}\n");
     }
-    lines.push(JavaLine { text: "    }".to_string(), of: Some(of.line) });
+
+    /// A method that does nothing is hidden.
+    fn method(&mut self, interceptor: &Interceptor, when: When, signature: &str, result: Option<&str>) {
+        let is_shown = has_body(interceptor, when);
+        self.add(is_shown, &format!("public {signature} {{"));
+        let throws = self.hooks(interceptor, when);
+        if let Some(result) = result.filter(|_| !throws) {
+            self.add(is_shown, result);
+        }
+        self.add(is_shown, "}");
+    }
+
+    fn on_acknowledgement(&mut self, interceptor: &Interceptor) {
+        let (ok, error) = (has_body(interceptor, When::Ack), has_body(interceptor, When::Error));
+        if !ok && !error {
+            return;
+        }
+        self.show("public void onAcknowledgement(RecordMetadata metadata, Exception e) {");
+        self.show(if ok { "if (e == null) {" } else { "if (e != null) {" });
+        self.hooks(interceptor, When::Ack);
+        if ok && error {
+            self.show("} else {");
+        }
+        self.hooks(interceptor, When::Error);
+        self.show("}\n}");
+    }
+
+    /// Writes the statements for one event, and returns whether the last one throws.
+    fn hooks(&mut self, interceptor: &Interceptor, when: When) -> bool {
+        if let Some(counter) = counter(interceptor, when) {
+            self.show(counter);
+        }
+        let subject = match when {
+            When::Send => "record",
+            When::Consume => "polled",
+            _ => "metadata",
+        };
+        let scope = Scope { iteration: "0".to_string(), subject: subject.to_string(), exception: "e".to_string() };
+        let mut throws = false;
+        for hook in interceptor.hooks.iter().filter(|hook| hook.when == when) {
+            self.line = Some(hook.line);
+            self.show(&match &hook.does {
+                Does::Print(template) => format!("System.out.println({});", text(template, &scope)),
+                Does::Throw(message) => format!("throw new RuntimeException({});", string(message)),
+                Does::Prefix(prefix) => format!("record = withValue(record, {} + record.value());", string(prefix)),
+                Does::Header(name, value) => {
+                    format!("record.headers().add(header({}, {}));", string(name), string(value))
+                }
+            });
+            throws = matches!(hook.does, Does::Throw(_));
+            if throws {
+                break;
+            }
+        }
+        self.line = Some(interceptor.line);
+        throws
+    }
 }
 
-fn java_producer_interceptor(of: &Interceptor) -> Vec<JavaLine> {
-    let line = |text: String| JavaLine { text, of: Some(of.line) };
-    let mut lines = vec![line(format!("class {} implements ProducerInterceptor<String, String> {{", of.name))];
-    if of.hooks.iter().any(|hook| hook.when == When::Close) {
-        lines.push(line("    int sends, acks, errors;".to_string()));
-    }
-    method(of, "public void configure(Map<String, ?> configs)", &[(When::Configure, "")], None, &mut lines);
-    let on_send = "public ProducerRecord<String, String> onSend(ProducerRecord<String, String> record)";
-    let throws = of.hooks.iter().any(|hook| hook.when == When::Send && matches!(hook.does, Does::Throw(_)));
-    let last = if throws { None } else { Some("return record;") };
-    method(of, on_send, &[(When::Send, "")], last, &mut lines);
-    let on_ack = "public void onAcknowledgement(RecordMetadata metadata, Exception exception)";
-    let both = [(When::Ack, "if (exception == null) "), (When::Error, "if (exception != null) ")];
-    method(of, on_ack, &both, None, &mut lines);
-    method(of, "public void close()", &[(When::Close, "")], None, &mut lines);
-    lines.push(line("}".to_string()));
-    lines
+fn counts_calls(interceptor: &Interceptor) -> bool {
+    let mut on_close = interceptor.hooks.iter().filter(|hook| hook.when == When::Close);
+    on_close.any(|hook| matches!(&hook.does, Does::Print(text) if text.0.contains('{')))
 }
 
-fn java_consumer_interceptor(of: &Interceptor) -> Vec<JavaLine> {
-    let line = |text: String| JavaLine { text, of: Some(of.line) };
-    let mut lines = vec![line(format!("class {} implements ConsumerInterceptor<String, String> {{", of.name))];
-    method(of, "public void configure(Map<String, ?> configs)", &[(When::Configure, "")], None, &mut lines);
-    let on_consume = "public ConsumerRecords<String, String> onConsume(ConsumerRecords<String, String> records)";
-    let throws = of.hooks.iter().any(|hook| matches!(hook.does, Does::Throw(_)));
-    let last = if throws { None } else { Some("return records;") };
-    method(of, on_consume, &[(When::Consume, "")], last, &mut lines);
-    lines.push(line("    public void onCommit(Map<TopicPartition, OffsetAndMetadata> offsets) {}".to_string()));
-    method(of, "public void close()", &[(When::Close, "")], None, &mut lines);
-    lines.push(line("}".to_string()));
-    lines
+fn counter(interceptor: &Interceptor, when: When) -> Option<&'static str> {
+    match when {
+        _ if !counts_calls(interceptor) => None,
+        When::Send => Some("sends++;"),
+        When::Ack => Some("acks++;"),
+        When::Error => Some("errors++;"),
+        _ => None,
+    }
+}
+
+fn has_body(interceptor: &Interceptor, when: When) -> bool {
+    counter(interceptor, when).is_some() || interceptor.hooks.iter().any(|hook| hook.when == when)
 }

@@ -1,0 +1,219 @@
+//! Conditions, and the signals and counters through which programs wait for each other.
+
+use super::admin::{identifier, request};
+use super::file::class_name;
+use super::source::{comment, list, number, string};
+use super::writer::{Peer, Writer};
+use crate::experiment::expression::{Expr, Function, Operator, Value};
+use crate::experiment::program::{Program, What};
+use crate::experiment::{Asks, Experiment, Field};
+
+/// A Java expression.
+struct Java {
+    text: String,
+    /// Higher binds tighter.
+    precedence: u8,
+    /// Compared with `equals`.
+    is_object: bool,
+}
+
+const PRIMARY: u8 = 7;
+
+impl Java {
+    fn operand(&self, precedence: u8) -> String {
+        if self.precedence < precedence { format!("({})", self.text) } else { self.text.clone() }
+    }
+}
+
+impl<'a> Writer<'a> {
+    /// An expression that is true while `condition` is `wanted`. The user decides what a client cannot measure.
+    pub fn condition(&mut self, condition: &Expr, wanted: bool) -> String {
+        match self.expression(condition, !wanted) {
+            // javac rejects code that a constant loop condition makes unreachable.
+            Some(java) if !java.text.contains(['"', '.']) => format!("Boolean.valueOf({})", java.text),
+            Some(java) => java.text,
+            None => format!("{}askUser({})", if wanted { "" } else { "!" }, string(self.condition_source())),
+        }
+    }
+
+    fn condition_source(&self) -> &'a str {
+        let source = self.source().trim_end_matches(':');
+        source.strip_prefix("if ").or_else(|| Some(source.split_once(" until ")?.1)).unwrap_or(source)
+    }
+
+    fn expression(&mut self, expr: &Expr, negated: bool) -> Option<Java> {
+        let (text, is_object) = match expr {
+            Expr::Not(operand) => return self.expression(operand, !negated),
+            Expr::Binary(operator, a, b) => return self.binary(*operator, a, b, negated),
+            Expr::Value(Value::Int(value)) => (number(*value), false),
+            Expr::Value(Value::Bool(value)) => (value.to_string(), false),
+            Expr::Value(Value::Text(text)) => (string(text), true),
+            Expr::Value(Value::List(items)) => {
+                (format!("List.of({})", list(&mut items.iter().map(|item| number(*item)))), true)
+            }
+            Expr::Reached(label) => (format!("reached({})", self.read(&signal_name(label), label)?), false),
+            Expr::Counter(name) => (format!("count({})", self.read(name, name)?), false),
+            Expr::Kept(name, Field::Count) if self.is_handled(name) => {
+                (format!("count({})", self.read(name, name)?), false)
+            }
+            Expr::Kept(name, field) => {
+                let variable = identifier(name);
+                self.results.iter().find(|(_, known)| *known == variable)?;
+                field_of(&variable, self.program.kept.iter().find(|(known, _)| known == name)?.1, *field)?
+            }
+            Expr::Asked(question, field) => field_of(&request(question)?.1, question.asks, *field)?,
+            Expr::Rows(table) => (format!("db.rows({}).size()", string(table)), false),
+            Expr::Call(Function::Count, arguments) => {
+                (format!("{}.size()", self.expression(arguments.first()?, false)?.text), false)
+            }
+            _ => return None,
+        };
+        Some(Java { text: if negated { format!("!{text}") } else { text }, precedence: PRIMARY, is_object })
+    }
+
+    fn binary(&mut self, operator: Operator, a: &Expr, b: &Expr, negated: bool) -> Option<Java> {
+        let (plain, opposite, precedence) = match operator {
+            Operator::Or => ("||", "&&", 1 + u8::from(negated)),
+            Operator::And => ("&&", "||", 2 - u8::from(negated)),
+            Operator::Equal => ("==", "!=", 3),
+            Operator::NotEqual => ("!=", "==", 3),
+            Operator::Less => ("<", ">=", 4),
+            Operator::LessOrEqual => ("<=", ">", 4),
+            Operator::Greater => (">", "<=", 4),
+            Operator::GreaterOrEqual => (">=", "<", 4),
+            Operator::Add => ("+", "", 5),
+            Operator::Subtract => ("-", "", 5),
+            Operator::Multiply => ("*", "", 6),
+            Operator::DivideDown => ("/", "", PRIMARY),
+        };
+        let symbol = if negated { opposite } else { plain };
+        let negates_operands = negated && precedence <= 2;
+        let (a, b) = (self.expression(a, negates_operands)?, self.expression(b, negates_operands)?);
+        let text = match symbol {
+            "/" => format!("Math.floorDiv({}, {})", a.text, b.text),
+            _ if a.is_object => format!("{}{}.equals({})", if symbol == "==" { "" } else { "!" }, a.text, b.text),
+            _ => format!("{} {symbol} {}", a.operand(precedence), b.operand(precedence + 1)),
+        };
+        Some(Java { text, precedence, is_object: false })
+    }
+
+    fn is_handled(&self, name: &str) -> bool {
+        let programs = self.experiment.map_or(std::slice::from_ref(self.program), |experiment| &experiment.programs);
+        programs.iter().flat_map(|program| &program.kept).any(|(known, asks)| known == name && *asks == Asks::Records)
+    }
+
+    /// Notes that the program reads `key`, and returns `name` as a literal. `None` if only a raw client writes it.
+    fn read(&mut self, key: &str, name: &str) -> Option<String> {
+        self.reads.push(key.to_string());
+        let is_known = self.peers.is_empty() || self.peer_that_writes(key).is_some();
+        is_known.then(|| string(name))
+    }
+
+    fn peer_that_writes(&self, key: &str) -> Option<&'a Peer> {
+        self.peers.iter().find(|peer| has(&peer.writes, key))
+    }
+
+    /// Whether a condition of any program uses this counter or signal.
+    pub fn is_read(&self, key: &str) -> bool {
+        self.peers.iter().any(|peer| has(&peer.reads, key))
+    }
+
+    /// The other programs that read what this one writes, or write what it reads.
+    pub fn partners(&self) -> impl Iterator<Item = &Peer> {
+        let overlap = |a: &[String], b: &[String]| a.iter().any(|key| has(b, key));
+        let others = self.peers.iter().filter(|peer| peer.client != self.client.name);
+        others.filter(move |peer| overlap(&peer.reads, &self.writes) || overlap(&peer.writes, &self.reads))
+    }
+
+    pub fn signal(&mut self, label: &str) {
+        self.writes.push(signal_name(label));
+        if self.is_read(&signal_name(label)) {
+            self.hide(&format!("signal({});", string(label)));
+        }
+    }
+
+    pub fn wait_for(&mut self, client: &str) {
+        self.show(&comment(&format!("Wait until {client} has finished.")));
+        // At the start of a program this only orders the runs, which the file's header explains.
+        if predecessors(self.program).any(|(step, _)| step == self.step) {
+            return;
+        }
+        let label = finished(self.experiment, client);
+        let finished = match self.read(&signal_name(&label), &label) {
+            Some(label) => format!("reached({label})"),
+            None => format!("askUser({})", string(&format!("{client} has finished"))),
+        };
+        self.hide(&format!("waitUntil(() -> {finished});"));
+    }
+
+    /// Only a wait for the state of the cluster is shown as code.
+    pub fn wait_until(&mut self, condition: &Expr) {
+        let java = self.condition(condition, true);
+        let mut questions = Vec::new();
+        condition.questions(&mut questions);
+        let is_shown = !questions.is_empty() && !java.starts_with("askUser");
+        if !is_shown {
+            let signal = match condition {
+                Expr::Reached(label) => self.peer_that_writes(&signal_name(label)).map(|peer| (&peer.client, label)),
+                _ => None,
+            };
+            self.show(&comment(&match signal {
+                Some((client, label)) => format!("Wait until {client} signals \"{label}\"."),
+                None => format!("Wait until {}.", self.condition_source()),
+            }));
+        }
+        self.add(is_shown, &format!("waitUntil(() -> {java});"));
+    }
+}
+
+/// The `wait for` statements that a program starts with: each one's index and client.
+pub(super) fn predecessors(program: &Program) -> impl Iterator<Item = (usize, &str)> {
+    let steps = program.steps.iter().enumerate().filter(|(_, step)| !matches!(step.what, What::Use { .. }));
+    steps.map_while(|(index, step)| match &step.what {
+        What::WaitFor { client } => Some((index, client.as_str())),
+        _ => None,
+    })
+}
+
+/// The client whose program drives `client`. It differs only for a producer named by `use`.
+pub(super) fn owner<'a>(experiment: &'a Experiment, client: &'a str) -> &'a str {
+    experiment.programs.iter().find(|program| program.used_producer() == Some(client)).map_or(client, |by| &by.client)
+}
+
+/// The label that a program signals at its end.
+pub(super) fn finished(experiment: Option<&Experiment>, client: &str) -> String {
+    experiment.map_or_else(String::new, |experiment| class_name(experiment, owner(experiment, client))) + ".finished"
+}
+
+/// Keeps labels apart from counters.
+fn signal_name(label: &str) -> String {
+    format!("{label}.signal")
+}
+
+fn has(keys: &[String], key: &str) -> bool {
+    keys.iter().any(|known| known == key)
+}
+
+/// A field of a query's result, and whether it is an object.
+fn field_of(result: &str, asks: Asks, field: Field) -> Option<(String, bool)> {
+    let (pattern, is_object) = match (asks, field) {
+        (Asks::Describe, Field::Leader) => ("leaderOf(@)", false),
+        (Asks::Describe, Field::Replicas) => ("@.replicas().stream().map(Node::id).toList()", true),
+        (Asks::Describe, Field::Isr) => ("sortedIds(@.isr())", true),
+        (Asks::Describe, Field::Elr) => ("sortedIds(@.elr())", true),
+        (Asks::Describe, Field::LastKnownElr) => ("sortedIds(@.lastKnownElr())", true),
+        (Asks::Offsets, Field::Earliest) => ("@.earliest()", false),
+        (Asks::Offsets, Field::Latest) => ("@.latest()", false),
+        (Asks::Quorum, Field::Controller) => ("@.leaderId()", false),
+        (Asks::Quorum, Field::ControllerEpoch) => ("@.leaderEpoch()", false),
+        (Asks::Group, Field::State) => ("@.state()", true),
+        (Asks::Group, Field::Members) => ("@.members()", true),
+        (Asks::Transaction, Field::State) => ("@.state().toString()", true),
+        (Asks::Transaction, Field::ProducerId) => ("@.producerId()", false),
+        (Asks::Transaction, Field::ProducerEpoch) => ("@.producerEpoch()", false),
+        (Asks::Position, Field::Offset) => ("@", false),
+        (Asks::GroupMetadata, Field::Generation) => ("@.generationId()", false),
+        _ => return None,
+    };
+    Some((pattern.replace('@', result), is_object))
+}

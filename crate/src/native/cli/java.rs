@@ -1,0 +1,70 @@
+//! `steplog java`: an experiment's client programs as Java source files.
+
+use std::path::{Path, PathBuf};
+
+use super::{Outcome, print};
+use crate::experiment::program::JavaListing;
+use crate::experiment::syntax::did_you_mean;
+use crate::experiment::{ClientKind, Experiment};
+use crate::native::experiment;
+
+/// Print an experiment's client programs as complete Java programs for kafka-clients.
+#[derive(Debug, clap::Args)]
+pub struct Arguments {
+    /// An experiment's name (see `steplog list`), or a path to an experiment.toml.
+    name: String,
+    /// Only this client's program.
+    client: Option<String>,
+    /// Write one .java file per program into this directory, and print the paths.
+    #[arg(long, value_name = "DIR")]
+    out: Option<PathBuf>,
+}
+
+pub fn execute(arguments: Arguments) -> Outcome {
+    let experiment = match experiment::find(&arguments.name) {
+        Ok(experiment) => experiment,
+        Err(error) => return Outcome::Wrong(error.to_string()),
+    };
+    let listings = match select(&experiment, arguments.client.as_deref()) {
+        Ok(listings) => listings,
+        Err(message) => return Outcome::Wrong(message),
+    };
+    match &arguments.out {
+        Some(directory) => write(directory, &listings),
+        None => {
+            print(&listings.into_iter().map(|listing| listing.complete).collect::<Vec<_>>().join("\n"));
+            Outcome::Success
+        }
+    }
+}
+
+fn select(experiment: &Experiment, wanted: Option<&str>) -> Result<Vec<JavaListing>, String> {
+    let all =
+        experiment.clients.iter().filter_map(|client| Some((client.name.as_str(), experiment.java(&client.name)?)));
+    let (names, listings): (Vec<&str>, Vec<JavaListing>) = all.unzip();
+    if listings.is_empty() {
+        return Err(format!("{} has no program that kafka-clients can run", experiment.name));
+    }
+    let Some(wanted) = wanted else { return Ok(listings) };
+    experiment.java(wanted).map(|listing| vec![listing]).ok_or_else(|| {
+        let problem = match experiment.client(wanted) {
+            None => format!("{} has no client `{wanted}`{}", experiment.name, did_you_mean(wanted, names.clone())),
+            Some(client) if client.kind == ClientKind::Raw => {
+                format!("`{wanted}` sends raw requests, which kafka-clients cannot")
+            }
+            Some(_) => format!("`{wanted}` has no program of its own"),
+        };
+        format!("{problem}: choose one of {}", names.join(", "))
+    })
+}
+
+fn write(directory: &Path, listings: &[JavaListing]) -> Outcome {
+    for listing in listings {
+        let path = directory.join(format!("{}.java", listing.class_name));
+        if let Err(error) = std::fs::create_dir_all(directory).and_then(|()| std::fs::write(&path, &listing.complete)) {
+            return Outcome::Failed(format!("cannot write {}: {error}", path.display()));
+        }
+        print(&format!("{}\n", path.display()));
+    }
+    Outcome::Success
+}
