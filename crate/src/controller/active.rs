@@ -96,6 +96,11 @@ impl Controller {
         &self.image
     }
 
+    /// The image without the records that a majority has yet to replicate.
+    pub(crate) fn committed_image(&self) -> &MetadataImage {
+        self.committed.as_ref().unwrap_or(&self.image)
+    }
+
     /// The quorum leads and has told all that came before: a new cluster's first records are written now.
     pub fn activate(
         &mut self,

@@ -114,6 +114,17 @@ impl MemoryDisk {
         })
     }
 
+    /// The files below `directory` whose names end with `suffix`, by path. A failed directory is readable here.
+    pub(crate) fn files_in(&self, directory: &str, suffix: &str) -> Vec<(&str, Bytes)> {
+        let prefix = format!("{directory}/");
+        let below = self.names.range(prefix.clone()..).take_while(|(path, _)| path.starts_with(&prefix));
+        let files = below.filter(|(path, _)| path.ends_with(suffix)).filter_map(|(path, inode)| {
+            let content = &self.inodes.get(inode)?.written;
+            Some((path.as_str(), content.read(0, content.len)))
+        });
+        files.collect()
+    }
+
     fn used(&self) -> u64 {
         self.inodes.values().map(|inode| inode.written.data_len()).sum()
     }

@@ -29,8 +29,9 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::measures::Measures;
+use super::measures::{Measures, batch_fields, codecs};
 use super::question::{Field, Question};
+use crate::node::FetchedBatch;
 
 mod function;
 mod observation;
@@ -219,15 +220,51 @@ impl AnswerField {
     ];
 }
 
+/// What an expression is evaluated against: the [`Measures`] for a fact, or the simulator for narration.
+pub(crate) trait Context {
+    fn measures(&self) -> &Measures;
+    fn ids(&self, ids: Ids) -> Option<Vec<i64>>;
+    fn texts(&self, texts: Texts) -> Option<Vec<String>>;
+    fn batches(&self) -> Option<&[FetchedBatch]>;
+    fn observe(&self, observation: Observation, arguments: &[Argument]) -> Option<Value>;
+}
+
+impl Context for Measures {
+    fn measures(&self) -> &Measures {
+        self
+    }
+
+    fn ids(&self, ids: Ids) -> Option<Vec<i64>> {
+        Measures::ids(self, ids)
+    }
+
+    fn texts(&self, texts: Texts) -> Option<Vec<String>> {
+        Measures::texts(self, texts)
+    }
+
+    fn batches(&self) -> Option<&[FetchedBatch]> {
+        Some(&self.drained.as_ref()?.batches)
+    }
+
+    fn observe(&self, _: Observation, _: &[Argument]) -> Option<Value> {
+        None
+    }
+}
+
 impl Expr {
     /// `None` if something in it has not been measured, e.g. the first of an empty list.
     pub fn value(&self, measures: &Measures) -> Option<Value> {
+        self.evaluate(measures)
+    }
+
+    pub(crate) fn evaluate(&self, context: &dyn Context) -> Option<Value> {
+        let measures = context.measures();
         match self {
             Expr::Value(value) => Some(value.clone()),
-            Expr::Ids(ids) => measures.ids(*ids).map(Value::List),
-            Expr::Texts(texts) => measures.texts(*texts).map(Value::Texts),
-            Expr::Batch(field, topic) => measures.batches(*field, topic.as_deref()).map(Value::List),
-            Expr::Codecs(topic) => measures.codecs(topic.as_deref()).map(Value::Texts),
+            Expr::Ids(ids) => context.ids(*ids).map(Value::List),
+            Expr::Texts(texts) => context.texts(*texts).map(Value::Texts),
+            Expr::Batch(field, topic) => batch_fields(context.batches()?, *field, topic.as_deref()).map(Value::List),
+            Expr::Codecs(topic) => codecs(context.batches()?, topic.as_deref()).map(Value::Texts),
             Expr::Answers(name, field) => measures.answers(name, *field).map(Value::List),
             Expr::Rows(table) => Some(Value::Int(i64::try_from(measures.tables.get(table)?.len()).ok()?)),
             Expr::Keys(table) => {
@@ -239,25 +276,25 @@ impl Expr {
             Expr::Fate(fate, client, n) => Some(Value::Bool(measures.has_come_to(*fate, client, *n))),
             Expr::Reached(label) => Some(Value::Bool(measures.reached.contains_key(label))),
             Expr::ReachedAt(label) => measures.reached.get(label).map(|at| ms(*at)),
-            Expr::DeadAt(node) => measures.dead_at.get(&node.number(measures)?).map(|at| ms(*at)),
-            Expr::ServingAt(node) => measures.serving_at.get(&node.number(measures)?).map(|at| ms(*at)),
+            Expr::DeadAt(node) => measures.dead_at.get(&node.node_id(context)?).map(|at| ms(*at)),
+            Expr::ServingAt(node) => measures.serving_at.get(&node.node_id(context)?).map(|at| ms(*at)),
             Expr::FaultAt(fault) => measures.fault_at.get(fault).map(|at| ms(*at)),
             Expr::Ended(client) => measures.ended.get(client).map(|at| ms(*at)),
             Expr::Said(ids, text) => {
                 let said = |id: &i64| measures.exception_of(*id).is_some_and(|exception| reads(&exception, text));
-                Some(Value::List(list(ids.value(measures)?)?.into_iter().filter(said).collect()))
+                Some(Value::List(list(ids.evaluate(context)?)?.into_iter().filter(said).collect()))
             }
             Expr::By(ids, client) => {
                 let of = |id: &i64| measures.is_by(*id, client);
-                Some(Value::List(list(ids.value(measures)?)?.into_iter().filter(of).collect()))
+                Some(Value::List(list(ids.evaluate(context)?)?.into_iter().filter(of).collect()))
             }
-            Expr::Call(function, arguments) => function::call(*function, arguments, measures),
-            Expr::Observed(..) => None,
-            Expr::Not(operand) => match operand.value(measures)? {
+            Expr::Call(function, arguments) => function::call(*function, arguments, context),
+            Expr::Observed(observation, arguments) => context.observe(*observation, arguments),
+            Expr::Not(operand) => match operand.evaluate(context)? {
                 Value::Bool(b) => Some(Value::Bool(!b)),
                 _ => None,
             },
-            Expr::Binary(operator, a, b) => binary(*operator, a.value(measures)?, b.value(measures)?),
+            Expr::Binary(operator, a, b) => binary(*operator, a.evaluate(context)?, b.evaluate(context)?),
         }
     }
 
@@ -268,9 +305,28 @@ impl Expr {
 
     /// The id of a node, if it is one.
     pub fn number(&self, measures: &Measures) -> Option<i32> {
-        match self.value(measures)? {
+        self.node_id(measures)
+    }
+
+    pub(crate) fn node_id(&self, context: &dyn Context) -> Option<i32> {
+        match self.evaluate(context)? {
             Value::Int(int) => i32::try_from(int).ok(),
             _ => None,
+        }
+    }
+
+    /// Whether it calls one of these functions of narration.
+    pub(crate) fn calls(&self, functions: &[Observation]) -> bool {
+        match self {
+            Expr::Observed(observation, arguments) => {
+                let calls = |argument: &Argument| matches!(argument, Argument::Value(inner) if inner.calls(functions));
+                functions.contains(observation) || arguments.iter().any(calls)
+            }
+            Expr::Said(inner, _) | Expr::By(inner, _) | Expr::Not(inner) => inner.calls(functions),
+            Expr::DeadAt(inner) | Expr::ServingAt(inner) => inner.calls(functions),
+            Expr::Call(_, arguments) => arguments.iter().any(|argument| argument.calls(functions)),
+            Expr::Binary(_, a, b) => a.calls(functions) || b.calls(functions),
+            _ => false,
         }
     }
 

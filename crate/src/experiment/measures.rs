@@ -215,22 +215,21 @@ impl Measures {
         };
         Some(self.answers.get(name)?.iter().filter_map(of).collect())
     }
+}
 
-    /// One field of every drained batch, or of those of one topic.
-    pub(super) fn batches(&self, field: BatchField, topic: Option<&str>) -> Option<Vec<i64>> {
-        self.batches_of(topic)?.map(|batch| batch_field(batch, field)).collect()
-    }
+/// One field of every batch, or of those of one topic.
+pub(super) fn batch_fields(batches: &[FetchedBatch], field: BatchField, topic: Option<&str>) -> Option<Vec<i64>> {
+    of_topic(batches, topic).map(|batch| batch_field(batch, field)).collect()
+}
 
-    /// The codec of each, by its name.
-    pub(super) fn codecs(&self, topic: Option<&str>) -> Option<Vec<String>> {
-        let name = |batch: &FetchedBatch| Some(Batch::new(&batch.bytes).ok()?.compression_type().name().to_owned());
-        self.batches_of(topic)?.map(name).collect()
-    }
+/// The name of the codec of each.
+pub(super) fn codecs(batches: &[FetchedBatch], topic: Option<&str>) -> Option<Vec<String>> {
+    let name = |batch: &FetchedBatch| Some(Batch::new(&batch.bytes).ok()?.compression_type().name().to_owned());
+    of_topic(batches, topic).map(name).collect()
+}
 
-    fn batches_of(&self, topic: Option<&str>) -> Option<impl Iterator<Item = &FetchedBatch>> {
-        let batches = self.drained.as_ref()?.batches.iter();
-        Some(batches.filter(move |batch| topic.is_none_or(|topic| batch.partition.topic == topic)))
-    }
+fn of_topic<'a>(batches: &'a [FetchedBatch], topic: Option<&str>) -> impl Iterator<Item = &'a FetchedBatch> {
+    batches.iter().filter(move |batch| topic.is_none_or(|topic| batch.partition.topic == topic))
 }
 
 /// What two batches of the same records differ in between two runs: CRC, both timestamps, producer id.

@@ -60,6 +60,8 @@ pub struct Programs {
     /// Parallel to [`Experiment::clients`].
     clients: Vec<Running>,
     measures: Measures,
+    /// Parallel to [`Measures::printed`].
+    printed_at: Vec<Duration>,
     sent_as: Arc<SentAs>,
     lines_run: u64,
     /// Faults by their index that wait for a condition, to begin or to end.
@@ -98,6 +100,7 @@ impl Programs {
             suffix: Suffix::default(),
             begun: None,
             warming: None,
+            printed_at: Vec::new(),
             sent_as: Arc::default(),
             lines_run: 0,
             waiting_faults: Vec::new(),
@@ -118,6 +121,15 @@ impl Programs {
 
     pub fn measures(&self) -> &Measures {
         &self.measures
+    }
+
+    /// Every printed line, with its time since t = 0.
+    pub(crate) fn output(&self) -> impl ExactSizeIterator<Item = (Duration, &str)> {
+        self.printed_at.iter().zip(&self.measures.printed).map(|(at, text)| (*at, &**text))
+    }
+
+    fn timestamp_output(&mut self, now: Instant) {
+        self.printed_at.resize(self.measures.printed.len(), self.since_begin(now));
     }
 
     /// t = 0 on the place's clock.
@@ -220,7 +232,8 @@ impl Programs {
     /// A client's answer.
     pub fn reply(&mut self, now: Instant, client: usize, call: CallId, reply: &Reply, out: &mut Vec<Order>) {
         if let Reply::Printed(line) = reply {
-            return self.print(self.plain(line.clone()));
+            self.print(self.plain(line.clone()));
+            return self.timestamp_output(now);
         }
         if self.begun.is_none() {
             return self.warmed(client, call, reply, out);

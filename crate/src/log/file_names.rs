@@ -24,7 +24,7 @@ pub fn segment_file(directory: &str, base_offset: i64, suffix: &str) -> String {
 }
 
 /// The offset in a file's name, if the name is one of a segment's with this suffix.
-pub(super) fn offset_of(name: &str, suffix: &str) -> Option<i64> {
+pub(crate) fn offset_of(name: &str, suffix: &str) -> Option<i64> {
     let digits = name.strip_suffix(suffix)?;
     let plain = digits.len() == 20 && digits.bytes().all(|byte| byte.is_ascii_digit());
     if plain { digits.parse().ok() } else { None }

@@ -31,6 +31,7 @@ pub use directory::{
     DirectoryError, MetaProperties, PartitionMetadata, read_clean_shutdown, remove_clean_shutdown, write_clean_shutdown,
 };
 pub use epochs::{EpochEnd, EpochEntry, LeaderEpochs};
+pub(crate) use file_names::offset_of;
 pub use file_names::{
     DELETE_SUFFIX, FUTURE_SUFFIX, LOG_SUFFIX, STRAY_SUFFIX, log_directory_name, log_directory_put_aside, log_name,
     parse_log_directory_name, segment_file,

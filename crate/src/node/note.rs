@@ -267,6 +267,7 @@ pub enum Note {
 
 /// The state of a group, named as in Kafka.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[non_exhaustive]
 pub enum GroupState {
     /// The group has no members, but may have offsets.

@@ -12,6 +12,7 @@ use std::sync::Arc;
 use crate::broker::Broker;
 use crate::config::ServerConfig;
 use crate::disk::Disk;
+use crate::metadata::MetadataImage;
 use crate::network::Context;
 use crate::node::{At, Effect, EffectKind, ExitReason, Input, Instant, Node, Outbox, Rng};
 
@@ -82,6 +83,14 @@ impl<D: Disk> Server<D> {
     /// What this node knows of one partition; `None` if it does not run or has not heard of it.
     pub fn partition_ends(&self, topic: &str, partition: i32) -> Option<PartitionEnds<'_>> {
         PartitionEnds::of(self.broker()?, topic, partition)
+    }
+
+    /// The newest committed metadata that this node has; `None` if it does not run.
+    pub(crate) fn metadata(&self) -> Option<&MetadataImage> {
+        let Stage::Running(router) = &self.stage else { return None };
+        let of_broker = router.broker.as_ref().map(|broker| &broker.metadata.image);
+        let of_controller = router.controller.as_ref().map(|controller| controller.committed_image());
+        of_broker.into_iter().chain(of_controller).max_by_key(|image| image.end_offset)
     }
 
     /// The groups that this node coordinates.

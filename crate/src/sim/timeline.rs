@@ -149,6 +149,11 @@ impl<T: Replayable> Timeline<T> {
         self.branches.get(branch as usize)?.taken.as_ref()
     }
 
+    /// The ordinal at which the timeline begins. The events before it are its history.
+    pub(crate) fn first_ordinal(&self) -> u64 {
+        self.branch(0).first
+    }
+
     pub fn branch_count(&self) -> u32 {
         self.branches.len() as u32
     }

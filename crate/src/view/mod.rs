@@ -5,6 +5,10 @@
 //! | `story` | a whole run as rows: lanes, frames, marks, records, where steps stop |
 //! | `viewer` | one position in a run, and what is there |
 //! | `state` | groups, transactions and application state at a position |
+//! | `snapshot` | a run between two events, read-only |
+//! | `observer` | what is true at a snapshot: logs, the outcome of each send, the values of narration expressions |
+//! | `scene` | what the cluster view draws |
+//! | `narration` | finds the event of each step of a lesson, and fills in its text |
 //! | `inspect` | the bytes of a frame or segment beside their fields |
 //! | `file_text` | a log's batches as dump-log prints them, and their bytes |
 //! | `log_sizes` | how many bytes of a batch each of its fields takes |
@@ -17,6 +21,9 @@ mod file_text;
 mod inspect;
 pub(crate) mod link;
 mod log_sizes;
+mod narration;
+mod observer;
+mod scene;
 mod snapshot;
 mod state;
 mod story;
@@ -27,6 +34,9 @@ pub use difference::Difference;
 pub use file_text::file_text;
 pub use inspect::{BATCH_HEADER, Field, Inspected, frame_fields};
 pub use log_sizes::{BatchSizes, FieldSize, RECORD_FIELDS};
+pub(crate) use narration::Narrator;
+pub use narration::{Explanation, QuestionView, StepView};
+pub use scene::types::*;
 pub(crate) use snapshot::Snapshot;
 pub use state::{
     ApplicationView, CoordinatorView, GroupView, MarkerView, MemberView, OffsetView, ProcessedView, RowView, StateView,

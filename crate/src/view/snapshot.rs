@@ -21,6 +21,11 @@ impl<'a> Snapshot<'a> {
         Snapshot { lab, story, ordinal: lab.world().next_ordinal(), timeline, branch }
     }
 
+    /// The first event after the warm-up.
+    pub fn first_event(&self) -> u64 {
+        self.timeline.first_ordinal()
+    }
+
     /// An event that has happened.
     pub fn event(&self, ordinal: u64) -> Option<&'a Event> {
         self.timeline.event_at(self.branch, ordinal).filter(|_| ordinal < self.ordinal)

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{Expr, Value, reads, whole_ms};
+use super::{Context, Expr, Value, reads, whole_ms};
 use crate::experiment::measures::{Acked, Measures, Sent};
 use crate::ordered::BTreeSet;
 
@@ -108,10 +108,10 @@ pub(super) const FUNCTIONS: [Signature; 34] = {
 };
 
 /// `None` if what it needs was not measured.
-pub(super) fn call(function: Function, arguments: &[Expr], measures: &Measures) -> Option<Value> {
-    let argument = |n: usize| arguments.get(n).and_then(|argument| argument.value(measures));
+pub(super) fn call(function: Function, arguments: &[Expr], context: &dyn Context) -> Option<Value> {
+    let argument = |n: usize| arguments.get(n).and_then(|argument| argument.evaluate(context));
     match argument(0)? {
-        Value::List(list) => of_list(function, list, argument(1), measures),
+        Value::List(list) => of_list(function, list, argument(1), context.measures()),
         Value::Texts(texts) => of_texts(function, texts, argument(1)),
         _ => None,
     }

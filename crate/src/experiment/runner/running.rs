@@ -151,7 +151,7 @@ impl Programs {
                 }
             }
             if self.lines_run == before {
-                return;
+                return self.timestamp_output(now);
             }
         }
     }

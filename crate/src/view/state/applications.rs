@@ -37,6 +37,7 @@ pub struct ProcessedView {
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[non_exhaustive]
 pub struct RowView {
     pub table: String,
@@ -47,16 +48,20 @@ pub struct RowView {
 
 pub(super) fn applications(lab: &Lab) -> Vec<ApplicationView> {
     let (experiment, programs) = (lab.experiment(), lab.programs());
-    let row = |DatabaseWrite { table, key, value, .. }| RowView { table, key, value };
     let views = experiment.programs.iter().filter_map(|program| {
         let client = experiment.clients.iter().position(|client| client.name == program.client)?;
         Some(ApplicationView {
             name: program.client.clone(),
             processed: processed(programs.processed(client)),
-            uncommitted_rows: programs.uncommitted_writes(client).iter().cloned().map(row).collect(),
+            uncommitted_rows: uncommitted_rows(lab, client),
         })
     });
     views.collect()
+}
+
+pub(in crate::view) fn uncommitted_rows(lab: &Lab, client: usize) -> Vec<RowView> {
+    let row = |DatabaseWrite { table, key, value, .. }| RowView { table, key, value };
+    lab.programs().uncommitted_writes(client).iter().cloned().map(row).collect()
 }
 
 fn processed(records: &[ProcessedRecord]) -> Vec<ProcessedView> {
@@ -74,7 +79,7 @@ fn processed(records: &[ProcessedRecord]) -> Vec<ProcessedView> {
     views.collect()
 }
 
-pub(super) fn database(lab: &Lab) -> Vec<RowView> {
+pub(in crate::view) fn database(lab: &Lab) -> Vec<RowView> {
     let rows = lab.programs().measures().tables.iter().flat_map(|(table, rows)| {
         rows.iter().cloned().map(|(key, value)| RowView { table: table.clone(), key, value: Some(value) })
     });

@@ -11,6 +11,7 @@ use crate::ordered::BTreeSet;
 
 /// A group as its coordinator has it, including changes that are not replicated yet.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[non_exhaustive]
 pub struct GroupView {
     pub id: String,
@@ -28,6 +29,7 @@ pub struct GroupView {
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct MemberView {
@@ -46,6 +48,7 @@ pub struct MemberView {
 
 /// A group's progress in one partition.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[non_exhaustive]
 pub struct OffsetView {
     pub partition: TopicPartition,
@@ -57,7 +60,7 @@ pub struct OffsetView {
 }
 
 /// Sorted by id.
-pub(super) fn groups(lab: &Lab) -> Vec<GroupView> {
+pub(in crate::view) fn groups(lab: &Lab) -> Vec<GroupView> {
     let snapshots = servers(lab).flat_map(|(node, server)| server.groups().into_iter().map(move |group| (node, group)));
     let mut groups: Vec<_> = snapshots.filter_map(|(node, snapshot)| group(lab, node, snapshot)).collect();
     groups.sort_by(|a, b| a.id.cmp(&b.id));

@@ -3,18 +3,18 @@
 use bytes::Bytes;
 use serde::Serialize;
 
-use super::{CoordinatorView, coordinator, servers};
+use super::{CoordinatorView, coordinator, segments, servers};
 use crate::broker::Server;
 use crate::config::broker_key;
-use crate::disk::{Disk, MemoryDisk, read_file};
+use crate::disk::MemoryDisk;
 use crate::experiment::Lab;
-use crate::log::{LOG_SUFFIX, log_directory_name};
 use crate::node::TopicPartition;
 use crate::record::{Batch, Batches, EndTransactionMarker};
 use crate::view::{ShownPartition, Viewer};
 
 /// A transactional id as its coordinator has it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct TransactionView {
@@ -56,7 +56,7 @@ pub struct MarkerView {
 }
 
 /// Sorted by id.
-pub(super) fn transactions(lab: &Lab) -> Vec<TransactionView> {
+pub(in crate::view) fn transactions(lab: &Lab) -> Vec<TransactionView> {
     let partitions = broker_key!("transaction.state.log.num.partitions" as i32);
     let mut views = Vec::new();
     for (node, server) in servers(lab) {
@@ -118,16 +118,6 @@ fn marker(batch: &Batch<Bytes>) -> Option<MarkerView> {
 
 /// In offset order.
 fn transactional_batches(server: &Server<MemoryDisk>, partition: &ShownPartition) -> Vec<Batch<Bytes>> {
-    // A copy shares its chunks, and opening files in it leaves the run's own disk unchanged.
-    let mut disk = server.disk().clone();
-    let name = log_directory_name(&partition.topic, partition.partition);
-    let in_other_log_dirs = server.config().log_dirs.iter().map(|log_dir| format!("{log_dir}/{name}"));
-    let mut batches = Vec::new();
-    for directory in in_other_log_dirs.chain([name.clone()]) {
-        for file in disk.list(&directory).unwrap_or_default().iter().filter(|file| file.ends_with(LOG_SUFFIX)) {
-            let segment = read_file(&mut disk, &format!("{directory}/{file}")).unwrap_or_default();
-            batches.extend(Batches::new(segment).map_while(Result::ok).filter(Batch::is_transactional));
-        }
-    }
-    batches
+    let segments = segments(server, &partition.topic, partition.partition).into_iter();
+    segments.flat_map(|(_, bytes)| Batches::new(bytes).map_while(Result::ok)).filter(Batch::is_transactional).collect()
 }

@@ -1,0 +1,302 @@
+//! Finds the event of each step of a lesson while the run is computed, and fills in the step's text.
+
+use serde::Serialize;
+
+use super::observer::Observer;
+use super::observer::history::History;
+use super::state::servers;
+use super::{Outcome, Scene, SceneOptions, Snapshot, Unplayable, Viewer};
+use crate::experiment::expression::{Expr, Observation, Operator, Value};
+use crate::experiment::{Anchor, Fragment, NarrationStep, Prediction, Presentation, Tab, Text, Variant};
+use crate::node::{EffectKind, Input, Note};
+use crate::sim::{Event, What};
+
+/// A longer list is written as its first and last item.
+const LIST_ITEMS_MAX: usize = 7;
+
+/// A step of a lesson at its event.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[non_exhaustive]
+pub struct StepView {
+    /// The last event that has happened.
+    pub event: u64,
+    pub us: u64,
+    /// With `**bold**` and `` `code` `` markup. Markup characters in values are escaped with a backslash.
+    pub text: Text,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub view: Option<Tab>,
+    /// The topics to draw, as this or an earlier step has set them. If empty, the lesson's.
+    pub topics: Vec<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub question: Option<QuestionView>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[non_exhaustive]
+pub struct QuestionView {
+    pub text: Text,
+    pub choices: Vec<Text>,
+}
+
+/// Follows a run and records each step as it is reached.
+#[derive(Debug, Clone)]
+pub(crate) struct Narrator {
+    presentation: Presentation,
+    history: History,
+    /// The end of the newest committed metadata when a condition was last evaluated for the current step.
+    evaluated_at: Option<i64>,
+    steps: Vec<StepView>,
+    answer: Option<usize>,
+    outcome: Option<Outcome>,
+    problems: Vec<String>,
+}
+
+impl Narrator {
+    pub fn new(presentation: &Presentation) -> Narrator {
+        Narrator {
+            presentation: presentation.clone(),
+            history: History::default(),
+            evaluated_at: None,
+            steps: Vec::new(),
+            answer: None,
+            outcome: None,
+            problems: Vec::new(),
+        }
+    }
+
+    /// Call this at t = 0 and after each event.
+    pub fn observe(&mut self, snapshot: &Snapshot<'_>) {
+        let is_reached = match self.next_step().map(|step| &step.when) {
+            Some(Anchor::Start) => true,
+            Some(Anchor::When(condition)) => {
+                let metadata =
+                    servers(snapshot.lab).filter_map(|(_, server)| Some(server.metadata()?.end_offset)).max();
+                let last = snapshot.ordinal.checked_sub(1).and_then(|ordinal| snapshot.event(ordinal));
+                let counts_traffic =
+                    [Observation::Now, Observation::Requests, Observation::Responses, Observation::Events];
+                if self.evaluated_at == metadata
+                    && last.is_some_and(is_only_traffic)
+                    && !condition.calls(&counts_traffic)
+                {
+                    return;
+                }
+                let condition = condition.clone();
+                self.evaluated_at = metadata;
+                self.history.advance(snapshot);
+                holds(&condition, &Observer::new(*snapshot, &self.history))
+            }
+            Some(Anchor::End) | None => false,
+        };
+        if is_reached {
+            self.reach(snapshot);
+        }
+    }
+
+    /// Call this after the last event has been observed.
+    pub fn finish(&mut self, snapshot: &Snapshot<'_>) {
+        while self.next_step().is_some_and(|step| step.when == Anchor::End) {
+            self.reach(snapshot);
+        }
+        if self.next_step().is_some() {
+            let problem = "never reached: its `when` does not hold at any event after the previous step";
+            self.problems.push(format!("step {}: {problem}", self.steps.len() + 1));
+        }
+        if self.outcome.is_none() {
+            self.outcome = Some(snapshot.outcome(&self.presentation));
+        }
+    }
+
+    /// The steps reached so far.
+    pub fn steps(&self) -> &[StepView] {
+        &self.steps
+    }
+
+    /// The index of the right choice, once the last step is reached.
+    pub fn answer(&self) -> Option<usize> {
+        self.answer
+    }
+
+    /// At the last step, or at the end of a run that does not reach one.
+    pub fn outcome(&self) -> Option<&Outcome> {
+        self.outcome.as_ref()
+    }
+
+    /// The mistakes in the lesson that this run has shown so far.
+    pub fn problems(&self) -> Vec<String> {
+        self.problems.clone()
+    }
+
+    fn next_step(&self) -> Option<&NarrationStep> {
+        self.presentation.steps.get(self.steps.len())
+    }
+
+    fn reach(&mut self, snapshot: &Snapshot<'_>) {
+        self.history.advance(snapshot);
+        let observer = Observer::new(*snapshot, &self.history);
+        let Some(step) = self.presentation.steps.get(self.steps.len()) else { return };
+        let mut problems = Vec::new();
+        if let Some(check) = &step.check {
+            problems.extend(check_problem(check, &observer));
+        }
+        let en = fill(&step.text.en, &observer, "en", |text| text.en, &mut problems);
+        let zh = fill(&step.text.zh, &observer, "zh", |text| text.zh, &mut problems);
+        let earlier_topics = self.steps.last().map(|step| &step.topics).filter(|_| step.topics.is_empty());
+        self.steps.push(StepView {
+            event: snapshot.ordinal.saturating_sub(1),
+            us: snapshot.lab.elapsed().0,
+            text: Text { en, zh },
+            view: step.view,
+            topics: earlier_topics.unwrap_or(&step.topics).clone(),
+            question: step.question.as_ref().map(question),
+        });
+        self.evaluated_at = None;
+        if self.steps.len() == self.presentation.steps.len() {
+            let question = self.presentation.steps.iter().find_map(|step| step.question.as_ref());
+            match question.map(|question| answer(question, &observer)).transpose() {
+                Ok(answer) => self.answer = answer,
+                Err(problem) => problems.push(problem),
+            }
+            self.outcome = Some(observer.outcome(&self.presentation));
+        }
+        let number = self.steps.len();
+        self.problems.extend(problems.iter().map(|problem| format!("step {number}: {problem}")));
+    }
+}
+
+/// Whether an event only moves frames or the clock. Most events do, and they cannot change a log, a group or a client.
+fn is_only_traffic(event: &Event) -> bool {
+    let is_traffic = |effect: &EffectKind| match effect {
+        EffectKind::Note(Note::RequestSent { batches, .. }) => batches.is_empty(),
+        EffectKind::Note(note) => {
+            matches!(note, Note::FollowerFetched { .. } | Note::RequestReceived { api_key: 1.., .. })
+        }
+        EffectKind::Send { .. } => true,
+        _ => false,
+    };
+    matches!(&event.what, What::Handled { input: Input::Bytes { .. } | Input::Written { .. } | Input::Tick, effects, .. }
+        if effects.iter().all(|effect| is_traffic(&effect.kind)))
+}
+
+fn holds(condition: &Expr, observer: &Observer<'_>) -> bool {
+    condition.evaluate(observer) == Some(Value::Bool(true))
+}
+
+/// Says which part of a check does not hold, with the values that it compares.
+fn check_problem(check: &Expr, observer: &Observer<'_>) -> Option<String> {
+    let value = |side: &Expr| side.evaluate(observer).map_or("no value".to_string(), |value| value.to_string());
+    let mut conjuncts = Vec::new();
+    let mut rest = check;
+    while let Expr::Binary(Operator::And, left, right) = rest {
+        conjuncts.push(&**right);
+        rest = left;
+    }
+    conjuncts.push(rest);
+    let (index, failed) = conjuncts.iter().rev().enumerate().find(|(_, part)| !holds(part, observer))?;
+    let part = if conjuncts.len() > 1 { format!("part {} of `check`", index + 1) } else { "`check`".to_string() };
+    Some(match failed {
+        Expr::Binary(_, left, right) => {
+            format!("{part} does not hold: left is {}, right is {}", value(left), value(right))
+        }
+        other => format!("{part} does not hold: it is {}", value(other)),
+    })
+}
+
+fn fill(
+    fragments: &[Fragment],
+    observer: &Observer<'_>,
+    language: &str,
+    select: fn(Text) -> String,
+    problems: &mut Vec<String>,
+) -> String {
+    let mut text = String::new();
+    let mut placeholders = 0;
+    for fragment in fragments {
+        match fragment {
+            Fragment::Text(literal) => text.push_str(literal),
+            Fragment::Value(expression) => {
+                placeholders += 1;
+                let value = expression.evaluate(observer).map(|value| select(format_value(&value)));
+                if value.is_none() {
+                    problems.push(format!("placeholder {placeholders} of `text.{language}` has no value"));
+                }
+                for character in value.as_deref().unwrap_or("?").chars() {
+                    text.extend(matches!(character, '\\' | '*' | '`').then_some('\\'));
+                    text.push(character);
+                }
+            }
+        }
+    }
+    text
+}
+
+/// A value as it reads in a sentence.
+pub(super) fn format_value(value: &Value) -> Text {
+    let items = match value {
+        Value::List(numbers) => numbers.iter().map(i64::to_string).collect(),
+        Value::Texts(texts) => texts.clone(),
+        other => vec![other.to_string()],
+    };
+    let join = |separator: &str, empty: &str| match items.as_slice() {
+        [] => empty.to_string(),
+        [first, .., last] if items.len() > LIST_ITEMS_MAX => format!("{first} … {last}"),
+        items => items.join(separator),
+    };
+    Text { en: join(", ", "none"), zh: join("、", "无") }
+}
+
+fn question(question: &Prediction) -> QuestionView {
+    let choices = question.choices.iter();
+    let choices = choices.map(|choice| choice.label.clone().unwrap_or_else(|| format_value(&choice.value)));
+    QuestionView { text: question.text.clone(), choices: choices.collect() }
+}
+
+fn answer(question: &Prediction, observer: &Observer<'_>) -> Result<usize, String> {
+    let value = question.answer.evaluate(observer).ok_or("the question's `answer` has no value")?;
+    let index = question.choices.iter().position(|choice| choice.value == value);
+    index.ok_or_else(|| format!("the question's `answer` is {value}, which is not one of its choices"))
+}
+
+/// A lesson played to its end, as `steplog explain` prints it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Explanation {
+    /// Each step that was reached, with its scene.
+    pub steps: Vec<(StepView, Scene)>,
+    /// The scene after the last event.
+    pub end: Scene,
+    /// The index of the right choice of the lesson's question.
+    pub answer: Option<usize>,
+    /// The mistakes in the lesson, and the programs that could not continue.
+    pub problems: Vec<String>,
+}
+
+impl Explanation {
+    pub fn of(variant: &Variant, options: &SceneOptions) -> Result<Explanation, Unplayable> {
+        let presentation = &variant.presentation;
+        let mut viewer = Viewer::open(variant.experiment.clone(), None)?;
+        let mut narrator = Narrator::new(presentation);
+        let mut steps = Vec::new();
+        viewer.seek_event(0)?;
+        loop {
+            narrator.observe(&viewer.snapshot());
+            if viewer.at_end() {
+                narrator.finish(&viewer.snapshot());
+            }
+            for step in narrator.steps().iter().skip(steps.len()) {
+                let options = SceneOptions { topics: step.topics.clone(), ..options.clone() };
+                steps.push((step.clone(), viewer.scene(presentation, &options)));
+            }
+            if viewer.at_end() {
+                break;
+            }
+            let only_the_end_is_left = narrator.next_step().is_none_or(|step| step.when == Anchor::End);
+            if only_the_end_is_left { viewer.seek(i64::MAX)? } else { viewer.seek_event(viewer.ordinal())? }
+        }
+        let failures = viewer.lab().programs().measures().failures.iter();
+        let failures = failures.map(|failure| format!("the program of {} failed: {}", failure.client, failure.what));
+        let problems = narrator.problems().into_iter().chain(failures).collect();
+        Ok(Explanation { steps, end: viewer.scene(presentation, options), answer: narrator.answer(), problems })
+    }
+}

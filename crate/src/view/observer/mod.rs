@@ -1,0 +1,114 @@
+//! What is true at one position of a run. Scenes and narration expressions both read it here, so they agree.
+//!
+//! | file | contents |
+//! |---|---|
+//! | `history` | what only past events can tell |
+//! | `logs` | the replicas' logs, and which records are lost, duplicated, reordered or aborted |
+//! | `consumption` | which records are processed, repeated or skipped |
+//! | `functions` | the values of narration functions |
+
+pub(super) mod consumption;
+mod functions;
+pub(super) mod history;
+pub(super) mod logs;
+
+use std::cell::OnceCell;
+
+use self::history::History;
+use self::logs::Logs;
+use super::{FrameRow, GroupView, Snapshot, Status, state};
+use crate::node::FetchedBatch;
+use crate::ordered::BTreeMap;
+use crate::sim::ProcessState;
+
+/// Keys and values are cut to this many characters.
+const TEXT_CHARS_MAX: usize = 40;
+
+/// Reads logs and groups on first use.
+pub(super) struct Observer<'a> {
+    pub snapshot: Snapshot<'a>,
+    pub history: &'a History,
+    logs: OnceCell<Logs>,
+    groups: OnceCell<Vec<GroupView>>,
+    batches: OnceCell<Vec<FetchedBatch>>,
+}
+
+impl<'a> Observer<'a> {
+    /// `history` must be advanced to the snapshot.
+    pub fn new(snapshot: Snapshot<'a>, history: &'a History) -> Observer<'a> {
+        Observer { snapshot, history, logs: OnceCell::new(), groups: OnceCell::new(), batches: OnceCell::new() }
+    }
+
+    pub fn logs(&self) -> &Logs {
+        self.logs.get_or_init(|| Logs::read(self.snapshot.lab, self.history))
+    }
+
+    pub fn groups(&self) -> &[GroupView] {
+        self.groups.get_or_init(|| state::groups(self.snapshot.lab))
+    }
+
+    fn group(&self, id: &str) -> Option<&GroupView> {
+        self.groups().iter().find(|group| group.id == id)
+    }
+
+    /// A client's current settings.
+    pub fn config(&self, client: usize) -> BTreeMap<String, String> {
+        let lab = self.snapshot.lab;
+        lab.experiment().clients.get(client).map(|client| lab.config_of(client)).unwrap_or_default()
+    }
+
+    pub fn node_status(&self, node: i32) -> Option<Status> {
+        let (world, process) = (self.snapshot.lab.world(), *self.snapshot.lab.servers().get(&node)?);
+        let stopped_by = self.history.stopped_by.get(&process).copied();
+        let life = world.lives(process).last();
+        Some(match world.state(process) {
+            ProcessState::Running if life.is_some_and(|life| life.serving_at.is_some()) => Status::Running,
+            ProcessState::Running | ProcessState::Booting => Status::Starting,
+            ProcessState::Stopped if stopped_by == Some(Status::Crashed) => Status::Crashed,
+            ProcessState::Stopped => Status::Paused,
+            ProcessState::Down => stopped_by.filter(|status| *status != Status::Paused).unwrap_or(Status::Crashed),
+        })
+    }
+
+    pub fn client_status(&self, client: usize) -> Status {
+        let lab = self.snapshot.lab;
+        let is_down =
+            lab.clients().get(client).is_some_and(|process| lab.world().state(*process) == ProcessState::Down);
+        match self.history.clients.get(client) {
+            Some(history) if history.is_closed => Status::Closed,
+            _ if is_down => Status::Crashed,
+            Some(history) if history.is_active => Status::Running,
+            _ => Status::Idle,
+        }
+    }
+
+    /// The leader of the metadata quorum, unless it is down.
+    pub fn active_controller(&self) -> Option<i32> {
+        self.history.quorum.1.filter(|node| self.is_up(*node))
+    }
+
+    fn is_up(&self, node: i32) -> bool {
+        let lab = self.snapshot.lab;
+        let state = lab.servers().get(&node).map(|process| lab.world().state(*process));
+        matches!(state, Some(ProcessState::Running | ProcessState::Stopped))
+    }
+}
+
+/// A key or value for display: without the dots that a `size` pads it with, and cut if it is long.
+pub(super) fn display_text(bytes: &[u8]) -> String {
+    let padding = bytes.iter().rev().take_while(|byte| **byte == b'.').count();
+    // One dot ends a sentence.
+    let end = if padding > 1 && padding < bytes.len() { bytes.len() - padding } else { bytes.len() };
+    let text = String::from_utf8_lossy(&bytes[..end.min(4 * (TEXT_CHARS_MAX + 1))]);
+    match text.chars().count() > TEXT_CHARS_MAX {
+        true => text.chars().take(TEXT_CHARS_MAX - 1).chain(['…']).collect(),
+        false => text.into_owned(),
+    }
+}
+
+impl FrameRow {
+    /// The event in which it arrived, unless it is lost or still in flight.
+    pub(in crate::view) fn delivered_in(&self) -> Option<u64> {
+        self.ended.filter(|_| self.outcome == 1)
+    }
+}

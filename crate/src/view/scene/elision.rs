@@ -1,0 +1,116 @@
+//! Shortens a sequence of records to a given number of cells and gaps.
+
+use std::ops::Range;
+
+use crate::ordered::BTreeSet;
+use crate::view::RecordMark;
+
+/// Room for the newest record, a marked one, and a gap before each.
+const WIDTH_MIN: usize = 4;
+
+/// How many of the newest records are preferred to boundaries.
+const NEWEST: i64 = 2;
+
+/// Which positions matter, other than the newest and the oldest.
+#[derive(Default)]
+pub(super) struct Interest {
+    /// The positions from here on are shown first.
+    pub opened: Option<i64>,
+    /// Consecutive positions with the same mark.
+    pub runs: Vec<(Range<i64>, RecordMark)>,
+    /// A column should start at each of these.
+    pub boundaries: Vec<i64>,
+}
+
+impl Interest {
+    /// Adds the runs of one sequence of ascending positions.
+    pub fn add_marks(&mut self, marks: impl Iterator<Item = (i64, Option<RecordMark>)>) {
+        for (position, mark) in marks.filter_map(|(position, mark)| Some((position, mark?))) {
+            match self.runs.last_mut() {
+                Some((run, last)) if run.end == position && *last == mark => run.end += 1,
+                _ => self.runs.push((position..position + 1, mark)),
+            }
+        }
+    }
+
+    /// The first and last position of each run of markers, or of each other run. The latest run is first.
+    fn run_ends(&self, markers: bool) -> impl Iterator<Item = i64> {
+        let is_marker = |mark| matches!(mark, RecordMark::CommitMarker | RecordMark::AbortMarker);
+        let runs = self.runs.iter().rev().filter(move |(_, mark)| is_marker(*mark) == markers);
+        runs.flat_map(|(run, _)| [run.start, run.end - 1])
+    }
+}
+
+/// Splits `all` into at most `width` ranges. One position is a cell; more are a gap.
+pub(super) fn elide(all: Range<i64>, width: usize, interest: &Interest) -> Vec<Range<i64>> {
+    let width = width.max(WIDTH_MIN);
+    if usize::try_from(all.end - all.start).is_ok_and(|len| len <= width) {
+        return all.map(|position| position..position + 1).collect();
+    }
+    let opened = interest.opened.into_iter().flat_map(|first| (first..all.end).take(width / 2));
+    let newest = || all.clone().rev();
+    let candidates = newest()
+        .take(1)
+        .chain(opened)
+        .chain(interest.run_ends(false).take(4 * width))
+        .chain(newest().take(NEWEST as usize))
+        .chain(interest.boundaries.iter().copied())
+        .chain(interest.run_ends(true).take(width))
+        .chain([all.start])
+        .chain(newest().take(width));
+    let mut cells = BTreeSet::new();
+    for position in candidates.filter(|position| all.contains(position)) {
+        if cells.insert(position) && ranges(&all, &cells).len() > width {
+            cells.remove(&position);
+        }
+    }
+    ranges(&all, &cells)
+}
+
+fn ranges(all: &Range<i64>, cells: &BTreeSet<i64>) -> Vec<Range<i64>> {
+    let mut ranges = Vec::new();
+    let mut next = all.start;
+    for cell in cells {
+        ranges.extend((next < *cell).then_some(next..*cell));
+        next = cell + 1;
+        ranges.push(*cell..next);
+    }
+    ranges.extend((next < all.end).then_some(next..all.end));
+    ranges
+}
+
+/// The mark that all of these have, if there is one.
+pub(super) fn shared_mark(mut marks: impl Iterator<Item = Option<RecordMark>>) -> Option<RecordMark> {
+    let first = marks.next()??;
+    marks.all(|mark| mark == Some(first)).then_some(first)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_short_sequence_has_no_gap() {
+        assert_eq!(elide(5..8, 4, &Interest::default()), [5..6, 6..7, 7..8]);
+        assert_eq!(elide(0..0, 4, &Interest::default()), []);
+    }
+
+    #[test]
+    fn a_long_sequence_keeps_the_oldest_and_the_newest() {
+        assert_eq!(elide(0..100, 5, &Interest::default()), [0..1, 1..97, 97..98, 98..99, 99..100]);
+    }
+
+    #[test]
+    fn the_ends_of_a_marked_run_are_kept_before_boundaries() {
+        let mut interest = Interest { boundaries: vec![70], ..Interest::default() };
+        interest.add_marks((0..100).map(|offset| (offset, (20..30).contains(&offset).then_some(RecordMark::Lost))));
+        assert_eq!(elide(0..100, 6, &interest), [0..20, 20..21, 21..29, 29..30, 30..99, 99..100]);
+        assert!(elide(0..100, 9, &interest).contains(&(70..71)));
+    }
+
+    #[test]
+    fn an_opened_gap_shows_its_first_records() {
+        let interest = Interest { opened: Some(40), ..Interest::default() };
+        assert_eq!(elide(0..100, 6, &interest), [0..40, 40..41, 41..42, 42..43, 43..99, 99..100]);
+    }
+}

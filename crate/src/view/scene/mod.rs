@@ -1,0 +1,131 @@
+//! What the cluster view draws at one position. It is computed from the simulator's state alone, for any experiment.
+
+mod clients;
+mod elision;
+mod partitions;
+pub(super) mod types;
+
+use self::types::{NodeView, Outcome, OutputLine, Reading, ReadingValue, RecordMark, Scene, SceneOptions, Totals};
+use super::narration::format_value;
+use super::observer::Observer;
+use super::observer::consumption::Consumed;
+use super::observer::history::{History, SendState, client_of, node_of};
+use super::{Snapshot, Viewer, state};
+use crate::experiment::expression::{Expr, Value};
+use crate::experiment::{Presentation, Role, Text};
+
+const OUTPUT_LINES_MAX: usize = 200;
+
+impl Viewer {
+    /// The scene at the position.
+    pub fn scene(&self, presentation: &Presentation, options: &SceneOptions) -> Scene {
+        self.snapshot().scene(presentation, options)
+    }
+
+    /// The value at the position of an expression read by [`crate::experiment::expression::observation`].
+    pub fn evaluate(&self, expression: &Expr) -> Option<Value> {
+        let snapshot = self.snapshot();
+        expression.evaluate(&Observer::new(snapshot, &History::of(&snapshot)))
+    }
+}
+
+impl Snapshot<'_> {
+    pub fn scene(&self, presentation: &Presentation, options: &SceneOptions) -> Scene {
+        let history = History::of(self);
+        let observer = Observer::new(*self, &history);
+        let topics = if options.topics.is_empty() { &presentation.topics } else { &options.topics };
+        let clients = observer.drawn_clients(presentation);
+        let Outcome { counters, totals } = observer.outcome(presentation);
+        let output = self.lab.programs().output();
+        let older = output.len().saturating_sub(OUTPUT_LINES_MAX);
+        Scene {
+            nodes: observer.nodes(),
+            partitions: partitions::partitions(&observer, topics, options),
+            clients: clients.filter_map(|client| clients::client(&observer, client, options.chips)).collect(),
+            cut_links: observer.cut_links(),
+            groups: observer.groups().to_vec(),
+            transactions: state::transactions(self.lab),
+            database: state::database(self.lab),
+            output: output.skip(older).map(|(at, text)| OutputLine { us: at.0, text: text.to_string() }).collect(),
+            counters,
+            bars: presentation.bars.iter().map(|bar| observer.reading(&bar.label, &bar.is, &bar.unit, false)).collect(),
+            totals,
+        }
+    }
+
+    pub fn outcome(&self, presentation: &Presentation) -> Outcome {
+        Observer::new(*self, &History::of(self)).outcome(presentation)
+    }
+}
+
+impl Observer<'_> {
+    pub(super) fn outcome(&self, presentation: &Presentation) -> Outcome {
+        let counters = presentation.counters.iter();
+        let counters = counters.map(|counter| self.reading(&counter.label, &counter.is, "", counter.alarm));
+        Outcome { counters: counters.collect(), totals: self.totals(presentation) }
+    }
+
+    fn drawn_clients(&self, presentation: &Presentation) -> impl Iterator<Item = usize> {
+        let clients = &self.snapshot.lab.experiment().clients;
+        presentation.clients.iter().filter_map(|name| clients.iter().position(|client| client.name == *name))
+    }
+
+    fn nodes(&self) -> Vec<NodeView> {
+        let nodes = self.snapshot.lab.experiment().cluster.nodes.iter().filter_map(|node| {
+            Some(NodeView {
+                id: node.id,
+                broker: node.roles.contains(&Role::Broker),
+                controller: node.roles.contains(&Role::Controller),
+                active_controller: self.active_controller() == Some(node.id),
+                status: self.node_status(node.id)?,
+            })
+        });
+        nodes.collect()
+    }
+
+    fn cut_links(&self) -> Vec<(String, String)> {
+        let lab = self.snapshot.lab;
+        let name = |process| match client_of(lab, process) {
+            Some(client) => Some(lab.experiment().clients.get(client)?.name.clone()),
+            None => Some(node_of(lab, process)?.to_string()),
+        };
+        self.history.cut_links.iter().filter_map(|(one, other)| name(*one).zip(name(*other))).collect()
+    }
+
+    fn reading(&self, label: &Text, expression: &Expr, unit: &str, alarm: bool) -> Reading {
+        let value = expression.evaluate(self).map(|value| match value {
+            Value::Int(number) => ReadingValue::Number(number),
+            // A reading is the same in every language, so an empty list is not a word.
+            Value::List(list) if list.is_empty() => ReadingValue::Text("–".to_string()),
+            Value::Texts(list) if list.is_empty() => ReadingValue::Text("–".to_string()),
+            other => ReadingValue::Text(format_value(&other).en),
+        });
+        let alarm = alarm && matches!(value, Some(ReadingValue::Number(1..)));
+        Reading { label: label.clone(), value, unit: unit.to_string(), alarm }
+    }
+
+    fn totals(&self, presentation: &Presentation) -> Totals {
+        let (sends, logs) = (&self.history.sends, self.logs());
+        let in_state = |state| sends.iter().filter(|send| send.state == state).count();
+        let marked = |mark| logs.entries().filter(|entry| entry.mark == Some(mark)).count();
+        let lost = || sends.iter().enumerate().filter(|(id, _)| logs.is_lost(*id));
+        let drawn = || self.drawn_clients(presentation);
+        let consumed: Vec<_> = drawn().filter_map(|client| self.consumed(client)).flatten().collect();
+        let skipped = consumed.iter().filter(|record| matches!(record, Consumed::Skipped(_))).count();
+        let offsets = self.groups().iter().flat_map(|group| &group.offsets);
+        Totals {
+            sent: sends.len(),
+            acknowledged: in_state(SendState::Acknowledged),
+            failed: in_state(SendState::Failed),
+            in_log: logs.entries().count() - marked(RecordMark::CommitMarker) - marked(RecordMark::AbortMarker),
+            lost: lost().count(),
+            lost_with_acks_all: lost().filter(|(_, send)| send.acks_all).count(),
+            duplicates: marked(RecordMark::Duplicate),
+            received: drawn().filter_map(|client| self.history.clients.get(client)).map(|of| of.received.len()).sum(),
+            processed: consumed.len() - skipped,
+            skipped,
+            repeated: consumed.iter().filter(|record| matches!(record, Consumed::Repeated(_))).count(),
+            lag: offsets.filter_map(|offset| offset.lag).reduce(i64::saturating_add),
+        }
+    }
+}

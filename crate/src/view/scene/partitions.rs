@@ -1,0 +1,124 @@
+//! The partitions of a scene: one row of cells for each replica, under shared columns.
+
+use std::ops::Range;
+
+use bytes::Bytes;
+
+use super::elision::{Interest, elide, shared_mark};
+use super::types::{BatchView, Column, PartitionView, RecordView, ReplicaView, SceneOptions};
+use crate::node::TopicPartition;
+use crate::ordered::BTreeMap;
+use crate::record::{Batch, add_to_sequence};
+use crate::view::observer::logs::{Decoded, Entry, ReplicaLog, decode};
+use crate::view::observer::{Observer, display_text};
+
+/// The decoded records of each batch that has a cell, by leader epoch and base offset. Replicas share them.
+type DecodedBatches = BTreeMap<(i32, i64), Vec<Decoded>>;
+
+/// The partitions of these topics, or of all if there are none: first those of the story, in its order.
+pub(super) fn partitions(observer: &Observer<'_>, topics: &[String], options: &SceneOptions) -> Vec<PartitionView> {
+    let of_story = observer.snapshot.story.partitions.iter();
+    let mut names: Vec<_> =
+        of_story.map(|of| TopicPartition { topic: of.topic.clone(), partition: of.partition }).collect();
+    for name in observer.history.partitions.keys() {
+        if !names.contains(name) {
+            names.push(name.clone());
+        }
+    }
+    let drawn = names.iter().enumerate().filter(|(_, name)| topics.is_empty() || topics.contains(&name.topic));
+    drawn.filter_map(|(index, name)| partition(observer, index, name, options)).collect()
+}
+
+fn partition(
+    observer: &Observer<'_>,
+    index: usize,
+    name: &TopicPartition,
+    options: &SceneOptions,
+) -> Option<PartitionView> {
+    let (logs, history) = (observer.logs(), observer.history.partitions.get(name)?);
+    let log = logs.partitions.get(name)?;
+    let entries: Vec<_> = log.replicas.iter().map(|replica| logs.entries_of(log, replica, history)).collect();
+    let is_transactional = log.reference().batches.iter().any(Batch::is_transactional);
+    let last_stable_offset = is_transactional.then(|| log.reference().last_stable_offset());
+
+    let offsets = observer.groups().iter().flat_map(|group| &group.offsets);
+    let committed = offsets.filter(|offset| offset.partition == *name).filter_map(|offset| offset.committed);
+    let of_replicas = log.replicas.iter().flat_map(|replica| [replica.high_watermark, replica.end, replica.start]);
+    let boundaries = [log.reference().high_watermark].into_iter().chain(last_stable_offset).chain(committed);
+    let mut interest = Interest {
+        opened: options.around.filter(|around| around.partition == index).map(|around| around.offset),
+        runs: Vec::new(),
+        boundaries: boundaries.chain(of_replicas).collect(),
+    };
+    for entries in &entries {
+        interest.add_marks(entries.iter().map(|entry| (entry.offset, entry.mark)));
+    }
+    let start = log.replicas.iter().map(|replica| replica.start).min()?;
+    let end = log.replicas.iter().map(|replica| replica.end).max()?;
+    let columns = elide(start..end, options.columns, &interest);
+
+    let mut decoded = DecodedBatches::new();
+    let replicas = log.replicas.iter().zip(&entries);
+    let replicas = replicas.map(|(log, entries)| replica(name, log, entries, &columns, &mut decoded)).collect();
+    let leadership = log.metadata.leadership.clone();
+    Some(PartitionView {
+        index,
+        topic: name.topic.clone(),
+        partition: name.partition,
+        leader: leadership.leader,
+        leader_epoch: leadership.leader_epoch,
+        isr: leadership.isr,
+        elr: leadership.elr,
+        min_isr: log.metadata.min_isr,
+        columns: columns.iter().map(|column| Column { from: column.start, to: column.end }).collect(),
+        last_stable_offset,
+        replicas,
+    })
+}
+
+fn replica(
+    name: &TopicPartition,
+    log: &ReplicaLog,
+    entries: &[Entry],
+    columns: &[Range<i64>],
+    decoded: &mut DecodedBatches,
+) -> ReplicaView {
+    let contents = columns.iter().map(|column| {
+        let index = |offset| entries.partition_point(|entry| entry.offset < offset);
+        let entries = &entries[index(column.start)..index(column.end)];
+        if column.end - column.start > 1 {
+            return (None, shared_mark(entries.iter().map(|entry| entry.mark)));
+        }
+        (entries.first().and_then(|entry| Some(cell(name, entry, log.batch_at(entry.offset)?, decoded))), None)
+    });
+    let (cells, gap_marks) = contents.unzip();
+    let ReplicaLog { node, start: log_start, end: log_end, high_watermark, .. } = *log;
+    ReplicaView { node, log_start, log_end, high_watermark, cells, gap_marks }
+}
+
+fn cell(name: &TopicPartition, entry: &Entry, batch: &Batch<Bytes>, decoded: &mut DecodedBatches) -> RecordView {
+    let records = decoded.entry((entry.leader_epoch, batch.base_offset())).or_insert_with(|| decode(batch));
+    let record = records.iter().find(|(offset, ..)| *offset == entry.offset);
+    let sequence = match batch.base_sequence() {
+        ..0 => -1,
+        first => add_to_sequence(first, (entry.offset - batch.base_offset()) as i32),
+    };
+    RecordView {
+        record: entry.send,
+        key: record.and_then(|(_, key, _)| key.as_deref()).map(display_text),
+        value: record.and_then(|(.., value)| value.as_deref()).map(display_text),
+        partition: Some(name.clone()),
+        offset: Some(entry.offset),
+        mark: entry.mark,
+        batch: Some(BatchView {
+            base_offset: batch.base_offset(),
+            count: batch.record_count(),
+            bytes: batch.size_in_bytes(),
+            codec: batch.compression_type().name(),
+            leader_epoch: entry.leader_epoch,
+            producer_id: batch.producer_id(),
+            producer_epoch: batch.producer_epoch(),
+            sequence,
+        }),
+    }
+}

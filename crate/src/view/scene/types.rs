@@ -1,0 +1,406 @@
+//! The data of a scene. The page's TypeScript types are generated from these.
+
+use serde::{Deserialize, Serialize};
+
+use crate::experiment::{ClientKind, Text};
+use crate::node::TopicPartition;
+use crate::view::{GroupView, RowView, TransactionView};
+
+/// How much a scene shows.
+#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct SceneOptions {
+    /// The most columns of a partition, including gaps.
+    pub columns: usize,
+    /// The most items of a [`RecordList`].
+    pub chips: usize,
+    /// If empty, the lesson's.
+    #[serde(default)]
+    pub topics: Vec<String>,
+    /// A gap that the reader has opened.
+    #[serde(default)]
+    pub around: Option<Around>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct Around {
+    /// A [`PartitionView::index`].
+    pub partition: usize,
+    pub offset: i64,
+}
+
+/// Everything that the cluster view draws at one position.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct Scene {
+    pub nodes: Vec<NodeView>,
+    pub partitions: Vec<PartitionView>,
+    /// Only those that are drawn.
+    pub clients: Vec<ClientView>,
+    /// Each end is a node id or a client's name.
+    pub cut_links: Vec<(String, String)>,
+    pub groups: Vec<GroupView>,
+    pub transactions: Vec<TransactionView>,
+    pub database: Vec<RowView>,
+    /// The most recent lines that programs have printed.
+    pub output: Vec<OutputLine>,
+    pub counters: Vec<Reading>,
+    pub bars: Vec<Reading>,
+    pub totals: Totals,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct OutputLine {
+    pub us: u64,
+    pub text: String,
+}
+
+/// The result of a run, for comparing it with another.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct Outcome {
+    pub counters: Vec<Reading>,
+    pub totals: Totals,
+}
+
+/// The current value of a counter or a bar.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct Reading {
+    pub label: Text,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub value: Option<ReadingValue>,
+    pub unit: String,
+    /// Whether it is an alarm counter and above zero.
+    pub alarm: bool,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(untagged)]
+#[non_exhaustive]
+pub enum ReadingValue {
+    Number(i64),
+    Text(String),
+}
+
+/// Counts of records. Those of sends cover all producers; those of consumption cover the drawn consumers.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct Totals {
+    pub sent: usize,
+    pub acknowledged: usize,
+    pub failed: usize,
+    /// In the leaders' logs, including duplicates but not transaction markers.
+    pub in_log: usize,
+    pub lost: usize,
+    pub lost_with_acks_all: usize,
+    pub duplicates: usize,
+    pub received: usize,
+    pub processed: usize,
+    pub skipped: usize,
+    pub repeated: usize,
+    /// Of all groups. `None` until one has committed an offset.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub lag: Option<i64>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum Status {
+    /// A client that has made no call yet.
+    Idle,
+    Running,
+    Paused,
+    Crashed,
+    PowerCut,
+    DiskLost,
+    ShutDown,
+    Starting,
+    /// A client after `close()`.
+    Closed,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct NodeView {
+    pub id: i32,
+    pub broker: bool,
+    pub controller: bool,
+    pub active_controller: bool,
+    pub status: Status,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct PartitionView {
+    /// Its index in the story's partitions. A topic outside the experiment's focus gets one beyond them.
+    pub index: usize,
+    pub topic: String,
+    pub partition: i32,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub leader: Option<i32>,
+    pub leader_epoch: i32,
+    pub isr: Vec<i32>,
+    pub elr: Vec<i32>,
+    pub min_isr: usize,
+    /// Ascending, from the lowest log start offset to the highest log end offset of all replicas.
+    pub columns: Vec<Column>,
+    /// Only once the log has transactional data.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub last_stable_offset: Option<i64>,
+    pub replicas: Vec<ReplicaView>,
+}
+
+/// A range of offsets. One offset is a cell; more are a gap.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct Column {
+    pub from: i64,
+    /// Exclusive.
+    pub to: i64,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct ReplicaView {
+    pub node: i32,
+    pub log_start: i64,
+    pub log_end: i64,
+    pub high_watermark: i64,
+    /// Parallel to the columns. `None` for a gap, or an offset that this replica lacks.
+    pub cells: Vec<Option<RecordView>>,
+    /// Parallel to the columns: the mark that all of this replica's records in a gap share.
+    pub gap_marks: Vec<Option<RecordMark>>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct RecordView {
+    /// The send id.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub record: Option<usize>,
+    /// Without size padding, and cut to 40 characters; likewise `value`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub key: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub value: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub partition: Option<TopicPartition>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub offset: Option<i64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub mark: Option<RecordMark>,
+    /// Only in the cells of a log.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub batch: Option<BatchView>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct BatchView {
+    pub base_offset: i64,
+    pub count: i32,
+    pub bytes: u64,
+    pub codec: &'static str,
+    pub leader_epoch: i32,
+    pub producer_id: i64,
+    pub producer_epoch: i16,
+    /// Of this record, not of the batch's first. −1 without idempotence.
+    pub sequence: i32,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum RecordMark {
+    /// Acknowledged, and not in the leader's log.
+    Lost,
+    /// In this replica but not in the leader's log, and not lost.
+    Diverged,
+    /// A later copy, or a record that is received or processed again.
+    Duplicate,
+    /// After a record that its producer sent later.
+    Reordered,
+    Aborted,
+    /// Its transaction has no marker yet.
+    Open,
+    CommitMarker,
+    AbortMarker,
+    /// Reported as failed, yet in the log.
+    Written,
+    /// Below the committed offset, but never processed.
+    Skipped,
+}
+
+/// A list of records, shortened with gaps.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct RecordList {
+    /// How many records the items stand for.
+    pub total: usize,
+    pub items: Vec<ListItem>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(untagged)]
+#[non_exhaustive]
+pub enum ListItem {
+    Record {
+        record: Box<RecordView>,
+    },
+    Gap {
+        gap: usize,
+        #[serde(skip_serializing_if = "Option::is_none")]
+        mark: Option<RecordMark>,
+    },
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum ClientRole {
+    Producer,
+    Consumer,
+    Admin,
+    Raw,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct ClientView {
+    pub name: String,
+    pub role: ClientRole,
+    pub status: Status,
+    pub restarts: u32,
+    /// The line of its program, from 0.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub line: Option<u32>,
+    /// A call has not returned.
+    pub blocked: bool,
+    /// The consumer whose program uses this producer.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub owner: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub acks: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub group: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub transactional_id: Option<String>,
+    pub read_committed: bool,
+    /// Each send is in exactly one of this list and the next three.
+    pub buffered: RecordList,
+    pub in_flight: RecordList,
+    pub acknowledged: RecordList,
+    /// Includes sends that had no callback because the producer crashed and restarted.
+    pub failed: RecordList,
+    /// Returned by `poll()`.
+    pub received: RecordList,
+    /// If the program has `handle`. Skipped records are listed in place.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub processed: Option<RecordList>,
+    pub assignment: Vec<TopicPartition>,
+    pub uncommitted_rows: Vec<RowView>,
+    /// The last exception or retried error, until the next success.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub error: Option<&'static str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub network: Option<NetworkView>,
+}
+
+/// A frame of a client that is held now, or was lost and has not been retried successfully.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct NetworkView {
+    pub fault: NetworkFault,
+    pub api: &'static str,
+    pub response: bool,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum NetworkFault {
+    Held,
+    Lost,
+}
+
+impl SceneOptions {
+    pub fn new(columns: usize, chips: usize) -> SceneOptions {
+        SceneOptions { columns, chips, topics: Vec::new(), around: None }
+    }
+}
+
+impl Around {
+    pub fn new(partition: usize, offset: i64) -> Around {
+        Around { partition, offset }
+    }
+}
+
+impl Status {
+    /// The value of `status()` in narration, and the name in the page.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Status::Idle => "idle",
+            Status::Running => "running",
+            Status::Paused => "paused",
+            Status::Crashed => "crashed",
+            Status::PowerCut => "power-cut",
+            Status::DiskLost => "disk-lost",
+            Status::ShutDown => "shut-down",
+            Status::Starting => "starting",
+            Status::Closed => "closed",
+        }
+    }
+}
+
+impl From<ClientKind> for ClientRole {
+    fn from(kind: ClientKind) -> ClientRole {
+        match kind {
+            ClientKind::Producer => ClientRole::Producer,
+            ClientKind::Consumer => ClientRole::Consumer,
+            ClientKind::Admin => ClientRole::Admin,
+            ClientKind::Raw => ClientRole::Raw,
+        }
+    }
+}
