@@ -29,17 +29,19 @@ pub mod sim;
 #[doc(hidden)]
 pub mod sorted;
 pub mod view;
-#[cfg(target_arch = "wasm32")]
+#[cfg(all(target_arch = "wasm32", not(feature = "reader")))]
 pub mod web;
+#[cfg(all(target_arch = "wasm32", feature = "reader"))]
+mod web_reader;
 pub mod wire;
 
 // What packs and unpacks: natively a crate that is linked, in the page a wasm of its own.
 pub use crc32c as checksum;
 /// Maps and sets with a deterministic iteration order.
 pub use std::collections as ordered;
-#[cfg(not(target_arch = "wasm32"))]
+#[cfg(any(not(target_arch = "wasm32"), feature = "reader"))]
 pub use steplog_codecs as codecs;
-#[cfg(target_arch = "wasm32")]
+#[cfg(all(target_arch = "wasm32", not(feature = "reader")))]
 pub use web::codecs;
 
 #[doc(hidden)]

@@ -2,7 +2,7 @@
 //!
 //! Owns the compiled form ([`Experiment`]), the grammars of client programs ([`program`]) and of fact expressions
 //! ([`expression`]), the machine that runs the programs above any shell ([`Programs`]), and what is measured and
-//! judged ([`Measures`], [`Report`]). In: an `experiment.toml` that `native` has read, or the bytes compiled from it.
+//! judged ([`Measures`], [`Report`]). In: the text of an `experiment.toml`, or the [`Lesson`] compiled from it.
 //! Out: commands for named clients, and a report. It knows the simulator, and no socket, file or clock.
 
 pub mod expression;
@@ -13,6 +13,8 @@ mod member;
 mod names;
 pub mod program;
 mod question;
+#[cfg(any(not(target_arch = "wasm32"), feature = "reader"))]
+pub(crate) mod reader;
 mod report;
 mod runner;
 mod schema;

@@ -1,10 +1,12 @@
 //! `steplog list`: the experiments and what each shows; as JSON also what another program needs to run one: cluster,
-//! topics, clients with their programs as compiled, faults.
+//! topics, clients with their programs as compiled, faults. These are the default variant's.
+
+use std::collections::BTreeMap;
 
 use serde_json::{Value as Json, json};
 
 use super::{Outcome, print};
-use crate::experiment::{Client, Experiment, Place, Role, ServerNode, Topic};
+use crate::experiment::{Client, Experiment, Knob, Lesson, Place, Role, ServerNode, Topic};
 use crate::native::experiment;
 
 /// List the experiments.
@@ -16,7 +18,12 @@ pub struct Arguments {
 }
 
 pub fn execute(arguments: Arguments) -> Outcome {
-    let experiments = match experiment::all() {
+    let lessons = match experiment::all_lessons() {
+        Ok(lessons) => lessons,
+        Err(error) => return Outcome::Wrong(error.to_string()),
+    };
+    let with_default = |lesson| Lesson::variant(lesson, &BTreeMap::new()).map(|default| (lesson, &default.experiment));
+    let experiments: Vec<(&Lesson, &Experiment)> = match lessons.iter().map(with_default).collect() {
         Ok(experiments) => experiments,
         Err(error) => return Outcome::Wrong(error.to_string()),
     };
@@ -24,16 +31,17 @@ pub fn execute(arguments: Arguments) -> Outcome {
     Outcome::Success
 }
 
-fn table_text(experiments: &[Experiment]) -> String {
-    let mut table = super::table::new(&["name", "what it shows", "where"]);
-    for experiment in experiments {
-        table.add_row([&experiment.name, &experiment.title.en, &places(experiment).join(", ")]);
+fn table_text(experiments: &[(&Lesson, &Experiment)]) -> String {
+    let mut table = super::table::new(&["name", "what it shows", "where", "knobs (default first)"]);
+    for (lesson, experiment) in experiments {
+        let knobs = lesson.knobs.iter().map(knob_text).collect::<Vec<_>>().join(" ");
+        table.add_row([&experiment.name, &experiment.title.en, &places(experiment).join(", "), &knobs]);
     }
     super::table::text(&table)
 }
 
-fn json_text(experiments: &[Experiment]) -> String {
-    let all = experiments.iter().map(|experiment| {
+fn json_text(experiments: &[(&Lesson, &Experiment)]) -> String {
+    let all = experiments.iter().map(|(lesson, experiment)| {
         json!({
             "name": experiment.name,
             "title": { "en": experiment.title.en, "zh": experiment.title.zh },
@@ -43,9 +51,23 @@ fn json_text(experiments: &[Experiment]) -> String {
             "topics": experiment.topics.iter().map(topic).collect::<Vec<Json>>(),
             "clients": experiment.clients.iter().map(|client| self::client(experiment, client)).collect::<Vec<Json>>(),
             "faults": experiment.faults,
+            "knobs": lesson.knobs.iter().map(knob).collect::<Vec<Json>>(),
+            "facts": experiment.facts.iter().map(|fact| &fact.name).collect::<Vec<_>>(),
         })
     });
     format!("{}\n", Json::from(all.collect::<Vec<Json>>()))
+}
+
+/// `acks=1|0|all`.
+fn knob_text(knob: &Knob) -> String {
+    let mut values: Vec<&str> = knob.values.iter().map(|known| known.value.as_str()).collect();
+    values.sort_by_key(|value| *value != knob.default);
+    format!("{}={}", knob.name, values.join("|"))
+}
+
+fn knob(knob: &Knob) -> Json {
+    let values: Vec<&String> = knob.values.iter().map(|known| &known.value).collect();
+    json!({ "name": knob.name, "values": values, "default": knob.default })
 }
 
 fn places(experiment: &Experiment) -> Vec<&'static str> {

@@ -7,6 +7,7 @@ mod broker;
 mod cluster;
 mod decode;
 mod java;
+mod knobs;
 mod list;
 mod log_sizes;
 mod report;

@@ -3,14 +3,14 @@
 use serde_json::{Value as Json, json};
 
 use crate::experiment::expression::{Expr, Value};
-use crate::experiment::{Expected, Experiment, FactKind, Measures, Report};
+use crate::experiment::{Expected, Experiment, FactKind, Measures, Report, Variant};
 use crate::view::file_text;
 
 /// A longer value, say all that a program printed, goes on in the next line of its cell.
 const LINE: u16 = 48;
 
 /// The contract of `run --json`. A list is an array, an open range has one of `min` and `max`.
-pub(super) fn json(report: &Report) -> Json {
+pub(super) fn json(variant: &Variant, report: &Report) -> Json {
     let facts = report.facts.iter().map(|fact| {
         json!({
             "name": fact.name,
@@ -23,6 +23,7 @@ pub(super) fn json(report: &Report) -> Json {
     });
     json!({
         "experiment": report.experiment,
+        "knobs": variant.choices,
         "seed": report.seed,
         "place": report.place.name(),
         "ok": report.ok,
@@ -58,29 +59,18 @@ fn expected(expected: &Expected) -> Json {
 }
 
 /// Every fact in a row, what went wrong in the program's eyes, and the batches if the experiment is about them.
-pub(super) fn text(experiment: &Experiment, report: &Report, measures: &Measures) -> String {
+pub(super) fn text(variant: &Variant, report: &Report, measures: &Measures, stopped: bool) -> String {
+    let experiment = &variant.experiment;
     let place = report.place.name();
     let mut text = format!("{}: {}\n", report.experiment, experiment.title.en);
-    text += &format!("place {place}, seed {}, {} of cluster time\n\n", report.seed, seconds(report.elapsed.as_ms()));
-    let mut table = super::table::new(&["fact", "kind", "value", "expected", "holds", "book"]);
-    super::table::wrap(&mut table, 2..=5, LINE);
-    for fact in &report.facts {
-        let shown = |value: &Option<Value>| value.as_ref().map_or_else(|| "–".to_string(), Value::to_string);
-        let holds = match fact.holds {
-            Some(true) => "yes",
-            Some(false) => "NO",
-            None => "",
-        };
-        table.add_row([
-            fact.name.clone(),
-            fact.kind.name().to_string(),
-            shown(&fact.value),
-            fact.expected.to_string(),
-            holds.to_string(),
-            fact.book.as_ref().map_or_else(String::new, Value::to_string),
-        ]);
+    if !variant.choices.is_empty() {
+        let choices: Vec<String> = variant.choices.iter().map(|(name, value)| format!("{name}={value}")).collect();
+        text += &format!("knobs {}\n", choices.join(", "));
     }
-    text += &super::table::text(&table);
+    text += &format!("place {place}, seed {}, {} of cluster time\n", report.seed, seconds(report.elapsed.as_ms()));
+    if !report.facts.is_empty() {
+        text += &format!("\n{}", facts(variant, report));
+    }
     let exceptions = exceptions(measures);
     if !exceptions.is_empty() {
         text += "\nwhat the failed sends threw\n";
@@ -94,8 +84,33 @@ pub(super) fn text(experiment: &Experiment, report: &Report, measures: &Measures
         let batches = shown.iter().map(|batch| batch.bytes.as_ref());
         text += &format!("\nthe batches as fetched, which are the bytes of the file\n{}", file_text(batches));
     }
-    text += &verdict(report);
+    text += &verdict(variant, report, stopped);
     text
+}
+
+fn facts(variant: &Variant, report: &Report) -> String {
+    let mut table = super::table::new(&["fact", "kind", "value", "expected", "holds", "book"]);
+    super::table::wrap(&mut table, 2..=5, LINE);
+    for fact in &report.facts {
+        let shown = |value: &Option<Value>| value.as_ref().map_or_else(|| "–".to_string(), Value::to_string);
+        // The expected value and the book's figure of such a fact belong to other knob values.
+        let applies = !variant.unjudged.contains(&fact.name);
+        let holds = match fact.holds {
+            _ if !applies => "not judged",
+            Some(true) => "yes",
+            Some(false) => "NO",
+            None => "",
+        };
+        table.add_row([
+            fact.name.clone(),
+            fact.kind.name().to_string(),
+            shown(&fact.value),
+            if applies { fact.expected.to_string() } else { String::new() },
+            holds.to_string(),
+            fact.book.as_ref().filter(|_| applies).map_or_else(String::new, Value::to_string),
+        ]);
+    }
+    super::table::text(&table)
 }
 
 /// Whether a fact looks into this topic's batches. Those of a longer experiment would fill screens.
@@ -117,14 +132,18 @@ fn exceptions(measures: &Measures) -> Vec<(String, Vec<i64>)> {
     found
 }
 
-fn verdict(report: &Report) -> String {
+fn verdict(variant: &Variant, report: &Report, stopped: bool) -> String {
+    let judged = report.facts.iter().filter(|fact| fact.holds.is_some()).count();
+    let held = report.facts.iter().filter(|fact| fact.holds == Some(true)).count();
     let structural = report.facts.iter().filter(|fact| fact.kind == FactKind::Structural);
-    let (judged, held) = structural.fold((0, 0), |(judged, held), fact| {
-        (judged + u32::from(fact.holds.is_some()), held + u32::from(fact.holds == Some(true)))
-    });
-    let sum = match judged {
-        0 => "stopped before the end: nothing is judged".to_string(),
-        judged => format!("{held} of {judged} structural facts hold"),
+    let unjudged = structural.filter(|fact| variant.unjudged.contains(&fact.name)).count();
+    let sum = match (judged, unjudged) {
+        _ if report.facts.is_empty() => "this experiment has no facts: nothing is judged".to_string(),
+        _ if stopped => "stopped before the end: nothing is judged".to_string(),
+        (0, 0) => "this experiment has only timing facts: nothing is judged".to_string(),
+        (0, _) => "no structural fact is declared for these knob values: nothing is judged".to_string(),
+        (_, 0) => format!("{held} of {judged} structural facts hold"),
+        _ => format!("{held} of {judged} structural facts hold, {unjudged} not judged for these knob values"),
     };
     match report.trace_hash {
         0 => format!("\n{sum}\n"),

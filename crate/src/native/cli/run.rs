@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
+use super::knobs::Knobs;
 use super::{Outcome, print, report};
 use crate::experiment::syntax::duration;
-use crate::experiment::{Experiment, Harm, Lab, Measures, Place, Ran, Report};
-use crate::native::experiment;
+use crate::experiment::{Harm, Lab, Measures, Place, Ran, Report, Variant};
 use crate::native::place::{self, Hooks, PlaceError};
 use crate::node::Duration;
 use crate::sim::NoTrace;
@@ -15,6 +15,8 @@ use crate::sim::NoTrace;
 pub struct Arguments {
     /// An experiment's name (see `steplog list`), or a path to an experiment.toml.
     pub name: String,
+    #[command(flatten)]
+    pub knobs: Knobs,
     /// Replaces the experiment's seed.
     #[arg(long)]
     pub seed: Option<u64>,
@@ -51,10 +53,11 @@ fn parse_bootstrap(text: &str) -> Result<String, String> {
 }
 
 pub fn execute(arguments: Arguments) -> Outcome {
-    let experiment = match experiment::find(&arguments.name) {
-        Ok(experiment) => Arc::new(experiment),
-        Err(error) => return Outcome::Wrong(error.to_string()),
+    let variant = match arguments.knobs.variant_of(&arguments.name) {
+        Ok(variant) => variant,
+        Err(error) => return Outcome::Wrong(error),
     };
+    let experiment = &variant.experiment;
     let place = match (arguments.real, &arguments.bootstrap) {
         (true, _) => Place::Real,
         (_, Some(_)) => Place::Bootstrap,
@@ -69,14 +72,14 @@ pub fn execute(arguments: Arguments) -> Outcome {
         ));
     }
     match place {
-        Place::Real | Place::Bootstrap => run_on_real_time(&arguments, experiment, place),
-        Place::Page | Place::Run => run_virtually(&arguments, experiment),
+        Place::Real | Place::Bootstrap => run_on_real_time(&arguments, &variant, place),
+        Place::Page | Place::Run => run_virtually(&arguments, &variant),
     }
 }
 
 /// The simulator: the same trace as in the page.
-fn run_virtually(arguments: &Arguments, experiment: Arc<Experiment>) -> Outcome {
-    let mut lab = match Lab::new(experiment.clone(), arguments.seed) {
+fn run_virtually(arguments: &Arguments, variant: &Variant) -> Outcome {
+    let mut lab = match Lab::new(Arc::new(variant.experiment.clone()), arguments.seed) {
         Ok(lab) => lab,
         Err(error) => return Outcome::Wrong(error.to_string()),
     };
@@ -86,11 +89,12 @@ fn run_virtually(arguments: &Arguments, experiment: Arc<Experiment>) -> Outcome 
     lab.run(arguments.until, &mut NoTrace);
     let stopped = arguments.until.is_some() && !lab.programs().ended();
     let report = lab.report(Place::Run, !stopped);
-    finish(arguments.json, &experiment, &report, lab.programs().measures())
+    finish(arguments.json, variant, report, lab.programs().measures(), stopped)
 }
 
 /// Our nodes as processes, or a foreign cluster.
-fn run_on_real_time(arguments: &Arguments, experiment: Arc<Experiment>, place: Place) -> Outcome {
+fn run_on_real_time(arguments: &Arguments, variant: &Variant, place: Place) -> Outcome {
+    let experiment = Arc::new(variant.experiment.clone());
     let seed = arguments.seed.unwrap_or(experiment.seed);
     let until = arguments.until;
     let ran = match &arguments.bootstrap {
@@ -107,7 +111,7 @@ fn run_on_real_time(arguments: &Arguments, experiment: Arc<Experiment>, place: P
         Ok(ran) => {
             let head = Ran { seed, place, trace_hash: 0, elapsed: ran.elapsed, judged: ran.ended || until.is_none() };
             let report = Report::of(&experiment, &ran.measures, head);
-            let outcome = finish(arguments.json, &experiment, &report, &ran.measures);
+            let outcome = finish(arguments.json, variant, report, &ran.measures, !head.judged);
             for remark in ran.remarks {
                 eprintln!("{remark}");
             }
@@ -118,17 +122,21 @@ fn run_on_real_time(arguments: &Arguments, experiment: Arc<Experiment>, place: P
     }
 }
 
-/// Prints a report and turns it into how the command ends.
-fn finish(json: bool, experiment: &Experiment, report: &Report, measures: &Measures) -> Outcome {
+/// Prints a report and turns it into how the command ends. `stopped`: `--until` ended the run early.
+fn finish(json: bool, variant: &Variant, report: Report, measures: &Measures, stopped: bool) -> Outcome {
+    let experiment = &variant.experiment;
+    let report = variant.report(report, measures);
     match json {
-        true => print(&format!("{}\n", report::json(report))),
-        false => print(&report::text(experiment, report, measures)),
+        true => print(&format!("{}\n", report::json(variant, &report))),
+        false => print(&report::text(variant, &report, measures, stopped)),
     }
     for failure in &measures.failures {
         let line = failure.line.map(|line| format!(", line {}", line + 1)).unwrap_or_default();
         eprintln!("steplog: the program of {}{line}: {}", failure.client, failure.what);
     }
-    if !report.ok && measures.failures.is_empty() {
+    // Without a judged fact, nothing else would show that a program is stuck.
+    let is_unchecked = !stopped && report.facts.iter().all(|fact| fact.holds.is_none());
+    if (!report.ok || is_unchecked) && measures.failures.is_empty() {
         for program in experiment.programs.iter().filter(|program| !measures.ended.contains_key(&program.client)) {
             eprintln!("steplog: the program of {} did not finish; check what it waits for", program.client);
         }

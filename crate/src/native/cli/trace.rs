@@ -7,10 +7,10 @@ use std::sync::Arc;
 
 use serde_json::{Map, Value as Json, json};
 
+use super::knobs::Knobs;
 use super::run::parse_instant;
 use super::{Outcome, print};
 use crate::experiment::Lab;
-use crate::native::experiment;
 use crate::node::{Command, ConnId, Duration, EffectKind, Input, Instant, Note, Reply};
 use crate::sim::{self, Cause, Event, Fault, Frame, Frames, ProcessId, Store, What, WriteId};
 use crate::wire::ApiKey;
@@ -20,6 +20,8 @@ use crate::wire::ApiKey;
 pub struct Arguments {
     /// An experiment's name (see `steplog list`), or a path to an experiment.toml.
     name: String,
+    #[command(flatten)]
+    knobs: Knobs,
     /// Replaces the experiment's seed.
     #[arg(long)]
     seed: Option<u64>,
@@ -32,9 +34,9 @@ pub struct Arguments {
 }
 
 pub fn execute(arguments: Arguments) -> Outcome {
-    let experiment = match experiment::find(&arguments.name) {
-        Ok(experiment) => Arc::new(experiment),
-        Err(error) => return Outcome::Wrong(error.to_string()),
+    let experiment = match arguments.knobs.variant_of(&arguments.name) {
+        Ok(variant) => Arc::new(variant.experiment),
+        Err(error) => return Outcome::Wrong(error),
     };
     let mut lab = match Lab::new(experiment, arguments.seed) {
         Ok(lab) => lab,

@@ -1,7 +1,7 @@
 //! `[[fault]]` → [`Fault`].
 
-use super::read::{Read, Reader};
-use super::section::Section;
+use super::scenario::Reader;
+use super::section::{Read, Section};
 use crate::broker::config::list;
 use crate::experiment::expression::{self, Expr};
 use crate::experiment::syntax::did_you_mean;
@@ -83,7 +83,7 @@ impl<'a> Reader<'a> {
             return self.node(section, names).map(Whom::Node);
         }
         let text = section.text("node")?;
-        let expr = expression::node(text.value, names).map_err(|error| self.inside(text, &error))?;
+        let expr = expression::node(text.value, names).map_err(|error| self.source.inside(text, &error))?;
         Ok(Whom::Told(expr))
     }
 
@@ -245,6 +245,6 @@ impl<'a> Reader<'a> {
 
     fn condition(&self, section: &mut Section<'a>, key: &'static str, names: &Names<'_>) -> Read<Expr> {
         let condition = section.text(key)?;
-        expression::condition(condition.value, names).map_err(|error| self.inside(condition, &error))
+        expression::condition(condition.value, names).map_err(|error| self.source.inside(condition, &error))
     }
 }

@@ -6,9 +6,16 @@ use std::collections::BTreeMap;
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
-use crate::experiment::syntax::{self, did_you_mean};
+use crate::experiment::expression::Value;
+use crate::experiment::syntax::{self, SyntaxError, did_you_mean};
 use crate::experiment::{Party, Text};
 use crate::node::Duration;
+
+/// The key with which a table in a list exists only for some knob values.
+pub const ONLY_KEY: &str = "only";
+
+/// A TOML value with its position in the file.
+pub type Node<'a> = Spanned<DeValue<'a>>;
 
 /// What is wrong in a file, and where. Lines and columns count from 1.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -37,11 +44,28 @@ pub struct Source<'a> {
 
 impl Source<'_> {
     pub fn error_at(&self, byte: usize, message: impl Into<String>) -> FileError {
-        let before = self.text.get(..byte).unwrap_or(self.text);
-        let line = before.matches('\n').count() as u32 + 1;
-        let column = before.rsplit('\n').next().unwrap_or("").chars().count() as u32 + 1;
+        let (line, column) = line_and_column(self.text, byte);
         FileError { file: self.file.to_string(), line, column, message: message.into() }
     }
+
+    /// Where in the file an error inside a quoted text is. A text in three quotes begins on the line below them.
+    pub fn inside(&self, text: At<&str>, error: &SyntaxError) -> FileError {
+        let mut found = self.error_at(text.byte, error.message.clone());
+        let after = self.text.get(text.byte..).unwrap_or("");
+        let quotes = if after.starts_with("\"\"\"") || after.starts_with("'''") { 3 } else { 1 };
+        let begins_below = quotes == 3 && after[3..].starts_with('\n');
+        let below = error.line - 1 + u32::from(begins_below);
+        found.column = if below > 0 { error.column } else { found.column + quotes + error.column - 1 };
+        found.line += below;
+        found
+    }
+}
+
+/// Both count from 1.
+pub fn line_and_column(text: &str, byte: usize) -> (u32, u32) {
+    let before = text.get(..byte).unwrap_or(text);
+    let line = before.matches('\n').count() as u32 + 1;
+    (line, before.rsplit('\n').next().unwrap_or("").chars().count() as u32 + 1)
 }
 
 /// A value with the place where it stands.
@@ -51,6 +75,12 @@ pub struct At<T> {
     pub byte: usize,
 }
 
+impl At<String> {
+    pub fn as_deref(&self) -> At<&str> {
+        At { value: &self.value, byte: self.byte }
+    }
+}
+
 pub struct Section<'a> {
     pub source: Source<'a>,
     /// As a reader would look for it, e.g. `[[fault]]`.
@@ -58,20 +88,45 @@ pub struct Section<'a> {
     table: &'a DeTable<'a>,
     pub byte: usize,
     known: Vec<&'static str>,
+    /// Whether it is in a list, where it may have `only`.
+    is_element: bool,
 }
 
-type Read<T> = Result<T, FileError>;
+pub type Read<T> = Result<T, FileError>;
 
 impl<'a> Section<'a> {
     pub fn new(source: Source<'a>, name: &str, table: &'a DeTable<'a>, byte: usize) -> Section<'a> {
-        Section { source, name: name.to_string(), table, byte, known: Vec::new() }
+        Section { source, name: name.to_string(), table, byte, known: Vec::new(), is_element: false }
+    }
+
+    pub fn root(source: Source<'a>, table: &'a DeTable<'a>) -> Section<'a> {
+        Section::new(source, "an experiment", table, 0)
+    }
+
+    /// A value that must be a table.
+    pub fn of(source: Source<'a>, name: &str, node: &'a Node<'a>) -> Read<Section<'a>> {
+        match node.get_ref() {
+            DeValue::Table(table) => Ok(Section::new(source, name, table, node.span().start)),
+            _ => Err(source.error_at(node.span().start, format!("{name} must be a table"))),
+        }
+    }
+
+    /// A table in a list.
+    pub fn element(source: Source<'a>, name: &str, node: &'a Node<'a>) -> Read<Section<'a>> {
+        Ok(Section { is_element: true, ..Section::of(source, name, node)? })
+    }
+
+    /// Accepts keys that are read elsewhere.
+    pub fn allow(&mut self, keys: &[&'static str]) {
+        self.known.extend(keys);
     }
 
     /// Every key that nobody asked for is one too many.
     pub fn finish(self) -> Read<()> {
-        let stranger = self.table.iter().find(|(key, _)| !self.known.iter().any(|known| known == key.get_ref()));
-        let Some((key, _)) = stranger else { return Ok(()) };
-        let near = did_you_mean(key.get_ref(), self.known.iter().copied());
+        let valid = || self.known.iter().copied().chain(self.is_element.then_some(ONLY_KEY));
+        let unknown = self.table.keys().find(|key| !valid().any(|known| known == key.get_ref()));
+        let Some(key) = unknown else { return Ok(()) };
+        let near = did_you_mean(key.get_ref(), valid());
         let known = if near.is_empty() { format!(": it has {}", self.known.join(", ")) } else { near };
         let message = format!("{} has no key `{}`{known}", self.name, key.get_ref());
         Err(self.source.error_at(key.span().start, message))
@@ -85,12 +140,23 @@ impl<'a> Section<'a> {
         self.table.contains_key(key)
     }
 
-    pub fn value(&mut self, key: &'static str) -> Option<&'a Spanned<DeValue<'a>>> {
-        self.known.push(key);
+    pub fn value(&mut self, key: &'static str) -> Option<&'a Node<'a>> {
+        if !self.known.contains(&key) {
+            self.known.push(key);
+        }
         self.table.get(key)
     }
 
-    fn needed(&mut self, key: &'static str, what: &str) -> Read<&'a Spanned<DeValue<'a>>> {
+    /// What `read` makes of `key`, if the table has it.
+    pub fn optional<T>(
+        &mut self,
+        key: &'static str,
+        read: impl FnOnce(&mut Self, &'static str) -> Read<T>,
+    ) -> Read<Option<T>> {
+        self.value(key).map(|_| read(self, key)).transpose()
+    }
+
+    pub fn needed(&mut self, key: &'static str, what: &str) -> Read<&'a Node<'a>> {
         if let Some(value) = self.value(key) {
             return Ok(value);
         }
@@ -108,7 +174,7 @@ impl<'a> Section<'a> {
         })
     }
 
-    fn wrong(&self, key: &str, value: &Spanned<DeValue<'a>>, what: &str) -> FileError {
+    fn wrong(&self, key: &str, value: &Node<'a>, what: &str) -> FileError {
         self.source.error_at(value.span().start, format!("`{key}` must be {what}"))
     }
 
@@ -153,9 +219,8 @@ impl<'a> Section<'a> {
     pub fn int_lists(&mut self, key: &'static str) -> Read<At<Vec<Vec<i32>>>> {
         let what = "a list of lists of nodes, e.g. [[1, 2], [2, 3]]";
         let value = self.needed(key, what)?;
-        let list = |item: &Spanned<DeValue<'a>>| {
-            item.get_ref().as_array()?.iter().map(|item| i32::try_from(int_of(item)?).ok()).collect()
-        };
+        let list =
+            |item: &Node<'a>| item.get_ref().as_array()?.iter().map(|item| i32::try_from(int_of(item)?).ok()).collect();
         let lists = value.get_ref().as_array().and_then(|array| array.iter().map(list).collect());
         lists
             .map(|value_of| At { value: value_of, byte: value.span().start })
@@ -173,10 +238,22 @@ impl<'a> Section<'a> {
         texts.into_iter().map(|text| one_of(self.source, text.value, text.byte, words)).collect()
     }
 
-    pub fn texts(&mut self, key: &'static str) -> Read<Vec<At<&'a str>>> {
+    /// An optional list whose items must be among `valid`.
+    pub fn names<'n>(&mut self, key: &'static str, valid: impl Iterator<Item = &'n str>) -> Read<Option<Vec<String>>> {
+        let valid: Vec<(&str, &str)> = valid.map(|name| (name, name)).collect();
+        self.optional(key, |section, key| Ok(section.words(key, &valid)?.into_iter().map(str::to_string).collect()))
+    }
+
+    pub fn list(&mut self, key: &'static str, what: &str) -> Read<At<&'a [Node<'a>]>> {
+        let value = self.needed(key, what)?;
+        let DeValue::Array(array) = value.get_ref() else { return Err(self.wrong(key, value, what)) };
+        Ok(At { value: array, byte: value.span().start })
+    }
+
+    fn texts(&mut self, key: &'static str) -> Read<Vec<At<&'a str>>> {
         let value = self.needed(key, "a list of texts")?;
         let DeValue::Array(array) = value.get_ref() else { return Err(self.wrong(key, value, "a list of texts")) };
-        let text = |item: &'a Spanned<DeValue<'a>>| match item.get_ref() {
+        let text = |item: &'a Node<'a>| match item.get_ref() {
             DeValue::String(text) => Ok(At { value: text.as_ref(), byte: item.span().start }),
             _ => Err(self.wrong(key, item, "a list of texts")),
         };
@@ -224,19 +301,21 @@ impl<'a> Section<'a> {
     }
 
     pub fn section(&mut self, key: &'static str, name: &str) -> Read<Section<'a>> {
+        let byte = self.needed(key, "a table")?.span().start;
+        Ok(Section::new(self.source, name, self.table(key)?, byte))
+    }
+
+    pub fn table(&mut self, key: &'static str) -> Read<&'a DeTable<'a>> {
         let value = self.needed(key, "a table")?;
-        match value.get_ref() {
-            DeValue::Table(table) => Ok(Section::new(self.source, name, table, value.span().start)),
-            _ => Err(self.wrong(key, value, "a table")),
-        }
+        value.get_ref().as_table().ok_or_else(|| self.wrong(key, value, "a table"))
     }
 
     /// `[[key]]`, none of them being fine.
     pub fn sections(&mut self, key: &'static str, name: &str) -> Read<Vec<Section<'a>>> {
         let Some(value) = self.value(key) else { return Ok(Vec::new()) };
         let DeValue::Array(array) = value.get_ref() else { return Err(self.wrong(key, value, "a list of tables")) };
-        let table = |item: &'a Spanned<DeValue<'a>>| match item.get_ref() {
-            DeValue::Table(table) => Ok(Section::new(self.source, name, table, item.span().start)),
+        let table = |item: &'a Node<'a>| match item.get_ref() {
+            DeValue::Table(_) => Section::element(self.source, name, item),
             _ => Err(self.wrong(key, item, "a list of tables")),
         };
         array.iter().map(table).collect()
@@ -244,11 +323,13 @@ impl<'a> Section<'a> {
 
     /// `{ en = …, zh = … }`.
     pub fn localized(&mut self, key: &'static str) -> Read<Text> {
-        let name = format!("`{key}`");
-        let mut section = self.section(key, &name)?;
-        let text = |section: &mut Section<'a>, key| Ok(section.text(key)?.value.trim().to_string());
-        let read = Text { en: text(&mut section, "en")?, zh: text(&mut section, "zh")? };
-        section.finish()?;
+        self.section(key, &format!("`{key}`"))?.into_localized()
+    }
+
+    pub fn into_localized(mut self) -> Read<Text> {
+        let mut text = |key| Ok(self.text(key)?.value.trim().to_string());
+        let read = Text { en: text("en")?, zh: text("zh")? };
+        self.finish()?;
         Ok(read)
     }
 
@@ -258,14 +339,10 @@ impl<'a> Section<'a> {
         let DeValue::Table(table) = value.get_ref() else { return Err(self.wrong(key, value, "a table")) };
         let mut config = BTreeMap::new();
         for (name, value) in table {
-            let text = match value.get_ref() {
-                DeValue::String(text) => text.to_string(),
-                DeValue::Boolean(truth) => truth.to_string(),
-                DeValue::Integer(_) => match int_of(value) {
-                    Some(int) => int.to_string(),
-                    None => return Err(self.wrong(name.get_ref(), value, "a number of 64 bits")),
-                },
-                DeValue::Table(_) => {
+            let text = match (scalar_text(value), value.get_ref()) {
+                (Some(text), _) => text,
+                (_, DeValue::Integer(_)) => return Err(self.wrong(name.get_ref(), value, "a number of 64 bits")),
+                (_, DeValue::Table(_)) => {
                     let message = format!("write \"{}.…\" in quotes: Kafka's keys contain dots", name.get_ref());
                     return Err(self.source.error_at(name.span().start, message));
                 }
@@ -277,7 +354,7 @@ impl<'a> Section<'a> {
     }
 }
 
-fn party_of(value: &Spanned<DeValue<'_>>) -> Option<At<Party>> {
+fn party_of(value: &Node<'_>) -> Option<At<Party>> {
     let party = match value.get_ref() {
         DeValue::String(name) => Party::Client(name.to_string()),
         _ => Party::Node(int_of(value).and_then(|int| i32::try_from(int).ok())?),
@@ -285,7 +362,34 @@ fn party_of(value: &Spanned<DeValue<'_>>) -> Option<At<Party>> {
     Some(At { value: party, byte: value.span().start })
 }
 
-pub fn int_of(value: &Spanned<DeValue<'_>>) -> Option<i64> {
+/// A string, integer or boolean as text.
+pub fn scalar_text(node: &Node<'_>) -> Option<String> {
+    match node.get_ref() {
+        DeValue::String(text) => Some(text.to_string()),
+        DeValue::Boolean(truth) => Some(truth.to_string()),
+        _ => int_of(node).map(|int| int.to_string()),
+    }
+}
+
+/// A value that an expression can be compared with.
+pub fn literal(source: Source<'_>, node: &Node<'_>) -> Read<Value> {
+    let wrong = || {
+        let wanted = "expected a whole number, true, false, a text, or a list of numbers or of texts";
+        source.error_at(node.span().start, wanted)
+    };
+    match node.get_ref() {
+        DeValue::Boolean(truth) => Ok(Value::Bool(*truth)),
+        DeValue::String(text) => Ok(Value::Text(text.to_string())),
+        DeValue::Array(array) => {
+            let texts = array.iter().map(|value| value.get_ref().as_str().map(str::to_string));
+            let numbers = array.iter().map(int_of).collect::<Option<Vec<i64>>>().map(Value::List);
+            numbers.or_else(|| texts.collect::<Option<Vec<String>>>().map(Value::Texts)).ok_or_else(wrong)
+        }
+        _ => int_of(node).map(Value::Int).ok_or_else(wrong),
+    }
+}
+
+fn int_of(value: &Node<'_>) -> Option<i64> {
     match value.get_ref() {
         DeValue::Integer(int) => i64::from_str_radix(int.as_str(), int.radix()).ok(),
         _ => None,

@@ -1,21 +1,20 @@
-//! `experiment.toml` → [`Experiment`]. Everything that can be wrong with a file is found here, so that what is run is
-//! sound.
+//! The scenario of a file whose switches are resolved: cluster, topics, clients, faults and facts → [`Experiment`].
 
 use std::collections::BTreeMap;
 
-use toml::Spanned;
-use toml::de::{DeTable, DeValue};
+use toml::de::DeValue;
 
-use super::section::{At, FileError, Section, Source, int_of};
+use super::knobs::{Choices, Condition, Knobs};
+use super::section::{At, ONLY_KEY, Read, Section, Source, literal};
 use crate::controller::SUPPORTED_FEATURES;
-use crate::experiment::expression::{self, Value};
+use crate::experiment::expression;
 use crate::experiment::program;
-use crate::experiment::syntax::{SyntaxError, did_you_mean};
+use crate::experiment::syntax::did_you_mean;
 use crate::experiment::{
     ADMIN, Ask, Book, Client, ClientKind, Cluster, Expected, Experiment, Fact, FactKind, Fault, Focus, LeftOut, Links,
-    Names, Opening, Place, Role, ServerNode, Source as Recorded, Topic,
+    Names, Opening, Place, Presentation, Role, ServerNode, Source as Recorded, Text, Topic, Variant,
 };
-use crate::node::Rule;
+use crate::node::{Duration, Rule};
 use crate::sim::LinkSpec;
 use crate::wire::api;
 
@@ -26,29 +25,46 @@ const PLACES: [(&str, Place); 4] = [
     (Place::Bootstrap.name(), Place::Bootstrap),
 ];
 
-/// Reads the text of an experiment's file. `file` is how errors call it.
-pub fn read(name: &str, file: &str, text: &str) -> Result<Experiment, FileError> {
-    let source = Source { file, text };
-    let document = DeTable::parse(text)
-        .map_err(|error| source.error_at(error.span().map_or(0, |span| span.start), error.message().to_string()))?;
-    let root = Section::new(source, "an experiment", document.get_ref(), 0);
-    Reader { source, clients: Vec::new(), programs: Vec::new() }.experiment(name, root)
-}
+const DEFAULT_SEED: u64 = 1;
+
+/// The APIs in focus if the file names none: those that carry records, offsets, group membership and transaction results.
+const DEFAULT_APIS: [&str; 10] = [
+    "Produce",
+    "Fetch",
+    "JoinGroup",
+    "SyncGroup",
+    "LeaveGroup",
+    "ConsumerGroupHeartbeat",
+    "OffsetCommit",
+    "TxnOffsetCommit",
+    "EndTxn",
+    "WriteTxnMarkers",
+];
 
 pub(super) struct Reader<'a> {
     pub(super) source: Source<'a>,
+    knobs: &'a Knobs,
+    choices: &'a Choices,
     clients: Vec<(Client, usize)>,
     /// Whose, and its text.
     programs: Vec<(usize, At<&'a str>)>,
 }
 
-pub(super) type Read<T> = Result<T, FileError>;
-
 impl<'a> Reader<'a> {
-    fn experiment(mut self, name: &str, mut root: Section<'a>) -> Read<Experiment> {
+    pub fn new(source: Source<'a>, knobs: &'a Knobs, choices: &'a Choices) -> Reader<'a> {
+        Reader { source, knobs, choices, clients: Vec::new(), programs: Vec::new() }
+    }
+
+    /// `present` reads the presentation, whose expressions use the scenario's names.
+    pub fn variant(
+        mut self,
+        name: &str,
+        mut root: Section<'a>,
+        present: impl FnOnce(&Experiment, &Names<'_>) -> Read<Presentation>,
+    ) -> Read<Variant> {
         let title = root.localized("title")?;
         let about = root.localized("about")?;
-        let seed = root.int("seed", None)?.value;
+        let seed = root.int("seed", Some(DEFAULT_SEED))?.value;
         let mut cluster = root.section("cluster", "[cluster]")?;
         let nodes = self.nodes(&mut cluster)?;
         let features = self.features(&mut cluster)?;
@@ -84,17 +100,9 @@ impl<'a> Reader<'a> {
         let servers: Vec<ServerNode> = nodes.iter().map(|(node, _)| node.clone()).collect();
         let faults =
             faults.into_iter().map(|fault| self.fault(fault, &names, &servers)).collect::<Read<Vec<Fault>>>()?;
-        let mut facts: Vec<Fact> = Vec::new();
-        for fact in root.sections("fact", "[[fact]]")? {
-            let byte = fact.byte;
-            let fact = self.fact(fact, &names)?;
-            if facts.iter().any(|other| other.name == fact.name) {
-                return Err(self.source.error_at(byte, format!("there is a fact `{}` already", fact.name)));
-            }
-            facts.push(fact);
-        }
-        let focus = self.focus(root.section("focus", "[focus]")?, &names, &topics)?;
-        let opening = self.opening(root.section("opening", "[opening]")?, &facts)?;
+        let (facts, unjudged) = self.facts(&mut root, &names)?;
+        let focus = self.focus(&mut root, &names, &topics)?;
+        let opening = self.opening(&mut root, &facts)?;
         let links = self.links(&mut root)?;
         let (places, left_out) = self.places(&mut root)?;
         if !rules_off.is_empty() && places.iter().any(|place| !matches!(place, Place::Page | Place::Run)) {
@@ -111,10 +119,10 @@ impl<'a> Reader<'a> {
             focus,
             opening,
             cluster: Cluster { nodes: servers, features, rules_off },
-            topics: topics.into_iter().map(|(topic, _)| topic).collect(),
+            topics: topics.iter().map(|(topic, _)| topic.clone()).collect(),
             links,
             clients: self.clients.iter().map(|(client, _)| client.clone()).collect(),
-            programs,
+            programs: programs.clone(),
             faults,
             facts,
             places,
@@ -130,9 +138,10 @@ impl<'a> Reader<'a> {
             self.source.error_at(node.or(client).unwrap_or(0), bad.to_string())
         })?;
         for (program, (_, text)) in experiment.programs.iter().zip(&self.programs) {
-            super::references::check(&experiment, program).map_err(|error| self.inside(*text, &error))?;
+            super::references::check(&experiment, program).map_err(|error| self.source.inside(*text, &error))?;
         }
-        Ok(experiment)
+        let presentation = present(&experiment, &names)?;
+        Ok(Variant { choices: self.choices.clone(), experiment, unjudged, presentation })
     }
 
     /// Each with its place in the file.
@@ -231,11 +240,7 @@ impl<'a> Reader<'a> {
         ];
         let kind = section.word("kind", &kinds)?;
         let config = section.config("config")?;
-        let program = if section.has("program") {
-            Some(section.text("program")?)
-        } else {
-            section.value("program").map(|_| name)
-        };
+        let program = section.optional("program", Section::text)?;
         let taken = self.clients.iter().any(|(client, _)| client.name == name.value);
         if taken || name.value == ADMIN || name.value.is_empty() {
             let message = format!("each client needs a name of its own, and `{ADMIN}` is the one that creates topics");
@@ -256,36 +261,46 @@ impl<'a> Reader<'a> {
             let client = self.clients.get(*client).map(|(client, _)| (client.name.as_str(), client.kind));
             let (client, kind) = client.unwrap_or(("", ClientKind::Producer));
             let trimmed = text.value.trim_end();
-            program::parse(client, kind, trimmed, names).map_err(|error| self.inside(*text, &error))
+            program::parse(client, kind, trimmed, names).map_err(|error| self.source.inside(*text, &error))
         };
         self.programs.iter().map(read).collect()
     }
 
-    /// Where in the file an error inside a quoted text is. A text in three quotes begins on the line below them.
-    pub(super) fn inside(&self, text: At<&str>, error: &SyntaxError) -> FileError {
-        let mut found = self.source.error_at(text.byte, error.message.clone());
-        let after = self.source.text.get(text.byte..).unwrap_or("");
-        let quotes = if after.starts_with("\"\"\"") || after.starts_with("'''") { 3 } else { 1 };
-        let begins_below = quotes == 3 && after[3..].starts_with(['\n', '\r']);
-        let below = error.line - 1 + u32::from(begins_below);
-        found.column = if below > 0 { error.column } else { found.column + quotes + error.column - 1 };
-        found.line += below;
-        found
+    /// All facts, and the names of those that are not judged for the chosen knob values.
+    fn facts(&self, root: &mut Section<'a>, names: &Names<'_>) -> Read<(Vec<Fact>, Vec<String>)> {
+        let (mut facts, mut unjudged) = (Vec::<Fact>::new(), Vec::new());
+        for mut section in root.sections("fact", "[[fact]]")? {
+            // `only` also declares knob values. Otherwise a fact that exists only for other values than the defaults
+            // would never be judged.
+            let mut condition = Condition::new();
+            for key in [ONLY_KEY, "knobs"] {
+                if let Some(node) = section.value(key) {
+                    condition.extend(self.knobs.condition(self.source, key, node)?);
+                }
+            }
+            let byte = section.byte;
+            let fact = self.fact(section, names)?;
+            if facts.iter().any(|other| other.name == fact.name) {
+                return Err(self.source.error_at(byte, format!("there is a fact `{}` already", fact.name)));
+            }
+            if !self.knobs.judges(&condition, self.choices) {
+                unjudged.push(fact.name.clone());
+            }
+            facts.push(fact);
+        }
+        Ok((facts, unjudged))
     }
 
     fn fact(&self, mut section: Section<'a>, names: &Names<'_>) -> Read<Fact> {
         let name = section.text("name")?.value.to_string();
         let text = section.localized("text")?;
         let is = section.text("is")?;
-        let expr = expression::parse(is.value, names).map_err(|error| self.inside(is, &error))?;
+        let expr = expression::parse(is.value, names).map_err(|error| self.source.inside(is, &error))?;
         let kinds = [("structural", FactKind::Structural), ("timing", FactKind::Timing)];
         let kind = section.word("kind", &kinds)?;
         let expected = self.expected(&mut section)?;
         let recorded = section.text("source")?;
-        let book = match section.has("book") {
-            true => Some(self.book(section.section("book", "`book`")?)?),
-            false => section.value("book").and(None),
-        };
+        let book = section.optional("book", |section, key| self.book(section.section(key, "`book`")?))?;
         section.finish()?;
         Ok(Fact { name, text, is: expr, kind, expected, source: self.recorded(recorded)?, book })
     }
@@ -294,37 +309,17 @@ impl<'a> Reader<'a> {
         let Some(value) = section.value("expected") else {
             return Err(section.error("a fact needs `expected`: a value, or a range { min = …, max = … }"));
         };
-        let DeValue::Table(table) = value.get_ref() else { return Ok(Expected::Value(self.literal(value)?)) };
+        let DeValue::Table(table) = value.get_ref() else { return Ok(Expected::Value(literal(self.source, value)?)) };
         let mut range = Section::new(self.source, "a range", table, value.span().start);
-        let mut end = |key| match range.has(key) {
-            true => range.int(key, None).map(|at| Some(at.value)),
-            false => Ok(range.value(key).and(None)),
-        };
+        let mut end = |key| range.optional(key, |range, key| Ok(range.int(key, None)?.value));
         let (min, max) = (end("min")?, end("max")?);
         range.finish()?;
         Ok(Expected::Range { min, max })
     }
 
-    fn literal(&self, value: &Spanned<DeValue<'_>>) -> Read<Value> {
-        let wrong = || {
-            let wanted = "expected a whole number, true, false, a text, or a list of numbers or of texts";
-            self.source.error_at(value.span().start, wanted)
-        };
-        match value.get_ref() {
-            DeValue::Boolean(truth) => Ok(Value::Bool(*truth)),
-            DeValue::String(text) => Ok(Value::Text(text.to_string())),
-            DeValue::Array(array) => {
-                let texts = array.iter().map(|value| value.get_ref().as_str().map(str::to_string));
-                let numbers = array.iter().map(int_of).collect::<Option<Vec<i64>>>().map(Value::List);
-                numbers.or_else(|| texts.collect::<Option<Vec<String>>>().map(Value::Texts)).ok_or_else(wrong)
-            }
-            _ => int_of(value).map(Value::Int).ok_or_else(wrong),
-        }
-    }
-
     fn book(&self, mut section: Section<'a>) -> Read<Book> {
         let Some(value) = section.value("value") else { return Err(section.error("`book` needs a `value`")) };
-        let value = self.literal(value)?;
+        let value = literal(self.source, value)?;
         let recorded = section.text("source")?;
         section.finish()?;
         Ok(Book { value, source: self.recorded(recorded)? })
@@ -344,24 +339,29 @@ impl<'a> Reader<'a> {
         }
     }
 
-    fn focus(&self, mut section: Section<'a>, names: &Names<'_>, topics: &[(Topic, usize)]) -> Read<Focus> {
-        let topics: Vec<(&str, &str)> = topics.iter().map(|(t, _)| (t.name.as_str(), t.name.as_str())).collect();
-        let apis: Vec<(&str, &str)> = api::all().iter().map(|api| (api.name, api.name)).collect();
-        let strings = |words: Vec<&str>| words.into_iter().map(str::to_string).collect();
-        let node = |at: At<i64>| {
+    fn focus(&self, root: &mut Section<'a>, names: &Names<'_>, topics: &[(Topic, usize)]) -> Read<Focus> {
+        let mut focus = Focus { apis: DEFAULT_APIS.map(str::to_string).into(), ..Focus::default() };
+        let Some(mut section) = root.optional("focus", |root, key| root.section(key, "[focus]"))? else {
+            return Ok(focus);
+        };
+        for at in section.optional("nodes", Section::ints)?.unwrap_or_default() {
             let known = names.nodes.iter().find(|node| i64::from(**node) == at.value);
-            known.copied().ok_or_else(|| self.source.error_at(at.byte, format!("there is no node {}", at.value)))
-        };
-        let focus = Focus {
-            nodes: section.ints("nodes")?.into_iter().map(node).collect::<Read<Vec<i32>>>()?,
-            topics: strings(section.words("topics", &topics)?),
-            apis: strings(section.words("apis", &apis)?),
-        };
+            focus
+                .nodes
+                .push(*known.ok_or_else(|| self.source.error_at(at.byte, format!("there is no node {}", at.value)))?);
+        }
+        focus.topics =
+            section.names("topics", topics.iter().map(|(topic, _)| topic.name.as_str()))?.unwrap_or_default();
+        focus.apis = section.names("apis", api::all().iter().map(|api| api.name))?.unwrap_or(focus.apis);
         section.finish()?;
         Ok(focus)
     }
 
-    fn opening(&self, mut section: Section<'a>, facts: &[Fact]) -> Read<Opening> {
+    fn opening(&self, root: &mut Section<'a>, facts: &[Fact]) -> Read<Opening> {
+        let Some(mut section) = root.optional("opening", |root, key| root.section(key, "[opening]"))? else {
+            let question = Text { en: String::new(), zh: String::new() };
+            return Ok(Opening { at: Duration::ZERO, question, asks: Vec::new() });
+        };
         let at = section.duration("at", None)?.value;
         let question = section.localized("question")?;
         let mut asks = Vec::new();
@@ -397,14 +397,16 @@ impl<'a> Reader<'a> {
         Ok(links)
     }
 
-    /// Every place is named: among those where it runs, or with the reason why not.
+    /// Every run mode is either in `places` or left out with a reason.
     fn places(&self, root: &mut Section<'a>) -> Read<(Vec<Place>, Vec<LeftOut>)> {
-        let places = root.words("places", &PLACES)?;
+        let places = root.optional("places", |root, key| root.words(key, &PLACES))?;
         let mut left_out = Vec::new();
         for mut section in root.sections("left_out", "[[left_out]]")? {
             left_out.push(LeftOut { place: section.word("place", &PLACES)?, reason: section.localized("reason")? });
             section.finish()?;
         }
+        let is_left_out = |place: &Place| left_out.iter().any(|left| left.place == *place);
+        let places = places.unwrap_or_else(|| Place::ALL.into_iter().filter(|place| !is_left_out(place)).collect());
         for (name, place) in PLACES {
             let reasons = left_out.iter().filter(|left| left.place == place).count();
             if usize::from(places.contains(&place)) + reasons != 1 {

@@ -1,0 +1,261 @@
+//! `[[knob]]`: the knobs of a file, their combinations, and conditions on them such as `only = { acks = "all" }`.
+
+use toml::de::{DeTable, DeValue};
+
+use super::section::{At, Node, Read, Section, Source, scalar_text};
+use crate::experiment::lesson::check_choice;
+use crate::experiment::syntax::is_name;
+use crate::experiment::{Knob, KnobValue, UnknownChoice, Variant};
+use crate::ordered::BTreeMap;
+
+/// What fits beside the views on one screen.
+const KNOBS_MAX: usize = 3;
+
+/// Every combination is compiled, downloaded with the lesson and tested.
+const COMBINATIONS_MAX: usize = 27;
+
+/// The keys of a switch that are not knob values.
+pub(super) const SWITCH_KEY: &str = "knob";
+pub(super) const ELSE_KEY: &str = "else";
+
+/// The value of every knob, by name.
+pub(super) type Choices = BTreeMap<String, String>;
+
+/// `acks=all, linger=5`.
+pub(super) fn describe(choices: &Choices) -> String {
+    choices.iter().map(|(name, value)| format!("{name}={value}")).collect::<Vec<_>>().join(", ")
+}
+
+#[derive(Default)]
+pub(super) struct Knobs {
+    pub all: Vec<Knob>,
+    /// Where each knob is declared.
+    bytes: Vec<usize>,
+    twins: Option<Twins>,
+}
+
+/// The `experiments` of a knob.
+struct Twins {
+    knob: String,
+    /// The built-in experiment for each value that has one.
+    by_value: BTreeMap<String, At<String>>,
+}
+
+/// For some knobs, the values that are meant.
+pub(super) type Condition = BTreeMap<String, Vec<String>>;
+
+impl Knobs {
+    pub fn read(root: &mut Section<'_>) -> Read<Knobs> {
+        let mut knobs = Knobs::default();
+        for mut section in root.sections("knob", "[[knob]]")? {
+            if knobs.all.len() == KNOBS_MAX {
+                return Err(section.error(format!("a lesson has at most {KNOBS_MAX} knobs: remove one")));
+            }
+            if section.has("only") {
+                return Err(
+                    section.error("a [[knob]] cannot have `only`: every knob exists for all values of the others")
+                );
+            }
+            knobs.add(&mut section)?;
+            let combinations: usize = knobs.all.iter().map(|knob| knob.values.len()).product();
+            if combinations > COMBINATIONS_MAX {
+                return Err(section.error(format!(
+                    "the knobs have {combinations} combinations, but at most {COMBINATIONS_MAX} are allowed: remove some values"
+                )));
+            }
+            section.finish()?;
+        }
+        Ok(knobs)
+    }
+
+    fn add(&mut self, section: &mut Section<'_>) -> Read<()> {
+        let source = section.source;
+        let At { value: name, byte } = section.text("name")?;
+        if name.is_empty() || !name.chars().all(is_name) {
+            return Err(source.error_at(byte, "a knob's name consists of letters, digits, `.`, `_` and `-`"));
+        }
+        if self.all.iter().any(|knob| knob.name == name) {
+            return Err(source.error_at(byte, format!("there is already a knob `{name}`: rename one")));
+        }
+        let label = section.optional("label", Section::localized)?;
+        let values = read_values(section)?;
+        let default = values.first().map(|first| first.value.clone()).unwrap_or_default();
+        let mut knob = Knob { name: name.to_string(), label, values, default };
+        if let Some(node) = section.value("default") {
+            knob.default = read_value(source, node)?;
+            check_value(source, &knob, &knob.default, node.span().start)?;
+        }
+        for (value, node) in by_value(section, "labels", &knob)? {
+            let label = Section::of(source, "a label", node)?.into_localized()?;
+            knob.values
+                .iter_mut()
+                .filter(|known| known.value == value)
+                .for_each(|known| known.label = Some(label.clone()));
+        }
+        self.read_twins(section, &knob)?;
+        self.all.push(knob);
+        self.bytes.push(section.byte);
+        Ok(())
+    }
+
+    fn read_twins(&mut self, section: &mut Section<'_>, knob: &Knob) -> Read<()> {
+        for (value, node) in by_value(section, "experiments", knob)? {
+            let byte = node.span().start;
+            let error = |message: &str| section.source.error_at(byte, message);
+            let name = node.get_ref().as_str().ok_or_else(|| error("expected the name of a built-in experiment"))?;
+            if value == knob.default {
+                return Err(error(
+                    "a knob's default runs this file's own scenario: name twins only for its other values",
+                ));
+            }
+            let twins = self.twins.get_or_insert_with(|| Twins { knob: knob.name.clone(), by_value: BTreeMap::new() });
+            if twins.knob != knob.name {
+                return Err(error("only one knob can have `experiments`: use switches for the others"));
+            }
+            twins.by_value.insert(value, At { value: name.to_string(), byte });
+        }
+        Ok(())
+    }
+
+    pub fn check(&self, name: &str, value: &str) -> Result<(), UnknownChoice> {
+        check_choice(&self.all, name, value)
+    }
+
+    /// The knob that the file names at `byte`.
+    pub fn named(&self, source: Source<'_>, name: &str, byte: usize) -> Read<&Knob> {
+        self.all.iter().find(|knob| knob.name == name).ok_or_else(|| {
+            let knobs: Vec<String> = self.all.iter().map(|knob| knob.name.clone()).collect();
+            match knobs.is_empty() {
+                true => source.error_at(byte, format!("unknown knob `{name}`: declare it in a [[knob]]")),
+                false => source.error_at(byte, UnknownChoice::Knob { name: name.to_string(), knobs }.to_string()),
+            }
+        })
+    }
+
+    pub fn defaults(&self) -> Choices {
+        self.all.iter().map(|knob| (knob.name.clone(), knob.default.clone())).collect()
+    }
+
+    /// In the order of the file; the last knob changes fastest.
+    pub fn combinations(&self) -> Vec<Choices> {
+        let mut combinations = vec![Choices::new()];
+        for knob in &self.all {
+            let mut longer = Vec::new();
+            for choices in &combinations {
+                for KnobValue { value, .. } in &knob.values {
+                    let mut choices = choices.clone();
+                    choices.insert(knob.name.clone(), value.clone());
+                    longer.push(choices);
+                }
+            }
+            combinations = longer;
+        }
+        combinations
+    }
+
+    pub fn selects_twins(&self, knob: &str) -> bool {
+        self.twins.as_ref().is_some_and(|twins| twins.knob == knob)
+    }
+
+    /// The built-in experiment whose scenario these choices run.
+    pub fn twin(&self, choices: &Choices) -> Option<At<&str>> {
+        let twins = self.twins.as_ref()?;
+        twins.by_value.get(choices.get(&twins.knob)?).map(At::as_deref)
+    }
+
+    /// `{ acks = ["0", "1"], commit = "before" }`, as the value of `key`.
+    pub fn condition(&self, source: Source<'_>, key: &str, node: &Node<'_>) -> Read<Condition> {
+        let DeValue::Table(table) = node.get_ref() else {
+            let message =
+                format!("`{key}` must be a table of knobs and their values, e.g. {{ acks = [\"0\", \"1\"] }}");
+            return Err(source.error_at(node.span().start, message));
+        };
+        let mut condition = Condition::new();
+        for (name, listed) in table {
+            let knob = self.named(source, name.get_ref(), name.span().start)?;
+            let nodes = listed.get_ref().as_array().map_or(std::slice::from_ref(listed), |array| array);
+            if nodes.is_empty() {
+                return Err(source.error_at(listed.span().start, format!("name at least one value of `{}`", knob.name)));
+            }
+            let read = |node: &Node<'_>| {
+                let value = read_value(source, node)?;
+                check_value(source, knob, &value, node.span().start).map(|()| value)
+            };
+            condition.insert(knob.name.clone(), nodes.iter().map(read).collect::<Read<_>>()?);
+        }
+        Ok(condition)
+    }
+
+    /// Whether a fact is judged: the knobs in `condition` have one of its values, and the others their default.
+    pub fn judges(&self, condition: &Condition, choices: &Choices) -> bool {
+        let mut unnamed = self.all.iter().filter(|knob| !condition.contains_key(&knob.name));
+        matches(condition, choices) && unnamed.all(|knob| choices.get(&knob.name) == Some(&knob.default))
+    }
+
+    /// Refuses a knob that changes nothing. Declaring a knob does not by itself set the Kafka setting of that name.
+    pub fn check_effects(&self, source: Source<'_>, variants: &[Variant]) -> Read<()> {
+        for (Knob { name, .. }, byte) in self.all.iter().zip(&self.bytes) {
+            let shows_effect = |a: &Variant, b: &Variant| {
+                a.choices.iter().all(|(knob, value)| knob == name || b.choices.get(knob) == Some(value))
+                    && (a.experiment != b.experiment || a.presentation != b.presentation)
+            };
+            if !variants.iter().any(|a| variants.iter().any(|b| shows_effect(a, b))) {
+                let message = format!(
+                    "knob `{name}` changes nothing: use it in a value, e.g. {{ knob = \"{name}\" }}, or in `only`"
+                );
+                return Err(source.error_at(*byte, message));
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Whether each knob in `condition` has one of its values.
+pub(super) fn matches(condition: &Condition, choices: &Choices) -> bool {
+    condition.iter().all(|(knob, values)| choices.get(knob).is_some_and(|value| values.contains(value)))
+}
+
+pub(super) fn check_value(source: Source<'_>, knob: &Knob, value: &str, byte: usize) -> Read<()> {
+    check_choice(std::slice::from_ref(knob), &knob.name, value)
+        .map_err(|error| source.error_at(byte, error.to_string()))
+}
+
+fn read_value(source: Source<'_>, node: &Node<'_>) -> Read<String> {
+    scalar_text(node)
+        .ok_or_else(|| source.error_at(node.span().start, "a knob's value is a text, a whole number, true or false"))
+}
+
+fn read_values(section: &mut Section<'_>) -> Read<Vec<KnobValue>> {
+    let At { value: nodes, byte } = section.list("values", "a list of at least two values")?;
+    let mut values: Vec<KnobValue> = Vec::new();
+    for node in nodes {
+        let value = read_value(section.source, node)?;
+        let problem = if value.is_empty() || !value.chars().all(is_name) {
+            "a knob's value consists of letters, digits, `.`, `_` and `-`: give it a short name, and use `labels` and a \
+             switch for the rest"
+        } else if [SWITCH_KEY, ELSE_KEY].contains(&value.as_str()) {
+            "`knob` and `else` are keys of a switch: give this value another name"
+        } else if values.iter().any(|known| known.value == value) {
+            "this value is listed twice: remove one"
+        } else {
+            values.push(KnobValue { value, label: None });
+            continue;
+        };
+        return Err(section.source.error_at(node.span().start, problem));
+    }
+    if values.len() < 2 {
+        return Err(section.source.error_at(byte, "`values` must be a list of at least two values"));
+    }
+    Ok(values)
+}
+
+/// The entries of an optional table whose keys are values of `knob`.
+fn by_value<'a>(section: &mut Section<'a>, key: &'static str, knob: &Knob) -> Read<Vec<(String, &'a Node<'a>)>> {
+    let table: Option<&DeTable<'_>> = section.optional(key, Section::table)?;
+    let mut entries = Vec::new();
+    for (value, node) in table.into_iter().flatten() {
+        check_value(section.source, knob, value.get_ref(), value.span().start)?;
+        entries.push((value.get_ref().to_string(), node));
+    }
+    Ok(entries)
+}

@@ -1,0 +1,73 @@
+//! Splits the text of a step into literal text and `{expression}`s, and checks that its markup is balanced.
+
+use crate::experiment::syntax::SyntaxError;
+use crate::experiment::{Fragment, Names, expression};
+
+pub(super) fn parse(text: &str, names: &Names<'_>) -> Result<Vec<Fragment>, SyntaxError> {
+    let text = text.trim_end();
+    let error = |byte: usize, message: &str| error_at(text, byte, message);
+    let mut rest = text.trim_start();
+    if rest.is_empty() {
+        return Err(error(0, "this text is empty: say what happens at this step"));
+    }
+    let mut fragments = Vec::new();
+    let mut literal = String::new();
+    // Where the open span of each kind of markup begins.
+    let (mut bold, mut code) = (None, None);
+    while let Some(first) = rest.chars().next() {
+        let byte = text.len() - rest.len();
+        let toggle = |open: Option<usize>| open.xor(Some(byte));
+        let mut length = first.len_utf8();
+        match first {
+            '{' | '}' if rest[1..].starts_with(first) => rest = &rest[1..],
+            '}' => return Err(error(byte, "this `}` has no `{`: write `}}` for a literal brace")),
+            '{' => {
+                let end = closing_brace(&rest[1..])
+                    .ok_or_else(|| error(byte, "this `{` is not closed: add `}`, or write `{{` for a literal brace"))?;
+                let inner = &rest[1..=end];
+                let (expr, _) = expression::observation(inner, names).map_err(|mistake| {
+                    let before = inner.chars().take((mistake.column as usize).saturating_sub(1));
+                    error(byte + 1 + before.map(char::len_utf8).sum::<usize>(), &mistake.message)
+                })?;
+                if !literal.is_empty() {
+                    fragments.push(Fragment::Text(std::mem::take(&mut literal)));
+                }
+                fragments.push(Fragment::Value(expr));
+                rest = &rest[end + 2..];
+                continue;
+            }
+            '\\' if rest[1..].starts_with(['*', '`', '\\']) => length = 2,
+            '`' => code = toggle(code),
+            '*' if code.is_none() && rest.starts_with("**") => (bold, length) = (toggle(bold), 2),
+            _ => {}
+        }
+        literal.push_str(&rest[..length]);
+        rest = &rest[length..];
+    }
+    match (code, bold) {
+        (Some(byte), _) => return Err(error(byte, "this code span is not closed: add a backtick")),
+        (_, Some(byte)) => return Err(error(byte, "this bold text is not closed: add `**`")),
+        _ if literal.is_empty() => {}
+        _ => fragments.push(Fragment::Text(literal)),
+    }
+    Ok(fragments)
+}
+
+/// The offset of the `}` that ends an expression. Braces in a quoted text belong to the expression.
+fn closing_brace(text: &str) -> Option<usize> {
+    let mut quoted = false;
+    for (byte, character) in text.char_indices() {
+        match character {
+            '"' => quoted = !quoted,
+            '}' if !quoted => return Some(byte),
+            '{' if !quoted => return None,
+            _ => {}
+        }
+    }
+    None
+}
+
+fn error_at(text: &str, byte: usize, message: &str) -> SyntaxError {
+    let (line, column) = super::section::line_and_column(text, byte);
+    SyntaxError { line, column, message: message.to_string() }
+}

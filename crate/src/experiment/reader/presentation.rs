@@ -1,0 +1,225 @@
+//! `[lesson]`, `[[counter]]`, `[[bar]]` and `[[step]]` → [`Presentation`].
+
+use std::ops::RangeInclusive;
+
+use super::narration;
+use super::section::{At, Node, Read, Section, Source, literal};
+use crate::experiment::expression::{self, Expr, Type, Value};
+use crate::experiment::{
+    Anchor, Bar, CellText, Choice, Counter, Experiment, Names, Narration, NarrationStep, Prediction, Presentation, Tab,
+};
+
+/// What fits in one row on a phone.
+const COUNTERS_MAX: usize = 4;
+
+/// Fewer steps explain nothing, and more take longer than a reader stays.
+const STEPS: RangeInclusive<usize> = 3..=7;
+
+const TABS: [(&str, Tab); 5] = [
+    ("cluster", Tab::Cluster),
+    ("sequence", Tab::Sequence),
+    ("code", Tab::Code),
+    ("output", Tab::Output),
+    ("chart", Tab::Chart),
+];
+
+const CELLS: [(&str, CellText); 3] = [("value", CellText::Value), ("key", CellText::Key), ("both", CellText::Both)];
+
+/// The presentation of `experiment`, and the value of `full_size`.
+pub(super) fn read(
+    mut root: Section<'_>,
+    experiment: &Experiment,
+    names: &Names<'_>,
+) -> Read<(Presentation, Option<At<String>>)> {
+    let reader = Reader { source: root.source, names, has_bars: !root.sections("bar", "[[bar]]")?.is_empty() };
+    let mut presentation = Presentation::default_for(experiment);
+    let mut full_size = None;
+    if let Some(mut section) = root.optional("lesson", |root, key| root.section(key, "[lesson]"))? {
+        presentation.view = reader.view(&mut section)?.unwrap_or_default();
+        presentation.cells = section.optional("cells", |section, key| section.word(key, &CELLS))?.unwrap_or_default();
+        let clients = experiment.clients.iter().map(|client| client.name.as_str());
+        presentation.clients = section.names("clients", clients)?.unwrap_or(presentation.clients);
+        presentation.topics = reader.topics(&mut section)?.unwrap_or(presentation.topics);
+        full_size = section
+            .optional("full_size", Section::text)?
+            .map(|name| At { value: name.value.to_string(), byte: name.byte });
+        section.finish()?;
+    }
+    presentation.counters = reader.counters(root.sections("counter", "[[counter]]")?)?;
+    presentation.bars = root.sections("bar", "[[bar]]")?.into_iter().map(|bar| reader.bar(bar)).collect::<Read<_>>()?;
+    presentation.steps = reader.steps(root.sections("step", "[[step]]")?)?;
+    Ok((presentation, full_size))
+}
+
+struct Reader<'a> {
+    source: Source<'a>,
+    names: &'a Names<'a>,
+    has_bars: bool,
+}
+
+impl Reader<'_> {
+    fn view(&self, section: &mut Section<'_>) -> Read<Option<Tab>> {
+        let view = section.optional("view", |section, key| section.word(key, &TABS))?;
+        if view == Some(Tab::Chart) && !self.has_bars {
+            let byte = section.text("view")?.byte;
+            return Err(self.source.error_at(byte, "the chart would be empty: add a [[bar]], or choose another view"));
+        }
+        Ok(view)
+    }
+
+    fn topics(&self, section: &mut Section<'_>) -> Read<Option<Vec<String>>> {
+        section.names("topics", self.names.topics.iter().map(|(name, _)| *name))
+    }
+
+    fn expression(&self, text: At<&str>) -> Read<(Expr, Type)> {
+        expression::observation(text.value, self.names).map_err(|error| self.source.inside(text, &error))
+    }
+
+    /// The expression under `key`, which must have this type.
+    fn typed(&self, section: &mut Section<'_>, key: &'static str, wanted: Type, of: &str) -> Read<Expr> {
+        let text = section.text(key)?;
+        let (expr, found) = self.expression(text)?;
+        if found != wanted {
+            let fix = match (found, wanted) {
+                (Type::List | Type::Texts, Type::Number) => ": use count(…)",
+                (_, Type::Truth) => ": compare it, e.g. with `==`",
+                _ => "",
+            };
+            return Err(self.source.error_at(text.byte, format!("this is {found}, but {of} must be {wanted}{fix}")));
+        }
+        Ok(expr)
+    }
+
+    fn counters(&self, sections: Vec<Section<'_>>) -> Read<Vec<Counter>> {
+        if let Some(extra) = sections.get(COUNTERS_MAX) {
+            return Err(extra.error(format!(
+                "there are {} counters, but at most {COUNTERS_MAX} are shown: remove one, or limit it with `only`",
+                sections.len()
+            )));
+        }
+        sections.into_iter().map(|section| self.counter(section)).collect()
+    }
+
+    fn counter(&self, mut section: Section<'_>) -> Read<Counter> {
+        let label = section.localized("label")?;
+        let alarm = section.truth("alarm", false)?;
+        let is = match alarm {
+            true => self.typed(&mut section, "is", Type::Number, "a counter with `alarm`")?,
+            false => self.expression(section.text("is")?)?.0,
+        };
+        section.finish()?;
+        Ok(Counter { label, is, alarm })
+    }
+
+    fn bar(&self, mut section: Section<'_>) -> Read<Bar> {
+        let label = section.localized("label")?;
+        let is = self.typed(&mut section, "is", Type::Number, "a bar")?;
+        let unit = section.optional("unit", Section::text)?.map_or("", |unit| unit.value).to_string();
+        section.finish()?;
+        Ok(Bar { label, is, unit })
+    }
+
+    fn steps(&self, sections: Vec<Section<'_>>) -> Read<Vec<NarrationStep>> {
+        let count = sections.len();
+        if let Some(section) = sections.get(*STEPS.end()).or(sections.last()).filter(|_| !STEPS.contains(&count)) {
+            let fix = if count < *STEPS.start() { "add a [[step]]" } else { "remove one, or limit it with `only`" };
+            let (min, max) = STEPS.into_inner();
+            return Err(section.error(format!("a narration has {min} to {max} steps, but this one has {count}: {fix}")));
+        }
+        let mut steps: Vec<NarrationStep> = Vec::new();
+        for (index, section) in sections.into_iter().enumerate() {
+            let (byte, is_last) = (section.byte, index + 1 == count);
+            let step = self.step(section)?;
+            let asked = steps.iter().any(|step| step.question.is_some());
+            let problem = match (&step.when, &step.question) {
+                (Anchor::Start, _) if index > 0 => "only the first step can have `when = \"start\"`: use a condition",
+                (Anchor::End, _) if !is_last => "only the last step can have `when = \"end\"`: use a condition",
+                (_, Some(_)) if is_last => "the last step shows the answer: move `question` to an earlier step",
+                (_, Some(_)) if asked => "an earlier step already has a `question`: keep only one",
+                _ => {
+                    steps.push(step);
+                    continue;
+                }
+            };
+            return Err(self.source.error_at(byte, problem));
+        }
+        Ok(steps)
+    }
+
+    fn step(&self, mut section: Section<'_>) -> Read<NarrationStep> {
+        let when = match section.text("when")?.value.trim() {
+            "start" => Anchor::Start,
+            "end" => Anchor::End,
+            _ => Anchor::When(self.typed(&mut section, "when", Type::Truth, "`when`")?),
+        };
+        let step = NarrationStep {
+            when,
+            check: section.optional("check", |section, key| self.typed(section, key, Type::Truth, "`check`"))?,
+            text: self.narration(section.section("text", "`text`")?)?,
+            topics: self.topics(&mut section)?.unwrap_or_default(),
+            view: self.view(&mut section)?,
+            question: section
+                .optional("question", |section, key| self.question(section.section(key, "`question`")?))?,
+        };
+        section.finish()?;
+        Ok(step)
+    }
+
+    fn narration(&self, mut section: Section<'_>) -> Read<Narration> {
+        let mut fragments = |language| {
+            let text = section.text(language)?;
+            narration::parse(text.value, self.names).map_err(|error| self.source.inside(text, &error))
+        };
+        let narration = Narration { en: fragments("en")?, zh: fragments("zh")? };
+        section.finish()?;
+        Ok(narration)
+    }
+
+    fn question(&self, mut section: Section<'_>) -> Read<Prediction> {
+        let text = section.localized("text")?;
+        let (answer, answer_type) = self.expression(section.text("answer")?)?;
+        let At { value: nodes, byte } = section.list("choices", "a list of at least two choices")?;
+        let mut choices: Vec<Choice> = Vec::new();
+        for node in nodes {
+            let choice = self.choice(node)?;
+            let error = |message: String| self.source.error_at(node.span().start, message);
+            let found = type_of(&choice.value);
+            if found != answer_type {
+                return Err(error(format!(
+                    "this choice is {found}, but `answer` is {answer_type}: they must be comparable"
+                )));
+            }
+            if choices.iter().any(|other| other.value == choice.value) {
+                return Err(error(format!("the choice {} is listed twice: remove one", choice.value)));
+            }
+            choices.push(choice);
+        }
+        if choices.len() < 2 {
+            return Err(self.source.error_at(byte, "`choices` must be a list of at least two choices"));
+        }
+        section.finish()?;
+        Ok(Prediction { text, choices, answer })
+    }
+
+    /// A value, or `{ value, label }`.
+    fn choice(&self, node: &Node<'_>) -> Read<Choice> {
+        if !node.get_ref().is_table() {
+            return Ok(Choice { value: literal(self.source, node)?, label: None });
+        }
+        let mut section = Section::element(self.source, "a choice", node)?;
+        let value = literal(self.source, section.needed("value", "what `answer` is compared with")?)?;
+        let label = section.optional("label", Section::localized)?;
+        section.finish()?;
+        Ok(Choice { value, label })
+    }
+}
+
+fn type_of(value: &Value) -> Type {
+    match value {
+        Value::Int(_) => Type::Number,
+        Value::Bool(_) => Type::Truth,
+        Value::List(_) => Type::List,
+        Value::Text(_) => Type::Text,
+        Value::Texts(_) => Type::Texts,
+    }
+}

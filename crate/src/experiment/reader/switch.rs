@@ -1,0 +1,94 @@
+//! Resolves a TOML tree for one combination of knob values: replaces each switch by its case, and drops the list
+//! elements whose `only` does not match. Values keep their positions in the file.
+
+use toml::Spanned;
+use toml::de::{DeArray, DeTable, DeValue};
+
+use super::knobs::{Choices, ELSE_KEY, Knobs, SWITCH_KEY, check_value, matches};
+use super::section::{Node, ONLY_KEY, Read, Source};
+
+/// The resolved top-level entries whose keys are `wanted`.
+pub(super) fn resolve<'a>(
+    source: Source<'a>,
+    knobs: &'a Knobs,
+    choices: &'a Choices,
+    root: &DeTable<'a>,
+    wanted: impl Fn(&str) -> bool,
+) -> Read<DeTable<'a>> {
+    let resolver = Resolver { source, knobs, choices };
+    let entries = root.iter().filter(|(key, _)| wanted(key.get_ref()));
+    entries.map(|(key, node)| Ok((key.clone(), resolver.node(node)?))).collect()
+}
+
+struct Resolver<'a> {
+    source: Source<'a>,
+    knobs: &'a Knobs,
+    choices: &'a Choices,
+}
+
+impl<'a> Resolver<'a> {
+    /// The TOML parser limits nesting, and so this recursion.
+    fn node(&self, node: &Node<'a>) -> Read<Node<'a>> {
+        let value = match node.get_ref() {
+            DeValue::Table(table) => match table.get(SWITCH_KEY) {
+                Some(name) => return self.switch(node, table, name),
+                None => {
+                    let entries = table.iter().map(|(key, node)| Ok((key.clone(), self.node(node)?)));
+                    DeValue::Table(entries.collect::<Read<_>>()?)
+                }
+            },
+            DeValue::Array(array) => DeValue::Array(self.array(array)?),
+            scalar => scalar.clone(),
+        };
+        Ok(Spanned::new(node.span(), value))
+    }
+
+    fn array(&self, array: &DeArray<'a>) -> Read<DeArray<'a>> {
+        let mut kept = DeArray::new();
+        for element in array {
+            // Before the element is resolved, so that its switches need no case for the values that it excludes.
+            if !self.exists(element)? {
+                continue;
+            }
+            let element = self.node(element)?;
+            // The case of a switch can have its own `only`.
+            if self.exists(&element)? {
+                kept.push(element);
+            }
+        }
+        Ok(kept)
+    }
+
+    fn exists(&self, element: &Node<'a>) -> Read<bool> {
+        let Some(only) = element.get_ref().get(ONLY_KEY) else { return Ok(true) };
+        Ok(matches(&self.knobs.condition(self.source, ONLY_KEY, &self.node(only)?)?, self.choices))
+    }
+
+    fn switch(&self, node: &Node<'a>, table: &DeTable<'a>, name: &Node<'a>) -> Read<Node<'a>> {
+        let byte = name.span().start;
+        let Some(name) = name.get_ref().as_str() else {
+            return Err(self.source.error_at(byte, "`knob` must be the name of a [[knob]], in quotes"));
+        };
+        let knob = self.knobs.named(self.source, name, byte)?;
+        let chosen = self.choices.get(name).unwrap_or(&knob.default);
+        if table.len() == 1 {
+            return Ok(Spanned::new(node.span(), own_value(chosen)));
+        }
+        for case in table.keys().filter(|key| ![SWITCH_KEY, ELSE_KEY].contains(&key.get_ref().as_ref())) {
+            check_value(self.source, knob, case.get_ref(), case.span().start)?;
+        }
+        let Some(case) = table.get(chosen.as_str()).or_else(|| table.get(ELSE_KEY)) else {
+            let key = if chosen.contains('.') { format!("\"{chosen}\"") } else { chosen.clone() };
+            let message = format!("this switch on `{name}` lacks a case: add `{key} = …` or `{ELSE_KEY} = …`");
+            return Err(self.source.error_at(node.span().start, message));
+        };
+        self.node(case)
+    }
+}
+
+/// A knob's value as TOML: an integer or a boolean if it is written exactly like one, otherwise a string.
+fn own_value(text: &str) -> DeValue<'_> {
+    let is_typed = text.parse::<bool>().is_ok() || text.parse::<i64>().is_ok_and(|int| int.to_string() == text);
+    let typed = is_typed.then(|| DeValue::parse(text).ok()).flatten();
+    typed.map_or(DeValue::String(text.into()), Spanned::into_inner)
+}
