@@ -5,7 +5,7 @@ import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import { broken, experiments, listed, run } from "../support/experiments.mjs";
+import { broken, experiments, judgedIn, listed, run } from "../support/experiments.mjs";
 import * as install from "../support/install.mjs";
 import { oracle, oracleHome } from "../support/processes.mjs";
 import { cluster, unflushed } from "./kafka-client.mjs";
@@ -63,7 +63,7 @@ async function untilAllServe(address) {
   }
 }
 
-const names = wanted.length > 0 ? wanted : experiments.filter((name) => listed(name).places.includes("bootstrap"));
+const names = wanted.length > 0 ? wanted : judgedIn("bootstrap");
 let failed = 0;
 for (const name of names) {
   const experiment = listed(name);
@@ -73,7 +73,7 @@ for (const name of names) {
   oracle(oracleHome(), PORT, "down");
   if (code !== 0) failed += 1;
   console.log(`${code === 0 ? "ok    " : "FAILED"} ${name} ${code === 0 ? "" : `exit ${code}: ${stderr.trim()}`}`);
-  if (report)
+  if (report?.facts.length > 0)
     console.table(
       report.facts.map(({ name, kind, value, expected, holds }) => ({ name, kind, value, expected, holds })),
     );

@@ -1,13 +1,13 @@
-// `npm run test:real`: every experiment that has this place, with real processes. It takes as long as the experiments last.
+// `npm run test:real`: every experiment that has facts and this run mode, with real processes, in real time.
 import { spawnSync } from "node:child_process";
-import { broken, experiments, listed, run } from "../support/experiments.mjs";
+import { broken, judgedIn, run } from "../support/experiments.mjs";
 import * as install from "../support/install.mjs";
 
 install.rust();
 const build = spawnSync("cargo", ["build", "--release", "--bin", "steplog"], { cwd: install.root, stdio: "inherit" });
 if (build.status !== 0) process.exit(1);
 
-const names = experiments.filter((name) => listed(name).places.includes("real"));
+const names = judgedIn("real");
 let failed = 0;
 for (const name of names) {
   const { code, report, stderr } = await run("release", name, "--real");

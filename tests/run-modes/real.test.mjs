@@ -11,3 +11,10 @@ for (const name of ["hello", "acks-0", "reorder", "acks-1-loss", "at-most-once",
     assert.deepEqual(broken(report), []);
     assert.equal(report.place, "real");
   });
+
+test("acks-1-loss --real --knob acks=all: nothing is lost", async () => {
+  const { code, report, stderr } = await run("release", "acks-1-loss", "--real", "--knob", "acks=all");
+  assert.equal(code, 0, stderr);
+  const { value, holds } = report.facts.find(({ name }) => name === "lost");
+  assert.deepEqual({ value, holds }, { value: 0, holds: true });
+});

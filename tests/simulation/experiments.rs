@@ -9,8 +9,8 @@ use std::path::{Path, PathBuf};
 use serde_json::{Value as Json, json};
 use steplog::experiment::expression::Value;
 use steplog::experiment::{
-    Acked, Client, ClientKind, Drained, Expected, Experiment, Fact, FactKind, Measures, Outcome, Place, Sent, Source,
-    Thrown,
+    Acked, Client, ClientKind, Drained, Expected, Experiment, Fact, FactKind, Lesson, Measures, Outcome, Place, Sent,
+    Source, Thrown,
 };
 use steplog::native::experiment;
 use steplog::node::Duration;
@@ -223,10 +223,24 @@ fn check_fact(experiment: &Experiment, fact: &Fact, wrong: &mut Wrong) {
     }
 }
 
+/// The scenario of every combination of knob values, with only the facts that are judged in it. Combinations without
+/// such facts, and repeats such as twins, are left out.
+fn judged_variants() -> Vec<Experiment> {
+    let mut experiments = Vec::new();
+    for variant in experiment::all_lessons().unwrap().into_iter().flat_map(|lesson| lesson.variants) {
+        let mut experiment = variant.experiment;
+        experiment.facts.retain(|fact| !variant.unjudged.contains(&fact.name));
+        if !experiment.facts.is_empty() && !experiments.contains(&experiment) {
+            experiments.push(experiment);
+        }
+    }
+    experiments
+}
+
 #[test]
 fn every_expected_value_and_every_figure_of_the_book_is_what_was_recorded() {
-    let experiments = experiment::all().unwrap();
-    assert!(experiments.len() >= 5);
+    let experiments = judged_variants();
+    assert!(experiments.iter().filter(|experiment| experiment.name == "acks-1-loss").count() >= 2);
     let mut wrong = Wrong::new();
     for experiment in &experiments {
         assert!(experiment.facts.iter().any(|fact| fact.kind == FactKind::Structural), "{}", experiment.name);
@@ -241,7 +255,7 @@ fn every_expected_value_and_every_figure_of_the_book_is_what_was_recorded() {
 #[test]
 fn every_structural_fact_holds_in_every_recorded_run_of_apache_kafka() {
     let mut tried = 0;
-    for experiment in experiment::all().unwrap() {
+    for experiment in judged_variants() {
         let documents: BTreeMap<&str, Json> = experiment
             .facts
             .iter()
@@ -279,27 +293,30 @@ fn every_structural_fact_holds_in_every_recorded_run_of_apache_kafka() {
 #[test]
 fn what_kafkas_client_ran_is_still_what_the_experiment_says() {
     let mut changed = BTreeSet::new();
-    for experiment in experiment::all().unwrap() {
-        let path = format!("tests/oracle/facts/{}.json", experiment.name);
-        let Some(file) = root().join(&path).exists().then(|| json_of(&path)) else { continue };
-        let Some(ran) = file.get("ran") else { continue };
+    for experiment in judged_variants() {
         let lines = |client: &Client| experiment.program_of(&client.name).map(|program| &program.lines);
-        let clients: Vec<Json> = experiment
-            .clients
-            .iter()
-            .map(|client| json!({ "name": client.name, "config": client.config, "lines": lines(client) }))
-            .collect();
-        if ran["clients"] != Json::from(clients) || ran["faults"] != json!(experiment.faults) {
-            changed.insert(experiment.name);
+        let client = |client: &Client| json!({ "name": client.name, "config": client.config, "lines": lines(client) });
+        let clients: Json = experiment.clients.iter().map(client).collect();
+        let sources = experiment.facts.iter().map(|fact| &fact.source).filter(|source| source.pointer == RUNS);
+        for file in sources.map(|source| &source.file).collect::<BTreeSet<_>>() {
+            let ran = &json_of(file)["ran"];
+            if ran["clients"] != clients || ran["faults"] != json!(experiment.faults) {
+                changed.insert((experiment.name.clone(), file.clone()));
+            }
         }
     }
-    assert!(changed.is_empty(), "npm run test:oracle -- --record NAME for each of {changed:?}");
+    assert!(
+        changed.is_empty(),
+        "these differ from their recordings (npm run test:oracle -- --record NAME): {changed:?}"
+    );
 }
 
 #[test]
 fn an_experiment_compiles_to_bytes_and_back() {
-    for experiment in experiment::all().unwrap() {
-        assert_eq!(Experiment::from_bytes(&experiment.to_bytes()).unwrap(), experiment);
+    for lesson in experiment::all_lessons().unwrap() {
+        assert_eq!(Lesson::from_bytes(&lesson.to_bytes()).unwrap(), lesson);
+        let experiment = &lesson.variants[0].experiment;
+        assert_eq!(&Experiment::from_bytes(&experiment.to_bytes()).unwrap(), experiment);
     }
     assert!(Experiment::from_bytes(b"no experiment").is_err());
 }
@@ -322,7 +339,7 @@ fn every_group_and_transaction_experiment_supports_all_run_modes() {
     let uses_coordinator =
         |client: &Client| ["group.id", "transactional.id"].iter().any(|key| client.config.contains_key(*key));
     let mut experiments = experiment::all().unwrap();
-    experiments.retain(|experiment| experiment.clients.iter().any(uses_coordinator));
+    experiments.retain(|experiment| !experiment.facts.is_empty() && experiment.clients.iter().any(uses_coordinator));
     assert!(experiments.iter().any(|experiment| experiment.name == "at-most-once"));
     for experiment in experiments {
         assert_eq!(experiment.places, Place::ALL, "{}", experiment.name);

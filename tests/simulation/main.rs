@@ -7,6 +7,7 @@ mod experiments;
 mod experiments_run;
 mod frame_faults;
 mod late_requests;
+mod lesson_files;
 mod matrix;
 mod replication;
 mod runs;

@@ -37,11 +37,21 @@ export async function run(build, name, ...args) {
   return { code, report, stderr: said.stderr };
 }
 
-/** What `steplog list --json` tells of an experiment: its nodes, topics and clients with Kafka's keys. */
-export function listed(name, build = "release") {
+function list(build) {
   const result = spawnSync(binary(build), ["list", "--json"], { cwd: root, maxBuffer: 1 << 26, encoding: "utf8" });
   if (result.status !== 0) throw new Error(`steplog list --json: ${result.stderr}`);
-  const all = JSON.parse(result.stdout);
+  return JSON.parse(result.stdout);
+}
+
+/** The names of the experiments that have this run mode and facts to judge in it. */
+export const judgedIn = (place) =>
+  list("release")
+    .filter(({ places, facts }) => places.includes(place) && facts.length > 0)
+    .map(({ name }) => name);
+
+/** What `steplog list --json` tells of an experiment: its nodes, topics and clients with Kafka's keys. */
+export function listed(name, build = "release") {
+  const all = list(build);
   const found = all.find((experiment) => experiment.name === name);
   if (!found) throw new Error(`there is no experiment ${name}: there are ${all.map(({ name }) => name).join(", ")}`);
   return found;
