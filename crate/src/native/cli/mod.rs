@@ -6,6 +6,7 @@
 mod broker;
 mod cluster;
 mod decode;
+mod explain;
 mod java;
 mod knobs;
 mod list;
@@ -74,6 +75,7 @@ enum Command {
     Broker(broker::Arguments),
     Cluster(cluster::Arguments),
     Decode(decode::Arguments),
+    Explain(explain::Arguments),
     Java(java::Arguments),
     List(list::Arguments),
     LogSizes(log_sizes::Arguments),
@@ -88,6 +90,7 @@ pub fn main() -> ExitCode {
         Command::Broker(arguments) => broker::execute(arguments),
         Command::Cluster(arguments) => cluster::execute(arguments),
         Command::Decode(arguments) => decode::execute(arguments),
+        Command::Explain(arguments) => explain::execute(arguments),
         Command::Java(arguments) => java::execute(arguments),
         Command::List(arguments) => list::execute(arguments),
         Command::LogSizes(arguments) => log_sizes::execute(arguments),
