@@ -93,6 +93,15 @@ impl Key {
     pub fn is_internal(&self) -> bool {
         self.flags.contains('i')
     }
+
+    /// The valid values, if they can be listed.
+    pub(crate) fn choices(&self) -> Vec<&'static str> {
+        match self.valid.split_once(':') {
+            Some((_, choices)) => choices.split(',').collect(),
+            None if self.kind == Type::Boolean => vec!["true", "false"],
+            None => Vec::new(),
+        }
+    }
 }
 
 /// Keys and what they may be set to.

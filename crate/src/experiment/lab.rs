@@ -152,17 +152,23 @@ impl Lab {
 
     /// Runs to t = 0: every node serves, topics exist, producers know them. What follows is the first send.
     pub fn warm_up(&mut self, trace: &mut dyn Trace) -> Result<(), Cold> {
-        let limit = Instant::ZERO + WARM_UP_MAX;
-        while self.phase != Phase::Run {
-            if let Some(failure) = self.programs.measures().failures.first() {
-                return Err(Cold(format!("{}: {}", failure.client, failure.what)));
-            }
-            let Some(stepped) = self.world.step_until(limit, trace) else {
-                return Err(Cold(format!("{} after {} s", self.phase.lacks(), WARM_UP_MAX.as_ms() / 1000)));
-            };
-            self.follow(stepped);
-        }
+        while self.step_warm_up(trace)? {}
         Ok(())
+    }
+
+    /// Makes one event of the warm-up happen. False if the warm-up was already over.
+    pub(crate) fn step_warm_up(&mut self, trace: &mut dyn Trace) -> Result<bool, Cold> {
+        if self.phase == Phase::Run {
+            return Ok(false);
+        }
+        if let Some(failure) = self.programs.measures().failures.first() {
+            return Err(Cold(format!("{}: {}", failure.client, failure.what)));
+        }
+        let Some(stepped) = self.world.step_until(Instant::ZERO + WARM_UP_MAX, trace) else {
+            return Err(Cold(format!("{} after {} s", self.phase.lacks(), WARM_UP_MAX.as_ms() / 1000)));
+        };
+        self.follow(stepped);
+        Ok(true)
     }
 
     pub fn experiment(&self) -> &Arc<Experiment> {
@@ -210,8 +216,10 @@ impl Lab {
     fn with(&self, setting: &Setting) -> Result<(ProcessId, BTreeMap<String, String>), BadConfig> {
         let bad = |why: String| BadConfig { of: setting.client.clone(), why };
         let clients = self.experiment().clients.iter().zip(&self.clients);
-        let (client, process) =
-            clients.into_iter().find(|(client, _)| client.name == setting.client).ok_or_else(|| bad(String::new()))?;
+        let (client, process) = clients
+            .into_iter()
+            .find(|(client, _)| client.name == setting.client)
+            .ok_or_else(|| bad("there is no such client".into()))?;
         let mut keys = self.config_of(client);
         keys.insert("bootstrap.servers".to_owned(), self.experiment().simulated_bootstrap());
         keys.insert(setting.key.clone(), setting.value.clone());

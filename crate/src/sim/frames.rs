@@ -87,7 +87,12 @@ impl Frames {
     }
 
     pub fn by_write(&self, write: Cause) -> Option<&Frame> {
-        self.frames.get(*self.by_write.get(&write)?)
+        self.frames.get(self.index_of(write)?)
+    }
+
+    /// The index of a write's frame in [`Frames::all`].
+    pub(crate) fn index_of(&self, write: Cause) -> Option<usize> {
+        self.by_write.get(&write).copied()
     }
 
     /// The frame whose arrival, buffering or loss this event is.

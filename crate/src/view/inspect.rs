@@ -8,7 +8,8 @@ use crate::wire::tree::{Label, Leaf, Node, Tree};
 use crate::wire::{self, ApiKey};
 
 /// A field and where it is in the bytes; a parent stands before its children.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, serde::Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 pub struct Field {
     pub name: String,
     pub value: String,

@@ -2,8 +2,11 @@
 //!
 //! | file | one idea |
 //! |---|---|
-//! | `story` | a whole run as rows: lanes, frames, marks, records, where steps stop |
-//! | `viewer` | one position in a run, and what is there |
+//! | `story` | a run as rows, built event by event: lanes, frames, marks, records |
+//! | `run` | one history, computed event by event, and a position in it |
+//! | `action` | what a reader can do |
+//! | `session` | a lesson in the page: a journal of actions and one run, computed in slices |
+//! | `viewer` | whole runs, one for each branch |
 //! | `state` | groups, transactions and application state at a position |
 //! | `snapshot` | a run between two events, read-only |
 //! | `observer` | what is true at a snapshot: logs, the outcome of each send, the values of narration expressions |
@@ -12,24 +15,28 @@
 //! | `inspect` | the bytes of a frame or segment beside their fields |
 //! | `file_text` | a log's batches as dump-log prints them, and their bytes |
 //! | `log_sizes` | how many bytes of a batch each of its fields takes |
-//! | `difference` | where two courses of a run part |
+//! | `difference` | where two branches first differ |
 //! | `link` | a reader's actions as the text of a share link, and back |
 //! | `why` | why a record's fate is what it is |
 
+mod action;
 mod difference;
 mod file_text;
 mod inspect;
-pub(crate) mod link;
+mod link;
 mod log_sizes;
 mod narration;
 mod observer;
+mod run;
 mod scene;
+pub mod session;
 mod snapshot;
 mod state;
 mod story;
 mod viewer;
 mod why;
 
+pub use action::{FrameFaultKind, Target, UserAction};
 pub use difference::Difference;
 pub use file_text::file_text;
 pub use inspect::{BATCH_HEADER, Field, Inspected, frame_fields};

@@ -5,8 +5,10 @@ use crate::node::{Command, EffectKind, EventId, Input, Instant, Note, Reply};
 use crate::ordered::BTreeSet;
 use crate::sim::{Event, Events, Fault, FrameAction, LostWhy, What, WriteId, causes};
 
-/// What happened at a link. The names are those of the page's engine.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+/// What happened at a link.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, serde::Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "kebab-case")]
 pub enum WhyKind {
     SendCalled,
     Ok,

@@ -1,5 +1,5 @@
-//! The codecs as the page has them: two functions of the second wasm, which `engine.ts` gives before it builds a world
-//! that names a codec. Calls pass through JavaScript and return before they are missed: nothing is awaited.
+//! The codecs in the page: two functions of the second wasm, which the page registers before a run that names a codec.
+//! Calls pass through JavaScript synchronously.
 
 use std::cell::RefCell;
 
@@ -9,18 +9,18 @@ use wasm_bindgen::prelude::*;
 pub use steplog_codecs::{Codec, Refused};
 
 thread_local! {
-    /// What packs, and what unpacks.
+    /// Compress and decompress.
     static FUNCTIONS: RefCell<Option<(Function, Function)>> = const { RefCell::new(None) };
 }
 
 /// Takes the `compress` and `decompress` of the second wasm.
-#[wasm_bindgen]
+#[wasm_bindgen(js_name = setCodecs)]
 pub fn set_codecs(compress: Function, decompress: Function) {
     FUNCTIONS.set(Some((compress, decompress)));
 }
 
 /// Whether a setting or a link's action names a codec, so that the codecs must be loaded before it is applied.
-#[wasm_bindgen]
+#[wasm_bindgen(js_name = textNamesCodec)]
 pub fn text_names_codec(text: &str) -> bool {
     let text = text.to_ascii_lowercase();
     Codec::ALL.iter().any(|codec| text.contains(codec.name()))

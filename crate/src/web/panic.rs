@@ -2,18 +2,12 @@
 
 use wasm_bindgen::prelude::*;
 
-#[wasm_bindgen]
-extern "C" {
-    #[wasm_bindgen(js_namespace = console, js_name = error)]
-    fn console_error(message: &str);
-}
-
 /// Makes a panic log its message and location, and throw them to the JavaScript caller.
 #[wasm_bindgen(start)]
 fn install_panic_hook() {
     std::panic::set_hook(Box::new(|panic| {
         let message = format!("steplog {panic}");
-        console_error(&message);
+        web_sys::console::error_1(&message.as_str().into());
         wasm_bindgen::throw_str(&message);
     }));
 }

@@ -2,7 +2,6 @@
 
 mod groups;
 mod links;
-mod page_numbers;
 mod producer;
 mod replicas;
 mod transactions;

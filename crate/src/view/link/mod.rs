@@ -1,139 +1,143 @@
 //! A reader's actions as the text of a share link, and back.
 //!
-//! An action names its frame by content ([`frame_names`]) and its position by time, never by event ordinal, so a link
-//! still applies after a release has added or reordered events.
+//! An action names its frame by content and its position by time, never by event ordinal, so a link still applies after
+//! a release has added or reordered events. A position is `US_EVENTS`: microseconds since t = 0, and how many events of
+//! that microsecond have happened.
 //!
 //! | text | action |
 //! |---|---|
-//! | `rerun.CLIENT.KEY=VALUE` | a setting from the start |
-//! | `set.POSITION.CLIENT.KEY=VALUE` | a setting from that position on |
+//! | `knob.NAME=VALUE` | a knob's value |
+//! | `rerun.CLIENT.KEY=VALUE` | a client setting from the start |
+//! | `topic.TOPIC.KEY=VALUE` | a topic setting from the start |
+//! | `brokers.KEY=VALUE` | a setting of every node from the start |
+//! | `set.POSITION.CLIENT.KEY=VALUE` | a client setting from that position on |
 //! | `FAULT.SPAN_US.POSITION.FRAME` | `hold`, `cut-before`, `cut-after` or `send-again` |
 
-mod frame_names;
 mod version_1;
 
-use super::{Acted, Deed, Viewer};
-use crate::experiment::Setting;
-use crate::node::Duration;
-use crate::sim::{FrameAction, WriteId};
+pub(super) use version_1::Translation;
 
-/// Each action computes a whole run, so a link is limited to this many.
-const ACTIONS_MAX: usize = 100;
+use std::fmt;
 
-/// One hour: longer than any run.
-const SPAN_US_MAX: u64 = 3_600_000_000;
+use super::Viewer;
+use super::action::{Entry, FrameFaultKind, Target, TimePosition, UserAction};
+use super::run::Placement;
+use crate::experiment::{Experiment, Setting};
 
-/// Written `US_EVENTS`: microseconds since t = 0, and how many events of that microsecond have happened.
-#[derive(Debug, Clone, Copy)]
-struct Position {
-    us: i64,
-    events: usize,
-}
+/// Each action computes a run up to its position, so a link is limited to this many.
+pub(super) const ACTIONS_MAX: usize = 100;
 
-impl Position {
-    fn parse(text: &str) -> Option<Position> {
-        let (us, events) = text.split_once('_')?;
-        Some(Position { us: us.parse().ok()?, events: events.parse().ok()? })
+impl fmt::Display for Entry {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let TimePosition { us, events } = self.position;
+        match &self.action {
+            UserAction::Knob { name, value } => write!(f, "knob.{name}={value}"),
+            UserAction::Setting { target, key, value } => match target {
+                Target::Client { name } => write!(f, "rerun.{name}.{key}={value}"),
+                Target::Topic { name } => write!(f, "topic.{name}.{key}={value}"),
+                Target::Brokers => write!(f, "brokers.{key}={value}"),
+            },
+            UserAction::Reconfigure { client, key, value } => write!(f, "set.{us}_{events}.{client}.{key}={value}"),
+            UserAction::FrameFault { frame, fault, span_us } => {
+                write!(f, "{}.{span_us}.{us}_{events}.{frame}", fault.name())
+            }
+        }
     }
 }
 
-impl std::fmt::Display for Position {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "{}_{}", self.us, self.events)
+impl Entry {
+    /// `None` if the text is malformed, or names a client or topic that the experiment does not have.
+    pub(super) fn parse(text: &str, experiment: &Experiment) -> Option<Entry> {
+        let (kind, rest) = text.split_once('.')?;
+        let setting = |target, text| {
+            let (key, value) = assignment(text)?;
+            Some(Entry::from_start(UserAction::Setting { target, key, value }))
+        };
+        match kind {
+            "knob" => assignment(rest).map(|(name, value)| Entry::from_start(UserAction::Knob { name, value })),
+            "rerun" => Some(Entry::from_start(UserAction::client_setting(client_setting(rest, experiment)?))),
+            "topic" => {
+                let (name, rest) = strip_name(rest, &mut experiment.topics.iter().map(|topic| &topic.name))?;
+                setting(Target::Topic { name }, rest)
+            }
+            "brokers" => setting(Target::Brokers, rest),
+            "set" => {
+                let (position, rest) = strip_position(rest)?;
+                let Setting { client, key, value } = client_setting(rest, experiment)?;
+                Some(Entry { position, action: UserAction::Reconfigure { client, key, value } })
+            }
+            _ => {
+                let (fault, (span, rest)) = (FrameFaultKind::named(kind)?, rest.split_once('.')?);
+                let (position, frame) = strip_position(rest)?;
+                let action = UserAction::FrameFault { frame: frame.to_owned(), fault, span_us: span.parse().ok()? };
+                Some(Entry { position, action })
+            }
+        }
     }
 }
 
-/// The fault with this name, as an experiment file spells it.
-pub(crate) fn frame_action(name: &str, span_us: u64) -> Option<FrameAction> {
-    let span = (span_us <= SPAN_US_MAX).then(|| Duration::from_us(span_us))?;
-    let actions =
-        [FrameAction::Hold(span), FrameAction::CutBefore(span), FrameAction::CutAfter(span), FrameAction::SendAgain];
-    actions.into_iter().find(|action| action.name() == name)
+/// Parses `KEY=VALUE`.
+fn assignment(text: &str) -> Option<(String, String)> {
+    text.split_once('=').map(|(key, value)| (key.to_owned(), value.to_owned()))
+}
+
+/// Splits `POSITION.REST`.
+fn strip_position(text: &str) -> Option<(TimePosition, &str)> {
+    let (position, rest) = text.split_once('.')?;
+    let (us, events) = position.split_once('_')?;
+    Some((TimePosition { us: us.parse().ok()?, events: events.parse().ok()? }, rest))
+}
+
+/// Splits `NAME.REST` after the longest of the names, because both parts may contain dots.
+fn strip_name<'a>(text: &'a str, names: &mut dyn Iterator<Item = &String>) -> Option<(String, &'a str)> {
+    let splits = names.filter_map(|name| Some((name.clone(), text.strip_prefix(name)?.strip_prefix('.')?)));
+    splits.max_by_key(|(name, _)| name.len())
+}
+
+/// Parses `CLIENT.KEY=VALUE`.
+fn client_setting(text: &str, experiment: &Experiment) -> Option<Setting> {
+    let (client, rest) = strip_name(text, &mut experiment.clients.iter().map(|client| &client.name))?;
+    assignment(rest).map(|(key, value)| Setting { client, key, value })
 }
 
 impl Viewer {
     /// The actions that led to the current branch, as a share link holds them.
     pub fn link_actions(&self) -> Vec<String> {
-        let names = self.frame_names();
-        let text = |Acted { at, ordinal, deed }| {
-            let position = Position { us: at, events: self.events_at(at, ordinal) };
-            Some(match deed {
-                Deed::Set(Setting { client, key, value }) if ordinal == 0 => format!("rerun.{client}.{key}={value}"),
-                Deed::Set(Setting { client, key, value }) => format!("set.{position}.{client}.{key}={value}"),
-                Deed::Frame { write, action, .. } => {
-                    format!("{}.{}.{position}.{}", action.name(), action.span().0, names.get(&write)?)
-                }
-            })
-        };
-        self.journal().into_iter().filter_map(text).collect()
+        let settings = self.initial_settings().into_iter().map(UserAction::client_setting).map(Entry::from_start);
+        settings.chain(self.run().entries()).map(|entry| entry.to_string()).collect()
     }
 
     /// Applies the actions of a share link in order, at most 100, and returns how many were applied. It stops at the
-    /// first that is malformed or has no counterpart in this run, because later ones depend on it.
+    /// first that is malformed or has no counterpart in this run, because later ones depend on it. Knobs, topic settings
+    /// and broker settings need a [`super::session::Session`].
     pub fn apply_link(&mut self, actions: &[String]) -> usize {
         actions.iter().take(ACTIONS_MAX).map_while(|action| self.apply_action(action)).count()
     }
 
+    /// As [`Viewer::apply_link`], for a link of release 0.1.0 on a newly opened viewer. `hash` is the link's experiment
+    /// hash, and `table` the experiment's translation table, or empty if it has none.
+    pub fn apply_version_1_link(&mut self, table: &str, hash: &str, actions: &[String]) -> usize {
+        let mut translation = Translation::new(table, hash, actions, self.experiment(), self.lab().seed());
+        let placements = loop {
+            if let Some(placements) = translation.advance() {
+                break placements;
+            }
+        };
+        placements.iter().map_while(|placement| self.place(placement)).count()
+    }
+
     fn apply_action(&mut self, text: &str) -> Option<()> {
-        let (kind, rest) = text.split_once('.')?;
-        if kind == "rerun" {
-            self.rerun_with(self.parse_setting(rest)?).ok()
-        } else if kind == "set" {
-            let (position, setting) = rest.split_once('.')?;
-            self.set_at(Position::parse(position)?, setting)
-        } else {
-            let (span, rest) = rest.split_once('.')?;
-            let (position, frame) = rest.split_once('.')?;
-            self.fault_at(Position::parse(position)?, frame, frame_action(kind, span.parse().ok()?)?)
+        let entry = Entry::parse(text, self.experiment())?;
+        match entry.action {
+            UserAction::Setting { target: Target::Client { name }, key, value } => {
+                self.rerun_with(Setting { client: name, key, value }).ok()
+            }
+            _ => self.place(&Placement::Named(entry)),
         }
     }
 
-    fn set_at(&mut self, position: Position, setting: &str) -> Option<()> {
-        let setting = self.parse_setting(setting)?;
-        self.seek_position(position)?;
-        self.set(setting).ok()
-    }
-
-    /// If the frame is not in flight at `position`, the fault applies right after it was sent, with the same effect.
-    fn fault_at(&mut self, position: Position, frame: &str, action: FrameAction) -> Option<()> {
-        let (write, _) = self.frame_names().into_iter().find(|(_, name)| name == frame)?;
-        self.seek_position(position)?;
-        match self.act_here(write, action).ok()? {
-            Some(_) => Some(()),
-            None => self.fault_at_ordinal(write.ordinal + 1, write, action),
-        }
-    }
-
-    fn fault_at_ordinal(&mut self, ordinal: u64, write: WriteId, action: FrameAction) -> Option<()> {
-        self.act_at(ordinal.max(self.last_action_ordinal()), write, action).ok()?.map(|_| ())
-    }
-
-    /// Acting before this ordinal would fork from an older branch and drop the previous action.
-    fn last_action_ordinal(&self) -> u64 {
-        self.journal().last().map_or(0, |acted| acted.ordinal)
-    }
-
-    fn seek_position(&mut self, Position { us, events }: Position) -> Option<()> {
-        self.seek(us).ok()?;
-        let surplus = self.events_at(us, self.ordinal()).saturating_sub(events);
-        let ordinal = (self.ordinal() - surplus as u64).max(self.last_action_ordinal());
-        if ordinal != self.ordinal() {
-            self.seek_event(ordinal.checked_sub(1)?).ok()?;
-        }
-        Some(())
-    }
-
-    /// How many of the first `ordinal` events happen at `us`, which is not before the last of them.
-    fn events_at(&self, us: i64, ordinal: u64) -> usize {
-        (0..ordinal).rev().take_while(|event| self.at_event(*event) == us).count()
-    }
-
-    /// Parses `CLIENT.KEY=VALUE`. Both the client's name and the key may contain dots.
-    fn parse_setting(&self, text: &str) -> Option<Setting> {
-        let settings = self.experiment().clients.iter().filter_map(|client| {
-            let (key, value) = text.strip_prefix(&client.name)?.strip_prefix('.')?.split_once('=')?;
-            Some(Setting { client: client.name.clone(), key: key.to_owned(), value: value.to_owned() })
-        });
-        settings.max_by_key(|setting| setting.client.len())
+    fn place(&mut self, placement: &Placement) -> Option<()> {
+        let intervention = self.run_mut().locate(placement)?;
+        self.fork(intervention).ok()
     }
 }

@@ -3,28 +3,33 @@
 //! One table per experiment, generated from the release, translates them (`www/public/links-v1`). Its first line is
 //! `HASH SEED ORDINAL`. One line per event follows, from that ordinal on: the microseconds since the previous event,
 //! then `EFFECT:NAME` for each frame that the event sent.
+//!
+//! The engine numbers the events of an unchanged experiment as the release did, so ordinals apply directly. To verify
+//! that, the experiment is run with the table's seed. If the run no longer matches the table, only a first action with
+//! that seed can be translated: the others count events in a run that no table lists.
 
-use super::{ACTIONS_MAX, Position, frame_action};
-use crate::ordered::BTreeMap;
-use crate::sim::{FrameAction, TraceHash, WriteId};
-use crate::view::Viewer;
+use super::{ACTIONS_MAX, client_setting};
+use crate::experiment::{Experiment, Setting};
+use crate::sim::{TraceHash, WriteId};
+use crate::view::action::{Entry, FrameFaultKind, TimePosition, UserAction};
+use crate::view::run::{Intervention, Placement, Run, WarmUp};
 
 /// The release's run of an experiment, without any action of a reader.
-struct Table<'a> {
-    hash: &'a str,
+struct Table {
+    hash: String,
     seed: u64,
     first_ordinal: u64,
     /// Of each event from `first_ordinal` on, in microseconds since t = 0.
     instants: Vec<i64>,
-    frames: BTreeMap<WriteId, &'a str>,
+    frames: Vec<(WriteId, String)>,
 }
 
-impl<'a> Table<'a> {
-    fn parse(text: &'a str) -> Option<Table<'a>> {
+impl Table {
+    fn parse(text: &str) -> Option<Table> {
         let mut lines = text.lines();
         let mut header = lines.next()?.split(' ');
         let (hash, seed, first_ordinal) = (header.next()?, header.next()?.parse().ok()?, header.next()?.parse().ok()?);
-        let mut table = Table { hash, seed, first_ordinal, instants: Vec::new(), frames: BTreeMap::new() };
+        let mut table = Table { hash: hash.to_owned(), seed, first_ordinal, instants: Vec::new(), frames: Vec::new() };
         let mut us = 0_i64;
         for (ordinal, line) in (first_ordinal..u64::MAX).zip(lines) {
             let mut words = line.split(' ');
@@ -32,83 +37,95 @@ impl<'a> Table<'a> {
             table.instants.push(us);
             for word in words {
                 let (effect, name) = word.split_once(':')?;
-                table.frames.insert(WriteId { ordinal, effect: effect.parse().ok()? }, name);
+                table.frames.push((WriteId { ordinal, effect: effect.parse().ok()? }, name.to_owned()));
             }
         }
         Some(table)
     }
 
     /// The position after `ordinal` events.
-    fn position(&self, ordinal: u64) -> Option<Position> {
+    fn position(&self, ordinal: u64) -> Option<TimePosition> {
         let happened = self.instants.get(..usize::try_from(ordinal.checked_sub(self.first_ordinal)?).ok()?)?;
         let us = *happened.last()?;
-        Some(Position { us, events: happened.iter().rev().take_while(|at| **at == us).count() })
+        Some(TimePosition { us, events: happened.iter().rev().take_while(|at| **at == us).count() })
     }
 
-    /// Whether today's run sends every frame in the event with the same ordinal.
-    fn has_ordinals_of(&self, viewer: &Viewer) -> bool {
-        let today = viewer.frame_names();
-        self.frames.iter().all(|(write, name)| today.get(write).is_some_and(|today| today == name))
-    }
-}
-
-enum Action<'a> {
-    /// `set.ORDINAL.CLIENT.KEY=VALUE`
-    Set { ordinal: u64, setting: &'a str },
-    /// `FAULT.SPAN_US.ORDINAL.WRITE_ORDINAL.WRITE_EFFECT`
-    Fault { ordinal: u64, write: WriteId, action: FrameAction },
-}
-
-impl<'a> Action<'a> {
-    fn parse(text: &'a str) -> Option<Action<'a>> {
-        let (kind, rest) = text.split_once('.')?;
-        if kind == "set" {
-            let (ordinal, setting) = rest.split_once('.')?;
-            return Some(Action::Set { ordinal: ordinal.parse().ok()?, setting });
-        }
-        let numbers: Vec<u64> = rest.split('.').map(|number| number.parse().ok()).collect::<Option<_>>()?;
-        let [span_us, ordinal, write, effect] = numbers[..] else { return None };
-        let write = WriteId { ordinal: write, effect: effect.try_into().ok()? };
-        Some(Action::Fault { ordinal, write, action: frame_action(kind, span_us)? })
+    /// Whether the run sends every frame in the event with the same ordinal.
+    fn matches(&self, run: &Run) -> bool {
+        self.frames.iter().all(|(write, name)| run.frame_name(*write) == Some(name))
     }
 
-    fn apply_translated(self, table: &Table<'_>, viewer: &mut Viewer) -> Option<()> {
-        match self {
-            Action::Set { ordinal, setting } => viewer.set_at(table.position(ordinal)?, setting),
-            Action::Fault { ordinal, write, action } => {
-                viewer.fault_at(table.position(ordinal)?, table.frames.get(&write)?, action)
-            }
-        }
-    }
-
-    fn apply_by_ordinal(self, viewer: &mut Viewer) -> Option<()> {
-        match self {
-            Action::Set { ordinal, setting } => {
-                viewer.seek_event(ordinal.checked_sub(1)?).ok()?;
-                viewer.set(viewer.parse_setting(setting)?).ok()
-            }
-            Action::Fault { ordinal, write, action } => viewer.fault_at_ordinal(ordinal, write, action),
-        }
+    fn translate(&self, placement: &Placement) -> Option<Placement> {
+        let Placement::AtOrdinal(ordinal, intervention) = placement else { return None };
+        let action = match intervention.clone() {
+            Intervention::Reconfigure(Setting { client, key, value }) => UserAction::Reconfigure { client, key, value },
+            Intervention::FrameFault(write, action) => UserAction::FrameFault {
+                frame: self.frames.iter().find(|(of, _)| *of == write)?.1.clone(),
+                fault: FrameFaultKind::named(action.name())?,
+                span_us: action.span().0,
+            },
+        };
+        Some(Placement::Named(Entry { position: self.position(*ordinal)?, action }))
     }
 }
 
-impl Viewer {
-    /// As [`Viewer::apply_link`], for a link of release 0.1.0 on a newly opened viewer. `hash` is the link's experiment
-    /// hash, and `table` the experiment's translation table, or empty if it has none.
-    ///
-    /// The engine numbers the events of an unchanged experiment as the release did, so ordinals apply directly. If the
-    /// run no longer matches its table, only the first action can be translated: later ones count events on a branch
-    /// that no table can list.
-    pub fn apply_version_1_link(&mut self, table: &str, hash: &str, actions: &[String]) -> usize {
-        let actions = actions.iter().take(ACTIONS_MAX).map_while(|text| Action::parse(text));
+/// Parses `set.ORDINAL.CLIENT.KEY=VALUE` or `FAULT.SPAN_US.ORDINAL.WRITE_ORDINAL.WRITE_EFFECT`.
+fn parse_action(text: &str, experiment: &Experiment) -> Option<Placement> {
+    let (kind, rest) = text.split_once('.')?;
+    if kind == "set" {
+        let (ordinal, setting) = rest.split_once('.')?;
+        let setting = client_setting(setting, experiment)?;
+        return Some(Placement::AtOrdinal(ordinal.parse().ok()?, Intervention::Reconfigure(setting)));
+    }
+    let numbers: Vec<u64> = rest.split('.').map(|number| number.parse().ok()).collect::<Option<_>>()?;
+    let [span_us, ordinal, write, effect] = numbers[..] else { return None };
+    let write = WriteId { ordinal: write, effect: effect.try_into().ok()? };
+    Some(Placement::AtOrdinal(ordinal, Intervention::FrameFault(write, FrameFaultKind::named(kind)?.action(span_us)?)))
+}
+
+/// Turns a version 1 link into placements, one event of the verifying run at a time.
+pub(in crate::view) struct Translation {
+    /// The link's actions by ordinal.
+    placements: Vec<Placement>,
+    /// The link's.
+    seed: u64,
+    /// `None` if there is nothing to verify.
+    verification: Option<(Table, WarmUp)>,
+    run: Option<Run>,
+}
+
+impl Translation {
+    /// `hash` and `seed` are the link's. The hash must be the table's, or that of the experiment as it is today.
+    pub fn new(table: &str, hash: &str, actions: &[String], experiment: &Experiment, seed: u64) -> Translation {
+        let table = Table::parse(table).filter(|table| table.hash == hash);
+        let verification = table.and_then(|table| {
+            let warm_up = WarmUp::new(experiment.clone().into(), Some(table.seed)).ok()?;
+            Some((table, warm_up))
+        });
         let mut todays_hash = TraceHash::default();
-        todays_hash.bytes(&self.experiment().to_bytes());
-        match Table::parse(table).filter(|table| table.hash == hash && table.seed == self.lab().seed()) {
-            Some(table) if !table.has_ordinals_of(self) => {
-                actions.take(1).map_while(|action| action.apply_translated(&table, self)).count()
-            }
-            None if u64::from_str_radix(hash, 16) != Ok(todays_hash.value()) => 0,
-            _ => actions.map_while(|action| action.apply_by_ordinal(self)).count(),
+        todays_hash.bytes(&experiment.to_bytes());
+        let is_known = verification.is_some() || u64::from_str_radix(hash, 16) == Ok(todays_hash.value());
+        let actions = actions.iter().take(if is_known { ACTIONS_MAX } else { 0 });
+        let placements = actions.map_while(|text| parse_action(text, experiment)).collect();
+        Translation { placements, seed, verification, run: None }
+    }
+
+    /// Returns the placements of the link's first actions once they are known, and must not be called again.
+    pub fn advance(&mut self) -> Option<Vec<Placement>> {
+        let Some((table, warm_up)) = &mut self.verification else { return Some(std::mem::take(&mut self.placements)) };
+        let Some(run) = &mut self.run else {
+            let Ok(run) = warm_up.advance() else { return Some(Vec::new()) };
+            self.run = run;
+            return None;
+        };
+        let last_frame = table.frames.last().map_or(0, |(write, _)| write.ordinal);
+        if run.story().next_ordinal() <= last_frame && run.advance() {
+            return None;
         }
+        if table.matches(run) {
+            return Some(std::mem::take(&mut self.placements));
+        }
+        let first = self.placements.first().filter(|_| self.seed == table.seed);
+        Some(first.and_then(|first| table.translate(first)).into_iter().collect())
     }
 }

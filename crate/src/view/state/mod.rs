@@ -8,7 +8,7 @@ pub use applications::{ApplicationView, ProcessedView, RowView};
 pub(super) use applications::{database, uncommitted_rows};
 pub(super) use groups::groups;
 pub use groups::{GroupView, MemberView, OffsetView};
-pub(super) use transactions::markers;
+pub(super) use transactions::marker_at;
 pub(super) use transactions::transactions;
 pub use transactions::{MarkerView, TransactionView, TransactionalLogView};
 

@@ -98,12 +98,19 @@ pub(super) fn log(viewer: &Viewer, partition: usize) -> Option<TransactionalLogV
     Some(TransactionalLogView { last_stable_offset, markers, aborted, open })
 }
 
-/// The markers in every replica of a partition.
-pub(in crate::view) fn markers(lab: &Lab, partition: &ShownPartition) -> Vec<MarkerView> {
-    servers(lab)
-        .flat_map(|(_, server)| transactional_batches(server, partition))
-        .filter_map(|batch| marker(&batch))
-        .collect()
+/// The marker that the leader of this epoch wrote at an offset, from any replica that has it.
+pub(in crate::view) fn marker_at(
+    lab: &Lab,
+    partition: &TopicPartition,
+    offset: i64,
+    leader_epoch: i32,
+) -> Option<MarkerView> {
+    servers(lab).find_map(|(_, server)| {
+        let mut segments = segments(server, &partition.topic, partition.partition).into_iter();
+        let (_, segment) = segments.rfind(|(base_offset, _)| *base_offset <= offset)?;
+        let batch = Batches::new(segment).map_while(Result::ok).find(|batch| batch.base_offset() == offset)?;
+        marker(&batch).filter(|marker| marker.leader_epoch == leader_epoch)
+    })
 }
 
 fn marker(batch: &Batch<Bytes>) -> Option<MarkerView> {

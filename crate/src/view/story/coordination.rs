@@ -2,68 +2,83 @@
 //!
 //! Each carries a text that is the same in every language: a name, a Kafka state or a Java call.
 
-use super::{Mark, MarkKind, Story};
-use crate::experiment::{Lab, ProcessedRecord};
+use super::{MarkKind, StoryBuilder};
+use crate::experiment::Lab;
 use crate::node::{
     CallId, Command, EffectKind, Note, RemovalReason, Reply, SeekTo, SubscribeTo, TopicPartition, TransactionCommand,
 };
 use crate::ordered::BTreeMap;
+use crate::sim::Event;
 
 /// A mark before it has an event and a lane.
 pub(super) struct Label {
-    kind: MarkKind,
-    number: i64,
-    text: String,
-    background: bool,
+    pub(super) kind: MarkKind,
+    pub(super) number: i64,
+    pub(super) text: String,
+    pub(super) background: bool,
 }
 
 impl Label {
     fn new(kind: MarkKind, number: impl Into<i64>, text: impl Into<String>) -> Label {
         Label { kind, number: number.into(), text: text.into(), background: false }
     }
+}
 
-    /// Stores the text and calls `mark` with the kind, `a`, `b` and whether it is background.
-    pub(super) fn emit(self, strings: &mut Vec<String>, mark: impl FnOnce(MarkKind, i64, i64, bool)) {
-        mark(self.kind, self.number, strings.len() as i64, self.background);
-        strings.push(self.text);
-    }
+/// Which of a call's replies get a mark.
+#[derive(Clone, Copy)]
+struct MarkedReplies {
+    failure: bool,
+    /// `Reply::Done` does not say what was done.
+    completion: Option<MarkKind>,
 }
 
 /// Makes labels from the commands and effects of a run, given in order.
-#[derive(Default)]
-pub(super) struct Labeler<'a> {
+#[derive(Clone, Default)]
+pub(super) struct Labeler {
     /// By member id.
-    client_ids: BTreeMap<&'a str, &'a str>,
-    /// By group and partition.
-    committed: BTreeMap<(&'a str, &'a TopicPartition), i64>,
-    /// By lane and call.
-    commands: BTreeMap<(usize, CallId), &'a Command>,
+    client_ids: BTreeMap<String, String>,
+    /// By group.
+    committed: BTreeMap<String, BTreeMap<TopicPartition, i64>>,
+    /// By lane.
+    calls: BTreeMap<(usize, CallId), MarkedReplies>,
 }
 
-impl<'a> Labeler<'a> {
-    pub(super) fn command(&mut self, lane: usize, call: CallId, command: &'a Command, in_group: bool) -> Option<Label> {
-        self.commands.insert((lane, call), command);
+impl Labeler {
+    pub(super) fn command(&mut self, lane: usize, call: CallId, command: &Command, in_group: bool) -> Option<Label> {
+        let text = java_call(command);
+        let completion = match command {
+            Command::Flush => Some(MarkKind::Flushed),
+            Command::Close { .. } => Some(MarkKind::Closed),
+            _ => None,
+        };
+        let failure = text.is_some() || matches!(command, Command::Poll { .. });
+        self.calls.insert((lane, call), MarkedReplies { failure, completion });
         // Without a group, a seek is usually how `drain` starts reading.
         let background = matches!(command, Command::Seek { .. }) && !in_group;
-        Some(Label { background, ..Label::new(MarkKind::Called, -1, java_call(command)?) })
+        Some(Label { background, ..Label::new(MarkKind::Called, -1, text?) })
     }
 
-    pub(super) fn effect(&mut self, lane: usize, effect: &'a EffectKind) -> Option<Label> {
+    /// The mark for a call that has completed, if it gets one.
+    pub(super) fn completion(&mut self, lane: usize, call: CallId) -> Option<MarkKind> {
+        self.calls.get_mut(&(lane, call))?.completion.take()
+    }
+
+    pub(super) fn effect(&mut self, lane: usize, effect: &EffectKind) -> Option<Label> {
         match effect {
             EffectKind::Note(note) => self.note(note),
-            EffectKind::Reply(call, reply) => reply_label(self.commands.get(&(lane, *call))?, reply),
+            EffectKind::Reply(call, reply) => reply_label(*self.calls.get(&(lane, *call))?, reply),
             _ => None,
         }
     }
 
-    fn note(&mut self, note: &'a Note) -> Option<Label> {
-        let client_id = |member_id: &'a str| self.client_ids.get(member_id).copied().unwrap_or(member_id);
+    fn note(&mut self, note: &Note) -> Option<Label> {
+        let client_id = |member_id: &String| self.client_ids.get(member_id).unwrap_or(member_id).clone();
         Some(match note {
             Note::GroupStateChanged { group, state, generation } => {
                 Label::new(MarkKind::GroupState, *generation, format!("{group}: {state}"))
             }
             Note::MemberJoined { member_id, client_id, .. } => {
-                self.client_ids.insert(member_id, client_id);
+                self.client_ids.insert(member_id.clone(), client_id.clone());
                 Label::new(MarkKind::MemberJoined, -1, client_id)
             }
             Note::MemberRemoved { member_id, reason, .. } => Label::new(removal(*reason), -1, client_id(member_id)),
@@ -76,11 +91,12 @@ impl<'a> Labeler<'a> {
             }
             Note::OffsetCommitted { group, partition, offset, .. } => {
                 // Auto-commit repeats an unchanged offset.
-                let background = self.committed.insert((group, partition), *offset) == Some(*offset);
+                let committed = self.committed.entry(group.clone()).or_default();
+                let background = committed.insert(partition.clone(), *offset) == Some(*offset);
                 Label { background, ..Label::new(MarkKind::OffsetCommitted, *offset, name(partition)) }
             }
             Note::OffsetDeleted { group, partition } => {
-                self.committed.remove(&(group.as_str(), partition));
+                self.committed.entry(group.clone()).or_default().remove(partition);
                 Label::new(MarkKind::OffsetDeleted, -1, name(partition))
             }
             Note::TransactionStateChanged { transactional_id, state, producer_epoch, .. } => {
@@ -128,37 +144,45 @@ fn java_call(command: &Command) -> Option<String> {
     })
 }
 
-fn reply_label(command: &Command, reply: &Reply) -> Option<Label> {
+fn reply_label(marked: MarkedReplies, reply: &Reply) -> Option<Label> {
     match reply {
         Reply::Rebalance { event, partitions } => {
             Some(Label::new(MarkKind::Called, -1, format!("onPartitions{event:?} [{}]", names(partitions))))
         }
-        Reply::Failed(exception) | Reply::Threw(exception)
-            if matches!(command, Command::Poll { .. }) || java_call(command).is_some() =>
-        {
+        Reply::Failed(exception) | Reply::Threw(exception) if marked.failure => {
             Some(Label::new(MarkKind::CallFailed, -1, exception.to_string()))
         }
         _ => None,
     }
 }
 
-/// One mark for the consecutive offsets that a program processes in one event.
-pub(super) fn add_processed(lab: &Lab, story: &mut Story) {
-    for (client, events) in story.processed_in.clone().into_iter().enumerate() {
-        let Some(lane) = story.lanes.iter().position(|lane| lane.client == Some(client)) else { continue };
-        let records: Vec<(u64, &ProcessedRecord)> = events.into_iter().zip(lab.programs().processed(client)).collect();
-        for range in
-            records.chunk_by(|a, b| a.0 == b.0 && a.1.partition == b.1.partition && a.1.offset + 1 == b.1.offset)
-        {
-            let ((event, first), count) = (range[0], range.len() as i64);
-            let last = if count > 1 { format!("–{}", first.offset + count - 1) } else { String::new() };
-            let text = format!("{} @{}{last}", name(&first.partition), first.offset);
-            Label::new(MarkKind::Processed, count, text).emit(&mut story.strings, |kind, a, b, background| {
-                story.marks.push(Mark { event, at: first.at.0 as i64, lane, kind, a, b, background });
-            });
+impl StoryBuilder {
+    /// Records that the programs' latest processing happened in this event. Processing has no event of its own, so `lab`
+    /// must be right after it. Call this before `observe`.
+    pub(in crate::view) fn note_processing(&mut self, ordinal: u64, lab: &Lab) {
+        self.story.processed_in.resize(lab.clients().len(), Vec::new());
+        for (client, events) in self.story.processed_in.iter_mut().enumerate() {
+            events.resize(lab.programs().processed(client).len(), ordinal);
         }
     }
-    story.marks.sort_by_key(|mark| mark.event);
+
+    /// One mark for each range of consecutive offsets that a program processes in this event.
+    pub(super) fn mark_processed(&mut self, event: &Event, lab: &Lab) {
+        self.processed.resize(self.story.processed_in.len(), 0);
+        for client in 0..self.processed.len() {
+            let from = self.processed[client];
+            let unmarked = self.story.processed_in[client][from..].iter();
+            self.processed[client] += unmarked.take_while(|ordinal| **ordinal <= event.id.ordinal).count();
+            let records = lab.programs().processed(client).get(from..self.processed[client]).unwrap_or_default();
+            for range in records.chunk_by(|a, b| a.partition == b.partition && a.offset + 1 == b.offset) {
+                let Some(lane) = self.story.lanes.iter().position(|lane| lane.client == Some(client)) else { break };
+                let (first, count) = (&range[0], range.len() as i64);
+                let last = if count > 1 { format!("–{}", first.offset + count - 1) } else { String::new() };
+                let text = format!("{} @{}{last}", name(&first.partition), first.offset);
+                self.mark_label(lane, Label::new(MarkKind::Processed, count, text));
+            }
+        }
+    }
 }
 
 fn name(partition: &TopicPartition) -> String {

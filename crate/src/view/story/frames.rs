@@ -1,16 +1,16 @@
 //! The arrows of the diagram: Kafka's frames, and how connections came and went.
 
-use std::collections::BinaryHeap;
-
 use bytes::Bytes;
 
-use super::{Story, Telling};
+use super::{StoryBuilder, since};
 use crate::disk::Slice;
 use crate::node::{CloseReason, ConnId, EffectKind, Input, OpenedBy};
 use crate::ordered::BTreeMap;
-use crate::sim::{Cause, Event, Frame, Outcome, ProcessId, What};
+use crate::sim::{Cause, Event, Events, Frame, Outcome, ProcessId, What};
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "kebab-case")]
 pub enum FrameKind {
     Request = 0,
     Response = 1,
@@ -40,7 +40,7 @@ pub struct FrameRow {
     pub to: usize,
     pub sent: i64,
     pub end: i64,
-    /// As in the page's engine: still under way when the run ends, delivered, lost.
+    /// 0: still in flight at the story's last event, 1: delivered, 2: lost.
     pub outcome: u8,
     pub kind: FrameKind,
     pub api_key: i16,
@@ -62,121 +62,156 @@ impl FrameRow {
     }
 }
 
-const UNDER_WAY: u8 = 0;
-const DELIVERED: u8 = 1;
+pub(in crate::view) const IN_FLIGHT: u8 = 0;
+pub(in crate::view) const DELIVERED: u8 = 1;
 const LOST: u8 = 2;
 
-pub(super) fn tell(telling: &Telling<'_>, story: &mut Story) {
-    let mut carries: BTreeMap<usize, (i64, i64)> = BTreeMap::new();
-    for (record, story) in (0..).zip(&story.records) {
-        for frame in &story.carried_by {
-            carries.entry(*frame).and_modify(|range| range.1 = record).or_insert((record, record));
-        }
-    }
-    let responses: BTreeMap<Cause, &Frame> =
-        telling.frames.all().iter().filter_map(|frame| Some((frame.header?.answers?, frame))).collect();
-    let frames = telling.frames.all().iter().enumerate();
-    let row = |(index, frame): (usize, &Frame)| {
-        let original = frame.copy_of.and_then(|write| telling.frames.all().iter().position(|one| one.write == write));
-        let request = frame.header.and_then(|header| telling.frames.by_write(header.answers?)).unwrap_or(frame);
-        let background = telling.is_background(request, responses.get(&request.write).copied());
-        telling.row(frame, story.end, carries.get(&original.unwrap_or(index)).copied(), background)
-    };
-    let mut rows: Vec<FrameRow> = frames.filter_map(row).collect();
-    rows.extend(telling.control_rows());
-    // By a heap, whose code is a fifth of a sort's.
-    let keys = rows.iter().enumerate().map(|(index, row)| (row.sent, row.event, row.end, index));
-    let order = keys.collect::<BinaryHeap<_>>().into_sorted_vec();
-    story.frames = order.into_iter().filter_map(|(.., index)| rows.get(index).copied()).collect();
+/// The connection number of a refused attempt, which has none.
+const NO_CONNECTION: u64 = u64::MAX >> 12;
+
+#[derive(Clone, Default)]
+pub(super) struct FrameState {
+    /// How many of the world's frames have been considered for a row.
+    seen: usize,
+    /// Indices into the world's frames.
+    in_flight: Vec<usize>,
+    /// The process at each end, for segments that name only the connection.
+    ends: BTreeMap<ConnId, ProcessId>,
+    /// By process: who refused its latest connection attempt.
+    refusers: BTreeMap<ProcessId, ProcessId>,
 }
 
-impl Telling<'_> {
-    fn row(&self, frame: &Frame, run_end: i64, records: Option<(i64, i64)>, background: bool) -> Option<FrameRow> {
-        let (outcome, ended, end) = match frame.outcome {
-            Outcome::Pending => (UNDER_WAY, None, run_end),
-            Outcome::Delivered { event, at } => (DELIVERED, Some(event.ordinal), super::since(self.begun, at)),
-            Outcome::Lost { event, at, .. } => (LOST, Some(event.ordinal), super::since(self.begun, at)),
-        };
-        let kind = match &frame.header {
-            Some(header) if header.answers.is_some() => FrameKind::Response,
-            _ => FrameKind::Request,
-        };
-        Some(FrameRow {
+impl StoryBuilder {
+    pub(super) fn observe_frames(&mut self, event: &Event, events: &dyn Events) {
+        for index in std::mem::replace(&mut self.rows.seen, self.frames.all().len())..self.rows.seen {
+            self.rows.in_flight.push(index);
+            self.add_row(index);
+            self.update_background(index, events);
+        }
+        let mut in_flight = std::mem::take(&mut self.rows.in_flight);
+        in_flight.retain(|index| {
+            let is_pending = self.update_outcome(*index) == Outcome::Pending;
+            if !is_pending {
+                self.update_background(*index, events);
+            }
+            is_pending
+        });
+        self.rows.in_flight = in_flight;
+        self.add_control_row(event, events);
+    }
+
+    fn add_row(&mut self, index: usize) {
+        let frame = &self.frames.all()[index];
+        let (Some(from), Some(to)) = (self.lane(frame.from), self.lane(frame.to)) else { return };
+        let is_response = frame.header.is_some_and(|header| header.answers.is_some());
+        let original = frame.copy_of.and_then(|write| self.frames.index_of(write)).unwrap_or(index);
+        self.story.writes.push((frame.write, self.story.frames.len()));
+        self.story.frames.push(FrameRow {
             source: FrameSource::Written { write: frame.write, bytes: frame.copy_of.unwrap_or(frame.write) },
             event: frame.write.event.ordinal,
-            ended,
+            ended: None,
             conn: frame.conns.0.0 / 2,
-            from: self.lane(frame.from)?,
-            to: self.lane(frame.to)?,
-            sent: super::since(self.begun, frame.sent_at),
-            end,
-            outcome,
-            kind,
+            from,
+            to,
+            sent: since(self.begun, frame.sent_at),
+            end: self.story.end,
+            outcome: IN_FLIGHT,
+            kind: if is_response { FrameKind::Response } else { FrameKind::Request },
             api_key: frame.header.map_or(-1, |header| header.api_key),
             api_version: frame.header.map_or(-1, |header| header.api_version),
             correlation_id: frame.header.map_or(-1, |header| header.correlation_id),
             size: frame.size,
-            records: records.unwrap_or((-1, -1)),
-            background: outcome != LOST && background,
-        })
+            records: self.records.range_in(original).unwrap_or((-1, -1)),
+            background: false,
+        });
     }
 
-    /// Connection attempts, refusals, resets and orderly ends.
-    fn control_rows(&self) -> Vec<FrameRow> {
-        let by_id = |cause: Cause| self.event(cause.event.ordinal);
-        let mut rows = Vec::new();
-        // Who is at which end, for segments that name only the connection.
-        let mut ends: BTreeMap<ConnId, ProcessId> = BTreeMap::new();
-        let mut refusers: BTreeMap<ProcessId, ProcessId> = BTreeMap::new();
-        for event in self.events {
-            let Some(cause) = event.cause.and_then(by_id) else { continue };
-            let mut row = |from: ProcessId, to: ProcessId, conn: u64, kind: FrameKind, background: bool| {
-                let (Some(from), Some(to)) = (self.lane(from), self.lane(to)) else { return };
-                rows.push(FrameRow {
-                    source: FrameSource::Control,
-                    event: cause.id.ordinal,
-                    ended: Some(event.id.ordinal),
-                    conn,
-                    from,
-                    to,
-                    sent: self.at(cause),
-                    end: self.at(event),
-                    outcome: DELIVERED,
-                    kind,
-                    api_key: -1,
-                    api_version: -1,
-                    correlation_id: -1,
-                    size: 0,
-                    records: (-1, -1),
-                    background,
-                });
-            };
-            match &event.what {
-                What::Handled { process, input: Input::Opened { conn, by, .. }, .. } => {
-                    ends.insert(*conn, *process);
-                    if let (OpenedBy::Listener(_), Some(opener)) = (by, cause.process()) {
-                        row(opener, *process, conn.0 / 2, FrameKind::Syn, true);
-                    }
-                }
-                What::ConnectRefused { process, by } => {
-                    refusers.insert(*by, *process);
-                    row(*by, *process, u64::MAX >> 12, FrameKind::Syn, true);
-                }
-                What::Handled { process, input: Input::ConnectFailed { why: CloseReason::Refused, .. }, .. } => {
-                    if let Some(refuser) = refusers.remove(process) {
-                        row(refuser, *process, u64::MAX >> 12, FrameKind::Rst, true);
-                    }
-                }
-                What::Handled { process, input: Input::Closed { conn, why }, .. } => {
-                    let Some(peer) = ends.get(&ConnId(conn.0 ^ 1)).copied() else { continue };
-                    let reset = *why == CloseReason::Reset;
-                    row(peer, *process, conn.0 / 2, if reset { FrameKind::Rst } else { FrameKind::Fin }, !reset);
-                }
-                _ => {}
+    fn update_outcome(&mut self, index: usize) -> Outcome {
+        let Frame { write, outcome, .. } = self.frames.all()[index];
+        let now = self.story.end;
+        if let Some(row) = self.story.frame_written(write) {
+            let row = &mut self.story.frames[row];
+            row.end = now;
+            match outcome {
+                Outcome::Pending => {}
+                Outcome::Delivered { event, .. } => (row.outcome, row.ended) = (DELIVERED, Some(event.ordinal)),
+                Outcome::Lost { event, .. } => (row.outcome, row.ended) = (LOST, Some(event.ordinal)),
             }
         }
-        rows
+        if let Outcome::Lost { event, .. } = outcome {
+            self.lose_records(index, event.ordinal);
+        }
+        outcome
     }
+
+    /// Updates a frame's row and, if it is a response, its request's.
+    fn update_background(&mut self, index: usize, events: &dyn Events) {
+        let frame = &self.frames.all()[index];
+        let Some(row) = self.story.frame_written(frame.write) else { return };
+        let request = frame.header.and_then(|header| self.frames.by_write(header.answers?));
+        let background = self.is_background(request.unwrap_or(frame), request.and(Some(frame)), events);
+        let request_row = request.and_then(|request| self.story.frame_written(request.write));
+        for row in std::iter::once(row).chain(request_row) {
+            let frame = &self.story.frames[row];
+            self.story.frames[row].background = background && frame.outcome != LOST || self.has_idle_end(frame);
+        }
+    }
+
+    fn has_idle_end(&self, frame: &FrameRow) -> bool {
+        self.is_idle(frame.from, frame.event) || self.is_idle(frame.to, frame.event)
+    }
+
+    /// Connection attempts, refusals, resets and orderly closes. Each becomes known when it arrives.
+    fn add_control_row(&mut self, event: &Event, events: &dyn Events) -> Option<()> {
+        let cause = events.get(event.cause?.event)?;
+        let (from, to, conn, kind, background) = match &event.what {
+            What::Handled { process, input: Input::Opened { conn, by, .. }, .. } => {
+                self.rows.ends.insert(*conn, *process);
+                let opener = cause.process().filter(|_| matches!(by, OpenedBy::Listener(_)))?;
+                (opener, *process, conn.0 / 2, FrameKind::Syn, true)
+            }
+            What::ConnectRefused { process, by } => {
+                self.rows.refusers.insert(*by, *process);
+                (*by, *process, NO_CONNECTION, FrameKind::Syn, true)
+            }
+            What::Handled { process, input: Input::ConnectFailed { why: CloseReason::Refused, .. }, .. } => {
+                (self.rows.refusers.remove(process)?, *process, NO_CONNECTION, FrameKind::Rst, true)
+            }
+            What::Handled { process, input: Input::Closed { conn, why }, .. } => {
+                let peer = *self.rows.ends.get(&ConnId(conn.0 ^ 1))?;
+                let reset = *why == CloseReason::Reset;
+                (peer, *process, conn.0 / 2, if reset { FrameKind::Rst } else { FrameKind::Fin }, !reset)
+            }
+            _ => return None,
+        };
+        let row = FrameRow {
+            source: FrameSource::Control,
+            event: cause.id.ordinal,
+            ended: Some(event.id.ordinal),
+            conn,
+            from: self.lane(from)?,
+            to: self.lane(to)?,
+            sent: self.at(cause),
+            end: self.at(event),
+            outcome: DELIVERED,
+            kind,
+            api_key: -1,
+            api_version: -1,
+            correlation_id: -1,
+            size: 0,
+            records: (-1, -1),
+            background,
+        };
+        self.story.frames.push(FrameRow { background: background || self.has_idle_end(&row), ..row });
+        Some(())
+    }
+}
+
+/// A frame without its size prefix.
+pub(super) fn payload(frame: &Frame, events: &dyn Events) -> Option<Bytes> {
+    let write = frame.copy_of.unwrap_or(frame.write);
+    let bytes = sent_bytes(events.get(write.event)?, write)?;
+    Some(bytes.slice(4.min(bytes.len())..))
 }
 
 /// The bytes that one effect of an event sent; what lies in files is not there.

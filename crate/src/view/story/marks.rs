@@ -1,36 +1,57 @@
-//! What is written beside the lanes: what a program heard, what a log did, what befell a process.
+//! The marks beside the lanes: the results of a program's calls, changes to logs, and faults.
 
-use super::coordination::Labeler;
-use super::{Story, Telling};
-use crate::node::{CallId, Command, Effect, EffectKind, Input, Note, Reply};
+use super::StoryBuilder;
+use super::coordination::Label;
+use crate::experiment::Lab;
+use crate::node::{CallId, Command, EffectKind, Input, Note, Reply, TopicPartition};
 use crate::sim::{Event, Fault, FrameAction, What, WriteId};
 
-/// What a mark says. The numbers are those of the page's engine, where `a` and `b` are told.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+/// What a mark says, and the meaning of its `a` and `b`. From `GroupState` on, `b` is the index of a text.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "kebab-case")]
 pub enum MarkKind {
+    /// a: record.
     SendCalled = 0,
+    /// a: record, b: offset (−1 with acks=0).
     Ok = 1,
+    /// a: record, b: index of the exception text.
     Failed = 2,
+    /// a: record.
     WaitingForMetadata = 3,
+    /// a: records in the batch, b: its age in ms.
     BatchExpired = 4,
+    /// a: attempt, b: error code.
     BatchRetried = 5,
     Rebootstrapped = 6,
     Disconnected = 7,
+    /// a: node id.
     ConnectionFailed = 8,
+    /// a: number of records, b: first offset.
     Polled = 9,
     Flushed = 10,
     Closed = 11,
+    /// a: index of the text `key=value`.
     Configured = 12,
+    /// a: first offset, b: last offset.
     Appended = 20,
+    /// a: first offset of the batch that is already in the log.
     DuplicateBatch = 21,
+    /// a: error code.
     Refused = 22,
+    /// a: offset.
     HighWatermark = 23,
+    /// a: log end offset, b: bytes cut from a torn tail.
     LogLoaded = 24,
+    /// a: number of partitions.
     TopicCreated = 25,
+    /// a: leader epoch.
     BecameLeader = 26,
     Serving = 27,
     ConnectionRefused = 28,
+    /// a: producer id.
     ProducerIdAssigned = 29,
+    /// a: new log end offset, b: the old one.
     Truncated = 30,
     Dying = 40,
     Killed = 41,
@@ -39,31 +60,45 @@ pub enum MarkKind {
     ShuttingDown = 44,
     PowerCut = 45,
     DiskLost = 46,
+    /// a: the lane at the other end, or −1. Likewise `LinkMended`.
     LinkCut = 47,
     LinkMended = 48,
     LogDirFailed = 49,
+    /// a: milliseconds. Likewise `CutBefore` and `CutAfter`.
     Held = 50,
     CutBefore = 51,
     CutAfter = 52,
     SentAgain = 53,
+    /// a: offset. Likewise `AbortMarker`.
     CommitMarker = 54,
     AbortMarker = 55,
+    /// a: generation; text: `group: state`.
     GroupState = 60,
+    /// Text of this and the next five: the client id.
     MemberJoined = 61,
     MemberLeft = 62,
     SessionTimedOut = 63,
     RebalanceTimedOut = 64,
     MemberReplaced = 65,
     GroupFull = 66,
+    /// a: generation; text: the client id and its partitions.
     MemberAssigned = 67,
+    /// a: offset. Text of this and the next two: the partition.
     OffsetCommitted = 68,
+    /// Sent to a transaction. a: offset.
     OffsetPending = 69,
     OffsetDeleted = 70,
+    /// a: producer epoch; text: `transactional id: state`.
     TransactionState = 71,
+    /// a: timeout in ms; text: the transactional id.
     TransactionTimedOut = 72,
+    /// Text: the error.
     CoordinatorFailed = 73,
+    /// Text: the Java method or callback.
     Called = 74,
+    /// Text: `class: message`.
     CallFailed = 75,
+    /// a: number of records; text: their partition and offsets.
     Processed = 76,
 }
 
@@ -74,7 +109,7 @@ impl MarkKind {
     }
 
     /// Whether a reader who steps by moments stops here: what happens rarely and changes the story.
-    pub(super) const fn is_moment(self) -> bool {
+    pub(in crate::view) const fn is_moment(self) -> bool {
         use MarkKind::{
             Appended, BatchRetried, ConnectionFailed, Disconnected, HighWatermark, Ok, ProducerIdAssigned, SendCalled,
             TopicCreated,
@@ -107,99 +142,34 @@ pub struct Mark {
     pub background: bool,
 }
 
-/// Whether a server says among these that it serves.
-pub(super) fn serves(effects: &[Effect]) -> bool {
-    effects.iter().any(|effect| matches!(effect.kind, EffectKind::Note(Note::Serving { .. })))
-}
-
-pub(super) fn tell(telling: &Telling<'_>, story: &mut Story) {
-    let mut marks = Vec::new();
-    // What a call asked for, by (lane, call): its answer `Done` does not say.
-    let mut asked = crate::ordered::BTreeMap::new();
-    let mut leaders = crate::ordered::BTreeMap::new();
-    let mut labeler = Labeler::default();
-    for event in telling.events {
-        if let What::Fault(Fault::Frame { write, action }) = &event.what {
-            marks.extend(telling.frame_fault(event, *write, *action));
-        }
+impl StoryBuilder {
+    pub(super) fn observe_marks(&mut self, event: &Event, lab: &Lab) {
         let process = match &event.what {
-            // A cut link is told beside its first end.
+            // A frame fault is shown beside the sender, and a cut link beside its first end.
+            What::Fault(Fault::Frame { write, .. }) => {
+                let mut frames = self.frames.all().iter().rev();
+                frames.find(|frame| WriteId::of(frame.write) == Some(*write)).map(|frame| frame.from)
+            }
             What::Fault(Fault::CutLink { between, .. } | Fault::MendLink { between, .. }) => Some(between.0),
             _ => event.process(),
         };
-        let Some(lane) = process.and_then(|process| telling.lane(process)) else { continue };
-        let at = telling.at(event);
-        let mut mark = |kind: MarkKind, a: i64, b: i64, background: bool| {
-            marks.push(Mark { event: event.id.ordinal, at, lane, kind, a, b, background });
-        };
+        let Some(lane) = process.and_then(|process| self.lane(process)) else { return };
         match &event.what {
-            What::Fault(Fault::Die { .. } | Fault::Stop(_)) => mark(MarkKind::Dying, -1, -1, false),
-            What::Fault(Fault::Kill(_)) => mark(MarkKind::Killed, -1, -1, false),
-            What::Fault(Fault::Continue(_)) => mark(MarkKind::Continued, -1, -1, false),
-            What::Fault(Fault::Start { .. }) => mark(MarkKind::Started, -1, -1, false),
-            What::Fault(Fault::Shutdown(_)) => mark(MarkKind::ShuttingDown, -1, -1, false),
-            What::Fault(Fault::PowerCut { .. }) => mark(MarkKind::PowerCut, -1, -1, false),
-            What::Fault(Fault::LoseDisk(_)) => mark(MarkKind::DiskLost, -1, -1, false),
-            What::Fault(Fault::FailLogDir { .. }) => mark(MarkKind::LogDirFailed, -1, -1, false),
-            What::Fault(Fault::CutLink { between, .. }) => {
-                mark(MarkKind::LinkCut, telling.lane(between.1).map_or(-1, |lane| lane as i64), -1, false);
-            }
-            What::Fault(Fault::MendLink { between, .. }) => {
-                mark(MarkKind::LinkMended, telling.lane(between.1).map_or(-1, |lane| lane as i64), -1, false);
-            }
+            What::Fault(fault) => self.mark_fault(lane, fault),
             What::Handled { process, input, effects } => {
                 if let Input::Command(call, command) = input {
-                    if let Some(label) = labeler.command(lane, *call, command, telling.sets(*process, "group.id")) {
-                        label.emit(&mut story.strings, &mut mark);
-                    }
-                    match command {
-                        Command::Send(_) => mark(MarkKind::SendCalled, telling.record(story, event), -1, true),
-                        Command::Flush => _ = asked.insert((lane, *call), MarkKind::Flushed),
-                        Command::Close { .. } => _ = asked.insert((lane, *call), MarkKind::Closed),
-                        Command::Configure { set, .. } => {
-                            mark(MarkKind::Configured, story.strings.len() as i64, -1, false);
-                            story.strings.push(set.clone());
-                        }
-                        _ => {}
-                    }
+                    self.mark_command(lane, *call, command, self.sets(*process, "group.id"));
                 }
                 for effect in effects {
-                    if let Some(label) = labeler.effect(lane, &effect.kind) {
-                        label.emit(&mut story.strings, &mut mark);
+                    if let Some(label) = self.labeler.effect(lane, &effect.kind) {
+                        self.mark_label(lane, label);
                     }
                     match &effect.kind {
-                        EffectKind::Note(Note::WaitingForMetadata { call, .. }) => {
-                            mark(MarkKind::WaitingForMetadata, record_of(story, lane, *call), -1, false);
-                        }
-                        // What followers write is the same again.
-                        EffectKind::Note(Note::Appended { partition, .. })
-                            if leaders.get(partition).is_some_and(|leader| *leader != lane) => {}
                         EffectKind::Note(note) => {
-                            if let Note::BecameLeader { partition, .. } = note {
-                                leaders.insert(partition, lane);
-                            }
-                            note_mark(telling, note, &mut mark);
+                            self.mark_note(lane, note);
+                            self.mark_log(lane, note, self.marker(note, lab));
                         }
-                        EffectKind::Reply(call, reply) => {
-                            let record = record_of(story, lane, *call);
-                            match reply {
-                                Reply::Acked(metadata) => mark(MarkKind::Ok, record, metadata.offset, false),
-                                Reply::Failed(_) | Reply::Threw(_) if record >= 0 => {
-                                    let failed = story.records.get(record as usize).and_then(|one| one.failed);
-                                    mark(MarkKind::Failed, record, failed.map_or(-1, |(_, text)| text as i64), false);
-                                }
-                                Reply::Polled { records, .. } => {
-                                    let first = records.first().map_or(-1, |record| record.offset);
-                                    mark(MarkKind::Polled, records.len() as i64, first, records.is_empty());
-                                }
-                                Reply::Done => {
-                                    if let Some(kind) = asked.remove(&(lane, *call)) {
-                                        mark(kind, -1, -1, false);
-                                    }
-                                }
-                                _ => {}
-                            }
-                        }
+                        EffectKind::Reply(call, reply) => self.mark_reply(lane, *call, reply),
                         _ => {}
                     }
                 }
@@ -207,81 +177,151 @@ pub(super) fn tell(telling: &Telling<'_>, story: &mut Story) {
             _ => {}
         }
     }
-    story.marks = marks;
-}
 
-impl Telling<'_> {
-    /// What befalls a message stands beside who sent it. It tells for how long.
-    fn frame_fault(&self, event: &Event, write: WriteId, action: FrameAction) -> Option<Mark> {
-        let frame = self.frames.all().iter().find(|frame| WriteId::of(frame.write) == Some(write))?;
-        let kind = match action {
-            FrameAction::Hold(_) => MarkKind::Held,
-            FrameAction::CutBefore(_) => MarkKind::CutBefore,
-            FrameAction::CutAfter(_) => MarkKind::CutAfter,
-            FrameAction::SendAgain => MarkKind::SentAgain,
+    /// Adds a mark for the latest event.
+    fn mark(&mut self, lane: usize, kind: MarkKind, a: i64, b: i64, background: bool) {
+        match kind {
+            MarkKind::Closed => self.closed[lane] = true,
+            MarkKind::Started => self.closed[lane] = false,
+            _ => {}
+        }
+        let (event, at) = (self.story.events.end - 1, self.story.end);
+        let background = background || self.is_idle(lane, event);
+        self.story.marks.push(Mark { event, at, lane, kind, a, b, background });
+    }
+
+    pub(super) fn mark_label(&mut self, lane: usize, label: Label) {
+        self.mark(lane, label.kind, label.number, self.story.strings.len() as i64, label.background);
+        self.story.strings.push(label.text);
+    }
+
+    fn mark_fault(&mut self, lane: usize, fault: &Fault) {
+        let lane_of = |process| self.lane(process).map_or(-1, |lane| lane as i64);
+        let (kind, a) = match fault {
+            Fault::Die { .. } | Fault::Stop(_) => (MarkKind::Dying, -1),
+            Fault::Kill(_) => (MarkKind::Killed, -1),
+            Fault::Continue(_) => (MarkKind::Continued, -1),
+            Fault::Start { .. } => (MarkKind::Started, -1),
+            Fault::Shutdown(_) => (MarkKind::ShuttingDown, -1),
+            Fault::PowerCut { .. } => (MarkKind::PowerCut, -1),
+            Fault::LoseDisk(_) => (MarkKind::DiskLost, -1),
+            Fault::FailLogDir { .. } => (MarkKind::LogDirFailed, -1),
+            Fault::CutLink { between, .. } => (MarkKind::LinkCut, lane_of(between.1)),
+            Fault::MendLink { between, .. } => (MarkKind::LinkMended, lane_of(between.1)),
+            Fault::Frame { action, .. } => {
+                let kind = match action {
+                    FrameAction::Hold(_) => MarkKind::Held,
+                    FrameAction::CutBefore(_) => MarkKind::CutBefore,
+                    FrameAction::CutAfter(_) => MarkKind::CutAfter,
+                    FrameAction::SendAgain => MarkKind::SentAgain,
+                };
+                (kind, action.span().as_ms() as i64)
+            }
         };
-        let a = action.span().as_ms() as i64;
-        let lane = self.lane(frame.from)?;
-        Some(Mark { event: event.id.ordinal, at: self.at(event), lane, kind, a, b: -1, background: false })
+        // A `restart` after `close` kills a client that has already ended, which is no crash.
+        self.mark(lane, kind, a, -1, kind == MarkKind::Killed && self.closed[lane]);
     }
 
-    /// The record that this event's send() is about.
-    fn record(&self, story: &Story, event: &Event) -> i64 {
-        story.records.binary_search_by_key(&event.id.ordinal, |record| record.sent).map_or(-1, |index| index as i64)
+    /// The record that a lane's call sent, or −1.
+    fn record_of(&self, lane: usize, call: CallId) -> i64 {
+        self.records.sent_by(lane, call).map_or(-1, |record| record as i64)
     }
-}
 
-/// The record that a lane's call sent, or −1.
-fn record_of(story: &Story, lane: usize, call: CallId) -> i64 {
-    let at = story.records.iter().rposition(|record| record.lane == lane && record.call == call);
-    at.map_or(-1, |record| record as i64)
-}
+    fn mark_command(&mut self, lane: usize, call: CallId, command: &Command, in_group: bool) {
+        if let Some(label) = self.labeler.command(lane, call, command, in_group) {
+            self.mark_label(lane, label);
+        }
+        match command {
+            Command::Send(_) => self.mark(lane, MarkKind::SendCalled, self.record_of(lane, call), -1, true),
+            Command::Configure { set, .. } => {
+                self.mark(lane, MarkKind::Configured, self.story.strings.len() as i64, -1, false);
+                self.story.strings.push(set.clone());
+            }
+            _ => {}
+        }
+    }
 
-/// Notes about what is not shown (other topics, single high watermarks) are left to the inspector.
-fn note_mark(telling: &Telling<'_>, note: &Note, mark: &mut impl FnMut(MarkKind, i64, i64, bool)) {
-    let shown = |of: &crate::node::TopicPartition| telling.partition(&of.topic, of.partition).is_some();
-    match note {
-        Note::BatchExpired { records, age_ms, .. } => {
-            mark(MarkKind::BatchExpired, i64::from(*records), *age_ms, false);
+    fn mark_reply(&mut self, lane: usize, call: CallId, reply: &Reply) {
+        let record = self.record_of(lane, call);
+        match reply {
+            Reply::Acked(metadata) => self.mark(lane, MarkKind::Ok, record, metadata.offset, false),
+            Reply::Failed(_) | Reply::Threw(_) if record >= 0 => {
+                let text = self.story.records[record as usize].failed.map_or(-1, |(_, text)| text as i64);
+                self.mark(lane, MarkKind::Failed, record, text, false);
+            }
+            Reply::Polled { records, .. } => {
+                let first = records.first().map_or(-1, |record| record.offset);
+                self.mark(lane, MarkKind::Polled, records.len() as i64, first, records.is_empty());
+            }
+            Reply::Done => {
+                if let Some(kind) = self.labeler.completion(lane, call) {
+                    self.mark(lane, kind, -1, -1, false);
+                }
+            }
+            _ => {}
         }
-        Note::BatchRetried { attempt, error_code, .. } => {
-            mark(MarkKind::BatchRetried, i64::from(*attempt), i64::from(*error_code), false);
-        }
-        Note::Rebootstrapped => mark(MarkKind::Rebootstrapped, -1, -1, false),
-        Note::Disconnected { .. } => mark(MarkKind::Disconnected, -1, -1, true),
-        Note::ConnectionFailed { node_id, .. } => mark(MarkKind::ConnectionFailed, i64::from(*node_id), -1, true),
-        Note::Appended { partition, base_offset, last_offset, leader_epoch, .. } if shown(partition) => {
-            let kind = match telling.marker(partition, *base_offset, *leader_epoch) {
-                Some(marker) if marker.committed => MarkKind::CommitMarker,
-                Some(_) => MarkKind::AbortMarker,
-                None => MarkKind::Appended,
-            };
-            mark(kind, *base_offset, *last_offset, false);
-        }
-        Note::DuplicateBatch { partition, base_offset } if shown(partition) => {
-            mark(MarkKind::DuplicateBatch, *base_offset, -1, false);
-        }
-        Note::Refused { partition, error_code } if shown(partition) => {
-            mark(MarkKind::Refused, i64::from(*error_code), -1, false);
-        }
-        Note::HighWatermark { partition, offset } if shown(partition) => {
-            mark(MarkKind::HighWatermark, *offset, -1, true);
-        }
-        Note::LogLoaded { partition, log_end, truncated, .. } if shown(partition) => {
-            mark(MarkKind::LogLoaded, *log_end, *truncated as i64, false);
-        }
-        Note::TopicCreated { topic, partitions } if telling.partition(topic, 0).is_some() => {
-            mark(MarkKind::TopicCreated, i64::from(*partitions), -1, true);
-        }
-        Note::BecameLeader { partition, leader_epoch, .. } if shown(partition) => {
-            mark(MarkKind::BecameLeader, i64::from(*leader_epoch), -1, !telling.is_replicated(&partition.topic));
-        }
-        Note::Truncated { partition, from, log_end } if shown(partition) => {
-            mark(MarkKind::Truncated, *log_end, *from, false);
-        }
-        Note::Serving { .. } => mark(MarkKind::Serving, -1, -1, false),
-        Note::ConnectionRefused { .. } => mark(MarkKind::ConnectionRefused, -1, -1, false),
-        Note::ProducerIdAssigned { producer_id, .. } => mark(MarkKind::ProducerIdAssigned, *producer_id, -1, true),
-        _ => {}
+    }
+
+    fn mark_note(&mut self, lane: usize, note: &Note) {
+        let (kind, a, b, background) = match note {
+            Note::WaitingForMetadata { call, .. } => {
+                (MarkKind::WaitingForMetadata, self.record_of(lane, *call), -1, false)
+            }
+            Note::BatchExpired { records, age_ms, .. } => (MarkKind::BatchExpired, i64::from(*records), *age_ms, false),
+            Note::BatchRetried { attempt, error_code, .. } => {
+                (MarkKind::BatchRetried, i64::from(*attempt), i64::from(*error_code), false)
+            }
+            Note::Rebootstrapped => (MarkKind::Rebootstrapped, -1, -1, false),
+            Note::Disconnected { .. } => (MarkKind::Disconnected, -1, -1, true),
+            Note::ConnectionFailed { node_id, .. } => (MarkKind::ConnectionFailed, i64::from(*node_id), -1, true),
+            Note::TopicCreated { topic, partitions }
+                if self.partition(&TopicPartition { topic: topic.clone(), partition: 0 }).is_some() =>
+            {
+                (MarkKind::TopicCreated, i64::from(*partitions), -1, true)
+            }
+            Note::Serving { .. } => (MarkKind::Serving, -1, -1, false),
+            Note::ConnectionRefused { .. } => (MarkKind::ConnectionRefused, -1, -1, false),
+            Note::ProducerIdAssigned { producer_id, .. } => (MarkKind::ProducerIdAssigned, *producer_id, -1, true),
+            _ => return,
+        };
+        self.mark(lane, kind, a, b, background);
+    }
+
+    /// Marks a note about the log of a shown partition. `marker` says whether an append is a commit or an abort marker.
+    fn mark_log(&mut self, lane: usize, note: &Note, marker: Option<bool>) {
+        let (partition, kind, a, b) = match note {
+            Note::Appended { partition, base_offset, last_offset, .. } => {
+                let kind = match marker {
+                    Some(true) => MarkKind::CommitMarker,
+                    Some(false) => MarkKind::AbortMarker,
+                    None => MarkKind::Appended,
+                };
+                (partition, kind, *base_offset, *last_offset)
+            }
+            Note::DuplicateBatch { partition, base_offset } => (partition, MarkKind::DuplicateBatch, *base_offset, -1),
+            Note::Refused { partition, error_code } => (partition, MarkKind::Refused, i64::from(*error_code), -1),
+            Note::HighWatermark { partition, offset } => (partition, MarkKind::HighWatermark, *offset, -1),
+            Note::LogLoaded { partition, log_end, truncated, .. } => {
+                (partition, MarkKind::LogLoaded, *log_end, *truncated as i64)
+            }
+            Note::BecameLeader { partition, leader_epoch, .. } => {
+                (partition, MarkKind::BecameLeader, i64::from(*leader_epoch), -1)
+            }
+            Note::Truncated { partition, from, log_end } => (partition, MarkKind::Truncated, *log_end, *from),
+            _ => return,
+        };
+        let Some(partition) = self.partition(partition) else { return };
+        let state = &mut self.partitions[partition];
+        let background = match note {
+            // A follower's append repeats the leader's.
+            Note::Appended { .. } if state.leader.is_some_and(|leader| leader != lane) => return,
+            Note::BecameLeader { .. } => {
+                state.leader = Some(lane);
+                !state.is_replicated
+            }
+            _ => kind == MarkKind::HighWatermark,
+        };
+        self.story.mark_partitions.push((self.story.marks.len(), partition));
+        self.mark(lane, kind, a, b, background);
     }
 }

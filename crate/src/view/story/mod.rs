@@ -1,28 +1,32 @@
-//! What a whole run looks like, told once: lanes, frames, marks, records, program lines.
+//! A run as rows: lanes, frames, marks, records and program lines.
 //!
-//! In: the experiment, the names of the world's processes, and every event of the run. Out: rows for the page, each with
-//! the ordinal of the event that makes it true, so that "what is there at this position" is a comparison of numbers.
+//! [`StoryBuilder`] adds them one event at a time. Each row has the ordinal of the event that makes it true, so the rows
+//! at a position are found by comparing ordinals.
 
 mod background;
+mod builder;
 mod coordination;
 mod frames;
 mod marks;
+mod outages;
 mod records;
 mod steps;
+mod topology;
 
-pub(super) use frames::sent_bytes;
+pub(super) use builder::StoryBuilder;
+pub(super) use frames::{DELIVERED, IN_FLIGHT, sent_bytes};
 pub use frames::{FrameKind, FrameRow, FrameSource};
 pub use marks::{Mark, MarkKind};
 pub use records::{Landing, RecordState, RecordStory};
 pub use steps::StepKind;
 
 use std::collections::BinaryHeap;
+use std::ops::Range;
 
-use super::state::{MarkerView, markers};
-use crate::experiment::{ADMIN, Experiment, Lab};
-use crate::node::{Instant, Note, TopicPartition};
+use crate::experiment::Lab;
+use crate::node::{EventId, Instant};
 use crate::ordered::BTreeMap;
-use crate::sim::{Broken, Cause, Event, Fault, Frames, ProcessId, What};
+use crate::sim::{Broken, Cause, Event, Events, ProcessId};
 
 /// One participant of the diagram.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -70,12 +74,12 @@ pub struct LineChange {
     pub line: u32,
 }
 
-/// A whole run, from its warm-up to its last event. Instants are microseconds since t = 0.
+/// A run, from its warm-up to its last computed event. Instants are microseconds since t = 0.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Story {
     pub lanes: Vec<Lane>,
     pub partitions: Vec<ShownPartition>,
-    /// By the instant of sending.
+    /// By the instant of sending. While a story is being built, in the order in which they became known.
     pub frames: Vec<FrameRow>,
     /// By event.
     pub marks: Vec<Mark>,
@@ -94,8 +98,12 @@ pub struct Story {
     pub calls: BTreeMap<usize, Vec<(u64, Option<u64>)>>,
     pub start: i64,
     pub end: i64,
-    /// Where each kind of step stops: event ordinals, ascending.
-    stops: steps::Stops,
+    /// The ordinals of its events.
+    events: Range<u64>,
+    /// The index in `frames` of each write, sorted by write.
+    writes: Vec<(Cause, usize)>,
+    /// Indices into `marks` and `partitions`, for the marks that are about a log. Sorted.
+    mark_partitions: Vec<(usize, usize)>,
     /// By client: the event in which its program processed each record.
     pub(super) processed_in: Vec<Vec<u64>>,
 }
@@ -105,141 +113,51 @@ pub fn since(begun: Instant, at: Instant) -> i64 {
     at.0 as i64 - begun.0 as i64
 }
 
-/// What the parts of a story share while it is being told.
-struct Telling<'a> {
-    experiment: &'a Experiment,
-    begun: Instant,
-    events: &'a [&'a Event],
-    frames: &'a Frames,
-    lane_of: BTreeMap<ProcessId, usize>,
-    partition_of: BTreeMap<ShownPartition, usize>,
-    /// Parallel to the experiment's clients.
-    clients: &'a [ProcessId],
-    /// By shown partition.
-    markers: Vec<Vec<MarkerView>>,
-}
+/// Events in the order of their ordinals.
+struct EventList<'a>(&'a [&'a Event]);
 
-impl Telling<'_> {
-    fn event(&self, ordinal: u64) -> Option<&Event> {
-        self.events.get(self.events.binary_search_by_key(&ordinal, |event| event.id.ordinal).ok()?).copied()
-    }
-
-    /// Whether the process is a client for which the experiment sets this key.
-    fn sets(&self, process: ProcessId, key: &str) -> bool {
-        let mut clients = self.clients.iter().zip(&self.experiment.clients);
-        clients.any(|(of, client)| *of == process && client.config.contains_key(key))
-    }
-
-    /// The transaction marker that the leader of this epoch wrote at this offset, if it wrote one.
-    fn marker(&self, partition: &TopicPartition, offset: i64, leader_epoch: i32) -> Option<&MarkerView> {
-        let markers = self.markers.get(self.partition(&partition.topic, partition.partition)?)?;
-        markers.iter().find(|marker| (marker.offset, marker.leader_epoch) == (offset, leader_epoch))
-    }
-
-    fn at(&self, event: &Event) -> i64 {
-        since(self.begun, event.at)
-    }
-
-    fn lane(&self, process: ProcessId) -> Option<usize> {
-        self.lane_of.get(&process).copied()
-    }
-
-    /// Whether a topic has more than one replica, as the experiment makes it.
-    fn is_replicated(&self, topic: &str) -> bool {
-        let topics = &self.experiment.topics;
-        let several = |replicas: &Vec<i32>| replicas.len() > 1;
-        topics.iter().any(|of| of.name == topic && (of.replication_factor > 1 || of.assignment.iter().any(several)))
-    }
-
-    fn partition(&self, topic: &str, partition: i32) -> Option<usize> {
-        self.partition_of.get(&ShownPartition { topic: topic.to_owned(), partition }).copied()
+impl Events for EventList<'_> {
+    fn get(&self, id: EventId) -> Option<&Event> {
+        self.0.get(self.0.binary_search_by_key(&id.ordinal, |event| event.id.ordinal).ok()?).copied()
     }
 }
 
 impl Story {
-    /// Tells the run whose events these are. `lab` may stand anywhere in it; transaction markers that it has not
-    /// written yet appear as ordinary appends.
+    /// The story of these events, which are consecutive. `lab` may be at any position in their run; transaction markers
+    /// that it has not written yet appear as ordinary appends.
     pub fn tell(lab: &Lab, begun: Instant, events: &[&Event]) -> Story {
-        Story::with_processing(lab, begun, events, Vec::new())
-    }
-
-    /// The same with marks for processed records, which leave no event of their own.
-    pub(super) fn with_processing(lab: &Lab, begun: Instant, events: &[&Event], processed_in: Vec<Vec<u64>>) -> Story {
-        let experiment = lab.experiment().as_ref();
-        let frames = Frames::of(events.iter().copied());
-        let lanes = lanes(lab);
-        let partitions = partitions(experiment);
-        let telling = Telling {
-            experiment,
-            begun,
-            events,
-            frames: &frames,
-            clients: lab.clients(),
-            markers: partitions.iter().map(|partition| markers(lab, partition)).collect(),
-            lane_of: lanes.iter().enumerate().map(|(index, lane)| (lane.process, index)).collect(),
-            partition_of: partitions.iter().cloned().enumerate().map(|(index, shown)| (shown, index)).collect(),
-        };
-        let mut story = Story {
-            start: events.first().map_or(0, |event| telling.at(event)).min(0),
-            end: events.last().map_or(0, |event| telling.at(event)),
-            outages: telling.outages(),
-            decisions: telling.decisions(),
-            lanes,
-            partitions,
-            processed_in,
-            ..Story::default()
-        };
-        records::tell(&telling, &mut story);
-        marks::tell(&telling, &mut story);
-        coordination::add_processed(lab, &mut story);
-        frames::tell(&telling, &mut story);
-        story.fold_idle_clients();
-        story.fold_closed_clients();
+        let mut builder = StoryBuilder::new(lab, begun);
         for event in events {
-            if let What::Line { program, line } = &event.what {
-                let change = LineChange { event: event.id.ordinal, line: *line };
-                story.lines.entry(*program as usize).or_default().push(change);
-            }
+            builder.observe(event, lab, &EventList(events));
         }
-        story.stops = steps::stops(&story, events);
-        story
+        builder.story.sort_frames();
+        builder.story
     }
 
-    /// A client whose program has not called it yet is no part of the story, whatever its connection goes through.
-    fn fold_idle_clients(&mut self) {
-        let called = |lane: &Lane| {
-            let calls = self.calls.get(&lane.client?);
-            Some(calls.and_then(|calls| calls.first()).map_or(u64::MAX, |(begun, _)| *begun))
-        };
-        let called: Vec<Option<u64>> = self.lanes.iter().map(called).collect();
-        let idle = |lane: usize, event: u64| called.get(lane).copied().flatten().is_some_and(|called| event < called);
-        for frame in &mut self.frames {
-            frame.background |= idle(frame.from, frame.event) || idle(frame.to, frame.event);
-        }
-        for mark in &mut self.marks {
-            mark.background |= idle(mark.lane, mark.event);
-        }
+    /// How many events of the run it covers.
+    pub(super) fn next_ordinal(&self) -> u64 {
+        self.events.end
     }
 
-    /// A `restart` after `close` kills a client that has already ended. That is no crash and no outage.
-    fn fold_closed_clients(&mut self) {
-        let mut closed = vec![false; self.lanes.len()];
-        for mark in &mut self.marks {
-            match mark.kind {
-                MarkKind::Closed => closed[mark.lane] = true,
-                MarkKind::Started => closed[mark.lane] = false,
-                MarkKind::Killed if closed[mark.lane] => {
-                    mark.background = true;
-                    self.outages.retain(|outage| (outage.lane, outage.dead) != (mark.lane, mark.at));
-                }
-                _ => {}
-            }
-        }
+    /// Sorts indices into `frames` by the instant of sending.
+    pub(super) fn in_sending_order(&self, frames: Vec<usize>) -> Vec<usize> {
+        let key = |index: usize| (self.frames[index].sent, self.frames[index].event, self.frames[index].end, index);
+        // A heap's code is a fifth of a sort's.
+        let keys: BinaryHeap<_> = frames.into_iter().map(key).collect();
+        keys.into_sorted_vec().into_iter().map(|(.., index)| index).collect()
     }
 
-    /// The next place to stand after `ordinal` events, or the one before, for a step of this kind.
-    pub fn step(&self, kind: StepKind, forward: bool, ordinal: u64, fold: bool) -> Option<u64> {
-        self.stops.step(kind, forward, ordinal, fold)
+    /// Renumbers the frames by the instant of sending. No event may be added afterwards.
+    pub(super) fn sort_frames(&mut self) {
+        let order = self.in_sending_order((0..self.frames.len()).collect());
+        let mut moved_to = vec![0; order.len()];
+        for (new, old) in order.iter().enumerate() {
+            moved_to[*old] = new;
+        }
+        self.frames = order.iter().map(|old| self.frames[*old]).collect();
+        for (_, index) in &mut self.writes {
+            *index = moved_to[*index];
+        }
     }
 
     /// Distinct instants at which something is drawn, ascending.
@@ -275,123 +193,23 @@ impl Story {
 
     /// The frame that this wrote.
     pub fn frame_written(&self, write: Cause) -> Option<usize> {
-        self.frames.iter().position(|frame| frame.write() == Some(write))
-    }
-}
-
-impl Telling<'_> {
-    fn decisions(&self) -> Vec<Decision> {
-        let mut decisions = Vec::new();
-        // By partition: how many changes were told.
-        let mut told: BTreeMap<usize, i32> = BTreeMap::new();
-        for event in self.events {
-            for note in event.notes() {
-                let Note::PartitionChanged {
-                    partition, leader, leader_epoch, partition_epoch, in_sync_replicas, ..
-                } = note
-                else {
-                    continue;
-                };
-                let Some(shown) = self.partition(&partition.topic, partition.partition) else { continue };
-                if !self.is_replicated(&partition.topic) || told.get(&shown).is_some_and(|told| told >= partition_epoch)
-                {
-                    continue;
-                }
-                told.insert(shown, *partition_epoch);
-                decisions.push(Decision {
-                    event: event.id.ordinal,
-                    at: self.at(event),
-                    partition: shown,
-                    leader: *leader,
-                    leader_epoch: *leader_epoch,
-                    in_sync_replicas: in_sync_replicas.clone(),
-                });
-            }
-        }
-        decisions
+        let at = self.writes.binary_search_by_key(&write, |(write, _)| *write).ok()?;
+        Some(self.writes[at].1)
     }
 
-    fn outages(&self) -> Vec<Outage> {
-        let mut outages: Vec<Outage> = Vec::new();
-        for event in self.events {
-            let at = self.at(event);
-            let of = |process: &ProcessId| self.lane(*process);
-            match &event.what {
-                What::Fault(Fault::Die { process, .. }) => {
-                    if let Some(lane) = of(process) {
-                        outages.push(Outage { lane, dying: at, dead: at, start: None, serving: None });
-                    }
-                }
-                // Asked to end, a node serves until it has handed over; that takes a moment, and is not told apart here.
-                What::Fault(
-                    Fault::Kill(process)
-                    | Fault::Shutdown(process)
-                    | Fault::PowerCut { process, .. }
-                    | Fault::LoseDisk(process),
-                ) => {
-                    let Some(lane) = of(process) else { continue };
-                    match outages.last_mut().filter(|last| last.lane == lane && last.start.is_none()) {
-                        Some(last) => last.dead = at,
-                        None => outages.push(Outage { lane, dying: at, dead: at, start: None, serving: None }),
-                    }
-                }
-                // Stopped and not killed: it hangs until it is continued, or as far as this story goes.
-                What::Fault(Fault::Stop(process)) => {
-                    let dead = self.events.last().map_or(at, |last| self.at(last));
-                    outages.extend(of(process).map(|lane| Outage {
-                        lane,
-                        dying: at,
-                        dead,
-                        start: None,
-                        serving: None,
-                    }));
-                }
-                What::Fault(Fault::Continue(process)) => {
-                    let lane = of(process);
-                    if let Some(last) = outages.iter_mut().rev().find(|outage| Some(outage.lane) == lane) {
-                        (last.dead, last.start, last.serving) = (at, Some(at), Some(at));
-                    }
-                }
-                What::Fault(Fault::Start { process, .. }) => {
-                    let lane = of(process);
-                    if let Some(last) = outages.iter_mut().rev().find(|outage| Some(outage.lane) == lane) {
-                        last.start.get_or_insert(at);
-                    }
-                }
-                What::Handled { process, effects, .. } if marks::serves(effects) || self.clients.contains(process) => {
-                    let lane = of(process);
-                    if let Some(last) = outages.iter_mut().rev().find(|outage| Some(outage.lane) == lane) {
-                        last.serving.get_or_insert(at);
-                    }
-                }
-                _ => {}
-            }
-        }
-        outages
+    /// The text that a mark refers to, if it has one.
+    pub(super) fn text_of(&self, mark: &Mark) -> Option<&str> {
+        let index = match mark.kind {
+            MarkKind::Configured => mark.a,
+            kind if kind.has_text() => mark.b,
+            _ => return None,
+        };
+        self.strings.get(usize::try_from(index).ok()?).map(String::as_str)
     }
-}
 
-/// Clients that run a program, then the servers in focus.
-fn lanes(lab: &Lab) -> Vec<Lane> {
-    let experiment = lab.experiment();
-    let clients = experiment.clients.iter().zip(lab.clients()).enumerate();
-    let clients = clients.filter(|(_, (client, _))| client.name != ADMIN);
-    let clients = clients.map(|(index, (client, process))| Lane {
-        name: client.name.clone(),
-        process: *process,
-        client: Some(index),
-    });
-    let in_focus = |id: &i32| experiment.focus.nodes.is_empty() || experiment.focus.nodes.contains(id);
-    let servers = lab.servers().iter().filter(|(id, _)| in_focus(id));
-    clients.chain(servers.map(|(id, process)| Lane { name: id.to_string(), process: *process, client: None })).collect()
-}
-
-fn partitions(experiment: &Experiment) -> Vec<ShownPartition> {
-    let focus = &experiment.focus.topics;
-    let topics = experiment.topics.iter().filter(|topic| focus.is_empty() || focus.contains(&topic.name));
-    topics
-        .flat_map(|topic| {
-            (0..topic.partitions).map(|partition| ShownPartition { topic: topic.name.clone(), partition })
-        })
-        .collect()
+    /// The partition that the mark with this index is about, if it is a log mark.
+    pub(super) fn partition_of(&self, mark: usize) -> Option<&ShownPartition> {
+        let at = self.mark_partitions.binary_search_by_key(&mark, |(mark, _)| *mark).ok()?;
+        self.partitions.get(self.mark_partitions[at].1)
+    }
 }

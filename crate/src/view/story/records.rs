@@ -1,9 +1,14 @@
 //! The fate of every record that a program sent: which events decide what is known of it.
 
-use super::{Story, Telling};
-use crate::node::{CallId, Command, EffectKind, EventId, Input, Note, Reply};
+use super::StoryBuilder;
+use crate::experiment::Lab;
+use crate::node::{CallId, Command, ConnId, Effect, EffectKind, EventId, Input, Note, Reply, TopicPartition};
 use crate::ordered::BTreeMap;
-use crate::sim::{Invariants, Outcome, ProcessId, What};
+use crate::sim::{Event, Events, Header, ProcessId, What};
+use crate::view::state::marker_at;
+
+/// A batch header of 61 bytes and a control record of 17.
+const MARKER_BYTES: u32 = 78;
 
 /// A place in a log that the record was given.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -36,7 +41,7 @@ pub struct RecordStory {
     pub carried_by: Vec<usize>,
 }
 
-/// What a reader can know of a record at a position. The numbers are those of the page's engine.
+/// What a reader can know of a record at a position.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum RecordState {
     Pending = 0,
@@ -87,145 +92,193 @@ impl RecordStory {
     }
 }
 
-/// A batch of a client: its partition and, in order, its records.
-#[derive(Default)]
-struct BatchStory {
+/// A producer's batch: its shown partition and its records, in order.
+#[derive(Clone, Default)]
+struct Batch {
     partition: Option<usize>,
     records: Vec<usize>,
 }
 
-pub(super) fn tell(telling: &Telling<'_>, story: &mut Story) {
-    let mut by_call: BTreeMap<(ProcessId, CallId), usize> = BTreeMap::new();
-    let mut batches: BTreeMap<(ProcessId, u64), BatchStory> = BTreeMap::new();
-    // Batches of a Produce request, by the frame that carries it.
-    let mut carried: BTreeMap<usize, Vec<(ProcessId, u64)>> = BTreeMap::new();
-    let mut open_calls: BTreeMap<(ProcessId, CallId), (usize, usize)> = BTreeMap::new();
-    let mut invariants = Invariants::default();
+/// A call of a program.
+#[derive(Clone, Copy)]
+struct Call {
+    /// Index into its client's calls in the story.
+    index: usize,
+    /// The record that it sends.
+    record: Option<usize>,
+}
 
-    for event in telling.events {
-        let ordinal = event.id.ordinal;
-        invariants.observe(event);
-        let What::Handled { process, input, effects } = &event.what else { continue };
-        let client = telling.lane(*process).and_then(|lane| Some((lane, story.lanes.get(lane)?.client?)));
-        if let Input::Command(call, command) = input
-            && !matches!(command, Command::Configure { .. } | Command::ListenerReturned)
-            && let Some((lane, client)) = client
-        {
-            let calls = story.calls.entry(client).or_default();
-            open_calls.insert((*process, *call), (client, calls.len()));
-            calls.push((ordinal, None));
-            if let Command::Send(_) = command {
-                by_call.insert((*process, *call), story.records.len());
-                story.records.push(RecordStory { lane, call: *call, sent: ordinal, ..RecordStory::default() });
-            }
+/// Leads from the ids in events to the story's records.
+#[derive(Clone, Default)]
+pub(super) struct RecordIndex {
+    /// By lane.
+    calls: BTreeMap<(usize, CallId), Call>,
+    /// By lane and batch id. A restarted client uses the ids again.
+    batches: BTreeMap<(usize, u64), Batch>,
+    /// The batches in each Produce request, by index into the world's frames.
+    carried: BTreeMap<usize, Vec<Batch>>,
+    /// Where each exception is in the story's strings.
+    exceptions: BTreeMap<String, usize>,
+    /// Whether a coordinator has reported any transaction.
+    has_transactions: bool,
+}
+
+impl RecordIndex {
+    /// The record that a lane's call sent.
+    pub(super) fn sent_by(&self, lane: usize, call: CallId) -> Option<usize> {
+        self.calls.get(&(lane, call))?.record
+    }
+
+    fn batches_in(&self, frame: usize) -> impl Iterator<Item = &Batch> {
+        self.carried.get(&frame).into_iter().flatten()
+    }
+
+    fn records_in(&self, frame: usize) -> impl Iterator<Item = usize> {
+        self.batches_in(frame).flat_map(|batch| batch.records.iter().copied())
+    }
+
+    /// The first and the last record that a frame carries.
+    pub(super) fn range_in(&self, frame: usize) -> Option<(i64, i64)> {
+        Some((self.records_in(frame).min()? as i64, self.records_in(frame).max()? as i64))
+    }
+}
+
+impl StoryBuilder {
+    pub(super) fn observe_records(&mut self, event: &Event, lab: &Lab, events: &dyn Events) {
+        let What::Handled { process, input, effects } = &event.what else { return };
+        let (ordinal, lane) = (event.id.ordinal, self.lane(*process));
+        if let (Input::Command(call, command), Some(lane)) = (input, lane) {
+            self.add_call(ordinal, lane, *call, command);
         }
         for effect in effects {
-            match &effect.kind {
-                EffectKind::Note(Note::BatchCreated { batch, partition }) => {
-                    let shown = telling.partition(&partition.topic, partition.partition);
-                    batches.entry((*process, *batch)).or_default().partition = shown;
+            match (&effect.kind, lane) {
+                (EffectKind::Note(Note::BecameLeader { partition, .. }), _) => self.elect(ordinal, *process, partition),
+                (EffectKind::Note(Note::TransactionStateChanged { .. }), _) => self.records.has_transactions = true,
+                (EffectKind::Note(note @ Note::Appended { .. }), _) if self.marker(note, lab).is_none() => {
+                    self.add_landings(event.id, effect, events);
                 }
-                EffectKind::Note(Note::RecordBatched { call, batch }) => {
-                    if let Some(record) = by_call.get(&(*process, *call)) {
-                        let batch = batches.entry((*process, *batch)).or_default();
-                        batch.records.push(*record);
-                    }
-                }
-                EffectKind::Note(Note::RequestSent { conn, correlation_id, batches: sent, .. }) if !sent.is_empty() => {
-                    let frame = telling.frame_sent(event.id, *conn, *correlation_id);
-                    let Some(frame) = frame else { continue };
-                    carried.insert(frame, sent.iter().map(|batch| (*process, *batch)).collect());
-                    for batch in sent.iter().filter_map(|batch| batches.get(&(*process, *batch))) {
-                        for record in &batch.records {
-                            let Some(record) = story.records.get_mut(*record) else { continue };
-                            record.partition = batch.partition;
-                            record.carried_by.push(frame);
-                        }
-                    }
-                }
-                EffectKind::Note(Note::BecameLeader { partition, .. }) => {
-                    let shown = telling.partition(&partition.topic, partition.partition);
-                    let here = story.records.iter_mut().filter(|record| record.partition == shown && shown.is_some());
-                    for landing in here.flat_map(|record| &mut record.landings) {
-                        if !invariants.has(*process, partition, landing.offset, landing.leader_epoch) {
-                            landing.gone.get_or_insert(ordinal);
-                        }
-                    }
-                }
-                EffectKind::Note(Note::Appended { partition, base_offset, leader_epoch, .. })
-                    if telling.marker(partition, *base_offset, *leader_epoch).is_none() =>
-                {
-                    let shown = telling.partition(&partition.topic, partition.partition);
-                    let from = std::iter::once(event.id).chain(effect.because.earlier.iter().copied());
-                    let frames = from.filter_map(|event| telling.frame_read(event));
-                    let Some(batch) = frames
-                        .filter_map(|frame| carried.get(&frame))
-                        .flatten()
-                        .filter_map(|batch| batches.get(batch))
-                        .find(|batch| batch.partition == shown && shown.is_some())
-                    else {
-                        continue;
-                    };
-                    for (offset, record) in (*base_offset..).zip(&batch.records) {
-                        let Some(record) = story.records.get_mut(*record) else { continue };
-                        record.landings.push(Landing {
-                            event: ordinal,
-                            offset,
-                            leader_epoch: *leader_epoch,
-                            gone: None,
-                        });
-                    }
-                }
-                EffectKind::Reply(call, reply) => {
-                    if let Some((client, index)) = open_calls.get(&(*process, *call)).copied()
-                        && !matches!(reply, Reply::Acked(_) | Reply::Printed(_) | Reply::Rebalance { .. })
-                        && let Some(call) = story.calls.get_mut(&client).and_then(|calls| calls.get_mut(index))
-                    {
-                        call.1.get_or_insert(ordinal);
-                    }
-                    let Some(record) = by_call.get(&(*process, *call)) else { continue };
-                    let Some(record) = story.records.get_mut(*record) else { continue };
-                    match reply {
-                        Reply::Acked(metadata) => record.ok = Some((ordinal, metadata.offset)),
-                        Reply::Failed(exception) | Reply::Threw(exception) => {
-                            let text = format!("{}: {}", exception.class, exception.message);
-                            let known = story.strings.iter().position(|other| *other == text);
-                            let index = known.unwrap_or_else(|| {
-                                story.strings.push(text);
-                                story.strings.len() - 1
-                            });
-                            record.failed = Some((ordinal, index));
-                        }
-                        _ => {}
-                    }
-                }
+                (EffectKind::Note(note), Some(lane)) => self.observe_batches(event.id, lane, note),
+                (EffectKind::Reply(call, reply), Some(lane)) => _ = self.add_reply(ordinal, lane, *call, reply),
                 _ => {}
             }
         }
     }
-    story.broken = invariants.into_broken();
-    for record in &mut story.records {
-        let last = record.carried_by.last().and_then(|frame| telling.frames.all().get(*frame));
-        if let Some(Outcome::Lost { event, .. }) = last.map(|frame| frame.outcome) {
-            record.lost = Some(event.ordinal);
+
+    fn add_call(&mut self, ordinal: u64, lane: usize, call: CallId, command: &Command) {
+        let Some(client) = self.client(lane) else { return };
+        if matches!(command, Command::Configure { .. } | Command::ListenerReturned) {
+            return;
+        }
+        let calls = self.story.calls.entry(client).or_default();
+        let record = matches!(command, Command::Send(_)).then_some(self.story.records.len());
+        self.records.calls.insert((lane, call), Call { index: calls.len(), record });
+        calls.push((ordinal, None));
+        if record.is_some() {
+            self.story.records.push(RecordStory { lane, call, sent: ordinal, ..RecordStory::default() });
         }
     }
-}
 
-impl Telling<'_> {
-    /// The request that this event sent on the connection.
-    fn frame_sent(&self, event: EventId, conn: crate::node::ConnId, correlation_id: i32) -> Option<usize> {
-        let frames = self.frames.all();
-        let from = frames.partition_point(|frame| frame.write.event < event);
-        let sent = frames.get(from..)?.iter().take_while(|frame| frame.write.event == event);
-        let fits = |header: &crate::sim::Header| header.correlation_id == correlation_id && header.answers.is_none();
-        let at = sent.enumerate().find(|(_, frame)| frame.conns.0 == conn && frame.header.as_ref().is_some_and(fits));
-        Some(from + at?.0)
+    fn add_reply(&mut self, ordinal: u64, lane: usize, call: CallId, reply: &Reply) -> Option<()> {
+        let (call, client) = (*self.records.calls.get(&(lane, call))?, self.client(lane)?);
+        if !matches!(reply, Reply::Acked(_) | Reply::Printed(_) | Reply::Rebalance { .. }) {
+            self.story.calls.get_mut(&client)?.get_mut(call.index)?.1.get_or_insert(ordinal);
+        }
+        let record = self.story.records.get_mut(call.record?)?;
+        match reply {
+            Reply::Acked(metadata) => record.ok = Some((ordinal, metadata.offset)),
+            Reply::Failed(exception) | Reply::Threw(exception) => {
+                let (text, strings) = (format!("{}: {}", exception.class, exception.message), &mut self.story.strings);
+                let index = *self.records.exceptions.entry(text.clone()).or_insert(strings.len());
+                if index == strings.len() {
+                    strings.push(text);
+                }
+                record.failed = Some((ordinal, index));
+            }
+            _ => {}
+        }
+        Some(())
     }
 
-    /// The frame whose arrival this event is.
-    fn frame_read(&self, event: EventId) -> Option<usize> {
-        let write = self.frames.of_event(self.event(event.ordinal)?)?.write;
-        self.frames.all().binary_search_by_key(&write, |frame| frame.write).ok()
+    fn observe_batches(&mut self, event: EventId, lane: usize, note: &Note) {
+        match note {
+            Note::BatchCreated { batch, partition } => {
+                let batch_of_partition = Batch { partition: self.partition(partition), records: Vec::new() };
+                self.records.batches.insert((lane, *batch), batch_of_partition);
+            }
+            Note::RecordBatched { call, batch } => {
+                let record = self.records.sent_by(lane, *call);
+                self.records.batches.entry((lane, *batch)).or_default().records.extend(record);
+            }
+            Note::RequestSent { conn, correlation_id, batches, .. } if !batches.is_empty() => {
+                let Some(frame) = self.frame_sent(event, *conn, *correlation_id) else { return };
+                let batches = batches.iter().filter_map(|batch| self.records.batches.get(&(lane, *batch)));
+                self.records.carried.insert(frame, batches.cloned().collect());
+                for batch in self.records.batches_in(frame) {
+                    for record in &batch.records {
+                        let record = &mut self.story.records[*record];
+                        (record.partition, record.lost) = (batch.partition, None);
+                        record.carried_by.push(frame);
+                    }
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// The frame with this index into the world's frames was lost.
+    pub(super) fn lose_records(&mut self, frame: usize, ordinal: u64) {
+        for record in self.records.records_in(frame) {
+            let record = &mut self.story.records[record];
+            if record.carried_by.last() == Some(&frame) {
+                record.lost = Some(ordinal);
+            }
+        }
+    }
+
+    /// Marks the copies that a new leader does not have.
+    fn elect(&mut self, ordinal: u64, leader: ProcessId, partition: &TopicPartition) {
+        let Some(shown) = self.partition(partition) else { return };
+        let records = self.story.records.iter_mut().filter(|record| record.partition == Some(shown));
+        for landing in records.flat_map(|record| &mut record.landings) {
+            if !self.invariants.has(leader, partition, landing.offset, landing.leader_epoch) {
+                landing.gone.get_or_insert(ordinal);
+            }
+        }
+    }
+
+    fn add_landings(&mut self, event: EventId, effect: &Effect, events: &dyn Events) {
+        let EffectKind::Note(Note::Appended { partition, base_offset, leader_epoch, .. }) = &effect.kind else {
+            return;
+        };
+        let Some(shown) = self.partition(partition) else { return };
+        let frames = self.frames_behind(event, effect, events);
+        let mut batches = frames.iter().flat_map(|frame| self.records.batches_in(*frame));
+        let Some(batch) = batches.find(|batch| batch.partition == Some(shown)) else { return };
+        for (offset, record) in (*base_offset..).zip(&batch.records) {
+            let landing = Landing { event: event.ordinal, offset, leader_epoch: *leader_epoch, gone: None };
+            self.story.records[*record].landings.push(landing);
+        }
+    }
+
+    /// If the note is the append of a transaction marker to a shown partition: whether the marker commits.
+    pub(super) fn marker(&self, note: &Note, lab: &Lab) -> Option<bool> {
+        let Note::Appended { partition, base_offset, leader_epoch, size, .. } = note else { return None };
+        // Only the log can tell, and reading it is slow.
+        let may_be_marker =
+            self.records.has_transactions && *size == MARKER_BYTES && self.partition(partition).is_some();
+        Some(may_be_marker.then(|| marker_at(lab, partition, *base_offset, *leader_epoch))??.committed)
+    }
+
+    /// The frames whose arrival caused an effect, as indices into the world's frames.
+    fn frames_behind(&self, event: EventId, effect: &Effect, events: &dyn Events) -> Vec<usize> {
+        let causes = std::iter::once(event).chain(effect.because.earlier.iter().copied());
+        causes.filter_map(|cause| self.frames.index_of(self.frames.of_event(events.get(cause)?)?.write)).collect()
+    }
+
+    /// The request that the latest event sent on the connection.
+    fn frame_sent(&self, event: EventId, conn: ConnId, correlation_id: i32) -> Option<usize> {
+        let mut sent = self.frames.all().iter().enumerate().rev().take_while(|(_, frame)| frame.write.event == event);
+        let fits = |header: Header| header.correlation_id == correlation_id && header.answers.is_none();
+        Some(sent.find(|(_, frame)| frame.conns.0 == conn && frame.header.is_some_and(fits))?.0)
     }
 }

@@ -1,11 +1,11 @@
 //! Where a reader's steps stop.
 
 use super::Story;
-use crate::ordered::BTreeSet;
-use crate::sim::{Event, What};
 
 /// How far one step goes.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Deserialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "kebab-case")]
 pub enum StepKind {
     /// To the next thing that happens; folded, to the next that is drawn.
     Event,
@@ -17,51 +17,37 @@ pub enum StepKind {
     Moment,
 }
 
-/// Event ordinals, ascending; folded and unfolded where that differs.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub(super) struct Stops {
-    events: [Vec<u64>; 2],
-    frames: [Vec<u64>; 2],
-    lines: Vec<u64>,
-    moments: Vec<u64>,
-}
-
-pub(super) fn stops(story: &Story, events: &[&Event]) -> Stops {
-    let frames = |fold: bool| -> BTreeSet<u64> {
-        let shown = story.frames.iter().filter(|frame| !(fold && frame.background));
-        shown.flat_map(|frame| std::iter::once(frame.event).chain(frame.ended)).collect()
-    };
-    let drawn: BTreeSet<u64> = {
-        let marks = story.marks.iter().filter(|mark| !mark.background).map(|mark| mark.event);
-        frames(true).into_iter().chain(marks).collect()
-    };
-    let moments: BTreeSet<u64> =
-        story.marks.iter().filter(|mark| mark.kind.is_moment() && !mark.background).map(|mark| mark.event).collect();
-    let lines = events.iter().filter(|event| matches!(event.what, What::Line { .. }));
-    Stops {
-        events: [events.iter().map(|event| event.id.ordinal).collect(), drawn.into_iter().collect()],
-        frames: [frames(false).into_iter().collect(), frames(true).into_iter().collect()],
-        lines: lines.map(|event| event.id.ordinal).collect(),
-        moments: moments.into_iter().collect(),
+impl Story {
+    /// The next place to stand after `ordinal` events, or the one before, for a step of this kind.
+    pub fn step(&self, kind: StepKind, forward: bool, ordinal: u64, fold: bool) -> Option<u64> {
+        let mut nearest: Option<u64> = None;
+        self.for_each_stop(kind, fold, ordinal, &mut |event| {
+            // The position after an event is one more than its ordinal.
+            let stop = event + 1;
+            if forward && stop > ordinal {
+                nearest = Some(nearest.map_or(stop, |nearest| nearest.min(stop)));
+            } else if !forward && stop < ordinal {
+                nearest = nearest.max(Some(stop));
+            }
+        });
+        nearest
     }
-}
 
-impl Stops {
-    /// Standing after an event means that `ordinal` is one more than its own.
-    pub(super) fn step(&self, kind: StepKind, forward: bool, ordinal: u64, fold: bool) -> Option<u64> {
-        let fold = usize::from(fold);
-        let stops = match kind {
-            StepKind::Event => &self.events[fold],
-            StepKind::Frame => &self.frames[fold],
-            StepKind::Line => &self.lines,
-            StepKind::Moment => &self.moments,
-        };
-        let next = stops.partition_point(|stop| *stop < ordinal);
-        if forward {
-            return stops.get(next).map(|stop| stop + 1);
+    /// Visits, in no order, the events after which a step from `ordinal` may stop. They are not stored, because a frame
+    /// becomes background only when its response is known.
+    fn for_each_stop(&self, kind: StepKind, fold: bool, ordinal: u64, visit: &mut dyn FnMut(u64)) {
+        let frames = self.frames.iter().filter(|frame| !(fold && frame.background));
+        let frames = frames.flat_map(|frame| std::iter::once(frame.event).chain(frame.ended));
+        let marks = self.marks.iter().filter(|mark| !mark.background);
+        match kind {
+            StepKind::Event if fold => frames.chain(marks.map(|mark| mark.event)).for_each(visit),
+            StepKind::Event => {
+                let near = ordinal.clamp(self.events.start, self.events.end);
+                (near.saturating_sub(2)..=near).filter(|event| self.events.contains(event)).for_each(visit);
+            }
+            StepKind::Frame => frames.for_each(visit),
+            StepKind::Line => self.lines.values().flatten().map(|change| change.event).for_each(visit),
+            StepKind::Moment => marks.filter(|mark| mark.kind.is_moment()).map(|mark| mark.event).for_each(visit),
         }
-        // The last event that has happened is where we stand; the one before it is where a step back leads.
-        let behind = stops.partition_point(|stop| *stop + 1 < ordinal);
-        stops.get(behind.checked_sub(1)?).map(|stop| stop + 1)
     }
 }

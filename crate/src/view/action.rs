@@ -1,0 +1,110 @@
+//! What a reader can do to a run. Actions name their objects by meaning, never by event ordinal, so they can be replayed
+//! on another version of the engine.
+
+use serde::{Deserialize, Serialize};
+
+use crate::experiment::Setting;
+use crate::node::Duration;
+use crate::sim::FrameAction;
+
+/// One hour: longer than any run.
+pub(super) const SPAN_US_MAX: u64 = 3_600_000_000;
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(tag = "kind", rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum UserAction {
+    /// Chooses a knob's value, from the start.
+    Knob { name: String, value: String },
+    /// Sets a configuration key, from the start.
+    Setting { target: Target, key: String, value: String },
+    /// Sets a client's configuration key, from the position on.
+    Reconfigure { client: String, key: String, value: String },
+    /// Affects one frame: at the position if it is in flight, otherwise just after it was sent.
+    #[serde(rename_all = "camelCase")]
+    FrameFault { frame: String, fault: FrameFaultKind, span_us: u64 },
+}
+
+/// Whose configuration a setting changes.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(tag = "kind", rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum Target {
+    Client {
+        name: String,
+    },
+    Topic {
+        name: String,
+    },
+    /// Every node, including the controllers.
+    Brokers,
+}
+
+/// A [`FrameAction`] without its span.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum FrameFaultKind {
+    Hold,
+    CutBefore,
+    CutAfter,
+    SendAgain,
+}
+
+impl FrameFaultKind {
+    const ALL: [FrameFaultKind; 4] = [Self::Hold, Self::CutBefore, Self::CutAfter, Self::SendAgain];
+
+    /// The kind that an experiment file spells this way.
+    pub(super) fn named(name: &str) -> Option<FrameFaultKind> {
+        Self::ALL.into_iter().find(|kind| kind.name() == name)
+    }
+
+    pub(super) fn name(self) -> &'static str {
+        self.lasting(Duration::ZERO).name()
+    }
+
+    /// `None` if the span is longer than [`SPAN_US_MAX`].
+    pub(super) fn action(self, span_us: u64) -> Option<FrameAction> {
+        (span_us <= SPAN_US_MAX).then(|| self.lasting(Duration::from_us(span_us)))
+    }
+
+    fn lasting(self, span: Duration) -> FrameAction {
+        match self {
+            FrameFaultKind::Hold => FrameAction::Hold(span),
+            FrameFaultKind::CutBefore => FrameAction::CutBefore(span),
+            FrameFaultKind::CutAfter => FrameAction::CutAfter(span),
+            FrameFaultKind::SendAgain => FrameAction::SendAgain,
+        }
+    }
+}
+
+/// A position that does not depend on ordinals.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub(super) struct TimePosition {
+    /// Microseconds since t = 0.
+    pub us: i64,
+    /// How many events of that microsecond have happened.
+    pub events: usize,
+}
+
+/// An action and where it was taken. Knobs and settings have the default position.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct Entry {
+    pub position: TimePosition,
+    pub action: UserAction,
+}
+
+impl Entry {
+    pub fn from_start(action: UserAction) -> Entry {
+        Entry { position: TimePosition::default(), action }
+    }
+}
+
+impl UserAction {
+    pub(super) fn client_setting(Setting { client, key, value }: Setting) -> UserAction {
+        UserAction::Setting { target: Target::Client { name: client }, key, value }
+    }
+}

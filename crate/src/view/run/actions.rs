@@ -1,0 +1,176 @@
+//! Actions during a run: finding their position, taking them, and listing them for a journal.
+
+use super::{FrameNames, Run};
+use crate::experiment::{Action, Setting};
+use crate::node::{CallId, Command, Input};
+use crate::sim::{Astray, Event, Fault, FrameAction, What, WriteId};
+use crate::view::action::{Entry, FrameFaultKind, TimePosition, UserAction};
+use crate::view::story::StoryBuilder;
+
+/// An action in terms of one run.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(in crate::view) enum Intervention {
+    Reconfigure(Setting),
+    FrameFault(WriteId, FrameAction),
+}
+
+/// An action that is to be replayed.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(in crate::view) enum Placement {
+    Named(Entry),
+    /// From a version 1 link: when this many events have happened.
+    AtOrdinal(u64, Intervention),
+}
+
+#[derive(Clone)]
+pub(super) struct Taken {
+    /// How many events had happened.
+    ordinal: u64,
+    intervention: Intervention,
+    /// `None` for a frame without a name.
+    entry: Option<Entry>,
+    /// The event in which it takes effect, once that has been computed.
+    event: Option<u64>,
+}
+
+impl Taken {
+    pub(super) fn observe(&mut self, event: &Event) {
+        let is_it = match (&self.intervention, &event.what) {
+            (Intervention::FrameFault(write, _), What::Fault(Fault::Frame { write: of, .. })) => write == of,
+            (Intervention::Reconfigure(_), What::Handled { input: Input::Command(_, command), .. }) => {
+                matches!(command, Command::Configure { .. })
+            }
+            (Intervention::Reconfigure(_), What::CommandLost { call, .. }) => *call == CallId::NONE,
+            _ => false,
+        };
+        if is_it && event.id.ordinal >= self.ordinal {
+            self.event.get_or_insert(event.id.ordinal);
+        }
+    }
+}
+
+impl Run {
+    /// Acts at the position. Later events and actions are discarded.
+    pub fn act(&mut self, intervention: Intervention) {
+        let (ordinal, us) = (self.ordinal(), self.at());
+        let position = TimePosition { us, events: self.events_at(us, ordinal) };
+        let entry = self.user_action(&intervention).map(|action| Entry { position, action });
+        self.timeline.act_and_discard_future(match intervention.clone() {
+            Intervention::Reconfigure(setting) => Action::Set(setting),
+            Intervention::FrameFault(write, action) => Action::Fault(Fault::Frame { write, action }),
+        });
+        self.taken.retain(|taken| taken.ordinal <= ordinal);
+        self.taken.push(Taken { ordinal, intervention, entry, event: None });
+
+        let mut processed_in = std::mem::take(&mut self.builder.story.processed_in);
+        for events in &mut processed_in {
+            events.retain(|event| *event < ordinal);
+        }
+        self.builder = StoryBuilder::new(self.lab(), self.begun);
+        self.builder.story.processed_in = processed_in;
+        (self.names, self.has_ended) = (FrameNames::default(), false);
+    }
+
+    fn user_action(&self, intervention: &Intervention) -> Option<UserAction> {
+        Some(match intervention.clone() {
+            Intervention::Reconfigure(Setting { client, key, value }) => UserAction::Reconfigure { client, key, value },
+            Intervention::FrameFault(write, action) => UserAction::FrameFault {
+                frame: self.frame_name(write)?.to_owned(),
+                fault: FrameFaultKind::named(action.name())?,
+                span_us: action.span().0,
+            },
+        })
+    }
+
+    /// The actions taken, oldest first.
+    pub fn entries(&self) -> Vec<Entry> {
+        self.taken.iter().filter_map(|taken| taken.entry.clone()).collect()
+    }
+
+    /// The event in which the last action takes effect, once that has been computed.
+    pub fn action_event(&self) -> Option<u64> {
+        self.taken.last()?.event
+    }
+
+    /// Whether the last action's event is still to be computed.
+    pub fn awaits_action(&self) -> bool {
+        !self.has_ended && self.taken.last().is_some_and(|taken| taken.event.is_none())
+    }
+
+    pub fn is_in_flight(&self, write: WriteId) -> bool {
+        self.lab().world().is_under_way(write)
+    }
+
+    /// Moves to just after a frame was sent, unless it is in flight at the position. False if no fault can affect it.
+    pub fn seek_in_flight(&mut self, write: WriteId) -> Result<bool, Astray> {
+        if !self.is_in_flight(write) {
+            self.seek_event(write.ordinal)?;
+        }
+        Ok(self.is_in_flight(write))
+    }
+
+    /// Whether enough has been computed for [`Run::locate`].
+    pub fn has_reached(&self, placement: &Placement) -> bool {
+        let story = self.story();
+        let is_computed = || match placement {
+            Placement::AtOrdinal(ordinal, _) => story.next_ordinal() >= *ordinal,
+            Placement::Named(Entry { position, action }) => {
+                story.end > position.us
+                    && !matches!(action, UserAction::FrameFault { frame, .. } if self.frame_named(frame).is_none())
+            }
+        };
+        self.has_ended || self.is_story_current() && is_computed()
+    }
+
+    /// Moves to where an action is to be taken. `None` if it has no counterpart in this run, or is refused.
+    pub fn locate(&mut self, placement: &Placement) -> Option<Intervention> {
+        // Acting before this ordinal would discard the previous action.
+        let earliest = self.taken.last().map_or(0, |taken| taken.ordinal);
+        let intervention = match placement {
+            Placement::AtOrdinal(ordinal, intervention) => {
+                self.seek_ordinal(earliest.max(*ordinal)).ok()?;
+                intervention.clone()
+            }
+            Placement::Named(Entry { position, action }) => {
+                let intervention = self.intervention(action)?;
+                self.seek_position(*position, earliest).ok()?;
+                // The fault has the same effect right after the frame was sent.
+                if let Intervention::FrameFault(write, _) = intervention
+                    && !self.is_in_flight(write)
+                {
+                    self.seek_ordinal(earliest.max(write.ordinal + 1)).ok()?;
+                }
+                intervention
+            }
+        };
+        let is_possible = match &intervention {
+            Intervention::Reconfigure(setting) => self.lab().check(setting).is_ok(),
+            Intervention::FrameFault(write, _) => self.is_in_flight(*write),
+        };
+        is_possible.then_some(intervention)
+    }
+
+    fn intervention(&self, action: &UserAction) -> Option<Intervention> {
+        match action.clone() {
+            UserAction::Reconfigure { client, key, value } => {
+                Some(Intervention::Reconfigure(Setting { client, key, value }))
+            }
+            UserAction::FrameFault { frame, fault, span_us } => {
+                Some(Intervention::FrameFault(self.frame_named(&frame)?, fault.action(span_us)?))
+            }
+            UserAction::Knob { .. } | UserAction::Setting { .. } => None,
+        }
+    }
+
+    fn seek_position(&mut self, TimePosition { us, events }: TimePosition, earliest: u64) -> Result<(), Astray> {
+        self.seek(us)?;
+        let surplus = self.events_at(us, self.ordinal()).saturating_sub(events);
+        let ordinal = earliest.max(self.ordinal() - surplus as u64);
+        if ordinal == self.ordinal() { Ok(()) } else { self.seek_ordinal(ordinal) }
+    }
+
+    /// How many of the first `ordinal` events happen at `us`, which is not before the last of them.
+    fn events_at(&self, us: i64, ordinal: u64) -> usize {
+        (0..ordinal).rev().take_while(|event| self.at_event(*event) == us).count()
+    }
+}

@@ -1,0 +1,65 @@
+//! Details at the position that the story has no rows for: bytes, replicas and causes.
+
+use bytes::Bytes;
+
+use super::Run;
+use crate::broker::PartitionEnds;
+use crate::controller::PartitionRegistration;
+use crate::disk::read_file;
+use crate::log::{LOG_SUFFIX, log_directory_name, segment_file};
+use crate::sim::{Events, ProcessId};
+use crate::view::story::sent_bytes;
+use crate::view::{FrameRow, FrameSource, Inspected, WhyLink, inspect, why};
+
+/// A frame with its size prefix.
+pub(super) fn frame_bytes(frame: &FrameRow, events: &dyn Events) -> Option<Bytes> {
+    let FrameSource::Written { bytes, .. } = frame.source else { return None };
+    sent_bytes(events.get(bytes.event)?, bytes)
+}
+
+impl Run {
+    /// The bytes of one of the story's frames, with their fields.
+    pub fn frame(&self, index: usize) -> Option<Inspected> {
+        let frame = self.story().frames.get(index)?;
+        Some(inspect::frame(frame_bytes(frame, &self.timeline)?, frame))
+    }
+
+    /// The active segment of a shown partition as it lies on its leader's disk at the position.
+    pub fn segment(&self, partition: usize) -> Option<Inspected> {
+        let shown = self.story().partitions.get(partition)?;
+        let (ends, process) = self.leader(partition)?;
+        // A copy shares its chunks; reading leaves the run's own disk as it is.
+        let mut disk = self.lab().world().machine(process)?.as_server()?.disk().clone();
+        let base_offset = ends.active_segment?;
+        let directory = log_directory_name(&shown.topic, shown.partition);
+        let path = segment_file(&directory, base_offset, LOG_SUFFIX);
+        let bytes = read_file(&mut disk, &path).ok()?;
+        Some(inspect::segment(bytes))
+    }
+
+    /// A node's metadata and log of a partition. For a node that is down, their last state.
+    pub fn replica(&self, partition: usize, node: i32) -> Option<(PartitionEnds<'_>, ProcessId)> {
+        let shown = self.story().partitions.get(partition)?;
+        let process = *self.lab().servers().get(&node)?;
+        let server = self.lab().world().machine(process)?.as_server()?;
+        Some((server.partition_ends(&shown.topic, shown.partition)?, process))
+    }
+
+    /// A partition's registration, from the broker with the newest metadata.
+    pub fn decided(&self, partition: usize) -> Option<&PartitionRegistration> {
+        let known = self.lab().servers().keys().filter_map(|node| Some(self.replica(partition, *node)?.0));
+        known.max_by_key(|ends| ends.heard).map(|ends| ends.registration)
+    }
+
+    /// The leader's replica of a partition, and its process.
+    pub fn leader(&self, partition: usize) -> Option<(PartitionEnds<'_>, ProcessId)> {
+        self.replica(partition, self.decided(partition)?.leader)
+    }
+
+    /// The chain of causes of what is known of a record at the position.
+    pub fn why(&self, record: usize) -> Vec<WhyLink> {
+        let Some(story) = self.story().records.get(record) else { return Vec::new() };
+        let id_of = |ordinal| self.event(ordinal).map(|event| event.id);
+        why::of_record(&self.timeline, self.story(), story, record, self.begun, self.ordinal(), id_of)
+    }
+}

@@ -1,0 +1,167 @@
+//! How a run is checked: its facts, the invariants that it violated, and the programs that failed.
+
+use serde::Serialize;
+
+use super::{Session, SessionError};
+use crate::experiment::expression::{Expr, Value};
+use crate::experiment::{Expected, Fact, FactKind, Judged, Place, Text};
+use crate::sim::{Breach, Broken};
+use crate::view::run::Run;
+
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct Checks {
+    pub facts: Vec<FactView>,
+    /// In the events computed so far; likewise `failures`.
+    pub violations: Vec<Violation>,
+    /// The programs that could not continue.
+    pub failures: Vec<String>,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct FactView {
+    pub name: String,
+    pub text: Text,
+    #[cfg_attr(target_arch = "wasm32", tsify(type = r#""structural" | "timing""#))]
+    pub kind: &'static str,
+    /// At the end of the run.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub value: Option<FactValue>,
+    pub unit: FactUnit,
+    pub expected: String,
+    /// The chapter's figure.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub book: Option<FactValue>,
+    /// Only at the end of a scripted run, for a structural fact that applies to its knob values.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub holds: Option<bool>,
+    /// Where the expected value was recorded: `FILE#POINTER`.
+    pub source: String,
+}
+
+/// A list is given as text.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(untagged)]
+#[non_exhaustive]
+pub enum FactValue {
+    Number(i64),
+    Bool(bool),
+    Text(String),
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum FactUnit {
+    Count,
+    Ms,
+    Text,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct Violation {
+    pub event: u64,
+    pub us: i64,
+    pub kind: ViolationKind,
+    pub partition: String,
+    /// See [`ViolationKind`]; likewise `b` and `node`. −1 if unused.
+    pub a: i64,
+    pub b: i64,
+    pub node: i32,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum ViolationKind {
+    /// a: the first offset, b: the number of records, node: the leader that lacks them.
+    AcknowledgedLost,
+    /// a: an offset below the high watermark, node: the replica that differs.
+    LogsDiffer,
+    /// a: the leader epoch, node: the second leader.
+    TwoLeaders,
+}
+
+impl From<Value> for FactValue {
+    fn from(value: Value) -> FactValue {
+        match value {
+            Value::Int(int) => FactValue::Number(int),
+            Value::Bool(bool) => FactValue::Bool(bool),
+            Value::Text(text) => FactValue::Text(text),
+            list @ (Value::List(_) | Value::Texts(_)) => FactValue::Text(list.to_string()),
+        }
+    }
+}
+
+impl Session {
+    pub fn checks(&self) -> Result<Checks, SessionError> {
+        let run = self.run()?;
+        let (lab, has_ended) = (run.frontier(), run.has_ended());
+        let measures = lab.programs().measures();
+        let report =
+            self.variant().report(lab.report(Place::Page, has_ended && self.journal().is_scripted()), measures);
+        let facts = lab.experiment().facts.iter().zip(report.facts);
+        Ok(Checks {
+            facts: facts.map(|(fact, judged)| fact_view(fact, judged, has_ended)).collect(),
+            violations: run.story().broken.iter().map(|broken| violation(run, broken)).collect(),
+            failures: measures.failures.iter().map(|failure| format!("{}: {}", failure.client, failure.what)).collect(),
+        })
+    }
+}
+
+fn fact_view(fact: &Fact, judged: Judged, has_ended: bool) -> FactView {
+    FactView {
+        name: judged.name,
+        text: fact.text.clone(),
+        kind: fact.kind.name(),
+        value: judged.value.filter(|_| has_ended).map(FactValue::from),
+        unit: match (&fact.expected, fact.kind) {
+            (Expected::Value(value), _) if !matches!(value, Value::Int(_)) => FactUnit::Text,
+            (_, FactKind::Timing) if is_time(&fact.is) => FactUnit::Ms,
+            _ => FactUnit::Count,
+        },
+        expected: fact.expected.to_string(),
+        book: judged.book.map(FactValue::from),
+        holds: judged.holds,
+        source: format!("{}#{}", fact.source.file, fact.source.pointer),
+    }
+}
+
+/// Whether an expression is an instant or a duration.
+fn is_time(expression: &Expr) -> bool {
+    match expression {
+        Expr::DeadAt(_) | Expr::ServingAt(_) | Expr::FaultAt(_) | Expr::Ended(_) => true,
+        Expr::Binary(_, left, right) => is_time(left) || is_time(right),
+        _ => false,
+    }
+}
+
+fn violation(run: &Run, broken: &Broken) -> Violation {
+    let (kind, a, b, process) = match broken.how {
+        Breach::AcknowledgedLost { offset, records, leader, .. } => {
+            (ViolationKind::AcknowledgedLost, offset, i64::from(records), leader)
+        }
+        Breach::LogsDiffer { offset, node } => (ViolationKind::LogsDiffer, offset, -1, node),
+        Breach::TwoLeaders { leader_epoch, second, .. } => (ViolationKind::TwoLeaders, leader_epoch.into(), -1, second),
+    };
+    Violation {
+        event: broken.event.ordinal,
+        us: run.at_event(broken.event.ordinal),
+        kind,
+        partition: format!("{}-{}", broken.partition.topic, broken.partition.partition),
+        a,
+        b,
+        node: run.frontier().servers().iter().find(|(_, of)| **of == process).map_or(-1, |(id, _)| *id),
+    }
+}

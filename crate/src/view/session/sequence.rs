@@ -1,0 +1,227 @@
+//! The sequence view: frames and marks up to the position, and the causes of a record's state.
+
+use serde::Serialize;
+
+use super::{Session, SessionError};
+use crate::node::{Command, Input};
+use crate::sim::{What, WriteId};
+use crate::view::observer::display_text;
+use crate::view::run::Run;
+use crate::view::story::{DELIVERED, IN_FLIGHT};
+use crate::view::{FrameKind, FrameSource, MarkKind, WhyKind};
+use crate::wire::{ApiKey, ErrorCode};
+
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct SequenceView {
+    pub us: i64,
+    /// The last event that has happened.
+    pub event: u64,
+    /// By the instant of sending.
+    pub frames: Vec<FrameView>,
+    pub marks: Vec<MarkView>,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct FrameView {
+    /// Stable until the next action or branch switch.
+    pub id: usize,
+    /// As in share links. Absent if no fault can affect it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub name: Option<String>,
+    /// A lane; likewise `to`.
+    pub from: usize,
+    pub to: usize,
+    pub sent_us: i64,
+    /// When it arrives or is lost, which may be after the position.
+    pub end_us: i64,
+    /// At `end_us`.
+    pub outcome: FrameOutcome,
+    pub kind: FrameKind,
+    /// Empty for a TCP segment without a payload.
+    pub api: String,
+    pub api_version: i16,
+    /// In bytes, with the size prefix.
+    pub size: u64,
+    /// The values of its first record and, if it has several, its last.
+    pub records: Vec<String>,
+    pub background: bool,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum FrameOutcome {
+    /// At the last computed event.
+    InFlight,
+    Delivered,
+    Lost,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct MarkView {
+    pub event: u64,
+    pub us: i64,
+    pub lane: usize,
+    pub kind: MarkKind,
+    /// See [`MarkKind`]; likewise `b`. −1 if unused.
+    pub a: i64,
+    pub b: i64,
+    /// The mark's text, or the name of its error code.
+    pub detail: String,
+    /// The record's value, if `a` is a record.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub record: Option<String>,
+    /// `orders-0`, for a mark about a log.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub partition: Option<String>,
+    pub background: bool,
+}
+
+/// One link of a chain of causes. An effect comes before its causes.
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct WhyStep {
+    pub event: u64,
+    pub us: i64,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub lane: Option<usize>,
+    pub kind: WhyKind,
+    /// As for the mark of the same name; likewise `b`.
+    pub a: i64,
+    pub b: i64,
+    /// The exception of a failed send.
+    pub detail: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub frame: Option<usize>,
+}
+
+/// The value that a program passed to `send`.
+fn record_value(run: &Run, record: i64) -> Option<String> {
+    let sent = run.story().records.get(usize::try_from(record).ok()?)?.sent;
+    let What::Handled { input: Input::Command(_, Command::Send(record)), .. } = &run.event(sent)?.what else {
+        return None;
+    };
+    Some(record.value.as_ref().map_or_else(|| "null".to_owned(), |value| display_text(value)))
+}
+
+fn frame_view(run: &Run, id: usize) -> FrameView {
+    let frame = &run.story().frames[id];
+    let write = frame.write().and_then(WriteId::of).filter(|_| frame.sent >= 0);
+    let (first, last) = frame.records;
+    let records = std::iter::once(first).chain((last != first).then_some(last));
+    FrameView {
+        id,
+        name: write.and_then(|write| run.frame_name(write)).map(str::to_owned),
+        from: frame.from,
+        to: frame.to,
+        sent_us: frame.sent,
+        end_us: frame.end,
+        outcome: match frame.outcome {
+            IN_FLIGHT => FrameOutcome::InFlight,
+            DELIVERED => FrameOutcome::Delivered,
+            _ => FrameOutcome::Lost,
+        },
+        kind: frame.kind,
+        api: if frame.source == FrameSource::Control { "" } else { ApiKey(frame.api_key).name() }.to_owned(),
+        api_version: frame.api_version,
+        size: frame.size,
+        records: records.filter_map(|record| record_value(run, record)).collect(),
+        background: frame.background,
+    }
+}
+
+fn mark_view(run: &Run, index: usize) -> MarkView {
+    let story = run.story();
+    let mark = &story.marks[index];
+    let detail = match mark.kind {
+        MarkKind::Refused => ErrorCode(mark.a as i16).name(),
+        MarkKind::BatchRetried => ErrorCode(mark.b as i16).name(),
+        _ => story.text_of(mark).unwrap_or_default(),
+    };
+    let has_record =
+        matches!(mark.kind, MarkKind::SendCalled | MarkKind::Ok | MarkKind::Failed | MarkKind::WaitingForMetadata);
+    MarkView {
+        event: mark.event,
+        us: mark.at,
+        lane: mark.lane,
+        kind: mark.kind,
+        a: mark.a,
+        b: mark.b,
+        detail: detail.to_owned(),
+        record: has_record.then(|| record_value(run, mark.a)).flatten(),
+        partition: story.partition_of(index).map(|shown| format!("{}-{}", shown.topic, shown.partition)),
+        background: mark.background,
+    }
+}
+
+/// How many marks have happened at the position.
+fn mark_count(run: &Run) -> usize {
+    run.story().marks.partition_point(|mark| mark.event < run.ordinal())
+}
+
+impl Session {
+    /// The frames and marks between `from_us` and the position. With `fold`, without background traffic.
+    pub fn sequence(&self, from_us: i64, fold: bool) -> Result<SequenceView, SessionError> {
+        let (run, position) = (self.run()?, self.position()?);
+        let story = run.story();
+        let frames = (0..story.frames.len()).filter(|id| {
+            let frame = &story.frames[*id];
+            frame.event < run.ordinal() && frame.end >= from_us && !(fold && frame.background)
+        });
+        let marks = story.marks.partition_point(|mark| mark.at < from_us)..mark_count(run);
+        let marks = marks.filter(|index| !(fold && story.marks[*index].background));
+        Ok(SequenceView {
+            us: position.us,
+            event: position.event,
+            frames: story.in_sending_order(frames.collect()).into_iter().map(|id| frame_view(run, id)).collect(),
+            marks: marks.map(|index| mark_view(run, index)).collect(),
+        })
+    }
+
+    /// The distinct instants at which something is drawn, ascending.
+    pub fn beats(&self, fold: bool) -> Result<Vec<i64>, SessionError> {
+        Ok(self.run()?.story().beats(fold))
+    }
+
+    /// The marks of the last event since t = 0 that has any, without background ones.
+    pub fn latest_marks(&self) -> Result<Vec<MarkView>, SessionError> {
+        let run = self.run()?;
+        let marks = &run.story().marks[..mark_count(run)];
+        let Some(last) = marks.iter().rfind(|mark| !mark.background).filter(|mark| mark.at >= 0) else {
+            return Ok(Vec::new());
+        };
+        let latest = marks.partition_point(|mark| mark.event < last.event)..marks.len();
+        Ok(latest.filter(|index| !marks[*index].background).map(|index| mark_view(run, index)).collect())
+    }
+
+    /// The causes of a record's state at the position. Empty if nothing is known yet.
+    pub fn why(&self, record: usize) -> Result<Vec<WhyStep>, SessionError> {
+        let run = self.run()?;
+        let steps = run.why(record).into_iter().map(|link| {
+            let exception = run.story().strings.get(link.b as usize).filter(|_| link.kind == WhyKind::Failed);
+            WhyStep {
+                event: link.event,
+                us: link.at,
+                lane: link.lane,
+                kind: link.kind,
+                a: link.a,
+                b: link.b,
+                detail: exception.cloned().unwrap_or_default(),
+                frame: link.frame,
+            }
+        });
+        Ok(steps.collect())
+    }
+}

@@ -1,0 +1,80 @@
+//! The configuration keys that a reader can change, for completion.
+
+use serde::{Deserialize, Serialize};
+
+use crate::client::config::KnownKey;
+use crate::client::{AdminConfig, ConsumerSettings, ProducerSettings};
+use crate::config::{BROKER_KEYS, Key, TOPIC_KEYS, Table};
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum SettingKind {
+    Producer,
+    Consumer,
+    Admin,
+    Topic,
+    Broker,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct SettingKey {
+    pub key: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub default: Option<String>,
+    /// The values to offer. Empty if they cannot be listed.
+    pub values: Vec<String>,
+}
+
+/// The keys that have an effect here.
+pub fn setting_keys(kind: SettingKind) -> Vec<SettingKey> {
+    match kind {
+        SettingKind::Producer => client_keys(ProducerSettings::known_keys()),
+        SettingKind::Consumer => client_keys(ConsumerSettings::known_keys()),
+        SettingKind::Admin => client_keys(AdminConfig::known_keys()),
+        SettingKind::Topic => server_keys(TOPIC_KEYS),
+        SettingKind::Broker => server_keys(BROKER_KEYS),
+    }
+}
+
+fn server_keys(table: Table) -> Vec<SettingKey> {
+    let setting = |key: Key| SettingKey {
+        key: key.name.to_owned(),
+        default: key.default.map(str::to_owned),
+        values: key.choices().into_iter().map(str::to_owned).collect(),
+    };
+    table.keys().filter(|key| key.is_acted_on() && !key.is_internal()).map(setting).collect()
+}
+
+fn client_keys(keys: Vec<KnownKey>) -> Vec<SettingKey> {
+    let setting = |key: KnownKey| SettingKey {
+        key: key.name.to_owned(),
+        values: client_values(&key).iter().copied().map(str::to_owned).collect(),
+        default: key.default,
+    };
+    // The simulator sets `bootstrap.servers`.
+    keys.into_iter().filter(|key| key.acts && key.name != "bootstrap.servers").map(setting).collect()
+}
+
+fn client_values(key: &KnownKey) -> &'static [&'static str] {
+    match key.name {
+        "acks" => &["0", "1", "all"],
+        "auto.offset.reset" => &["earliest", "latest", "none"],
+        "compression.type" => &["none", "gzip", "snappy", "lz4", "zstd"],
+        "group.protocol" => &["classic", "consumer"],
+        "isolation.level" => &["read_uncommitted", "read_committed"],
+        "metadata.recovery.strategy" => &["rebootstrap", "none"],
+        "partition.assignment.strategy" => &[
+            "org.apache.kafka.clients.consumer.RangeAssignor",
+            "org.apache.kafka.clients.consumer.RoundRobinAssignor",
+            "org.apache.kafka.clients.consumer.StickyAssignor",
+            "org.apache.kafka.clients.consumer.CooperativeStickyAssignor",
+        ],
+        _ if matches!(key.default.as_deref(), Some("true" | "false")) => &["true", "false"],
+        _ => &[],
+    }
+}

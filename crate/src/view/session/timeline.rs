@@ -1,0 +1,113 @@
+//! The extent of a run and what stands out in it. All of it grows while the run is computed.
+
+use serde::Serialize;
+
+use super::{Session, SessionError};
+use crate::experiment::{Lab, Role};
+use crate::view::{Lane, StepView};
+
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct TimelineInfo {
+    /// The last computed event.
+    pub end_us: i64,
+    /// The narration steps reached so far.
+    pub steps: Vec<StepView>,
+    /// The index of the right choice for the narration's question, once it is known.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub answer: Option<usize>,
+    pub lanes: Vec<LaneInfo>,
+    pub outages: Vec<OutageInfo>,
+    /// The events at which a step by moment stops.
+    pub moments: Vec<Moment>,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct LaneInfo {
+    /// A client's name or a node id.
+    pub name: String,
+    pub kind: LaneKind,
+    pub drawn: bool,
+    /// From when to when it takes part: with background traffic, and without.
+    pub spans: [Option<(i64, i64)>; 2],
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum LaneKind {
+    Client,
+    Broker,
+    /// A controller that is not also a broker.
+    Controller,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct OutageInfo {
+    pub lane: usize,
+    /// When it was paused. Equal to `dead_us` if it was killed at once.
+    pub dying_us: i64,
+    pub dead_us: i64,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub start_us: Option<i64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub serving_us: Option<i64>,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct Moment {
+    pub event: u64,
+    pub us: i64,
+}
+
+fn lane_kind(lane: &Lane, lab: &Lab) -> LaneKind {
+    let mut nodes = lab.experiment().cluster.nodes.iter();
+    match nodes.find(|node| lab.servers().get(&node.id) == Some(&lane.process)) {
+        Some(node) if node.roles.contains(&Role::Broker) => LaneKind::Broker,
+        Some(_) => LaneKind::Controller,
+        None => LaneKind::Client,
+    }
+}
+
+impl Session {
+    pub fn timeline(&self) -> Result<TimelineInfo, SessionError> {
+        let run = self.run()?;
+        let story = run.story();
+        let lanes = story.lanes.iter().enumerate().map(|(index, lane)| LaneInfo {
+            name: lane.name.clone(),
+            kind: lane_kind(lane, run.frontier()),
+            drawn: lane.client.is_none() || self.variant().presentation.clients.contains(&lane.name),
+            spans: [false, true].map(|fold| story.span(index, fold)),
+        });
+        let outages = story.outages.iter().map(|outage| OutageInfo {
+            lane: outage.lane,
+            dying_us: outage.dying,
+            dead_us: outage.dead,
+            start_us: outage.start,
+            serving_us: outage.serving,
+        });
+        let moments = story.marks.iter().filter(|mark| mark.at >= 0 && mark.kind.is_moment() && !mark.background);
+        let mut moments: Vec<Moment> = moments.map(|mark| Moment { event: mark.event, us: mark.at }).collect();
+        moments.dedup();
+        Ok(TimelineInfo {
+            end_us: story.end,
+            steps: self.replay.steps().to_vec(),
+            answer: self.replay.answer(),
+            lanes: lanes.collect(),
+            outages: outages.collect(),
+            moments,
+        })
+    }
+}
