@@ -557,7 +557,7 @@ export const frameStyles = css`
     .stepper {
       margin-inline: 4px 0;
     }
-    .stepper ~ time,
+    .transport time,
     .speed {
       display: none;
     }
@@ -565,7 +565,6 @@ export const frameStyles = css`
       gap: 4px;
     }
     .scrubber select {
-      width: 64px;
       padding-inline: 2px;
       font-size: 12px;
     }

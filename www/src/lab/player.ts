@@ -2,16 +2,13 @@
 
 import type { CodeView, Scene, SceneOptions, StepKind, StepView, Tab, TimelineInfo } from "../engine/index.js";
 import { application } from "../views/cluster/cluster-view.js";
-import { layoutOf, longestLabel, type Layout, type Space } from "../views/cluster/layout.js";
+import { chipsPerList, layoutOf, longestLabel, type Layout, type Space } from "../views/cluster/layout.js";
 import type { Command } from "./commands.js";
 import { Playback } from "./playback.js";
 import type { Run, RunState } from "./run.js";
 
 /** Columns in the first request for a scene, before the labels' width is known. */
 const FIRST_COLUMNS = 12;
-const CHIPS = { few: 4, many: 9 };
-/** With more clients than this, each shows few records. */
-const ROOMY_CLIENTS_MAX = 4;
 
 interface Drawing {
   scene: Scene;
@@ -74,9 +71,12 @@ export class Player {
     const reached = timeline.steps.filter(({ event }, index) =>
       state.step === undefined ? event <= position.event : index <= state.step,
     );
+    const drawn = lesson.clients.filter((client) => client.drawn);
+    const consumers = drawn.filter(({ kind }) => kind === "consumer").length;
+    const crowd = Math.max(consumers, drawn.length - consumers);
     const options: SceneOptions = {
       columns: this.#drawn?.drawing.layout.columns ?? FIRST_COLUMNS,
-      chips: lesson.clients.filter(({ drawn }) => drawn).length > ROOMY_CLIENTS_MAX ? CHIPS.few : CHIPS.many,
+      chips: chipsPerList(crowd, this.#labelColumns),
       topics: reached.findLast(({ topics }) => topics.length > 0)?.topics ?? [],
       ...(this.#around && { around: this.#around }),
     };
@@ -84,7 +84,8 @@ export class Player {
     // Cells only grow, so that they do not jump back and forth between steps.
     this.#labelColumns = Math.max(this.#labelColumns, longestLabel(scene, lesson.cells));
     const layout = layoutOf(scene, space, this.#labelColumns);
-    if (layout.columns !== options.columns) scene = session.scene({ ...options, columns: layout.columns });
+    const [columns, chips] = [layout.columns, chipsPerList(crowd, this.#labelColumns)];
+    if (columns !== options.columns || chips !== options.chips) scene = session.scene({ ...options, columns, chips });
     const client = application(scene);
     this.#drawn = { state, space, drawing: { scene, layout, code: client && session.code(client.name) } };
     return this.#drawn.drawing;

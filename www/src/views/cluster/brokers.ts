@@ -43,22 +43,24 @@ function summary(partition: PartitionView, { text }: Picture): TemplateResult {
   </p>`;
 }
 
-function roleOf({ leader, isr, elr, replicas }: PartitionView, node: number): Role | undefined {
+function roleOf({ leader, isr, elr, replicas }: PartitionView, { id, status }: NodeView): Role | undefined {
   if (replicas.length === 1) return undefined;
-  if (leader === node) return "leader";
-  return isr.includes(node) ? "inSync" : elr.includes(node) ? "eligible" : "outOfSync";
+  if (leader === id) return "leader";
+  if (isr.includes(id)) return "inSync";
+  if (elr.includes(id)) return "eligible";
+  return troubleOf(status) === "down" ? undefined : "outOfSync";
 }
 
 function nodeCard(node: NodeView, hasQuorum: boolean, picture: Picture): TemplateResult {
   const { scene, layout, text } = picture;
   const logs = scene.partitions.flatMap((partition) => {
     const replica = partition.replicas.find((candidate) => candidate.node === node.id);
-    return replica ? [{ partition, replica, role: roleOf(partition, node.id) }] : [];
+    return replica ? [{ partition, replica, role: roleOf(partition, node) }] : [];
   });
   const only = layout.nameWidth === 0 ? logs[0] : undefined;
   const name = node.broker ? text.broker(node.id) : text.controller(node.id);
   const pills = html`
-    ${only && !only.role ? html`<span class="note">${partitionName(only.partition)}</span>` : nothing}
+    ${only?.partition.replicas.length === 1 ? html`<span class="note">${partitionName(only.partition)}</span>` : nothing}
     ${scene.partitions.length === 0 ? html`<span class="note">${text.noTopics}</span>` : nothing}
     ${only?.role ? pill(text.roles[only.role], ROLE_TONES[only.role]) : nothing} ${statusPill(node.status, picture)}
     ${hasQuorum && node.activeController ? pill(text.activeController, "plain") : nothing}
@@ -69,17 +71,25 @@ function nodeCard(node: NodeView, hasQuorum: boolean, picture: Picture): Templat
     ${logs.map(
       ({ partition, replica, role }) =>
         html`<div class="log">
-          ${
-            only
-              ? nothing
-              : html`<div class="log-name" title=${partitionName(partition)}>
-                  <span>${partitionName(partition)}</span>
-                  ${role ? html`<small class=${ROLE_TONES[role]}>${text.roles[role]}</small>` : nothing}
-                </div>`
-          }
+          ${only ? nothing : logName(partition, role, picture)}
           ${logStrip(partition, replica, picture)}
         </div>`,
     )}
+  </div>`;
+}
+
+/** Below the name stands the replica's role or, without replication, the group members that own the partition. */
+function logName(partition: PartitionView, role: Role | undefined, { scene, text }: Picture): TemplateResult {
+  const name = partitionName(partition);
+  const owners = scene.clients.filter(
+    ({ group, status, assignment }) =>
+      group !== undefined && status === "running" && assignment.some((owned) => partitionName(owned) === name),
+  );
+  const assigned = owners.length > 0 && partition.replicas.length === 1 ? `→ ${owners.map((owner) => owner.name).join(", ")}` : "";
+  const note = role ? text.roles[role] : assigned;
+  return html`<div class="log-name ${note ? "with-note" : ""}" title=${name}>
+    <span>${name}</span>
+    ${note ? html`<small class=${role ? ROLE_TONES[role] : "accent"}>${note}</small>` : nothing}
   </div>`;
 }
 

@@ -22,9 +22,14 @@ export function listsOf(client: ClientView): [ListName, RecordList][] {
   return names.flatMap((name) => {
     const list = client[name];
     if (!list) return [];
-    const repeatsProcessed = name === "received" && list.total === client.processed?.total;
+    const repeatsProcessed = name === "received" && lastOf(list) === lastOf(client.processed);
     return (name === main && client.role !== "raw") || (list.total > 0 && !repeatsProcessed) ? [[name, list]] : [];
   });
+}
+
+function lastOf(list: RecordList | undefined): string | undefined {
+  const item = list?.items.at(-1);
+  return item && "record" in item ? identity(item.record) : undefined;
 }
 
 export function producers(clients: ClientView[], picture: Picture): TemplateResult {
@@ -66,6 +71,8 @@ function clientCard(client: ClientView, picture: Picture): TemplateResult {
   const { text } = picture;
   const { name, status, network, error, group, assignment } = client;
   const isBroken = network?.fault === "lost" || cutPeers(name, picture).length > 0;
+  const hasRecords = picture.scene.totals.sent > 0 || picture.scene.clients.some(({ role }) => role !== "consumer");
+  const lists = hasRecords ? listsOf(client) : [];
   const isOff = status !== "running";
   const pills = html`
     ${statusPill(status, picture)}
@@ -84,7 +91,7 @@ function clientCard(client: ClientView, picture: Picture): TemplateResult {
           </p>`
         : nothing
     }
-    ${listsOf(client).map(([list, records]) => recordList(client, list, records, picture))}
+    ${lists.map(([list, records]) => recordList(client, list, records, picture))}
     ${network ? html`<p class="problem">${text.network(network.api, network.response, network.fault)}</p>` : nothing}
     ${error ? html`<p class="problem mono" title=${error}>${breakable(error.replace(/:.*/s, ""))}</p>` : nothing}
   </div>`;

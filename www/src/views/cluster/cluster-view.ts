@@ -10,7 +10,7 @@ import { brokers } from "./brokers.js";
 import { consumers, listsOf, producers } from "./clients.js";
 import { moveFocus } from "./focus.js";
 import type { Layout } from "./layout.js";
-import { cellState } from "./log-strip.js";
+import { cellState, MARKER_SYMBOLS } from "./log-strip.js";
 
 export interface Picture {
   scene: Scene;
@@ -44,9 +44,9 @@ export function clusterView(picture: Picture): TemplateResult {
     @keydown=${moveFocus}
   >
     <div class="flow">
-      ${left.length > 0 ? html`<div class="side producers">${producers(left, picture)}</div>` : nothing}
+      ${left.length > 0 ? html`<div class="side producers ${hasRight ? "" : "alone"}">${producers(left, picture)}</div>` : nothing}
       <div class="brokers">${brokers(picture)} ${codeExcerpt(picture)}</div>
-      ${hasRight ? html`<div class="side consumers">${consumers(right, picture)}</div>` : nothing}
+      ${hasRight ? html`<div class="side consumers ${left.length > 0 ? "" : "alone"}">${consumers(right, picture)}</div>` : nothing}
     </div>
     ${legend(picture)}
   </div>`;
@@ -59,7 +59,8 @@ function codeExcerpt({ scene, layout, code, text }: Picture): TemplateResult | t
   if (!code?.java || !client || count < CODE_LINES.min) return nothing;
   const { lines, lineOf } = code.java;
   const current = client.line === undefined ? -1 : (lineOf[client.line] ?? -1);
-  const first = Math.max(0, Math.min(current - Math.floor(count / 2), lines.length - count));
+  const centre = current >= 0 ? current : client.status === "idle" ? (lineOf[0] ?? 0) : lines.length;
+  const first = Math.max(0, Math.min(centre - Math.floor(count / 2), lines.length - count));
   return html`<div class="excerpt" role="group" aria-label=${text.codeOf(client.name)}>
     ${lines.slice(first, first + count).map((line, at) => html`<pre class=${first + at === current ? "now" : ""}>${line}</pre>`)}
   </div>`;
@@ -77,11 +78,10 @@ function legend({ scene, layout, text }: Picture): TemplateResult {
   const states = new Set([...inLogs, ...inClients].filter((state) => state !== undefined));
   const unlabelled = layout.labelLines > 0 ? [] : logs;
   const bars = unlabelled.flatMap(({ partition, replica }) => boundariesOf(partition, replica, scene.groups, text));
-  const symbols: Partial<Record<string, string>> = { "commit-marker": "✓", "abort-marker": "✕" };
   return html`<p class="legend">
     ${[...states].map(
       (state) =>
-        html`<span><i class="chip ${state}" aria-hidden="true">${symbols[state] ?? "x"}</i>${text.marks[state]}</span>`,
+        html`<span><i class="chip ${state}" aria-hidden="true">${MARKER_SYMBOLS[state] ?? ""}</i>${text.marks[state]}</span>`,
     )}
     ${[...new Set(bars.map(({ kind }) => kind))].map((kind) => html`<span><i class="bar ${kind}"></i>${text[kind]}</span>`)}
   </p>`;

@@ -38,11 +38,20 @@ export const clusterStyles = css`
     gap: 6px;
     min-width: 0;
   }
+  /* When one column has to scroll, the others stay in view. */
+  .flow > * {
+    position: sticky;
+    top: 0;
+    bottom: 8px;
+  }
   .producers {
     flex: 0 0 clamp(128px, 19%, 230px);
   }
   .consumers {
     flex: 0 0 clamp(150px, 24%, 300px);
+  }
+  .side.alone {
+    flex-basis: clamp(170px, 31%, 340px);
   }
   .brokers {
     flex: 1;
@@ -185,10 +194,10 @@ export const clusterStyles = css`
   .dense .log-name {
     padding-top: 13px;
   }
-  .dense .log-name:has(small) {
-    padding-top: 3px;
+  .log-name.with-note {
+    margin-top: -8px;
   }
-  .log-name span {
+  .log-name > * {
     overflow: hidden;
     text-overflow: ellipsis;
     white-space: nowrap;
@@ -261,8 +270,20 @@ export const clusterStyles = css`
     --edge: var(--_lane);
     --text: var(--_soft);
   }
-  .cluster :is(.lost, .skipped, .diverged, .aborted):not(.gap) {
-    text-decoration: line-through;
+  /* Crossed out diagonally: a horizontal line would make a single letter unreadable. */
+  .cluster .chip:is(.lost, .skipped, .diverged, .aborted):not(.gap) {
+    position: relative;
+  }
+  .cluster .chip:is(.lost, .skipped, .diverged, .aborted):not(.gap)::after {
+    content: "";
+    position: absolute;
+    inset: 0;
+    background: linear-gradient(to top left, #0000 calc(50% - 1px), currentColor 50%, #0000 calc(50% + 1px));
+    opacity: 0.5;
+  }
+  .cell line {
+    stroke: var(--text);
+    opacity: 0.45;
   }
   .cluster :is(.duplicate, .written) {
     --fill: var(--_warn-fill);
@@ -306,6 +327,10 @@ export const clusterStyles = css`
   }
   .record:hover rect {
     stroke: var(--_ink);
+  }
+  .record.commit-marker text,
+  .record.abort-marker text {
+    font-size: 11px;
   }
   .record text {
     fill: var(--text);
@@ -468,6 +493,7 @@ export const clusterStyles = css`
   }
   .legend .chip {
     min-width: 16px;
+    height: 16px;
     padding: 0;
     border-radius: 4px;
     font-size: 10px;
@@ -487,7 +513,11 @@ export const clusterStyles = css`
       align-items: stretch;
       gap: 16px;
     }
-    .side {
+    .flow > * {
+      position: static;
+    }
+    .side,
+    .side.alone {
       flex: none;
       flex-flow: row wrap;
     }
@@ -499,6 +529,7 @@ export const clusterStyles = css`
     .group {
       flex-flow: row wrap;
       flex-basis: 160px;
+      align-content: flex-start;
     }
     .group > header {
       flex-basis: 100%;

@@ -3,7 +3,7 @@
 import type { CellText, RecordView, TopicPartition } from "../../engine/index.js";
 
 /** A longer label loses its middle, because labels usually differ at the end. */
-const LABEL_COLUMNS_MAX = 9;
+const LABEL_COLUMNS_MAX = 11;
 
 export function partitionName({ topic, partition }: TopicPartition): string {
   return `${topic}-${partition}`;

@@ -28,7 +28,7 @@ const DENSITIES = [
   { name: "large", cell: 38, ruler: 16, character: 8.5, labels: true },
   { name: "roomy", cell: 30, ruler: 14, character: 7.9, labels: true },
   { name: "normal", cell: 23, ruler: 12, character: 7.3, labels: true },
-  { name: "dense", cell: 18, ruler: 11, character: 6.7, labels: false },
+  { name: "dense", cell: 18, ruler: 12, character: 6.7, labels: false },
 ] as const;
 type Density = (typeof DENSITIES)[number];
 
@@ -45,6 +45,19 @@ const NAME_WIDTH_MAX = 104;
 /** Larger cells are not worth showing fewer than this many. */
 const COLUMNS_WANTED = 7;
 const COLUMNS_MIN = 3;
+const CHIP_LINE = 128;
+const CHIP_MARGIN = 14;
+const CHIPS_MIN = 4;
+const CHIPS_MAX = 12;
+/** On one side. */
+const CLIENTS_WITH_ROOM = 3;
+
+/** How many records a client lists, so that the cards of one side fit above each other. */
+export function chipsPerList(clients: number, labelColumns: number): number {
+  const perLine = Math.max(1, Math.floor(CHIP_LINE / (labelColumns * NAME_CHARACTER + CHIP_MARGIN)));
+  const lines = clients > CLIENTS_WITH_ROOM ? 1 : 3;
+  return Math.max(CHIPS_MIN, Math.min(CHIPS_MAX, perLine * lines));
+}
 
 /** The width of the longest cell label, in monospace columns. */
 export function longestLabel(scene: Scene, cells: CellText): number {
@@ -60,7 +73,7 @@ export function layoutOf(scene: Scene, space: Space, labelColumns: number): Layo
   const transactional = new Set(clients.flatMap(({ transactionalId }) => transactionalId ?? [])).size;
   const hasLabels = replicated > 0 || transactional > 0 || clients.some(({ group }) => group !== undefined);
   const names = partitions.map((partition) => columnsOf(partitionName(partition)) * NAME_CHARACTER + 8);
-  const nameWidth = partitions.length > 1 ? Math.min(NAME_WIDTH_MAX, Math.max(replicated > 0 ? 74 : 0, ...names)) : 0;
+  const nameWidth = partitions.length > 1 ? Math.min(NAME_WIDTH_MAX, Math.max(hasLabels ? 74 : 0, ...names)) : 0;
   const stripWidth = Math.max(120, space.width - CARD_PADDING_X - nameWidth);
   const fixed =
     nodes.filter(({ broker }) => broker).length * CARD_HEIGHT +

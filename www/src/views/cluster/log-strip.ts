@@ -6,12 +6,16 @@ import type { PartitionView, RecordView, ReplicaView } from "../../engine/index.
 import { opens, raises } from "../../lab/commands.js";
 import { boundariesOf, placeBoundaries, type PlacedBoundary } from "./boundaries.js";
 import type { Picture } from "./cluster-view.js";
-import { identity, isMarker, partitionName, recordLabel, shortLabel } from "./labels.js";
+import { identity, partitionName, recordLabel, shortLabel } from "./labels.js";
 import { CELL_GAP, LABEL_LINE, type Layout } from "./layout.js";
 import { Hop } from "./motion.js";
 
 /** A short log is followed by empty slots up to this many columns, so that it looks like a log. */
 const SLOTS = 8;
+/** A narrower cell shows a transaction marker as a symbol. */
+const MARKER_WORD_WIDTH = 46;
+export const MARKER_SYMBOLS: Partial<Record<string, string>> = { "commit-marker": "✓", "abort-marker": "✕" };
+const CROSSED_OUT: (CellState | undefined)[] = ["lost", "diverged", "aborted"];
 
 /** How a cell is drawn, which is also its entry in the legend. */
 export function cellState(record: RecordView, partition: PartitionView, replica: ReplicaView): CellState | undefined {
@@ -68,7 +72,7 @@ function cell(record: RecordView, partition: PartitionView, replica: ReplicaView
   const { cellWidth: width, cellHeight: height } = layout;
   const state = cellState(record, partition, replica);
   const name = text.cell(record.offset ?? 0, recordLabel(record, cells));
-  const symbol = record.mark === "commit-marker" ? "✓" : "✕";
+  const symbol = width >= MARKER_WORD_WIDTH ? undefined : MARKER_SYMBOLS[record.mark ?? ""];
   return svg`<g
     class="record cell ${state ?? ""}"
     role="button"
@@ -80,7 +84,8 @@ function cell(record: RecordView, partition: PartitionView, replica: ReplicaView
     @click=${opens({ show: "record", record })}
   >
     <rect width=${width} height=${height} rx="5" />
-    <text x=${width / 2} y=${height / 2}>${isMarker(record) ? symbol : shortLabel(record, cells)}</text>
+    ${CROSSED_OUT.includes(state) ? svg`<line x1="2" y1=${height - 2} x2=${width - 2} y2="2" />` : nothing}
+    <text x=${width / 2} y=${height / 2}>${symbol ?? shortLabel(record, cells)}</text>
   </g>`;
 }
 
