@@ -103,7 +103,7 @@ function gap(
     aria-label=${text.gap(from, to - 1)}
     @click=${raises({ do: "open-gap", partition: partition.index, offset: Math.floor((from + to) / 2) })}
   >
-    <title>${text.gap(from, to - 1)}</title>
+    <title .textContent=${text.gap(from, to - 1)}></title>
     <rect width=${cellWidth} height=${cellHeight} rx="5" />
     <text x=${cellWidth / 2} y=${cellHeight / 2}>⋯</text>
   </g>`;
@@ -114,7 +114,7 @@ function boundary({ kind, label, x, line, left, width }: PlacedBoundary, layout:
   const baseline = bottom + (line + 1) * LABEL_LINE - 2;
   const isBefore = left + width <= x;
   return svg`<g class="boundary ${kind}">
-    <title>${label}</title>
+    <title .textContent=${label}></title>
     <line x1=${x} x2=${x} y1=${layout.rulerHeight - 3} y2=${layout.labelLines ? baseline + 1 : bottom + 2} />
     ${
       layout.labelLines
