@@ -1,20 +1,44 @@
-// Builds the lab: one script, one style, the wasm beside it, all by relative addresses, so that the folder works wherever it is put.
+// Builds the script and the two pages. All URLs are relative, so the site works under any path.
 import { readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { defineConfig } from "vite";
 
-/** What `cargo xtask experiments` listed. */
-const listed = readFileSync(join(import.meta.dirname, "public/experiments/index.json"), "utf8");
-const experiments = (JSON.parse(listed) as { name: string }[]).map(({ name }) => name);
-const version1 = readdirSync(join(import.meta.dirname, "public/links-v1")).map((file) => basename(file, ".bin"));
+import type { Catalog } from "./src/site/catalog.js";
+
+const inWww = (path: string): string => join(import.meta.dirname, path);
+
+/** Written by `cargo xtask experiments`. */
+const catalog = JSON.parse(readFileSync(inWww("public/experiments/index.json"), "utf8")) as Catalog;
+const version1 = readdirSync(inWww("public/links-v1")).map((file) => basename(file, ".bin"));
 
 export default defineConfig({
   base: "./",
-  define: { EXPERIMENTS: JSON.stringify(experiments), VERSION_1_EXPERIMENTS: JSON.stringify(version1) },
+  appType: "mpa",
+  define: {
+    EXPERIMENTS: JSON.stringify(catalog.experiments.map(({ name }) => name)),
+    VERSION_1_EXPERIMENTS: JSON.stringify(version1),
+  },
+  // Lit's build for Node also works in browsers, and lets a server-rendered host import step-lab.js.
+  resolve: { conditions: ["module", "node", "production"] },
+  preview: { cors: true },
   build: {
     target: "es2022",
     assetsInlineLimit: 0,
-    // A chapter names this file, so its name carries no hash.
-    rollupOptions: { output: { entryFileNames: "step-lab.js" } },
+    modulePreload: { polyfill: false },
+    rolldownOptions: {
+      input: { "step-lab": inWww("src/main.ts"), index: inWww("index.html"), embed: inWww("embed.html") },
+      output: {
+        // Hosts name step-lab.js, so it has no hash. engine/assets.ts needs every chunk in the top directory.
+        entryFileNames: ({ name }) => (name === "step-lab" ? "step-lab.js" : "[name]-[hash].js"),
+        chunkFileNames: "[name]-[hash].js",
+        // One chunk has all of the first load. It is not step-lab.js itself, because on-demand chunks import it:
+        // a host that includes step-lab.js?v=2 would run it twice.
+        codeSplitting: {
+          groups: [
+            { name: "core", tags: ["$initial"], test: (id) => !/(\/main\.ts|-page\.ts|\.css|\.html)$/.test(id) },
+          ],
+        },
+      },
+    },
   },
 });

@@ -4,12 +4,11 @@ import { once } from "node:events";
 import { existsSync, mkdirSync } from "node:fs";
 import { basename, dirname, join, parse, resolve } from "node:path";
 import { createInterface } from "node:readline";
-import { type Plugin, preview } from "vite";
 
-import { root } from "../../tests/support/install.mjs";
 import { run, targetDirectory } from "./command.js";
 import { progressPage, step } from "./progress.js";
-import { buildSite } from "./site.js";
+import { buildSite, siteDirectory } from "./site.js";
+import { serveSite } from "./static-server.js";
 
 function portFrom(variable: string, fallback: number): number {
   const text = process.env[variable] ?? String(fallback);
@@ -19,24 +18,11 @@ function portFrom(variable: string, fallback: number): number {
 
 /** Serves the progress page until `isBuilt`, then www/dist. Returns the URL. */
 async function serve(port: number, isBuilt: () => boolean): Promise<string> {
-  const progress: Plugin = {
-    name: "build-progress",
-    configurePreviewServer({ middlewares }) {
-      middlewares.use((_request, response, next) => {
-        if (isBuilt()) return next();
-        response.writeHead(503, { "Content-Type": "text/html", "Cache-Control": "no-store", "Retry-After": "2" });
-        response.end(progressPage());
-      });
-    },
-  };
-  mkdirSync(join(root, "www/dist"), { recursive: true });
-  const server = await preview({
-    root: join(root, "www"),
-    // vite.config.ts reads files that the build has yet to write.
-    configFile: false,
-    plugins: [progress],
-    preview: { host: "127.0.0.1", port },
-    logLevel: "warn",
+  mkdirSync(siteDirectory, { recursive: true });
+  const server = await serveSite(siteDirectory, port, (_request, response, next) => {
+    if (isBuilt()) return next();
+    response.writeHead(503, { "Content-Type": "text/html", "Cache-Control": "no-store", "Retry-After": "2" });
+    response.end(progressPage());
   });
   return server.resolvedUrls?.local[0] ?? `http://127.0.0.1:${port}/`;
 }

@@ -5,8 +5,11 @@ import { build } from "vite";
 
 import { root } from "../../tests/support/install.mjs";
 import { run } from "./command.js";
+import { prerenderBook } from "./prerender.js";
 import { step } from "./progress.js";
 import { type Profile, bindWasm, compileWasm, xtask } from "./wasm.js";
+
+export const siteDirectory = join(root, "www/dist");
 
 interface SiteOptions {
   profile: Profile;
@@ -28,6 +31,7 @@ export async function buildSite({ profile, files, reuseXtask }: SiteOptions): Pr
   await step("Bundle the page", async () => {
     await bindWasm(profile);
     await build({ root: join(root, "www"), logLevel: "warn" });
-    cpSync(join(root, "book/out"), join(root, "www/dist/book"), { recursive: true });
+    cpSync(join(root, "book/out"), join(siteDirectory, "book"), { recursive: true });
   });
+  await step("Render the book's pictures", () => prerenderBook(siteDirectory));
 }

@@ -1,2 +1,4 @@
-// The script that a page includes. It registers <step-lab> and <step-fact>.
+// step-lab.js, the script that a host page includes. It registers the three public elements.
 import "./lab/step-lab.js";
+import "./site/step-fact.js";
+import "./site/step-index.js";

@@ -1,0 +1,131 @@
+// Fills the book's HTML with what the engine computes: each lab's opening picture, and the value of each fact.
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { dirname, join, relative } from "node:path";
+import { type Plugin, createServer } from "vite";
+
+import { root } from "../../tests/support/install.mjs";
+import type { Language } from "../src/messages/language.js";
+import type { StaticLab } from "../src/site/static-lab.js";
+
+type Renderer = typeof import("../src/site/static-lab.js");
+type Attributes = Record<string, string>;
+
+const STYLESHEET = "step-lab.css";
+
+/** Node cannot fetch a file. wasm-bindgen's `init` accepts the bytes in place of the URL. */
+const wasmAsBytes: Plugin = {
+  name: "wasm-as-bytes",
+  enforce: "pre",
+  load(id) {
+    if (!id.endsWith(".wasm?url")) return undefined;
+    const file = JSON.stringify(id.replace(/\?url$/, ""));
+    return `import { readFileSync } from "node:fs"; export default readFileSync(${file});`;
+  },
+};
+
+/** `site` is the built site, with the book in its `book` directory. */
+export async function prerenderBook(site: string): Promise<void> {
+  const vite = await createServer({
+    root: join(root, "www"),
+    logLevel: "warn",
+    plugins: [wasmAsBytes],
+    server: { middlewareMode: true, ws: false, watch: null },
+    optimizeDeps: { noDiscovery: true },
+  });
+  try {
+    const renderer = (await vite.ssrLoadModule("/src/site/static-lab.ts")) as Renderer;
+    writeFileSync(join(site, STYLESHEET), renderer.stylesheet);
+    const book = new Book(site, renderer);
+    for (const language of ["en", "zh"] as const) {
+      const directory = join(site, "book", language);
+      for (const page of readdirSync(directory, { recursive: true, encoding: "utf8" }))
+        if (page.endsWith(".html")) await book.fill(join(directory, page), language);
+    }
+  } finally {
+    await vite.close();
+  }
+}
+
+class Book {
+  readonly #site: string;
+  readonly #renderer: Renderer;
+  readonly #facts: InstanceType<Renderer["Facts"]>;
+  /** By attributes: one run serves every page in both languages. */
+  readonly #labs = new Map<string, Record<Language, StaticLab>>();
+  /** The chunks that step-lab.js imports. Preloading them saves a round trip. */
+  readonly #chunks: string[];
+
+  constructor(site: string, renderer: Renderer) {
+    this.#site = site;
+    this.#renderer = renderer;
+    this.#facts = new renderer.Facts(async (name) => this.#compiled(name));
+    const script = readFileSync(join(site, "step-lab.js"), "utf8");
+    this.#chunks = [...script.matchAll(/(?:import|from)\s*"\.\/([^"]+)"/g)].map(([, file]) => file ?? "");
+  }
+
+  async fill(file: string, language: Language): Promise<void> {
+    const top = relative(dirname(file), this.#site);
+    let page = readFileSync(file, "utf8");
+    try {
+      page = await replaceElements(page, "step-fact", (attributes) => this.#fact(attributes, language));
+      page = await replaceElements(page, "step-lab", (attributes, children, startTag) =>
+        this.#lab(attributes, children, language, top).then((filled) => `${startTag}${filled}</step-lab>`),
+      );
+    } catch (error) {
+      const message = error instanceof Error ? error.message : String(error);
+      throw new Error(`${relative(this.#site, file)}: ${message}`, { cause: error });
+    }
+    if (page.includes("</step-lab>")) {
+      const preloads = [
+        `<link rel="preload" as="style" href="${top}/${STYLESHEET}">`,
+        ...this.#chunks.map((chunk) => `<link rel="modulepreload" href="${top}/${chunk}">`),
+      ];
+      page = page.replace("</head>", `${preloads.join("")}</head>`);
+    }
+    writeFileSync(file, page);
+  }
+
+  #compiled(experiment: string): Uint8Array {
+    return readFileSync(join(this.#site, `experiments/${experiment}.bin`));
+  }
+
+  async #fact({ experiment = "", name = "", lang }: Attributes, language: Language): Promise<string> {
+    const figure = (await this.#facts.figure(experiment, name, "en"))[ownLanguage(lang) ?? language];
+    return `<span data-fact="${experiment}/${name}">${figure.replaceAll("&", "&amp;").replaceAll("<", "&lt;")}</span>`;
+  }
+
+  /** A lab with its own file keeps its children. */
+  async #lab(attributes: Attributes, children: string, language: Language, top: string): Promise<string> {
+    const { experiment, lang, theme } = attributes;
+    if (!experiment) return children;
+    const key = JSON.stringify(attributes);
+    const rendered = this.#labs.get(key) ?? (await this.#renderer.staticLab(this.#compiled(experiment), attributes));
+    this.#labs.set(key, rendered);
+    const { opening, narration, end } = rendered[ownLanguage(lang) ?? language];
+    // Closed, so that a script that searches the lab finds only the live picture.
+    const picture = (content: string): string =>
+      `<div class="picture" inert${theme ? ` theme="${theme}"` : ""}><template shadowrootmode="closed">` +
+      `<link rel="stylesheet" href="${top}/${STYLESHEET}"><div class="styled" hidden>${content}</div></template></div>`;
+    return `${picture(opening)}<noscript>${narration}${picture(end)}${children}</noscript>`;
+  }
+}
+
+function ownLanguage(tag: string | undefined): Language | undefined {
+  if (!tag) return undefined;
+  return tag.toLowerCase().startsWith("zh") ? "zh" : "en";
+}
+
+/** mdBook writes every attribute value in double quotes. These elements do not nest. */
+async function replaceElements(
+  page: string,
+  name: string,
+  replacement: (attributes: Attributes, children: string, startTag: string) => Promise<string>,
+): Promise<string> {
+  const element = new RegExp(`(<${name}\\s[^>]*>)(.*?)</${name}>`, "gs");
+  const replacements: string[] = [];
+  for (const [, startTag = "", children = ""] of page.matchAll(element)) {
+    const attributes = [...startTag.matchAll(/([\w-]+)="([^"]*)"/g)].map(([, key, value]) => [key, value]);
+    replacements.push(await replacement(Object.fromEntries(attributes) as Attributes, children, startTag));
+  }
+  return page.replace(element, () => replacements.shift() ?? "");
+}

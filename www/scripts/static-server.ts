@@ -1,0 +1,55 @@
+// Serves a built site on the loopback interface as a web host would: gzipped, and readable from other origins.
+import { readFile, stat } from "node:fs/promises";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { gzip } from "node:zlib";
+import { type Connect, type PreviewServer, preview } from "vite";
+
+/** Vite compresses only text. */
+const BINARY_FILE = /^\/(assets\/[\w-]+\.wasm|experiments\/[\w-]+\.bin)$/;
+
+function gzipBinaries(directory: string): Connect.NextHandleFunction {
+  const cache = new Map<string, { etag: string; body: Promise<Buffer> }>();
+  return (request, response, next) => {
+    const path = request.url ?? "";
+    if (!BINARY_FILE.test(path) || !request.headers["accept-encoding"]?.includes("gzip")) return next();
+    const send = async (file: string): Promise<void> => {
+      const { size, mtimeMs } = await stat(file);
+      const etag = `W/"${size}-${mtimeMs}"`;
+      const headers = {
+        "Content-Type": path.endsWith(".wasm") ? "application/wasm" : "application/octet-stream",
+        "Content-Encoding": "gzip",
+        "Cache-Control": "no-cache",
+        ETag: etag,
+        Vary: "Accept-Encoding",
+      };
+      if (request.headers["if-none-match"] === etag) return void response.writeHead(304, headers).end();
+      if (cache.get(path)?.etag !== etag) cache.set(path, { etag, body: readFile(file).then(promisify(gzip)) });
+      const body = await cache.get(path)?.body;
+      response.writeHead(200, headers).end(body);
+    };
+    // Vite reports a missing file.
+    send(join(directory, path)).catch(() => next());
+  };
+}
+
+/** `first` sees each request before the files do. */
+export function serveSite(directory: string, port: number, first?: Connect.NextHandleFunction): Promise<PreviewServer> {
+  return preview({
+    // vite.config.ts reads files that the build may have yet to write.
+    configFile: false,
+    appType: "mpa",
+    logLevel: "warn",
+    build: { outDir: directory },
+    preview: { host: "127.0.0.1", port, cors: true },
+    plugins: [
+      {
+        name: "static-server",
+        configurePreviewServer({ middlewares }) {
+          if (first) middlewares.use(first);
+          middlewares.use(gzipBinaries(directory));
+        },
+      },
+    ],
+  });
+}

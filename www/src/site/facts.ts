@@ -1,0 +1,50 @@
+// The facts of a finished run, as figures for prose. The browser and the book's build both use this.
+
+import { openSession, type Checks } from "../engine/index.js";
+import { workUntil } from "../engine/scheduler.js";
+import { grouped, signed } from "../format.js";
+import { checksMessages } from "../messages/checks.js";
+import type { Language } from "../messages/language.js";
+import { siteMessages } from "../messages/site.js";
+
+type Fact = Checks["facts"][number];
+
+/** Runs each experiment once, in slices, and keeps only its facts. */
+export class Facts {
+  readonly #load: (experiment: string) => Promise<Uint8Array>;
+  readonly #runs = new Map<string, Promise<Fact[]>>();
+
+  constructor(load: (experiment: string) => Promise<Uint8Array>) {
+    this.#load = load;
+  }
+
+  /** Resolves to the figure in each language. `language` is that of the error for an unknown name. */
+  async figure(experiment: string, name: string, language: Language): Promise<Record<Language, string>> {
+    const run = this.#runs.get(experiment) ?? this.#run(experiment);
+    this.#runs.set(experiment, run);
+    const facts = await run;
+    const fact = facts.find((fact) => fact.name === name);
+    if (fact) return { en: figureText(fact, "en"), zh: figureText(fact, "zh") };
+    const names = facts.map((fact) => fact.name);
+    throw new Error(siteMessages[language].noSuchFact(experiment, name, names));
+  }
+
+  async #run(experiment: string): Promise<Fact[]> {
+    const session = await openSession(this.#load(experiment), undefined, {});
+    try {
+      await workUntil(session, () => false);
+      return session.checks().facts;
+    } finally {
+      session.free();
+    }
+  }
+}
+
+function figureText({ value, unit }: Fact, language: Language): string {
+  const text = checksMessages[language];
+  if (value === undefined) return "–";
+  if (typeof value === "boolean") return value ? text.yes : text.no;
+  if (typeof value === "number") return unit === "ms" ? grouped(value) : signed(value);
+  // A list comes in brackets. Kafka's tools print replicas without.
+  return /^\[.*\]$/.test(value) ? value.slice(1, -1) || text.none : value;
+}

@@ -1,0 +1,60 @@
+// index.html: the language switch, the title and the URL. An element must not change these in a host page.
+
+import type { LabStatus } from "../lab/step-lab.js";
+import { languageOf } from "../messages/language.js";
+import { siteMessages } from "../messages/site.js";
+import { loadCatalog } from "./catalog.js";
+import { linkedExperiment, requestedExperiment } from "./location.js";
+import "./step-index.js";
+
+/** Safari throws after 100 history changes in 30 s, and playback moves more often than that. */
+const MIRROR_INTERVAL_MS = 400;
+
+const page = document.documentElement;
+
+function changeUrl(change: (url: URL) => void): void {
+  const url = new URL(location.href);
+  change(url);
+  history.replaceState(null, "", url);
+}
+
+async function showLanguage(tag: string): Promise<void> {
+  page.lang = tag;
+  const language = (page.lang = languageOf(page));
+  document.querySelector("step-index")?.setAttribute("lang", language);
+  document.querySelector("h1 a")?.setAttribute("href", `?lang=${language}`);
+  document.title = siteMessages[language].pageTitle;
+  // <step-index> reports a catalog that fails to load.
+  const catalog = await loadCatalog().catch(() => undefined);
+  const opened = catalog?.experiments.find(({ name }) => name === requestedExperiment());
+  if (opened) document.title = `${opened.title[language]} · steplog`;
+}
+
+for (const link of document.querySelectorAll<HTMLAnchorElement>("a[hreflang]"))
+  link.addEventListener("click", (event) => {
+    if (event.ctrlKey || event.metaKey || event.shiftKey) return;
+    event.preventDefault();
+    changeUrl((url) => url.searchParams.set("lang", link.hreflang));
+    void showLanguage(link.hreflang);
+    // The link that had the focus is now hidden.
+    document.querySelector<HTMLElement>(`a[hreflang].${link.hreflang}`)?.focus();
+  });
+
+let pendingLink: string | undefined;
+
+function mirror(): void {
+  changeUrl((url) => {
+    url.searchParams.delete("steplog");
+    url.hash = pendingLink ?? "";
+  });
+  pendingLink = undefined;
+}
+
+document.addEventListener("step-change", (event) => {
+  const { changed, link } = (event as CustomEvent<LabStatus>).detail;
+  if (!changed && !linkedExperiment()) return;
+  if (pendingLink === undefined) setTimeout(mirror, MIRROR_INTERVAL_MS);
+  pendingLink = link;
+});
+
+void showLanguage(new URLSearchParams(location.search).get("lang") ?? navigator.language);

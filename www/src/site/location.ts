@@ -1,0 +1,17 @@
+// Which experiment the page's URL asks for, and the URL that asks for one.
+
+import type { Language } from "../messages/language.js";
+
+/** The experiment of a share link, in the fragment or in the `steplog` parameter. */
+export function linkedExperiment(): string | undefined {
+  const links = [location.hash.slice(1), new URLSearchParams(location.search).get("steplog") ?? ""];
+  return links.map((link) => new URLSearchParams(link).get("lab") ?? undefined).find(Boolean);
+}
+
+export function requestedExperiment(): string | undefined {
+  return new URLSearchParams(location.search).get("experiment") || linkedExperiment();
+}
+
+export function experimentUrl(experiment: string, language: Language): string {
+  return `?${new URLSearchParams({ lang: language, experiment }).toString()}`;
+}

@@ -1,0 +1,96 @@
+// Renders a lab as static HTML. It runs only under Node, when scripts/prerender.ts builds the book.
+
+import { render } from "@lit-labs/ssr";
+import { collectResultSync } from "@lit-labs/ssr/lib/render-result.js";
+import { css, html, nothing, type TemplateResult } from "lit";
+
+import { openSession } from "../engine/index.js";
+import { workUntil } from "../engine/scheduler.js";
+import { DEFAULT_SPACE, labStyles, labTemplate } from "../lab/lab-template.js";
+import { markup } from "../lab/narration.js";
+import { Player } from "../lab/player.js";
+import { Run } from "../lab/run.js";
+import { parseKnobs, parseSeed, parseStep, parseView } from "../lab/source.js";
+import { labMessages } from "../messages/lab.js";
+import type { Language } from "../messages/language.js";
+import { siteMessages } from "../messages/site.js";
+import type { Space } from "../views/cluster/layout.js";
+
+export { Facts } from "./facts.js";
+
+/** The inner HTML of two shadow roots, and the narration as plain HTML. */
+export interface StaticLab {
+  opening: string;
+  narration: string;
+  end: string;
+}
+
+/** Shared by all pictures. A picture is `hidden` until this has loaded, so it never appears unstyled. */
+export const stylesheet = [
+  ...labStyles,
+  css`
+    .styled {
+      display: block;
+    }
+  `,
+]
+  .map(({ cssText }) => cssText.replace(/\s+/g, " "))
+  .join("\n");
+
+export async function staticLab(
+  compiled: Uint8Array,
+  { seed = "", knobs = "", step = "", view = "" }: Record<string, string>,
+): Promise<Record<Language, StaticLab>> {
+  const text = labMessages.en;
+  const session = await openSession(Promise.resolve(compiled), parseSeed(seed, text), parseKnobs(knobs, text));
+  const changed = (): void => undefined;
+  const failed = (error: unknown): never => {
+    throw error;
+  };
+  const run = new Run(session, { changed, failed });
+  try {
+    await workUntil(session, () => false);
+    const player = new Player(run, changed);
+    player.chosenView = parseView(view, text);
+    const start = parseStep(step, text) ?? "first";
+    await run.go(typeof start === "number" ? { step: start } : start);
+    const opening = pictures(player);
+    await run.go("last");
+    const end = pictures(player);
+    const inLanguage = (language: Language): StaticLab => ({
+      opening: opening[language],
+      narration: toHtml(narration(player, language)),
+      end: end[language],
+    });
+    return { en: inLanguage("en"), zh: inLanguage("zh") };
+  } finally {
+    run.close();
+  }
+}
+
+function pictures(player: Player): Record<Language, string> {
+  // These two views need script.
+  if (player.view === "sequence" || player.view === "code") player.chosenView = "cluster";
+  const space: Space = DEFAULT_SPACE;
+  const picture = (language: Language): string =>
+    // Nothing in a picture can be clicked, and under Node a link would name a file on the builder's disk.
+    toHtml(labTemplate(player, { language, space })).replace(/<a\s+href="[^"]*"/g, "<a");
+  return { en: picture("en"), zh: picture("zh") };
+}
+
+function narration({ run }: Player, language: Language): TemplateResult {
+  const { timeline, lesson } = run.state;
+  if (timeline.steps.length === 0) return html`<p>${lesson.about[language]}</p>`;
+  return html`<p>${siteMessages[language].withoutScript}</p>
+    <ol>
+      ${timeline.steps.map(
+        ({ text, question }) =>
+          html`<li>${markup(text[language])} ${question ? markup(question.text[language]) : nothing}</li>`,
+      )}
+    </ol>`;
+}
+
+/** Without Lit's markers, because the live lab replaces the picture instead of hydrating it. */
+function toHtml(template: TemplateResult): string {
+  return collectResultSync(render(template)).replace(/<!--\/?lit-(part|node)[^>]*-->|<\?>/g, "");
+}
