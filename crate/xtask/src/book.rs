@@ -1,23 +1,25 @@
-//! Renders the book, one mdBook per language, into `book/out/<language>`. Three of its pages are made of data: the claims
-//! of chapters, the differences from Apache Kafka, and the list of experiments with a page for each.
+//! Renders the book, one mdBook per language, into `book/out/<language>`. Three pages are generated: the claims, the
+//! differences from Apache Kafka, and the list of experiments with a page for each.
 
 use std::fmt::Write;
 use std::path::Path;
 
 use mdbook_driver::MDBook;
 use mdbook_driver::book::{BookItem, Chapter, SectionNumber};
+use serde::Deserialize;
 use steplog::experiment::{Experiment, Place, Text};
 
 use crate::{Result, claims, differences};
 
 pub const LANGUAGES: [&str; 2] = ["en", "zh"];
 
-/// Where the list's page leaves room for the experiments.
+/// The placeholder for the list of experiments.
 const LIST: &str = "<!-- experiments -->";
+const CATALOG: &str = "www/public/experiments/index.json";
 
 pub fn build(root: &Path) -> Result {
     let claims = claims::read(root)?;
-    let experiments = steplog::native::experiment::all()?;
+    let sections = sections(root)?;
     for language in LANGUAGES {
         let source = root.join("book").join(language);
         let mut book = MDBook::load(&source).map_err(|error| format!("{}: {error:#}", source.display()))?;
@@ -32,12 +34,12 @@ pub fn build(root: &Path) -> Result {
             }
             if chapter.content.contains(LIST) {
                 places += 1;
-                chapter.content = chapter.content.replace(LIST, &list(&experiments, language));
-                chapter.sub_items = pages(&experiments, language, chapter);
+                chapter.content = chapter.content.replace(LIST, &list(&sections, language));
+                chapter.sub_items = pages(&sections, language, chapter);
             }
         });
         if places != 3 {
-            return Err(format!("{}: {places} of 3 places for what is made of data", source.display()).into());
+            return Err(format!("{}: found {places} of the 3 placeholders for generated text", source.display()).into());
         }
         book.build().map_err(|error| format!("{}: {error:#}", source.display()))?;
     }
@@ -48,17 +50,59 @@ pub fn in_language<'a>(text: &'a Text, language: &str) -> &'a str {
     if language == "zh" { &text.zh } else { &text.en }
 }
 
-/// Every experiment, with what it shows.
-fn list(experiments: &[Experiment], language: &str) -> String {
-    experiments.iter().fold(String::new(), |mut list, experiment| {
-        let (name, title) = (&experiment.name, in_language(&experiment.title, language));
-        let _ = writeln!(list, "- [{title}](experiments/{name}.md)  \n  `{name}`");
-        list
-    })
+/// The part of the page's `index.json` that gives the learning order.
+#[derive(Deserialize)]
+struct Catalog {
+    groups: Vec<Group>,
 }
 
-/// A page for each experiment below the list's, whose number says to mdBook where it belongs.
-fn pages(experiments: &[Experiment], language: &str, list: &Chapter) -> Vec<BookItem> {
+#[derive(Deserialize)]
+struct Group {
+    title: Text,
+    lessons: Vec<String>,
+}
+
+/// One heading of the list, with its experiments.
+struct Section {
+    title: Text,
+    experiments: Vec<Experiment>,
+    /// Lessons are numbered in learning order, as on the landing page.
+    numbered: bool,
+}
+
+/// The groups of lessons, then all other built-in experiments.
+fn sections(root: &Path) -> Result<Vec<Section>> {
+    let json = std::fs::read(root.join(CATALOG))
+        .map_err(|error| format!("{CATALOG}: {error}; run `cargo xtask experiments` first"))?;
+    let catalog: Catalog = serde_json::from_slice(&json).map_err(|error| format!("{CATALOG}: {error}"))?;
+    let mut others = steplog::native::experiment::all()?;
+    let mut sections = Vec::new();
+    for Group { title, lessons } in catalog.groups {
+        let take = |name: &String| others.iter().position(|other| other.name == *name).map(|at| others.remove(at));
+        sections.push(Section { title, experiments: lessons.iter().filter_map(take).collect(), numbered: true });
+    }
+    let title = Text { en: "More experiments".into(), zh: "更多实验".into() };
+    sections.push(Section { title, experiments: others, numbered: false });
+    Ok(sections)
+}
+
+fn list(sections: &[Section], language: &str) -> String {
+    let mut list = String::new();
+    let mut number = 0;
+    for section in sections {
+        let _ = writeln!(list, "\n## {}\n", in_language(&section.title, language));
+        for experiment in &section.experiments {
+            number += 1;
+            let marker = if section.numbered { format!("{number}.") } else { "-".into() };
+            let (name, title) = (&experiment.name, claims::escape(in_language(&experiment.title, language)));
+            let _ = writeln!(list, "{marker} [{title}](experiments/{name}.md) · `{name}`");
+        }
+    }
+    list
+}
+
+/// A page for each experiment, in the order of the list. The section number tells mdBook where it belongs.
+fn pages(sections: &[Section], language: &str, list: &Chapter) -> Vec<BookItem> {
     let page = |(experiment, number): (&Experiment, u32)| {
         let title = in_language(&experiment.title, language);
         let path = format!("experiments/{}.md", experiment.name);
@@ -66,7 +110,7 @@ fn pages(experiments: &[Experiment], language: &str, list: &Chapter) -> Vec<Book
         page.number = list.number.as_deref().map(|above| SectionNumber::new([above.as_slice(), &[number]].concat()));
         BookItem::Chapter(page)
     };
-    experiments.iter().zip(1..).map(page).collect()
+    sections.iter().flat_map(|section| &section.experiments).zip(1..).map(page).collect()
 }
 
 fn page(experiment: &Experiment, language: &str) -> String {
@@ -75,14 +119,13 @@ fn page(experiment: &Experiment, language: &str) -> String {
     let mut page = format!(
         "<p class=\"languages\"><a href=\"../../{other}/experiments/{name}.html\" lang=\"{other}\" \
          hreflang=\"{other}\">{label}</a></p>\n\n# {}\n\n",
-        in_language(&experiment.title, language),
+        claims::escape(in_language(&experiment.title, language)),
     );
-    let about = in_language(&experiment.about, language).trim();
     if experiment.places.contains(&Place::Page) {
-        // The lab says what it is about; on paper, or without script, the paragraph stands in its place.
-        let _ = writeln!(page, "<step-lab experiment=\"{name}\">\n  <p>{about}</p>\n</step-lab>\n");
+        // www/scripts/prerender.ts adds the picture, and the text for readers without script.
+        let _ = writeln!(page, "<step-lab experiment=\"{name}\">\n</step-lab>\n");
     } else {
-        let _ = writeln!(page, "{about}\n");
+        let _ = writeln!(page, "{}\n", in_language(&experiment.about, language).trim());
     }
     page.push_str("```text\n");
     for (place, option) in [(Place::Run, ""), (Place::Real, " --real"), (Place::Bootstrap, " --bootstrap HOST:PORT")] {
