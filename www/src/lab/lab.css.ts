@@ -204,6 +204,7 @@ export const frameStyles = css`
   step-sequence,
   step-code {
     height: 100%;
+    padding: 6px 14px 2px;
   }
 
   .counters {
@@ -515,6 +516,10 @@ export const frameStyles = css`
     .transport,
     .footer {
       padding-inline: 10px;
+    }
+    step-sequence,
+    step-code {
+      padding-inline: 6px;
     }
     .knobs {
       gap: 3px 12px;

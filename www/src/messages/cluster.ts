@@ -37,7 +37,7 @@ const en = {
   more: (count: number): string => `${count} more`,
   marks: {
     lost: "acknowledged, then lost",
-    diverged: "not in the leader’s log",
+    diverged: "stale copy, to be truncated",
     duplicate: "duplicate",
     reordered: "out of order",
     aborted: "aborted",
@@ -121,7 +121,7 @@ const zh: ClusterMessages = {
   more: (count) => `另有 ${count} 条`,
   marks: {
     lost: "已确认，但丢失了",
-    diverged: "leader 的日志里没有",
+    diverged: "过期数据，将被截断",
     duplicate: "重复",
     reordered: "乱序",
     aborted: "事务已中止",

@@ -36,8 +36,8 @@ export const CELL_GAP = 4;
 export const LABEL_LINE = 15;
 /** These follow cluster.css.ts. */
 const CARD_PADDING_X = 22;
-const CARD_HEIGHT = 42;
-const ROW_GAP = 3;
+const CARD_HEIGHT = 39;
+const ROW_GAP = 2;
 const SUMMARY_HEIGHT = 19;
 const TRANSACTION_HEIGHT = 60;
 const NAME_CHARACTER = 7;
