@@ -18,7 +18,8 @@ const countEn = (count: number): string => (count === 1 ? "1 record" : `${count}
 
 function recordsEn({ count, record, lastRecord }: MarkFacts): string {
   if (count === 1) return record ? `record ${record}` : "a record";
-  return record && lastRecord ? `${count} records (${record} to ${lastRecord})` : countEn(count);
+  if (!record || !lastRecord) return countEn(count);
+  return count === 2 ? `records ${record} and ${lastRecord}` : `${count} records (${record} to ${lastRecord})`;
 }
 
 const en: CaptionMessages = {
@@ -115,8 +116,9 @@ const en: CaptionMessages = {
 };
 
 function recordsZh({ count, record, lastRecord }: MarkFacts): string {
-  if (count === 1) return record ? `消息${record}` : "一条消息";
-  return record && lastRecord ? `${record}到${lastRecord}共 ${count} 条消息` : ` ${count} 条消息`;
+  if (count === 1) return record ? `记录${record}` : "一条记录";
+  if (!record || !lastRecord) return ` ${count} 条记录`;
+  return count === 2 ? `记录${record}和${lastRecord}` : `${record}到${lastRecord}共 ${count} 条记录`;
 }
 
 const peerZh = ({ peer }: MarkFacts): string => (peer ? ` ${peer} ` : "另一个节点");
@@ -134,16 +136,16 @@ const zh: CaptionMessages = {
         : `${m.who} 收到${recordsZh(m)}的确认，${offsets.zh(m.b, m.lastB)}。`,
     failed: (m) => `${m.who} 报告${recordsZh(m)}发送失败${m.detail && `，异常为 ${exceptionName(m.detail)}`}。`,
     "waiting-for-metadata": (m) => `${m.who} 正在等待 topic 的元数据。`,
-    "batch-expired": (m) => `${m.who} 的一个批次（${m.a} 条消息）等待 ${duration(m.b * 1e3)} 后过期。`,
+    "batch-expired": (m) => `${m.who} 的一个批次（${m.a} 条记录）等待 ${duration(m.b * 1e3)} 后过期。`,
     "batch-retried": (m) => `${m.who} ${m.detail && `遇到 ${m.detail}，`}正在重试批次（第 ${m.a} 次）。`,
     rebootstrapped: (m) => `${m.who} 丢弃元数据，重新连接 bootstrap 地址。`,
     disconnected: (m) => `${m.who} 的一个连接已断开。`,
     "connection-failed": (m) => `${m.who} 无法连接${m.a < 0 ? " bootstrap 地址" : `节点 ${m.a}`}。`,
-    polled: (m) => (m.a === 0 ? `${m.who} 没有拉取到消息。` : `${m.who} 从位移 ${m.b} 开始拉取到 ${m.a} 条消息。`),
+    polled: (m) => (m.a === 0 ? `${m.who} 没有拉取到记录。` : `${m.who} 从位移 ${m.b} 开始拉取到 ${m.a} 条记录。`),
     flushed: (m) => `${m.who} 的 flush() 返回，此前的发送都已有结果。`,
     closed: (m) => `${m.who} 已关闭。`,
     configured: (m) => `${m.who} 的配置改为 ${m.detail}。`,
-    appended: (m) => `${m.who} 把消息写入 ${m.partition}，${offsets.zh(m.a, m.lastB)}。`,
+    appended: (m) => `${m.who} 把记录写入 ${m.partition}，${offsets.zh(m.a, m.lastB)}。`,
     "duplicate-batch": (m) => `${m.who} 丢弃了重复的批次，它已写在 ${m.partition} 的位移 ${m.a} 处。`,
     refused: (m) => `${m.who} 拒绝写入 ${m.partition}，返回 ${m.detail}。`,
     "high-watermark": (m) => `${m.who} 上 ${m.partition} 的高水位变为 ${m.a}。`,
@@ -183,7 +185,7 @@ const zh: CaptionMessages = {
     "group-full": (m) => `消费组已满，${m.detail} 被移出。`,
     "member-assigned": (m) => {
       const { name, partitions } = parsePartitions(m.detail);
-      return partitions ? `${name} 分配到 ${partitions}。` : `${name} 没有分配到分区。`;
+      return partitions ? `${name} 分配到 ${partitions.replaceAll(", ", "、")}。` : `${name} 没有分配到分区。`;
     },
     "offset-committed": (m) => `消费组提交了 ${m.detail} 的位移 ${m.a}。`,
     "offset-pending": (m) => `${m.detail} 的位移 ${m.a} 要等事务提交后才生效。`,
@@ -197,12 +199,12 @@ const zh: CaptionMessages = {
     called: (m) => {
       const { name, partitions } = parsePartitions(m.detail);
       if (name === m.detail) return `${m.who} 调用 ${name}。`;
-      return `${m.who} 执行回调 ${name}()，${partitions ? `分区为 ${partitions}` : "分区列表为空"}。`;
+      return `${m.who} 执行回调 ${name}()，${partitions ? `分区为 ${partitions.replaceAll(", ", "、")}` : "分区列表为空"}。`;
     },
     "call-failed": (m) => `${m.who} 的调用抛出 ${exceptionName(m.detail)}。`,
     processed: (m) => {
       const { partition, first, last } = parseProcessed(m.detail);
-      return `${m.who} 处理了 ${partition} 中${offsets.zh(first, last)} 的消息。`;
+      return `${m.who} 处理了 ${partition} 中${offsets.zh(first, last)} 的记录。`;
     },
   },
 };

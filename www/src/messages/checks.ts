@@ -18,6 +18,7 @@ const en = {
   factsNote: "Expected values are recorded from Apache Kafka 4.3.0.",
   value: "This run",
   expected: "Expected",
+  recorded: "Recorded",
   book: "Book",
   source: "Source",
   holds: "matches",
@@ -56,9 +57,10 @@ const zh: typeof en = {
   changed: "你修改过这次运行，因此不判定结果。下面的命令不包含你的修改。",
 
   facts: "结果",
-  factsNote: "预期值来自 Apache Kafka 4.3.0 的实测记录。",
+  factsNote: "预期值来自 Apache Kafka 4.3.0 的实测结果。",
   value: "本次",
   expected: "预期",
+  recorded: "实测",
   book: "书中",
   source: "来源",
   holds: "一致",
@@ -73,8 +75,8 @@ const zh: typeof en = {
   violations: "被违反的保证",
   violation: {
     "acknowledged-lost": ({ partition, a, b, node }) =>
-      `Broker ${node} 成为 leader 后，${partition} 从位移 ${a} 起丢失了 ${b} 条已确认的消息。`,
-    "logs-differ": ({ partition, a, node }) => `Broker ${node} 上 ${partition} 位移 ${a} 的消息与已提交的不一致。`,
+      `Broker ${node} 成为 leader 后，${partition} 从位移 ${a} 起丢失了 ${b} 条已确认的记录。`,
+    "logs-differ": ({ partition, a, node }) => `Broker ${node} 上 ${partition} 位移 ${a} 的记录与已提交的不一致。`,
     "two-leaders": ({ partition, a, node }) => `${partition} 在纪元 ${a} 出现了第二个 leader：broker ${node}。`,
   },
   failures: "运行失败的程序",

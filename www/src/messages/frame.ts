@@ -49,7 +49,7 @@ const zh: typeof en = {
   request: (api) => `${api} 请求`,
   syn: "建立连接（SYN）",
   fin: "关闭连接（FIN）",
-  rst: "重置连接（RST）",
+  rst: "重置（RST）",
   summary: (from, to, sent, outcome) => `${from} → ${to}，${sent} 发出，${outcome}`,
   inFlight: "传输中",
   delivered: (at) => `${at} 送达`,

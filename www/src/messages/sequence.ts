@@ -18,10 +18,10 @@ interface SequenceMessages {
   mark: Record<MarkView["kind"], (facts: MarkFacts) => string>;
 }
 
-/** `“a”`, or `“a”…“f”`. Empty if the records have no values. */
+/** `“a”`, `“a”, “b”` or `“a”…“f”`. Empty if the records have no values. */
 function values({ count, record, lastRecord }: MarkFacts): string {
   if (count === 1) return record;
-  return record && lastRecord && `${record}…${lastRecord}`;
+  return record && lastRecord && `${record}${count === 2 ? ", " : "…"}${lastRecord}`;
 }
 
 const recordsEn = (m: MarkFacts): string => values(m) || (m.count === 1 ? "record" : `${m.count} records`);
@@ -102,7 +102,7 @@ const en: SequenceMessages = {
   },
 };
 
-const recordsZh = (m: MarkFacts): string => values(m) || `${m.count} 条消息`;
+const recordsZh = (m: MarkFacts): string => values(m) || `${m.count} 条记录`;
 
 const zh: SequenceMessages = {
   diagram: "时序图，时间自上而下。用上下方向键选择一帧，按回车键查看。",
@@ -122,7 +122,7 @@ const zh: SequenceMessages = {
     rebootstrapped: () => "丢弃元数据",
     disconnected: () => "连接断开",
     "connection-failed": (m) => (m.a < 0 ? "连接失败" : `无法连接节点 ${m.a}`),
-    polled: (m) => `拉取到 ${m.a} 条消息`,
+    polled: (m) => `拉取到 ${m.a} 条记录`,
     flushed: () => "flush() 返回",
     closed: () => "已关闭",
     configured: (m) => m.detail,

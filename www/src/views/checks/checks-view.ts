@@ -99,6 +99,9 @@ export class StepChecks extends LitElement {
         background: var(--_panel);
         user-select: all;
       }
+      .commands span {
+        display: inline-block;
+      }
     `,
   ];
 
@@ -144,7 +147,7 @@ export class StepChecks extends LitElement {
       <div class="claim"><span>${fact.text[this.language]}</span>${this.#verdict(fact)}</div>
       <dl class="values">
         ${term(text.value, fact.value === undefined ? text.pending : this.#format(fact.value, fact))}
-        ${fact.expected ? term(text.expected, this.#format(parseExpected(fact.expected), fact)) : nothing}
+        ${fact.expected ? term(fact.kind === "timing" ? text.recorded : text.expected, this.#format(parseExpected(fact.expected), fact)) : nothing}
         ${fact.book === undefined ? nothing : term(text.book, this.#format(fact.book, fact))}
       </dl>
     </li>`;
@@ -172,11 +175,16 @@ export class StepChecks extends LitElement {
     const flags = { run: `--seed ${this.seed}`, real: "--real", bootstrap: "--bootstrap localhost:9092" };
     return (["run", "real", "bootstrap"] as const)
       .filter((mode) => runModes.includes(mode))
-      .map((mode) => term(text[mode], ["steplog run", shellQuoted(name), ...knobs, flags[mode]].join(" ")));
+      .map((mode) => term(text[mode], unbroken(["steplog run", shellQuoted(name), ...knobs, flags[mode]])));
   }
 }
 
-function term(name: string, value: string): TemplateResult {
+/** Keeps each part on one line where it fits. A browser would otherwise wrap after a flag's hyphens. */
+function unbroken(parts: string[]): TemplateResult {
+  return html`${parts.map((part, index) => html`${index > 0 ? " " : ""}<span>${part}</span>`)}`;
+}
+
+function term(name: string, value: TemplateResult | string): TemplateResult {
   return html`<div>
     <dt>${name}</dt>
     <dd>${value}</dd>

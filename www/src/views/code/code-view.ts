@@ -12,6 +12,8 @@ import { highlight } from "./highlight.js";
 
 type Client = LessonInfo["clients"][number];
 
+/** Kept visible above and below the current line. */
+const CONTEXT_PX = 30;
 const COPY_FEEDBACK_MS = 2_000;
 
 @customElement("step-code")
@@ -160,11 +162,10 @@ export class StepCode extends LitElement {
   protected override willUpdate(changed: PropertyValues): void {
     if (!["session", "lesson", "chosen"].some((name) => changed.has(name))) return;
     const candidates = this.#candidates;
-    // Consumers and transactional clients have the programs in which the order of calls matters.
+    // Group members and transactional clients have the programs in which the order of calls matters.
     this.#client =
       candidates.find(({ name }) => name === this.chosen) ??
-      candidates.find(({ kind }) => kind === "consumer") ??
-      candidates.find(({ config }) => config.some(([key]) => key === "transactional.id")) ??
+      candidates.find(({ config }) => config.some(([key]) => key === "group.id" || key === "transactional.id")) ??
       candidates[0];
     this.#code = this.#client && this.session.code(this.#client.name);
   }
@@ -175,20 +176,23 @@ export class StepCode extends LitElement {
     const key = `${this.#client?.name} ${line?.offsetTop}`;
     if (!listing || key === this.#revealed) return;
     this.#revealed = key;
+    if (!line) return;
     // Scrolls only the listing. `scrollIntoView` would also scroll the host page.
-    const top = line?.offsetTop ?? listing.scrollTop;
-    if (top < listing.scrollTop || top + (line?.offsetHeight ?? 0) > listing.scrollTop + listing.clientHeight)
-      listing.scrollTop = top - listing.clientHeight / 3;
+    const [top, bottom] = [line.offsetTop - CONTEXT_PX, line.offsetTop + line.offsetHeight + CONTEXT_PX];
+    if (top < listing.scrollTop || bottom > listing.scrollTop + listing.clientHeight)
+      listing.scrollTop = line.offsetTop - listing.clientHeight / 2;
   }
 
   override render(): TemplateResult {
     const text = codeMessages[this.language];
     const [client, code] = [this.#client, this.#code];
     if (!client || !code) return html`<p>${text.empty}</p>`;
+    // The Java listing starts with the settings.
+    const listsSettings = this.prefersJava && code.java !== undefined;
     const settings = client.config.map(([key, value], index) => html`${index > 0 ? " · " : ""}${key}=<b>${value}</b>`);
     return html`
       <div class="toolbar">${this.#chooser(client)} ${code.java ? this.#javaControls(code.java) : nothing}</div>
-      <p class="settings">${settings.length > 0 ? settings : text.defaults}</p>
+      ${listsSettings ? nothing : html`<p class="settings">${settings.length > 0 ? settings : text.defaults}</p>`}
       <div class="listing" role="group" tabindex="0" aria-label=${text.listing(client.name)} @keydown=${keepScrollKeys}>
         <ol>
           ${this.#lines(client, code)}

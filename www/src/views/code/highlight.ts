@@ -22,8 +22,14 @@ export function highlight(line: string): (TemplateResult | string)[] {
   let end = 0;
   for (const match of line.matchAll(TOKEN)) {
     const [kind] = Object.entries(match.groups ?? {}).find(([, text]) => text !== undefined) ?? [];
-    parts.push(line.slice(end, match.index), html`<span class=${kind ?? ""}>${match[0]}</span>`);
+    parts.push(...breakable(line.slice(end, match.index)), html`<span class=${kind ?? ""}>${match[0]}</span>`);
     end = match.index + match[0].length;
   }
-  return [...parts, line.slice(end)];
+  return [...parts, ...breakable(line.slice(end))];
+}
+
+/** Lets a long line wrap after an opening parenthesis or between chained calls, instead of inside a name. */
+function breakable(code: string): (TemplateResult | string)[] {
+  const pieces = code.replace(/\((?!\))|\)(?=\.)/g, "$&\n").split("\n");
+  return pieces.flatMap((piece, index) => (index === 0 ? [piece] : [html`<wbr />`, piece]));
 }

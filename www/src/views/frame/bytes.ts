@@ -46,7 +46,7 @@ export class StepBytes extends LitElement {
       .fields,
       .bytes {
         position: relative;
-        max-height: 220px;
+        max-height: 260px;
         padding: 3px;
         border: 1px solid var(--_line);
         border-radius: 6px;
@@ -177,7 +177,7 @@ export class StepBytes extends LitElement {
       @pointermove=${() => this.#select(index, ".bytes")}
       @click=${() => this.#select(index, ".bytes")}
     >
-      <span class="indent">${" ".repeat(field.depth)}</span>
+      <span class="indent">${"  ".repeat(field.depth)}</span>
       <span class="entry"><span class="name">${field.name}</span> ${field.value}</span>
     </div>`;
   }

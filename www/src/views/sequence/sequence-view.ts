@@ -80,6 +80,7 @@ export class StepSequence extends LitElement {
     if (any("session")) this.#hasSeveralPartitions = false;
     if (any("session", "timeline", "fold")) this.#beats = this.session.beats(this.fold);
     if (moved || any("session", "fold")) [this.pages, this.scrolledBack, this.active] = [1, 0, undefined];
+    if (any("width", "height")) this.scrolledBack = 0;
     if (this.width === 0) return;
     if (moved || any("session", "timeline", "fold", "language", "width", "pages")) this.#layOut();
     while (this.#hasEarlier && this.#top < OVERSCAN_PX) {
@@ -265,8 +266,9 @@ export class StepSequence extends LitElement {
   }
 
   #onScroll(): void {
-    const top = this.scroller?.scrollTop ?? 0;
-    if (Math.abs(top - this.#top) >= 1) this.#scrollTo(top);
+    const { scrollTop = 0, clientHeight = 0 } = this.scroller ?? {};
+    // Resizing also fires scroll events, before the new size is known here.
+    if (Math.abs(clientHeight - this.height) <= 1 && Math.abs(scrollTop - this.#top) >= 1) this.#scrollTo(scrollTop);
   }
 
   #scrollTo(top: number): void {

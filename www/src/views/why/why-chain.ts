@@ -11,6 +11,25 @@ import type { Language } from "../../messages/language.js";
 import { whyMessages } from "../../messages/why.js";
 import { shared } from "../../theme.js";
 
+/** The experiment or the application did these, so the link below one is not its cause. */
+const ROOT_CAUSES: readonly WhyStep["kind"][] = ["killed", "dying", "held", "cut", "sent-again", "send-called"];
+
+function connective(previous: WhyStep, step: WhyStep): "because" | "meanwhile" | "earlier" | "later" {
+  if (step.kind === "ok" || step.kind === "failed") return "meanwhile";
+  if (step.event > previous.event) return "later";
+  if (previous.kind === "new-leader") return ROOT_CAUSES.includes(step.kind) ? "because" : "earlier";
+  // What else precedes a request, such as an earlier attempt or a crash, only decided when it was sent.
+  if (previous.kind === "frame-sent") return step.kind === "send-called" ? "because" : "earlier";
+  return ROOT_CAUSES.includes(previous.kind) ? "earlier" : "because";
+}
+
+/** Within one event, the engine lists the input before what it caused. */
+function effectsFirst(steps: WhyStep[]): WhyStep[] {
+  const first = ({ event }: WhyStep): number => steps.findIndex((step) => step.event === event);
+  const isInput = ({ kind }: WhyStep): number => Number(kind === "frame-delivered" || kind === "written");
+  return steps.toSorted((a, b) => first(a) - first(b) || isInput(a) - isInput(b));
+}
+
 @customElement("step-why")
 export class StepWhy extends LitElement {
   @property({ attribute: false }) steps: WhyStep[] = [];
@@ -76,15 +95,17 @@ export class StepWhy extends LitElement {
 
   override render(): TemplateResult {
     if (this.steps.length === 0) return html`<p>${whyMessages[this.language].empty}</p>`;
+    const steps = effectsFirst(this.steps);
     return html`<ol>
-      ${this.steps.map((step, index) => this.#link(step, index === 0))}
+      ${steps.map((step, index) => this.#link(step, steps[index - 1]))}
     </ol>`;
   }
 
-  #link(step: WhyStep, isFirst: boolean): TemplateResult {
+  #link(step: WhyStep, previous: WhyStep | undefined): TemplateResult {
     const text = whyMessages[this.language];
-    const who = laneName(this.timeline, step.lane ?? -1, this.language);
-    const connective = step.kind === "ok" || step.kind === "failed" ? text.meanwhile : text.because;
+    const lane = step.lane ?? -1;
+    const who = laneName(this.timeline, lane, this.language);
+    const isClient = this.timeline.lanes[lane]?.kind === "client";
     return html`<li>
       <button
         aria-current=${step.event === this.event ? "step" : nothing}
@@ -92,8 +113,8 @@ export class StepWhy extends LitElement {
       >
         <span class="time">${seconds(step.us)}</span>
         <span>
-          ${isFirst ? nothing : html`<span class="connective">${connective}</span>`}
-          ${text.link[step.kind]({ ...step, who, value: quoted(this.label) })}
+          ${previous ? html`<span class="connective">${text[connective(previous, step)]}</span>` : nothing}
+          ${text.link[step.kind]({ ...step, who, isClient, value: quoted(this.label) })}
         </span>
       </button>
     </li>`;
