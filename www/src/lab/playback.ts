@@ -3,7 +3,7 @@
 import type { Run } from "./run.js";
 
 const SPEEDS = [1, 4, 0.25];
-const READING_MS = { base: 1800, perCharacter: 38 };
+const READING_MS = { base: 1500, perCharacter: 30 };
 /** A run plays in about this time, but never slower than the minimum rate. */
 const RUN_SECONDS = 30;
 const BEATS_PER_SECOND_MIN = 4;

@@ -3,6 +3,7 @@
 import { computePosition, flip, offset, shift, size } from "@floating-ui/dom";
 import { html, type TemplateResult } from "lit";
 
+import { copyText } from "../clipboard.js";
 import type { Bytes, Scene, WhyStep } from "../engine/index.js";
 import { clusterMessages } from "../messages/cluster.js";
 import { labMessages, type LabMessages } from "../messages/lab.js";
@@ -128,12 +129,8 @@ function shareForm(link: string, text: LabMessages): TemplateResult {
   const copy = async ({ currentTarget: button }: Event): Promise<void> => {
     if (!(button instanceof HTMLElement)) return;
     const form = button.parentElement;
-    // Where there is no clipboard API, the selected link is still there to copy by hand.
-    form?.querySelector("input")?.select();
-    await navigator.clipboard?.writeText(link).then(
-      () => form?.querySelector("output")?.replaceChildren(text.copied),
-      () => undefined,
-    );
+    if (form && (await copyText(link, form))) form.querySelector("output")?.replaceChildren(text.copied);
+    button.focus();
   };
   return html`<h3>${text.share}</h3>
     <p>${text.shareHint}</p>

@@ -63,28 +63,36 @@ export class Run {
 
   /** Resolves to false if the move was cancelled or failed. */
   async go(destination: Destination): Promise<boolean> {
-    if (this.#closed) return false;
-    const signal = this.#restart();
     try {
-      const lesson = this.replaying ? this.session.lesson() : this.state.lesson;
-      const target = resolve(destination, lesson);
-      const progress = await workUntil(this.session, ({ computedUs }) => this.#covers(target, computedUs), signal);
-      if (!progress || signal.aborted) return false;
-      const timeline = this.#computed && !this.replaying ? this.state.timeline : this.session.timeline();
-      const branches = this.#computed && !this.replaying ? this.state.branches : this.session.branches();
-      const step = this.#seek(target, timeline);
-      const opening = destination === "first" && step === undefined;
-      this.#state = { lesson, timeline, branches, step, opening, position: this.session.position() };
-      this.unapplied = progress.unapplied;
-      this.replaying = false;
-      this.#computed = progress.done;
-      this.#listener.changed();
-      if (!progress.done) void this.#computeRest(signal);
-      return true;
+      return await this.#go(destination);
     } catch (error) {
       this.#listener.failed(error);
       return false;
     }
+  }
+
+  async #go(destination: Destination): Promise<boolean> {
+    if (this.#closed) return false;
+    const { session } = this;
+    const signal = this.#restart();
+    // Replaying a link can change the knobs, and with them the steps.
+    if (this.replaying && (!(await workUntil(session, () => true, signal)) || signal.aborted)) return false;
+    const lesson = this.replaying ? session.lesson() : this.state.lesson;
+    const target = resolve(destination, lesson);
+    const progress = await workUntil(session, ({ computedUs }) => this.#covers(target, computedUs), signal);
+    if (!progress || signal.aborted) return false;
+    const isUnchanged = this.#computed && !this.replaying;
+    const timeline = isUnchanged ? this.state.timeline : session.timeline();
+    const branches = isUnchanged ? this.state.branches : session.branches();
+    const step = this.#seek(target, timeline);
+    const opening = destination === "first" && step === undefined;
+    this.#state = { lesson, timeline, branches, step, opening, position: session.position() };
+    this.unapplied = progress.unapplied;
+    this.replaying = false;
+    this.#computed = progress.done;
+    this.#listener.changed();
+    if (!progress.done) void this.#computeRest(signal);
+    return true;
   }
 
   /** To the next or previous event of a kind. Past the last one it goes to the end, and before the first to the start. */
@@ -105,10 +113,16 @@ export class Run {
   async apply(action: UserAction): Promise<void> {
     if ("value" in action) await loadCodecsFor([action.value]);
     if (this.#closed) return;
-    const destination = action.kind === "knob" || action.kind === "setting" ? this.#counterpart() : "here";
+    const here = this.#counterpart();
     this.session.apply(action);
     this.replaying = true;
-    await this.go(action.kind === "setting" ? "last" : destination);
+    try {
+      await this.#go(action.kind === "knob" ? here : action.kind === "setting" ? "last" : "here");
+    } catch (error) {
+      // The cluster did not start with this setting, and the session has returned to the previous branch.
+      await this.go(here);
+      throw error;
+    }
   }
 
   async switchTo(branch: number): Promise<void> {

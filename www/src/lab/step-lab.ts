@@ -278,7 +278,7 @@ export class StepLab extends LitElement {
     this.#shown = now;
     if (before?.lesson === now.lesson && before.position.event === now.position.event && before.step === now.step)
       return;
-    const forward = before?.lesson === now.lesson && before.position.event < now.position.event;
+    const forward = before ? before.lesson === now.lesson && before.position.event < now.position.event : this.autoplay;
     // After the render that the measurement may have asked for.
     void this.updateComplete.then(() => this.updateComplete).then(() => this.#motion.update(this.renderRoot, forward));
     this.#emit(before ? "step-change" : "step-ready", this.#status(run));

@@ -21,6 +21,8 @@ const en = {
     closed: "closed",
   } satisfies Record<Status, string>,
   restarted: "restarted",
+  recovered: (from: Status): string =>
+    from === "power-cut" ? "back after power loss" : from === "disk-lost" ? "back with an empty disk" : "restarted",
   cutOff: (peers: string): string => `no link to ${peers}`,
   roles: { leader: "leader", inSync: "in sync", eligible: "eligible", outOfSync: "out of sync" },
   leader: (id: number | undefined): string => (id === undefined ? "no leader" : `leader ${id}`),
@@ -36,7 +38,7 @@ const en = {
   gap: (first: number, last: number): string => `Show offsets ${first} to ${last}`,
   more: (count: number): string => `${count} more`,
   marks: {
-    lost: "acknowledged, then lost",
+    lost: "reported as sent, but lost",
     diverged: "stale copy, to be truncated",
     duplicate: "duplicate",
     reordered: "out of order",
@@ -105,6 +107,7 @@ const zh: ClusterMessages = {
     closed: "已关闭",
   },
   restarted: "已重启",
+  recovered: (from) => (from === "power-cut" ? "断电后重启" : from === "disk-lost" ? "换空盘后重启" : "已重启"),
   cutOff: (peers) => `与 ${peers} 断连`,
   roles: { leader: "leader", inSync: "同步中", eligible: "可当选", outOfSync: "不在 ISR" },
   leader: (id) => (id === undefined ? "没有 leader" : `leader ${id}`),
@@ -120,7 +123,7 @@ const zh: ClusterMessages = {
   gap: (first, last) => `展开位移 ${first} 到 ${last}`,
   more: (count) => `另有 ${count} 条`,
   marks: {
-    lost: "已确认，但丢失了",
+    lost: "报告成功，却丢失了",
     diverged: "过期数据，将被截断",
     duplicate: "重复",
     reordered: "乱序",

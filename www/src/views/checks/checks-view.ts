@@ -3,6 +3,7 @@
 import { LitElement, css, html, nothing, type TemplateResult } from "lit";
 import { customElement, property } from "lit/decorators.js";
 
+import { experimentNames } from "../../engine/assets.js";
 import type { Checks, LessonInfo } from "../../engine/index.js";
 import { grouped, seconds, signed } from "../../format.js";
 import { command } from "../../lab/commands.js";
@@ -170,12 +171,13 @@ export class StepChecks extends LitElement {
 
   #commands(): TemplateResult[] {
     const { name, runModes } = this.lesson;
+    const argument = experimentNames.includes(name) ? name : `${name}.toml`;
     const text = checksMessages[this.language];
     const knobs = Object.entries(this.knobs).map(([knob, value]) => `--knob ${shellQuoted(`${knob}=${value}`)}`);
     const flags = { run: `--seed ${this.seed}`, real: "--real", bootstrap: "--bootstrap localhost:9092" };
     return (["run", "real", "bootstrap"] as const)
       .filter((mode) => runModes.includes(mode))
-      .map((mode) => term(text[mode], unbroken(["steplog run", shellQuoted(name), ...knobs, flags[mode]])));
+      .map((mode) => term(text[mode], unbroken(["steplog run", shellQuoted(argument), ...knobs, flags[mode]])));
   }
 }
 

@@ -36,8 +36,8 @@ function summary(partition: PartitionView, { text }: Picture): TemplateResult {
   return html`<p class="summary">
     <b>${partitionName(partition)}</b>
     ${leader === undefined ? html`<span class="bad">${text.leader(leader)}</span>` : nothing}
-    <span class=${isr.length < minIsr ? "bad" : ""}>ISR ${isr.toSorted((a, b) => a - b).join(", ") || "∅"}</span>
-    ${elr.length > 0 ? html`<span>ELR ${elr.join(", ")}</span>` : nothing}
+    <span class=${isr.length < minIsr ? "bad" : ""}>ISR [${isr.toSorted((a, b) => a - b).join(", ")}]</span>
+    ${elr.length > 0 ? html`<span>ELR [${elr.join(", ")}]</span>` : nothing}
     <span>${text.leaderEpoch(leaderEpoch)}</span>
     ${minIsr > 1 ? html`<span>min ISR ${minIsr}</span>` : nothing}
   </p>`;
@@ -63,6 +63,7 @@ function nodeCard(node: NodeView, hasQuorum: boolean, picture: Picture): Templat
     ${only?.partition.replicas.length === 1 ? html`<span class="note">${partitionName(only.partition)}</span>` : nothing}
     ${scene.partitions.length === 0 ? html`<span class="note">${text.noTopics}</span>` : nothing}
     ${only?.role ? pill(text.roles[only.role], ROLE_TONES[only.role]) : nothing} ${statusPill(node.status, picture)}
+    ${node.recoveredFrom && node.status === "running" ? pill(text.recovered(node.recoveredFrom), "plain") : nothing}
     ${hasQuorum && node.activeController ? pill(text.activeController, "plain") : nothing}
     ${cutPill(String(node.id), picture)}
   `;
@@ -71,8 +72,7 @@ function nodeCard(node: NodeView, hasQuorum: boolean, picture: Picture): Templat
     ${logs.map(
       ({ partition, replica, role }) =>
         html`<div class="log">
-          ${only ? nothing : logName(partition, role, picture)}
-          ${logStrip(partition, replica, picture)}
+          ${only ? nothing : logName(partition, role, picture)} ${logStrip(partition, replica, picture)}
         </div>`,
     )}
   </div>`;
@@ -85,7 +85,8 @@ function logName(partition: PartitionView, role: Role | undefined, { scene, text
     ({ group, status, assignment }) =>
       group !== undefined && status === "running" && assignment.some((owned) => partitionName(owned) === name),
   );
-  const assigned = owners.length > 0 && partition.replicas.length === 1 ? `→ ${owners.map((owner) => owner.name).join(", ")}` : "";
+  const assigned =
+    owners.length > 0 && partition.replicas.length === 1 ? `→ ${owners.map((owner) => owner.name).join(", ")}` : "";
   const note = role ? text.roles[role] : assigned;
   return html`<div class="log-name ${note ? "with-note" : ""}" title=${name}>
     <span>${name}</span>

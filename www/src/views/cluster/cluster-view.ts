@@ -81,7 +81,9 @@ function legend({ scene, layout, text }: Picture): TemplateResult {
   return html`<p class="legend">
     ${[...states].map(
       (state) =>
-        html`<span><i class="chip ${state}" aria-hidden="true">${MARKER_SYMBOLS[state] ?? ""}</i>${text.marks[state]}</span>`,
+        html`<span
+          ><i class="chip ${state}" aria-hidden="true">${MARKER_SYMBOLS[state] ?? ""}</i>${text.marks[state]}</span
+        >`,
     )}
     ${[...new Set(bars.map(({ kind }) => kind))].map((kind) => html`<span><i class="bar ${kind}"></i>${text[kind]}</span>`)}
   </p>`;

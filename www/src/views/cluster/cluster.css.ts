@@ -2,7 +2,6 @@ import { css } from "lit";
 
 export const clusterStyles = css`
   .cluster {
-    --cell-font: 13px;
     display: flex;
     flex-direction: column;
     height: 100%;
@@ -11,15 +10,6 @@ export const clusterStyles = css`
     scrollbar-width: thin;
     outline-offset: -2px;
     font-size: 13px;
-  }
-  .cluster.large {
-    --cell-font: 14px;
-  }
-  .cluster.normal {
-    --cell-font: 12px;
-  }
-  .cluster.dense {
-    --cell-font: 11px;
   }
   .cluster p {
     margin: 0;
@@ -335,7 +325,6 @@ export const clusterStyles = css`
   .record text {
     fill: var(--text);
     font-family: var(--_mono);
-    font-size: var(--cell-font);
     text-anchor: middle;
     dominant-baseline: central;
   }

@@ -13,6 +13,7 @@ export interface Layout {
   density: Density["name"];
   cellWidth: number;
   cellHeight: number;
+  fontSize: number;
   rulerHeight: number;
   /** Lines reserved below a log for labels such as the high watermark. Without any, a legend explains the bars. */
   labelLines: number;
@@ -25,10 +26,10 @@ export interface Layout {
 }
 
 const DENSITIES = [
-  { name: "large", cell: 38, ruler: 16, character: 8.5, labels: true },
-  { name: "roomy", cell: 30, ruler: 14, character: 7.9, labels: true },
-  { name: "normal", cell: 23, ruler: 12, character: 7.3, labels: true },
-  { name: "dense", cell: 18, ruler: 12, character: 6.7, labels: false },
+  { name: "large", cell: 38, ruler: 16, font: 14, labels: true },
+  { name: "roomy", cell: 30, ruler: 14, font: 13, labels: true },
+  { name: "normal", cell: 23, ruler: 12, font: 12, labels: true },
+  { name: "dense", cell: 18, ruler: 12, font: 11, labels: false },
 ] as const;
 type Density = (typeof DENSITIES)[number];
 
@@ -40,9 +41,10 @@ const CARD_HEIGHT = 39;
 const ROW_GAP = 2;
 const SUMMARY_HEIGHT = 19;
 const TRANSACTION_HEIGHT = 60;
+const CHARACTER_EM = 0.61;
 const NAME_CHARACTER = 7;
 const NAME_WIDTH_MAX = 104;
-/** Larger cells are not worth showing fewer than this many. */
+/** Wider cells are not worth showing fewer than this many. */
 const COLUMNS_WANTED = 7;
 const COLUMNS_MIN = 3;
 const CHIP_LINE = 128;
@@ -80,22 +82,25 @@ export function layoutOf(scene: Scene, space: Space, labelColumns: number): Layo
     replicated * SUMMARY_HEIGHT +
     transactional * TRANSACTION_HEIGHT;
 
-  const sized = ({ name, cell, ruler, character, labels }: Density): Layout => {
-    const labelLines = labels && hasLabels ? 1 : 0;
-    const cellWidth = Math.max(cell + 2, Math.ceil(labelColumns * character) + 10);
-    return {
-      density: name,
-      cellWidth,
-      cellHeight: cell,
-      rulerHeight: ruler,
-      labelLines,
-      nameWidth,
-      stripWidth,
-      columns: Math.max(COLUMNS_MIN, Math.floor((stripWidth - CELL_GAP) / (cellWidth + CELL_GAP))),
-      spare: space.height - fixed - rows * (cell + ruler + labelLines * LABEL_LINE + ROW_GAP),
-    };
+  const rowHeight = ({ cell, ruler, labels }: Density): number =>
+    cell + ruler + (labels && hasLabels ? LABEL_LINE : 0) + ROW_GAP;
+  const spare = (density: Density): number => space.height - fixed - rows * rowHeight(density);
+  const density = DENSITIES.find((candidate) => spare(candidate) >= 0) ?? DENSITIES[3];
+  const widthOf = ({ cell, font }: Density): number =>
+    Math.max(cell + 2, Math.ceil(labelColumns * font * CHARACTER_EM) + 9);
+  const columnsOfSize = (size: Density): number => Math.floor((stripWidth - CELL_GAP) / (widthOf(size) + CELL_GAP));
+  const sizes = DENSITIES.slice(DENSITIES.indexOf(density));
+  const size = sizes.find((candidate) => columnsOfSize(candidate) >= COLUMNS_WANTED) ?? sizes.at(-2) ?? density;
+  return {
+    density: density.name,
+    cellWidth: widthOf(size),
+    cellHeight: density.cell,
+    fontSize: size.font,
+    rulerHeight: density.ruler,
+    labelLines: density.labels && hasLabels ? 1 : 0,
+    nameWidth,
+    stripWidth,
+    columns: Math.max(COLUMNS_MIN, columnsOfSize(size)),
+    spare: spare(density),
   };
-  const fits = ({ spare, columns, density }: Layout): boolean =>
-    spare >= 0 && (columns >= COLUMNS_WANTED || density === "normal");
-  return DENSITIES.map(sized).find(fits) ?? sized(DENSITIES[3]);
 }

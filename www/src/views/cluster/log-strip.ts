@@ -57,6 +57,7 @@ export function logStrip(partition: PartitionView, replica: ReplicaView, picture
   };
   return html`<svg
     class="strip"
+    font-size=${layout.fontSize}
     width=${stripWidth}
     height=${height}
     viewBox="0 0 ${stripWidth} ${height}"

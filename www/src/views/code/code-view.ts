@@ -7,7 +7,7 @@ import type { ClientView, CodeView, LessonInfo, Session } from "../../engine/ind
 import { codeMessages } from "../../messages/code.js";
 import type { Language } from "../../messages/language.js";
 import { shared } from "../../theme.js";
-import { copyText } from "./clipboard.js";
+import { copyText } from "../../clipboard.js";
 import { highlight } from "./highlight.js";
 
 type Client = LessonInfo["clients"][number];
