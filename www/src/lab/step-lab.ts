@@ -50,7 +50,8 @@ export class StepLab extends LitElement {
   @property() step = "";
   @property() view = "";
   @property({ reflect: true, useDefault: true }) theme = "";
-  @property({ reflect: true, useDefault: true }) override lang = "";
+  /** Only triggers a render. The built-in `lang` property sets the attribute, which `languageOf` reads. */
+  @property({ attribute: "lang" }) protected ownLanguage = "";
   @property({ type: Boolean }) autoplay = false;
   @state() private player: Player | undefined;
   @state() private failure = "";
