@@ -50,7 +50,7 @@ fn a_wrong_knob_exits_with_2_and_lists_the_valid_ones() {
 }
 
 #[test]
-fn a_lesson_without_facts_runs_and_traces_the_chosen_variant() {
+fn the_documented_lesson_runs_without_facts_and_its_narration_holds() {
     let example = include_str!("../../docs/lessons.md").split("```toml\n").nth(1).unwrap().split("```").next().unwrap();
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("mine.toml");
@@ -58,6 +58,8 @@ fn a_lesson_without_facts_runs_and_traces_the_chosen_variant() {
     let file = file.to_str().unwrap();
     let (code, stdout, stderr) = steplog(&["run", file]);
     assert!(code == 0 && stdout.contains("this experiment has no facts"), "{stdout}{stderr}");
+    let (code, _, stderr) = steplog(&["explain", file, "--all"]);
+    assert_eq!(code, 0, "{stderr}");
     let trace = |knobs: &[&str]| steplog(&[&["trace", file], knobs].concat()).1;
     let default = trace(&[]);
     assert!(trace(&["--knob", "acks=1"]) == default && trace(&["--knob", "acks=all"]) != default);

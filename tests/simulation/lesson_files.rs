@@ -231,6 +231,13 @@ fn a_lesson_that_is_cut_or_garbled_never_panics() {
 }
 
 #[test]
+fn deep_nesting_is_an_error_and_not_a_stack_overflow() {
+    let open = format!("{} = {{ ", ["a"; 40].join("."));
+    let error = read_lesson("deep", "deep.toml", &format!("{}b = 1{}", open.repeat(40), " }".repeat(40))).unwrap_err();
+    assert_eq!(error.message, "this is nested more than 32 levels deep");
+}
+
+#[test]
 fn bytes_of_another_format_version_are_refused_with_both_versions() {
     let lesson = compile(example());
     let mut bytes = lesson.to_bytes();

@@ -7,6 +7,9 @@ use toml::de::{DeArray, DeTable, DeValue};
 use super::knobs::{Choices, ELSE_KEY, Knobs, SWITCH_KEY, check_value, matches};
 use super::section::{Node, ONLY_KEY, Read, Source};
 
+/// Far more than a file needs, and far less than the stack holds. The TOML parser allows thousands of levels.
+const DEPTH_MAX: u32 = 32;
+
 /// The resolved top-level entries whose keys are `wanted`.
 pub(super) fn resolve<'a>(
     source: Source<'a>,
@@ -15,20 +18,27 @@ pub(super) fn resolve<'a>(
     root: &DeTable<'a>,
     wanted: impl Fn(&str) -> bool,
 ) -> Read<DeTable<'a>> {
-    let resolver = Resolver { source, knobs, choices };
+    let resolver = Resolver { source, knobs, choices, depth: 0 };
     let entries = root.iter().filter(|(key, _)| wanted(key.get_ref()));
     entries.map(|(key, node)| Ok((key.clone(), resolver.node(node)?))).collect()
 }
 
+#[derive(Clone, Copy)]
 struct Resolver<'a> {
     source: Source<'a>,
     knobs: &'a Knobs,
     choices: &'a Choices,
+    depth: u32,
 }
 
 impl<'a> Resolver<'a> {
-    /// The TOML parser limits nesting, and so this recursion.
-    fn node(&self, node: &Node<'a>) -> Read<Node<'a>> {
+    fn node(mut self, node: &Node<'a>) -> Read<Node<'a>> {
+        if self.depth == DEPTH_MAX {
+            return Err(self
+                .source
+                .error_at(node.span().start, format!("this is nested more than {DEPTH_MAX} levels deep")));
+        }
+        self.depth += 1;
         let value = match node.get_ref() {
             DeValue::Table(table) => match table.get(SWITCH_KEY) {
                 Some(name) => return self.switch(node, table, name),
@@ -43,7 +53,7 @@ impl<'a> Resolver<'a> {
         Ok(Spanned::new(node.span(), value))
     }
 
-    fn array(&self, array: &DeArray<'a>) -> Read<DeArray<'a>> {
+    fn array(self, array: &DeArray<'a>) -> Read<DeArray<'a>> {
         let mut kept = DeArray::new();
         for element in array {
             // Before the element is resolved, so that its switches need no case for the values that it excludes.
@@ -59,12 +69,12 @@ impl<'a> Resolver<'a> {
         Ok(kept)
     }
 
-    fn exists(&self, element: &Node<'a>) -> Read<bool> {
+    fn exists(self, element: &Node<'a>) -> Read<bool> {
         let Some(only) = element.get_ref().get(ONLY_KEY) else { return Ok(true) };
         Ok(matches(&self.knobs.condition(self.source, ONLY_KEY, &self.node(only)?)?, self.choices))
     }
 
-    fn switch(&self, node: &Node<'a>, table: &DeTable<'a>, name: &Node<'a>) -> Read<Node<'a>> {
+    fn switch(self, node: &Node<'a>, table: &DeTable<'a>, name: &Node<'a>) -> Read<Node<'a>> {
         let byte = name.span().start;
         let Some(name) = name.get_ref().as_str() else {
             return Err(self.source.error_at(byte, "`knob` must be the name of a [[knob]], in quotes"));
