@@ -8,6 +8,8 @@
 
 #![forbid(unsafe_code)]
 #![warn(clippy::iter_over_hash_type)]
+// The reader wasm omits `view` and `web`, and so the users of some internal items.
+#![cfg_attr(all(target_arch = "wasm32", feature = "reader"), allow(dead_code, unused_imports))]
 
 pub mod broker;
 pub mod client;
@@ -28,6 +30,7 @@ pub mod server;
 pub mod sim;
 #[doc(hidden)]
 pub mod sorted;
+#[cfg(not(all(target_arch = "wasm32", feature = "reader")))]
 pub mod view;
 #[cfg(all(target_arch = "wasm32", not(feature = "reader")))]
 pub mod web;

@@ -19,6 +19,7 @@ const codec = check("codec program", "cargo build --release -p steplog-codecs --
 
 const kill = `node tests/kill/run.mjs --rounds 3 --binary ${binary} --no-build`;
 const wasmPackages = "-p steplog -p steplog-codecs -p wasm-tests --no-default-features -F steplog-codecs/web";
+const wasmClippy = (packages) => `cargo clippy ${packages} --lib --target wasm32-unknown-unknown -- -D warnings`;
 
 const parts = {
   build: () => [debug, release, page, check("tsc", "npm run typecheck", page)],
@@ -27,7 +28,8 @@ const parts = {
     check("eslint", "npx eslint ."),
     check("prettier", "npx prettier --check ."),
     check("clippy", "cargo clippy --workspace --all-targets -- -D warnings"),
-    check("clippy for the page", `cargo clippy ${wasmPackages} --lib --target wasm32-unknown-unknown -- -D warnings`),
+    check("clippy for the page", wasmClippy(wasmPackages)),
+    check("clippy for the reader", wasmClippy("-p steplog --no-default-features -F reader")),
   ],
   rust: () => [
     {
@@ -47,7 +49,11 @@ const parts = {
     install.chromium();
     install.wasmPack();
     return [
-      nodeTests("wasm size and panics", "tests/wasm/size.test.mjs tests/wasm/panic.test.ts", page),
+      nodeTests(
+        "wasm size, panics and reader",
+        "tests/wasm/size.test.mjs tests/wasm/panic.test.ts tests/wasm/reader.test.ts",
+        page,
+      ),
       tests("wasm in Chromium", `${typescript} tests/wasm/run.ts`, release, page),
     ];
   },

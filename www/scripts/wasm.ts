@@ -1,4 +1,4 @@
-// Builds the page's two wasm modules and their bindings into www/pkg.
+// Builds the page's three wasm modules and their bindings into www/pkg.
 import { cpSync, existsSync, renameSync, rmSync, statSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
@@ -12,10 +12,22 @@ export type Profile = "web" | "web-dist";
 export const xtask = join(targetDirectory, "debug/xtask");
 
 const TARGET = "wasm32-unknown-unknown";
-const MODULES = [
+
+interface Module {
+  name: string;
+  crate: string;
+  features: string;
+  /** A Cargo profile that replaces the site's. */
+  profile?: string;
+}
+
+const MODULES: Module[] = [
   { name: "steplog", crate: "steplog", features: "" },
   { name: "codecs", crate: "steplog-codecs", features: "web" },
+  // Loaded only for an author's own file, so it goes without the slow link-time optimization.
+  { name: "reader", crate: "steplog", features: "reader", profile: "web-reader" },
 ];
+
 /** What rustc emits by default. Browsers have supported all of it since 2022. */
 const WASM_FEATURES = [
   "bulk-memory",
@@ -26,11 +38,11 @@ const WASM_FEATURES = [
   "multivalue",
 ];
 
-export async function compileWasm(profile: Profile): Promise<void> {
+export async function compileWasm(siteProfile: Profile): Promise<void> {
   // Keeps the builder's home directory out of panic messages.
   const cargoHome = process.env["CARGO_HOME"] ?? join(homedir(), ".cargo");
   const rustflags = JSON.stringify([`--remap-path-prefix=${cargoHome}=cargo`]);
-  for (const { crate, features } of MODULES)
+  for (const { crate, features, profile = siteProfile } of MODULES)
     await run("cargo", [
       ...["rustc", "--package", crate, "--lib", "--crate-type=cdylib", "--no-default-features", "--features", features],
       ...["--profile", profile, "--target", TARGET, "--config", `target.${TARGET}.rustflags=${rustflags}`],
@@ -39,17 +51,16 @@ export async function compileWasm(profile: Profile): Promise<void> {
 
 const modifiedAt = (path: string): number => (existsSync(path) ? statSync(path).mtimeMs : 0);
 
-export async function bindWasm(profile: Profile): Promise<void> {
-  const directory = join(targetDirectory, TARGET, profile);
-  const bind = async ({ name, crate }: (typeof MODULES)[number]): Promise<void> => {
-    const compiled = join(directory, `${crate.replaceAll("-", "_")}.wasm`);
-    const cached = join(directory, `${name}-bindings`);
+export async function bindWasm(siteProfile: Profile): Promise<void> {
+  const bind = async ({ name, crate, profile = siteProfile }: Module): Promise<void> => {
+    const compiled = join(targetDirectory, TARGET, profile, `${crate.replaceAll("-", "_")}.wasm`);
+    const cached = join(targetDirectory, TARGET, siteProfile, `${name}-bindings`);
     if (modifiedAt(cached) <= Math.max(modifiedAt(compiled), modifiedAt(import.meta.filename))) {
       // Renamed at the end, so an interrupted build is not mistaken for a finished one.
       const staging = `${cached}.tmp`;
       for (const stale of [cached, staging]) rmSync(stale, { recursive: true, force: true });
       await run(xtask, ["bind", compiled, name, staging]);
-      if (profile === "web-dist") await optimize(join(staging, `${name}_bg.wasm`));
+      if (siteProfile === "web-dist") await optimize(join(staging, `${name}_bg.wasm`));
       renameSync(staging, cached);
     }
     cpSync(cached, join(root, "www/pkg"), { recursive: true });

@@ -19,6 +19,7 @@ use toml::de::DeTable;
 
 use self::knobs::{Choices, Knobs, describe};
 use self::scenario::Reader;
+#[cfg(not(target_arch = "wasm32"))]
 pub use self::section::FileError;
 use self::section::{At, Read, Section, Source};
 use super::syntax::did_you_mean;

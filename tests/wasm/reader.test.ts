@@ -1,0 +1,33 @@
+// The reader wasm compiles a file to the same bytes as the site build, and neither module contains the other.
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+
+import * as reader from "../../www/pkg/reader.js";
+import { root } from "../support/install.mjs";
+
+const read = (path: string): Buffer => readFileSync(join(root, path));
+const source = read("tests/experiments/acks-1-loss/experiment.toml").toString();
+
+reader.initSync({ module: readFileSync(join(root, "www/pkg/reader_bg.wasm")) });
+
+test("a file with knobs compiles to the bytes of the native reader", () => {
+  const compiled = reader.compile("acks-1-loss", "mine.toml", source);
+  assert.ok(read("www/public/experiments/acks-1-loss.bin").equals(compiled));
+});
+
+test("a mistake is thrown with its file, line and column", () => {
+  assert.throws(() => reader.compile("mine", "mine.toml", "\ntitle = 3"), {
+    message: "mine.toml:2:9: `title` must be a table",
+  });
+  const withTwin = source.replace('default = "1"', 'default = "1"\nexperiments = { all = "acks-all-survives" }');
+  assert.throws(() => reader.compile("mine", "mine.toml", withTwin), /mine\.toml:\d+:\d+: .*built-in twin/);
+});
+
+test("the reader exports no engine, and the engine has no TOML parser", () => {
+  assert.deepEqual(Object.keys(reader).sort(), ["compile", "default", "initSync", "install_panic_hook"]);
+  const parserMessage = "string values must be quoted";
+  assert.ok(read("www/pkg/reader_bg.wasm").includes(parserMessage));
+  assert.ok(!read("www/pkg/steplog_bg.wasm").includes(parserMessage));
+});
