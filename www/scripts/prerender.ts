@@ -1,4 +1,5 @@
 // Fills the book's HTML with what the engine computes: each lab's opening picture, and the value of each fact.
+/// <reference types="vite/client" />
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { type Plugin, createServer } from "vite";
@@ -105,7 +106,7 @@ class Book {
     // Closed, so that a script that searches the lab finds only the live picture.
     const picture = (content: string): string =>
       `<div class="picture" inert${theme ? ` theme="${theme}"` : ""}><template shadowrootmode="closed">` +
-      `<link rel="stylesheet" href="${top}/${STYLESHEET}"><div class="styled" hidden>${content}</div></template></div>`;
+      `<link rel="stylesheet" href="${top}/${STYLESHEET}">${content}</template></div>`;
     return `${picture(opening)}<noscript>${narration}${picture(end)}${children}</noscript>`;
   }
 }

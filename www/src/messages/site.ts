@@ -8,7 +8,7 @@ const en = {
   browse: "All lessons",
   lessons: "Lessons",
   more: "More experiments",
-  moreNote: "Larger runs and special cases. Their captions are generated from events.",
+  moreNote: "Full-size runs and special cases.",
   search: "Search lessons and experiments",
   found: (count: number): string => (count === 1 ? "1 result" : `${count} results`),
   nothingFound: (query: string): string => `Nothing matches “${query}”. Try a Kafka term, such as acks or rebalance.`,
@@ -21,7 +21,7 @@ const en = {
   factFailed: "(not available)",
   noSuchFact: (experiment: string, name: string, names: string[]): string =>
     `The experiment “${experiment}” has no fact called “${name}”. It has: ${names.join(", ")}.`,
-  withoutScript: "Stepping needs JavaScript. This is how the run continues:",
+  withoutScript: "Stepping needs JavaScript. These are the lesson's steps, followed by its result.",
 };
 
 const zh: typeof en = {
@@ -30,7 +30,7 @@ const zh: typeof en = {
   browse: "全部课程",
   lessons: "课程",
   more: "更多实验",
-  moreNote: "规模更大的实验和特殊情况，说明文字根据事件自动生成。",
+  moreNote: "完整规模的实验和特殊情况。",
   search: "搜索课程和实验",
   found: (count) => `找到 ${count} 项`,
   nothingFound: (query) => `没有找到“${query}”。试试 Kafka 术语，例如 acks 或再均衡。`,
@@ -42,7 +42,7 @@ const zh: typeof en = {
   lessonOfRun: "本实验对应的课程",
   factFailed: "（无法计算）",
   noSuchFact: (experiment, name, names) => `实验“${experiment}”没有名为“${name}”的结果。可选：${names.join("、")}。`,
-  withoutScript: "单步执行需要启用 JavaScript。后续过程如下：",
+  withoutScript: "单步执行需要启用 JavaScript。以下是本课的各个步骤和最终结果。",
 };
 
 export const siteMessages: Record<Language, typeof en> = { en, zh };

@@ -64,9 +64,9 @@ export function excerpt(entry: Entry, words: string[], language: Language): [str
     const before = about.slice(Math.max(0, start - EXCERPT.before), start);
     const after = about.slice(end, end + EXCERPT.after);
     return [
-      before.length < start ? `…${before.replace(/^\w*\s/, "")}` : before,
+      before.length < start ? `…${before.replace(/^[!-~]*\s/, "")}` : before,
       about.slice(start, end),
-      end + after.length < about.length ? `${after.replace(/\s\w*$/, "")}…` : after,
+      end + after.length < about.length ? `${after.replace(/\s[!-~]*$/, "")}…` : after,
     ];
   }
   return undefined;

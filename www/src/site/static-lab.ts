@@ -25,12 +25,38 @@ export interface StaticLab {
   end: string;
 }
 
+/**
+ * The live lab measures the brokers' room. These are its usual results in the book, in a 720 px column and on a
+ * 390 px phone, by the number of client columns beside the brokers.
+ */
+const SPACES: Record<0 | 1 | 2, [wide: Space, narrow: Space]> = {
+  0: [
+    { width: 690, height: 351 },
+    { width: 356, height: 440 },
+  ],
+  1: [
+    { width: 450, height: 351 },
+    { width: 356, height: 359 },
+  ],
+  2: [
+    { width: 341, height: 351 },
+    { width: 356, height: 330 },
+  ],
+};
+
 /** Shared by all pictures. A picture is `hidden` until this has loaded, so it never appears unstyled. */
 export const stylesheet = [
   ...labStyles,
   css`
-    .styled {
-      display: block;
+    @container lab (width > 560px) {
+      .wide-lab {
+        display: block;
+      }
+    }
+    @container lab (max-width: 560px) {
+      .narrow-lab {
+        display: block;
+      }
     }
   `,
 ]
@@ -71,11 +97,18 @@ export async function staticLab(
 function pictures(player: Player): Record<Language, string> {
   // These two views need script.
   if (player.view === "sequence" || player.view === "code") player.chosenView = "cluster";
-  const space: Space = DEFAULT_SPACE;
-  const picture = (language: Language): string =>
-    // Nothing in a picture can be clicked, and under Node a link would name a file on the builder's disk.
-    toHtml(labTemplate(player, { language, space })).replace(/<a\s+href="[^"]*"/g, "<a");
-  return { en: picture("en"), zh: picture("zh") };
+  const { scene } = player.drawing(DEFAULT_SPACE);
+  const hasLeft = scene.clients.some(({ role }) => role !== "consumer");
+  const hasRight = scene.clients.some(({ role }) => role === "consumer") || scene.database.length > 0;
+  const [wide, narrow] = SPACES[hasLeft && hasRight ? 2 : hasLeft || hasRight ? 1 : 0].map((space) => {
+    const picture = (language: Language): string =>
+      // Nothing in a picture can be clicked, and under Node a link would name a file on the builder's disk.
+      toHtml(labTemplate(player, { language, space })).replace(/<a\s+href="[^"]*"/g, "<a");
+    return { en: picture("en"), zh: picture("zh") };
+  });
+  const both = (language: Language): string =>
+    `<div class="wide-lab" hidden>${wide?.[language]}</div><div class="narrow-lab" hidden>${narrow?.[language]}</div>`;
+  return { en: both("en"), zh: both("zh") };
 }
 
 function narration({ run }: Player, language: Language): TemplateResult {

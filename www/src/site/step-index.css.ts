@@ -2,7 +2,6 @@ import { css } from "lit";
 
 export const indexStyles = css`
   :host {
-    container: index / inline-size;
     font-size: 15px;
   }
   p,
@@ -199,8 +198,8 @@ export const indexStyles = css`
     color: var(--_ink);
   }
 
-  .group + .more {
-    margin-top: 48px;
+  .more {
+    margin-top: 40px;
   }
   .more > p {
     margin-block: 4px 20px;
@@ -229,7 +228,8 @@ export const indexStyles = css`
     font-size: 12px;
   }
 
-  @container index (max-width: 1080px) {
+  /* Not a container query: containment would confine a full-screen lab where there is no Fullscreen API. */
+  @media (max-width: 1160px) {
     .featured {
       grid-template-columns: minmax(0, 720px);
       justify-content: center;
@@ -241,7 +241,7 @@ export const indexStyles = css`
       padding-top: 0;
     }
   }
-  @container index (max-width: 560px) {
+  @media (max-width: 624px) {
     .featured {
       gap: 24px;
       padding-top: 4px;
@@ -250,6 +250,7 @@ export const indexStyles = css`
       margin-top: 18px;
     }
     .introduction,
+    .position,
     .catalog {
       padding-inline: 8px;
     }
