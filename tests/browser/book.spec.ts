@@ -1,0 +1,92 @@
+// The book: pictures and facts that are rendered at build time, the lab's place on the page, and the list of lessons.
+import type { Page } from "@playwright/test";
+
+import type { Catalog } from "../../www/src/site/catalog.js";
+import { SITE, button, expect, test } from "./host.js";
+
+/** The static pictures are in closed shadow roots, which locators cannot enter. */
+async function openPictures(page: Page): Promise<void> {
+  await page.route(/\.html$/, async (route) => {
+    const html = await (await route.fetch()).text();
+    const body = html.replaceAll('shadowrootmode="closed"', 'shadowrootmode="open"');
+    await route.fulfill({ contentType: "text/html", body });
+  });
+}
+
+test.describe("without script", () => {
+  test.use({ javaScriptEnabled: false });
+
+  test("a lesson shows its opening picture, its steps and its last picture", async ({ page, host }) => {
+    await openPictures(page);
+    await page.goto(`${host.origin}${SITE}book/zh/experiments/acks-and-failover.html`);
+    const [opening, end] = [page.locator(".wide-lab").first(), page.locator(".wide-lab").last()];
+    await expect(opening.locator(".lab")).toHaveCSS("display", "flex");
+    await expect(opening.locator(".brokers .card")).toHaveCount(3);
+    await expect(opening.locator(".lost")).toHaveCount(0);
+    await expect(end.locator(".record.lost").first()).toBeVisible();
+    const steps = page.locator("noscript > ol > li");
+    await expect(steps).toHaveCount(await opening.locator(".stepper li").count());
+    await expect(steps.last()).toContainText(await end.locator(".narration b").first().innerText());
+  });
+
+  test("the chapter has its figures", async ({ page }) => {
+    await page.goto("/book/en/acks.html");
+    await expect(page.locator("main")).toContainText("Of 400 records");
+    await expect(page.locator('[data-fact="acks-all/lost"]')).toHaveText("0");
+    await expect(page.locator("step-fact")).toHaveCount(0);
+  });
+});
+
+for (const width of [1400, 390])
+  test(`at ${width} px nothing shifts when the lab replaces its picture`, async ({ page }) => {
+    await page.setViewportSize({ width, height: 1000 });
+    await openPictures(page);
+    let release = (): void => undefined;
+    const released = new Promise<void>((resolve) => (release = resolve));
+    await page.route(/\.wasm$/, (route) => released.then(() => route.continue()));
+    await page.goto("/book/en/experiments/acks-and-failover.html");
+    const boxes = (): Promise<unknown[]> =>
+      Promise.all(
+        ["main > pre", ".lab", ".brokers", ".narration"].map((part) =>
+          page.locator(part).filter({ visible: true }).boundingBox(),
+        ),
+      );
+    await expect(page.locator(".picture .lab").filter({ visible: true })).toBeVisible();
+    const before = await boxes();
+    release();
+    await expect(page.locator(".picture")).toBeHidden();
+    await expect.poll(boxes).toEqual(before);
+  });
+
+test("the lab is as wide as the text, and no page-turn area covers it", async ({ page }) => {
+  await page.goto("/book/en/acks.html");
+  const lab = page.locator("step-lab").first();
+  await expect(button(lab, "Next")).toBeVisible();
+  for (const width of [1100, 1381, 1400, 1920]) {
+    await page.setViewportSize({ width, height: 900 });
+    await expect(lab).toHaveCSS("width", "720px");
+    const atEdges = await lab.evaluate((lab) => {
+      const { left, right, top } = lab.getBoundingClientRect();
+      return [left + 1, right - 1].map((x) => document.elementFromPoint(x, top + 100)?.localName);
+    });
+    expect(atEdges, `${width} px`).toEqual(["step-lab", "step-lab"]);
+  }
+});
+
+test("the chapter fetches only the experiment that is in view", async ({ page }) => {
+  const fetched: string[] = [];
+  page.on("request", (request) => fetched.push(...(/[\w-]+\.bin$/.exec(request.url()) ?? [])));
+  await page.goto("/book/en/acks.html");
+  await button(page.locator("step-lab").first(), "Next").click();
+  expect(fetched).toEqual(["acks-0.bin"]);
+});
+
+test("the list has the lessons in learning order, then every other experiment", async ({ page, request }) => {
+  const { groups, experiments } = (await (await request.get("/experiments/index.json")).json()) as Catalog;
+  const lessons = groups.flatMap((group) => group.lessons);
+  await page.goto("/book/zh/experiments.html");
+  await expect(page.locator("main h2")).toHaveText([...groups.map(({ title }) => title.zh), "更多实验"]);
+  await expect(page.locator("main ol li > code")).toHaveText(lessons);
+  const others = await page.locator("main ul li > code").allInnerTexts();
+  expect([...lessons, ...others]).toEqual(expect.arrayContaining(experiments.map(({ name }) => name)));
+});

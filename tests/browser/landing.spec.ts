@@ -1,0 +1,112 @@
+// The landing page, served under a sub-path with a strict CSP, and <step-index> in a host page.
+import AxeBuilder from "@axe-core/playwright";
+
+import type { Catalog } from "../../www/src/site/catalog.js";
+import { SITE, button, changeSetting, expect, test as base } from "./host.js";
+
+const test = base.extend<{ catalog: Catalog; landing: string }>({
+  catalog: async ({ request }, use) => use((await (await request.get("/experiments/index.json")).json()) as Catalog),
+  landing: ({ host }, use) => use(host.origin + SITE),
+});
+
+function titleOf({ experiments }: Catalog, name: string | null | undefined): string {
+  return experiments.find((entry) => entry.name === name)?.title.en ?? `no experiment ${name}`;
+}
+
+test("a lesson plays by itself above the lessons in learning order", async ({ page, catalog, landing }) => {
+  await page.clock.install();
+  await page.goto(landing);
+  await expect(page.getByText("Learn Kafka by stepping through")).toBeVisible();
+  await expect(button(page, "Pause")).toBeVisible();
+  await page.clock.runFor(14_000);
+  await expect(page.locator('.stepper [aria-current="step"]')).not.toHaveText("1");
+  expect(page.url()).toBe(landing);
+
+  const lessons = catalog.groups.flatMap((group) => group.lessons);
+  const others = catalog.experiments.filter(({ name, twinOf }) => !twinOf && !lessons.includes(name));
+  await expect(page.locator(".catalog h3")).toHaveText(catalog.groups.map(({ title }) => title.en));
+  await expect(page.locator(".catalog ol .title")).toHaveText(lessons.map((name) => titleOf(catalog, name)));
+  await expect(page.locator(".more code")).toHaveText(others.map(({ name }) => name));
+  await expect(page.locator(".catalog small")).toHaveCount(0);
+});
+
+test("search finds names, twins, summaries and the other language, or says that it found nothing", async ({
+  page,
+  catalog,
+  landing,
+}) => {
+  await page.goto(landing);
+  const search = page.getByRole("searchbox");
+  const result = (name: string | undefined) => page.locator(`.catalog a[href$="experiment=${name}"]`);
+  const twin = catalog.experiments.find(({ twinOf }) => twinOf)?.name ?? "no twin";
+  await search.fill(twin.toUpperCase());
+  await expect(result(twin)).toBeVisible();
+  await search.fill(catalog.experiments.find(({ name }) => name === "acks-0")?.title.zh ?? "");
+  await expect(result("acks-0")).toBeVisible();
+  await expect(result("hello")).toHaveCount(0);
+  await search.fill("acks=0 socket");
+  await expect(result("acks-0").locator("mark")).toHaveText("socket");
+  await search.fill("<b>zebra");
+  await expect(page.locator(".catalog").getByRole("status")).toContainText("Nothing matches “<b>zebra”");
+  await expect(page.locator(".catalog a")).toHaveCount(0);
+});
+
+test("a lesson links to the next one, and a full-size run to its lesson", async ({ page, catalog, landing }) => {
+  const [first, second] = catalog.groups.flatMap((group) => group.lessons);
+  await page.goto(landing);
+  await page.getByRole("link", { name: "Start with lesson 1" }).click();
+  await expect(page.locator("step-lab h2")).toHaveText(titleOf(catalog, first));
+  await page.getByRole("link", { name: "Next lesson" }).click();
+  await expect(page.locator("step-lab")).toHaveAttribute("experiment", second ?? "");
+  await expect(page).toHaveTitle(`${titleOf(catalog, second)} · steplog`);
+
+  const fullSize = catalog.experiments.find(({ lesson }) => lesson);
+  await page.goto(`${landing}?experiment=${fullSize?.name}`);
+  await page.getByRole("link", { name: "The lesson for this experiment" }).click();
+  await expect(page.locator("step-lab")).toHaveAttribute("experiment", fullSize?.lesson ?? "");
+});
+
+test("switching language and reloading keep the experiment, step and knobs", async ({ page, landing }) => {
+  await page.goto(`${landing}?experiment=acks-and-failover`);
+  await button(page, "Next").click();
+  await page.getByRole("radio", { name: "all" }).click();
+  await expect(page).toHaveURL(/#lab=acks-and-failover.*acks%3Dall.*step=2/);
+  await page.getByRole("link", { name: "中文" }).click();
+  for (const next of [() => page.reload(), () => undefined]) {
+    await expect(button(page, "下一步")).toBeVisible();
+    await expect(page.getByRole("radio", { name: "all" })).toBeChecked();
+    await expect(page.locator('.stepper [aria-current="step"]')).toHaveText("2");
+    await expect(page.getByRole("heading", { name: "课程", exact: true })).toBeVisible();
+    await next();
+  }
+});
+
+test("a link without ?experiment= opens its experiment, and follows the reader", async ({ page, landing }) => {
+  await page.goto(`${landing}#lab=acks-0&v=3&seed=1&at=1000000&end=1`);
+  await expect(page.locator(".transport time")).toHaveText("1.00 s");
+  await button(page, "Next").click();
+  await expect(page).toHaveURL(/#lab=acks-0&.*&at=(?!1000000&)/);
+});
+
+test("<step-index> in a host page leaves the URL alone", async ({ page, host }) => {
+  await host.open("<step-index></step-index>", { suffix: "?experiment=acks-0#/route" });
+  await changeSetting(page, "linger.ms", "5");
+  await button(page, "All lessons").click();
+  await expect(page.getByRole("searchbox")).toBeInViewport();
+  expect(new URL(page.url()).hash).toBe("#/route");
+});
+
+for (const [width, colorScheme, language] of [
+  [1280, "light", "en"],
+  [390, "dark", "zh"],
+] as const)
+  test(`at ${width} px, ${colorScheme}, ${language}: no sideways scrolling, and axe is clean`, async ({ page }) => {
+    await page.setViewportSize({ width, height: 844 });
+    await page.emulateMedia({ colorScheme, reducedMotion: "reduce" });
+    await page.goto(`/?lang=${language}`);
+    await expect(page.locator(".lab")).toHaveAttribute("lang", language);
+    await page.getByRole("searchbox").fill("acks=1");
+    expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(width);
+    const { violations } = await new AxeBuilder({ page }).analyze();
+    expect(violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html ?? ""}`)).toEqual([]);
+  });
