@@ -41,6 +41,12 @@ const parts = {
     install.referenceCodecs();
     return [nodeTests("reference codecs", "tests/codecs/reference.test.ts", codec, page)];
   },
+  java: () => {
+    install.java();
+    // One file at a time: the first run fetches the jars.
+    const files = "--test-concurrency=1 tests/java/compile.test.ts tests/java/run.test.ts";
+    return [nodeTests("Java programs", files, release)];
+  },
   simulation: () => [
     tests("simulation", `${binary} simulate`, release),
     tests("rules of the protocol", `${binary} simulate --each-rule`, release),

@@ -10,6 +10,7 @@ mod decode;
 mod errors;
 mod frame_faults;
 mod hostile;
+mod java_command;
 mod knobs;
 mod log_sizes;
 mod places;

@@ -6,6 +6,7 @@ mod experiment_language;
 mod experiments;
 mod experiments_run;
 mod frame_faults;
+mod java;
 mod late_requests;
 mod lesson_files;
 mod matrix;

@@ -2,11 +2,11 @@
 
 use std::path::{Path, PathBuf};
 
+use super::knobs::Knobs;
 use super::{Outcome, print};
 use crate::experiment::program::JavaListing;
 use crate::experiment::syntax::did_you_mean;
 use crate::experiment::{ClientKind, Experiment};
-use crate::native::experiment;
 
 /// Print an experiment's client programs as complete Java programs for kafka-clients.
 #[derive(Debug, clap::Args)]
@@ -15,15 +15,17 @@ pub struct Arguments {
     name: String,
     /// Only this client's program.
     client: Option<String>,
+    #[command(flatten)]
+    knobs: Knobs,
     /// Write one .java file per program into this directory, and print the paths.
     #[arg(long, value_name = "DIR")]
     out: Option<PathBuf>,
 }
 
 pub fn execute(arguments: Arguments) -> Outcome {
-    let experiment = match experiment::find(&arguments.name) {
-        Ok(experiment) => experiment,
-        Err(error) => return Outcome::Wrong(error.to_string()),
+    let experiment = match arguments.knobs.variant_of(&arguments.name) {
+        Ok(variant) => variant.experiment,
+        Err(message) => return Outcome::Wrong(message),
     };
     let listings = match select(&experiment, arguments.client.as_deref()) {
         Ok(listings) => listings,

@@ -44,6 +44,11 @@ impl<'a> Writer<'a> {
     fn expression(&mut self, expr: &Expr, negated: bool) -> Option<Java> {
         let (text, is_object) = match expr {
             Expr::Not(operand) => return self.expression(operand, !negated),
+            // How the parser reads a negative number.
+            Expr::Binary(Operator::Subtract, zero, operand) if **zero == Expr::Value(Value::Int(0)) => {
+                let operand = self.expression(operand, false)?;
+                (format!("-{}", operand.operand(PRIMARY + u8::from(operand.text.starts_with('-')))), false)
+            }
             Expr::Binary(operator, a, b) => return self.binary(*operator, a, b, negated),
             Expr::Value(Value::Int(value)) => (number(*value), false),
             Expr::Value(Value::Bool(value)) => (value.to_string(), false),

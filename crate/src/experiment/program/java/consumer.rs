@@ -147,15 +147,10 @@ impl Writer<'_> {
         let name = self.program.kept.get(kept as usize).map_or("", |(name, _)| name);
         self.writes.push(name.to_string());
         let record = if all { self.new_record() } else { self.scope().subject };
-        if all {
-            self.show(&format!("for (var {record} : records) {{"));
-        }
-        self.show(&format!("handle({record});"));
+        let for_each = |call: String| if all { format!("records.forEach({record} -> {call});") } else { call + ";" };
+        self.show(&for_each(format!("handle({record})")));
         if self.is_read(name) {
-            self.hide(&format!("increment({});", string(name)));
-        }
-        if all {
-            self.show("}");
+            self.hide(&for_each(format!("increment({})", string(name))));
         }
     }
 

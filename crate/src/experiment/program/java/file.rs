@@ -49,7 +49,7 @@ pub(super) fn class_name(experiment: &Experiment, client: &str) -> String {
 
 pub(super) fn complete(writer: &Writer<'_>, experiment: &Experiment, class: &str) -> String {
     let main = main_method(writer, experiment);
-    let code = indented(&writer.classes) + &main;
+    let code = indented(&mut writer.classes.iter(), "    ") + &main;
     let mut fields = String::new();
     let mut used = Vec::new();
     for (class, name) in &writer.results {
@@ -72,7 +72,7 @@ pub(super) fn complete(writer: &Writer<'_>, experiment: &Experiment, class: &str
         }
         let text = text.replace("$DIRECTORY", &directory).replace("$RECORDS", records).replace("$CONFIG", config);
         collect_identifiers(&text, &mut used);
-        let lines = text.trim_end().lines().map(|line| format!("    {line}").trim_end().to_string() + "\n");
+        let lines = text.trim_end().lines().map(|line| with_margin("    ", line));
         match text.contains('{') {
             true => helpers.extend(["\n".to_string()].into_iter().chain(lines)),
             false => fields.extend(lines),
@@ -89,16 +89,18 @@ pub(super) fn complete(writer: &Writer<'_>, experiment: &Experiment, class: &str
     format!("{}\n{body}", header(writer, experiment, class, state, body.is_ascii()))
 }
 
-fn indented(lines: &[Line]) -> String {
-    layout(&mut lines.iter(), 1).into_iter().map(|line| line.text + "\n").collect()
+/// The margin does not count towards a line's width, so that lines wrap as in the listing.
+fn indented(lines: &mut dyn Iterator<Item = &Line>, margin: &str) -> String {
+    layout(lines).iter().map(|line| with_margin(margin, &line.text)).collect()
+}
+
+fn with_margin(margin: &str, line: &str) -> String {
+    if line.is_empty() { "\n".to_string() } else { format!("{margin}{line}\n") }
 }
 
 fn main_method(writer: &Writer<'_>, experiment: &Experiment) -> String {
     let mentions = |text: &str| writer.lines.iter().any(|line| line.text.contains(text));
-    let mut preamble = vec![
-        "public static void main(String[] args) throws Exception {".to_string(),
-        "if (args.length > 0) bootstrapServers = args[0];".to_string(),
-    ];
+    let mut preamble = vec!["if (args.length > 0) bootstrapServers = args[0];".to_string()];
     for topic in &experiment.topics {
         if mentions(&string(&topic.name)) || mentions("Pattern.compile(") {
             let configs = topic.config.iter().map(|(key, value)| (key.clone(), value.clone())).collect();
@@ -111,10 +113,9 @@ fn main_method(writer: &Writer<'_>, experiment: &Experiment) -> String {
         }
     }
     preamble.push(String::new());
-    let line = |text: String| Line { text, of: None, shown: false };
-    let lines: Vec<Line> = preamble.into_iter().map(line).collect();
-    let end = line("}".to_string());
-    layout(&mut lines.iter().chain(&writer.lines).chain([&end]), 1).into_iter().map(|line| line.text + "\n").collect()
+    let preamble: Vec<Line> = preamble.into_iter().map(|text| Line { text, of: None, shown: false }).collect();
+    let body = indented(&mut preamble.iter().chain(&writer.lines), "        ");
+    format!("    public static void main(String[] args) throws Exception {{\n{body}    }}\n")
 }
 
 /// The comment that says how to run the program, and how it differs from the experiment.

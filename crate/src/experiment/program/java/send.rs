@@ -53,13 +53,23 @@ impl Writer<'_> {
         let comma = if call.ends_with('(') { "" } else { ", " };
         self.show(&format!("{call}{comma}({result}, {e}) -> {{"));
         self.skip_if_killed();
-        self.show(&format!("if ({e} {} null) {{", if ok { "==" } else { "!=" }));
-        self.actions(step, On::Ok, &scope);
-        if ok && error {
-            self.show("} else {");
+        let condition = format!("if ({e} {} null)", if ok { "==" } else { "!=" });
+        let count = |on| step.callbacks.iter().filter(|callback| callback.on == on).count();
+        let has_braces = count(On::Ok) > 1 || count(On::Error) > 1;
+        let branches = [On::Ok, On::Error].into_iter().filter(|on| handles(step, *on));
+        for (on, head) in branches.zip([condition.as_str(), if has_braces { "} else" } else { "else" }]) {
+            if has_braces {
+                self.show(&format!("{head} {{"));
+            }
+            self.actions(step, on, &scope);
+            if let Some(action) = self.lines.last_mut().filter(|_| !has_braces) {
+                action.text = format!("{head} {}", action.text);
+            }
         }
-        self.actions(step, On::Error, &scope);
-        self.show(&format!("}}\n}}{end}"));
+        if has_braces {
+            self.show("}");
+        }
+        self.show(&format!("}}{end}"));
     }
 
     pub fn callback_scope(&self) -> Scope {

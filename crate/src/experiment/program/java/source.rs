@@ -8,6 +8,9 @@ const COLUMNS: usize = 80;
 /// An earlier line break would leave too little on the first line.
 const BREAK_COLUMN_MIN: usize = 28;
 
+/// Type arguments and a lambda's parameters stay on one line.
+const UNBROKEN: [&str; 4] = ["<String, ", "<TopicPartition, ", "(metadata, ", "(offsets, "];
+
 /// One line, not yet indented.
 pub(super) struct Line {
     pub text: String,
@@ -87,8 +90,9 @@ pub(super) fn collect_identifiers(text: &str, found: &mut Vec<String>) {
 }
 
 /// Indents the lines by their braces and wraps the long ones.
-pub(super) fn layout(lines: &mut dyn Iterator<Item = &Line>, mut depth: usize) -> Vec<JavaLine> {
+pub(super) fn layout(lines: &mut dyn Iterator<Item = &Line>) -> Vec<JavaLine> {
     let mut laid_out = Vec::new();
+    let mut depth = 0_usize;
     for line in lines {
         depth = depth.saturating_sub(usize::from(line.text.starts_with('}')));
         let indent = "    ".repeat(depth);
@@ -116,9 +120,10 @@ fn break_position(line: &str) -> Option<usize> {
         depth += i32::from(before.ends_with('(')) - i32::from(before.ends_with(')'));
         let penalty = match after.as_bytes() {
             [b'&' | b'|', b'&' | b'|', ..] => 0,
-            _ if before.ends_with(", ") && !before.ends_with("(metadata, ") => 0,
+            _ if before.ends_with(", ") && !UNBROKEN.iter().any(|start| before.ends_with(start)) => 0,
+            _ if after.starts_with("implements ") || (depth == 0 && before.ends_with(") ") && after != "{") => 0,
             [b'+' | b'?' | b':', b' ', ..] if before.ends_with(' ') => 1,
-            [b'.', ..] if before.ends_with(')') => 1,
+            [b'.', ..] if before.ends_with(')') && !before.ends_with("getClass()") => 1,
             [next, ..] if before.ends_with('(') && *next != b')' => 3,
             _ => continue,
         };

@@ -62,7 +62,7 @@ impl<'a> Writer<'a> {
     }
 
     pub fn listing(&self) -> Vec<JavaLine> {
-        layout(&mut self.classes.iter().chain(&self.lines).filter(|line| line.shown), 0)
+        layout(&mut self.classes.iter().chain(&self.lines).filter(|line| line.shown))
     }
 
     pub fn add(&mut self, shown: bool, text: &str) {

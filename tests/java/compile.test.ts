@@ -1,0 +1,24 @@
+// Every Java program compiles against kafka-clients 4.3.0.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { type Listed, compile, experiments, fixture, generate } from "./programs.js";
+
+const combinations = (knobs: Listed["knobs"]): string[][] =>
+  knobs.reduce<string[][]>(
+    (earlier, { name, values }) =>
+      earlier.flatMap((choices) => values.map((value) => [...choices, `${name}=${value}`])),
+    [[]],
+  );
+
+test("the programs of every experiment compile, for every combination of knobs", (t) => {
+  const programs = [
+    ...experiments.flatMap(({ name, knobs }) => combinations(knobs).flatMap((choices) => generate(name, choices))),
+    ...["every-statement", "hostile-text", "unusual-control-flow"].flatMap((name) => generate(fixture(name))),
+  ];
+  const withoutHeader = (source: string): string => source.slice(source.indexOf("\nimport "));
+  const distinct = [...new Map(programs.map((program) => [withoutHeader(program.source), program])).values()];
+  assert.ok(distinct.length > experiments.length);
+  compile(distinct);
+  t.diagnostic(`${programs.length} programs, ${distinct.length} distinct`);
+});

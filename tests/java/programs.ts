@@ -1,0 +1,82 @@
+// Generates the Java programs of experiments with `steplog java`, and compiles them.
+import assert from "node:assert/strict";
+import { execFileSync, spawnSync } from "node:child_process";
+import { readFileSync, readdirSync, writeFileSync } from "node:fs";
+import { basename, join } from "node:path";
+
+import { root } from "../support/install.mjs";
+import { oracle, oracleHome, steplog, temporaryDirectory } from "../support/processes.mjs";
+
+export const binary = process.env.STEPLOG_BINARY ?? steplog;
+
+/** The parts of `steplog list --json` that these tests use. */
+export interface Listed {
+  name: string;
+  knobs: { name: string; values: string[] }[];
+  nodes: { roles: string[]; config: Record<string, string> }[];
+  clients: { name: string; kind: string; config: Record<string, string>; kept: [string, string][] | null }[];
+  faults: unknown[];
+}
+
+export interface Program {
+  client: string;
+  className: string;
+  /** Keeps classes of the same name apart. */
+  packageName: string;
+  file: string;
+  source: string;
+}
+
+const output = (...args: string[]): string => execFileSync(binary, args, { encoding: "utf8", maxBuffer: 1 << 26 });
+
+export const experiments = JSON.parse(output("list", "--json")) as Listed[];
+
+/** The path of an experiment that exists only for these tests. */
+export const fixture = (name: string): string => join(root, "tests/java", `${name}.toml`);
+
+const directory = temporaryDirectory("java");
+const classes = join(directory, "classes");
+
+/** kafka-clients 4.3.0 and its dependencies. Without a logging backend a JVM starts in half the time. */
+const libraries = ((): string => {
+  const folder = oracle(oracleHome(), 0, "cp").replace(/\*$/, "");
+  const jars = readdirSync(folder).filter((jar) =>
+    /^(kafka-clients|slf4j-api|zstd-jni|lz4-java|snappy-java)-/.test(jar),
+  );
+  return jars.map((jar) => join(folder, jar)).join(":");
+})();
+
+export const classPath = `${classes}:${libraries}`;
+
+/** For JVMs that run for seconds. */
+export const QUICK_JVM = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"];
+
+let generated = 0;
+
+export function generate(experiment: string, knobs: string[] = []): Program[] {
+  const packageName = `${basename(experiment).replaceAll(/\W/g, "_")}_${generated++}`;
+  const options = knobs.flatMap((knob) => ["--knob", knob]);
+  const files = output("java", experiment, ...options, "--out", join(directory, packageName));
+  return files
+    .trimEnd()
+    .split("\n")
+    .map((file) => {
+      const source = readFileSync(file, "utf8");
+      // On the first line, so that javac's line numbers are those of the generated file.
+      writeFileSync(file, `package ${packageName}; ${source}`);
+      const client = /^\/\/ Client (.*) of the steplog experiment/.exec(source)?.[1] ?? assert.fail(source);
+      return { client, className: basename(file, ".java"), packageName, file, source };
+    });
+}
+
+/** One run of javac. A warning fails too. */
+export function compile(programs: Program[]): void {
+  const list = join(directory, "sources.txt");
+  writeFileSync(list, programs.map(({ file }) => JSON.stringify(file)).join("\n"));
+  const options = ["-encoding", "UTF-8", "-proc:none", "-Xlint:deprecation,removal,unchecked", "-Werror"];
+  const jvm = QUICK_JVM.map((flag) => `-J${flag}`);
+  const javac = spawnSync("javac", [...jvm, ...options, "-cp", libraries, "-d", classes, `@${list}`], {
+    encoding: "utf8",
+  });
+  assert.equal(javac.status, 0, javac.error?.message ?? javac.stderr);
+}

@@ -1,0 +1,42 @@
+//! `steplog java`. `tests/java` compiles and runs what it writes.
+
+use super::broker_process::{stderr, steplog};
+
+fn stdout(arguments: &[&str]) -> String {
+    let output = steplog(arguments);
+    assert_eq!(output.status.code(), Some(0), "{arguments:?}: {}", stderr(&output));
+    String::from_utf8(output.stdout).unwrap()
+}
+
+#[test]
+fn it_writes_one_file_per_program_with_the_text_that_it_prints() {
+    let directory = tempfile::tempdir().unwrap();
+    let out = directory.path().join("new");
+    let paths = stdout(&["java", "at-least-once", "--out", out.to_str().unwrap()]);
+    let expected = ["ProducerApp.java", "ConsumerApp.java", "OperatorApp.java"].map(|file| out.join(file));
+    assert_eq!(paths.lines().collect::<Vec<_>>(), expected.each_ref().map(|path| path.to_str().unwrap()));
+    let files = expected.map(|path| std::fs::read_to_string(path).unwrap());
+    assert_eq!(stdout(&["java", "at-least-once", "Consumer"]), files[1]);
+    assert_eq!(stdout(&["java", "at-least-once"]), files.join("\n"));
+}
+
+#[test]
+fn a_knob_changes_the_settings() {
+    for acks in ["0", "all"] {
+        let java = stdout(&["java", "acks-1-loss", "--knob", &format!("acks={acks}")]);
+        assert!(java.contains(&format!("props.put(\"acks\", \"{acks}\");")), "{java}");
+    }
+}
+
+#[test]
+fn a_client_without_java_is_refused_with_the_reason() {
+    for (experiment, client, message) in [
+        ("at-least-once", "Consumr", "no client `Consumr` (did you mean `Consumer`?): choose one of Producer, "),
+        ("sequence-gap", "by-hand", "`by-hand` sends raw requests, which kafka-clients cannot: choose one of reader"),
+        ("consume-transform-produce", "Output", "`Output` has no program of its own"),
+    ] {
+        let output = steplog(&["java", experiment, client]);
+        assert_eq!((output.status.code(), output.stdout.len()), (Some(2), 0));
+        assert!(stderr(&output).contains(message), "{}", stderr(&output));
+    }
+}
