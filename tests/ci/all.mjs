@@ -55,11 +55,7 @@ const parts = {
     install.chromium();
     install.wasmPack();
     return [
-      nodeTests(
-        "wasm size, panics and reader",
-        "tests/wasm/size.test.mjs tests/wasm/panic.test.ts tests/wasm/reader.test.ts",
-        page,
-      ),
+      nodeTests("wasm under Node", "tests/wasm/size.test.mjs tests/wasm/*.test.ts", page),
       tests("wasm in Chromium", `${typescript} tests/wasm/run.ts`, release, page),
     ];
   },

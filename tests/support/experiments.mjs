@@ -67,9 +67,9 @@ async function loaded(wasm) {
 /** The page's engine, with the codecs if this compiled experiment names one. */
 export async function engineFor(experiment) {
   const engine = await loaded("steplog");
-  if (engine.names_codec(experiment)) {
+  if (engine.namesCodec(experiment)) {
     const { compress, decompress } = await loaded("codecs");
-    engine.set_codecs(compress, decompress);
+    engine.setCodecs(compress, decompress);
   }
   return engine;
 }

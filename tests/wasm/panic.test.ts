@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 
-import { Lab, initSync } from "../../www/pkg/steplog.js";
+import { Session, initSync } from "../../www/pkg/steplog.js";
 import { root } from "../support/install.mjs";
 
 test("a panic is thrown and logged with its message", (t) => {
@@ -13,6 +13,6 @@ test("a panic is thrown and logged with its message", (t) => {
   // Compressing before the codecs are loaded is a bug in the caller.
   const experiment = readFileSync(join(root, "www/public/experiments/compression.bin"));
   const message = /panicked at crate\/src\/web\/codecs\.rs:\d+.*codec wasm/s;
-  assert.throws(() => new Lab(experiment), message);
+  assert.throws(() => new Session(experiment, undefined, {}).work(Infinity), message);
   assert.match(String(log.mock.calls[0]?.arguments[0]), message);
 });

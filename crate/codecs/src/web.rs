@@ -1,4 +1,4 @@
-//! The codecs as the page's second wasm: what `engine.ts` loads before it builds a world that names a codec.
+//! The codecs as the page's second wasm: it is loaded before a run that names a codec.
 
 use wasm_bindgen::prelude::*;
 

@@ -1,13 +1,13 @@
-//! Where two courses of a run part: the first thing that one of them tells and the other does not, or not then.
+//! Where two branches first differ: the first mark that one has and the other lacks, or has at another time.
 
 use super::story::{Mark, Story};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Difference {
     pub mark: Mark,
-    /// It is told on the new course; else on the one that this one left.
+    /// Whether the mark is on the new branch rather than its parent.
     pub here: bool,
-    /// When the other course tells the same; none if never.
+    /// When the other branch has the same mark, if it does.
     pub other_at: Option<i64>,
 }
 

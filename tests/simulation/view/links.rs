@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use steplog::experiment::Setting;
 use steplog::native::experiment;
 use steplog::sim::FrameAction;
+use steplog::view::session::Session;
 use steplog::view::{RecordState, Viewer};
 
 /// The same actions in both link formats, and how many records the release left in each state.
@@ -71,15 +72,45 @@ fn version_2_links_recorded_on_the_released_engine_need_no_table() {
 }
 
 #[test]
+fn a_session_opens_both_versions_of_a_link_to_the_same_run() {
+    for link in released_links().iter().filter(|link| ["hello", "duplicate-refused"].contains(&link.lab.as_str())) {
+        let [first, second] = [1, 2].map(|version| {
+            let lesson = experiment::find_lesson(&link.lab).unwrap();
+            let mut session = Session::new(lesson, Some(link.seed), &BTreeMap::new()).unwrap();
+            match version {
+                1 => session.open_version_1_link(&table(&link.lab), &link.hash, &link.version_1),
+                _ => session.open_link(&link.version_2).unwrap(),
+            }
+            assert_eq!(super::session::finish(&mut session).unapplied, [""; 0], "{}", link.lab);
+            assert_eq!(without_positions(&session.link_actions()), without_positions(&link.version_2));
+            session.seek(i64::MAX).unwrap();
+            session.hash().unwrap()
+        });
+        assert_eq!(first, second, "{:?}", link.version_2);
+    }
+}
+
+#[test]
+fn a_session_reports_a_version_1_link_with_an_unknown_hash_as_unapplied() {
+    let mut session = Session::new(experiment::find_lesson("hello").unwrap(), None, &BTreeMap::new()).unwrap();
+    let actions = ["send-again.0.102.101.4".to_owned()];
+    session.open_version_1_link(&table("hello"), "0123456789abcdef", &actions);
+    assert_eq!(super::session::finish(&mut session).unapplied, actions);
+    assert!(session.lesson().scripted);
+}
+
+#[test]
 fn with_shifted_ordinals_the_table_places_the_first_action_and_no_later_one_is_guessed() {
     let mut changed = experiment::find("acks-0").unwrap();
     changed.topics.push(steplog::experiment::Topic { name: "added".to_owned(), ..changed.topics[0].clone() });
     changed.cluster.nodes[0].config.insert("broker.heartbeat.interval.ms".to_owned(), "333".to_owned());
-    let mut viewer = Viewer::open(changed, None).unwrap();
+    let mut viewer = Viewer::open(changed.clone(), None).unwrap();
     let actions = ["cut-before.0.788.787.4", "set.866.AcksLab.acks=1"].map(str::to_owned);
     assert_eq!(viewer.apply_version_1_link(&table("acks-0"), "another hash", &actions), 0);
     assert_eq!(viewer.apply_version_1_link(&table("acks-0"), "380ed2080426ee16", &actions), 1);
     assert!(viewer.link_actions()[0].ends_with(".AcksLab.1.Produce_138.1"));
+    let mut other_seed = Viewer::open(changed, Some(77)).unwrap();
+    assert_eq!(other_seed.apply_version_1_link(&table("acks-0"), "380ed2080426ee16", &actions), 0);
 }
 
 fn setting(viewer: &Viewer, key: &str, value: &str) -> Setting {

@@ -4,6 +4,7 @@ mod groups;
 mod links;
 mod producer;
 mod replicas;
+mod session;
 mod transactions;
 
 use steplog::native::experiment;

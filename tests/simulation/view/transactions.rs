@@ -44,6 +44,15 @@ fn an_offset_sent_to_a_transaction_is_pending_until_it_commits() {
 }
 
 #[test]
+fn a_restarted_producers_records_are_at_the_offsets_that_it_was_told() {
+    let viewer = open("external-database");
+    let acknowledged = viewer.story().records.iter().filter_map(|record| Some((record.ok?.1, record.offset(u64::MAX))));
+    let (told, shown): (Vec<i64>, Vec<i64>) = acknowledged.unzip();
+    assert!(!told.is_empty());
+    assert_eq!(shown, told);
+}
+
+#[test]
 fn the_database_keeps_the_row_of_an_aborted_kafka_transaction() {
     let state = final_state(&mut open("external-database"));
     let keys = |table: &str| -> Vec<&str> {

@@ -2,33 +2,39 @@
 //! the engine, so they cover the files that readers get and the engine is compiled only once.
 #![cfg(target_arch = "wasm32")]
 
-use js_sys::{Array, Object, Reflect, Uint8Array};
+use js_sys::{Object, Reflect, Uint8Array};
 use wasm_bindgen::prelude::*;
 
 #[wasm_bindgen(raw_module = "/generated/steplog.js")]
 extern "C" {
     #[wasm_bindgen(js_name = default)]
     async fn init_engine(options: &Object) -> JsValue;
+    #[wasm_bindgen(js_name = setCodecs)]
     fn set_codecs(compress: &JsValue, decompress: &JsValue);
-    pub fn names_codec(experiment: &[u8]) -> bool;
+    #[wasm_bindgen(js_name = namesCodec)]
+    pub fn names_codec(compiled: &[u8]) -> bool;
 
-    pub type Lab;
+    pub type Session;
     #[wasm_bindgen(constructor, catch)]
-    pub fn new(experiment: &[u8], seed: Option<u64>) -> Result<Lab, JsValue>;
+    pub fn new(compiled: &[u8], seed: Option<u64>, knobs: &Object) -> Result<Session, JsValue>;
     #[wasm_bindgen(method)]
-    pub fn meta(this: &Lab) -> JsValue;
+    pub fn work(this: &Session, budget_ms: f64) -> JsValue;
     #[wasm_bindgen(method)]
-    pub fn seek(this: &Lab, us: f64);
+    pub fn seek(this: &Session, us: f64);
+    #[wasm_bindgen(method, js_name = seekEnd)]
+    pub fn seek_end(this: &Session);
     #[wasm_bindgen(method)]
-    pub fn step(this: &Lab, kind: &str, direction: i32, fold: bool);
+    pub fn step(this: &Session, kind: &str, direction: i32, fold: bool);
     #[wasm_bindgen(method)]
-    pub fn view(this: &Lab, from_us: f64, fold: bool) -> Vec<f64>;
+    pub fn scene(this: &Session, options: &JsValue) -> JsValue;
     #[wasm_bindgen(method)]
-    pub fn facts(this: &Lab) -> Array;
+    pub fn sequence(this: &Session, from_us: f64, fold: bool) -> JsValue;
     #[wasm_bindgen(method)]
-    pub fn hash(this: &Lab) -> String;
+    pub fn checks(this: &Session) -> JsValue;
     #[wasm_bindgen(method)]
-    pub fn free(this: &Lab);
+    pub fn hash(this: &Session) -> String;
+    #[wasm_bindgen(method)]
+    pub fn free(this: &Session);
 }
 
 #[wasm_bindgen(raw_module = "/generated/codecs.js")]

@@ -3,10 +3,10 @@
 //! `run.ts` provides what `steplog run … --json` printed, so the browser is compared with the native build.
 #![cfg(target_arch = "wasm32")]
 
-use js_sys::{Array, JSON, Reflect};
+use js_sys::{Array, JSON, Object, Reflect};
 use wasm_bindgen::JsValue;
 use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
-use wasm_tests::{Lab, load, names_codec, read};
+use wasm_tests::{Session, load, names_codec, read};
 
 wasm_bindgen_test_configure!(run_in_browser);
 
@@ -16,10 +16,12 @@ fn get(object: &JsValue, key: &str) -> JsValue {
     if value.is_undefined() { JsValue::NULL } else { value }
 }
 
-fn run(experiment: &[u8], seed: u64) -> Lab {
-    let lab = Lab::new(experiment, Some(seed)).unwrap();
-    lab.seek(get(&lab.meta(), "endUs").as_f64().unwrap());
-    lab
+/// Computes a run in slices, and moves to its end.
+fn run(experiment: &[u8], seed: u64) -> Session {
+    let session = Session::new(experiment, Some(seed), &Object::new()).unwrap();
+    while get(&session.work(8.0), "done") != JsValue::TRUE {}
+    session.seek_end();
+    session
 }
 
 fn assert_same_facts(facts: &Array, native: &Array, label: &str) {
@@ -44,41 +46,44 @@ async fn every_experiment_and_seed_has_the_native_trace_hash_and_facts() {
         // The fetch also yields to the WebDriver, which times out on a page that blocks for 30 s.
         let experiment = load(&name).await;
         used_codecs |= names_codec(&experiment);
-        let lab = run(&experiment, seed);
-        assert_eq!(get(&report, "trace_hash"), lab.hash(), "{label}");
-        assert_same_facts(&lab.facts(), &Array::from(&get(&report, "facts")), &label);
-        lab.free();
+        let session = run(&experiment, seed);
+        assert_eq!(get(&report, "trace_hash"), session.hash(), "{label}");
+        assert_same_facts(&Array::from(&get(&session.checks(), "facts")), &Array::from(&get(&report, "facts")), &label);
+        session.free();
     }
     assert!(used_codecs);
 }
 
 #[wasm_bindgen_test]
 async fn a_replay_from_the_middle_ends_where_the_first_run_did() {
-    let lab = run(&load("acks-0").await, 1);
-    let first_run = lab.hash();
-    lab.seek(5_000_000.0);
-    assert_ne!(lab.hash(), first_run);
+    let session = run(&load("acks-0").await, 1);
+    let first_run = session.hash();
+    session.seek(5_000_000.0);
+    assert_ne!(session.hash(), first_run);
     for _ in 0..20 {
-        lab.step("event", 1, false);
-        lab.step("event", -1, false);
+        session.step("event", 1, false);
+        session.step("event", -1, false);
     }
-    lab.seek(f64::from(i32::MAX));
-    assert_eq!(lab.hash(), first_run);
+    session.seek(f64::from(i32::MAX));
+    assert_eq!(session.hash(), first_run);
 }
 
 #[wasm_bindgen_test]
 async fn what_is_drawn_after_a_seek_is_what_was_drawn_before() {
-    let lab = run(&load("acks-0").await, 1);
-    let draw = |lab: &Lab| lab.view(0.0, false);
-    lab.seek(3_050_000.0);
-    let first = draw(&lab);
-    lab.seek(20_000_000.0);
-    lab.seek(3_050_000.0);
-    assert_eq!(draw(&lab), first);
+    let session = run(&load("acks-0").await, 1);
+    let options = JSON::parse(r#"{ "columns": 12, "chips": 6, "topics": [] }"#).unwrap();
+    let draw = |session: &Session| {
+        [session.scene(&options), session.sequence(0.0, false)].map(|view| JSON::stringify(&view).unwrap())
+    };
+    session.seek(3_050_000.0);
+    let first = draw(&session);
+    session.seek(20_000_000.0);
+    session.seek(3_050_000.0);
+    assert_eq!(draw(&session), first);
 }
 
 #[wasm_bindgen_test]
-async fn bytes_of_another_version_are_refused_with_a_sentence() {
-    let error = Lab::new(&load("acks-0").await[..40], None).err().unwrap();
-    assert!(get(&error, "message").as_string().unwrap().contains("not an experiment compiled by this version"));
+async fn a_truncated_lesson_is_refused_with_a_sentence() {
+    let error = Session::new(&load("acks-0").await[..40], None, &Object::new()).err().unwrap();
+    assert!(get(&error, "message").as_string().unwrap().contains("truncated or corrupt"));
 }
