@@ -249,6 +249,7 @@ export const frameStyles = css`
     border-radius: 4px;
     background: var(--_panel);
     font-size: 0.88em;
+    font-weight: inherit;
   }
   .narration .aside {
     display: flex;

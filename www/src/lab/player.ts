@@ -1,7 +1,7 @@
 // What a reader has chosen in an open lab, and what each command does. It touches no DOM, so it also runs at build time.
 
 import type { CodeView, Scene, SceneOptions, StepKind, StepView, Tab, TimelineInfo } from "../engine/index.js";
-import { application } from "../views/cluster/cluster-view.js";
+import { application } from "../views/cluster/excerpt.js";
 import { chipsPerList, layoutOf, longestLabel, type Layout, type Space } from "../views/cluster/layout.js";
 import type { Command } from "./commands.js";
 import { Playback } from "./playback.js";

@@ -71,7 +71,7 @@ const en = {
   producerEpoch: (id: number, epoch: number): string => `producer id ${id}, epoch ${epoch}`,
   database: "Database",
   uncommittedRow: "not committed",
-  codeOf: (client: string): string => `Code of ${client}`,
+  codeOf: (client: string): string => `What ${client} does`,
   details: {
     key: "Key",
     position: "Position",
@@ -155,7 +155,7 @@ const zh: ClusterMessages = {
   producerEpoch: (id, epoch) => `producer id ${id}，纪元 ${epoch}`,
   database: "数据库",
   uncommittedRow: "未提交",
-  codeOf: (client) => `${client} 的代码`,
+  codeOf: (client) => `${client} 的执行步骤`,
   details: {
     key: "Key",
     position: "位置",

@@ -2,8 +2,8 @@
 
 import { html, nothing, type TemplateResult } from "lit";
 
-import type { NodeView, PartitionView, TransactionView } from "../../engine/index.js";
-import { cardHeader, cutPill, pill, statusPill, troubleOf, type Tone } from "./card.js";
+import type { NodeView, PartitionView, ReplicaView, TransactionView } from "../../engine/index.js";
+import { cardHeader, cutPill, memberTone, pill, statusPill, troubleOf, type Tone } from "./card.js";
 import type { Picture } from "./cluster-view.js";
 import { partitionName } from "./labels.js";
 import { logStrip } from "./log-strip.js";
@@ -69,28 +69,34 @@ function nodeCard(node: NodeView, hasQuorum: boolean, picture: Picture): Templat
   `;
   return html`<div class="card broker ${troubleOf(node.status)} ${only?.role === "leader" ? "leads" : ""}">
     ${cardHeader(name, pills, { kind: "brokers" }, picture)}
-    ${logs.map(
-      ({ partition, replica, role }) =>
-        html`<div class="log">
-          ${only ? nothing : logName(partition, role, picture)} ${logStrip(partition, replica, picture)}
-        </div>`,
+    ${logs.map(({ partition, replica, role }) =>
+      only ? logStrip(partition, replica, picture) : namedLog(partition, replica, role, picture),
     )}
   </div>`;
 }
 
 /** Below the name stands the replica's role or, without replication, the group members that own the partition. */
-function logName(partition: PartitionView, role: Role | undefined, { scene, text }: Picture): TemplateResult {
+function namedLog(
+  partition: PartitionView,
+  replica: ReplicaView,
+  role: Role | undefined,
+  picture: Picture,
+): TemplateResult {
+  const { scene, text } = picture;
   const name = partitionName(partition);
-  const owners = scene.clients.filter(
-    ({ group, status, assignment }) =>
-      group !== undefined && status === "running" && assignment.some((owned) => partitionName(owned) === name),
-  );
-  const assigned =
-    owners.length > 0 && partition.replicas.length === 1 ? `→ ${owners.map((owner) => owner.name).join(", ")}` : "";
-  const note = role ? text.roles[role] : assigned;
-  return html`<div class="log-name ${note ? "with-note" : ""}" title=${name}>
-    <span>${name}</span>
-    ${note ? html`<small class=${role ? ROLE_TONES[role] : "accent"}>${note}</small>` : nothing}
+  const members = scene.clients.filter(({ group, status }) => group !== undefined && status === "running");
+  const owners = members.filter(({ assignment }) => assignment.some((owned) => partitionName(owned) === name));
+  const owner = partition.replicas.length === 1 ? owners[0] : undefined;
+  const note = role ? text.roles[role] : owner && `→ ${owners.map((member) => member.name).join(", ")}`;
+  const tone = role ? ROLE_TONES[role] : owner && memberTone(owner, picture);
+  // Where no record is sent, the assignment is all there is to see.
+  const isTinted = owner && scene.totals.sent === 0 && scene.clients.every((client) => client.role === "consumer");
+  return html`<div class="log ${tone ?? ""} ${isTinted ? "tinted" : ""}">
+    <div class="log-name ${note ? "with-note" : ""}" title=${name}>
+      <span>${name}</span>
+      ${note ? html`<small>${note}</small>` : nothing}
+    </div>
+    ${logStrip(partition, replica, picture)}
   </div>`;
 }
 

@@ -2,12 +2,20 @@
 
 import { html, nothing, type TemplateResult } from "lit";
 
-import type { Status, Target } from "../../engine/index.js";
+import type { ClientView, Status, Target } from "../../engine/index.js";
 import { opens } from "../../lab/commands.js";
 import { icon } from "../../lab/icons.js";
 import type { Picture } from "./cluster-view.js";
 
-export type Tone = "plain" | "accent" | "good" | "warn" | "bad";
+export type Tone = "plain" | "accent" | "good" | "warn" | "bad" | "violet";
+
+const MEMBER_TONES: Tone[] = ["accent", "violet", "warn", "good"];
+
+/** The colour that links a group member to its partitions. */
+export function memberTone(member: ClientView, { scene }: Picture): Tone {
+  const members = scene.clients.filter(({ group }) => group !== undefined);
+  return MEMBER_TONES[members.indexOf(member) % MEMBER_TONES.length] ?? "accent";
+}
 
 export function pill(label: string, tone: Tone): TemplateResult {
   return html`<span class="pill ${tone}">${label}</span>`;

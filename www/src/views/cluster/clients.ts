@@ -5,7 +5,7 @@ import { html, nothing, type TemplateResult } from "lit";
 import type { ClientView, GroupView, RecordList, RecordView, RowView, TopicPartition } from "../../engine/index.js";
 import { opens } from "../../lab/commands.js";
 import { icon } from "../../lab/icons.js";
-import { cardHeader, cutPeers, cutPill, pill, statusPill, troubleOf } from "./card.js";
+import { cardHeader, cutPeers, cutPill, memberTone, pill, statusPill, troubleOf } from "./card.js";
 import type { Picture } from "./cluster-view.js";
 import { identity, partitionName, recordLabel, shortLabel } from "./labels.js";
 import { Hop } from "./motion.js";
@@ -86,7 +86,7 @@ function clientCard(client: ClientView, picture: Picture): TemplateResult {
     ${client.readCommitted ? html`<p class="note mono">read_committed</p>` : nothing}
     ${
       group !== undefined && status === "running"
-        ? html`<p class="assignment ${assignment.length === 0 ? "none" : ""}">
+        ? html`<p class="assignment ${assignment.length === 0 ? "none" : memberTone(client, picture)}">
             ${assignmentText(assignment) || text.noPartitions}
           </p>`
         : nothing

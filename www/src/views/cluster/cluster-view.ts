@@ -3,11 +3,12 @@
 
 import { html, nothing, type TemplateResult } from "lit";
 
-import type { CellText, ClientView, CodeView, Scene } from "../../engine/index.js";
+import type { CellText, CodeView, Scene } from "../../engine/index.js";
 import type { ClusterMessages } from "../../messages/cluster.js";
 import { boundariesOf } from "./boundaries.js";
 import { brokers } from "./brokers.js";
 import { consumers, listsOf, producers } from "./clients.js";
+import { excerpt } from "./excerpt.js";
 import { moveFocus } from "./focus.js";
 import type { Layout } from "./layout.js";
 import { cellState, MARKER_SYMBOLS } from "./log-strip.js";
@@ -19,16 +20,6 @@ export interface Picture {
   text: ClusterMessages;
   /** The program of the scene's one application, if it has one. */
   code: CodeView | undefined;
-}
-
-const CODE_LINE = 17;
-const CODE_PADDING = 24;
-const CODE_LINES = { min: 4, max: 9 };
-
-/** The client whose order of calls is the lesson: the only one that processes records. */
-export function application({ clients }: Scene): ClientView | undefined {
-  const found = clients.filter(({ processed }) => processed !== undefined);
-  return found.length === 1 ? found[0] : undefined;
 }
 
 export function clusterView(picture: Picture): TemplateResult {
@@ -45,24 +36,10 @@ export function clusterView(picture: Picture): TemplateResult {
   >
     <div class="flow">
       ${left.length > 0 ? html`<div class="side producers ${hasRight ? "" : "alone"}">${producers(left, picture)}</div>` : nothing}
-      <div class="brokers">${brokers(picture)} ${codeExcerpt(picture)}</div>
+      <div class="brokers">${brokers(picture)} ${excerpt(picture)}</div>
       ${hasRight ? html`<div class="side consumers ${left.length > 0 ? "" : "alone"}">${consumers(right, picture)}</div>` : nothing}
     </div>
     ${legend(picture)}
-  </div>`;
-}
-
-/** The lines around the application's current one, where the logs leave room for them. */
-function codeExcerpt({ scene, layout, code, text }: Picture): TemplateResult | typeof nothing {
-  const count = Math.min(CODE_LINES.max, Math.floor((layout.spare - CODE_PADDING) / CODE_LINE));
-  const client = application(scene);
-  if (!code?.java || !client || count < CODE_LINES.min) return nothing;
-  const { lines, lineOf } = code.java;
-  const current = client.line === undefined ? -1 : (lineOf[client.line] ?? -1);
-  const centre = current >= 0 ? current : client.status === "idle" ? (lineOf[0] ?? 0) : lines.length;
-  const first = Math.max(0, Math.min(centre - Math.floor(count / 2), lines.length - count));
-  return html`<div class="excerpt" role="group" aria-label=${text.codeOf(client.name)}>
-    ${lines.slice(first, first + count).map((line, at) => html`<pre class=${first + at === current ? "now" : ""}>${line}</pre>`)}
   </div>`;
 }
 

@@ -18,7 +18,7 @@ export const clusterStyles = css`
     display: flex;
     align-items: center;
     gap: 26px;
-    margin-block: auto;
+    margin-top: auto;
   }
   .side,
   .brokers,
@@ -131,6 +131,10 @@ export const clusterStyles = css`
     --tone: var(--_lost);
     --tone-fill: var(--_lost-fill);
   }
+  .violet {
+    --tone: var(--_ack);
+    --tone-fill: var(--_ack-fill);
+  }
   .pill {
     padding: 0 7px;
     border-radius: 9px;
@@ -175,6 +179,9 @@ export const clusterStyles = css`
     padding-top: 15px;
     font: 11.5px/14px var(--_mono);
   }
+  .huge .log-name {
+    padding-top: 37px;
+  }
   .large .log-name {
     padding-top: 28px;
   }
@@ -197,6 +204,7 @@ export const clusterStyles = css`
     font: 600 10.5px/13px var(--_sans);
   }
   .strip {
+    display: block;
     flex: none;
     max-width: 100%;
     height: auto;
@@ -211,6 +219,11 @@ export const clusterStyles = css`
     fill: none;
     stroke: var(--_line);
     stroke-dasharray: 3 3;
+  }
+  .log.tinted .slot {
+    fill: var(--tone-fill);
+    stroke: var(--tone);
+    opacity: 0.6;
   }
   .slot.missing {
     stroke: var(--_soft);
@@ -429,7 +442,7 @@ export const clusterStyles = css`
     font-size: 12px;
   }
   .assignment {
-    color: var(--_accent);
+    color: var(--tone);
     font: 600 11.5px/17px var(--_mono);
   }
   .assignment.none {
@@ -451,27 +464,30 @@ export const clusterStyles = css`
     background: var(--_panel);
   }
   .excerpt pre {
-    min-height: 17px;
     margin: 0;
     padding-inline: 10px;
     overflow: hidden;
     color: var(--_soft);
-    font: 11.5px/17px var(--_mono);
+    font: 12.5px/18px var(--_mono);
     text-overflow: ellipsis;
+  }
+  .excerpt .note {
+    padding-inline: 10px;
   }
   .excerpt .now {
     background: var(--_mark);
     color: var(--_ink);
   }
 
-  .legend {
+  .cluster .legend {
     display: flex;
     flex: none;
     flex-wrap: wrap;
     justify-content: center;
     gap: 0 14px;
     min-height: 26px;
-    padding-block: 5px 3px;
+    margin: 0 0 auto;
+    padding-block: 7px 1px;
     color: var(--_soft);
     font-size: 12px;
   }
@@ -491,6 +507,34 @@ export const clusterStyles = css`
   .legend .bar {
     height: 14px;
     border-left: 2px solid;
+  }
+
+  @container view (min-width: 561px) {
+    .huge .card {
+      padding-block: 10px 12px;
+      box-shadow: 0 2px 10px #1b22300d;
+    }
+    .huge .card h3 {
+      font-size: 15px;
+    }
+    .huge .more {
+      top: 9px;
+    }
+    .huge .list {
+      gap: 3px;
+    }
+    .huge .list .chip {
+      min-width: 24px;
+      font-size: 14px;
+      line-height: 26px;
+    }
+    .huge .legend {
+      padding-top: 16px;
+      font-size: 13px;
+    }
+  }
+  .huge .ruler {
+    font-size: 12px;
   }
 
   @container view (max-width: 560px) {

@@ -26,6 +26,7 @@ export interface Layout {
 }
 
 const DENSITIES = [
+  { name: "huge", cell: 50, ruler: 19, font: 17, labels: true },
   { name: "large", cell: 38, ruler: 16, font: 14, labels: true },
   { name: "roomy", cell: 30, ruler: 14, font: 13, labels: true },
   { name: "normal", cell: 23, ruler: 12, font: 12, labels: true },
@@ -41,11 +42,15 @@ const CARD_HEIGHT = 39;
 const ROW_GAP = 2;
 const SUMMARY_HEIGHT = 19;
 const TRANSACTION_HEIGHT = 60;
+const SQUARE_WIDTH_MAX = 40;
 const CHARACTER_EM = 0.61;
 const NAME_CHARACTER = 7;
 const NAME_WIDTH_MAX = 104;
 /** Wider cells are not worth showing fewer than this many. */
 const COLUMNS_WANTED = 7;
+/** The largest size also enlarges the cards, so it is for nearly empty pictures. */
+const HUGE_SPARE_MIN = 170;
+const HUGE_CLIENTS_MAX = 2;
 const COLUMNS_MIN = 3;
 const CHIP_LINE = 128;
 const CHIP_MARGIN = 14;
@@ -69,10 +74,11 @@ export function longestLabel(scene: Scene, cells: CellText): number {
 }
 
 export function layoutOf(scene: Scene, space: Space, labelColumns: number): Layout {
-  const { partitions, nodes, clients } = scene;
+  const { partitions, nodes, clients, transactions } = scene;
   const rows = partitions.reduce((sum, { replicas }) => sum + replicas.length, 0);
   const replicated = partitions.filter(({ replicas }) => replicas.length > 1).length;
-  const transactional = new Set(clients.flatMap(({ transactionalId }) => transactionalId ?? [])).size;
+  const ids = [...clients.flatMap(({ transactionalId }) => transactionalId ?? []), ...transactions.map(({ id }) => id)];
+  const transactional = new Set(ids).size;
   const hasLabels = replicated > 0 || transactional > 0 || clients.some(({ group }) => group !== undefined);
   const names = partitions.map((partition) => columnsOf(partitionName(partition)) * NAME_CHARACTER + 8);
   const nameWidth = partitions.length > 1 ? Math.min(NAME_WIDTH_MAX, Math.max(hasLabels ? 74 : 0, ...names)) : 0;
@@ -85,9 +91,11 @@ export function layoutOf(scene: Scene, space: Space, labelColumns: number): Layo
   const rowHeight = ({ cell, ruler, labels }: Density): number =>
     cell + ruler + (labels && hasLabels ? LABEL_LINE : 0) + ROW_GAP;
   const spare = (density: Density): number => space.height - fixed - rows * rowHeight(density);
-  const density = DENSITIES.find((candidate) => spare(candidate) >= 0) ?? DENSITIES[3];
+  const fits = (candidate: Density): boolean => spare(candidate) >= (candidate.name === "huge" ? HUGE_SPARE_MIN : 0);
+  const crowded = clients.length > HUGE_CLIENTS_MAX || transactional > 0;
+  const density = DENSITIES.slice(crowded ? 1 : 0).find(fits) ?? DENSITIES[4];
   const widthOf = ({ cell, font }: Density): number =>
-    Math.max(cell + 2, Math.ceil(labelColumns * font * CHARACTER_EM) + 9);
+    Math.max(Math.min(cell + 2, SQUARE_WIDTH_MAX), Math.ceil(labelColumns * font * CHARACTER_EM) + 9);
   const columnsOfSize = (size: Density): number => Math.floor((stripWidth - CELL_GAP) / (widthOf(size) + CELL_GAP));
   const sizes = DENSITIES.slice(DENSITIES.indexOf(density));
   const size = sizes.find((candidate) => columnsOfSize(candidate) >= COLUMNS_WANTED) ?? sizes.at(-2) ?? density;

@@ -114,9 +114,11 @@ function boundary({ kind, label, x, line, left, width }: PlacedBoundary, layout:
   const bottom = layout.rulerHeight + layout.cellHeight;
   const baseline = bottom + (line + 1) * LABEL_LINE - 2;
   const isBefore = left + width <= x;
+  // A bar reaches down to its label only if it cannot cross a label on the way.
+  const reachesLabel = layout.labelLines > 0 && line === 0 && (isBefore || left >= x);
   return svg`<g class="boundary ${kind}">
     <title .textContent=${label}></title>
-    <line x1=${x} x2=${x} y1=${layout.rulerHeight - 3} y2=${layout.labelLines ? baseline + 1 : bottom + 2} />
+    <line x1=${x} x2=${x} y1=${layout.rulerHeight - 3} y2=${reachesLabel ? baseline + 1 : bottom + 2} />
     ${
       layout.labelLines
         ? svg`<text x=${isBefore ? left + width : left} y=${baseline} text-anchor=${isBefore ? "end" : "start"}>${label}</text>`

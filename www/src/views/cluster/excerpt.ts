@@ -1,0 +1,36 @@
+// A few lines of the application's program below the logs, where the order of processing and committing is the lesson.
+
+import { html, nothing, type TemplateResult } from "lit";
+
+import type { ClientView, Scene } from "../../engine/index.js";
+import type { Picture } from "./cluster-view.js";
+
+/** These follow cluster.css.ts. */
+const LINE_HEIGHT = 18;
+const FRAME_HEIGHT = 52;
+const LINES = { min: 4, max: 9 };
+/** Lines that only coordinate the experiment. */
+const BOOKKEEPING = /^\s*(#|$|reach |wait |use |subscribe|print )/;
+
+/** The only group member that processes records. */
+export function application({ clients }: Scene): ClientView | undefined {
+  const found = clients.filter(({ processed }) => processed !== undefined);
+  return found.length === 1 && found[0]?.group !== undefined ? found[0] : undefined;
+}
+
+export function excerpt({ scene, layout, code, text }: Picture): TemplateResult | typeof nothing {
+  const room = Math.min(LINES.max, Math.floor((layout.spare - FRAME_HEIGHT) / LINE_HEIGHT));
+  const client = application(scene);
+  if (!client || !code?.program.some((line) => /commit|crash/.test(line)) || room < LINES.min) return nothing;
+  // What follows a restart repeats what precedes it.
+  const restart = code.program.findIndex((line) => line.startsWith("restart"));
+  const lines = code.program
+    .map((line, number) => ({ line, number }))
+    .filter(({ line, number }) => (restart < 0 || number <= restart) && !BOOKKEEPING.test(line));
+  const current = lines.findLastIndex(({ number }) => number <= (client.line ?? -1));
+  const first = Math.max(0, Math.min(current - Math.floor(room / 2), lines.length - room));
+  return html`<div class="excerpt">
+    <p class="note">${text.codeOf(client.name)}</p>
+    ${lines.slice(first, first + room).map(({ line }, at) => html`<pre class=${first + at === current ? "now" : ""}>${line}</pre>`)}
+  </div>`;
+}
