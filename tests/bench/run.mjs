@@ -40,8 +40,8 @@ const wants = (what) => values.only === undefined || values.only === what;
 const rows = [];
 if (wants("page")) {
   build("node", "www/build.mjs");
-  const { pageRows } = await import("./page.mjs");
-  rows.push(...(await pageRows()));
+  const { pageRows } = await import("./page.ts");
+  rows.push(...(await pageRows(options)));
 }
 if (wants("engine")) {
   build("cargo", "dist-build", "--example", "engine-speed");

@@ -1,0 +1,176 @@
+// The page's budgets, measured in Chromium against a server that gzips.
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { type Browser, type Page, chromium } from "@playwright/test";
+
+import { serveSite } from "../../www/scripts/static-server.js";
+import { root } from "../support/install.mjs";
+import { ENGINE_KB_MAX, gzippedKb, wasmKb } from "../support/page-size.mjs";
+import { createProbe } from "./page-probe.js";
+import type { Row } from "./table.js";
+
+const SYSTEM_CHROMIUM = "/usr/bin/chromium";
+const THROTTLE = { cpu: 4, bytesPerSecond: 9e6 / 8, latencyMs: 60 };
+const SEEKS_PER_EXPERIMENT = 11;
+const SETTING_CHANGES = 50;
+
+const median = (values: number[]): number => values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)] ?? NaN;
+
+export async function pageRows({ runs }: { runs: number }, site = join(root, "www/dist")): Promise<Row[]> {
+  const server = await serveSite(site, 0);
+  const browser = await chromium.launch({
+    args: ["--no-sandbox"],
+    ...(existsSync(SYSTEM_CHROMIUM) && { executablePath: SYSTEM_CHROMIUM }),
+  });
+  try {
+    const url = server.resolvedUrls?.local[0] ?? "";
+    const catalog = readFileSync(join(site, "experiments/index.json"), "utf8");
+    const names = (JSON.parse(catalog) as { experiments: { name: string }[] }).experiments.map(({ name }) => name);
+    return [
+      ...(await chapterRows(browser, url, runs)),
+      ...(await interactionRows(browser, url, names)),
+      ...(await memoryRows(browser, url)),
+      ...sizeRows(site),
+    ];
+  } finally {
+    await browser.close();
+    await server.close();
+  }
+}
+
+/** A page with an empty cache. */
+async function newPage(browser: Browser): Promise<Page> {
+  const page = await browser.newPage({ viewport: { width: 1280, height: 900 } });
+  // tsx wraps named functions in a call of __name, which the page lacks.
+  await page.addInitScript(`globalThis.__name = (named) => named; globalThis.probe = (${createProbe.toString()})()`);
+  return page;
+}
+
+async function visitChapter(browser: Browser, url: string) {
+  const page = await newPage(browser);
+  const devTools = await page.context().newCDPSession(page);
+  await devTools.send("Emulation.setCPUThrottlingRate", { rate: THROTTLE.cpu });
+  await devTools.send("Network.enable");
+  await devTools.send("Network.emulateNetworkConditions", {
+    offline: false,
+    latency: THROTTLE.latencyMs,
+    downloadThroughput: THROTTLE.bytesPerSecond,
+    uploadThroughput: THROTTLE.bytesPerSecond,
+  });
+  await page.goto(`${url}book/en/acks.html`, { waitUntil: "commit" });
+  const visit = await page.evaluate(async () => {
+    const [picture, interactive] = await Promise.all([probe.firstPicture, probe.firstInteractive]);
+    const [first, ...others] = probe.labs();
+    await probe.runToEnd(first);
+    const loadingTask = await probe.longestTask();
+    const fetched = performance.getEntriesByType("resource").map(({ name }) => name);
+    const offScreen = others.filter((lab) => fetched.some((url) => url.endsWith(`/${lab.experiment}.bin`))).length;
+    for (const lab of others) {
+      // It may have loaded with the lab above it.
+      if (!lab.shadowRoot?.querySelector(".lab")) await probe.ready(lab, () => lab.scrollIntoView());
+      await probe.runToEnd(lab);
+    }
+    return { picture, interactive, loadingTask, offScreen, laterTask: await probe.longestTask() };
+  });
+  await page.close();
+  return visit;
+}
+
+async function chapterRows(browser: Browser, url: string, runs: number): Promise<Row[]> {
+  // Has the server compress its files before anything is timed.
+  await visitChapter(browser, url);
+  const visits: Awaited<ReturnType<typeof visitChapter>>[] = [];
+  for (let run = 0; run < runs; run++) visits.push(await visitChapter(browser, url));
+  const row = (what: string, figure: keyof (typeof visits)[number], most: number, unit = "ms"): Row => ({
+    what: `acks chapter, throttled: ${what}`,
+    ours: median(visits.map((visit) => visit[figure])),
+    unit,
+    most,
+  });
+  return [
+    row("first picture", "picture", 1000),
+    row("first lab interactive", "interactive", 2500),
+    row("longest task until the first lab has run", "loadingTask", 100),
+    row("longest task while the other labs run", "laterTask", 100),
+    row("labs off screen that fetched their experiment", "offScreen", 0, "labs"),
+  ];
+}
+
+async function openLab(browser: Browser, url: string, experiment: string): Promise<Page> {
+  const page = await newPage(browser);
+  await page.setViewportSize({ width: 720, height: 660 });
+  await page.goto(`${url}embed.html?experiment=${experiment}`);
+  await page.evaluate(() => probe.firstInteractive);
+  return page;
+}
+
+async function interactionRows(browser: Browser, url: string, names: string[]): Promise<Row[]> {
+  const page = await openLab(browser, url, names.at(-1) ?? "");
+  const seeks: [string, number][] = [];
+  const knobs: [string, number][] = [];
+  for (const name of names) {
+    const measured = await page.evaluate(
+      async ([name, count]) => {
+        const [lab] = probe.labs();
+        await probe.ready(lab, () => (lab.experiment = name));
+        const endUs = await probe.runToEnd(lab);
+        const seeks: number[] = [];
+        // Jumps back and forth over the whole run.
+        for (let i = 0; i < count; i++)
+          seeks.push(await probe.seek(lab, Math.floor((((i * 7) % count) / count) * endUs)));
+        return { seeks, knob: await probe.changeKnob(lab) };
+      },
+      [name, SEEKS_PER_EXPERIMENT] as const,
+    );
+    seeks.push(...measured.seeks.map((ms): [string, number] => [name, ms]));
+    if (measured.knob !== undefined) knobs.push([name, measured.knob]);
+  }
+  await page.close();
+  return [...spread("seek", seeks, 16), ...spread("knob change to result", knobs, 200)];
+}
+
+function spread(what: string, samples: [experiment: string, ms: number][], most: number): Row[] {
+  const sorted = samples.toSorted((a, b) => a[1] - b[1]);
+  const at = (share: number): number => sorted[Math.floor(sorted.length * share)]?.[1] ?? NaN;
+  const [slowest = "", ms = NaN] = sorted.at(-1) ?? [];
+  return [
+    { what: `${what}, median of ${samples.length}`, ours: at(0.5), unit: "ms", most },
+    { what: `${what}, 95th percentile`, ours: at(0.95), unit: "ms", most },
+    { what: `${what}, slowest (${slowest})`, ours: ms, unit: "ms", most },
+  ];
+}
+
+async function memoryRows(browser: Browser, url: string): Promise<Row[]> {
+  const page = await openLab(browser, url, "acks-0");
+  const [before, after] = await page.evaluate(async (changes) => {
+    const [lab] = probe.labs();
+    await probe.runToEnd(lab);
+    const before = probe.wasmBytes();
+    const target = { kind: "client", name: "AcksLab" };
+    for (let value = 1; value <= changes; value++)
+      await probe.change(lab, {
+        do: "apply",
+        action: { kind: "setting", target, key: "linger.ms", value: `${value}` },
+      });
+    return [before, probe.wasmBytes()] as const;
+  }, SETTING_CHANGES);
+  await page.close();
+  return [
+    { what: "acks-0: wasm memory after one run", ours: before / 2 ** 20, unit: "MB" },
+    { what: `acks-0: wasm memory after ${SETTING_CHANGES} setting changes`, ours: after / 2 ** 20, unit: "MB" },
+  ];
+}
+
+function sizeRows(site: string): Row[] {
+  const kb = (files: RegExp): number =>
+    readdirSync(site)
+      .filter((file) => files.test(file))
+      .reduce((sum, file) => sum + gzippedKb(join(site, file)), 0);
+  return [
+    { what: "engine wasm, gzipped", ours: wasmKb("steplog"), unit: "KB", most: ENGINE_KB_MAX },
+    { what: "codecs wasm, gzipped, on demand", ours: wasmKb("codecs"), unit: "KB" },
+    { what: "TOML reader wasm, gzipped, on demand", ours: wasmKb("reader"), unit: "KB" },
+    { what: "script of the first load, gzipped", ours: kb(/^(step-lab|core-.*)\.js$/), unit: "KB", most: 60 },
+    { what: "all scripts, gzipped", ours: kb(/\.js$/), unit: "KB" },
+  ];
+}
