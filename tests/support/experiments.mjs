@@ -1,6 +1,6 @@
 // The experiments of the project, and how to run one in each place, for the programs below tests/.
 import { spawn, spawnSync } from "node:child_process";
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { root } from "./install.mjs";
 
@@ -55,23 +55,6 @@ export function listed(name, build = "release") {
   const found = all.find((experiment) => experiment.name === name);
   if (!found) throw new Error(`there is no experiment ${name}: there are ${all.map(({ name }) => name).join(", ")}`);
   return found;
-}
-
-/** One of the page's wasms, driven from Node. */
-async function loaded(wasm) {
-  const module = await import(join(root, `www/pkg/${wasm}.js`));
-  module.initSync({ module: readFileSync(join(root, `www/pkg/${wasm}_bg.wasm`)) });
-  return module;
-}
-
-/** The page's engine, with the codecs if this compiled experiment names one. */
-export async function engineFor(experiment) {
-  const engine = await loaded("steplog");
-  if (engine.namesCodec(experiment)) {
-    const { compress, decompress } = await loaded("codecs");
-    engine.setCodecs(compress, decompress);
-  }
-  return engine;
 }
 
 /** The facts that should hold and do not, one line each. */

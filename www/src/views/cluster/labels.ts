@@ -25,10 +25,10 @@ export function columnsOf(text: string): number {
   return [...text].reduce((sum, character) => sum + (character >= "\u2e80" ? 2 : 1), 0);
 }
 
-export function shortLabel(record: RecordView, cells: CellText): string {
+export function shortLabel(record: RecordView, cells: CellText, columns = LABEL_COLUMNS_MAX): string {
   const characters = [...recordLabel(record, cells)];
   let label = characters.join("");
-  for (let head = LABEL_COLUMNS_MAX - 3; head >= 0 && columnsOf(label) > LABEL_COLUMNS_MAX; head--)
+  for (let head = columns - 3; head >= 0 && columnsOf(label) > columns; head--)
     label = `${characters.slice(0, head).join("")}…${characters.slice(-2).join("")}`;
   return label;
 }

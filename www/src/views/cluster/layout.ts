@@ -14,6 +14,8 @@ export interface Layout {
   cellWidth: number;
   cellHeight: number;
   fontSize: number;
+  /** Longer labels are shortened. */
+  labelColumns: number;
   rulerHeight: number;
   /** Lines reserved below a log for labels such as the high watermark. Without any, a legend explains the bars. */
   labelLines: number;
@@ -43,6 +45,7 @@ const ROW_GAP = 2;
 const SUMMARY_HEIGHT = 19;
 const TRANSACTION_HEIGHT = 60;
 const SQUARE_WIDTH_MAX = 40;
+const CELL_PADDING = 9;
 const CHARACTER_EM = 0.61;
 const NAME_CHARACTER = 7;
 const NAME_WIDTH_MAX = 104;
@@ -94,8 +97,10 @@ export function layoutOf(scene: Scene, space: Space, labelColumns: number): Layo
   const fits = (candidate: Density): boolean => spare(candidate) >= (candidate.name === "huge" ? HUGE_SPARE_MIN : 0);
   const crowded = clients.length > HUGE_CLIENTS_MAX || transactional > 0;
   const density = DENSITIES.slice(crowded ? 1 : 0).find(fits) ?? DENSITIES[4];
+  const widest = Math.floor((stripWidth - CELL_GAP) / COLUMNS_MIN) - CELL_GAP;
+  const labelRoom = Math.min(labelColumns, Math.floor((widest - CELL_PADDING) / (DENSITIES[3].font * CHARACTER_EM)));
   const widthOf = ({ cell, font }: Density): number =>
-    Math.max(Math.min(cell + 2, SQUARE_WIDTH_MAX), Math.ceil(labelColumns * font * CHARACTER_EM) + 9);
+    Math.max(Math.min(cell + 2, SQUARE_WIDTH_MAX), Math.ceil(labelRoom * font * CHARACTER_EM) + CELL_PADDING);
   const columnsOfSize = (size: Density): number => Math.floor((stripWidth - CELL_GAP) / (widthOf(size) + CELL_GAP));
   const sizes = DENSITIES.slice(DENSITIES.indexOf(density));
   const size = sizes.find((candidate) => columnsOfSize(candidate) >= COLUMNS_WANTED) ?? sizes.at(-2) ?? density;
@@ -104,6 +109,7 @@ export function layoutOf(scene: Scene, space: Space, labelColumns: number): Layo
     cellWidth: widthOf(size),
     cellHeight: density.cell,
     fontSize: size.font,
+    labelColumns: labelRoom,
     rulerHeight: density.ruler,
     labelLines: density.labels && hasLabels ? 1 : 0,
     nameWidth,
