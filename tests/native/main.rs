@@ -8,6 +8,7 @@ mod cluster;
 mod compatibility;
 mod decode;
 mod errors;
+mod explain;
 mod frame_faults;
 mod hostile;
 mod java_command;

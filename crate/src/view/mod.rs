@@ -12,6 +12,7 @@
 //! | `observer` | what is true at a snapshot: logs, the outcome of each send, the values of narration expressions |
 //! | `scene` | what the cluster view draws |
 //! | `narration` | finds the event of each step of a lesson, and fills in its text |
+//! | `explanation` | a lesson played to its end, for `steplog explain` |
 //! | `inspect` | the bytes of a frame or segment beside their fields |
 //! | `file_text` | a log's batches as dump-log prints them, and their bytes |
 //! | `log_sizes` | how many bytes of a batch each of its fields takes |
@@ -21,6 +22,7 @@
 
 mod action;
 mod difference;
+mod explanation;
 mod file_text;
 mod inspect;
 mod link;
@@ -38,11 +40,12 @@ mod why;
 
 pub use action::{FrameFaultKind, Target, UserAction};
 pub use difference::Difference;
+pub use explanation::Explanation;
 pub use file_text::file_text;
 pub use inspect::{BATCH_HEADER, Field, Inspected, frame_fields};
 pub use log_sizes::{BatchSizes, FieldSize, RECORD_FIELDS};
 pub(crate) use narration::Narrator;
-pub use narration::{Explanation, QuestionView, StepView};
+pub use narration::{QuestionView, StepView};
 pub use scene::types::*;
 pub(crate) use snapshot::Snapshot;
 pub use state::{

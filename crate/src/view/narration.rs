@@ -5,9 +5,9 @@ use serde::Serialize;
 use super::observer::Observer;
 use super::observer::history::History;
 use super::state::servers;
-use super::{Outcome, Scene, SceneOptions, Snapshot, Unplayable, Viewer};
+use super::{Outcome, Snapshot};
 use crate::experiment::expression::{Expr, Observation, Operator, Value};
-use crate::experiment::{Anchor, Fragment, NarrationStep, Prediction, Presentation, Tab, Text, Variant};
+use crate::experiment::{Anchor, Fragment, NarrationStep, Prediction, Presentation, Tab, Text};
 use crate::node::{EffectKind, Input, Note};
 use crate::sim::{Event, What};
 
@@ -256,47 +256,4 @@ fn answer(question: &Prediction, observer: &Observer<'_>) -> Result<usize, Strin
     let value = question.answer.evaluate(observer).ok_or("the question's `answer` has no value")?;
     let index = question.choices.iter().position(|choice| choice.value == value);
     index.ok_or_else(|| format!("the question's `answer` is {value}, which is not one of its choices"))
-}
-
-/// A lesson played to its end, as `steplog explain` prints it.
-#[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct Explanation {
-    /// Each step that was reached, with its scene.
-    pub steps: Vec<(StepView, Scene)>,
-    /// The scene after the last event.
-    pub end: Scene,
-    /// The index of the right choice of the lesson's question.
-    pub answer: Option<usize>,
-    /// The mistakes in the lesson, and the programs that could not continue.
-    pub problems: Vec<String>,
-}
-
-impl Explanation {
-    pub fn of(variant: &Variant, options: &SceneOptions) -> Result<Explanation, Unplayable> {
-        let presentation = &variant.presentation;
-        let mut viewer = Viewer::open(variant.experiment.clone(), None)?;
-        let mut narrator = Narrator::new(presentation);
-        let mut steps = Vec::new();
-        viewer.seek_event(0)?;
-        loop {
-            narrator.observe(&viewer.snapshot());
-            if viewer.at_end() {
-                narrator.finish(&viewer.snapshot());
-            }
-            for step in narrator.steps().iter().skip(steps.len()) {
-                let options = SceneOptions { topics: step.topics.clone(), ..options.clone() };
-                steps.push((step.clone(), viewer.scene(presentation, &options)));
-            }
-            if viewer.at_end() {
-                break;
-            }
-            let only_the_end_is_left = narrator.next_step().is_none_or(|step| step.when == Anchor::End);
-            if only_the_end_is_left { viewer.seek(i64::MAX)? } else { viewer.seek_event(viewer.ordinal())? }
-        }
-        let failures = viewer.lab().programs().measures().failures.iter();
-        let failures = failures.map(|failure| format!("the program of {} failed: {}", failure.client, failure.what));
-        let problems = narrator.problems().into_iter().chain(failures).collect();
-        Ok(Explanation { steps, end: viewer.scene(presentation, options), answer: narrator.answer(), problems })
-    }
 }

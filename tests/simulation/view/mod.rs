@@ -1,9 +1,11 @@
 //! What the page shows, tested without a browser.
 
 mod groups;
+mod lessons;
 mod links;
 mod producer;
 mod replicas;
+mod scenes;
 mod session;
 mod transactions;
 

@@ -188,7 +188,7 @@ const SIGNATURES: &[Signature] = {
 };
 
 /// The name and number of each [`crate::view::MarkKind`], which this module cannot import.
-pub(crate) const MARK_KINDS: &[(&str, u8)] = &[
+pub(super) const MARK_KINDS: &[(&str, u8)] = &[
     ("send-called", 0),
     ("ok", 1),
     ("failed", 2),

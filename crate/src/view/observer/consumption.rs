@@ -17,12 +17,22 @@ pub(in crate::view) enum Consumed<'a> {
     Skipped(&'a Received),
 }
 
+impl Consumed<'_> {
+    pub fn partition(&self) -> &TopicPartition {
+        match self {
+            Consumed::Processed(record) | Consumed::Repeated(record) => &record.partition,
+            Consumed::Skipped(record) => &record.partition,
+        }
+    }
+}
+
 impl<'a> Observer<'a> {
     pub fn group_of(&self, client: usize) -> Option<&GroupView> {
         self.group(self.config(client).get("group.id")?)
     }
 
-    /// The partitions that a consumer has assigned itself, or that its coordinator has assigned to it.
+    /// The partitions that a consumer has assigned itself, or that its coordinator has assigned to it and it has not
+    /// revoked.
     pub fn assignment(&self, client: usize) -> Vec<TopicPartition> {
         let Some(history) = self.history.clients.get(client) else { return Vec::new() };
         let instance_id = self.config(client).remove("group.instance.id");
@@ -31,7 +41,8 @@ impl<'a> Observer<'a> {
             history.member_id.as_ref() == Some(&member.id)
                 || (instance_id.is_some() && member.instance_id == instance_id)
         });
-        member.map_or(&history.assigned, |member| &member.assignment).clone()
+        let Some(member) = member else { return history.assigned.clone() };
+        member.assignment.iter().filter(|partition| !history.revoked.contains(partition)).cloned().collect()
     }
 
     /// In the order of processing, with skipped records where they would have been. `None` without `handle`.

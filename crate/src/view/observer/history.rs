@@ -3,8 +3,10 @@
 use bytes::Bytes;
 
 use crate::experiment::Lab;
-use crate::node::{CallId, Command, Effect, EffectKind, Input, Note, ProducerRecord, RawAnswer, Reply, TopicPartition};
-use crate::ordered::BTreeMap;
+use crate::node::{
+    CallId, Command, Effect, EffectKind, Input, Note, ProducerRecord, RawAnswer, RebalanceEvent, Reply, TopicPartition,
+};
+use crate::ordered::{BTreeMap, BTreeSet};
 use crate::sim::{Event, Fault, FrameAction, LostWhy, ProcessId, What, WriteId};
 use crate::view::{Snapshot, Status};
 use crate::wire::ErrorCode;
@@ -22,14 +24,14 @@ pub(in crate::view) struct History {
     pub partitions: BTreeMap<TopicPartition, PartitionHistory>,
     /// Parallel to the experiment's clients.
     pub clients: Vec<ClientHistory>,
-    /// The last fault that stopped each process.
-    pub stopped_by: BTreeMap<ProcessId, Status>,
+    /// How each process last went down.
+    pub went_down: BTreeMap<ProcessId, Status>,
     /// Each with its lower process id first.
     pub cut_links: Vec<(ProcessId, ProcessId)>,
     /// The newest epoch of the metadata quorum, and its leader.
     pub quorum: (i32, Option<i32>),
-    /// Frames that were held or lost in the network, oldest first.
-    pub frame_faults: Vec<WriteId>,
+    /// Frames that were held or lost in the network.
+    pub frame_faults: BTreeSet<WriteId>,
     /// The first send of each topic, key and value.
     originals: BTreeMap<(Option<Bytes>, Option<Bytes>, String), usize>,
     /// The batches of each Produce request.
@@ -39,6 +41,7 @@ pub(in crate::view) struct History {
 #[derive(Debug, Clone)]
 pub(in crate::view) struct Send {
     pub client: usize,
+    pub topic: String,
     pub key: Option<Bytes>,
     pub value: Option<Bytes>,
     /// The first send with the same topic, key and value. It differs if the application sent the record again.
@@ -117,6 +120,8 @@ pub(in crate::view) struct ClientHistory {
     pub received: Vec<Received>,
     /// The partitions of the last `assign()`.
     pub assigned: Vec<TopicPartition>,
+    /// The partitions that its rebalance listener has given up, and that it has not been assigned again.
+    pub revoked: Vec<TopicPartition>,
     /// Its member id since the last restart.
     pub member_id: Option<String>,
     pub positions: BTreeMap<TopicPartition, i64>,
@@ -187,7 +192,7 @@ impl History {
             What::Lost { write, why, .. } => {
                 let Some(write) = WriteId::of(*write) else { return };
                 if *why == LostWhy::Cut || self.requests.contains_key(&write) {
-                    self.frame_faults.push(write);
+                    self.frame_faults.insert(write);
                 }
                 self.left_network(write);
             }
@@ -202,18 +207,24 @@ impl History {
     fn fault(&mut self, snapshot: &Snapshot<'_>, event: &Event, fault: Fault) {
         let ordered = |(a, b): (ProcessId, ProcessId)| (a.min(b), a.max(b));
         let (process, status) = match fault {
-            Fault::Kill(process) | Fault::Die { process, .. } => (process, Status::Crashed),
-            Fault::Stop(process) => (process, Status::Paused),
+            Fault::Kill(process) => (process, Status::Crashed),
             Fault::Shutdown(process) => (process, Status::ShutDown),
             Fault::PowerCut { process, .. } => (process, Status::PowerCut),
             Fault::LoseDisk(process) => (process, Status::DiskLost),
             Fault::Start { process, .. } => return self.start(snapshot.lab, process),
             Fault::CutLink { between, .. } => return self.cut_links.push(ordered(between)),
             Fault::MendLink { between, .. } => return self.cut_links.retain(|link| *link != ordered(between)),
-            Fault::Frame { write, action: FrameAction::Hold(_) } => return self.frame_faults.push(write),
-            Fault::Continue(_) | Fault::Frame { .. } | Fault::FailLogDir { .. } => return,
+            Fault::Frame { write, action: FrameAction::Hold(_) } => {
+                self.frame_faults.insert(write);
+                return;
+            }
+            Fault::Die { .. }
+            | Fault::Stop(_)
+            | Fault::Continue(_)
+            | Fault::Frame { .. }
+            | Fault::FailLogDir { .. } => return,
         };
-        self.stopped_by.insert(process, status);
+        self.went_down.insert(process, status);
         if let Some(client) = client_of(snapshot.lab, process).and_then(|client| self.clients.get_mut(client)) {
             client.crash_line = match event.cause.and_then(|cause| snapshot.event(cause.event.ordinal)) {
                 Some(Event { what: What::Line { line, .. }, .. }) => Some(*line),
@@ -229,7 +240,7 @@ impl History {
     }
 
     fn start(&mut self, lab: &Lab, process: ProcessId) {
-        let is_restart = self.stopped_by.remove(&process).is_some();
+        let is_restart = self.went_down.contains_key(&process);
         let client = client_of(lab, process).and_then(|client| self.clients.get_mut(client));
         let Some(client) = client.filter(|_| is_restart) else { return };
         let old = std::mem::take(client);
@@ -276,6 +287,7 @@ impl History {
                 client.sends.insert(call, id);
                 self.sends.push(Send {
                     client: index,
+                    topic: topic.clone(),
                     key: key.clone(),
                     value: value.clone(),
                     original: *self.originals.entry((value.clone(), key.clone(), topic.clone())).or_insert(id),
@@ -356,6 +368,10 @@ impl History {
                     });
                 }
             }
+            Reply::Rebalance { event: RebalanceEvent::Revoked | RebalanceEvent::Lost, partitions } => {
+                client.revoked.extend_from_slice(partitions);
+            }
+            Reply::Rebalance { partitions, .. } => client.revoked.retain(|revoked| !partitions.contains(revoked)),
             Reply::Offsets(_) => client.error = None,
             Reply::Done => client.is_closed |= client.closing == Some(call),
             _ => {}
@@ -391,6 +407,12 @@ impl History {
                 Note::MemberJoined { member_id, client_id, .. } => {
                     for client in self.clients.iter_mut().filter(|client| client.client_id == *client_id) {
                         client.member_id = Some(member_id.clone());
+                    }
+                }
+                Note::MemberAssigned { member_id, partitions, .. } => {
+                    for client in self.clients.iter_mut().filter(|client| client.member_id.as_ref() == Some(member_id))
+                    {
+                        client.revoked.retain(|revoked| !partitions.contains(revoked));
                     }
                 }
                 note => _ = self.partition_note(node, note),

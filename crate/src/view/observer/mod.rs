@@ -16,7 +16,7 @@ use std::cell::OnceCell;
 
 use self::history::History;
 use self::logs::Logs;
-use super::{FrameRow, GroupView, Snapshot, Status, state};
+use super::{GroupView, Snapshot, Status, state};
 use crate::node::FetchedBatch;
 use crate::ordered::BTreeMap;
 use crate::sim::ProcessState;
@@ -59,15 +59,25 @@ impl<'a> Observer<'a> {
 
     pub fn node_status(&self, node: i32) -> Option<Status> {
         let (world, process) = (self.snapshot.lab.world(), *self.snapshot.lab.servers().get(&node)?);
-        let stopped_by = self.history.stopped_by.get(&process).copied();
         let life = world.lives(process).last();
         Some(match world.state(process) {
             ProcessState::Running if life.is_some_and(|life| life.serving_at.is_some()) => Status::Running,
             ProcessState::Running | ProcessState::Booting => Status::Starting,
-            ProcessState::Stopped if stopped_by == Some(Status::Crashed) => Status::Crashed,
             ProcessState::Stopped => Status::Paused,
-            ProcessState::Down => stopped_by.filter(|status| *status != Status::Paused).unwrap_or(Status::Crashed),
+            // It ended by itself, after an error.
+            ProcessState::Down if life.is_some_and(|life| life.exit_code.is_some_and(|code| code != 0)) => {
+                Status::Crashed
+            }
+            ProcessState::Down => self.history.went_down.get(&process).copied().unwrap_or(Status::Crashed),
         })
+    }
+
+    /// How a node last went down, if it has served again since.
+    pub fn recovered_from(&self, node: i32) -> Option<Status> {
+        let process = self.snapshot.lab.servers().get(&node)?;
+        let has_restarted = self.snapshot.lab.world().lives(*process).len() > 1;
+        let serves = matches!(self.node_status(node)?, Status::Running | Status::Paused);
+        self.history.went_down.get(process).copied().filter(|_| has_restarted && serves)
     }
 
     pub fn client_status(&self, client: usize) -> Status {
@@ -103,12 +113,5 @@ pub(super) fn display_text(bytes: &[u8]) -> String {
     match text.chars().count() > TEXT_CHARS_MAX {
         true => text.chars().take(TEXT_CHARS_MAX - 1).chain(['…']).collect(),
         false => text.into_owned(),
-    }
-}
-
-impl FrameRow {
-    /// The event in which it arrived, unless it is lost or still in flight.
-    pub(in crate::view) fn delivered_in(&self) -> Option<u64> {
-        self.ended.filter(|_| self.outcome == 1)
     }
 }

@@ -1,5 +1,6 @@
 //! The clients of a scene, with the records that each has sent, received and processed.
 
+use super::TopicFilter;
 use super::elision::{Interest, elide, shared_mark};
 use super::types::{ClientView, ListItem, NetworkFault, NetworkView, RecordList, RecordMark, RecordView, Status};
 use crate::experiment::ClientKind;
@@ -13,14 +14,22 @@ use crate::view::observer::{Observer, display_text};
 use crate::view::{FrameKind, FrameRow, state};
 use crate::wire::ApiKey;
 
-pub(super) fn client(observer: &Observer<'_>, index: usize, chips: usize) -> Option<ClientView> {
+pub(super) fn client(
+    observer: &Observer<'_>,
+    index: usize,
+    is_drawn: TopicFilter<'_>,
+    chips: usize,
+) -> Option<ClientView> {
     let (lab, history) = (observer.snapshot.lab, observer.history.clients.get(index)?);
     let client = lab.experiment().clients.get(index)?;
     let (config, status) = (observer.config(index), observer.client_status(index));
     let owner = lab.programs().owner_of(index);
     let acks = (client.kind == ClientKind::Producer).then(|| acks(&config));
     let is_running = status == Status::Running;
-    let sends = |states: &[SendState]| sends(observer, index, states, chips);
+    let sends = |states: &[SendState]| {
+        sends(observer, &|send| send.client == index && states.contains(&send.state) && is_drawn(&send.topic), chips)
+    };
+    let polled: Vec<_> = history.received.iter().filter(|record| is_drawn(&record.partition.topic)).collect();
     Some(ClientView {
         name: client.name.clone(),
         role: client.kind.into(),
@@ -41,8 +50,14 @@ pub(super) fn client(observer: &Observer<'_>, index: usize, chips: usize) -> Opt
         in_flight: sends(&[SendState::InFlight]),
         acknowledged: sends(&[SendState::Acknowledged]),
         failed: sends(&[SendState::Failed, SendState::Abandoned]),
-        received: received(observer, &history.received, chips),
-        processed: observer.consumed(index).map(|records| processed(observer, &records, &history.received, chips)),
+        received: received(observer, &polled, chips),
+        processed: observer.consumed(index).map(|mut records| {
+            // A row that the program has selected from its database is in no topic.
+            records.retain(|record| {
+                is_drawn(&record.partition().topic) || !observer.history.partitions.contains_key(record.partition())
+            });
+            processed(observer, &records, &polled, chips)
+        }),
         assignment: observer.assignment(index),
         uncommitted_rows: state::uncommitted_rows(lab, index),
         error: history.error,
@@ -70,7 +85,7 @@ fn list<T>(records: &[(T, Option<RecordMark>)], chips: usize, view: impl Fn(&T) 
     RecordList { total: records.len(), items: items.collect() }
 }
 
-fn sends(observer: &Observer<'_>, client: usize, states: &[SendState], chips: usize) -> RecordList {
+fn sends(observer: &Observer<'_>, is_listed: &dyn Fn(&Send) -> bool, chips: usize) -> RecordList {
     let logs = observer.logs();
     let mark = |id: usize, send: &Send| match *logs.presence.get(id)? {
         Presence::Lost => Some(RecordMark::Lost),
@@ -84,7 +99,7 @@ fn sends(observer: &Observer<'_>, client: usize, states: &[SendState], chips: us
         Presence::Absent | Presence::Deleted => None,
     };
     let sends = observer.history.sends.iter().enumerate();
-    let sends = sends.filter(|(_, send)| send.client == client && states.contains(&send.state));
+    let sends = sends.filter(|(_, send)| is_listed(send));
     let records: Vec<_> = sends.map(|(id, send)| ((id, send), mark(id, send))).collect();
     list(&records, chips, |(id, send)| RecordView {
         record: Some(*id),
@@ -120,18 +135,18 @@ fn received_view(observer: &Observer<'_>, record: &Received) -> RecordView {
     }
 }
 
-fn received(observer: &Observer<'_>, received: &[Received], chips: usize) -> RecordList {
+fn received(observer: &Observer<'_>, received: &[&Received], chips: usize) -> RecordList {
     let mut seen = BTreeSet::new();
-    let marked = received.iter().map(|record| {
+    let marked = received.iter().map(|&record| {
         let is_first = seen.insert((record.offset, record.leader_epoch, &record.partition));
         (record, if is_first { mark_in_log(observer, record) } else { Some(RecordMark::Duplicate) })
     });
     list(&marked.collect::<Vec<_>>(), chips, |record| received_view(observer, record))
 }
 
-fn processed(observer: &Observer<'_>, consumed: &[Consumed<'_>], received: &[Received], chips: usize) -> RecordList {
+fn processed(observer: &Observer<'_>, consumed: &[Consumed<'_>], received: &[&Received], chips: usize) -> RecordList {
     let mut polled: BTreeMap<(i64, &TopicPartition, &Option<bytes::Bytes>), &Received> = BTreeMap::new();
-    polled.extend(received.iter().map(|record| ((record.offset, &record.partition, &record.value), record)));
+    polled.extend(received.iter().map(|&record| ((record.offset, &record.partition, &record.value), record)));
     let marked = consumed.iter().map(|consumed| match *consumed {
         Consumed::Skipped(record) => (received_view(observer, record), Some(RecordMark::Skipped)),
         Consumed::Processed(record) | Consumed::Repeated(record) => {
@@ -156,24 +171,24 @@ fn processed(observer: &Observer<'_>, consumed: &[Consumed<'_>], received: &[Rec
 fn network(observer: &Observer<'_>, client: usize, expects_no_response: bool) -> Option<NetworkView> {
     let (story, ordinal) = (observer.snapshot.story, observer.snapshot.ordinal);
     let lane = story.lanes.iter().position(|lane| lane.client == Some(client))?;
-    let from = |event: u64| &story.frames[story.frames.partition_point(|frame| frame.event < event)..];
+    let frames = story.frames.iter().filter(|frame| frame.from == lane || frame.to == lane);
     let has_arrived = |frame: &FrameRow| frame.delivered_in().is_some_and(|event| event < ordinal);
-    observer.history.frame_faults.iter().rev().find_map(|write| {
-        let mut of_event = from(write.ordinal).iter().take_while(|frame| frame.event == write.ordinal);
-        let frame = of_event.find(|frame| frame.write().and_then(WriteId::of) == Some(*write))?;
-        if (frame.from != lane && frame.to != lane) || has_arrived(frame) {
-            return None;
+    // By API key: when the latest frame was sent that shows a success.
+    let mut succeeded = BTreeMap::new();
+    let mut affected: Vec<&FrameRow> = Vec::new();
+    for frame in frames {
+        if !has_arrived(frame) {
+            let write = frame.write().and_then(WriteId::of);
+            affected.extend(write.is_some_and(|write| observer.history.frame_faults.contains(&write)).then_some(frame));
+        } else if frame.to == lane || expects_no_response {
+            succeeded.insert(frame.api_key, frame.event);
         }
+    }
+    affected.into_iter().rev().find_map(|frame| {
         let fault = match frame.ended.filter(|ended| *ended < ordinal) {
             None => NetworkFault::Held,
-            Some(lost) => {
-                let succeeds = |later: &FrameRow| later.to == lane || (expects_no_response && later.from == lane);
-                let mut later = from(lost).iter().take_while(|later| later.event < ordinal);
-                if later.any(|later| later.api_key == frame.api_key && succeeds(later) && has_arrived(later)) {
-                    return None;
-                }
-                NetworkFault::Lost
-            }
+            Some(lost) if succeeded.get(&frame.api_key).is_some_and(|sent| *sent > lost) => return None,
+            Some(_) => NetworkFault::Lost,
         };
         Some(NetworkView { fault, api: ApiKey(frame.api_key).name(), response: frame.kind == FrameKind::Response })
     })

@@ -16,6 +16,9 @@ use crate::experiment::{Presentation, Role, Text};
 
 const OUTPUT_LINES_MAX: usize = 200;
 
+/// Whether a topic is drawn.
+type TopicFilter<'a> = &'a dyn Fn(&str) -> bool;
+
 impl Viewer {
     /// The scene at the position.
     pub fn scene(&self, presentation: &Presentation, options: &SceneOptions) -> Scene {
@@ -34,14 +37,17 @@ impl Snapshot<'_> {
         let history = History::of(self);
         let observer = Observer::new(*self, &history);
         let topics = if options.topics.is_empty() { &presentation.topics } else { &options.topics };
+        let is_drawn = |topic: &str| topics.is_empty() || topics.iter().any(|drawn| drawn == topic);
         let clients = observer.drawn_clients(presentation);
         let Outcome { counters, totals } = observer.outcome(presentation);
         let output = self.lab.programs().output();
         let older = output.len().saturating_sub(OUTPUT_LINES_MAX);
         Scene {
             nodes: observer.nodes(),
-            partitions: partitions::partitions(&observer, topics, options),
-            clients: clients.filter_map(|client| clients::client(&observer, client, options.chips)).collect(),
+            partitions: partitions::partitions(&observer, &is_drawn, options),
+            clients: clients
+                .filter_map(|client| clients::client(&observer, client, &is_drawn, options.chips))
+                .collect(),
             cut_links: observer.cut_links(),
             groups: observer.groups().to_vec(),
             transactions: state::transactions(self.lab),
@@ -78,6 +84,7 @@ impl Observer<'_> {
                 controller: node.roles.contains(&Role::Controller),
                 active_controller: self.active_controller() == Some(node.id),
                 status: self.node_status(node.id)?,
+                recovered_from: self.recovered_from(node.id),
             })
         });
         nodes.collect()

@@ -4,6 +4,7 @@ use std::ops::Range;
 
 use bytes::Bytes;
 
+use super::TopicFilter;
 use super::elision::{Interest, elide, shared_mark};
 use super::types::{BatchView, Column, PartitionView, RecordView, ReplicaView, SceneOptions};
 use crate::node::TopicPartition;
@@ -15,8 +16,12 @@ use crate::view::observer::{Observer, display_text};
 /// The decoded records of each batch that has a cell, by leader epoch and base offset. Replicas share them.
 type DecodedBatches = BTreeMap<(i32, i64), Vec<Decoded>>;
 
-/// The partitions of these topics, or of all if there are none: first those of the story, in its order.
-pub(super) fn partitions(observer: &Observer<'_>, topics: &[String], options: &SceneOptions) -> Vec<PartitionView> {
+/// The partitions of the drawn topics: first those of the story, in its order.
+pub(super) fn partitions(
+    observer: &Observer<'_>,
+    is_drawn: TopicFilter<'_>,
+    options: &SceneOptions,
+) -> Vec<PartitionView> {
     let of_story = observer.snapshot.story.partitions.iter();
     let mut names: Vec<_> =
         of_story.map(|of| TopicPartition { topic: of.topic.clone(), partition: of.partition }).collect();
@@ -25,7 +30,7 @@ pub(super) fn partitions(observer: &Observer<'_>, topics: &[String], options: &S
             names.push(name.clone());
         }
     }
-    let drawn = names.iter().enumerate().filter(|(_, name)| topics.is_empty() || topics.contains(&name.topic));
+    let drawn = names.iter().enumerate().filter(|(_, name)| is_drawn(&name.topic));
     drawn.filter_map(|(index, name)| partition(observer, index, name, options)).collect()
 }
 

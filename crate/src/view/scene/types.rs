@@ -149,6 +149,9 @@ pub struct NodeView {
     pub controller: bool,
     pub active_controller: bool,
     pub status: Status,
+    /// How it last went down, once it serves again. A pause does not count.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub recovered_from: Option<Status>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -325,13 +328,13 @@ pub struct ClientView {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub transactional_id: Option<String>,
     pub read_committed: bool,
-    /// Each send is in exactly one of this list and the next three.
+    /// Each send to a drawn topic is in exactly one of this list and the next three.
     pub buffered: RecordList,
     pub in_flight: RecordList,
     pub acknowledged: RecordList,
     /// Includes sends that had no callback because the producer crashed and restarted.
     pub failed: RecordList,
-    /// Returned by `poll()`.
+    /// The records of drawn topics that `poll()` has returned.
     pub received: RecordList,
     /// If the program has `handle`. Skipped records are listed in place.
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -53,6 +53,11 @@ pub struct FrameRow {
 }
 
 impl FrameRow {
+    /// The event in which it arrived, unless it is lost or still in flight.
+    pub(in crate::view) fn delivered_in(&self) -> Option<u64> {
+        self.ended.filter(|_| self.outcome == DELIVERED)
+    }
+
     /// What wrote it; nothing for a segment of TCP's own.
     pub fn write(&self) -> Option<Cause> {
         match self.source {

@@ -15,7 +15,8 @@ pub(super) fn picture(scene: &Scene, cells: CellText, language: Language) -> Str
     let mut lines = Vec::new();
     let nodes = scene.nodes.iter().map(|node| {
         let controller = if node.active_controller { " (active controller)" } else { "" };
-        format!("{} {}{controller}", node.id, node.status.name())
+        let recovered = node.recovered_from.map_or(String::new(), |status| format!(" (was {})", status.name()));
+        format!("{} {}{recovered}{controller}", node.id, node.status.name())
     });
     lines.push(format!("nodes: {}", join(nodes, ", ")));
     lines.extend(scene.cut_links.iter().map(|(one, other)| format!("cut link: {one} - {other}")));

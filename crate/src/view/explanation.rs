@@ -1,0 +1,60 @@
+//! Plays a lesson to its end without a page, and keeps the scene of each step.
+
+use std::sync::Arc;
+
+use super::run::WarmUp;
+use super::{Narrator, Scene, SceneOptions, StepView, Unplayable};
+use crate::experiment::Variant;
+
+/// A lesson played to its end, as `steplog explain` prints it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Explanation {
+    /// Each step that was reached, with its scene.
+    pub steps: Vec<(StepView, Scene)>,
+    /// The scene after the last event.
+    pub end: Scene,
+    /// The index of the right choice of the lesson's question.
+    pub answer: Option<usize>,
+    /// The mistakes in the lesson, and the programs that could not continue.
+    pub problems: Vec<String>,
+}
+
+impl Explanation {
+    pub fn of(variant: &Variant, options: &SceneOptions) -> Result<Explanation, Unplayable> {
+        let presentation = &variant.presentation;
+        let mut warm_up = WarmUp::new(Arc::new(variant.experiment.clone()), None)?;
+        let mut run = loop {
+            if let Some(run) = warm_up.advance()? {
+                break run;
+            }
+        };
+        while !run.is_story_current() {
+            run.advance();
+        }
+        let mut narrator = Narrator::new(presentation);
+        let mut steps = Vec::new();
+        narrator.observe(&run.frontier_snapshot());
+        loop {
+            for step in narrator.steps().iter().skip(steps.len()) {
+                let options = SceneOptions { topics: step.topics.clone(), ..options.clone() };
+                steps.push((step.clone(), run.frontier_snapshot().scene(presentation, &options)));
+            }
+            if run.has_ended() {
+                break;
+            }
+            match run.advance() {
+                true => narrator.observe(&run.frontier_snapshot()),
+                false => narrator.finish(&run.frontier_snapshot()),
+            }
+        }
+        let failures = run.frontier().programs().measures().failures.iter();
+        let failures = failures.map(|failure| format!("the program of {} failed: {}", failure.client, failure.what));
+        Ok(Explanation {
+            steps,
+            end: run.frontier_snapshot().scene(presentation, options),
+            answer: narrator.answer(),
+            problems: narrator.problems().into_iter().chain(failures).collect(),
+        })
+    }
+}
