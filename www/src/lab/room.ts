@@ -60,7 +60,14 @@ export class Room implements ReactiveController {
     const stacked = [...cluster.querySelectorAll(".side")].filter((side) => side.clientWidth === brokers.clientWidth);
     const taken = stacked.reduce((sum, side) => sum + side.clientHeight + STACK_GAP, CLUSTER_MARGIN);
     const space = { width: brokers.clientWidth, height: cluster.clientHeight - taken };
-    if (state === this.#measured) space.height = Math.min(space.height, this.space.height);
+    const excess = brokers.clientHeight - space.height;
+    if (state === this.#measured) {
+      space.height = Math.min(space.height, this.space.height);
+      // The layout estimates its height, and wrapped labels can make it taller.
+      if (excess > 0 && !cluster.matches(".dense")) space.height -= excess;
+    } else if (excess > 0) {
+      this.#host.requestUpdate();
+    }
     this.#measured = state;
     if (space.width === this.space.width && space.height === this.space.height) return;
     this.space = space;
