@@ -6,7 +6,7 @@ import type { BranchInfo, LessonInfo, UserAction } from "../engine/index.js";
 import { labMessages } from "../messages/lab.js";
 import type { Language } from "../messages/language.js";
 import { opens, raises } from "./commands.js";
-import { countersOf } from "./counters.js";
+import { counter, countersOf } from "./counters.js";
 import type { RunState } from "./run.js";
 
 function actionText(action: UserAction, language: Language): string {
@@ -73,11 +73,7 @@ export function history({ branches, lesson }: RunState, language: Language): Tem
       <button class="link" @click=${raises({ do: "switch", branch: branch.id })}>
         ${describe(branch, lesson, language) || text.originalRun}
       </button>
-      <p>
-        ${(branch.outcome ? countersOf(branch.outcome, language) : []).map(
-          ({ label, value, alarm }) => html`<span class=${alarm ? "alarm" : ""}><b>${value}</b> ${label}</span>`,
-        )}
-      </p>
+      <div>${(branch.outcome ? countersOf(branch.outcome, language) : []).map((each) => counter(each, language))}</div>
     </li>`;
   return html`<h3>${text.history}</h3>
     <ol class="history">

@@ -47,10 +47,12 @@ export function countersOf({ counters, totals }: Outcome, language: Language, al
   }));
 }
 
+/** English puts a number before its label, Chinese after. */
+export function counter({ label, value, alarm }: Counter, language: Language): TemplateResult {
+  const [number, name] = [html`<b>${value}</b>`, html`<span>${label}</span>`];
+  return html`<p class=${alarm ? "alarm" : ""}>${language === "zh" ? [name, " ", number] : [number, " ", name]}</p>`;
+}
+
 export function counters(outcome: Outcome, language: Language): TemplateResult {
-  return html`<div class="counters">
-    ${countersOf(outcome, language).map(
-      ({ label, value, alarm }) => html`<p class=${alarm ? "alarm" : ""}><b>${value}</b> <span>${label}</span></p>`,
-    )}
-  </div>`;
+  return html`<div class="counters">${countersOf(outcome, language).map((each) => counter(each, language))}</div>`;
 }

@@ -472,10 +472,12 @@ export const frameStyles = css`
   .history [aria-current="true"] {
     background: var(--_accent-fill);
   }
-  .history p {
+  .history div {
     display: flex;
     flex-wrap: wrap;
     gap: 0 12px;
+  }
+  .history p {
     margin: 0;
   }
   .share-link {

@@ -44,7 +44,11 @@ export function consumers(clients: ClientView[], picture: Picture): TemplateResu
     ${ids.map((id) => {
       const cards = clients.filter(({ group }) => group === id).map((client) => clientCard(client, picture));
       const group = groups.find((candidate) => candidate.id === id);
-      return id === undefined ? cards : html`<div class="group">${groupHeader(id, group, picture)} ${cards}</div>`;
+      return id === undefined
+        ? cards
+        : html`<div class="group">
+            <span class="wire">${icon("arrow")}</span>${groupHeader(id, group, picture)} ${cards}
+          </div>`;
     })}
     ${database.length + uncommitted.length > 0 ? databaseCard(database, uncommitted, picture) : nothing}
   `;

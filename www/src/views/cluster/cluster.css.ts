@@ -420,6 +420,9 @@ export const clusterStyles = css`
   .group .wire {
     left: -29px;
   }
+  .group > .wire {
+    display: none;
+  }
   .wire.off {
     color: var(--_lane);
   }
@@ -605,9 +608,15 @@ export const clusterStyles = css`
       top: -16px;
       bottom: auto;
     }
-    .group .wire,
-    .excerpt {
+    /* One arrow for the group, above its heading. */
+    .group {
+      position: relative;
+    }
+    .group .wire {
       display: none;
+    }
+    .group > .wire {
+      display: block;
     }
   }
   @media (prefers-reduced-motion: reduce) {
