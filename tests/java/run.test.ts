@@ -6,7 +6,7 @@ import { launch } from "./launch.js";
 import { type Program, compile, experiments, fixture, generate } from "./programs.js";
 import { compare, printed, recordedRuns, tagged } from "./recorded.js";
 
-const QUICK = ["interceptors", "consume-transform-produce", "hostile-text"];
+const QUICK = ["interceptors", "every-statement", "hostile-text"];
 
 /** Experiments without a recording of their own: each one's output follows from its programs. */
 const EXPECTED: Record<string, (lines: string[]) => void> = {

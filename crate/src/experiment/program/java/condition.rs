@@ -4,7 +4,7 @@ use super::admin::{identifier, request};
 use super::file::class_name;
 use super::source::{comment, list, number, string};
 use super::writer::{Peer, Writer};
-use crate::experiment::expression::{Expr, Function, Operator, Value};
+use crate::experiment::expression::{Expr, Fate, Function, Operator, Value};
 use crate::experiment::program::{Program, What};
 use crate::experiment::{Asks, Experiment, Field};
 
@@ -57,6 +57,17 @@ impl<'a> Writer<'a> {
                 (format!("List.of({})", list(&mut items.iter().map(|item| number(*item)))), true)
             }
             Expr::Reached(label) => (format!("reached({})", self.read(&signal_name(label), label)?), false),
+            Expr::Fate(fate, client, index) => {
+                let (fate, _) = Fate::ALL.iter().find(|(_, known)| known == fate)?;
+                (
+                    format!(
+                        "sendWas(\"{fate}\", {}, {})",
+                        self.read(&sends_name(client), client)?,
+                        number(*index as i64)
+                    ),
+                    false,
+                )
+            }
             Expr::Counter(name) => (format!("count({})", self.read(name, name)?), false),
             Expr::Kept(name, Field::Count) if self.is_handled(name) => {
                 (format!("count({})", self.read(name, name)?), false)
@@ -137,6 +148,14 @@ impl<'a> Writer<'a> {
         }
     }
 
+    /// Makes a producer report its sends, if a condition depends on them.
+    pub fn track_sends(&mut self, props: &str, producer: &str) {
+        self.writes.push(sends_name(producer));
+        if self.is_read(&sends_name(producer)) {
+            self.hide(&format!("trackSends({props}, {});", string(producer)));
+        }
+    }
+
     pub fn wait_for(&mut self, client: &str) {
         self.show(&comment(&format!("Wait until {client} has finished.")));
         // At the start of a program this only orders the runs, which the file's header explains.
@@ -193,6 +212,10 @@ pub(super) fn finished(experiment: Option<&Experiment>, client: &str) -> String 
 /// Keeps labels apart from counters.
 fn signal_name(label: &str) -> String {
     format!("{label}.signal")
+}
+
+fn sends_name(producer: &str) -> String {
+    format!("{producer}.sends")
 }
 
 fn has(keys: &[String], key: &str) -> bool {

@@ -15,6 +15,9 @@ impl Writer<'_> {
         self.line = None;
         self.settings("props", self.client);
         plugin_settings.iter().for_each(|setting| self.show(setting));
+        if self.client.kind == ClientKind::Producer {
+            self.track_sends("props", &self.client.name);
+        }
         if self.restarts_with_overrides() {
             self.hide("var originalProps = (Properties) props.clone();");
         }
@@ -58,6 +61,7 @@ impl Writer<'_> {
             Some(producer) => self.settings("outputProps", producer),
             None => self.hide("outputProps = producerProps();"),
         }
+        self.track_sends("outputProps", name);
         self.show(NEW_USED_PRODUCER);
         self.show("");
     }
