@@ -179,8 +179,12 @@ fn is_only_traffic(event: &Event) -> bool {
         if effects.iter().all(|effect| is_traffic(&effect.kind)))
 }
 
+/// Stops at the first false operand of `and`, so that a cheap test can guard one that reads the logs.
 fn holds(condition: &Expr, observer: &Observer<'_>) -> bool {
-    condition.evaluate(observer) == Some(Value::Bool(true))
+    match condition {
+        Expr::Binary(Operator::And, left, right) => holds(left, observer) && holds(right, observer),
+        _ => condition.evaluate(observer) == Some(Value::Bool(true)),
+    }
 }
 
 /// Says which part of a check does not hold, with the values that it compares.
