@@ -4,7 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Deserialize;
 use serde_json::Value;
+use steplog::experiment::{Experiment, Opening, Text};
 use steplog::native::experiment;
+use steplog::node::Duration;
 
 use super::{FIXTURES, extract};
 use crate::broker_process::{stderr, steplog};
@@ -63,6 +65,15 @@ fn released_command_lines_keep_their_exit_codes_and_json_fields() {
     }
 }
 
+/// The experiment without what only readers see.
+fn without_text(mut experiment: Experiment) -> Experiment {
+    let empty = Text { en: String::new(), zh: String::new() };
+    experiment.facts.iter_mut().for_each(|fact| fact.text = empty.clone());
+    experiment.left_out.iter_mut().for_each(|left_out| left_out.reason = empty.clone());
+    let opening = Opening { at: Duration::ZERO, question: empty.clone(), asks: Vec::new() };
+    Experiment { title: empty.clone(), about: empty, opening, ..experiment }
+}
+
 #[test]
 fn released_experiment_files_run_and_their_names_still_exist() {
     let directory = extract("experiments");
@@ -76,8 +87,8 @@ fn released_experiment_files_run_and_their_names_still_exist() {
             assert!(today.fact(&fact.name).is_some(), "{} lost its fact {}", today.name, fact.name);
         }
         assert!(released.places.iter().all(|mode| today.places.contains(mode)), "{} lost a run mode", today.name);
-        // An unchanged file is run by the tests of today's experiments.
-        if released != today {
+        // A file that differs only in its text is run by the tests of today's experiments.
+        if without_text(released.clone()) != without_text(today) {
             let output = steplog(&["run", path]);
             assert!(output.status.success(), "{}{}", String::from_utf8_lossy(&output.stdout), stderr(&output));
         }
