@@ -44,7 +44,9 @@ function describe(branch: BranchInfo, lesson: LessonInfo, language: Language, ot
 
 export function beforeAndAfter({ branches, lesson }: RunState, language: Language): TemplateResult | typeof nothing {
   const text = labMessages[language];
-  const [before, after] = [branches.find(({ previous }) => previous), branches.find(({ current }) => current)];
+  const others = branches.filter(({ current }) => !current);
+  const before = others.find(({ previous }) => previous) ?? others.at(-1);
+  const after = branches.find(({ current }) => current);
   if (!before || !after) return nothing;
   const old = before.outcome && after.outcome ? countersOf(before.outcome, language, after.outcome) : [];
   const compared = (after.outcome ? countersOf(after.outcome, language, before.outcome) : []).flatMap((counter) => {

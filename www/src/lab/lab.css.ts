@@ -119,11 +119,12 @@ export const frameStyles = css`
     align-items: center;
     gap: 4px 16px;
     min-height: 30px;
-    padding: 5px 14px;
+    padding: 4px 14px;
     background: var(--_panel);
     font-size: 12.5px;
   }
   .knobs > .link {
+    min-height: 24px;
     margin-left: auto;
   }
   .knob {

@@ -79,7 +79,10 @@ function eventText(player: Player, scene: Scene, language: Language): TemplateRe
   if (opening && isAsWritten) return html`<p>${(lesson.opening?.question ?? lesson.about)[language]}</p>`;
   if (position.atEnd && isAsWritten) return conclusion(player, scene, language);
   const latest = position.atEnd ? text.runEnds : caption(session.latestMarks(), timeline, language);
-  const original = branches.findLast(({ actions }) => actions.length === 0);
+  const original =
+    branches.findLast(
+      ({ actions, knobs }) => actions.length === 0 && lesson.knobs.every(({ name, value }) => knobs[name] === value),
+    ) ?? branches[0];
   return html`<p>${latest || text.runStarts} ${whyLost(player, scene, language)}</p>
     ${
       !lesson.scripted && original

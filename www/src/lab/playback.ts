@@ -1,6 +1,6 @@
 // Plays a run: a lesson step by step with time to read each, anything else evenly through its events.
 
-import type { Run } from "./run.js";
+import { START, type Run } from "./run.js";
 
 const SPEEDS = [1, 4, 0.25];
 const READING_MS = { base: 1500, perCharacter: 30 };
@@ -54,7 +54,7 @@ export class Playback {
   playEvents(beats: () => Float64Array): void {
     void this.#play(async (signal) => {
       const run = this.#run;
-      if (run.state.position.atEnd) await run.go({ us: 0 });
+      if (run.state.position.atEnd) await run.go(START);
       let beat = beatAt(beats(), run.state.position.us);
       while (!signal.aborted && !run.state.position.atEnd) {
         const elapsedMs = await this.#nextFrame();

@@ -5,7 +5,7 @@ import { application } from "../views/cluster/excerpt.js";
 import { chipsPerList, layoutOf, longestLabel, type Layout, type Space } from "../views/cluster/layout.js";
 import type { Command } from "./commands.js";
 import { Playback } from "./playback.js";
-import type { Run, RunState } from "./run.js";
+import { START, type Run, type RunState } from "./run.js";
 
 /** Columns in the first request for a scene, before the labels' width is known. */
 const FIRST_COLUMNS = 12;
@@ -137,7 +137,7 @@ export class Player {
         if (step === undefined) return run.stepBy(this.stepBy, command.direction, this.fold);
         return this.#goToStep(Math.max(0, step + command.direction));
       case "first":
-        return run.go(inEvents ? { us: 0 } : "first");
+        return run.go(inEvents ? START : "first");
       case "last":
         return run.go(inEvents ? { us: Infinity } : "last");
       case "step":

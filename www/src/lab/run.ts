@@ -16,6 +16,9 @@ import { workUntil } from "../engine/scheduler.js";
 /** `here` is where the engine stands after an action. */
 export type Destination = "first" | "last" | "here" | { step: number } | { us: number } | { event: number };
 
+/** Before the first event. `{ us: 0 }` is after all events of that instant. */
+export const START = { event: 0 };
+
 export interface RunState {
   lesson: LessonInfo;
   timeline: TimelineInfo;
@@ -106,7 +109,7 @@ export class Run {
     };
     if (direction > 0 && !(await workUntil(this.session, moved, signal))) return;
     if (signal.aborted) return;
-    await this.go(moved() ? "here" : direction > 0 ? { us: Infinity } : { us: 0 });
+    await this.go(moved() ? "here" : direction > 0 ? { us: Infinity } : START);
   }
 
   /** Starts a new branch. Rejects, and changes nothing, if Kafka refuses the setting. */
@@ -188,7 +191,7 @@ type Target = Exclude<Destination, "first" | "last">;
 
 function resolve(destination: Destination, { stepCount, opening }: LessonInfo): Target {
   const isStep = typeof destination === "object" && "step" in destination;
-  if (stepCount === 0 && (destination === "first" || isStep)) return { us: opening?.us ?? 0 };
+  if (stepCount === 0 && (destination === "first" || isStep)) return opening?.us ? { us: opening.us } : START;
   if (destination === "first") return { step: 0 };
   if (destination === "last") return stepCount > 0 ? { step: stepCount - 1 } : { us: Infinity };
   return isStep ? { step: Math.min(destination.step, stepCount - 1) } : destination;

@@ -215,7 +215,7 @@ export class StepLab extends LitElement {
     const hadFocus = this.renderRoot.querySelector(".popover:focus-within");
     this.details = undefined;
     if (!hadFocus) return;
-    this.renderRoot.querySelector<HTMLElement>(".lab")?.focus({ preventScroll: true });
+    this.#focusLab();
     if (anchor instanceof HTMLElement || anchor instanceof SVGElement) anchor.focus({ preventScroll: true });
   }
 
@@ -269,6 +269,17 @@ export class StepLab extends LitElement {
       ...(details && { popover: details.render(player.drawing(space).scene, language) }),
       ...(details?.details.show === "frame" && { frame: details.details.frame.id }),
     });
+  }
+
+  /** Keeps the focus in the lab when a render removes the focused control. */
+  protected override update(changed: PropertyValues): void {
+    const hadFocus = this.shadowRoot?.activeElement;
+    super.update(changed);
+    if (hadFocus && !this.shadowRoot?.activeElement) this.#focusLab();
+  }
+
+  #focusLab(): void {
+    this.renderRoot.querySelector<HTMLElement>(".lab")?.focus({ preventScroll: true });
   }
 
   protected override updated(): void {

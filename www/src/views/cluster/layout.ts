@@ -54,7 +54,8 @@ const COLUMNS_WANTED = 7;
 /** The largest size also enlarges the cards, so it is for nearly empty pictures. */
 const HUGE_SPARE_MIN = 170;
 const HUGE_CLIENTS_MAX = 2;
-const COLUMNS_MIN = 3;
+/** The engine never elides a log to fewer. */
+const COLUMNS_MIN = 4;
 const CHIP_LINE = 128;
 const CHIP_MARGIN = 14;
 const CHIPS_MIN = 4;
