@@ -1,7 +1,5 @@
 // The page of claims and the pages of experiments, which are made of data.
-import AxeBuilder from "@axe-core/playwright";
-
-import { Reader, expect, test } from "./reader.js";
+import { axeViolations, expect, test } from "./lab.js";
 
 for (const { address, words } of [
   { address: "/book/en/claims.html", words: ["The chapter says", "wrong", "Recorded"] },
@@ -21,16 +19,16 @@ test("a claim's lab opens in its place when the reader asks for it, and not befo
   const claim = page.locator("#acks-0-loses-silently");
   await claim.getByText("Step through it").click();
   const lab = claim.locator('step-lab[experiment="acks-0"]');
+  await lab.scrollIntoViewIfNeeded();
   await expect(lab.getByRole("button", { name: "Play" })).toBeVisible();
   await expect(page.locator("step-lab")).toHaveCount(1);
 });
 
 for (const scheme of ["light", "dark"] as const)
-  test(`axe finds nothing to complain about among the claims, ${scheme}`, async ({ page }) => {
+  test(`axe finds no violation in the claims, ${scheme}`, async ({ page }) => {
     await page.emulateMedia({ colorScheme: scheme });
     await page.goto("/book/en/claims.html");
-    const { violations } = await new AxeBuilder({ page }).include("main").analyze();
-    expect(violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html ?? ""}`)).toEqual([]);
+    expect(await axeViolations(page, "main")).toEqual([]);
   });
 
 test("on a phone of 360 px the claims do not scroll sideways", async ({ page }) => {
@@ -40,7 +38,7 @@ test("on a phone of 360 px the claims do not scroll sideways", async ({ page }) 
   expect(overflow).toBeLessThanOrEqual(360);
 });
 
-test("every experiment of the list has a page with its lab, in both languages", async ({ page }) => {
+test("every experiment of the list has a page with its lab, in both languages", async ({ page, lab }) => {
   await page.goto("/book/en/experiments.html");
   const links = page.locator("main li a");
   expect(await links.count()).toBeGreaterThanOrEqual(5);
@@ -50,8 +48,8 @@ test("every experiment of the list has a page with its lab, in both languages", 
     expect(there.ok(), address ?? "").toBe(true);
     expect((await page.request.get(`/book/zh/${address}`)).ok(), address ?? "").toBe(true);
   }
-  const reader = await Reader.opens(page, "/book/en/experiments/hello.html", "hello");
-  await expect(reader.button("Play")).toBeVisible();
+  await page.goto("/book/en/experiments/hello.html");
+  await expect(lab.button("Play")).toBeVisible();
   await page.locator(".languages a").click();
   await expect(page.locator("html")).toHaveAttribute("lang", "zh");
   await expect(page.getByRole("heading", { level: 1 }).first()).not.toHaveText("");

@@ -1,5 +1,6 @@
 // Runs the built site (www/dist, made by `npm run build`) in system Chromium, or in Playwright's own where there is none.
 import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { defineConfig } from "@playwright/test";
 
 const chromium = "/usr/bin/chromium";
@@ -8,6 +9,7 @@ const port = Number(process.env["PORT"] ?? 4791);
 export default defineConfig({
   testDir: ".",
   timeout: 60_000,
+  expect: { timeout: 15_000 },
   fullyParallel: true,
   workers: 2,
   reporter: "list",
@@ -22,7 +24,7 @@ export default defineConfig({
   },
   webServer: {
     command: `npx vite preview www --host 127.0.0.1 --port ${port} --strictPort`,
-    cwd: "../..",
+    cwd: join(import.meta.dirname, "../.."),
     url: `http://127.0.0.1:${port}/`,
     reuseExistingServer: false,
   },

@@ -1,111 +1,108 @@
-// A reader asks what would be with another client setting, from the start or from some moment on.
-import { Reader, expect, test } from "./reader.js";
+// Changing the settings of clients, topics and brokers.
+import { expect, test } from "./lab.js";
 
-const course = (reader: Reader, name: string | RegExp): ReturnType<Reader["button"]> =>
-  reader.lab.locator("step-branches thead").getByRole("button", { name });
+test("acks-1-loss loses nothing with acks=all, as a knob and as a setting", async ({ lab }) => {
+  await lab.open("acks-1-loss", 'step="last"');
+  expect(await lab.count("lost")).toBeGreaterThan(0);
+  await lab.knob("all").click();
+  await expect(lab.comparison).toContainText(/lost \d+ → 0/);
+  await expect(lab.counter("in the log")).toHaveText("100");
+  await lab.button("How this is checked").click();
+  await expect(lab.fact("reported as sent, but lost")).toHaveText("0");
+  await expect(lab.popover).toContainText("--knob acks=all");
+  await expect(lab.popover).not.toContainText("Violated guarantees");
 
-async function sets(reader: Reader, from: string, to: string, button?: string): Promise<void> {
-  const program = reader.lab.locator("step-program").first();
-  await program.getByRole("button", { name: from }).click();
-  await program.getByRole("textbox").fill(to);
-  await (button ? reader.button(button).click() : program.getByRole("textbox").press("Enter"));
-}
-
-test("with acks=all from just before the kill on nothing is lost, and the address leads there", async ({ page }) => {
-  const reader = await Reader.opens(page, "/?experiment=acks-0");
-  await sets(reader, "acks=0", "acks=all", "From here on");
-  await expect(course(reader, /as it was/)).toHaveAttribute("aria-pressed", "false");
-  await expect(course(reader, /acks=all/)).toHaveAttribute("aria-pressed", "true");
-  await expect(reader.lab.locator("step-branches")).toContainText("once you have run to the end");
-  await reader.runsToTheEnd();
-  const row = (name: RegExp): ReturnType<Reader["button"]> =>
-    reader.lab.locator("step-branches tbody tr").filter({ hasText: name });
-  await expect(
-    row(/^\s*lost/)
-      .locator("td")
-      .last(),
-  ).toHaveText("0");
-  await expect(row(/first difference/)).toContainText(/AcksLab: #\d+ ok.*here/s);
-
-  // The first record that fares otherwise: each of its fates leads to the course and the instant where it was decided.
-  const fates = row(/what becomes of/).getByRole("button");
-  await expect(fates).toHaveText(["told ok, lost", /in the log|failed/]);
-  await fates.first().click();
-  await expect(course(reader, /as it was/)).toHaveAttribute("aria-pressed", "true");
-  await expect(reader.lab.locator("step-why")).toContainText("was reported ok and is lost");
-  expect(await reader.us()).toBeLessThan(4_000_000);
-
-  await course(reader, /acks=all/).click();
-  await expect.poll(() => page.url()).toContain("act=set.");
-  const address = page.url();
-  await page.goto("about:blank");
-  await Reader.opens(page, address);
-  await expect(course(reader, /acks=all/)).toHaveAttribute("aria-pressed", "true");
+  await lab.knob("1").click();
+  await lab.expectStatus({ knobs: { acks: "1" } });
+  await lab.button("More settings").click();
+  await lab.popover.getByRole("button", { name: "acks=1" }).click();
+  await expect(lab.popover.locator("#value")).toBeFocused();
+  await lab.page.keyboard.type("all\n");
+  await expect(lab.narration).toContainText("This run has your changes");
+  await expect(lab.comparison).toContainText(/lost \d+ → 0/);
+  await lab.button("How this is checked").click();
+  await expect(lab.popover).toContainText("its results are not judged");
+  await expect(lab.popover.locator(".holds, .fails")).toHaveCount(0);
+  await lab.press("Escape");
+  await lab.button("Undo them").click();
+  await expect(lab.counter("lost")).toHaveText(/^[1-9]/);
 });
 
-test("three brokers keep with acks=all the promise that they break with acks=1", async ({ page }) => {
-  const reader = await Reader.opens(page, "/?experiment=acks-1-loss", "acks-1-loss");
-  await sets(reader, "acks=1", "acks=all");
-  await reader.runsToTheEnd();
-  await expect(reader.lab.locator("step-promises .holds")).toHaveCount(3);
-  await expect(reader.lab.locator("step-branches tbody")).toContainText("first difference");
-  await course(reader, /as it was/).click();
-  await expect(reader.lab.locator("step-promises .broken")).toHaveCount(1);
+test("acks=all from before the crash on loses nothing", async ({ lab }) => {
+  await lab.open("acks-0");
+  const { us } = await lab.status();
+  await lab.set("AcksLab", "acks=all", "From here on");
+  await expect(lab.comparison).toContainText("acks=all (AcksLab, mid-run)");
+  await lab.expectStatus({ us, changed: true });
+  await lab.goToEnd();
+  await expect(lab.counter("lost")).toHaveText("0");
 });
 
-test("a value that Kafka refuses is answered in Kafka's words", async ({ page }) => {
-  const reader = await Reader.opens(page, "/?experiment=acks-0");
-  await sets(reader, "what if", "acks=2");
-  const program = reader.lab.locator("step-program").first();
-  await expect(program.getByRole("alert")).toContainText(
-    "ConfigException: Invalid value 2 for configuration acks: String must be one of: all, -1, 0, 1",
-  );
-  await expect(reader.lab.locator("step-branches")).toHaveCount(0);
-});
-
-test("from the end of a long course a reader comes to the end of a shorter one", async ({ page }) => {
-  const reader = await Reader.opens(page, "/?experiment=acks-0");
-  const track = reader.lab.getByRole("slider");
-  const shorter = Number(await track.getAttribute("aria-valuemax"));
-  await sets(reader, "acks=0", "acks=all");
-  await expect.poll(async () => Number(await track.getAttribute("aria-valuemax"))).toBeGreaterThan(shorter);
-  await track.press("End");
-  await course(reader, /as it was/).click();
-  await expect(track).toHaveAttribute("aria-valuemax", String(shorter));
-  await expect(track).toHaveAttribute("aria-valuenow", String(shorter));
-});
-
-test("a setting changed at the end of a run applies from the start", async ({ page }) => {
-  const reader = await Reader.opens(page, "/?experiment=acks-1-loss", "acks-1-loss");
-  await reader.runsToTheEnd();
-  await expect(reader.lab.locator("step-promises .broken")).toHaveCount(1);
-  await sets(reader, "acks=1", "acks=all");
-  await expect(course(reader, /acks=all.*from the start/)).toHaveAttribute("aria-pressed", "true");
-  await expect(reader.lab.locator("step-promises .holds")).toHaveCount(3);
-  await expect.poll(() => page.url()).toMatch(/at=end&act=rerun\./);
-  const facts = await reader.facts();
-  await page.reload();
-  await expect(course(reader, /acks=all/)).toHaveAttribute("aria-pressed", "true");
-  expect(await reader.facts()).toEqual(facts);
-});
-
-for (const [codec, button] of [
+for (const [codec, submit] of [
   ["gzip", "Rerun from the start"],
   ["zstd", "From here on"],
-] as const) {
-  test(`compression.type=${codec} loses no more records, as a setting and in a link`, async ({ page }) => {
-    const reader = await Reader.opens(page, "/?experiment=acks-0");
-    await reader.runsToTheEnd();
-    const lost = await reader.cells("lost").count();
+] as const)
+  test(`compression.type=${codec} loses no more records, as a setting and from a link`, async ({ lab }) => {
+    await lab.open("acks-0", 'step="last"');
+    const lost = await lab.count("lost");
     expect(lost).toBeGreaterThan(0);
-    await reader.seek(1);
-    await sets(reader, "what if", `compression.type=${codec}`, button);
-    await expect(course(reader, codec)).toHaveAttribute("aria-pressed", "true");
-    await reader.runsToTheEnd();
-    await expect(reader.cells("lost")).toHaveCount(lost);
-    await expect.poll(() => page.url()).toContain("at=end");
-    await page.reload();
-    await expect(course(reader, codec)).toHaveAttribute("aria-pressed", "true");
-    await expect(reader.cells("lost")).toHaveCount(lost);
+    await lab.press("Home");
+    await lab.set("AcksLab", `compression.type=${codec}`, submit);
+    await expect(lab.comparison).toContainText(codec);
+    await lab.goToEnd();
+    await expect(lab.counter("lost")).toHaveText(String(lost));
+
+    await lab.open("acks-0", "", (await lab.status()).link);
+    await lab.expectStatus({ atEnd: true, changed: true });
+    await expect(lab.counter("lost")).toHaveText(String(lost));
+    await lab.element.locator(".cell").last().click();
+    await expect(lab.popover.locator(".properties")).toContainText(codec);
   });
-}
+
+test("a refused value shows Kafka's message, and the lab keeps working", async ({ lab }) => {
+  await lab.open("acks-and-failover");
+  const alert = lab.popover.getByRole("alert");
+  await lab.set("Producer", "acks=2");
+  await expect(alert).toContainText("Invalid value 2 for configuration acks: String must be one of: all, -1, 0, 1");
+  await lab.set("Topic orders", "min.insync.replicas=0");
+  await expect(alert).toContainText("Invalid value 0 for configuration min.insync.replicas: Value must be at least 1");
+  await lab.press("Escape");
+  await lab.press("End");
+  await lab.expectStatus({ step: 5, changed: false });
+  await expect(lab.counter("lost")).toHaveText("3");
+});
+
+test("a broker setting that stops the cluster from starting is reported, and the lab keeps working", async ({
+  lab,
+}) => {
+  await lab.open("at-most-once", 'step="2"');
+  // The quorum's second voter does not exist, so no controller is ever elected.
+  await lab.set("All brokers", "controller.quorum.voters=1@nowhere:1,7@nowhere:2");
+  await expect(lab.popover.getByRole("alert")).toContainText("did not warm up");
+  await lab.expectStatus({ step: 2, changed: false });
+  await lab.press("Escape");
+  await lab.press("End");
+  await expect(lab.element.locator(".record.skipped")).toHaveText(["v3", "v4"]);
+});
+
+for (const [target, setting] of [
+  ["Topic hello", "max.message.bytes=10"],
+  ["All brokers", "message.max.bytes=10"],
+] as const)
+  test(`with ${setting} on ${target} every record is too large`, async ({ lab }) => {
+    await lab.open("hello");
+    await lab.set(target, setting);
+    await expect(lab.comparison).toContainText("in the log 3 → 0");
+    await expect(lab.element.locator(".producers")).toContainText("RecordTooLargeException");
+    await expect(lab.element.locator(".cell")).toHaveCount(0);
+  });
+
+test("a card opens its own settings, whose keys are completed", async ({ lab }) => {
+  await lab.open("hello");
+  await lab.button("Settings of Broker 1").click();
+  await expect(lab.popover.locator("option:checked")).toHaveText("All brokers");
+  await expect(lab.button("From here on")).toHaveCount(0);
+  await expect(lab.popover.locator('#keys [value="num.partitions"]')).toHaveCount(1);
+  await lab.popover.locator("#key").fill("num.partitions");
+  await expect(lab.popover.locator("#hint")).toHaveText("Default: 1");
+});

@@ -63,6 +63,10 @@ const parts = {
     install.chromium();
     return [tests("browser", "npx playwright test -c tests/browser", page)];
   },
+  browsers: () => {
+    install.otherBrowsers();
+    return [tests("Firefox and WebKitGTK", "npx playwright test -c tests/browser/smoke", page)];
+  },
   real: () => [
     tests("kills", kill, debug, release),
     tests("kills in a cluster", `${kill} --nodes 3 --seed 1`, debug, release),
@@ -70,6 +74,10 @@ const parts = {
     timingSensitive(nodeTests("experiments with real processes", "tests/run-modes/real.test.mjs", release)),
   ],
 };
+
+/** Parts that run only when they are named. */
+const OPTIONAL = ["browsers"];
+const usual = Object.keys(parts).filter((name) => !OPTIONAL.includes(name));
 
 /** `places` is what release 0.1.0 called these parts together. */
 const expand = (name) => (name === "places" ? ["rust", "simulation", "wasm", "real"] : [name]);
@@ -82,4 +90,4 @@ if (unknown.length > 0) {
 install.rust();
 install.packages();
 install.kcat();
-await runAll((wanted.length > 0 ? wanted : Object.keys(parts)).flatMap((name) => parts[name]()));
+await runAll((wanted.length > 0 ? wanted : usual).flatMap((name) => parts[name]()));

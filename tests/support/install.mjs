@@ -60,6 +60,12 @@ export function chromium() {
   return { browser, driver: CHROMEDRIVER };
 }
 
+/** Firefox, and WebKitGTK with its driver and a virtual display. */
+export function otherBrowsers() {
+  if (!["firefox-esr", "WebKitWebDriver", "Xvfb"].every((program) => existsSync(`/usr/bin/${program}`)))
+    apt("Firefox and WebKitGTK", "firefox-esr", "webkit2gtk-driver", "xvfb");
+}
+
 /** wasm-pack and the test runner that it calls. They handle one small module, so unoptimized builds are fast enough. */
 export function wasmPack() {
   const cargo = "cargo install --debug --config profile.dev.debug=false --target-dir target/tools".split(" ");

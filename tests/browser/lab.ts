@@ -1,0 +1,132 @@
+// A lab in a host page, with the actions that a reader has.
+import AxeBuilder from "@axe-core/playwright";
+import type { Locator, Page } from "@playwright/test";
+
+import type { LabStatus } from "../../www/src/lab/step-lab.js";
+import { button, expect, test as base, type LabEvent } from "./host.js";
+
+export { expect };
+
+/** The host page's margin, as in the book on a phone. */
+const MARGIN = 12;
+/** A viewport in which the lab is 720 px wide. */
+export const COLUMN = { width: 720 + 2 * MARGIN, height: 800 };
+export const PHONE = { width: 390, height: 800 };
+
+export class Lab {
+  readonly page: Page;
+  readonly element: Locator;
+  readonly narration: Locator;
+  readonly comparison: Locator;
+  readonly popover: Locator;
+  readonly #events: LabEvent[];
+  readonly #openHost: (body: string, suffix: string) => Promise<void>;
+
+  constructor(page: Page, events: LabEvent[], openHost: (body: string, suffix: string) => Promise<void>) {
+    this.page = page;
+    this.element = page.locator("step-lab").first();
+    this.narration = this.element.locator(".narration");
+    this.comparison = this.element.locator(".comparison");
+    this.popover = this.element.getByRole("dialog");
+    this.#events = events;
+    this.#openHost = openHost;
+  }
+
+  /** Loads a new page. `link` is the fragment of a share link. */
+  async open(experiment: string, attributes = "", link = ""): Promise<void> {
+    if (this.page.url() !== "about:blank") await this.page.goto("about:blank");
+    await this.#openHost(`<step-lab experiment="${experiment}" ${attributes}></step-lab>`, link && `#${link}`);
+    await this.ready();
+  }
+
+  async ready(): Promise<void> {
+    await this.element.locator("section.lab, .failure").waitFor();
+    expect(await this.element.locator(".failure").allInnerTexts()).toEqual([]);
+  }
+
+  /** What the lab last reported to its host. */
+  async status(): Promise<LabStatus> {
+    // The round trip delivers the events that the page has already sent.
+    await this.page.evaluate(() => undefined);
+    const event = this.#events.findLast(({ type }) => type === "step-ready" || type === "step-change");
+    if (!event) throw new Error("the lab has reported no status");
+    return event.detail as unknown as LabStatus;
+  }
+
+  async expectStatus(expected: Partial<LabStatus>): Promise<void> {
+    await expect.poll(() => this.status()).toMatchObject(expected);
+  }
+
+  button(name: string): Locator {
+    return button(this.element, name);
+  }
+
+  tab(name: string): Locator {
+    return this.element.getByRole("tab", { name, exact: true });
+  }
+
+  knob(value: string): Locator {
+    return this.element.getByRole("radio", { name: value, exact: true });
+  }
+
+  counter(label: string): Locator {
+    return this.element
+      .locator(".counters p")
+      .filter({ has: this.page.getByText(label, { exact: true }) })
+      .locator("b");
+  }
+
+  async count(label: string): Promise<number> {
+    return Number((await this.counter(label).innerText()).replace(/\s/g, ""));
+  }
+
+  /** Presses a shortcut key. */
+  async press(key: string): Promise<void> {
+    await this.element.locator("section.lab").press(key);
+  }
+
+  /** Goes to the end of the run, which in a lesson may be after the last step. */
+  async goToEnd(): Promise<void> {
+    if ((await this.status()).step !== undefined) await this.button("Step by event").click();
+    await this.press("End");
+    await this.expectStatus({ atEnd: true });
+  }
+
+  /** Submits the settings form. `target` is the label of a client, a topic or all brokers. */
+  async set(target: string, setting: string, submit = "Rerun from the start"): Promise<void> {
+    if (!(await this.element.locator("step-settings").isVisible()))
+      await this.element.locator(".knobs > button").click();
+    await this.popover.getByLabel("Applies to").selectOption({ label: target });
+    await this.popover.locator("#key").fill(setting);
+    await this.button(submit).click();
+  }
+
+  /** Opens "All runs" and switches to one, counted from 0. */
+  async switchToRun(index: number): Promise<void> {
+    await this.button("All runs").click();
+    await this.popover.getByRole("listitem").nth(index).getByRole("button").click();
+    await expect(this.popover).toBeHidden();
+  }
+
+  /** The value of a fact in the open "How this is checked". */
+  fact(label: string): Locator {
+    const fact = this.popover.getByRole("listitem").filter({ has: this.page.getByText(label, { exact: true }) });
+    return fact.locator("dd").first();
+  }
+}
+
+export const test = base.extend<{ lab: Lab }>({
+  lab: async ({ page, events, host }, use) => {
+    host.files.set("/host.css", `body { margin: ${MARGIN}px }`);
+    const stylesheet = '<link rel="stylesheet" href="/host.css">';
+    await use(new Lab(page, events, (body, suffix) => host.open(stylesheet + body, { suffix })));
+  },
+});
+
+/** What axe finds within the elements of a selector, one line for each rule. */
+export async function axeViolations(page: Page, selector: string): Promise<string[]> {
+  // Legacy mode needs no second page, and differs only for cross-origin frames.
+  const axe = new AxeBuilder({ page }).setLegacyMode().options({ resultTypes: ["violations"] });
+  const { violations } = await axe.include(selector).analyze();
+  return violations.map(({ id, nodes: [node] }) => `${id}: ${node?.html} ${node?.failureSummary}`.replace(/\s+/g, " "));
+}

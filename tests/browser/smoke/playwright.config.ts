@@ -1,0 +1,12 @@
+// `npm run test:browsers`. Playwright is only the test runner here: it cannot drive the distribution's browsers.
+import { defineConfig } from "@playwright/test";
+
+import chromium from "../playwright.config.js";
+
+export default defineConfig({
+  ...chromium,
+  testMatch: "*.smoke.ts",
+  timeout: 180_000,
+  expect: { timeout: 30_000 },
+  outputDir: "../../../target/playwright-smoke",
+});
