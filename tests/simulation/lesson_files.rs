@@ -37,6 +37,18 @@ const LABEL: &str = r#"label = { en = "a", zh = "甲" }"#;
 const TEXT: &str = r#"text = { en = "a", zh = "甲" }"#;
 
 #[test]
+fn one_language_serves_for_both() {
+    let title = r#"{ en = "acks and slow followers", zh = "acks 与慢 follower" }"#;
+    for written in [r#""Mine""#, r#"{ en = "Mine" }"#, r#"{ zh = "Mine" }"#] {
+        let lesson = compile(&example_with(title, written));
+        assert_eq!([lesson.title.en, lesson.title.zh], ["Mine", "Mine"], "{written}");
+    }
+    let step = r#"{ en = "**Broker 2 pauses** for two seconds.", zh = "**broker 2 暂停**两秒。" }"#;
+    let lesson = compile(&example_with(step, r#""Paused.""#));
+    assert_eq!(lesson.variants[0].presentation.steps[1].text.zh, [Fragment::Text("Paused.".into())]);
+}
+
+#[test]
 fn the_documented_example_compiles_to_a_variant_for_each_knob_value() {
     let lesson = compile(example());
     assert_eq!(lesson.variants.len(), 2);

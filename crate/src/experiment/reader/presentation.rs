@@ -155,7 +155,7 @@ impl Reader<'_> {
         let step = NarrationStep {
             when,
             check: section.optional("check", |section, key| self.typed(section, key, Type::Truth, "`check`"))?,
-            text: self.narration(section.section("text", "`text`")?)?,
+            text: self.narration(section.translations("text")?)?,
             topics: self.topics(&mut section)?.unwrap_or_default(),
             view: self.view(&mut section)?,
             question: section
@@ -165,14 +165,10 @@ impl Reader<'_> {
         Ok(step)
     }
 
-    fn narration(&self, mut section: Section<'_>) -> Read<Narration> {
-        let mut fragments = |language| {
-            let text = section.text(language)?;
-            narration::parse(text.value, self.names).map_err(|error| self.source.inside(text, &error))
-        };
-        let narration = Narration { en: fragments("en")?, zh: fragments("zh")? };
-        section.finish()?;
-        Ok(narration)
+    fn narration(&self, [en, zh]: [At<&str>; 2]) -> Read<Narration> {
+        let fragments =
+            |text: At<&str>| narration::parse(text.value, self.names).map_err(|error| self.source.inside(text, &error));
+        Ok(Narration { en: fragments(en)?, zh: fragments(zh)? })
     }
 
     fn question(&self, mut section: Section<'_>) -> Read<Prediction> {

@@ -323,14 +323,29 @@ impl<'a> Section<'a> {
 
     /// `{ en = …, zh = … }`.
     pub fn localized(&mut self, key: &'static str) -> Read<Text> {
-        self.section(key, &format!("`{key}`"))?.into_localized()
+        self.translations(key).map(trimmed)
     }
 
-    pub fn into_localized(mut self) -> Read<Text> {
-        let mut text = |key| Ok(self.text(key)?.value.trim().to_string());
-        let read = Text { en: text("en")?, zh: text("zh")? };
+    pub fn into_localized(self) -> Read<Text> {
+        self.into_translations().map(trimmed)
+    }
+
+    /// The English and the Chinese text. A plain text, or a table with one language, serves for both.
+    pub fn translations(&mut self, key: &'static str) -> Read<[At<&'a str>; 2]> {
+        if self.is_text(key) {
+            return self.text(key).map(|text| [text; 2]);
+        }
+        self.section(key, &format!("`{key}`"))?.into_translations()
+    }
+
+    fn into_translations(mut self) -> Read<[At<&'a str>; 2]> {
+        let zh = self.optional("zh", Section::text)?;
+        let en = match zh {
+            Some(zh) => self.optional("en", Section::text)?.unwrap_or(zh),
+            None => self.text("en")?,
+        };
         self.finish()?;
-        Ok(read)
+        Ok([en, zh.unwrap_or(en)])
     }
 
     /// Kafka's own keys: any name, a text, number or truth each.
@@ -352,6 +367,10 @@ impl<'a> Section<'a> {
         }
         Ok(config)
     }
+}
+
+fn trimmed([en, zh]: [At<&str>; 2]) -> Text {
+    Text { en: en.value.trim().to_string(), zh: zh.value.trim().to_string() }
 }
 
 fn party_of(value: &Node<'_>) -> Option<At<Party>> {
