@@ -103,6 +103,16 @@ fn frame_fault(session: &mut Session, value: &str, fault: FrameFaultKind) -> Use
 }
 
 #[test]
+fn a_step_that_is_never_reached_is_reported() {
+    let text = LESSON.replace("reached(waited)", "count(ok) == 9");
+    let mut session = start(experiment::read_lesson("mine", "mine.toml", &text).unwrap());
+    finish(&mut session);
+    let timeline = session.timeline().unwrap();
+    assert_eq!(timeline.steps.len(), 2);
+    assert!(timeline.problems[0].starts_with("step 3: never reached"), "{:?}", timeline.problems);
+}
+
+#[test]
 fn a_run_can_be_read_while_it_is_computed_and_its_frame_ids_are_stable() {
     let mut session = Session::new(lesson(), None, &BTreeMap::new()).unwrap();
     assert!(!work_events(&mut session, 10).ready);

@@ -42,6 +42,14 @@ function describe(branch: BranchInfo, lesson: LessonInfo, language: Language, ot
   return [...knobs, ...actions].join(", ");
 }
 
+/** An event listener that returns to the run with the same knob values and no other change. */
+export function undoChanges({ branches, lesson }: RunState): (event: Event) => void {
+  const unchanged = branches.findLast(
+    ({ actions, knobs }) => actions.length === 0 && lesson.knobs.every(({ name, value }) => knobs[name] === value),
+  );
+  return raises({ do: "switch", branch: (unchanged ?? branches[0])?.id ?? 0 });
+}
+
 export function beforeAndAfter({ branches, lesson }: RunState, language: Language): TemplateResult | typeof nothing {
   const text = labMessages[language];
   const others = branches.filter(({ current }) => !current);

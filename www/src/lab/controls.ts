@@ -4,15 +4,17 @@ import { html, nothing, type TemplateResult } from "lit";
 import { live } from "lit/directives/live.js";
 
 import { siteUrl } from "../engine/assets.js";
-import type { LessonInfo, StepKind, Tab } from "../engine/index.js";
+import type { KnobInfo, LessonInfo, StepKind, Tab } from "../engine/index.js";
 import { elapsed } from "../format.js";
 import { labMessages, type LabMessages } from "../messages/lab.js";
 import type { Language } from "../messages/language.js";
+import { undoChanges } from "./branches.js";
 import { command, opens, raises } from "./commands.js";
 import { icon } from "./icons.js";
 import { selectNeighbour } from "./keyboard.js";
 import { beatAt } from "./playback.js";
 import type { Player } from "./player.js";
+import type { RunState } from "./run.js";
 
 export function tabs(views: Tab[], selected: Tab, text: LabMessages): TemplateResult {
   return html`<div class="tabs" role="tablist" aria-label=${text.views} @keydown=${selectNeighbour}>
@@ -31,24 +33,32 @@ export function tabs(views: Tab[], selected: Tab, text: LabMessages): TemplateRe
   </div>`;
 }
 
-export function knobs(lesson: LessonInfo, language: Language): TemplateResult {
-  const knob = ({ name, label, values, value: chosen }: LessonInfo["knobs"][number], index: number): TemplateResult =>
-    html`<div class="knob">
+export function knobs(state: RunState, language: Language): TemplateResult {
+  const { lesson, branches } = state;
+  const actions = branches.find(({ current }) => current)?.actions ?? [];
+  const knob = ({ name, label, values, value: chosen }: KnobInfo, index: number): TemplateResult => {
+    // A setting with the knob's key overrides it.
+    const setting = actions.findLast((action) => action.kind === "setting" && action.key === name);
+    const effective = setting?.kind === "setting" ? setting.value : chosen;
+    const choose = (value: string): ((event: Event) => void) =>
+      value === chosen ? undoChanges(state) : raises({ do: "apply", action: { kind: "knob", name, value } });
+    return html`<div class="knob">
       <span id="knob-${index}" class=${label ? "" : "key"}>${label?.[language] ?? name}</span>
       <div role="radiogroup" aria-labelledby="knob-${index}" @keydown=${selectNeighbour}>
         ${values.map(
           ({ value, label }) =>
             html`<button
               role="radio"
-              aria-checked=${value === chosen}
+              aria-checked=${value === effective}
               tabindex=${value === chosen ? 0 : -1}
-              @click=${value === chosen ? nothing : raises({ do: "apply", action: { kind: "knob", name, value } })}
+              @click=${value === effective ? nothing : choose(value)}
             >
               ${label?.[language] ?? value}
             </button>`,
         )}
       </div>
     </div>`;
+  };
   return html`<div class="knobs">
     ${lesson.knobs.map(knob)}
     <button class="link" @click=${opens({ show: "settings" })}>
@@ -64,10 +74,7 @@ export function transport(player: Player, text: LabMessages): TemplateResult {
   const atEnd = step === undefined ? position.atEnd : step === lesson.stepCount - 1;
   return html`<div class="transport">
     <button aria-disabled=${atStart} @click=${raises({ do: "move", direction: -1 })}>${text.back}</button>
-    <button
-      class="next ${atEnd ? "" : "primary"}"
-      @click=${raises(atEnd ? { do: "first" } : { do: "move", direction: 1 })}
-    >
+    <button class="next ${atEnd ? "" : "primary"}" @click=${atEnd ? restart : raises({ do: "move", direction: 1 })}>
       ${atEnd ? text.restart : text.next}
     </button>
     <button
@@ -80,6 +87,11 @@ export function transport(player: Player, text: LabMessages): TemplateResult {
     ${step === undefined ? scrubber(player, text) : stepper(step, lesson.stepCount, text)}
     <time>${elapsed(position.us)}</time>
   </div>`;
+}
+
+/** Restart takes the place of Next, so a burst of clicks must stop at the end. */
+function restart(event: MouseEvent): void {
+  if (event.detail <= 1) raises({ do: "first" })(event);
 }
 
 function stepper(current: number, count: number, text: LabMessages): TemplateResult {

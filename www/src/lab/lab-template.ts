@@ -62,7 +62,7 @@ export function labTemplate(player: Player, surroundings: Surroundings): Templat
         ${icon(fullScreen ? "collapse" : "expand")}
       </button>
     </div>
-    ${knobs(state.lesson, language)} ${notice ? html`<p class="notice" role="status">${notice}</p>` : nothing}
+    ${knobs(state, language)} ${notice ? html`<p class="notice" role="status">${notice}</p>` : nothing}
     ${player.step?.question ? nothing : beforeAndAfter(state, language)}
     <div class="stage">
       ${split ? html`<div class="view">${view("cluster", player, surroundings)}</div>` : nothing}

@@ -293,6 +293,10 @@ export const frameStyles = css`
     font-size: 13.5px;
     font-weight: 600;
   }
+  .verdict span {
+    color: var(--_soft);
+    font-weight: 400;
+  }
   .verdict.right {
     color: var(--_data);
   }

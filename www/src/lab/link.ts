@@ -2,8 +2,10 @@
 // The engine writes and reads the actions.
 
 import { version1LinkTable } from "../engine/assets.js";
-import { loadCodecsFor, type Session } from "../engine/index.js";
-import type { Destination, Run } from "./run.js";
+import { loadCodecsFor, type Session, type Tab } from "../engine/index.js";
+import type { Player } from "./player.js";
+import type { Destination } from "./run.js";
+import { tabNamed } from "./source.js";
 
 export interface Link {
   /** Links of release 0.1.0 state no version; they are version 1. */
@@ -12,6 +14,7 @@ export interface Link {
   hash: string;
   seed: string;
   knobs: string;
+  view: Tab | undefined;
   actions: string[];
   destination: Destination | undefined;
   /** Whether its end is missing. The parameter that was cut is left out. */
@@ -24,12 +27,13 @@ const END = "end";
 /** The query parameter that carries a link on a page whose fragment is not ours. */
 const QUERY = "steplog";
 
-export function linkParameters(name: string, run: Run): string {
+export function linkParameters(name: string, { run, chosenView }: Player): string {
   const { lesson, position, step } = run.state;
   const parameters = new URLSearchParams({ lab: name, v: VERSION, seed: lesson.seed });
   if (lesson.knobs.length > 0) parameters.set("knobs", lesson.knobs.map((k) => `${k.name}=${k.value}`).join(","));
   if (step === undefined) parameters.set("at", position.atEnd ? "end" : String(position.us));
   else parameters.set("step", String(step + 1));
+  if (chosenView) parameters.set("view", chosenView);
   for (const action of run.session.linkActions()) parameters.append("act", action);
   parameters.set(END, "1");
   return parameters.toString();
@@ -58,6 +62,7 @@ export function linkTo(name: string): Link | undefined {
     hash: parameters.get("hash") ?? "",
     seed: /^\d+$/.exec(parameters.get("seed") ?? "")?.[0] ?? "",
     knobs: parameters.get("knobs") ?? "",
+    view: tabNamed(parameters.get("view") ?? ""),
     actions: parameters.getAll("act"),
     destination: destinationOf(parameters),
     truncated,

@@ -8,6 +8,7 @@ import { labMessages } from "../messages/lab.js";
 import type { Language } from "../messages/language.js";
 import { listsOf } from "../views/cluster/clients.js";
 import { shortLabel } from "../views/cluster/labels.js";
+import { undoChanges } from "./branches.js";
 import { opens, raises } from "./commands.js";
 import { valueText } from "./counters.js";
 import type { Player } from "./player.js";
@@ -53,9 +54,11 @@ function verdict({ prediction, run }: Player, language: Language): TemplateResul
   const text = labMessages[language];
   const { steps, answer } = run.state.timeline;
   if (prediction === undefined || answer === undefined) return nothing;
-  const choices = steps.find(({ question }) => question)?.question?.choices ?? [];
+  const question = steps.find((step) => step.question)?.question;
+  const choices = question?.choices ?? [];
   const [guess, right] = [choices[prediction]?.[language] ?? "", choices[answer]?.[language] ?? ""];
   return html`<p class="verdict ${prediction === answer ? "right" : ""}">
+    <span>${markup(question?.text[language] ?? "")}</span>
     ${prediction === answer ? text.predictionRight(right) : text.predictionWrong(guess, right)}
   </p>`;
 }
@@ -73,22 +76,18 @@ function whyLost({ run }: Player, scene: Scene, language: Language): TemplateRes
 function eventText(player: Player, scene: Scene, language: Language): TemplateResult {
   const text = labMessages[language];
   const { session, state } = player.run;
-  const { lesson, position, timeline, opening, branches } = state;
+  const { lesson, position, timeline, opening } = state;
   const isPlain = lesson.scripted && lesson.stepCount === 0;
   const isAsWritten = isPlain && lesson.knobs.every(({ value, default: usual }) => value === usual);
   if (opening && isAsWritten) return html`<p>${(lesson.opening?.question ?? lesson.about)[language]}</p>`;
   if (position.atEnd && isAsWritten) return conclusion(player, scene, language);
   const latest = position.atEnd ? text.runEnds : caption(session.latestMarks(), timeline, language);
-  const original =
-    branches.findLast(
-      ({ actions, knobs }) => actions.length === 0 && lesson.knobs.every(({ name, value }) => knobs[name] === value),
-    ) ?? branches[0];
   return html`<p>${latest || text.runStarts} ${whyLost(player, scene, language)}</p>
     ${
-      !lesson.scripted && original
+      !lesson.scripted
         ? html`<p class="aside">
             ${text.changed}
-            <button class="link" @click=${raises({ do: "switch", branch: original.id })}>${text.reset}</button>
+            <button class="link" @click=${undoChanges(state)}>${text.reset}</button>
           </p>`
         : nothing
     }`;
@@ -102,7 +101,11 @@ function conclusion(player: Player, scene: Scene, language: Language): TemplateR
     <p class="aside">
       ${opening?.asks.map(
         ({ label, fact }) =>
-          html`<span>${label[language]} <b>${valueText(facts.find(({ name }) => name === fact)?.value)}</b></span>`,
+          html`<span
+            >${label[language]}${labMessages[language].colon}<b
+              >${valueText(facts.find(({ name }) => name === fact)?.value)}</b
+            ></span
+          >`,
       )}
     </p>`;
 }

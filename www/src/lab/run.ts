@@ -88,7 +88,7 @@ export class Run {
     const timeline = isUnchanged ? this.state.timeline : session.timeline();
     const branches = isUnchanged ? this.state.branches : session.branches();
     const step = this.#seek(target, timeline);
-    const opening = destination === "first" && step === undefined;
+    const opening = step === undefined && isOpening(destination);
     this.#state = { lesson, timeline, branches, step, opening, position: session.position() };
     this.unapplied = progress.unapplied;
     this.replaying = false;
@@ -189,10 +189,16 @@ export class Run {
 
 type Target = Exclude<Destination, "first" | "last">;
 
+/** In an experiment without narration, every step is its opening. */
+function isOpening(destination: Destination): boolean {
+  return destination === "first" || (typeof destination === "object" && "step" in destination);
+}
+
 function resolve(destination: Destination, { stepCount, opening }: LessonInfo): Target {
-  const isStep = typeof destination === "object" && "step" in destination;
-  if (stepCount === 0 && (destination === "first" || isStep)) return opening?.us ? { us: opening.us } : START;
+  if (stepCount === 0 && isOpening(destination)) return opening?.us ? { us: opening.us } : START;
   if (destination === "first") return { step: 0 };
   if (destination === "last") return stepCount > 0 ? { step: stepCount - 1 } : { us: Infinity };
-  return isStep ? { step: Math.min(destination.step, stepCount - 1) } : destination;
+  return typeof destination === "object" && "step" in destination
+    ? { step: Math.min(destination.step, stepCount - 1) }
+    : destination;
 }

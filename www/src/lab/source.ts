@@ -74,8 +74,12 @@ export function parseStep(step: string, text: LabMessages): number | "last" | un
   return Number(step) - 1;
 }
 
+export function tabNamed(view: string): Tab | undefined {
+  return TABS.find((name) => name === view.toLowerCase());
+}
+
 export function parseView(view: string, text: LabMessages): Tab | undefined {
-  const tab = TABS.find((name) => name === view.toLowerCase());
+  const tab = tabNamed(view);
   if (view !== "" && !tab) throw new Error(text.errors.view(view, TABS.join(", ")));
   return tab;
 }

@@ -128,7 +128,7 @@ export class StepLab extends LitElement {
       const source = sourceOf(this, text);
       this.#name = source.name;
       const link = linkTo(source.name);
-      const [start, view] = [link?.destination ?? this.#start(), parseView(this.view, text)];
+      const [start, view] = [link?.destination ?? this.#start(), link?.view ?? parseView(this.view, text)];
       const [seed, knobs] = [parseSeed(link?.seed || this.seed, text), parseKnobs(link?.knobs || this.knobs, text)];
       const session = await openSession(source.load(), seed, knobs);
       const changed = (): void => this.requestUpdate();
@@ -194,7 +194,7 @@ export class StepLab extends LitElement {
     const { Popover } = await import("./popover.js");
     const lab = this.renderRoot.querySelector(".lab");
     if (!anchor || !lab || this.player !== player || player.run.replaying) return;
-    const link = shareUrl(linkParameters(this.#name, player.run));
+    const link = shareUrl(linkParameters(this.#name, player));
     const popover = (this.details = new Popover(details, anchor, lab, player.run, link, this.details));
     await this.updateComplete;
     const element = lab.querySelector<HTMLElement>(".popover");
@@ -258,17 +258,24 @@ export class StepLab extends LitElement {
     if (!player) return html`<div class="waiting" lang=${language} aria-busy="true"><slot>${text.loading}</slot></div>`;
     const { space, fullScreen, split } = this.#room;
     for (const tab of split ? player.tabs : [player.view]) VIEW_MODULES[tab]?.().catch(this.#fail);
-    const unapplied = [...(this.#linkProblem?.unread ?? []), ...player.run.unapplied];
-    const unappliedNotice = unapplied.length > 0 ? text.linkUnapplied(unapplied) : "";
     return labTemplate(player, {
       language,
       space,
       fullScreen,
       split,
-      notice: this.#linkProblem?.truncated ? text.linkTruncated : unappliedNotice,
+      notice: this.#notice(player.run),
       ...(details && { popover: details.render(player.drawing(space).scene, language) }),
       ...(details?.details.show === "frame" && { frame: details.details.frame.id }),
     });
+  }
+
+  /** What is wrong with the link or the lesson's file, if anything. */
+  #notice({ unapplied, state }: Run): string {
+    const text = labMessages[this.#language];
+    const skipped = [...(this.#linkProblem?.unread ?? []), ...unapplied];
+    if (this.#linkProblem?.truncated) return text.linkTruncated;
+    if (skipped.length > 0) return text.linkUnapplied(skipped);
+    return state.timeline.problems.length > 0 ? text.narrationProblems(state.timeline.problems) : "";
   }
 
   /** Keeps the focus in the lab when a render removes the focused control. */
@@ -293,11 +300,11 @@ export class StepLab extends LitElement {
     const forward = before ? before.lesson === now.lesson && before.position.event < now.position.event : this.autoplay;
     // After the render that the measurement may have asked for.
     void this.updateComplete.then(() => this.updateComplete).then(() => this.#motion.update(this.renderRoot, forward));
-    this.#emit(before ? "step-change" : "step-ready", this.#status(run));
+    this.#emit(before ? "step-change" : "step-ready", this.#status(this.player));
   }
 
-  #status(run: Run): LabStatus {
-    const { lesson, position, step, branches } = run.state;
+  #status(player: Player): LabStatus {
+    const { lesson, position, step, branches } = player.run.state;
     return {
       experiment: this.#name,
       step: step === undefined ? undefined : step + 1,
@@ -306,7 +313,7 @@ export class StepLab extends LitElement {
       atEnd: position.atEnd,
       knobs: Object.fromEntries(lesson.knobs.map(({ name, value }) => [name, value])),
       changed: branches.length > 1,
-      link: linkParameters(this.#name, run),
+      link: linkParameters(this.#name, player),
     };
   }
 

@@ -21,6 +21,8 @@ const en = {
   linkTruncated: "This link is incomplete, so some of its changes are missing. Copy the whole link again.",
   linkUnapplied: (actions: string[]): string =>
     `These actions of the link do not match this run and were not applied: ${actions.join(", ")}`,
+  narrationProblems: (problems: string[]): string => `The narration does not match this run: ${problems.join("; ")}`,
+  colon: ": ",
   views: "Views",
   tabs: {
     cluster: "Cluster",
@@ -115,6 +117,8 @@ const zh: LabMessages = {
   },
   linkTruncated: "链接不完整，部分修改没有生效。请重新复制完整的链接。",
   linkUnapplied: (actions) => `链接中的这些操作与本次运行不符，没有生效：${actions.join("、")}`,
+  narrationProblems: (problems) => `讲解与本次运行不符：${problems.join("；")}`,
+  colon: "：",
   views: "视图",
   tabs: { cluster: "集群", sequence: "时序", code: "代码", output: "输出", chart: "图表" },
   fullScreen: "全屏",

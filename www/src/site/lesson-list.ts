@@ -30,7 +30,9 @@ export function lessonList(catalog: Catalog, { language, query, current }: ListO
       <a href=${experimentUrl(entry.name, language)} aria-current=${entry.name === current ? "page" : nothing}>
         ${entry.number ? html`<span class="number">${entry.number}</span>` : nothing}
         <span>
-          <span class="title">${entry.title[language]}</span>
+          <span class="title"
+            >${entry.title[language]}${entry.lesson && !entry.number ? siteMessages[language].fullSize : ""}</span
+          >
           ${entry.number ? nothing : html`<code>${entry.name}</code>`}
           ${found ? html`<small>${found[0]}<mark>${found[1]}</mark>${found[2]}</small>` : nothing}
         </span>

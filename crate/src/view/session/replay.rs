@@ -122,6 +122,11 @@ impl Replay {
         self.narrator.as_ref()?.answer()
     }
 
+    /// The mistakes in the narration that this run has shown so far.
+    pub fn problems(&self) -> Vec<String> {
+        self.narrator.as_ref().map(Narrator::problems).unwrap_or_default()
+    }
+
     /// At the last narration step, or else at the end. `None` until the run has got there.
     pub fn outcome(&self, presentation: &Presentation) -> Option<Outcome> {
         let narrated = self.narrator.as_ref().and_then(|narrator| narrator.outcome().cloned());

@@ -18,6 +18,8 @@ pub struct TimelineInfo {
     /// The index of the right choice for the narration's question, once it is known.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub answer: Option<usize>,
+    /// Mistakes in the narration, such as a step that is never reached or a false `check`.
+    pub problems: Vec<String>,
     pub lanes: Vec<LaneInfo>,
     pub outages: Vec<OutageInfo>,
     /// The events at which a step by moment stops.
@@ -105,6 +107,7 @@ impl Session {
             end_us: story.end,
             steps: self.replay.steps().to_vec(),
             answer: self.replay.answer(),
+            problems: self.replay.problems(),
             lanes: lanes.collect(),
             outages: outages.collect(),
             moments,

@@ -36,9 +36,11 @@ function summary(partition: PartitionView, { text }: Picture): TemplateResult {
   return html`<p class="summary">
     <b>${partitionName(partition)}</b>
     ${leader === undefined ? html`<span class="bad">${text.leader(leader)}</span>` : nothing}
-    <span class=${isr.length < minIsr ? "bad" : ""}>ISR [${isr.toSorted((a, b) => a - b).join(", ")}]</span>
-    ${elr.length > 0 ? html`<span>ELR [${elr.join(", ")}]</span>` : nothing}
-    <span>${text.leaderEpoch(leaderEpoch)}</span>
+    <span class=${isr.length < minIsr ? "bad" : ""} title=${text.terms.isr}
+      >ISR [${isr.toSorted((a, b) => a - b).join(", ")}]</span
+    >
+    ${elr.length > 0 ? html`<span title=${text.terms.elr}>ELR [${elr.join(", ")}]</span>` : nothing}
+    <span title=${text.terms.leaderEpoch}>${text.leaderEpoch(leaderEpoch)}</span>
     ${minIsr > 1 ? html`<span>min ISR ${minIsr}</span>` : nothing}
   </p>`;
 }
@@ -106,6 +108,6 @@ function transactionCard({ id, state, producerId, producerEpoch }: TransactionVi
       <h3>${text.transaction(id)}</h3>
       ${pill(state, TRANSACTION_TONES[state] ?? "plain")}
     </header>
-    <p class="note">${text.producerEpoch(producerId, producerEpoch)}</p>
+    <p class="note" title=${text.terms.producerEpoch}>${text.producerEpoch(producerId, producerEpoch)}</p>
   </div>`;
 }

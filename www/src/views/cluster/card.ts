@@ -17,8 +17,8 @@ export function memberTone(member: ClientView, { scene }: Picture): Tone {
   return MEMBER_TONES[members.indexOf(member) % MEMBER_TONES.length] ?? "accent";
 }
 
-export function pill(label: string, tone: Tone): TemplateResult {
-  return html`<span class="pill ${tone}">${label}</span>`;
+export function pill(label: string, tone: Tone, hint?: string): TemplateResult {
+  return html`<span class="pill ${tone}" title=${hint ?? nothing}>${label}</span>`;
 }
 
 /** The class of a card whose process does not run normally. */

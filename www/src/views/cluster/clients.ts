@@ -14,6 +14,8 @@ type ListName = keyof Picture["text"]["lists"];
 
 const HOPS: Partial<Record<ListName, Hop>> = { received: Hop.Received, processed: Hop.Processed };
 const ROWS_MAX = 8;
+/** With more clients on one side, their cards only count ordinary records. */
+const CLIENTS_WITH_RECORDS_MAX = 3;
 
 /** The lists on a client's card. One of them is shown even while it is empty, so that the card says what it is for. */
 export function listsOf(client: ClientView): [ListName, RecordList][] {
@@ -60,12 +62,14 @@ function groupHeader(id: string, group: GroupView | undefined, { text }: Picture
   const rebalancing = group && !["stable", "empty", "dead"].includes(group.state.toLowerCase());
   return html`<header>
     <h3 title=${id}>${text.group(id)}</h3>
-    ${lags.length > 0 ? pill(text.lag(lag), lag > 0 ? "warn" : "good") : nothing}
+    ${lags.length > 0 ? pill(text.lag(lag), lag > 0 ? "warn" : "good", text.terms.lag) : nothing}
     ${
       rebalancing
         ? pill(text.rebalancing, "warn")
         : group && group.generation > 0
-          ? html`<span class="note">${text.generation(group.generation, group.protocol === "classic")}</span>`
+          ? html`<span class="note" title=${text.terms.generation}
+              >${text.generation(group.generation, group.protocol === "classic")}</span
+            >`
           : nothing
     }
   </header>`;
@@ -117,6 +121,10 @@ function breakable(name: string): TemplateResult[] {
 function recordList(client: ClientView, name: ListName, list: RecordList, picture: Picture): TemplateResult {
   const { text } = picture;
   const label = name === "acknowledged" && client.acks === "0" ? text.reportedAsSent : text.lists[name];
+  const isMarked = list.items.some((item) => ("gap" in item ? item.mark : item.record.mark));
+  const side = picture.scene.clients.filter(({ role }) => (role === "consumer") === (client.role === "consumer"));
+  if (side.length > CLIENTS_WITH_RECORDS_MAX && !isMarked)
+    return html`<p class="note">${label} <b>${list.total}</b></p>`;
   const isElided = list.items.some((item) => "gap" in item);
   const copies = new Map<string, number>();
   const items = list.items.map((item) => {

@@ -11,7 +11,7 @@ import { consumers, listsOf, producers } from "./clients.js";
 import { excerpt } from "./excerpt.js";
 import { moveFocus } from "./focus.js";
 import type { Layout } from "./layout.js";
-import { cellState, MARKER_SYMBOLS } from "./log-strip.js";
+import { cellState, leaderLogEnd, MARKER_SYMBOLS } from "./log-strip.js";
 
 export interface Picture {
   scene: Scene;
@@ -52,7 +52,9 @@ function legend({ scene, layout, text }: Picture): TemplateResult {
   const inClients = scene.clients
     .flatMap(listsOf)
     .flatMap(([, { items }]) => items.map((item) => ("record" in item ? item.record.mark : item.mark)));
-  const states = new Set([...inLogs, ...inClients].filter((state) => state !== undefined));
+  const isBehind = logs.some(({ partition, replica }) => replica.logEnd < leaderLogEnd(partition));
+  const missing = isBehind ? (["missing"] as const) : [];
+  const states = new Set([...inLogs, ...inClients, ...missing].filter((state) => state !== undefined));
   const unlabelled = layout.labelLines > 0 ? [] : logs;
   const bars = unlabelled.flatMap(({ partition, replica }) => boundariesOf(partition, replica, scene.groups, text));
   return html`<p class="legend">

@@ -249,6 +249,11 @@ export const clusterStyles = css`
     --fill: var(--_bg);
     --edge: var(--_lane);
   }
+  .chip.missing {
+    --fill: transparent;
+    --edge: var(--_soft);
+    --edge-style: dashed;
+  }
   .inFlight .chip {
     --edge: var(--_accent);
   }

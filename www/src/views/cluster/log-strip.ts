@@ -24,6 +24,10 @@ export function cellState(record: RecordView, partition: PartitionView, replica:
 }
 export type CellState = NonNullable<RecordView["mark"]> | "unreplicated";
 
+export function leaderLogEnd({ replicas, leader }: PartitionView): number {
+  return replicas.find(({ node }) => node === leader)?.logEnd ?? 0;
+}
+
 export function logStrip(partition: PartitionView, replica: ReplicaView, picture: Picture): TemplateResult {
   const { layout, scene, text } = picture;
   const { cellWidth, cellHeight, rulerHeight, stripWidth } = layout;
@@ -42,12 +46,11 @@ export function logStrip(partition: PartitionView, replica: ReplicaView, picture
   const boundaries = placeBoundaries(boundariesOf(partition, replica, scene.groups, text), xOf, stripWidth);
   const lines = layout.labelLines && Math.max(layout.labelLines, ...boundaries.map(({ line }) => line + 1));
   const height = rulerHeight + cellHeight + lines * LABEL_LINE + 2;
-  const leaderEnd = partition.replicas.find(({ node }) => node === partition.leader)?.logEnd ?? 0;
 
   const column = ({ from, to }: { from: number; to: number }, index: number): SVGTemplateResult => {
     const record = replica.cells[index];
     const held = from < replica.logEnd && to > replica.logStart;
-    let content = svg`<rect class="slot ${from < leaderEnd ? "missing" : ""}" width=${cellWidth} height=${cellHeight} rx="5" />`;
+    let content = svg`<rect class="slot ${from < leaderLogEnd(partition) ? "missing" : ""}" width=${cellWidth} height=${cellHeight} rx="5" />`;
     if (record) content = cell(record, partition, replica, picture);
     else if (held && to - from > 1) content = gap(partition, from, to, replica.gapMarks[index], picture);
     return svg`<g transform="translate(${CELL_GAP + index * pitch} ${rulerHeight})">
