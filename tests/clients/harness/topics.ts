@@ -30,8 +30,10 @@ export function produce(target: Target, topic: string, partition: number, values
   return run(kcat(target, "-P", "-E", "-t", topic, "-p", String(partition), "-X", "enable.idempotence=true"), values);
 }
 
+/** kcat takes an empty fetch response as a partition's end. With the default wait, a topic that is being written has none. */
 export function readValues(target: Target, topic: string, isolation = "read_committed") {
-  return run(kcat(target, "-C", "-t", topic, "-e", "-q", "-X", `isolation.level=${isolation}`));
+  const settings = ["-X", `isolation.level=${isolation}`, "-X", "fetch.wait.max.ms=10"];
+  return run(kcat(target, "-C", "-t", topic, "-e", "-q", ...settings));
 }
 
 /** A group's committed offsets in partition order, with -1 for none. */
