@@ -18,6 +18,8 @@ public class WordCount {
         var config = new StreamsConfig(Map.of("bootstrap.servers", args[0], "application.id", args[1], "state.dir", args[2],
             "processing.guarantee", "exactly_once_v2",
             "replication.factor", args[0].split(",").length,
+            // By default records are sent just before the commit, and a kill would rarely leave any to abort.
+            "commit.interval.ms", 1000, "linger.ms", 0,
             // Without the cache every increment is written, so a repeated or missing one is visible.
             "statestore.cache.max.bytes", 0));
         var streams = new KafkaStreams(builder.build(), config);
