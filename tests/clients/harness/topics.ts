@@ -16,7 +16,7 @@ async function withAdmin<T>(target: Target, action: (admin: Admin) => Promise<T>
   return action(admin).finally(() => admin.disconnect());
 }
 
-/** Creates topics with a replica on every broker. */
+/** Creates topics with a replica on every broker, and waits until each lists them: kcat fails on metadata that lags. */
 export async function createTopics(target: Target, names: string[], numPartitions = 1) {
   const { replicas, nodes } = target;
   const layout = replicas
@@ -24,6 +24,14 @@ export async function createTopics(target: Target, names: string[], numPartition
     : { numPartitions, replicationFactor: nodes };
   const topics = names.map((topic) => ({ topic, ...layout }));
   await eventually(() => withAdmin(target, (admin) => admin.createTopics({ topics, waitForLeaders: false })));
+  for (const address of target.address.split(","))
+    await eventually(async () => {
+      const metadata: { topics: { topic: string }[] } = JSON.parse(
+        (await run(["kcat", "-b", address, "-L", "-J"])).join(""),
+      );
+      const missing = names.filter((name) => !metadata.topics.some(({ topic }) => topic === name));
+      assert(missing.length === 0, `${address} does not list ${missing}`);
+    });
 }
 
 export function produce(target: Target, topic: string, partition: number, values: string[]) {
