@@ -40,8 +40,8 @@ export class Lab {
   }
 
   async ready(): Promise<void> {
-    await this.element.locator("section.lab, .failure").waitFor();
-    expect(await this.element.locator(".failure").allInnerTexts()).toEqual([]);
+    await this.element.locator("section.lab, div.failure").waitFor();
+    expect(await this.element.locator("div.failure").allInnerTexts()).toEqual([]);
   }
 
   /** What the lab last reported to its host. */

@@ -61,7 +61,7 @@ async function visit(lab: Lab, name: string, screen: (typeof SCREENS)[number]): 
   const theme = turn % 2 === 0 ? "light" : "dark";
   const runsAxe = SCREENS[Math.floor(turn / 2) % SCREENS.length] === screen;
 
-  const { stepCount, step: first, atEnd } = await moveBy(element, { experiment: name, step: "", view: "", theme });
+  const { stepCount, step: first } = await moveBy(element, { experiment: name, step: "", view: "", theme });
   expect(first, name).toBe(stepCount > 0 ? 1 : undefined);
   if (isListed) expect(stepCount, name).toBeGreaterThan(0);
   await check("opening");
@@ -69,9 +69,7 @@ async function visit(lab: Lab, name: string, screen: (typeof SCREENS)[number]): 
     expect(await moveBy(element, { step: String(step) }), name).toMatchObject({ step });
     await check(`step ${step}`);
   }
-  // An experiment in which no time passes has only one position.
-  const hasTimeline = stepCount === 0 && !atEnd;
-  if (hasTimeline) {
+  if (stepCount === 0) {
     expect(await moveBy(element, { step: "last" }), name).toMatchObject({ atEnd: true });
     await check("end");
   }
@@ -82,7 +80,8 @@ async function visit(lab: Lab, name: string, screen: (typeof SCREENS)[number]): 
   report("sequence", await element.evaluate(layoutFaults, anyView));
   await showView(lab, "");
 
-  if (hasTimeline) {
+  // An experiment in which no time passes has no middle.
+  if (stepCount === 0 && (await lab.status()).us > 0) {
     const slider = element.getByRole("slider");
     await slider.fill(String(Math.floor(Number(await slider.getAttribute("max")) / 2)));
     await lab.expectStatus({ atEnd: false });
