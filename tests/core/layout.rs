@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-const LAYERS: [&str; 21] = [
+const LAYERS: [&str; 22] = [
     "sorted",
     "small_crc32c",
     "disk",
@@ -23,6 +23,7 @@ const LAYERS: [&str; 21] = [
     "experiment",
     "view",
     "web",
+    "web_reader",
     "native",
 ];
 
