@@ -65,6 +65,8 @@ test("a cut after a request writes its record twice, and a link opens that run",
 
   await lab.open(EXPERIMENT, "", link);
   await lab.expectStatus({ us, link });
+  await expect(lab.tab("Sequence")).toHaveAttribute("aria-selected", "true");
+  await lab.tab("Cluster").click();
   await expect(lab.element.locator(".cell.duplicate").first()).toBeVisible();
   await lab.open(EXPERIMENT, "", link.replace(/Produce_\d+/, "Produce_9999"));
   await expect(lab.element.getByRole("status")).toContainText(/not applied: cut-after.*Produce_9999/);

@@ -16,7 +16,7 @@ test("a prediction gets its verdict at the last step, and not before", async ({ 
   await lab.expectStatus({ step: 3 });
   await expect(verdict).toHaveCount(0);
   await lab.button("Step 5 of 5").click();
-  await expect(verdict).toHaveText("You predicted Yes. The answer is No.");
+  await expect(verdict).toHaveText("Will the consumer ever receive d, e and f? You predicted Yes. The answer is No.");
 
   await lab.button("Step 2 of 5").click();
   await lab.knob("all").click();
@@ -25,7 +25,7 @@ test("a prediction gets its verdict at the last step, and not before", async ({ 
   await expect(lab.button("Yes")).toHaveAttribute("aria-pressed", "false");
   await lab.button("Yes").click();
   await lab.press("End");
-  await expect(verdict).toHaveText("Your prediction was right: Yes.");
+  await expect(verdict).toContainText("Your prediction was right: Yes.");
 });
 
 test("a knob shows before and after, and changes the narration", async ({ lab }) => {

@@ -73,6 +73,11 @@ export class StepSequence extends LitElement {
     this.#observer?.disconnect();
   }
 
+  /** A scroll or resize can arrive while the session replays. The new timeline then causes another update. */
+  protected override shouldUpdate(): boolean {
+    return this.session.work(0).ready;
+  }
+
   protected override willUpdate(changed: PropertyValues): void {
     const any = (...names: string[]): boolean => names.some((name) => changed.has(name));
     const before = changed.get("position") as Position | undefined;
