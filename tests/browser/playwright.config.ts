@@ -3,7 +3,8 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { defineConfig } from "@playwright/test";
 
-const chromium = "/usr/bin/chromium";
+/** The headless shell opens a context several times faster than the full browser. */
+const chromium = ["/usr/bin/chromium-headless-shell", "/usr/bin/chromium"].find((path) => existsSync(path));
 const port = Number(process.env["PORT"] ?? 4791);
 
 export default defineConfig({
@@ -19,7 +20,7 @@ export default defineConfig({
     viewport: { width: 1280, height: 900 },
     launchOptions: {
       args: ["--no-sandbox"],
-      ...(existsSync(chromium) ? { executablePath: chromium } : {}),
+      ...(chromium ? { executablePath: chromium } : {}),
     },
   },
   webServer: {

@@ -54,7 +54,7 @@ export function packages() {
 export function chromium() {
   const found = () => CHROMIUM.find((path) => existsSync(path));
   if (!found() || !existsSync(CHROMEDRIVER))
-    apt("Chromium and a Chinese font", "chromium", "chromium-driver", "fonts-noto-cjk");
+    apt("Chromium and a Chinese font", "chromium", "chromium-headless-shell", "chromium-driver", "fonts-noto-cjk");
   const browser = found();
   if (!browser) throw new Error(`no Chromium at ${CHROMIUM.join(", ")}`);
   return { browser, driver: CHROMEDRIVER };
