@@ -55,7 +55,11 @@ const parts = {
     install.chromium();
     install.wasmPack();
     return [
-      nodeTests("wasm under Node", "tests/wasm/size.test.mjs tests/wasm/*.test.ts", page),
+      nodeTests(
+        "wasm under Node",
+        "tests/wasm/memory.test.ts tests/wasm/panic.test.ts tests/wasm/reader.test.ts tests/wasm/size.test.mjs",
+        page,
+      ),
       tests("wasm in Chromium", `${typescript} tests/wasm/run.ts`, release, page),
     ];
   },
