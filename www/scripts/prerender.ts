@@ -24,6 +24,9 @@ const wasmAsBytes: Plugin = {
   },
 };
 
+/** A lab within this much HTML from the start of the text is in view on arrival. */
+const FIRST_SCREEN_CHARACTERS = 1500;
+
 /** `site` is the built site, with the book in its `book` directory. */
 export async function prerenderBook(site: string): Promise<void> {
   const vite = await createServer({
@@ -55,12 +58,15 @@ class Book {
   readonly #labs = new Map<string, Record<Language, StaticLab>>();
   /** The chunks that step-lab.js imports. Preloading them saves a round trip. */
   readonly #chunks: string[];
+  readonly #engine: string;
 
   constructor(site: string, renderer: Renderer) {
     this.#site = site;
     this.#renderer = renderer;
     this.#facts = new renderer.Facts(async (name) => this.#compiled(name));
     const script = readFileSync(join(site, "step-lab.js"), "utf8");
+    const engine = readdirSync(join(site, "assets")).find((file) => file.startsWith("steplog_bg"));
+    this.#engine = `assets/${engine}`;
     this.#chunks = [...script.matchAll(/(?:import|from)\s*"\.\/([^"]+)"/g)].map(([, file]) => file ?? "");
   }
 
@@ -82,6 +88,10 @@ class Book {
         ...this.#chunks.map((chunk) => `<link rel="modulepreload" href="${top}/${chunk}">`),
       ];
       page = page.replace("</head>", `${preloads.join("")}</head>`);
+      // The engine would otherwise start to load only after mdBook's scripts have run.
+      const engine = `<link rel="preload" as="fetch" crossorigin fetchpriority="low" href="${top}/${this.#engine}">`;
+      if (page.indexOf("<step-lab ") - page.indexOf("<main>") < FIRST_SCREEN_CHARACTERS)
+        page = page.replace("</main>", `${engine}</main>`);
     }
     writeFileSync(file, page);
   }

@@ -5,7 +5,7 @@ import type { Progress, Session } from "./index.js";
 const SLICE_MS = 12;
 
 /** Unlike a timer, a message is not delayed after a few rounds or in a background tab. */
-function nextTask(): Promise<void> {
+export function nextTask(): Promise<void> {
   const { port1, port2 } = new MessageChannel();
   return new Promise((resolve) => {
     port1.onmessage = () => {

@@ -5,6 +5,7 @@ import { LitElement, html, type PropertyValues, type TemplateResult } from "lit"
 import { customElement, property, state } from "lit/decorators.js";
 
 import { openSession, type Tab } from "../engine/index.js";
+import { nextTask } from "../engine/scheduler.js";
 import { labMessages } from "../messages/lab.js";
 import { languageOf, type Language } from "../messages/language.js";
 import { Motion } from "../views/cluster/motion.js";
@@ -137,8 +138,14 @@ export class StepLab extends LitElement {
       signal.addEventListener("abort", () => run.close());
       this.#linkProblem = link && { truncated: link.truncated, unread: await applyLink(session, source.name, link) };
       if (!(await run.go(start))) return;
-      this.player = new Player(run, changed);
-      this.player.chosenView = view;
+      const player = new Player(run, changed);
+      player.chosenView = view;
+      // The first scene also compiles its part of the wasm, so it gets a task of its own.
+      await nextTask();
+      if (!signal.aborted) player.drawing(this.#room.space);
+      await nextTask();
+      if (signal.aborted) return;
+      this.player = player;
       if (this.autoplay && !link && !matchMedia("(prefers-reduced-motion: reduce)").matches)
         await this.#handle({ do: "play-or-pause" });
     } catch (error) {
