@@ -8,8 +8,6 @@
 
 #![forbid(unsafe_code)]
 #![warn(clippy::iter_over_hash_type)]
-// The reader wasm omits `view` and `web`, and so the users of some internal items.
-#![cfg_attr(all(target_arch = "wasm32", feature = "reader"), allow(dead_code, unused_imports))]
 
 pub mod broker;
 pub mod client;
@@ -30,21 +28,17 @@ pub mod server;
 pub mod sim;
 #[doc(hidden)]
 pub mod sorted;
-#[cfg(not(all(target_arch = "wasm32", feature = "reader")))]
 pub mod view;
-#[cfg(all(target_arch = "wasm32", not(feature = "reader")))]
+#[cfg(target_arch = "wasm32")]
 pub mod web;
-#[cfg(all(target_arch = "wasm32", feature = "reader"))]
-mod web_reader;
 pub mod wire;
 
-// What packs and unpacks: natively a crate that is linked, in the page a wasm of its own.
 pub use crc32c as checksum;
 /// Maps and sets with a deterministic iteration order.
 pub use std::collections as ordered;
-#[cfg(any(not(target_arch = "wasm32"), feature = "reader"))]
+#[cfg(not(target_arch = "wasm32"))]
 pub use steplog_codecs as codecs;
-#[cfg(all(target_arch = "wasm32", not(feature = "reader")))]
+#[cfg(target_arch = "wasm32")]
 pub use web::codecs;
 
 #[doc(hidden)]

@@ -4,6 +4,8 @@
 
 pub mod codecs;
 mod panic;
+#[cfg(feature = "playground")]
+mod reader;
 
 use js_sys::Float64Array;
 use serde::{Deserialize, Serialize};

@@ -18,7 +18,7 @@ const page = check("page and book", "node www/build.mjs --reuse-xtask", debug);
 const codec = check("codec program", "cargo build --release -p steplog-codecs --example codec", release);
 
 const kill = `node tests/kill/run.mjs --rounds 3 --binary ${binary} --no-build`;
-const wasmPackages = "-p steplog -p steplog-codecs -p wasm-tests --no-default-features -F steplog-codecs/web";
+const wasmPackages = "-p steplog -p steplog-codecs -p wasm-tests --no-default-features -F steplog-codecs/web,steplog/playground";
 const wasmClippy = (packages) => `cargo clippy ${packages} --lib --target wasm32-unknown-unknown -- -D warnings`;
 
 const parts = {
@@ -29,7 +29,6 @@ const parts = {
     check("prettier", "npx prettier --check ."),
     check("clippy", "cargo clippy --workspace --all-targets -- -D warnings"),
     check("clippy for the page", wasmClippy(wasmPackages)),
-    check("clippy for the reader", wasmClippy("-p steplog --no-default-features -F reader")),
   ],
   rust: () => [
     {

@@ -19,11 +19,11 @@ const LAYERS: [&str; 22] = [
     "broker",
     "server",
     "client",
+    "tools",
     "sim",
     "experiment",
     "view",
     "web",
-    "web_reader",
     "native",
 ];
 

@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use steplog::experiment::{Death, Experiment, Harm, Lab, Measures, Party, Until, When, Whom};
+use steplog::experiment::{Death, Experiment, FaultKind, Lab, Measures, NodeSelector, Party, Until, When};
 use steplog::native::experiment::{FileError, read};
 use steplog::node::Duration;
 use steplog::sim::NoTrace;
@@ -64,17 +64,22 @@ fn a_fault_says_whom_it_befalls_and_when_it_ends() {
     let faults = faults.map(fault).concat();
     let experiment = experiment("", &[TOPIC, &admin, &producer, &faults].concat()).unwrap_or_else(|e| panic!("{e}"));
     assert_eq!((experiment.topics[0].partitions, experiment.topics[0].replication_factor), (2, 1));
-    let Harm::Down { node: Whom::Told(_), how: Death::PowerCut { batches: Some(5) }, restart: Some(restart) } =
-        &experiment.faults[0].what
+    let FaultKind::Down {
+        node: NodeSelector::Told(_),
+        how: Death::PowerCut { batches: Some(5) },
+        restart: Some(restart),
+    } = &experiment.faults[0].what
     else {
         panic!("{:?}", experiment.faults[0])
     };
     assert!(matches!(restart.when, Until::Once(_)));
     let between = [Party::Client("producer".to_string()), Party::Node(1)];
     let ends = Until::After(Duration::from_ms(2_000));
-    assert_eq!(experiment.faults[1].what, Harm::CutLink { between, one_way: true, ends });
+    assert_eq!(experiment.faults[1].what, FaultKind::CutLink { between, one_way: true, ends });
     assert_eq!(experiment.faults[1].begins, When::At(Duration::from_ms(1_000)));
-    let Harm::Down { how: Death::Shutdown, restart: Some(restart), .. } = &experiment.faults[2].what else { panic!() };
+    let FaultKind::Down { how: Death::Shutdown, restart: Some(restart), .. } = &experiment.faults[2].what else {
+        panic!()
+    };
     assert_eq!((&restart.when, restart.boot), (&Until::After(Duration::from_ms(500)), Duration::from_ms(20)));
 }
 

@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use serde_json::{Value as Json, json};
 use steplog::experiment::expression::Value;
 use steplog::experiment::{
-    Acked, Client, ClientKind, Drained, Expected, Experiment, Fact, FactKind, Lesson, Measures, Outcome, Place, Sent,
+    Acked, Client, ClientKind, Drained, Expected, Experiment, Fact, FactKind, Lesson, Measures, Outcome, RunMode, Sent,
     Source, Thrown,
 };
 use steplog::native::experiment;
@@ -329,7 +329,7 @@ fn the_experiments_on_acks_duplicates_and_order_run_in_all_four_places() {
     let edges = ["what-idempotence-cannot", "broker-check-chain"];
     for name in outages.iter().chain(&idempotence).chain(&order).chain(&edges) {
         let experiment = experiment::find(name).unwrap();
-        assert_eq!(experiment.places, Place::ALL, "{name}");
+        assert_eq!(experiment.places, RunMode::ALL, "{name}");
         assert!(experiment.left_out.is_empty(), "{name}");
     }
 }
@@ -342,7 +342,7 @@ fn every_group_and_transaction_experiment_supports_all_run_modes() {
     experiments.retain(|experiment| !experiment.facts.is_empty() && experiment.clients.iter().any(uses_coordinator));
     assert!(experiments.iter().any(|experiment| experiment.name == "at-most-once"));
     for experiment in experiments {
-        assert_eq!(experiment.places, Place::ALL, "{}", experiment.name);
+        assert_eq!(experiment.places, RunMode::ALL, "{}", experiment.name);
     }
 }
 

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use steplog::experiment::expression::Value;
-use steplog::experiment::{Experiment, Lab, Place, Report};
+use steplog::experiment::{Experiment, Lab, Report, RunMode};
 use steplog::native::experiment;
 use steplog::node::Duration;
 use steplog::sim::NoTrace;
@@ -14,7 +14,7 @@ fn run(experiment: &Arc<Experiment>, seed: u64) -> (Lab, Report) {
     let mut lab = Lab::new(experiment.clone(), Some(seed)).expect("its configurations are checked when it is read");
     lab.warm_up(&mut NoTrace).unwrap();
     lab.run(None, &mut NoTrace);
-    let report = lab.report(Place::Run, true);
+    let report = lab.report(RunMode::Run, true);
     (lab, report)
 }
 
@@ -60,7 +60,7 @@ fn a_run_that_is_stopped_early_is_not_judged() {
     let mut lab = Lab::new(experiment, None).unwrap();
     lab.warm_up(&mut NoTrace).unwrap();
     lab.run(Some(Duration::from_ms(2_999)), &mut NoTrace);
-    let report = lab.report(Place::Run, false);
+    let report = lab.report(RunMode::Run, false);
     assert!(report.ok && report.facts.iter().all(|fact| fact.holds.is_none()));
     assert!((100..=150).contains(&int(&report, "sent")), "{}", int(&report, "sent"));
 }

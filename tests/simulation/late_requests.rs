@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use serde_json::Value as Json;
 use steplog::experiment::expression::Value;
-use steplog::experiment::{Lab, Place, Report};
+use steplog::experiment::{Lab, Report, RunMode};
 use steplog::native::experiment;
 use steplog::sim::NoTrace;
 
@@ -23,7 +23,7 @@ fn runs(name: &str) -> Vec<(Json, Report)> {
         lab.warm_up(&mut NoTrace).unwrap();
         lab.run(None, &mut NoTrace);
         assert_eq!(lab.programs().measures().failures, [], "{case}");
-        (case.clone(), lab.report(Place::Run, false))
+        (case.clone(), lab.report(RunMode::Run, false))
     };
     recorded[name].as_array().unwrap().iter().map(run).collect()
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use steplog::experiment::expression::Value;
-use steplog::experiment::{Anchor, Expected, Fragment, Lesson, Place, Variant};
+use steplog::experiment::{Anchor, Expected, Fragment, Lesson, RunMode, Variant};
 use steplog::native::experiment::{self, read_lesson};
 
 /// The complete example in the authors' reference.
@@ -55,7 +55,7 @@ fn the_documented_example_compiles_to_a_variant_for_each_knob_value() {
     for acks in ["1", "all"] {
         let Variant { experiment, presentation, .. } = variant(&lesson, &[("acks", acks)]);
         assert_eq!(experiment.client("Producer").unwrap().config["acks"], acks);
-        assert_eq!((experiment.seed, experiment.places.as_slice()), (1, Place::ALL.as_slice()));
+        assert_eq!((experiment.seed, experiment.places.as_slice()), (1, RunMode::ALL.as_slice()));
         assert_eq!(presentation.clients, ["Producer"]);
         assert_eq!(presentation.steps.len(), 3);
         assert_eq!(presentation.steps[0].when, Anchor::Start);

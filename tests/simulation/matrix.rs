@@ -10,10 +10,10 @@ use std::process::Command;
 use std::sync::{Arc, Mutex};
 use std::{env, panic, thread};
 
-use steplog::experiment::{Experiment, FactKind, Lab, Lesson, Place, Variant};
+use steplog::experiment::{Experiment, FactKind, Lab, Lesson, RunMode, Variant};
 use steplog::native::experiment;
 use steplog::node::{Duration, Input};
-use steplog::sim::{Event, NoTrace, Store, Timeline, Trace, TraceHash, What};
+use steplog::sim::{Event, EventKind, NoTrace, Store, Timeline, Trace, TraceHash};
 
 const SEEDS: [u64; 3] = [1, 2, 3];
 
@@ -34,7 +34,7 @@ fn command_line_hash(name: &str, seed: u64) -> u64 {
 fn check_facts(variant: &Variant, lab: &Lab, label: &str) {
     let measures = lab.programs().measures();
     assert!(measures.failures.is_empty(), "{label}: {:?}", measures.failures);
-    for fact in variant.report(lab.report(Place::Run, true), measures).facts {
+    for fact in variant.report(lab.report(RunMode::Run, true), measures).facts {
         let holds = (fact.kind != FactKind::Timing && !variant.unjudged.contains(&fact.name)).then_some(true);
         assert_eq!(fact.holds, holds, "{label}: {} is {:?}, expected {}", fact.name, fact.value, fact.expected);
     }
@@ -65,7 +65,8 @@ fn check_default(variant: &Variant) {
         let mut lab = warmed_up(experiment, seed, &mut events);
         lab.run(None, &mut events);
         check_facts(variant, &lab, &label);
-        has_frames |= events.iter().any(|event| matches!(event.what, What::Handled { input: Input::Bytes { .. }, .. }));
+        has_frames |=
+            events.iter().any(|event| matches!(event.what, EventKind::Handled { input: Input::Bytes { .. }, .. }));
 
         let mut hash = TraceHash::default();
         events.iter().for_each(|event| hash.event(event));

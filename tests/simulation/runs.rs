@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use serde_json::Value as Json;
 use steplog::experiment::expression::{Type, Value};
-use steplog::experiment::program::What;
+use steplog::experiment::program::StatementKind;
 use steplog::experiment::{Acked, Answer, Drained, Experiment, Measures, Outcome, Sent, Thrown};
 use steplog::node::{Duration, FetchedBatch, RawAnswer, TopicPartition};
 use steplog::record::Batch;
@@ -123,7 +123,7 @@ fn drained(experiment: &Experiment, run: &Json, ids: &BTreeMap<(String, String),
     let steps = experiment.programs.iter().flat_map(|program| &program.steps);
     let topics: Vec<&String> = steps
         .filter_map(|step| match &step.what {
-            What::Drain { topic } => Some(topic),
+            StatementKind::Drain { topic } => Some(topic),
             _ => None,
         })
         .collect();

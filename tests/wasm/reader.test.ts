@@ -4,13 +4,13 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 
-import * as reader from "../../www/pkg/reader.js";
+import * as reader from "../../www/pkg/playground.js";
 import { root } from "../support/install.mjs";
 
 const read = (path: string): Buffer => readFileSync(join(root, path));
 const source = read("tests/experiments/acks-1-loss/experiment.toml").toString();
 
-reader.initSync({ module: readFileSync(join(root, "www/pkg/reader_bg.wasm")) });
+reader.initSync({ module: readFileSync(join(root, "www/pkg/playground_bg.wasm")) });
 
 test("a file with knobs compiles to the bytes of the native reader", () => {
   const compiled = reader.compile("acks-1-loss", "mine.toml", source);
@@ -28,6 +28,6 @@ test("a mistake is thrown with its file, line and column", () => {
 test("the reader exports no engine, and the engine has no TOML parser", () => {
   assert.deepEqual(Object.keys(reader).sort(), ["compile", "default", "initSync", "install_panic_hook"]);
   const parserMessage = "string values must be quoted";
-  assert.ok(read("www/pkg/reader_bg.wasm").includes(parserMessage));
+  assert.ok(read("www/pkg/playground_bg.wasm").includes(parserMessage));
   assert.ok(!read("www/pkg/steplog_bg.wasm").includes(parserMessage));
 });

@@ -24,8 +24,8 @@ interface Module {
 const MODULES: Module[] = [
   { name: "steplog", crate: "steplog", features: "" },
   { name: "codecs", crate: "steplog-codecs", features: "web" },
-  // Loaded only for an author's own file, so it goes without the slow link-time optimization.
-  { name: "reader", crate: "steplog", features: "reader", profile: "web-reader" },
+  // The engine with the TOML reader and the console's tools. It loads on demand, so it goes without the slow LTO.
+  { name: "playground", crate: "steplog", features: "playground", profile: "web-playground" },
 ];
 
 /** What rustc emits by default. Browsers have supported all of it since 2022. */

@@ -162,7 +162,7 @@ impl Table {
 
     /// The name that is nearest to `name` by edit distance; the first of equals.
     pub fn nearest(self, name: &str) -> Option<&'static str> {
-        self.keys().map(|key| key.name).min_by_key(|key| edit_distance(key, name))
+        self.keys().map(|key| key.name).min_by_key(|key| strsim::levenshtein(key, name))
     }
 }
 
@@ -191,24 +191,6 @@ pub(super) const fn compare(left: &str, right: &str) -> Ordering {
             _ => return Ordering::Greater,
         }
     }
-}
-
-fn edit_distance(left: &str, right: &str) -> usize {
-    let right: Vec<char> = right.chars().collect();
-    let mut row: Vec<usize> = (0..=right.len()).collect();
-    for (i, l) in left.chars().enumerate() {
-        let mut diagonal = i;
-        let mut before = i + 1;
-        for (r, cell) in right.iter().zip(row.iter_mut().skip(1)) {
-            let here = (*cell + 1).min(before + 1).min(diagonal + usize::from(l != *r));
-            diagonal = std::mem::replace(cell, here);
-            before = here;
-        }
-        if let Some(first) = row.first_mut() {
-            *first = i + 1;
-        }
-    }
-    row.last().copied().unwrap_or(0)
 }
 
 #[cfg(test)]

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use super::member::{BadConfig, Member};
 use super::{
-    Client, Death, Direction, Experiment, Harm, Order, Party, Place, Programs, Ran, Report, Turn, Until, When,
+    Client, Death, Direction, Experiment, FaultKind, Order, Party, Programs, Ran, Report, RunMode, Turn, Until, When,
 };
 use crate::node::{CallId, Causes, Command, Duration, EventId, Instant, Reply};
 use crate::ordered::{BTreeMap, BTreeSet};
@@ -88,15 +88,15 @@ impl Phase {
 
 /// The cluster did not come up: what was missing, or which program's call failed.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Cold(pub String);
+pub struct WarmUpError(pub String);
 
-impl std::fmt::Display for Cold {
+impl std::fmt::Display for WarmUpError {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         write!(f, "the cluster did not warm up: {}", self.0)
     }
 }
 
-impl std::error::Error for Cold {}
+impl std::error::Error for WarmUpError {}
 
 impl Lab {
     /// A cluster before its first event. `seed` replaces the experiment's own.
@@ -122,7 +122,7 @@ impl Lab {
         }
         let mut traps = Vec::new();
         for (index, fault) in experiment.faults.iter().enumerate() {
-            let Harm::Frame(fault) = &fault.what else { continue };
+            let FaultKind::Frame(fault) = &fault.what else { continue };
             let client = party_in(&fault.client, &experiment, &servers, &clients);
             let (Some(client), Some(server)) = (client, servers.get(&fault.node).copied()) else { continue };
             world.set_trap(Trap {
@@ -151,21 +151,21 @@ impl Lab {
     }
 
     /// Runs to t = 0: every node serves, topics exist, producers know them. What follows is the first send.
-    pub fn warm_up(&mut self, trace: &mut dyn Trace) -> Result<(), Cold> {
+    pub fn warm_up(&mut self, trace: &mut dyn Trace) -> Result<(), WarmUpError> {
         while self.step_warm_up(trace)? {}
         Ok(())
     }
 
     /// Makes one event of the warm-up happen. False if the warm-up was already over.
-    pub(crate) fn step_warm_up(&mut self, trace: &mut dyn Trace) -> Result<bool, Cold> {
+    pub(crate) fn step_warm_up(&mut self, trace: &mut dyn Trace) -> Result<bool, WarmUpError> {
         if self.phase == Phase::Run {
             return Ok(false);
         }
         if let Some(failure) = self.programs.measures().failures.first() {
-            return Err(Cold(format!("{}: {}", failure.client, failure.what)));
+            return Err(WarmUpError(format!("{}: {}", failure.client, failure.what)));
         }
         let Some(stepped) = self.world.step_until(Instant::ZERO + WARM_UP_MAX, trace) else {
-            return Err(Cold(format!("{} after {} s", self.phase.lacks(), WARM_UP_MAX.as_ms() / 1000)));
+            return Err(WarmUpError(format!("{} after {} s", self.phase.lacks(), WARM_UP_MAX.as_ms() / 1000)));
         };
         self.follow(stepped);
         Ok(true)
@@ -241,7 +241,7 @@ impl Lab {
 
     /// Runs until the programs have ended, or until so much of cluster time has passed.
     pub fn run(&mut self, until: Option<Duration>, trace: &mut dyn Trace) {
-        let limit = self.begun().unwrap_or(self.world.now()) + until.unwrap_or(RUN_MAX).min(RUN_MAX);
+        let limit = self.begun().unwrap_or(self.world.now()) + until.unwrap_or(RUN_MAX);
         while !self.programs.ended() {
             match self.world.step_until(limit, trace) {
                 Some(stepped) => self.follow(stepped),
@@ -251,7 +251,7 @@ impl Lab {
     }
 
     /// What is true now. A run that was stopped on purpose is not `judged`.
-    pub fn report(&self, place: Place, judged: bool) -> Report {
+    pub fn report(&self, place: RunMode, judged: bool) -> Report {
         let ran = Ran {
             seed: self.seed,
             place,
@@ -384,7 +384,7 @@ impl Lab {
         let experiment = self.experiment().clone();
         let server = |node: Option<i32>| self.servers.get(&node?).copied();
         Some(match &experiment.faults.get(index)?.what {
-            Harm::Down { how, restart, .. } => {
+            FaultKind::Down { how, restart, .. } => {
                 let process = server(self.programs.whom(index))?;
                 let begins = match how {
                     Death::Kill { dying: Duration::ZERO } => sim::Fault::Kill(process),
@@ -395,19 +395,19 @@ impl Lab {
                 };
                 (begins, restart.as_ref().map(|restart| sim::Fault::Start { process, boot: restart.boot }))
             }
-            Harm::Pause { .. } => {
+            FaultKind::Pause { .. } => {
                 let process = server(self.programs.whom(index))?;
                 (sim::Fault::Stop(process), Some(sim::Fault::Continue(process)))
             }
-            Harm::CutLink { between: [one, other], one_way, .. } => {
+            FaultKind::CutLink { between: [one, other], one_way, .. } => {
                 let (between, one_way) = ((self.party(one)?, self.party(other)?), *one_way);
                 (sim::Fault::CutLink { between, one_way }, Some(sim::Fault::MendLink { between, one_way }))
             }
-            Harm::LogDir { log_dir, .. } => {
+            FaultKind::LogDir { log_dir, .. } => {
                 let process = server(self.programs.whom(index))?;
                 (sim::Fault::FailLogDir { process, log_dir: *log_dir }, None)
             }
-            Harm::Frame(_) => return None,
+            FaultKind::Frame(_) => return None,
         })
     }
 

@@ -7,7 +7,7 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 
 use super::expression::{Expr, Value};
-use super::program::{ConsumerCall, What};
+use super::program::{ConsumerCall, StatementKind};
 use super::syntax::did_you_mean;
 use super::{Client, ClientKind, Experiment, Measures, Report, Text};
 use crate::ordered::BTreeMap;
@@ -262,9 +262,10 @@ impl Presentation {
 /// Whether this is an admin client, or a consumer that reads only with `drain`.
 fn only_measures(experiment: &Experiment, client: &Client) -> bool {
     let steps = experiment.program_of(&client.name).map_or(&[][..], |program| &program.steps);
-    let drains = steps.iter().any(|step| matches!(step.what, What::Drain { .. }));
-    let polls =
-        steps.iter().any(|step| matches!(step.what, What::Poll(_) | What::Consumer(ConsumerCall::PollUntil(_))));
+    let drains = steps.iter().any(|step| matches!(step.what, StatementKind::Drain { .. }));
+    let polls = steps
+        .iter()
+        .any(|step| matches!(step.what, StatementKind::Poll(_) | StatementKind::Consumer(ConsumerCall::PollUntil(_))));
     client.kind == ClientKind::Admin || (drains && !polls)
 }
 

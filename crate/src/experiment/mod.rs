@@ -13,7 +13,7 @@ mod member;
 mod names;
 pub mod program;
 mod question;
-#[cfg(any(not(target_arch = "wasm32"), feature = "reader"))]
+#[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
 pub(crate) mod reader;
 mod report;
 mod runner;
@@ -21,7 +21,7 @@ mod schema;
 mod suffix;
 pub mod syntax;
 
-pub use lab::{Action, Cold, Lab, Setting};
+pub use lab::{Action, Lab, Setting, WarmUpError};
 pub use lesson::{
     Anchor, Bar, CellText, Choice, Counter, DecodeLessonError, Fragment, Knob, KnobValue, Lesson, Narration,
     NarrationStep, Prediction, Presentation, Tab, UnknownChoice, Variant,
@@ -33,3 +33,6 @@ pub use question::{Answer, Asks, Field, Question};
 pub use report::{Judged, Ran, Report};
 pub use runner::{DatabaseWrite, Order, ProcessedRecord, Programs, Turn};
 pub use schema::*;
+
+#[doc(hidden)]
+pub use self::{FaultKind as Harm, NodeSelector as Whom, RunMode as Place, WarmUpError as Cold};

@@ -1,7 +1,7 @@
 //! Judges a run: every fact with its value, what was expected, and whether it holds.
 
 use super::expression::Value;
-use super::{Expected, Experiment, FactKind, Measures, Place};
+use super::{Expected, Experiment, FactKind, Measures, RunMode};
 use crate::node::Duration;
 
 /// What `steplog run --json` prints, and what the page shows beside the book's figures.
@@ -9,7 +9,7 @@ use crate::node::Duration;
 pub struct Report {
     pub experiment: String,
     pub seed: u64,
-    pub place: Place,
+    pub place: RunMode,
     /// Every structural fact holds, as far as they were judged.
     pub ok: bool,
     /// The same in page and run for the same seed; 0 where no trace is kept.
@@ -35,7 +35,7 @@ pub struct Judged {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Ran {
     pub seed: u64,
-    pub place: Place,
+    pub place: RunMode,
     pub trace_hash: u64,
     pub elapsed: Duration,
     /// False for a run that was stopped on purpose before its end: then nothing is judged.

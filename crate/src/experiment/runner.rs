@@ -9,9 +9,9 @@
 
 use std::sync::Arc;
 
-use super::program::{Program, What};
+use super::program::{Program, StatementKind};
 use super::suffix::{ID_KEYS, Suffix};
-use super::{ADMIN, Asks, Client, ClientKind, Experiment, Failure, Harm, Measures, Until, When, Whom};
+use super::{ADMIN, Asks, Client, ClientKind, Experiment, Failure, FaultKind, Measures, NodeSelector, Until, When};
 use crate::node::{AdminCommand, CallId, Command, ConsumerRecord, Duration, Exception, Instant, NewTopic, Reply};
 use crate::ordered::{BTreeMap, BTreeSet};
 
@@ -184,8 +184,8 @@ impl Programs {
         for client in 0..self.clients.len() {
             let Some(program) = self.program_of(client) else { continue };
             let sent_to = program.steps.iter().filter_map(|step| match &step.what {
-                What::Send(send) => Some(self.suffix.topic(&send.topic)),
-                What::ProduceRaw(raw) => Some(self.suffix.topic(&raw.topic)),
+                StatementKind::Send(send) => Some(self.suffix.topic(&send.topic)),
+                StatementKind::ProduceRaw(raw) => Some(self.suffix.topic(&raw.topic)),
                 _ => None,
             });
             for topic in sent_to.collect::<BTreeSet<String>>() {
@@ -283,12 +283,12 @@ impl Programs {
 
     /// Which node a fault befalls, by its index. Once that is worked out it stays.
     pub fn whom(&mut self, index: usize) -> Option<i32> {
-        let (Harm::Down { node, .. } | Harm::Pause { node, .. } | Harm::LogDir { node, .. }) =
+        let (FaultKind::Down { node, .. } | FaultKind::Pause { node, .. } | FaultKind::LogDir { node, .. }) =
             &self.experiment.faults.get(index)?.what
         else {
             return None;
         };
-        if let Whom::Node(node) = node {
+        if let NodeSelector::Node(node) = node {
             return Some(*node);
         }
         let node = self.struck.get(&index).copied().or_else(|| node.node(&self.measures))?;

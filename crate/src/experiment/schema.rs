@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use super::expression::{Expr, Value};
 use super::measures::Measures;
-use super::program::{Program, What};
+use super::program::{Program, StatementKind};
 use crate::node::{Duration, Rule};
 use crate::ordered::BTreeMap;
 use crate::record::Codec;
@@ -41,7 +41,7 @@ pub struct Experiment {
     pub programs: Vec<Program>,
     pub faults: Vec<Fault>,
     pub facts: Vec<Fact>,
-    pub places: Vec<Place>,
+    pub places: Vec<RunMode>,
     pub left_out: Vec<LeftOut>,
 }
 
@@ -166,22 +166,22 @@ pub const ADMIN: &str = "admin";
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Fault {
     pub begins: When,
-    pub what: Harm,
+    pub what: FaultKind,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Harm {
+pub enum FaultKind {
     /// A node goes down, and may come back.
-    Down { node: Whom, how: Death, restart: Option<Restart> },
+    Down { node: NodeSelector, how: Death, restart: Option<Restart> },
     /// A node is stopped for a while (SIGSTOP, SIGCONT): bytes pile up, connects succeed, its clock runs on.
-    Pause { node: Whom, ends: Until },
+    Pause { node: NodeSelector, ends: Until },
     /// Nothing passes from the first to the second, nor back unless it is `one_way`. What was sent meanwhile arrives
     /// afterwards.
     CutLink { between: [Party; 2], one_way: bool, ends: Until },
     /// Something befalls one frame.
     Frame(FrameFault),
     /// One of a node's log directories fails, counted from 0. It is mended before the node starts again.
-    LogDir { node: Whom, log_dir: u32 },
+    LogDir { node: NodeSelector, log_dir: u32 },
 }
 
 /// How a node goes down.
@@ -200,17 +200,17 @@ pub enum Death {
 
 /// Which node a fault befalls.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Whom {
+pub enum NodeSelector {
     Node(i32),
     /// Worked out when the fault begins.
     Told(Expr),
 }
 
-impl Whom {
+impl NodeSelector {
     pub fn node(&self, measures: &Measures) -> Option<i32> {
         match self {
-            Whom::Node(node) => Some(*node),
-            Whom::Told(expr) => expr.number(measures),
+            NodeSelector::Node(node) => Some(*node),
+            NodeSelector::Told(expr) => expr.number(measures),
         }
     }
 }
@@ -267,24 +267,24 @@ pub struct Restart {
     pub boot: Duration,
 }
 
-impl Harm {
+impl FaultKind {
     /// Whether it is certain before it begins whom it befalls. Frames are counted from when it does.
     pub fn is_known_before(&self) -> bool {
         match self {
-            Harm::Down { node, .. } | Harm::Pause { node, .. } | Harm::LogDir { node, .. } => {
-                matches!(node, Whom::Node(_))
+            FaultKind::Down { node, .. } | FaultKind::Pause { node, .. } | FaultKind::LogDir { node, .. } => {
+                matches!(node, NodeSelector::Node(_))
             }
-            Harm::CutLink { .. } => true,
-            Harm::Frame(_) => false,
+            FaultKind::CutLink { .. } => true,
+            FaultKind::Frame(_) => false,
         }
     }
 
     /// When it is over, or the node comes back; absent if never, or if it has no length.
     pub fn ends(&self) -> Option<&Until> {
         match self {
-            Harm::Down { restart, .. } => restart.as_ref().map(|restart| &restart.when),
-            Harm::Pause { ends, .. } | Harm::CutLink { ends, .. } => Some(ends),
-            Harm::Frame(_) | Harm::LogDir { .. } => None,
+            FaultKind::Down { restart, .. } => restart.as_ref().map(|restart| &restart.when),
+            FaultKind::Pause { ends, .. } | FaultKind::CutLink { ends, .. } => Some(ends),
+            FaultKind::Frame(_) | FaultKind::LogDir { .. } => None,
         }
     }
 }
@@ -337,7 +337,7 @@ pub struct Book {
 
 /// Where an experiment runs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub enum Place {
+pub enum RunMode {
     /// The simulator, in a web page.
     Page,
     /// The simulator, from the command line.
@@ -348,23 +348,23 @@ pub enum Place {
     Bootstrap,
 }
 
-impl Place {
-    pub const ALL: [Place; 4] = [Place::Page, Place::Run, Place::Real, Place::Bootstrap];
+impl RunMode {
+    pub const ALL: [RunMode; 4] = [RunMode::Page, RunMode::Run, RunMode::Real, RunMode::Bootstrap];
 
     /// As in `places = […]` and in a report.
     pub const fn name(self) -> &'static str {
         match self {
-            Place::Page => "page",
-            Place::Run => "run",
-            Place::Real => "real",
-            Place::Bootstrap => "bootstrap",
+            RunMode::Page => "page",
+            RunMode::Run => "run",
+            RunMode::Real => "real",
+            RunMode::Bootstrap => "bootstrap",
         }
     }
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LeftOut {
-    pub place: Place,
+    pub place: RunMode,
     pub reason: Text,
 }
 
@@ -403,7 +403,7 @@ impl Experiment {
     pub(crate) fn client_values(&self, key: &str) -> Vec<&str> {
         let steps = self.programs.iter().flat_map(|program| &program.steps);
         let overrides = steps.filter_map(|step| match &step.what {
-            What::Restart { config, .. } => config.get(key)?.as_ref(),
+            StatementKind::Restart { config, .. } => config.get(key)?.as_ref(),
             _ => None,
         });
         self.clients.iter().filter_map(|client| client.config.get(key)).chain(overrides).map(String::as_str).collect()

@@ -4,7 +4,7 @@ use super::frame_fault::{FrameAction, WriteId};
 use super::machine::{DiskLoss, Machine};
 use super::process::{Life, ProcessId, ProcessState};
 use super::queue::{Given, Item};
-use super::trace::{Cause, LostWhy, Trace, What};
+use super::trace::{Cause, EventKind, LostWhy, Trace};
 use super::world::{Change, Stepped, World};
 use crate::node::{CallId, Command, Duration, EventId, Input};
 
@@ -68,7 +68,7 @@ impl<M: Machine> World<M> {
         if let Fault::Frame { write, .. } = fault {
             earlier.extend(self.under_way(write).map(|write| write.cause.event));
         }
-        let mut stepped = self.happened(cause, earlier, What::Fault(fault), trace);
+        let mut stepped = self.happened(cause, earlier, EventKind::Fault(fault), trace);
         stepped.change = Some(Change::Fault(fault));
         let because = Cause::from(stepped.event);
         match fault {
@@ -206,7 +206,7 @@ impl<M: Machine> World<M> {
         if let Some(life) = owner.lives.last_mut() {
             life.started_at = Some(now);
         }
-        let mut stepped = self.happened(cause, Vec::new(), What::Booted { process }, trace);
+        let mut stepped = self.happened(cause, Vec::new(), EventKind::Booted { process }, trace);
         stepped.change = Some(Change::Booted(process));
         let started = Item::Input { process, life, input: Box::new(Input::Started) };
         self.queue.push(now, Some(stepped.event.into()), started);

@@ -8,7 +8,7 @@ use super::Machine;
 use super::link::{Write, conn_of};
 use super::process::ProcessId;
 use super::queue::Item;
-use super::trace::{Cause, LostIn, LostWhy, Trace, What};
+use super::trace::{Cause, EventKind, LostIn, LostWhy, Trace};
 use super::world::{Stepped, World};
 use crate::node::{Duration, EventId, Instant};
 
@@ -184,7 +184,7 @@ impl<M: Machine> World<M> {
             return Err(None);
         }
         let conn = conn_of(connection, 1 - side);
-        let lost = What::Lost { conn, write: write.cause, len: write.len(), place: LostIn::Flight, why };
+        let lost = EventKind::Lost { conn, write: write.cause, len: write.len(), place: LostIn::Flight, why };
         Err(Some(self.happened(Some(by.into()), Vec::new(), lost, trace)))
     }
 

@@ -3,7 +3,7 @@
 use super::ProcessId;
 use super::fault::Fault;
 use super::frame_fault::{FrameAction, WriteId};
-use super::trace::{Cause, Event, LostIn, LostWhy, What};
+use super::trace::{Cause, Event, EventKind, LostIn, LostWhy};
 use crate::disk::Slice;
 use crate::node::{Address, ConnId, EffectKind, EventId, Input, Instant, OpenedBy};
 use crate::ordered::BTreeMap;
@@ -98,8 +98,8 @@ impl Frames {
     /// The frame whose arrival, buffering or loss this event is.
     pub fn of_event(&self, event: &Event) -> Option<&Frame> {
         match &event.what {
-            What::Handled { input: Input::Bytes { .. }, .. } => self.by_write(event.cause?),
-            What::Buffered { write, .. } | What::Lost { write, .. } => self.by_write(*write),
+            EventKind::Handled { input: Input::Bytes { .. }, .. } => self.by_write(event.cause?),
+            EventKind::Buffered { write, .. } | EventKind::Lost { write, .. } => self.by_write(*write),
             _ => None,
         }
     }
@@ -110,7 +110,7 @@ impl Frames {
 
     pub fn absorb(&mut self, event: &Event) {
         match &event.what {
-            What::Handled { process, input, effects } => {
+            EventKind::Handled { process, input, effects } => {
                 self.input(event, *process, input);
                 for (index, effect) in effects.iter().enumerate() {
                     match &effect.kind {
@@ -127,13 +127,13 @@ impl Frames {
                     }
                 }
             }
-            What::Fault(Fault::Frame { write, action: FrameAction::SendAgain }) => self.sent_again(event, *write),
-            What::Buffered { write, .. } => {
+            EventKind::Fault(Fault::Frame { write, action: FrameAction::SendAgain }) => self.sent_again(event, *write),
+            EventKind::Buffered { write, .. } => {
                 if let Some(frame) = self.frame_mut(write) {
                     frame.buffered = Some((event.id, event.at));
                 }
             }
-            What::Lost { write, place, why, .. } => {
+            EventKind::Lost { write, place, why, .. } => {
                 let lost = Outcome::Lost { event: event.id, at: event.at, place: *place, why: *why };
                 // What is lost on its way to where it would have been copied is lost twice.
                 let index = self.by_write.get(write).copied();

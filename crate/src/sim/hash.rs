@@ -5,7 +5,7 @@ use std::fmt;
 
 use serde::Serialize;
 
-use super::trace::{Cause, Event, What};
+use super::trace::{Cause, Event, EventKind};
 use crate::disk::{DiskError, Slice};
 use crate::node::{Causes, Effect, EffectKind, EventId, ExitReason, Input, Instant, Note, OpenedBy};
 
@@ -56,7 +56,7 @@ impl TraceHash {
     pub fn event(&mut self, event: &Event) {
         self.begin(event.at, event.cause, &event.earlier);
         match &event.what {
-            What::Handled { process, input, effects } => {
+            EventKind::Handled { process, input, effects } => {
                 self.handled(process.0, input);
                 self.effects(effects);
             }
@@ -92,28 +92,28 @@ impl TraceHash {
         }
     }
 
-    pub(super) fn happened(&mut self, what: &What) {
+    pub(super) fn happened(&mut self, what: &EventKind) {
         match what {
-            What::Handled { process, input, effects } => {
+            EventKind::Handled { process, input, effects } => {
                 self.handled(process.0, input);
                 self.effects(effects);
             }
-            What::Fault(fault) => {
+            EventKind::Fault(fault) => {
                 self.word(1);
                 self.value_of(fault);
             }
-            What::Booted { process } => self.words(&[2, u64::from(process.0)]),
-            What::Buffered { conn, write, len } => {
+            EventKind::Booted { process } => self.words(&[2, u64::from(process.0)]),
+            EventKind::Buffered { conn, write, len } => {
                 self.words(&[3, conn.0, write.event.ordinal, write.effect.map_or(u64::MAX, u64::from), *len]);
             }
-            What::ConnectRefused { process, by } => self.words(&[4, u64::from(process.0), u64::from(by.0)]),
-            What::Lost { conn, write, len, place, why } => {
+            EventKind::ConnectRefused { process, by } => self.words(&[4, u64::from(process.0), u64::from(by.0)]),
+            EventKind::Lost { conn, write, len, place, why } => {
                 self.words(&[5, conn.0, write.event.ordinal, write.effect.map_or(u64::MAX, u64::from), *len]);
                 self.value_of(&(place, why));
             }
-            What::Woke { token } => self.words(&[6, *token]),
-            What::Line { program, line } => self.words(&[7, u64::from(*program), u64::from(*line)]),
-            What::CommandLost { process, call } => self.words(&[8, u64::from(process.0), call.0]),
+            EventKind::Woke { token } => self.words(&[6, *token]),
+            EventKind::Line { program, line } => self.words(&[7, u64::from(*program), u64::from(*line)]),
+            EventKind::CommandLost { process, call } => self.words(&[8, u64::from(process.0), call.0]),
         }
     }
 

@@ -6,7 +6,7 @@
 
 use super::fault::Fault;
 use super::process::ProcessId;
-use super::trace::{Event, What};
+use super::trace::{Event, EventKind};
 use crate::node::{AdminCommand, Command, EffectKind, EventId, Input, Note, Reply, TopicPartition};
 use crate::ordered::{BTreeMap, BTreeSet};
 
@@ -134,15 +134,15 @@ impl Invariants {
 
     /// Takes the next event.
     pub fn observe(&mut self, event: &Event) {
-        if let What::Handled { input: Input::Command(_, command), .. } = &event.what
+        if let EventKind::Handled { input: Input::Command(_, command), .. } = &event.what
             && let Command::Admin(AdminCommand::DeleteTopics { topics }) = command
         {
             self.deleted_topics.extend(topics.iter().cloned());
         }
         let (process, effects) = match &event.what {
-            What::Handled { process, effects, .. } => (process, effects),
+            EventKind::Handled { process, effects, .. } => (process, effects),
             // Its next life finds no log to tell of.
-            What::Fault(Fault::LoseDisk(process)) => {
+            EventKind::Fault(Fault::LoseDisk(process)) => {
                 let replicas = self.partitions.values_mut().filter_map(|partition| partition.replicas.get_mut(process));
                 return replicas.for_each(|replica| *replica = Replica::default());
             }
@@ -287,7 +287,7 @@ mod tests {
             let id = EventId { branch: 0, ordinal };
             let before = EventId { branch: 0, ordinal: ordinal.saturating_sub(1) };
             let effects = vec![Effect { because: Causes::from(id), kind }];
-            let what = What::Handled { process: ProcessId(process), input: Input::Tick, effects };
+            let what = EventKind::Handled { process: ProcessId(process), input: Input::Tick, effects };
             let cause = Some(Cause { event: before, effect: None });
             invariants.observe(&Event { id, at: Instant(ordinal), cause, earlier: Vec::new(), what });
         }

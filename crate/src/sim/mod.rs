@@ -57,3 +57,6 @@ pub use timeline::*;
 pub use trace::*;
 pub use trap::Trap;
 pub use world::*;
+
+#[doc(hidden)]
+pub use self::{EventKind as What, ReplayDiverged as Astray};

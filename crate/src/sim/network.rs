@@ -6,7 +6,7 @@ use super::Machine;
 use super::link::{Connection, End, conn_of, split};
 use super::process::{ProcessId, ProcessState, link_rng};
 use super::queue::Item;
-use super::trace::{Cause, LostIn, LostWhy, Trace, What};
+use super::trace::{Cause, EventKind, LostIn, LostWhy, Trace};
 use super::world::{Stepped, World};
 use crate::node::{Address, CloseReason, ConnId, Input, OpenedBy};
 
@@ -44,7 +44,8 @@ impl<M: Machine> World<M> {
         let back_at = self.arrival(connection, 1, self.now)?;
         let Some(listener) = listener else {
             self.connections.remove(&connection);
-            let stepped = self.happened(cause, Vec::new(), What::ConnectRefused { process: target, by: from }, trace);
+            let stepped =
+                self.happened(cause, Vec::new(), EventKind::ConnectRefused { process: target, by: from }, trace);
             let refused = Item::ConnectFailed { process: from, life, token, why: CloseReason::Refused };
             self.queue.push(back_at, Some(stepped.event.into()), refused);
             return Some(stepped);
@@ -141,7 +142,7 @@ impl<M: Machine> World<M> {
             if write.fin {
                 return None;
             }
-            let lost = What::Lost { conn, write: cause, len, place: LostIn::Flight, why };
+            let lost = EventKind::Lost { conn, write: cause, len, place: LostIn::Flight, why };
             return Some(self.happened(Some(cause), Vec::new(), lost, trace));
         }
         let fin = write.fin;
@@ -152,7 +153,7 @@ impl<M: Machine> World<M> {
             return self.deliver(connection, side, trace);
         }
         self.read_on(connection, side);
-        (!fin).then(|| self.happened(Some(cause), Vec::new(), What::Buffered { conn, write: cause, len }, trace))
+        (!fin).then(|| self.happened(Some(cause), Vec::new(), EventKind::Buffered { conn, write: cause, len }, trace))
     }
 
     /// Something has come for an end that went without a word. Its host says so now, if it has power again.

@@ -1,6 +1,6 @@
 //! Why did this happen? The walk along causes, and nothing else: no guess, no text.
 
-use super::trace::{Event, Events, What};
+use super::trace::{Event, EventKind, Events};
 use crate::node::{EffectKind, EventId, Note};
 
 /// What had to happen so that `event` could: first what scheduled it, then what else was told by whoever gave it, by
@@ -18,7 +18,7 @@ pub fn causes(events: &impl Events, event: &Event, followed: impl Fn(&EffectKind
     {
         causes.extend(&effect.because.earlier);
     }
-    if let What::Lost { write, .. } | What::Buffered { write, .. } = &event.what {
+    if let EventKind::Lost { write, .. } | EventKind::Buffered { write, .. } = &event.what {
         causes.push(write.event);
     }
     for effect in event.effects() {

@@ -1,7 +1,7 @@
 //! Time travel over anything that can be replayed: keyframes, seek, step sizes, and a branch for every action.
 //!
 //! A position stands between events. Seeking takes the nearest keyframe at or before it and replays from there; what
-//! was recorded on the way out is compared on the way back ([`Astray`]).
+//! was recorded on the way out is compared on the way back ([`ReplayDiverged`]).
 
 use super::journal::{Journal, Taken};
 use super::trace::{Event, Events, NoTrace, Store, Trace};
@@ -39,18 +39,18 @@ pub struct Position {
 
 /// A replay ended in another state than the first run: a defect in the engine, never a reader's mistake.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Astray {
+pub struct ReplayDiverged {
     pub branch: u32,
     pub ordinal: u64,
 }
 
-impl std::fmt::Display for Astray {
+impl std::fmt::Display for ReplayDiverged {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         write!(f, "the replay of branch {} differs from its first run before event {}", self.branch, self.ordinal)
     }
 }
 
-impl std::error::Error for Astray {}
+impl std::error::Error for ReplayDiverged {}
 
 /// Keyframes every so many events: the state is cheap to clone, and 256 events replay in well under a millisecond.
 pub const KEYFRAME_EVERY: u64 = 256;
@@ -210,13 +210,13 @@ impl<T: Replayable> Timeline<T> {
     // --- moving ---
 
     /// Moves to just after all that happens at `instant` or before.
-    pub fn seek(&mut self, instant: Instant) -> Result<Position, Astray> {
+    pub fn seek(&mut self, instant: Instant) -> Result<Position, ReplayDiverged> {
         self.compute_until(instant);
         self.seek_computed(instant)
     }
 
     /// As [`Timeline::seek`], among the events that have been computed.
-    pub(crate) fn seek_computed(&mut self, instant: Instant) -> Result<Position, Astray> {
+    pub(crate) fn seek_computed(&mut self, instant: Instant) -> Result<Position, ReplayDiverged> {
         let branch = self.position.branch;
         self.go_to(branch, self.ordinal_after(branch, instant))?;
         self.position.at = self.position.at.max(instant);
@@ -224,14 +224,14 @@ impl<T: Replayable> Timeline<T> {
     }
 
     /// Moves to where `ordinal` events have happened, or to the end if there are fewer.
-    pub fn seek_ordinal(&mut self, ordinal: u64) -> Result<Position, Astray> {
+    pub fn seek_ordinal(&mut self, ordinal: u64) -> Result<Position, ReplayDiverged> {
         let branch = self.position.branch;
         while self.computed(branch) < ordinal && self.extend(branch) {}
         self.go_to(branch, ordinal.min(self.computed(branch)))
     }
 
     /// Moves to another branch, at the position's instant.
-    pub fn switch(&mut self, branch: u32) -> Result<Position, Astray> {
+    pub fn switch(&mut self, branch: u32) -> Result<Position, ReplayDiverged> {
         if (branch as usize) < self.branches.len() {
             self.position.branch = branch;
         }
@@ -240,7 +240,7 @@ impl<T: Replayable> Timeline<T> {
 
     /// Moves to just after the next event that is wanted, computing at most `limit` events. `None`, and no move, if
     /// there is none.
-    pub fn next(&mut self, limit: u64, wanted: impl Fn(&Event) -> bool) -> Result<Option<Position>, Astray> {
+    pub fn next(&mut self, limit: u64, wanted: impl Fn(&Event) -> bool) -> Result<Option<Position>, ReplayDiverged> {
         let Position { branch, ordinal: from, .. } = self.position;
         for ordinal in from..from.saturating_add(limit) {
             if self.computed(branch) <= ordinal && !self.extend(branch) {
@@ -255,7 +255,7 @@ impl<T: Replayable> Timeline<T> {
 
     /// Moves to just after the latest wanted event before the one that the position stands behind. `None`, and no
     /// move, if there is none.
-    pub fn previous(&mut self, wanted: impl Fn(&Event) -> bool) -> Result<Option<Position>, Astray> {
+    pub fn previous(&mut self, wanted: impl Fn(&Event) -> bool) -> Result<Option<Position>, ReplayDiverged> {
         let Position { branch, ordinal: from, .. } = self.position;
         let first = self.branches.first().map_or(0, |branch| branch.first);
         let found =
@@ -353,7 +353,7 @@ impl<T: Replayable> Timeline<T> {
     }
 
     /// Moves to a position that was computed.
-    fn go_to(&mut self, branch: u32, ordinal: u64) -> Result<Position, Astray> {
+    fn go_to(&mut self, branch: u32, ordinal: u64) -> Result<Position, ReplayDiverged> {
         let owner = self.owner(branch, ordinal).unwrap_or(branch);
         let keyframes = &self.branch(owner).keyframes;
         let index = keyframes.partition_point(|keyframe| keyframe.next_ordinal() <= ordinal).saturating_sub(1);
@@ -368,7 +368,7 @@ impl<T: Replayable> Timeline<T> {
         while self.state.next_ordinal() < ordinal && self.state.step(&mut NoTrace) {
             let at = self.state.next_ordinal();
             if at.is_multiple_of(CHECK_EVERY) && self.branch(owner).check(at) != Some(self.state.state_hash()) {
-                return Err(Astray { branch: owner, ordinal: at });
+                return Err(ReplayDiverged { branch: owner, ordinal: at });
             }
         }
         self.position = Position { branch, ordinal: self.state.next_ordinal(), at: self.state.now() };

@@ -14,7 +14,7 @@ pub struct Event {
     pub cause: Option<Cause>,
     /// Other events that also had to happen. Those of the causing effect are found there, not repeated here.
     pub earlier: Vec<EventId>,
-    pub what: What,
+    pub what: EventKind,
 }
 
 /// What scheduled an event: an earlier event, and which of its effects.
@@ -31,7 +31,7 @@ impl From<EventId> for Cause {
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum What {
+pub enum EventKind {
     /// A node handled an input; these are its effects, in order.
     Handled { process: ProcessId, input: Input, effects: Vec<Effect> },
     /// A fault took place: by the program, by the reader, or as the second half of `Dying`.
@@ -87,12 +87,14 @@ impl Event {
     /// The process that this event happens to, if it is one.
     pub fn process(&self) -> Option<ProcessId> {
         match &self.what {
-            What::Handled { process, .. }
-            | What::Booted { process }
-            | What::ConnectRefused { process, .. }
-            | What::CommandLost { process, .. } => Some(*process),
-            What::Fault(fault) => fault.process(),
-            What::Buffered { .. } | What::Lost { .. } | What::Woke { .. } | What::Line { .. } => None,
+            EventKind::Handled { process, .. }
+            | EventKind::Booted { process }
+            | EventKind::ConnectRefused { process, .. }
+            | EventKind::CommandLost { process, .. } => Some(*process),
+            EventKind::Fault(fault) => fault.process(),
+            EventKind::Buffered { .. } | EventKind::Lost { .. } | EventKind::Woke { .. } | EventKind::Line { .. } => {
+                None
+            }
         }
     }
 
@@ -108,19 +110,19 @@ impl Event {
     pub fn is_frame(&self) -> bool {
         matches!(
             self.what,
-            What::Handled { input: Input::Bytes { .. }, .. } | What::Buffered { .. } | What::Lost { .. }
+            EventKind::Handled { input: Input::Bytes { .. }, .. } | EventKind::Buffered { .. } | EventKind::Lost { .. }
         )
     }
 
     /// Whether a client program moves to another line.
     pub fn is_line(&self) -> bool {
-        matches!(self.what, What::Line { .. })
+        matches!(self.what, EventKind::Line { .. })
     }
 
     /// The effects of a handled input; none for any other event.
     pub fn effects(&self) -> &[Effect] {
         match &self.what {
-            What::Handled { effects, .. } => effects,
+            EventKind::Handled { effects, .. } => effects,
             _ => &[],
         }
     }

@@ -5,7 +5,7 @@ use super::link::{Connection, LinkSpec};
 use super::process::{Life, Process, ProcessId, ProcessSpec, ProcessState};
 use super::queue::{Entry, Given, Item, Queue};
 use super::silence::Silences;
-use super::trace::{Cause, Event, Trace, What};
+use super::trace::{Cause, Event, EventKind, Trace};
 use super::trap::Traps;
 use super::{Fault, Machine};
 use crate::node::{At, CallId, Causes, Command, Effect, EventId, Input, Instant, Now, Reply, Rng};
@@ -204,7 +204,7 @@ impl<M: Machine> World<M> {
                 if self.state(process) == ProcessState::Running {
                     return Some(self.feed(process, Input::Command(call, command), cause, earlier, trace));
                 }
-                let mut stepped = self.happened(cause, earlier, What::CommandLost { process, call }, trace);
+                let mut stepped = self.happened(cause, earlier, EventKind::CommandLost { process, call }, trace);
                 stepped.change = Some(Change::CommandLost { process, call });
                 Some(stepped)
             }
@@ -238,17 +238,17 @@ impl<M: Machine> World<M> {
             }
             Item::Reset { connection, side } => self.reset(connection, side, cause, trace),
             Item::Lost { conn, write, len, place, why } => {
-                Some(self.happened(cause, Vec::new(), What::Lost { conn, write, len, place, why }, trace))
+                Some(self.happened(cause, Vec::new(), EventKind::Lost { conn, write, len, place, why }, trace))
             }
             Item::Fault { fault, earlier } => Some(self.inflict(fault, cause, earlier, trace)),
             Item::Boot { process, life } => self.boot(process, life, cause, trace),
             Item::Wake { token, earlier } => {
-                let mut stepped = self.happened(cause, earlier, What::Woke { token }, trace);
+                let mut stepped = self.happened(cause, earlier, EventKind::Woke { token }, trace);
                 stepped.change = Some(Change::Woke(token));
                 Some(stepped)
             }
             Item::Line { program, line, earlier } => {
-                let mut stepped = self.happened(cause, earlier, What::Line { program, line }, trace);
+                let mut stepped = self.happened(cause, earlier, EventKind::Line { program, line }, trace);
                 stepped.change = Some(Change::Line { program, line });
                 Some(stepped)
             }
@@ -323,7 +323,7 @@ impl<M: Machine> World<M> {
         self.set_timer(process, id);
         match kept {
             Some(input) => {
-                let what = What::Handled { process, input, effects };
+                let what = EventKind::Handled { process, input, effects };
                 trace.event(Event { id, at: self.now, cause, earlier, what });
             }
             None => self.scratch = effects,
@@ -336,7 +336,7 @@ impl<M: Machine> World<M> {
         &mut self,
         cause: Option<Cause>,
         earlier: Vec<EventId>,
-        what: What,
+        what: EventKind,
         trace: &mut dyn Trace,
     ) -> Stepped {
         let id = self.next_id();

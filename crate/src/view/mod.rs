@@ -53,5 +53,8 @@ pub use state::{
     TransactionView, TransactionalLogView,
 };
 pub use story::*;
-pub use viewer::{Acted, BranchShown, Deed, Unplayable, Viewer};
+pub use viewer::{Acted, BranchShown, Unplayable, Viewer, ViewerAction};
 pub use why::{WhyKind, WhyLink};
+
+#[doc(hidden)]
+pub use self::ViewerAction as Deed;

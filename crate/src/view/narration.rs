@@ -9,7 +9,7 @@ use super::{Outcome, Snapshot};
 use crate::experiment::expression::{Expr, Observation, Operator, Value};
 use crate::experiment::{Anchor, Fragment, NarrationStep, Prediction, Presentation, Tab, Text};
 use crate::node::{EffectKind, Input, Note};
-use crate::sim::{Event, What};
+use crate::sim::{Event, EventKind};
 
 /// A longer list is written as its first and last item.
 const LIST_ITEMS_MAX: usize = 7;
@@ -175,7 +175,7 @@ fn is_only_traffic(event: &Event) -> bool {
         EffectKind::Send { .. } => true,
         _ => false,
     };
-    matches!(&event.what, What::Handled { input: Input::Bytes { .. } | Input::Written { .. } | Input::Tick, effects, .. }
+    matches!(&event.what, EventKind::Handled { input: Input::Bytes { .. } | Input::Written { .. } | Input::Tick, effects, .. }
         if effects.iter().all(|effect| is_traffic(&effect.kind)))
 }
 

@@ -7,16 +7,16 @@ use super::story::{RecordStory, StepKind, Story};
 use super::{Difference, FrameRow, Inspected, RecordState, Snapshot, WhyLink};
 use crate::broker::PartitionEnds;
 use crate::controller::PartitionRegistration;
-use crate::experiment::{BadConfig, Cold, Experiment, Lab, Place, Report, Setting};
-use crate::sim::{Astray, FrameAction, ProcessId, WriteId};
+use crate::experiment::{BadConfig, Experiment, Lab, Report, RunMode, Setting, WarmUpError};
+use crate::sim::{FrameAction, ProcessId, ReplayDiverged, WriteId};
 
 /// Why an experiment cannot be opened, or a position not be reached.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Unplayable {
     Config(BadConfig),
-    Cold(Cold),
+    Cold(WarmUpError),
     /// A defect of the engine.
-    Astray(Astray),
+    Astray(ReplayDiverged),
 }
 
 impl std::fmt::Display for Unplayable {
@@ -31,8 +31,8 @@ impl std::fmt::Display for Unplayable {
 
 impl std::error::Error for Unplayable {}
 
-impl From<Astray> for Unplayable {
-    fn from(astray: Astray) -> Unplayable {
+impl From<ReplayDiverged> for Unplayable {
+    fn from(astray: ReplayDiverged) -> Unplayable {
         Unplayable::Astray(astray)
     }
 }
@@ -57,11 +57,11 @@ pub struct Acted {
     pub at: i64,
     /// How many events had happened: 0 for a setting that applies from the start.
     pub ordinal: u64,
-    pub deed: Deed,
+    pub deed: ViewerAction,
 }
 
 #[derive(Clone)]
-pub enum Deed {
+pub enum ViewerAction {
     /// To a frame.
     Frame { write: WriteId, action: FrameAction, frame: FrameRow },
     /// To a client.
@@ -158,23 +158,23 @@ impl Viewer {
     }
 
     /// Moves to just after the last event at or before `at`.
-    pub fn seek(&mut self, at: i64) -> Result<(), Astray> {
+    pub fn seek(&mut self, at: i64) -> Result<(), ReplayDiverged> {
         self.run_mut().seek(at)
     }
 
     /// Moves to just after this event.
-    pub fn seek_event(&mut self, event: u64) -> Result<(), Astray> {
+    pub fn seek_event(&mut self, event: u64) -> Result<(), ReplayDiverged> {
         self.run_mut().seek_event(event)
     }
 
     /// Moves to the next or previous stop, if there is one.
-    pub fn step(&mut self, kind: StepKind, forward: bool, fold: bool) -> Result<(), Astray> {
+    pub fn step(&mut self, kind: StepKind, forward: bool, fold: bool) -> Result<(), ReplayDiverged> {
         self.run_mut().step(kind, forward, fold)
     }
 
     /// Applies a fault to a frame, on a new branch: here if it is in flight, otherwise just after it was sent. Returns
     /// the frame's index on the new branch, or `None`, without acting, if no node sent it.
-    pub fn act(&mut self, frame: usize, action: FrameAction) -> Result<Option<usize>, Astray> {
+    pub fn act(&mut self, frame: usize, action: FrameAction) -> Result<Option<usize>, ReplayDiverged> {
         let row = self.story().frames.get(frame);
         let Some(write) = row.and_then(|row| row.write()).and_then(WriteId::of) else { return Ok(None) };
         self.run_mut().seek_in_flight(write)?;
@@ -182,12 +182,17 @@ impl Viewer {
     }
 
     /// Applies a fault to a frame when `ordinal` events have happened.
-    pub fn act_at(&mut self, ordinal: u64, write: WriteId, action: FrameAction) -> Result<Option<usize>, Astray> {
+    pub fn act_at(
+        &mut self,
+        ordinal: u64,
+        write: WriteId,
+        action: FrameAction,
+    ) -> Result<Option<usize>, ReplayDiverged> {
         self.run_mut().seek_ordinal(ordinal)?;
         self.act_here(write, action)
     }
 
-    fn act_here(&mut self, write: WriteId, action: FrameAction) -> Result<Option<usize>, Astray> {
+    fn act_here(&mut self, write: WriteId, action: FrameAction) -> Result<Option<usize>, ReplayDiverged> {
         if !self.run().is_in_flight(write) {
             return Ok(None);
         }
@@ -216,18 +221,20 @@ impl Viewer {
         client.config.insert(setting.key.clone(), setting.value.clone());
         let run = compute(experiment, Some(self.lab().seed()))?;
         let at = if self.at_end() { run.story().end } else { self.at() };
-        self.add_branch(run, 0, Some(Acted { at: 0, ordinal: 0, deed: Deed::Set(setting) }));
+        self.add_branch(run, 0, Some(Acted { at: 0, ordinal: 0, deed: ViewerAction::Set(setting) }));
         Ok(self.seek(at)?)
     }
 
     /// Begins a branch with this action, and moves to just after its event.
-    pub(super) fn fork(&mut self, intervention: Intervention) -> Result<(), Astray> {
+    pub(super) fn fork(&mut self, intervention: Intervention) -> Result<(), ReplayDiverged> {
         let (at, ordinal) = (self.at(), self.ordinal());
         let deed = match intervention.clone() {
-            Intervention::Reconfigure(setting) => Some(Deed::Set(setting)),
-            Intervention::FrameFault(write, action) => {
-                self.frame_of(write).map(|frame| Deed::Frame { write, action, frame: self.story().frames[frame] })
-            }
+            Intervention::Reconfigure(setting) => Some(ViewerAction::Set(setting)),
+            Intervention::FrameFault(write, action) => self.frame_of(write).map(|frame| ViewerAction::Frame {
+                write,
+                action,
+                frame: self.story().frames[frame],
+            }),
         };
         let mut run = self.run().clone();
         run.act(intervention);
@@ -254,7 +261,7 @@ impl Viewer {
     }
 
     /// Moves to another branch, at the same instant.
-    pub fn switch(&mut self, branch: u32) -> Result<(), Astray> {
+    pub fn switch(&mut self, branch: u32) -> Result<(), ReplayDiverged> {
         if branch as usize >= self.branches.len() {
             return Ok(());
         }
@@ -269,7 +276,7 @@ impl Viewer {
             parent: branch.parent,
             acted: branch.acted.clone(),
             differs: branch.differs,
-            ends: Some(branch.run.frontier().report(Place::Page, true)),
+            ends: Some(branch.run.frontier().report(RunMode::Page, true)),
             fates: branch.run.story().records.iter().map(|record| record.state(u64::MAX)).collect(),
         })
     }
@@ -285,7 +292,7 @@ impl Viewer {
     /// The settings that apply to the current branch from the start, oldest first.
     pub(super) fn initial_settings(&self) -> Vec<Setting> {
         let setting = |branch: u32| match &self.branches[branch as usize].acted {
-            Some(Acted { ordinal: 0, deed: Deed::Set(setting), .. }) => Some(setting.clone()),
+            Some(Acted { ordinal: 0, deed: ViewerAction::Set(setting), .. }) => Some(setting.clone()),
             _ => None,
         };
         let mut settings: Vec<Setting> = self.ancestors().filter_map(setting).collect();
@@ -295,7 +302,7 @@ impl Viewer {
 
     /// The facts as far as they are known at the position. They are judged only at the end of the first branch.
     pub fn report(&self) -> Report {
-        self.lab().report(Place::Page, self.at_end() && self.branch() == 0)
+        self.lab().report(RunMode::Page, self.at_end() && self.branch() == 0)
     }
 
     /// The bytes of one of the story's frames, with their fields.

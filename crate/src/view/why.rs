@@ -3,7 +3,7 @@
 use super::story::{FrameRow, RecordStory, Story, since};
 use crate::node::{Command, EffectKind, EventId, Input, Instant, Note, Reply};
 use crate::ordered::BTreeSet;
-use crate::sim::{Event, Events, Fault, FrameAction, LostWhy, What, WriteId, causes};
+use crate::sim::{Event, EventKind, Events, Fault, FrameAction, LostWhy, WriteId, causes};
 
 /// What happened at a link.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, serde::Serialize)]
@@ -104,7 +104,7 @@ pub(super) fn of_record(
         let writer = events.get(id_of(landed?)?)?.process();
         let faults = (0..before).rev().filter(|at| {
             let event = id_of(*at).and_then(|id| events.get(id));
-            event.is_some_and(|event| matches!(event.what, What::Fault(_)) && event.process() == writer)
+            event.is_some_and(|event| matches!(event.what, EventKind::Fault(_)) && event.process() == writer)
         });
         faults.into_iter().next()
     };
@@ -131,7 +131,7 @@ impl<E: Events> Walk<'_, E> {
             return;
         }
         let causes = causes(self.events, event, |effect| self.is_ours(effect));
-        let is_fault = |event: &Event| matches!(event.what, What::Fault(_));
+        let is_fault = |event: &Event| matches!(event.what, EventKind::Fault(_));
         for cause in causes {
             // What the experiment itself decrees has no further cause than that, and the warm-up explains nothing.
             let leads_on = self
@@ -171,11 +171,11 @@ impl<E: Events> Walk<'_, E> {
             self.link(event, lane, WhyKind::Failed, (record, text as i64), None);
         }
         match &event.what {
-            What::Lost { write, why, .. } => {
+            EventKind::Lost { write, why, .. } => {
                 let kind = if *why == LostWhy::Cut { WhyKind::FrameCut } else { WhyKind::FrameLost };
                 self.link(event, lane, kind, (-1, -1), self.story.frame_written(*write));
             }
-            What::Fault(Fault::Frame { write, action }) => {
+            EventKind::Fault(Fault::Frame { write, action }) => {
                 let kind = match action {
                     FrameAction::Hold(_) => WhyKind::Held,
                     FrameAction::CutBefore(_) | FrameAction::CutAfter(_) => WhyKind::Cut,
@@ -185,11 +185,11 @@ impl<E: Events> Walk<'_, E> {
                 let frame = self.story.frames.iter().position(is_this);
                 self.link(event, lane, kind, (action.span().as_ms() as i64, -1), frame);
             }
-            What::Fault(Fault::Kill(_) | Fault::PowerCut { .. } | Fault::LoseDisk(_)) => {
+            EventKind::Fault(Fault::Kill(_) | Fault::PowerCut { .. } | Fault::LoseDisk(_)) => {
                 self.link(event, lane, WhyKind::Killed, (-1, -1), None)
             }
-            What::Fault(Fault::Die { .. }) => self.link(event, lane, WhyKind::Dying, (-1, -1), None),
-            What::Handled { input, effects, .. } => {
+            EventKind::Fault(Fault::Die { .. }) => self.link(event, lane, WhyKind::Dying, (-1, -1), None),
+            EventKind::Handled { input, effects, .. } => {
                 match input {
                     Input::Written { .. } | Input::Bytes { .. } => {
                         let kind = match input {

@@ -5,6 +5,7 @@
 
 use std::fmt::Write;
 
+use base64::prelude::{BASE64_STANDARD, Engine};
 use bytes::Bytes;
 
 use super::decode::ITEM;
@@ -240,15 +241,7 @@ fn write_string(out: &mut String, text: &str) {
 
 /// Standard base64 with padding, as Jackson writes binary nodes.
 fn write_base64(out: &mut String, bytes: &[u8]) {
-    const ALPHABET: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
     out.push('"');
-    for chunk in bytes.chunks(3) {
-        let byte = |i: usize| u32::from(chunk.get(i).copied().unwrap_or_default());
-        let bits = byte(0) << 16 | byte(1) << 8 | byte(2);
-        for i in 0..4 {
-            let character = ALPHABET[(bits >> (18 - 6 * i) & 63) as usize];
-            out.push(if i > chunk.len() { '=' } else { character as char });
-        }
-    }
+    BASE64_STANDARD.encode_string(bytes, out);
     out.push('"');
 }

@@ -3,11 +3,22 @@
 use std::fmt;
 use std::str::FromStr;
 
+use base64::display::Base64Display;
+use base64::engine::{DecodePaddingMode, GeneralPurpose, GeneralPurposeConfig};
+use base64::{Engine, alphabet};
+
 /// 16 bytes; as text 22 characters of URL-safe base64 without padding, as `org.apache.kafka.common.Uuid`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, serde::Serialize, serde::Deserialize)]
 pub struct Uuid(pub [u8; 16]);
 
-const ALPHABET: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
+/// Like Java's decoder, this accepts padding and ignores the unused bits of the last character.
+const BASE64: GeneralPurpose = GeneralPurpose::new(
+    &alphabet::URL_SAFE,
+    GeneralPurposeConfig::new()
+        .with_encode_padding(false)
+        .with_decode_padding_mode(DecodePaddingMode::Indifferent)
+        .with_decode_allow_trailing_bits(true),
+);
 
 impl Uuid {
     /// Stands for "no id" wherever an id may be missing.
@@ -31,14 +42,7 @@ impl Uuid {
 
 impl fmt::Display for Uuid {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let mut text = [0u8; 22];
-        let number = u128::from_be_bytes(self.0);
-        for (i, character) in text.iter_mut().enumerate() {
-            // The last character carries 2 bits, at the top of its 6.
-            let bits = if i < 21 { number >> (122 - 6 * i) } else { number << 4 };
-            *character = ALPHABET[(bits & 63) as usize];
-        }
-        f.write_str(std::str::from_utf8(&text).unwrap_or_default())
+        write!(f, "{}", Base64Display::new(&self.0, &BASE64))
     }
 }
 
@@ -55,16 +59,8 @@ pub struct NotAUuid;
 impl FromStr for Uuid {
     type Err = NotAUuid;
     fn from_str(text: &str) -> Result<Uuid, NotAUuid> {
-        let text = text.strip_suffix("==").unwrap_or(text);
-        if text.len() != 22 {
-            return Err(NotAUuid);
-        }
-        let mut number = 0u128;
-        for (i, character) in text.bytes().enumerate() {
-            let bits = ALPHABET.iter().position(|c| *c == character).ok_or(NotAUuid)? as u128;
-            number = if i < 21 { number << 6 | bits } else { number << 2 | bits >> 4 };
-        }
-        Ok(Uuid(number.to_be_bytes()))
+        let bytes = BASE64.decode(text).map_err(|_| NotAUuid)?;
+        bytes.try_into().map(Uuid).map_err(|_| NotAUuid)
     }
 }
 

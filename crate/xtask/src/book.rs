@@ -7,7 +7,7 @@ use std::path::Path;
 use mdbook_driver::MDBook;
 use mdbook_driver::book::{BookItem, Chapter, SectionNumber};
 use serde::Deserialize;
-use steplog::experiment::{Experiment, Place, Text};
+use steplog::experiment::{Experiment, RunMode, Text};
 
 use crate::{Result, claims, differences};
 
@@ -121,14 +121,16 @@ fn page(experiment: &Experiment, language: &str) -> String {
          hreflang=\"{other}\">{label}</a></p>\n\n# {}\n\n",
         claims::escape(in_language(&experiment.title, language)),
     );
-    if experiment.places.contains(&Place::Page) {
+    if experiment.places.contains(&RunMode::Page) {
         // www/scripts/prerender.ts adds the picture, and the text for readers without script.
         let _ = writeln!(page, "<step-lab experiment=\"{name}\">\n</step-lab>\n");
     } else {
         let _ = writeln!(page, "{}\n", in_language(&experiment.about, language).trim());
     }
     page.push_str("```text\n");
-    for (place, option) in [(Place::Run, ""), (Place::Real, " --real"), (Place::Bootstrap, " --bootstrap HOST:PORT")] {
+    for (place, option) in
+        [(RunMode::Run, ""), (RunMode::Real, " --real"), (RunMode::Bootstrap, " --bootstrap HOST:PORT")]
+    {
         if experiment.places.contains(&place) {
             let _ = writeln!(page, "steplog run {name}{option}");
         }

@@ -7,7 +7,7 @@ use std::path::Path;
 
 use serde::{Deserialize, Serialize};
 use steplog::experiment::syntax::did_you_mean;
-use steplog::experiment::{Lesson, Place, Text};
+use steplog::experiment::{Lesson, RunMode, Text};
 use steplog::native::experiment;
 use toml::Spanned;
 
@@ -104,7 +104,7 @@ fn entries(lessons: &[Lesson], twins: &BTreeMap<String, Lesson>) -> Result<Vec<E
     for lesson in lessons {
         let offered_by = twins.get(&lesson.name);
         let opened = offered_by.unwrap_or(lesson).variant(&BTreeMap::new())?;
-        if opened.experiment.places.contains(&Place::Page) {
+        if opened.experiment.places.contains(&RunMode::Page) {
             let small = lessons.iter().find(|small| small.full_size.as_ref() == Some(&lesson.name));
             entries.push(Entry {
                 name: lesson.name.clone(),

@@ -5,7 +5,7 @@ mod famous_failures;
 
 use std::sync::Arc;
 
-use steplog::experiment::{Lab, Place};
+use steplog::experiment::{Lab, RunMode};
 use steplog::native::experiment;
 use steplog::sim::NoTrace;
 
@@ -35,7 +35,7 @@ fn check_whole(story: &str, facts: &[(&str, &str)]) {
     lab.run(None, &mut NoTrace);
     let failures = &lab.programs().measures().failures;
     assert!(failures.is_empty() && lab.programs().ended(), "{failures:?} at {:?}", lab.elapsed());
-    for (fact, (is, expected)) in lab.report(Place::Run, true).facts.iter().zip(facts) {
+    for (fact, (is, expected)) in lab.report(RunMode::Run, true).facts.iter().zip(facts) {
         assert_eq!(fact.holds, Some(true), "{is} is {:?}, not {expected}", fact.value);
     }
 }

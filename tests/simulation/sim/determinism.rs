@@ -85,12 +85,12 @@ fn one_flipped_byte_of_any_frame_changes_the_hash() {
     let mut flipped = 0;
     for index in 0..events.len() {
         let original = events[index].clone();
-        let What::Handled { process, input, effects } = &original.what else { continue };
+        let EventKind::Handled { process, input, effects } = &original.what else { continue };
         let mut variants = Vec::new();
         if let Input::Bytes { conn, bytes } = input {
             for at in 0..bytes.len() {
                 let input = Input::Bytes { conn: *conn, bytes: flip(bytes, at) };
-                variants.push(What::Handled { process: *process, input, effects: effects.clone() });
+                variants.push(EventKind::Handled { process: *process, input, effects: effects.clone() });
             }
         }
         for (number, effect) in effects.iter().enumerate() {
@@ -99,7 +99,7 @@ fn one_flipped_byte_of_any_frame_changes_the_hash() {
             for at in 0..bytes.len() {
                 let mut effects = effects.clone();
                 effects[number].kind = EffectKind::Send { conn: *conn, chunks: vec![Slice::Bytes(flip(bytes, at))] };
-                variants.push(What::Handled { process: *process, input: input.clone(), effects });
+                variants.push(EventKind::Handled { process: *process, input: input.clone(), effects });
             }
         }
         for what in variants {
@@ -127,7 +127,7 @@ fn a_changed_note_an_instant_and_a_cause_each_change_the_hash() {
     assert_ne!(changed(&|event| event.at += Duration(1)), expected);
     assert_ne!(changed(&|event| event.cause = None), expected);
     let other_note = changed(&|event| {
-        let What::Handled { effects, .. } = &mut event.what else { return };
+        let EventKind::Handled { effects, .. } = &mut event.what else { return };
         for effect in effects {
             if let EffectKind::Note(Note::Serving { broker_epoch }) = &mut effect.kind {
                 *broker_epoch += 1;

@@ -58,16 +58,16 @@ fn a_lost_frame_tells_why_it_was_lost_and_who_wrote_it() {
     lab.send_at(30_000, b"swallowed");
     let mut store = Store::default();
     while lab.world.step_until(Instant(200_000), &mut store).is_some() {}
-    let lost = store.events().iter().find(|event| matches!(event.what, What::Lost { .. })).expect("a loss");
+    let lost = store.events().iter().find(|event| matches!(event.what, EventKind::Lost { .. })).expect("a loss");
     let chain = why(&store, lost.id, 100);
     let what = |id: EventId| &store.get(id).expect("recorded").what;
-    assert_eq!(*what(chain[1].event), What::Fault(Fault::Kill(lab.server)));
-    assert!(matches!(what(chain[2].event), What::Fault(Fault::Die { .. })));
+    assert_eq!(*what(chain[1].event), EventKind::Fault(Fault::Kill(lab.server)));
+    assert!(matches!(what(chain[2].event), EventKind::Fault(Fault::Die { .. })));
     let [write] = chain[0].also[..] else { panic!("{:?}", chain[0].also) };
     let sender = why(&store, write, 100);
     assert!(matches!(
         what(sender[0].event),
-        What::Handled { input: Input::Command(_, Command::Send(record)), .. } if record.value.as_deref() == Some(b"swallowed")
+        EventKind::Handled { input: Input::Command(_, Command::Send(record)), .. } if record.value.as_deref() == Some(b"swallowed")
     ));
 }
 

@@ -27,7 +27,7 @@ fn heard_at(events: &[Event], lab: &Lab) -> Vec<u64> {
 }
 
 fn the_fault(events: &[Event]) -> &Event {
-    let mut faults = events.iter().filter(|event| matches!(event.what, What::Fault(Fault::Frame { .. })));
+    let mut faults = events.iter().filter(|event| matches!(event.what, EventKind::Fault(Fault::Frame { .. })));
     let fault = faults.next().expect("a fault");
     assert_eq!(faults.next(), None);
     fault
@@ -191,9 +191,9 @@ fn every_consequence_of_a_frame_fault_leads_back_to_it_and_to_who_wrote_the_mess
             .events()
             .iter()
             .filter(|event| match &event.what {
-                What::Lost { .. } => true,
-                What::Handled { input: Input::Closed { .. }, .. } => true,
-                What::Handled { input: Input::Bytes { .. }, .. } => {
+                EventKind::Lost { .. } => true,
+                EventKind::Handled { input: Input::Closed { .. }, .. } => true,
+                EventKind::Handled { input: Input::Bytes { .. }, .. } => {
                     matches!(action, FrameAction::Hold(_)) && event.at > Instant(20 * MS)
                 }
                 _ => false,
@@ -204,7 +204,7 @@ fn every_consequence_of_a_frame_fault_leads_back_to_it_and_to_who_wrote_the_mess
             assert!(leads_back(event), "{action:?}: {event:?}");
         }
         let chain = why(&store, fault.id, 100);
-        let sent = |link: &Link| matches!(store.get(link.event).map(|event| &event.what), Some(What::Handled { input: Input::Command(_, Command::Send(record)), .. }) if record.value.as_deref() == Some(b"this"));
+        let sent = |link: &Link| matches!(store.get(link.event).map(|event| &event.what), Some(EventKind::Handled { input: Input::Command(_, Command::Send(record)), .. }) if record.value.as_deref() == Some(b"this"));
         assert!(chain.iter().any(sent), "{action:?}: {chain:?}");
     }
 }

@@ -304,14 +304,13 @@ impl Lab {
 
 /// The instants of the inputs that satisfy a predicate.
 pub fn inputs_at(events: &[Event], of: ProcessId, wanted: impl Fn(&Input) -> bool) -> Vec<u64> {
-    let wanted =
-        |event: &&Event| matches!(&event.what, What::Handled { process, input, .. } if *process == of && wanted(input));
+    let wanted = |event: &&Event| matches!(&event.what, EventKind::Handled { process, input, .. } if *process == of && wanted(input));
     events.iter().filter(wanted).map(|event| event.at.0).collect()
 }
 
 pub fn lost(events: &[Event]) -> Vec<(LostIn, LostWhy)> {
     let of = |event: &Event| match event.what {
-        What::Lost { place, why, .. } => Some((place, why)),
+        EventKind::Lost { place, why, .. } => Some((place, why)),
         _ => None,
     };
     events.iter().filter_map(of).collect()

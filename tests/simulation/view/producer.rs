@@ -4,7 +4,7 @@ use steplog::experiment::Setting;
 use steplog::native::experiment;
 use steplog::node::Duration;
 use steplog::sim::{FrameAction, WriteId};
-use steplog::view::{Deed, FrameKind, MarkKind, RecordState, StepKind, Viewer, WhyKind};
+use steplog::view::{FrameKind, MarkKind, RecordState, StepKind, Viewer, ViewerAction, WhyKind};
 
 fn acks_0() -> Viewer {
     Viewer::open(experiment::find("acks-0").unwrap(), None).unwrap()
@@ -117,7 +117,7 @@ fn a_reader_who_acts_on_a_frame_of_the_past_begins_a_branch_and_the_old_one_stay
     assert_eq!(viewer.story().frames[acted].outcome, 2, "it is lost");
     let branches: Vec<_> = viewer.branches().collect();
     let acted = branches[1].acted.as_ref().unwrap();
-    let Deed::Frame { write, action, frame } = &acted.deed else { panic!("to a frame") };
+    let ViewerAction::Frame { write, action, frame } = &acted.deed else { panic!("to a frame") };
     assert_eq!((branches[1].parent, acted.at, frame.records), (Some(0), sent, (10, 10)));
     // acks=0: a lost request more is a record lost more.
     let [before, after] = &landed(&viewer)[..] else { panic!("two branches") };

@@ -1,7 +1,9 @@
 //! Scenes and narration functions, compared with the facts recorded on Apache Kafka.
 
 use steplog::experiment::expression::{Value, observation, parse};
-use steplog::experiment::{Death, Expected, Experiment, Harm, Names, Presentation, Restart, Until, When, Whom};
+use steplog::experiment::{
+    Death, Expected, Experiment, FaultKind, Names, NodeSelector, Presentation, Restart, Until, When,
+};
 use steplog::node::Duration;
 use steplog::view::{
     Around, ClientView, ListItem, MarkKind, NetworkFault, RecordList, RecordMark, RecordView, ReplicaView, Scene,
@@ -187,7 +189,8 @@ fn acks_0_records_are_lost_only_once_their_request_is() {
 fn a_power_cut_of_the_only_broker_loses_what_was_not_flushed() {
     let mut experiment = steplog::native::experiment::find("timed-out-yet-there").unwrap();
     let restart = Some(Restart { when: Until::After(Duration::from_ms(100)), boot: Duration::ZERO });
-    experiment.faults[0].what = Harm::Down { node: Whom::Node(1), how: Death::PowerCut { batches: Some(1) }, restart };
+    experiment.faults[0].what =
+        FaultKind::Down { node: NodeSelector::Node(1), how: Death::PowerCut { batches: Some(1) }, restart };
     let mut viewer = Viewer::open(experiment, None).unwrap();
     let scenes = scenes_at(&mut viewer, &[MarkKind::PowerCut, MarkKind::Started, MarkKind::LogLoaded]);
     assert_eq!(

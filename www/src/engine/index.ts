@@ -2,7 +2,7 @@
 
 import init, { Session, namesCodec, setCodecs, textNamesCodec } from "../../pkg/steplog.js";
 import codecsUrl from "../../pkg/codecs_bg.wasm?url";
-import readerUrl from "../../pkg/reader_bg.wasm?url";
+import playgroundUrl from "../../pkg/playground_bg.wasm?url";
 import engineUrl from "../../pkg/steplog_bg.wasm?url";
 
 export type * from "../../pkg/steplog.js";
@@ -26,10 +26,10 @@ const loadCodecs = once(async () => {
   setCodecs(codecs.compress, codecs.decompress);
 });
 
-const loadReader = once(async () => {
-  const reader = await import("../../pkg/reader.js");
-  await reader.default({ module_or_path: readerUrl });
-  return reader;
+const loadPlayground = once(async () => {
+  const playground = await import("../../pkg/playground.js");
+  await playground.default({ module_or_path: playgroundUrl });
+  return playground;
 });
 
 /** Loads the codecs if one of these setting values or link actions names one. The engine calls them synchronously. */
@@ -39,7 +39,7 @@ export async function loadCodecsFor(texts: string[]): Promise<void> {
 
 /** Compiles the text of an experiment file. Throws `file:line:column: message`. */
 export async function compile(name: string, file: string, text: string): Promise<Uint8Array> {
-  return (await loadReader()).compile(name, file, text);
+  return (await loadPlayground()).compile(name, file, text);
 }
 
 export async function openSession(

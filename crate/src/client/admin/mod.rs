@@ -20,7 +20,7 @@ use super::outbox::Outbox;
 use crate::node::{AdminCommand, CallId, Command, EventId, Exception, Reply, Rng};
 
 use coordinated::CoordinatedCall;
-use requests::Whom;
+use requests::Destination;
 
 /// KafkaAdminClient lets many calls fly at once; ours are few.
 const MAX_IN_FLIGHT: i32 = 100;
@@ -132,16 +132,16 @@ impl Admin {
             if !self.network.reached(call.not_before_ms, outbox) {
                 continue;
             }
-            let node = match requests::whom(&call.command) {
-                Whom::Node(node) => Some(node).filter(|node| self.network.metadata.nodes().contains_key(node)),
-                Whom::Anybody => self.network.least_loaded_node(now_ms),
-                Whom::Leader(partition) => {
+            let node = match requests::destination(&call.command) {
+                Destination::Node(node) => Some(node).filter(|node| self.network.metadata.nodes().contains_key(node)),
+                Destination::Anybody => self.network.least_loaded_node(now_ms),
+                Destination::Leader(partition) => {
                     self.network.metadata.add(&partition.topic, now_ms);
                     self.network.metadata.leader(partition)
                 }
             };
             let Some(node) = node else {
-                if !matches!(requests::whom(&call.command), Whom::Anybody) {
+                if !matches!(requests::destination(&call.command), Destination::Anybody) {
                     self.network.metadata.request_update();
                 }
                 continue;
@@ -192,7 +192,7 @@ impl Admin {
         let earlier = [call.called_by, done.sent_by];
         let Some(reply) = reply else {
             // Nobody has answered, or not for good: once more. The leader may be another one by now.
-            if let Whom::Leader(_) = requests::whom(&call.command) {
+            if let Destination::Leader(_) = requests::destination(&call.command) {
                 self.network.metadata.request_update();
             }
             call.asked = false;

@@ -20,23 +20,23 @@ use crate::wire::{ErrorCode, Message, decode_response};
 const FIRST_DELETION_BY_ID: i16 = 6;
 
 /// Who must be asked.
-pub(super) enum Whom<'a> {
+pub(super) enum Destination<'a> {
     /// Any other knows nothing of this broker's configuration, or of its log.
     Node(i32),
     Leader(&'a TopicPartition),
     Anybody,
 }
 
-pub(super) fn whom(command: &AdminCommand) -> Whom<'_> {
+pub(super) fn destination(command: &AdminCommand) -> Destination<'_> {
     match command {
         AdminCommand::DescribeConfigs { resource: ConfigResource::Broker(node) }
         | AdminCommand::AlterConfigs { resource: ConfigResource::Broker(node), .. }
         | AdminCommand::ListOffset { of: Some(node), .. }
-        | AdminCommand::FetchReplica { of: node, .. } => Whom::Node(*node),
+        | AdminCommand::FetchReplica { of: node, .. } => Destination::Node(*node),
         AdminCommand::ListOffset { partition, of: None, .. }
         | AdminCommand::LastStableOffset { partition }
-        | AdminCommand::DeleteRecords { partition, .. } => Whom::Leader(partition),
-        _ => Whom::Anybody,
+        | AdminCommand::DeleteRecords { partition, .. } => Destination::Leader(partition),
+        _ => Destination::Anybody,
     }
 }
 

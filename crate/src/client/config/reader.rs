@@ -109,7 +109,8 @@ impl<'a> Reader<'a> {
         }
         for key in self.given.keys() {
             if !self.known.iter().any(|known| known.name == key) {
-                let nearest = self.known.iter().min_by_key(|known| edits(known.name, key)).map(|known| known.name);
+                let nearest =
+                    self.known.iter().min_by_key(|known| strsim::levenshtein(known.name, key)).map(|known| known.name);
                 return Err(ConfigError::UnknownKey { key: key.clone(), nearest });
             }
         }
@@ -185,23 +186,4 @@ fn within(name: &str, value: &str, number: i64, range: RangeInclusive<i64>) -> R
         return Err(ConfigError::invalid(name, value, &format!("Value must be no more than {}", range.end())));
     }
     Ok(())
-}
-
-/// Levenshtein's distance.
-fn edits(a: &str, b: &str) -> usize {
-    let mut row: Vec<usize> = (0..=b.len()).collect();
-    for (i, x) in a.bytes().enumerate() {
-        let mut diagonal = i;
-        let mut left = i + 1;
-        for (cell, y) in row.iter_mut().skip(1).zip(b.bytes()) {
-            let up = *cell;
-            *cell = (diagonal + usize::from(x != y)).min(left + 1).min(up + 1);
-            diagonal = up;
-            left = *cell;
-        }
-        if let Some(first) = row.first_mut() {
-            *first = i + 1;
-        }
-    }
-    row.last().copied().unwrap_or(a.len())
 }

@@ -93,6 +93,9 @@ use plugins::{Interceptor, PartitionerRules};
 pub use statement::{ConsumerCall, DatabaseCall, Offsets, PollGoal, Query, TransactionCall};
 pub(crate) use statement::{POLL_UNTIL_TIMEOUT, QUERY_INTERVAL};
 
+#[doc(hidden)]
+pub use self::StatementKind as What;
+
 /// A client's program: its lines as the reader sees them, and what they do.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Program {
@@ -117,7 +120,7 @@ impl Program {
     /// The producer that a consumer's program names with `use`.
     pub fn used_producer(&self) -> Option<&str> {
         match &self.steps.first()?.what {
-            What::Use { client } => Some(client),
+            StatementKind::Use { client } => Some(client),
             _ => None,
         }
     }
@@ -147,20 +150,20 @@ impl Program {
 pub struct Step {
     /// Index into [`Program::lines`].
     pub line: u32,
-    pub what: What,
+    pub what: StatementKind,
     /// The `on` lines below it.
     pub callbacks: Vec<Callback>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub enum What {
-    /// `end` is the index of the [`What::End`] that belongs to it.
+pub enum StatementKind {
+    /// `end` is the index of the [`StatementKind::End`] that belongs to it.
     Repeat {
         times: u64,
         every: Duration,
         end: u32,
     },
-    /// As [`What::Repeat`], once for each record that came last.
+    /// As [`StatementKind::Repeat`], once for each record that came last.
     ForEachRecord {
         end: u32,
     },
@@ -224,7 +227,7 @@ pub enum What {
         condition: Expr,
         end: u32,
     },
-    /// The step after `end` is a [`What::Catch`].
+    /// The step after `end` is a [`StatementKind::Catch`].
     Try {
         end: u32,
     },

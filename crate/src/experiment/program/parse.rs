@@ -1,6 +1,6 @@
 //! Reads a program's text. Every error says line, column and what would be right.
 
-use super::{ConsumerCall, On, Program, Step, What};
+use super::{ConsumerCall, On, Program, StatementKind, Step};
 use crate::experiment::syntax::{Cursor, SyntaxError, did_you_mean, duration, is_name, is_word};
 use crate::experiment::{ClientKind, Names};
 use crate::node::Duration;
@@ -169,12 +169,12 @@ impl Parser<'_> {
             }
             what.set_block_end(end);
             let line = *line;
-            self.program.steps.push(Step { line, what: What::End { head }, callbacks: Vec::new() });
+            self.program.steps.push(Step { line, what: StatementKind::End { head }, callbacks: Vec::new() });
         }
         Ok(())
     }
 
-    fn statement(&mut self, cursor: &mut Cursor<'_>) -> Result<What, SyntaxError> {
+    fn statement(&mut self, cursor: &mut Cursor<'_>) -> Result<StatementKind, SyntaxError> {
         let place = cursor.place();
         let word = cursor.run(is_word);
         if !word.is_empty() && cursor.take("=") {
@@ -182,11 +182,11 @@ impl Parser<'_> {
         }
         match word {
             "repeat" => self.repeat(cursor),
-            "if" => Ok(What::If { condition: self.block_condition(cursor)?, end: 0 }),
-            "try" => expect(cursor, ":").map(|()| What::Try { end: 0 }),
-            "catch" => expect(cursor, ":").map(|()| What::Catch { end: 0 }),
+            "if" => Ok(StatementKind::If { condition: self.block_condition(cursor)?, end: 0 }),
+            "try" => expect(cursor, ":").map(|()| StatementKind::Try { end: 0 }),
+            "catch" => expect(cursor, ":").map(|()| StatementKind::Catch { end: 0 }),
             "use" => self.use_producer(cursor, place),
-            "crash" => Ok(What::Crash),
+            "crash" => Ok(StatementKind::Crash),
             "restart" => control::restart(cursor),
             "handle" => self.handle(cursor, place),
             "for" => self.for_each_record(cursor),
@@ -195,19 +195,19 @@ impl Parser<'_> {
             "send" => self.send(cursor, false),
             "await" if cursor.take_word("send") => self.send(cursor, true),
             "await" if cursor.is_at_end() => match self.has_sent() {
-                true => Ok(What::Await),
+                true => Ok(StatementKind::Await),
                 false => Err(cursor.error_at(place, "there is no send before this that could be awaited")),
             },
             "await" => Err(cursor.error("only a send can be awaited: expected `send(` or the end of the line")),
             "print" => self.print(cursor),
             "construct" => self.construct(cursor),
-            "flush" => Ok(What::Flush),
-            "close" => Ok(What::Close),
+            "flush" => Ok(StatementKind::Flush),
+            "close" => Ok(StatementKind::Close),
             "wait" => self.wait(cursor),
             // It has been announced, so it is a name.
-            "reach" => Ok(What::Reach { label: self.names.label(cursor)?.to_string() }),
+            "reach" => Ok(StatementKind::Reach { label: self.names.label(cursor)?.to_string() }),
             "poll" if cursor.take_word("until") => self.consumer_call(cursor, place, word),
-            "poll" => Ok(What::Poll(span(cursor)?)),
+            "poll" => Ok(StatementKind::Poll(span(cursor)?)),
             "assign" | "seek" => self.assign_or_seek(cursor, word),
             "subscribe" | "unsubscribe" | "commit_sync" | "commit_async" | "seek_to_committed" => {
                 self.consumer_call(cursor, place, word)
@@ -219,10 +219,10 @@ impl Parser<'_> {
                 expect(cursor, "(")?;
                 let topic = self.names.topic(cursor)?.to_string();
                 expect(cursor, ")")?;
-                Ok(What::Drain { topic })
+                Ok(StatementKind::Drain { topic })
             }
             "create_topic" | "delete_topic" | "create_partitions" | "alter_config" | "elect" | "delete_records"
-            | "reassign" => self.admin(cursor, place, word).map(What::Admin),
+            | "reassign" => self.admin(cursor, place, word).map(StatementKind::Admin),
             other => {
                 let near = did_you_mean(other, WORDS.iter().copied());
                 let message = format!("`{other}` is no statement{near}: expected one of {}", WORDS.join(", "));
@@ -231,29 +231,29 @@ impl Parser<'_> {
         }
     }
 
-    fn print(&self, cursor: &mut Cursor<'_>) -> Result<What, SyntaxError> {
+    fn print(&self, cursor: &mut Cursor<'_>) -> Result<StatementKind, SyntaxError> {
         if !cursor.take_word("config") {
-            return self.text(cursor).map(What::Print);
+            return self.text(cursor).map(StatementKind::Print);
         }
         match cursor.run(is_name) {
             "" => Err(cursor.error("expected a configuration key, e.g. `linger.ms`")),
-            key => Ok(What::PrintConfig { key: key.to_string() }),
+            key => Ok(StatementKind::PrintConfig { key: key.to_string() }),
         }
     }
 
-    fn wait(&self, cursor: &mut Cursor<'_>) -> Result<What, SyntaxError> {
+    fn wait(&self, cursor: &mut Cursor<'_>) -> Result<StatementKind, SyntaxError> {
         if cursor.take_word("until") {
-            return self.condition(cursor, self.kind == ClientKind::Admin).map(What::WaitUntil);
+            return self.condition(cursor, self.kind == ClientKind::Admin).map(StatementKind::WaitUntil);
         }
         if !cursor.take_word("for") {
-            return span(cursor).map(What::Wait);
+            return span(cursor).map(StatementKind::Wait);
         }
         let place = cursor.place();
         let client = self.names.client(cursor)?;
         if client == self.program.client {
             return Err(cursor.error_at(place, "a program cannot wait for itself"));
         }
-        Ok(What::WaitFor { client: client.to_string() })
+        Ok(StatementKind::WaitFor { client: client.to_string() })
     }
 
     fn require_kind(&self, kind: ClientKind, cursor: &Cursor<'_>, place: usize, word: &str) -> Result<(), SyntaxError> {
@@ -265,11 +265,11 @@ impl Parser<'_> {
     }
 
     fn has_sent(&self) -> bool {
-        self.program.steps.iter().any(|step| matches!(step.what, What::Send(_)))
+        self.program.steps.iter().any(|step| matches!(step.what, StatementKind::Send(_)))
     }
 
     /// `construct producer(acks=1, client.id="a b")`.
-    fn construct(&mut self, cursor: &mut Cursor<'_>) -> Result<What, SyntaxError> {
+    fn construct(&mut self, cursor: &mut Cursor<'_>) -> Result<StatementKind, SyntaxError> {
         let place = cursor.place();
         let kind = match cursor.run(is_word) {
             "producer" => ClientKind::Producer,
@@ -277,7 +277,7 @@ impl Parser<'_> {
             "admin" => ClientKind::Admin,
             _ => return Err(cursor.error_at(place, "expected what to construct: producer, consumer or admin")),
         };
-        Ok(What::Construct { kind, config: control::client_config(cursor)? })
+        Ok(StatementKind::Construct { kind, config: control::client_config(cursor)? })
     }
 
     /// The statement right above an `on` line, if one can be answered so.
@@ -285,18 +285,18 @@ impl Parser<'_> {
         let (of, step) = self.last?;
         let step = self.program.steps.get_mut(step as usize)?;
         let fits = match step.what {
-            What::Consumer(ConsumerCall::Subscribe(_) | ConsumerCall::SubscribePattern(_)) => on != On::Throw,
+            StatementKind::Consumer(ConsumerCall::Subscribe(_) | ConsumerCall::SubscribePattern(_)) => on != On::Throw,
             _ if On::REBALANCE.contains(&on) => false,
-            What::Send(_) => true,
-            What::Construct { .. }
-            | What::Admin(_)
-            | What::Ask { .. }
-            | What::Query { .. }
-            | What::Poll(_)
-            | What::Seek { .. }
-            | What::Close
-            | What::Consumer(_)
-            | What::Transaction(_) => on != On::Throw,
+            StatementKind::Send(_) => true,
+            StatementKind::Construct { .. }
+            | StatementKind::Admin(_)
+            | StatementKind::Ask { .. }
+            | StatementKind::Query { .. }
+            | StatementKind::Poll(_)
+            | StatementKind::Seek { .. }
+            | StatementKind::Close
+            | StatementKind::Consumer(_)
+            | StatementKind::Transaction(_) => on != On::Throw,
             _ => false,
         };
         (fits && depth == of + 1).then_some(step)

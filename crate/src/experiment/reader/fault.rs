@@ -6,7 +6,7 @@ use crate::broker::config::list;
 use crate::experiment::expression::{self, Expr};
 use crate::experiment::syntax::did_you_mean;
 use crate::experiment::{
-    Death, Direction, Fault, FrameFault, Harm, Names, Party, Restart, Role, ServerNode, Until, When, Whom,
+    Death, Direction, Fault, FaultKind, FrameFault, Names, NodeSelector, Party, Restart, Role, ServerNode, Until, When,
 };
 use crate::node::Duration;
 use crate::sim::FrameAction;
@@ -45,17 +45,17 @@ impl<'a> Reader<'a> {
                 let between = self.link(&mut section, names)?;
                 let one_way = section.truth("one_way", false)?;
                 let begins = self.when(&mut section, None, names)?;
-                (begins, Harm::CutLink { between, one_way, ends: self.ends(&mut section, names)? })
+                (begins, FaultKind::CutLink { between, one_way, ends: self.ends(&mut section, names)? })
             }
             Kind::Pause => {
                 let node = self.whom(&mut section, names)?;
                 let begins = self.when(&mut section, None, names)?;
-                (begins, Harm::Pause { node, ends: self.ends(&mut section, names)? })
+                (begins, FaultKind::Pause { node, ends: self.ends(&mut section, names)? })
             }
             Kind::LogDir => {
                 let node = self.whom(&mut section, names)?;
                 let log_dir = self.log_dir(&mut section, &node, nodes)?;
-                (self.when(&mut section, None, names)?, Harm::LogDir { node, log_dir })
+                (self.when(&mut section, None, names)?, FaultKind::LogDir { node, log_dir })
             }
             Kind::Kill | Kind::Shutdown | Kind::PowerCut | Kind::DiskLost => {
                 let node = self.whom(&mut section, names)?;
@@ -70,7 +70,7 @@ impl<'a> Reader<'a> {
                     _ => Death::Kill { dying: Duration::from_ms(section.int("dying_ms", Some(0))?.value) },
                 };
                 let restart = self.restart(&mut section, &begins, &how, names)?;
-                (begins, Harm::Down { node, how, restart })
+                (begins, FaultKind::Down { node, how, restart })
             }
         };
         section.finish()?;
@@ -78,13 +78,13 @@ impl<'a> Reader<'a> {
     }
 
     /// A node's id, or an expression that tells one.
-    fn whom(&self, section: &mut Section<'a>, names: &Names<'_>) -> Read<Whom> {
+    fn whom(&self, section: &mut Section<'a>, names: &Names<'_>) -> Read<NodeSelector> {
         if !section.is_text("node") {
-            return self.node(section, names).map(Whom::Node);
+            return self.node(section, names).map(NodeSelector::Node);
         }
         let text = section.text("node")?;
         let expr = expression::node(text.value, names).map_err(|error| self.source.inside(text, &error))?;
-        Ok(Whom::Told(expr))
+        Ok(NodeSelector::Told(expr))
     }
 
     fn node(&self, section: &mut Section<'a>, names: &Names<'_>) -> Read<i32> {
@@ -96,11 +96,11 @@ impl<'a> Reader<'a> {
     }
 
     /// The number of a directory that the node has; every broker must, if the run decides who it is.
-    fn log_dir(&self, section: &mut Section<'a>, whom: &Whom, nodes: &[ServerNode]) -> Read<u32> {
+    fn log_dir(&self, section: &mut Section<'a>, whom: &NodeSelector, nodes: &[ServerNode]) -> Read<u32> {
         let log_dir = section.int::<u32>("log_dir", None)?;
         let may_befall = |node: &&ServerNode| match whom {
-            Whom::Node(id) => node.id == *id,
-            Whom::Told(_) => node.roles.contains(&Role::Broker),
+            NodeSelector::Node(id) => node.id == *id,
+            NodeSelector::Told(_) => node.roles.contains(&Role::Broker),
         };
         for node in nodes.iter().filter(may_befall) {
             let log_dirs = node.config.get("log.dirs").or(node.config.get("log.dir"));
@@ -192,7 +192,12 @@ impl<'a> Reader<'a> {
         }
     }
 
-    fn frame_fault(&self, section: &mut Section<'a>, names: &Names<'_>, nodes: &[ServerNode]) -> Read<(When, Harm)> {
+    fn frame_fault(
+        &self,
+        section: &mut Section<'a>,
+        names: &Names<'_>,
+        nodes: &[ServerNode],
+    ) -> Read<(When, FaultKind)> {
         let node = self.node(section, names)?;
         let client = section.party("client")?;
         self.is_there(&client.value, client.byte, names)?;
@@ -214,7 +219,7 @@ impl<'a> Reader<'a> {
         let begins = self.when(section, Some(Duration::ZERO), names)?;
         let action = self.frame_action(section, direction)?;
         let fault = FrameFault { action, client: client.value, node, listener, api_key, direction, nth: nth.value };
-        Ok((begins, Harm::Frame(fault)))
+        Ok((begins, FaultKind::Frame(fault)))
     }
 
     fn frame_action(&self, section: &mut Section<'a>, direction: Direction) -> Read<FrameAction> {

@@ -1,19 +1,19 @@
 //! Checks what a program says about other parts of the file: the producer it uses, the ids it queries, and the settings
 //! it restarts with.
 
-use crate::experiment::program::{Program, Query, What};
+use crate::experiment::program::{Program, Query, StatementKind};
 use crate::experiment::syntax::{SyntaxError, did_you_mean};
 use crate::experiment::{ClientKind, Experiment, Member};
 
 pub(super) fn check(experiment: &Experiment, program: &Program) -> Result<(), SyntaxError> {
     for step in &program.steps {
         let problem = match &step.what {
-            What::Use { client } => check_producer(experiment, client),
-            What::Query { query: Query::Group(id), .. } => check_id(experiment, "group.id", id),
-            What::Query { query: Query::Transaction(id) | Query::TransactionLog(id), .. } => {
+            StatementKind::Use { client } => check_producer(experiment, client),
+            StatementKind::Query { query: Query::Group(id), .. } => check_id(experiment, "group.id", id),
+            StatementKind::Query { query: Query::Transaction(id) | Query::TransactionLog(id), .. } => {
                 check_id(experiment, "transactional.id", id)
             }
-            What::Restart { config, .. } => experiment
+            StatementKind::Restart { config, .. } => experiment
                 .client(&program.client)
                 .and_then(|client| Member::client(experiment, &client.with_overrides(config)).err())
                 .map(|error| error.why),

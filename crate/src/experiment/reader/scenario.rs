@@ -12,17 +12,17 @@ use crate::experiment::program;
 use crate::experiment::syntax::did_you_mean;
 use crate::experiment::{
     ADMIN, Ask, Book, Client, ClientKind, Cluster, Expected, Experiment, Fact, FactKind, Fault, Focus, LeftOut, Links,
-    Names, Opening, Place, Presentation, Role, ServerNode, Source as Recorded, Text, Topic, Variant,
+    Names, Opening, Presentation, Role, RunMode, ServerNode, Source as Recorded, Text, Topic, Variant,
 };
 use crate::node::{Duration, Rule};
 use crate::sim::LinkSpec;
 use crate::wire::api;
 
-const PLACES: [(&str, Place); 4] = [
-    (Place::Page.name(), Place::Page),
-    (Place::Run.name(), Place::Run),
-    (Place::Real.name(), Place::Real),
-    (Place::Bootstrap.name(), Place::Bootstrap),
+const PLACES: [(&str, RunMode); 4] = [
+    (RunMode::Page.name(), RunMode::Page),
+    (RunMode::Run.name(), RunMode::Run),
+    (RunMode::Real.name(), RunMode::Real),
+    (RunMode::Bootstrap.name(), RunMode::Bootstrap),
 ];
 
 const DEFAULT_SEED: u64 = 1;
@@ -105,7 +105,7 @@ impl<'a> Reader<'a> {
         let opening = self.opening(&mut root, &facts)?;
         let links = self.links(&mut root)?;
         let (places, left_out) = self.places(&mut root)?;
-        if !rules_off.is_empty() && places.iter().any(|place| !matches!(place, Place::Page | Place::Run)) {
+        if !rules_off.is_empty() && places.iter().any(|place| !matches!(place, RunMode::Page | RunMode::Run)) {
             return Err(
                 root.error("with `rules_off` an experiment runs in `page` and `run` only: real nodes keep every rule")
             );
@@ -398,15 +398,15 @@ impl<'a> Reader<'a> {
     }
 
     /// Every run mode is either in `places` or left out with a reason.
-    fn places(&self, root: &mut Section<'a>) -> Read<(Vec<Place>, Vec<LeftOut>)> {
+    fn places(&self, root: &mut Section<'a>) -> Read<(Vec<RunMode>, Vec<LeftOut>)> {
         let places = root.optional("places", |root, key| root.words(key, &PLACES))?;
         let mut left_out = Vec::new();
         for mut section in root.sections("left_out", "[[left_out]]")? {
             left_out.push(LeftOut { place: section.word("place", &PLACES)?, reason: section.localized("reason")? });
             section.finish()?;
         }
-        let is_left_out = |place: &Place| left_out.iter().any(|left| left.place == *place);
-        let places = places.unwrap_or_else(|| Place::ALL.into_iter().filter(|place| !is_left_out(place)).collect());
+        let is_left_out = |place: &RunMode| left_out.iter().any(|left| left.place == *place);
+        let places = places.unwrap_or_else(|| RunMode::ALL.into_iter().filter(|place| !is_left_out(place)).collect());
         for (name, place) in PLACES {
             let reasons = left_out.iter().filter(|left| left.place == place).count();
             if usize::from(places.contains(&place)) + reasons != 1 {

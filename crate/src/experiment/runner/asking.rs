@@ -5,7 +5,7 @@ use super::running::State;
 use super::{Order, Programs};
 use crate::checksum::crc32c_append;
 use crate::experiment::expression::Value;
-use crate::experiment::program::{QUERY_INTERVAL, What};
+use crate::experiment::program::{QUERY_INTERVAL, StatementKind};
 use crate::experiment::question::{Answer, Asks, Field, Question};
 use crate::node::{AdminCommand, CallId, Command, Duration, Exception, Instant, ReplicaRead, Reply, TopicPartition};
 use crate::record::Batches;
@@ -159,7 +159,8 @@ impl Programs {
 
     /// The name under which the client's line keeps the answer, if it does.
     pub(super) fn kept_by(&self, client: usize) -> Option<String> {
-        let (What::Ask { kept, .. } | What::Query { kept, .. } | What::Handle { kept, .. }) = self.what_at(client)?
+        let (StatementKind::Ask { kept, .. } | StatementKind::Query { kept, .. } | StatementKind::Handle { kept, .. }) =
+            self.what_at(client)?
         else {
             return None;
         };
@@ -168,7 +169,7 @@ impl Programs {
 
     /// Whether what the client's line waits for is so.
     pub(super) fn has_come_true(&self, client: usize) -> bool {
-        matches!(self.what_at(client), Some(What::WaitUntil(condition)) if condition.holds(&self.measures))
+        matches!(self.what_at(client), Some(StatementKind::WaitUntil(condition)) if condition.holds(&self.measures))
     }
 }
 

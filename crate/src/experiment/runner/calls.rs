@@ -7,7 +7,7 @@
 use super::running::State;
 use super::{Order, Programs};
 use crate::experiment::Answer;
-use crate::experiment::program::{QUERY_INTERVAL, What};
+use crate::experiment::program::{QUERY_INTERVAL, StatementKind};
 use crate::node::{AdminCommand, Command, Exception, Instant, Reply, TopicPartition};
 
 /// The replies to a statement's calls so far.
@@ -82,7 +82,7 @@ impl Programs {
             }
         };
         let error = result.map(|answer| self.store_result(client, answer)).err();
-        if let Some(What::Query { until: Some(condition), .. }) = self.what_at(client)
+        if let Some(StatementKind::Query { until: Some(condition), .. }) = self.what_at(client)
             && (error.is_some() || !condition.holds(&self.measures))
             && let Some(running) = self.clients.get_mut(client)
         {
@@ -94,9 +94,9 @@ impl Programs {
 
     fn evaluate(&self, client: usize, calls: &mut Calls<'_>) -> Result<Answer, Interrupt> {
         match self.what_at(client) {
-            Some(What::Query { query, .. }) => return super::query::run(query, &self.suffix, calls),
-            Some(What::Consumer(call)) => self.consumer_calls(client, call, calls)?,
-            Some(What::Transaction(call)) => self.transaction_calls(client, call, calls)?,
+            Some(StatementKind::Query { query, .. }) => return super::query::run(query, &self.suffix, calls),
+            Some(StatementKind::Consumer(call)) => self.consumer_calls(client, call, calls)?,
+            Some(StatementKind::Transaction(call)) => self.transaction_calls(client, call, calls)?,
             _ => {}
         }
         Ok(Answer::new())

@@ -2,7 +2,7 @@
 
 use super::Programs;
 use super::running::{Running, State};
-use crate::experiment::program::{Program, What};
+use crate::experiment::program::{Program, StatementKind};
 use crate::node::{Duration, Exception, Instant};
 
 impl Running {
@@ -17,20 +17,20 @@ impl Running {
 
 impl Programs {
     /// Runs the first line of a block: enters the block or skips it.
-    pub(super) fn enter_block(&mut self, client: usize, head: &What) -> State {
+    pub(super) fn enter_block(&mut self, client: usize, head: &StatementKind) -> State {
         let Some(running) = self.clients.get_mut(client) else { return State::Ended };
         let enters = match head {
-            What::ForEachRecord { .. } => !running.records.is_empty(),
-            What::RepeatUntil { condition, .. } => !condition.holds(&self.measures),
-            What::If { condition, .. } => condition.holds(&self.measures),
+            StatementKind::ForEachRecord { .. } => !running.records.is_empty(),
+            StatementKind::RepeatUntil { condition, .. } => !condition.holds(&self.measures),
+            StatementKind::If { condition, .. } => condition.holds(&self.measures),
             // Only an exception enters it.
-            What::Catch { .. } => false,
+            StatementKind::Catch { .. } => false,
             _ => true,
         };
         if !enters {
             running.next_step = head.block_end().map_or(running.next_step, |end| end + 1);
         } else if head.is_loop() {
-            if matches!(head, What::ForEachRecord { .. }) {
+            if matches!(head, StatementKind::ForEachRecord { .. }) {
                 running.for_each = Some(running.turns.len());
             }
             running.turns.push(0);
@@ -43,9 +43,11 @@ impl Programs {
         let Some(running) = self.clients.get_mut(client) else { return State::Ended };
         let Some(iteration) = running.turns.last_mut() else { return State::Ready };
         let (repeats, pause) = match program.steps.get(head).map(|step| &step.what) {
-            Some(What::Repeat { times, every, .. }) => (*iteration + 1 < *times, *every),
-            Some(What::RepeatUntil { condition, every, .. }) => (!condition.holds(&self.measures), *every),
-            Some(What::ForEachRecord { .. }) => (*iteration + 1 < running.records.len() as u64, Duration::ZERO),
+            Some(StatementKind::Repeat { times, every, .. }) => (*iteration + 1 < *times, *every),
+            Some(StatementKind::RepeatUntil { condition, every, .. }) => (!condition.holds(&self.measures), *every),
+            Some(StatementKind::ForEachRecord { .. }) => {
+                (*iteration + 1 < running.records.len() as u64, Duration::ZERO)
+            }
             _ => return State::Ready,
         };
         if !repeats {

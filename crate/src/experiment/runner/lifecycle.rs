@@ -3,7 +3,7 @@
 use super::running::State;
 use super::{Order, Programs};
 use crate::experiment::Client;
-use crate::experiment::program::{Program, What};
+use crate::experiment::program::{Program, StatementKind};
 use crate::experiment::suffix::ID_KEYS;
 use crate::node::{CallId, Command, Duration, Instant};
 use crate::ordered::BTreeMap;
@@ -63,7 +63,7 @@ impl Programs {
             return;
         }
         let overrides = match self.what_at(client) {
-            Some(What::Restart { config, .. }) => config.clone(),
+            Some(StatementKind::Restart { config, .. }) => config.clone(),
             _ => BTreeMap::new(),
         };
         let call = self.order_all(client, Command::Restart, out);

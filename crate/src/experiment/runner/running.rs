@@ -11,7 +11,7 @@ use super::listener::Listener;
 use super::{DatabaseWrite, Order, ProcessedRecord, Programs};
 use crate::experiment::Sent;
 use crate::experiment::program::plugins::prefix_of;
-use crate::experiment::program::{Datum, Number, On, Program, RawSend, SendRecord, StartAt, What};
+use crate::experiment::program::{Datum, Number, On, Program, RawSend, SendRecord, StartAt, StatementKind};
 use crate::node::{
     AdminCommand, CallId, Command, ConfigResource, ConsumerRecord, Instant, ProducerRecord, RawProduce, Reply, SeekTo,
     TopicPartition,
@@ -201,48 +201,48 @@ impl Programs {
             return State::Ended;
         };
         match &step.what {
-            What::Repeat { .. }
-            | What::ForEachRecord { .. }
-            | What::RepeatUntil { .. }
-            | What::If { .. }
-            | What::Try { .. }
-            | What::Catch { .. } => self.enter_block(client, &step.what),
-            What::End { head } => self.end_block(now, client, program, *head as usize),
-            What::Use { .. } => State::Ready,
-            What::Crash => self.crash(client, program, out),
-            What::Restart { after, .. } => self.stop_until(now + *after, client, out),
-            What::Consumer(call) => self.start_consumer_call(now, client, call, out),
-            What::Transaction(_) | What::Query { .. } => self.run_calls(now, client, Vec::new(), out),
-            What::Handle { all, .. } => self.handle(now, client, *all),
-            What::Database(call) => self.database_call(client, call),
-            What::Row(row) => self.insert_row(client, row),
-            What::ProduceRaw(raw) => self.produce_raw(client, raw, out),
-            What::Send(send) => self.send(now, client, index, send, out),
-            What::Await => match running.last_send {
+            StatementKind::Repeat { .. }
+            | StatementKind::ForEachRecord { .. }
+            | StatementKind::RepeatUntil { .. }
+            | StatementKind::If { .. }
+            | StatementKind::Try { .. }
+            | StatementKind::Catch { .. } => self.enter_block(client, &step.what),
+            StatementKind::End { head } => self.end_block(now, client, program, *head as usize),
+            StatementKind::Use { .. } => State::Ready,
+            StatementKind::Crash => self.crash(client, program, out),
+            StatementKind::Restart { after, .. } => self.stop_until(now + *after, client, out),
+            StatementKind::Consumer(call) => self.start_consumer_call(now, client, call, out),
+            StatementKind::Transaction(_) | StatementKind::Query { .. } => self.run_calls(now, client, Vec::new(), out),
+            StatementKind::Handle { all, .. } => self.handle(now, client, *all),
+            StatementKind::Database(call) => self.database_call(client, call),
+            StatementKind::Row(row) => self.insert_row(client, row),
+            StatementKind::ProduceRaw(raw) => self.produce_raw(client, raw, out),
+            StatementKind::Send(send) => self.send(now, client, index, send, out),
+            StatementKind::Await => match running.last_send {
                 Some((call, sent)) if running.sends.contains_key(&call) => State::Awaiting(call, sent),
                 Some((_, sent)) => self.awaited(client, sent),
                 None => State::Ready,
             },
-            What::Print(text) => {
+            StatementKind::Print(text) => {
                 let text = self.fill(client, text);
                 self.print(text);
                 State::Ready
             }
-            What::PrintConfig { key } => {
+            StatementKind::PrintConfig { key } => {
                 self.print_config(client, key);
                 State::Ready
             }
-            What::Construct { kind, config } => self.construct(client, index, *kind, config),
-            What::Flush => State::Calling(self.order(client, Command::Flush, out)),
-            What::Close => self.close(client, out),
-            What::Wait(span) => State::Waiting { until: now + *span },
-            What::WaitFor { client: name } => {
+            StatementKind::Construct { kind, config } => self.construct(client, index, *kind, config),
+            StatementKind::Flush => State::Calling(self.order(client, Command::Flush, out)),
+            StatementKind::Close => self.close(client, out),
+            StatementKind::Wait(span) => State::Waiting { until: now + *span },
+            StatementKind::WaitFor { client: name } => {
                 match self.experiment.clients.iter().position(|other| other.name == *name) {
                     Some(other) => State::WaitingFor { client: self.owner_of(other) },
                     None => State::Ready,
                 }
             }
-            What::WaitUntil(condition) => {
+            StatementKind::WaitUntil(condition) => {
                 let mut questions = Vec::new();
                 condition.questions(&mut questions);
                 match questions.is_empty() {
@@ -250,31 +250,31 @@ impl Programs {
                     false => self.ask(now, client, questions, out),
                 }
             }
-            What::Reach { label } => {
+            StatementKind::Reach { label } => {
                 let at = self.since_begin(now);
                 self.measures.reached.entry(label.clone()).or_insert(at);
                 State::Ready
             }
-            What::Ask { question, .. } => self.ask(now, client, vec![question.clone()], out),
-            What::Admin(command) => {
+            StatementKind::Ask { question, .. } => self.ask(now, client, vec![question.clone()], out),
+            StatementKind::Admin(command) => {
                 let command = self.for_cluster(command.clone());
                 State::Calling(self.order(client, Command::Admin(command), out))
             }
-            What::Assign { topic, partition, from } => {
+            StatementKind::Assign { topic, partition, from } => {
                 let partition = self.partition(topic, *partition);
                 let partitions = vec![partition.clone()];
                 let call = self.order(client, Command::Assign { partitions }, out);
                 State::Assigning { call, partition, from: *from }
             }
-            What::Seek { topic, partition, to } => {
+            StatementKind::Seek { topic, partition, to } => {
                 let partition = self.partition(topic, *partition);
                 State::Calling(self.order(client, Command::Seek { partition, to: seek_to(*to) }, out))
             }
-            What::Poll(timeout) => {
+            StatementKind::Poll(timeout) => {
                 self.set_records(client, Vec::new());
                 State::Calling(self.order(client, Command::Poll { timeout: *timeout }, out))
             }
-            What::Drain { topic } => {
+            StatementKind::Drain { topic } => {
                 let on_cluster = self.suffix.topic(topic);
                 let call = self.order(client, Command::PartitionsFor { topic: on_cluster.clone() }, out);
                 State::Draining(Drain::new(topic, on_cluster, call))
@@ -312,7 +312,7 @@ impl Programs {
     }
 
     /// What the line says that the client's program is at.
-    pub(super) fn what_at(&self, client: usize) -> Option<&What> {
+    pub(super) fn what_at(&self, client: usize) -> Option<&StatementKind> {
         let step = self.clients.get(client)?.next_step.checked_sub(1)?;
         self.program_of(client)?.steps.get(step).map(|step| &step.what)
     }
@@ -373,7 +373,7 @@ impl Programs {
     /// Keeps a raw request's answer under the name that its line gives it.
     fn keep_answer(&mut self, client: usize, answer: crate::node::RawAnswer) {
         let name = self.program_of(client).and_then(|program| {
-            let What::ProduceRaw(raw) = self.what_at(client)? else { return None };
+            let StatementKind::ProduceRaw(raw) = self.what_at(client)? else { return None };
             program.answers.get(raw.answer? as usize).cloned()
         });
         if let Some(name) = name {

@@ -378,7 +378,10 @@ fn a_fault_waits_for_a_label_to_begin_and_for_another_condition_to_end() {
     let condition = |text: &str| crate::experiment::expression::condition(text, &names).unwrap();
     experiment.faults = vec![Fault {
         begins: When::Once(condition("reached(alone)")),
-        what: Harm::Pause { node: Whom::Node(1), ends: Until::Once(condition("fault_at(1) == 5 and ended(P) > 9")) },
+        what: FaultKind::Pause {
+            node: NodeSelector::Node(1),
+            ends: Until::Once(condition("fault_at(1) == 5 and ended(P) > 9")),
+        },
     }];
     let mut programs = Programs::new(Arc::new(experiment));
     let mut out = Vec::new();

@@ -183,7 +183,7 @@ fn serve<N: Node + 'static>(node: N, flusher: Flusher<N>, routes: Routes, promis
     let end: io::Result<End> = runtime.block_on(async {
         // Until the first signal is waited for, it would end the process at once.
         let signals = Signals::install()?;
-        tokio::spawn(signals.obey(orders.clone()));
+        tokio::spawn(signals.handle_command(orders.clone()));
         let (serving, served) = oneshot::channel();
         let (leads, leader) = watch::channel(None);
         tokio::spawn(promise.keep(served, leader, orders));
@@ -321,7 +321,7 @@ impl Signals {
 
     /// The first signal asks for a controlled shutdown, the second not to wait for the controller any longer, a third
     /// ends the process at once. An order fails only when there is nobody left to end.
-    async fn obey(mut self, orders: mpsc::UnboundedSender<Order>) {
+    async fn handle_command(mut self, orders: mpsc::UnboundedSender<Order>) {
         let shutdown = || Order::Command(CallId(0), Command::Shutdown);
         self.next().await;
         let _ = orders.send(shutdown());

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use serde_json::{Value as Json, json};
 
 use super::{Outcome, print};
-use crate::experiment::{Client, Experiment, Knob, Lesson, Place, Role, ServerNode, Topic};
+use crate::experiment::{Client, Experiment, Knob, Lesson, Role, RunMode, ServerNode, Topic};
 use crate::native::experiment;
 
 /// List the experiments.
@@ -71,7 +71,7 @@ fn knob(knob: &Knob) -> Json {
 }
 
 fn places(experiment: &Experiment) -> Vec<&'static str> {
-    experiment.places.iter().copied().map(Place::name).collect()
+    experiment.places.iter().copied().map(RunMode::name).collect()
 }
 
 fn node(node: &ServerNode) -> Json {

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use super::knobs::Knobs;
 use super::{Outcome, print, report};
 use crate::experiment::syntax::duration;
-use crate::experiment::{Harm, Lab, Measures, Place, Ran, Report, Variant};
+use crate::experiment::{FaultKind, Lab, Measures, Ran, Report, RunMode, Variant};
 use crate::native::place::{self, Hooks, PlaceError};
 use crate::node::Duration;
 use crate::sim::NoTrace;
@@ -59,9 +59,9 @@ pub fn execute(arguments: Arguments) -> Outcome {
     };
     let experiment = &variant.experiment;
     let place = match (arguments.real, &arguments.bootstrap) {
-        (true, _) => Place::Real,
-        (_, Some(_)) => Place::Bootstrap,
-        _ => Place::Run,
+        (true, _) => RunMode::Real,
+        (_, Some(_)) => RunMode::Bootstrap,
+        _ => RunMode::Run,
     };
     if let Some(left) = experiment.left_out.iter().find(|left| left.place == place) {
         return Outcome::CannotDo(format!(
@@ -72,8 +72,8 @@ pub fn execute(arguments: Arguments) -> Outcome {
         ));
     }
     match place {
-        Place::Real | Place::Bootstrap => run_on_real_time(&arguments, &variant, place),
-        Place::Page | Place::Run => run_virtually(&arguments, &variant),
+        RunMode::Real | RunMode::Bootstrap => run_on_real_time(&arguments, &variant, place),
+        RunMode::Page | RunMode::Run => run_virtually(&arguments, &variant),
     }
 }
 
@@ -88,12 +88,12 @@ fn run_virtually(arguments: &Arguments, variant: &Variant) -> Outcome {
     }
     lab.run(arguments.until, &mut NoTrace);
     let stopped = arguments.until.is_some() && !lab.programs().ended();
-    let report = lab.report(Place::Run, !stopped);
+    let report = lab.report(RunMode::Run, !stopped);
     finish(arguments.json, variant, report, lab.programs().measures(), stopped)
 }
 
 /// Our nodes as processes, or a foreign cluster.
-fn run_on_real_time(arguments: &Arguments, variant: &Variant, place: Place) -> Outcome {
+fn run_on_real_time(arguments: &Arguments, variant: &Variant, place: RunMode) -> Outcome {
     let experiment = Arc::new(variant.experiment.clone());
     let seed = arguments.seed.unwrap_or(experiment.seed);
     let until = arguments.until;
@@ -142,7 +142,7 @@ fn finish(json: bool, variant: &Variant, report: Report, measures: &Measures, st
         }
     }
     for (index, fault) in experiment.faults.iter().enumerate() {
-        if matches!(fault.what, Harm::Frame(_)) && !measures.fault_at.contains_key(&index) {
+        if matches!(fault.what, FaultKind::Frame(_)) && !measures.fault_at.contains_key(&index) {
             eprintln!("steplog: fault {} met no frame", index + 1);
         }
     }

@@ -12,7 +12,7 @@ use super::run::parse_instant;
 use super::{Outcome, print};
 use crate::experiment::Lab;
 use crate::node::{Command, ConnId, Duration, EffectKind, Input, Instant, Note, Reply};
-use crate::sim::{self, Cause, Event, Fault, Frame, Frames, ProcessId, Store, What, WriteId};
+use crate::sim::{self, Cause, Event, EventKind, Fault, Frame, Frames, ProcessId, Store, WriteId};
 use crate::wire::ApiKey;
 
 /// Print every event of a run in virtual time: the trace that the page shows.
@@ -102,7 +102,7 @@ impl Teller<'_> {
             }
         };
         match &event.what {
-            What::Handled { input, .. } => match input {
+            EventKind::Handled { input, .. } => match input {
                 Input::Started => tell("started", Json::Null),
                 Input::Listening { address, .. } => {
                     tell("listening", json!({"address": format!("{}:{}", address.host, address.port)}));
@@ -129,28 +129,28 @@ impl Teller<'_> {
                     tell("command", details);
                 }
             },
-            What::Fault(Fault::Frame { write, action }) => {
+            EventKind::Fault(Fault::Frame { write, action }) => {
                 let details = json!({"fault": action.name(), "for_us": action.span().0, "frame": self.written(*write)});
                 tell("fault", details);
             }
-            What::Fault(fault) => tell("fault", json!({"fault": variant(json!(fault))})),
-            What::Booted { .. } => tell("booted", Json::Null),
-            What::Buffered { conn, len, .. } => {
+            EventKind::Fault(fault) => tell("fault", json!({"fault": variant(json!(fault))})),
+            EventKind::Booted { .. } => tell("booted", Json::Null),
+            EventKind::Buffered { conn, len, .. } => {
                 tell("buffered", json!({"connection": number_of(*conn), "bytes": len}));
             }
-            What::ConnectRefused { by, .. } => tell("connect-refused", json!({"peer": self.name(*by)})),
-            What::Lost { conn, len, place, why, .. } => {
+            EventKind::ConnectRefused { by, .. } => tell("connect-refused", json!({"peer": self.name(*by)})),
+            EventKind::Lost { conn, len, place, why, .. } => {
                 tell("lost", json!({"connection": number_of(*conn), "bytes": len, "place": place, "why": why}));
             }
-            What::Woke { .. } => tell("woke", Json::Null),
-            What::Line { program, line } => {
+            EventKind::Woke { .. } => tell("woke", Json::Null),
+            EventKind::Line { program, line } => {
                 let client = self.lab.experiment().clients.get(*program as usize);
                 let name = client.map_or("", |client| client.name.as_str());
                 let lines = self.lab.experiment().program_of(name).map(|program| &program.lines);
                 let text = lines.and_then(|lines| lines.get(*line as usize)).map(|text| text.trim());
                 tell("line", json!({"program": name, "line": line + 1, "text": text}));
             }
-            What::CommandLost { call, .. } => tell("command-lost", json!({"call": call.0})),
+            EventKind::CommandLost { call, .. } => tell("command-lost", json!({"call": call.0})),
         }
     }
 

@@ -7,7 +7,7 @@ use tokio::sync::mpsc;
 
 use super::clients::{Answer, Clients};
 use super::{Action, Cluster, NodeEvent, PlaceError, Ran, Seen};
-use crate::experiment::{Death, Fault, Harm, Order, Programs, Turn, Until, When};
+use crate::experiment::{Death, Fault, FaultKind, Order, Programs, Turn, Until, When};
 use crate::native::proxy::{Met, Proxies};
 use crate::native::shell::Clock;
 use crate::node::{Duration, Instant};
@@ -179,7 +179,7 @@ impl Director {
                 Some((_, index, step @ (Step::CutLink | Step::MendLink))) => {
                     self.programs.fault_began(now, index);
                     let fault = self.programs.experiment().faults.get(index);
-                    if let Some(Harm::CutLink { between, one_way, .. }) = fault.map(|fault| &fault.what) {
+                    if let Some(FaultKind::CutLink { between, one_way, .. }) = fault.map(|fault| &fault.what) {
                         proxies.silences.set(between, *one_way, step == Step::CutLink);
                     }
                 }
@@ -193,31 +193,31 @@ impl Director {
 fn steps_of(fault: &Fault) -> Vec<(Duration, Step)> {
     let at_once = |action| vec![(Duration::ZERO, Step::Act(action))];
     match &fault.what {
-        Harm::Down { how, .. } => match how {
+        FaultKind::Down { how, .. } => match how {
             Death::Kill { dying: Duration::ZERO } => at_once(Action::Kill),
             Death::Kill { dying } => vec![(Duration::ZERO, Step::Act(Action::Stop)), (*dying, Step::Act(Action::Kill))],
             Death::Shutdown => at_once(Action::Terminate),
             Death::PowerCut { batches } => at_once(Action::PowerCut { batches: *batches }),
             Death::DiskLost => at_once(Action::LoseDisk),
         },
-        Harm::Pause { .. } => at_once(Action::Stop),
-        Harm::CutLink { .. } => vec![(Duration::ZERO, Step::CutLink)],
-        Harm::Frame(_) => vec![(Duration::ZERO, Step::Count)],
+        FaultKind::Pause { .. } => at_once(Action::Stop),
+        FaultKind::CutLink { .. } => vec![(Duration::ZERO, Step::CutLink)],
+        FaultKind::Frame(_) => vec![(Duration::ZERO, Step::Count)],
         // The places refuse it.
-        Harm::LogDir { .. } => Vec::new(),
+        FaultKind::LogDir { .. } => Vec::new(),
     }
 }
 
 /// What ends a fault, so long after it is to end.
 fn end_of(fault: &Fault, timing: Timing) -> Option<(Duration, Step)> {
     match &fault.what {
-        Harm::Down { restart, .. } => {
+        FaultKind::Down { restart, .. } => {
             let boot = restart.as_ref()?.boot;
             Some((if timing.boot_is_ours { boot } else { Duration::ZERO }, Step::Act(Action::Start)))
         }
-        Harm::Pause { .. } => Some((Duration::ZERO, Step::Act(Action::Continue))),
-        Harm::CutLink { .. } => Some((Duration::ZERO, Step::MendLink)),
-        Harm::Frame(_) | Harm::LogDir { .. } => None,
+        FaultKind::Pause { .. } => Some((Duration::ZERO, Step::Act(Action::Continue))),
+        FaultKind::CutLink { .. } => Some((Duration::ZERO, Step::MendLink)),
+        FaultKind::Frame(_) | FaultKind::LogDir { .. } => None,
     }
 }
 

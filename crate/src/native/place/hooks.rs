@@ -11,7 +11,7 @@ use tokio::sync::mpsc;
 
 use super::director::{Timing, actions_of};
 use super::{Action, Cluster, NodeEvent, PlaceError, Seen, comparison, probe};
-use crate::experiment::{Experiment, Harm, Measures, Party, Role};
+use crate::experiment::{Experiment, FaultKind, Measures, Party, Role};
 use crate::native::shell::Clock;
 use crate::node::{Address, Instant};
 
@@ -147,11 +147,11 @@ impl Foreign {
 }
 
 /// Our proxies stand between our clients and the cluster, never within it.
-fn is_between_nodes(harm: &Harm) -> bool {
+fn is_between_nodes(harm: &FaultKind) -> bool {
     match harm {
-        Harm::CutLink { between, .. } => between.iter().all(|party| matches!(party, Party::Node(_))),
-        Harm::Frame(fault) => matches!(fault.client, Party::Node(_)),
-        Harm::Down { .. } | Harm::Pause { .. } | Harm::LogDir { .. } => false,
+        FaultKind::CutLink { between, .. } => between.iter().all(|party| matches!(party, Party::Node(_))),
+        FaultKind::Frame(fault) => matches!(fault.client, Party::Node(_)),
+        FaultKind::Down { .. } | FaultKind::Pause { .. } | FaultKind::LogDir { .. } => false,
     }
 }
 

@@ -14,7 +14,7 @@ mod processes;
 use std::path::Path;
 use std::sync::Arc;
 
-use crate::experiment::{Experiment, Harm, Measures, Programs, Role};
+use crate::experiment::{Experiment, FaultKind, Measures, Programs, Role};
 use crate::native::proxy::Proxies;
 use crate::native::shell::Clock;
 use crate::node::{Address, Duration, Instant};
@@ -182,7 +182,7 @@ async fn proxies(
 
 /// No signal makes a directory fail, and a node that runs has its files open.
 fn refuse_failing_log_dirs(experiment: &Experiment) -> Result<(), PlaceError> {
-    match experiment.faults.iter().any(|fault| matches!(fault.what, Harm::LogDir { .. })) {
+    match experiment.faults.iter().any(|fault| matches!(fault.what, FaultKind::LogDir { .. })) {
         true => Err(PlaceError::CannotDo(
             "log directories fail only in the simulator: run it without --real or --bootstrap".to_owned(),
         )),

@@ -10,7 +10,7 @@ use tokio::sync::mpsc;
 
 use super::director::Timing;
 use super::{Action, Cluster, NodeEvent, PlaceError, Seen};
-use crate::experiment::{Death, Experiment, Fault, Harm, Measures, Role, ServerNode};
+use crate::experiment::{Death, Experiment, Fault, FaultKind, Measures, Role, ServerNode};
 use crate::log::LOG_SUFFIX;
 use crate::native::nodes::{Life, NodeProcess, Ports, TemporaryDirectory};
 use crate::native::proxy::Proxies;
@@ -295,7 +295,7 @@ impl Node {
             arguments.extend(["--feature".into(), format!("{name}={level}").into()]);
         }
         let flushes = directory.join(format!("node-{}.flushes", node.id));
-        let loses_power = |fault: &Fault| matches!(fault.what, Harm::Down { how: Death::PowerCut { .. }, .. });
+        let loses_power = |fault: &Fault| matches!(fault.what, FaultKind::Down { how: Death::PowerCut { .. }, .. });
         if experiment.faults.iter().any(loses_power) {
             arguments.extend(["--flushes".into(), flushes.clone().into()]);
         }

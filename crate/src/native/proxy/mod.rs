@@ -20,7 +20,7 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::{Notify, mpsc};
 
 pub use self::silence::Silences;
-use crate::experiment::{Direction, Experiment, FrameFault, Harm, Party, Role};
+use crate::experiment::{Direction, Experiment, FaultKind, FrameFault, Party, Role};
 use crate::native::nodes::HOST;
 use crate::native::shell::{Clock, Routes};
 use crate::node::{Address, Instant};
@@ -76,7 +76,7 @@ impl Proxies {
         clock: Clock,
     ) -> io::Result<Proxies> {
         let faults = experiment.faults.iter().enumerate().filter_map(|(index, fault)| match &fault.what {
-            Harm::Frame(fault) => Some(Trap { index, fault: fault.clone(), armed: false, seen: 0 }),
+            FaultKind::Frame(fault) => Some(Trap { index, fault: fault.clone(), armed: false, seen: 0 }),
             _ => None,
         });
         Proxies::listen(named(experiment), faults.collect(), address, clock).await
@@ -141,8 +141,8 @@ fn named(experiment: &Experiment) -> BTreeSet<Way> {
     let mut pairs = BTreeSet::new();
     for fault in &experiment.faults {
         match &fault.what {
-            Harm::Frame(fault) => _ = pairs.insert((fault.client.clone(), fault.node, fault.listener)),
-            Harm::CutLink { between: [one, other], .. } => {
+            FaultKind::Frame(fault) => _ = pairs.insert((fault.client.clone(), fault.node, fault.listener)),
+            FaultKind::CutLink { between: [one, other], .. } => {
                 for (client, server) in [(one, other), (other, one)] {
                     let Party::Node(id) = server else { continue };
                     let roles =
@@ -150,7 +150,7 @@ fn named(experiment: &Experiment) -> BTreeSet<Way> {
                     pairs.extend(roles.map(|role| (client.clone(), *id, *role)));
                 }
             }
-            Harm::Down { .. } | Harm::Pause { .. } | Harm::LogDir { .. } => {}
+            FaultKind::Down { .. } | FaultKind::Pause { .. } | FaultKind::LogDir { .. } => {}
         }
     }
     pairs

@@ -2,13 +2,13 @@
 
 use crate::experiment::Lab;
 use crate::node::{EffectKind, Input, Reply};
-use crate::sim::{Event, What};
+use crate::sim::{Event, EventKind};
 
 /// Each line starts with the event's ordinal, the milliseconds since t = 0, and the process.
 pub(super) fn format(event: &Event, lab: &Lab) -> String {
     let first = match &event.what {
-        What::Fault(fault) => Some(format!("fault {fault:?}")),
-        What::Handled { input: Input::Command(call, command), .. } => Some(format!("call {} {command:?}", call.0)),
+        EventKind::Fault(fault) => Some(format!("fault {fault:?}")),
+        EventKind::Handled { input: Input::Command(call, command), .. } => Some(format!("call {} {command:?}", call.0)),
         _ => None,
     };
     let effects = event.effects().iter().filter_map(|effect| match &effect.kind {

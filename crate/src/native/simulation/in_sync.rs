@@ -6,7 +6,7 @@
 
 use crate::node::{EffectKind, Note, TopicPartition};
 use crate::ordered::{BTreeMap, BTreeSet};
-use crate::sim::{Event, Invariants, ProcessId, What};
+use crate::sim::{Event, EventKind, Invariants, ProcessId};
 
 /// What acks=all could not promise any more.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -14,7 +14,7 @@ pub enum Unsafe {
     /// This node is in sync and lacks the committed record at this offset: elected, it would lose it.
     InSyncWithout { node: i32, offset: i64 },
     /// The leader took a record while so few were in sync that it could not be committed.
-    TakenInVain { leader: ProcessId, offset: i64, in_sync: usize },
+    AppendedBelowMinIsr { leader: ProcessId, offset: i64, in_sync: usize },
 }
 
 /// A partition as the cluster has decided it last.
@@ -71,8 +71,8 @@ impl InSync {
     /// Takes the next event, which `logs` have taken already.
     pub fn observe(&mut self, event: &Event, logs: &Invariants) -> Option<(TopicPartition, Unsafe)> {
         let (process, effects) = match &event.what {
-            What::Handled { process, effects, .. } => (process, effects),
-            What::Booted { process } => {
+            EventKind::Handled { process, effects, .. } => (process, effects),
+            EventKind::Booted { process } => {
                 self.returning.insert(*process);
                 for decided in self.partitions.values_mut() {
                     decided.leaders.remove(process);
@@ -160,6 +160,6 @@ impl InSync {
     fn in_vain(&self, leader: ProcessId, partition: &TopicPartition, offset: i64) -> Option<Unsafe> {
         let in_sync = self.partitions.get(partition)?.leaders.get(&leader)?.in_sync_at_most();
         let min_isr = *self.min_isr.get(&partition.topic)?;
-        (in_sync < min_isr).then_some(Unsafe::TakenInVain { leader, offset, in_sync })
+        (in_sync < min_isr).then_some(Unsafe::AppendedBelowMinIsr { leader, offset, in_sync })
     }
 }

@@ -12,7 +12,7 @@ mod stories;
 use std::sync::Arc;
 
 use super::experiment;
-use crate::experiment::{Experiment, Lab, Place};
+use crate::experiment::{Experiment, Lab, RunMode};
 use crate::node::{Duration, Invariant, Rule, TopicPartition};
 use crate::ordered::BTreeMap;
 use crate::sim::{Breach, Broken, Event, Invariants, Replayable};
@@ -54,7 +54,7 @@ impl Failure {
                 Breach::AcknowledgedLost { .. } => Invariant::AcknowledgedIsKept,
             },
             Failure::Unsafe(_, _, Unsafe::InSyncWithout { .. }) => Invariant::InSyncHasCommitted,
-            Failure::Unsafe(_, _, Unsafe::TakenInVain { .. }) => Invariant::NothingTakenInVain,
+            Failure::Unsafe(_, _, Unsafe::AppendedBelowMinIsr { .. }) => Invariant::NothingTakenInVain,
             Failure::Violated(_, violation) => violation.invariant,
             Failure::Fact(_) | Failure::Stuck(_) => return None,
         })
@@ -80,7 +80,7 @@ impl std::fmt::Display for Failure {
                     Unsafe::InSyncWithout { node, offset } => {
                         write!(f, "broker {node} is in sync without the committed offset {offset}")
                     }
-                    Unsafe::TakenInVain { offset, in_sync, .. } => {
+                    Unsafe::AppendedBelowMinIsr { offset, in_sync, .. } => {
                         write!(f, "offset {offset} was taken with only {in_sync} in sync")
                     }
                 }
@@ -197,7 +197,7 @@ pub(crate) fn watch_and_log(
         return Err(Failure::Stuck(format!("not done after {} s: {}", RUN_MAX.as_ms() / 1000, unfinished(&lab))));
     }
     watch.finish(&lab)?;
-    let report = lab.report(Place::Run, true);
+    let report = lab.report(RunMode::Run, true);
     match report.facts.iter().find(|fact| fact.holds == Some(false)) {
         Some(fact) => Err(Failure::Fact(format!("{} is {:?}", fact.name, fact.value))),
         None => Ok(()),

@@ -3,7 +3,7 @@
 use super::Observer;
 use super::history::Received;
 use crate::experiment::ProcessedRecord;
-use crate::experiment::program::What;
+use crate::experiment::program::StatementKind;
 use crate::node::TopicPartition;
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::view::{GroupView, Status};
@@ -49,7 +49,7 @@ impl<'a> Observer<'a> {
     pub fn consumed(&self, client: usize) -> Option<Vec<Consumed<'a>>> {
         let (lab, history) = (self.snapshot.lab, self.history.clients.get(client)?);
         let program = lab.experiment().program_of(&lab.experiment().clients.get(client)?.name)?;
-        program.steps.iter().find(|step| matches!(step.what, What::Handle { .. }))?;
+        program.steps.iter().find(|step| matches!(step.what, StatementKind::Handle { .. }))?;
 
         // When each offset was first processed in the group: time, member, and index in the member's list.
         let mut first = BTreeMap::new();

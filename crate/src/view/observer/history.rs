@@ -7,7 +7,7 @@ use crate::node::{
     CallId, Command, Effect, EffectKind, Input, Note, ProducerRecord, RawAnswer, RebalanceEvent, Reply, TopicPartition,
 };
 use crate::ordered::{BTreeMap, BTreeSet};
-use crate::sim::{Event, Fault, FrameAction, LostWhy, ProcessId, What, WriteId};
+use crate::sim::{Event, EventKind, Fault, FrameAction, LostWhy, ProcessId, WriteId};
 use crate::view::{Snapshot, Status};
 use crate::wire::ErrorCode;
 
@@ -188,15 +188,15 @@ impl History {
 
     fn add(&mut self, snapshot: &Snapshot<'_>, event: &Event) {
         match &event.what {
-            What::Fault(fault) => self.fault(snapshot, event, *fault),
-            What::Lost { write, why, .. } => {
+            EventKind::Fault(fault) => self.fault(snapshot, event, *fault),
+            EventKind::Lost { write, why, .. } => {
                 let Some(write) = WriteId::of(*write) else { return };
                 if *why == LostWhy::Cut || self.requests.contains_key(&write) {
                     self.frame_faults.insert(write);
                 }
                 self.left_network(write);
             }
-            What::Handled { process, input, effects } => match client_of(snapshot.lab, *process) {
+            EventKind::Handled { process, input, effects } => match client_of(snapshot.lab, *process) {
                 Some(client) => self.client_event(client, event, input, effects),
                 None => self.server_event(snapshot, event, *process),
             },
@@ -227,7 +227,7 @@ impl History {
         self.went_down.insert(process, status);
         if let Some(client) = client_of(snapshot.lab, process).and_then(|client| self.clients.get_mut(client)) {
             client.crash_line = match event.cause.and_then(|cause| snapshot.event(cause.event.ordinal)) {
-                Some(Event { what: What::Line { line, .. }, .. }) => Some(*line),
+                Some(Event { what: EventKind::Line { line, .. }, .. }) => Some(*line),
                 _ => None,
             };
         }
@@ -494,10 +494,10 @@ fn set_pending_state(sends: &mut [Send], ids: &[usize], state: SendState) {
 
 /// The frame that a process reads in this event. For a copy made by the network, the original.
 fn frame_read(snapshot: &Snapshot<'_>, event: &Event) -> Option<WriteId> {
-    let What::Handled { input: Input::Bytes { .. }, .. } = event.what else { return None };
+    let EventKind::Handled { input: Input::Bytes { .. }, .. } = event.what else { return None };
     let cause = event.cause?;
     WriteId::of(cause).or_else(|| match snapshot.event(cause.event.ordinal)?.what {
-        What::Fault(Fault::Frame { write, .. }) => Some(write),
+        EventKind::Fault(Fault::Frame { write, .. }) => Some(write),
         _ => None,
     })
 }

@@ -3,7 +3,7 @@
 use super::{FrameNames, Run};
 use crate::experiment::{Action, Setting};
 use crate::node::{CallId, Command, Input};
-use crate::sim::{Astray, Event, Fault, FrameAction, What, WriteId};
+use crate::sim::{Event, EventKind, Fault, FrameAction, ReplayDiverged, WriteId};
 use crate::view::action::{Entry, FrameFaultKind, TimePosition, UserAction};
 use crate::view::story::StoryBuilder;
 
@@ -36,11 +36,11 @@ pub(super) struct Taken {
 impl Taken {
     pub(super) fn observe(&mut self, event: &Event) {
         let is_it = match (&self.intervention, &event.what) {
-            (Intervention::FrameFault(write, _), What::Fault(Fault::Frame { write: of, .. })) => write == of,
-            (Intervention::Reconfigure(_), What::Handled { input: Input::Command(_, command), .. }) => {
+            (Intervention::FrameFault(write, _), EventKind::Fault(Fault::Frame { write: of, .. })) => write == of,
+            (Intervention::Reconfigure(_), EventKind::Handled { input: Input::Command(_, command), .. }) => {
                 matches!(command, Command::Configure { .. })
             }
-            (Intervention::Reconfigure(_), What::CommandLost { call, .. }) => *call == CallId::NONE,
+            (Intervention::Reconfigure(_), EventKind::CommandLost { call, .. }) => *call == CallId::NONE,
             _ => false,
         };
         if is_it && event.id.ordinal >= self.ordinal {
@@ -102,7 +102,7 @@ impl Run {
     }
 
     /// Moves to just after a frame was sent, unless it is in flight at the position. False if no fault can affect it.
-    pub fn seek_in_flight(&mut self, write: WriteId) -> Result<bool, Astray> {
+    pub fn seek_in_flight(&mut self, write: WriteId) -> Result<bool, ReplayDiverged> {
         if !self.is_in_flight(write) {
             self.seek_event(write.ordinal)?;
         }
@@ -162,7 +162,11 @@ impl Run {
         }
     }
 
-    fn seek_position(&mut self, TimePosition { us, events }: TimePosition, earliest: u64) -> Result<(), Astray> {
+    fn seek_position(
+        &mut self,
+        TimePosition { us, events }: TimePosition,
+        earliest: u64,
+    ) -> Result<(), ReplayDiverged> {
         self.seek(us)?;
         let surplus = self.events_at(us, self.ordinal()).saturating_sub(events);
         let ordinal = earliest.max(self.ordinal() - surplus as u64);

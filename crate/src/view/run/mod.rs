@@ -17,7 +17,7 @@ use super::story::{StepKind, Story, StoryBuilder, since};
 use super::{Snapshot, Unplayable};
 use crate::experiment::{Experiment, Lab};
 use crate::node::Instant;
-use crate::sim::{Astray, Event, Replayable, Store, Timeline};
+use crate::sim::{Event, ReplayDiverged, Replayable, Store, Timeline};
 
 /// A cluster on its way to t = 0.
 pub(super) struct WarmUp {
@@ -139,27 +139,27 @@ impl Run {
     }
 
     /// Moves to just after the last event at or before `at`.
-    pub fn seek(&mut self, at: i64) -> Result<(), Astray> {
+    pub fn seek(&mut self, at: i64) -> Result<(), ReplayDiverged> {
         self.seek_unclamped(at.min(self.story().end))
     }
 
     /// As [`Run::seek`], but the clock may pass the last event.
-    pub fn seek_unclamped(&mut self, at: i64) -> Result<(), Astray> {
+    pub fn seek_unclamped(&mut self, at: i64) -> Result<(), ReplayDiverged> {
         self.timeline.seek_computed(Instant(self.begun.0 + at.max(0).unsigned_abs())).map(|_| ())
     }
 
     /// Moves to where `ordinal` events have happened.
-    pub fn seek_ordinal(&mut self, ordinal: u64) -> Result<(), Astray> {
+    pub fn seek_ordinal(&mut self, ordinal: u64) -> Result<(), ReplayDiverged> {
         self.timeline.seek_ordinal(ordinal.min(self.story().next_ordinal())).map(|_| ())
     }
 
     /// Moves to just after this event.
-    pub fn seek_event(&mut self, event: u64) -> Result<(), Astray> {
+    pub fn seek_event(&mut self, event: u64) -> Result<(), ReplayDiverged> {
         self.seek_ordinal(event.saturating_add(1))
     }
 
     /// Moves to the next or previous stop, if there is one.
-    pub fn step(&mut self, kind: StepKind, forward: bool, fold: bool) -> Result<(), Astray> {
+    pub fn step(&mut self, kind: StepKind, forward: bool, fold: bool) -> Result<(), ReplayDiverged> {
         match self.story().step(kind, forward, self.ordinal(), fold) {
             Some(ordinal) => self.seek_ordinal(ordinal),
             None => Ok(()),

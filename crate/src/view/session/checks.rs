@@ -4,7 +4,7 @@ use serde::Serialize;
 
 use super::{Session, SessionError};
 use crate::experiment::expression::{Expr, Value};
-use crate::experiment::{Expected, Fact, FactKind, Judged, Place, Text};
+use crate::experiment::{Expected, Fact, FactKind, Judged, RunMode, Text};
 use crate::sim::{Breach, Broken};
 use crate::view::run::Run;
 
@@ -110,7 +110,7 @@ impl Session {
         let (lab, has_ended) = (run.frontier(), run.has_ended());
         let measures = lab.programs().measures();
         let report =
-            self.variant().report(lab.report(Place::Page, has_ended && self.journal().is_scripted()), measures);
+            self.variant().report(lab.report(RunMode::Page, has_ended && self.journal().is_scripted()), measures);
         let facts = lab.experiment().facts.iter().zip(report.facts);
         Ok(Checks {
             facts: facts.map(|(fact, judged)| fact_view(fact, judged, has_ended)).collect(),

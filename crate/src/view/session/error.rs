@@ -3,7 +3,7 @@
 use std::fmt;
 
 use crate::experiment::UnknownChoice;
-use crate::sim::Astray;
+use crate::sim::ReplayDiverged;
 use crate::view::Unplayable;
 use crate::view::action::SPAN_US_MAX;
 
@@ -57,8 +57,8 @@ impl From<Unplayable> for SessionError {
     }
 }
 
-impl From<Astray> for SessionError {
-    fn from(error: Astray) -> SessionError {
+impl From<ReplayDiverged> for SessionError {
+    fn from(error: ReplayDiverged) -> SessionError {
         SessionError::Run(error.into())
     }
 }

@@ -4,7 +4,7 @@ use serde::Serialize;
 
 use super::{Session, SessionError};
 use crate::node::{Command, Input};
-use crate::sim::{What, WriteId};
+use crate::sim::{EventKind, WriteId};
 use crate::view::observer::display_text;
 use crate::view::run::Run;
 use crate::view::story::{DELIVERED, IN_FLIGHT};
@@ -110,7 +110,7 @@ pub struct WhyStep {
 /// The value that a program passed to `send`.
 fn record_value(run: &Run, record: i64) -> Option<String> {
     let sent = run.story().records.get(usize::try_from(record).ok()?)?.sent;
-    let What::Handled { input: Input::Command(_, Command::Send(record)), .. } = &run.event(sent)?.what else {
+    let EventKind::Handled { input: Input::Command(_, Command::Send(record)), .. } = &run.event(sent)?.what else {
         return None;
     };
     Some(record.value.as_ref().map_or_else(|| "null".to_owned(), |value| display_text(value)))

@@ -11,7 +11,7 @@ use super::{LineChange, Story, since};
 use crate::experiment::{Experiment, Lab};
 use crate::node::{Instant, TopicPartition};
 use crate::ordered::BTreeMap;
-use crate::sim::{Event, Events, Frames, Invariants, ProcessId, What};
+use crate::sim::{Event, EventKind, Events, Frames, Invariants, ProcessId};
 
 #[derive(Clone)]
 pub(in crate::view) struct StoryBuilder {
@@ -79,7 +79,7 @@ impl StoryBuilder {
         self.observe_marks(event, lab);
         self.mark_processed(event, lab);
         self.observe_frames(event, events);
-        if let What::Line { program, line } = event.what {
+        if let EventKind::Line { program, line } = event.what {
             self.story.lines.entry(program as usize).or_default().push(LineChange { event: ordinal, line });
         }
     }

@@ -6,7 +6,7 @@ use super::{StoryBuilder, since};
 use crate::disk::Slice;
 use crate::node::{CloseReason, ConnId, EffectKind, Input, OpenedBy};
 use crate::ordered::BTreeMap;
-use crate::sim::{Cause, Event, Events, Frame, Outcome, ProcessId, What};
+use crate::sim::{Cause, Event, EventKind, Events, Frame, Outcome, ProcessId};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
@@ -170,19 +170,19 @@ impl StoryBuilder {
     fn add_control_row(&mut self, event: &Event, events: &dyn Events) -> Option<()> {
         let cause = events.get(event.cause?.event)?;
         let (from, to, conn, kind, background) = match &event.what {
-            What::Handled { process, input: Input::Opened { conn, by, .. }, .. } => {
+            EventKind::Handled { process, input: Input::Opened { conn, by, .. }, .. } => {
                 self.rows.ends.insert(*conn, *process);
                 let opener = cause.process().filter(|_| matches!(by, OpenedBy::Listener(_)))?;
                 (opener, *process, conn.0 / 2, FrameKind::Syn, true)
             }
-            What::ConnectRefused { process, by } => {
+            EventKind::ConnectRefused { process, by } => {
                 self.rows.refusers.insert(*by, *process);
                 (*by, *process, NO_CONNECTION, FrameKind::Syn, true)
             }
-            What::Handled { process, input: Input::ConnectFailed { why: CloseReason::Refused, .. }, .. } => {
+            EventKind::Handled { process, input: Input::ConnectFailed { why: CloseReason::Refused, .. }, .. } => {
                 (self.rows.refusers.remove(process)?, *process, NO_CONNECTION, FrameKind::Rst, true)
             }
-            What::Handled { process, input: Input::Closed { conn, why }, .. } => {
+            EventKind::Handled { process, input: Input::Closed { conn, why }, .. } => {
                 let peer = *self.rows.ends.get(&ConnId(conn.0 ^ 1))?;
                 let reset = *why == CloseReason::Reset;
                 (peer, *process, conn.0 / 2, if reset { FrameKind::Rst } else { FrameKind::Fin }, !reset)

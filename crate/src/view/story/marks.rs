@@ -4,7 +4,7 @@ use super::StoryBuilder;
 use super::coordination::Label;
 use crate::experiment::Lab;
 use crate::node::{CallId, Command, EffectKind, Input, Note, Reply, TopicPartition};
-use crate::sim::{Event, Fault, FrameAction, What, WriteId};
+use crate::sim::{Event, EventKind, Fault, FrameAction, WriteId};
 
 /// What a mark says, and the meaning of its `a` and `b`. From `GroupState` on, `b` is the index of a text.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize)]
@@ -146,17 +146,17 @@ impl StoryBuilder {
     pub(super) fn observe_marks(&mut self, event: &Event, lab: &Lab) {
         let process = match &event.what {
             // A frame fault is shown beside the sender, and a cut link beside its first end.
-            What::Fault(Fault::Frame { write, .. }) => {
+            EventKind::Fault(Fault::Frame { write, .. }) => {
                 let mut frames = self.frames.all().iter().rev();
                 frames.find(|frame| WriteId::of(frame.write) == Some(*write)).map(|frame| frame.from)
             }
-            What::Fault(Fault::CutLink { between, .. } | Fault::MendLink { between, .. }) => Some(between.0),
+            EventKind::Fault(Fault::CutLink { between, .. } | Fault::MendLink { between, .. }) => Some(between.0),
             _ => event.process(),
         };
         let Some(lane) = process.and_then(|process| self.lane(process)) else { return };
         match &event.what {
-            What::Fault(fault) => self.mark_fault(lane, fault),
-            What::Handled { process, input, effects } => {
+            EventKind::Fault(fault) => self.mark_fault(lane, fault),
+            EventKind::Handled { process, input, effects } => {
                 if let Input::Command(call, command) = input {
                     self.mark_command(lane, *call, command, self.sets(*process, "group.id"));
                 }

@@ -2,7 +2,7 @@
 
 use super::{Outage, StoryBuilder};
 use crate::node::Note;
-use crate::sim::{Event, Fault, What};
+use crate::sim::{Event, EventKind, Fault};
 
 impl StoryBuilder {
     pub(super) fn observe_outages(&mut self, event: &Event) {
@@ -16,27 +16,30 @@ impl StoryBuilder {
         let last = outages.iter().rposition(|outage| outage.lane == lane);
         let new = Outage { lane, dying: at, dead: at, start: None, serving: None };
         match (&event.what, last) {
-            (What::Fault(Fault::Die { .. }), _) => outages.push(new),
-            (What::Fault(Fault::Stop(_)), _) => {
+            (EventKind::Fault(Fault::Die { .. }), _) => outages.push(new),
+            (EventKind::Fault(Fault::Stop(_)), _) => {
                 self.paused.push(outages.len());
                 outages.push(new);
             }
             // A `restart` after `close` kills a client that has already ended.
-            (What::Fault(Fault::Kill(_)), _) if self.closed[lane] => {}
+            (EventKind::Fault(Fault::Kill(_)), _) if self.closed[lane] => {}
             // A controlled shutdown counts from its start, although the broker serves until it has moved its leaders.
-            (What::Fault(Fault::Kill(_) | Fault::Shutdown(_) | Fault::PowerCut { .. } | Fault::LoseDisk(_)), _) => {
+            (
+                EventKind::Fault(Fault::Kill(_) | Fault::Shutdown(_) | Fault::PowerCut { .. } | Fault::LoseDisk(_)),
+                _,
+            ) => {
                 self.paused.retain(|outage| Some(*outage) != last);
                 match last.filter(|last| outages[*last].start.is_none()) {
                     Some(last) => outages[last].dead = at,
                     None => outages.push(new),
                 }
             }
-            (What::Fault(Fault::Continue(_)), Some(last)) => {
+            (EventKind::Fault(Fault::Continue(_)), Some(last)) => {
                 self.paused.retain(|outage| *outage != last);
                 outages[last] = Outage { dead: at, start: Some(at), serving: Some(at), ..outages[last] };
             }
-            (What::Fault(Fault::Start { .. }), Some(last)) => _ = outages[last].start.get_or_insert(at),
-            (What::Handled { .. }, Some(last))
+            (EventKind::Fault(Fault::Start { .. }), Some(last)) => _ = outages[last].start.get_or_insert(at),
+            (EventKind::Handled { .. }, Some(last))
                 if is_client || event.notes().any(|note| matches!(note, Note::Serving { .. })) =>
             {
                 outages[last].serving.get_or_insert(at);

@@ -4,7 +4,7 @@ use super::StoryBuilder;
 use crate::experiment::Lab;
 use crate::node::{CallId, Command, ConnId, Effect, EffectKind, EventId, Input, Note, Reply, TopicPartition};
 use crate::ordered::BTreeMap;
-use crate::sim::{Event, Events, Header, ProcessId, What};
+use crate::sim::{Event, EventKind, Events, Header, ProcessId};
 use crate::view::state::marker_at;
 
 /// A batch header of 61 bytes and a control record of 17.
@@ -145,7 +145,7 @@ impl RecordIndex {
 
 impl StoryBuilder {
     pub(super) fn observe_records(&mut self, event: &Event, lab: &Lab, events: &dyn Events) {
-        let What::Handled { process, input, effects } = &event.what else { return };
+        let EventKind::Handled { process, input, effects } = &event.what else { return };
         let (ordinal, lane) = (event.id.ordinal, self.lane(*process));
         if let (Input::Command(call, command), Some(lane)) = (input, lane) {
             self.add_call(ordinal, lane, *call, command);

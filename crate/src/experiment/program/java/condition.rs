@@ -5,7 +5,7 @@ use super::file::class_name;
 use super::source::{comment, list, number, string};
 use super::writer::{Peer, Writer};
 use crate::experiment::expression::{Expr, Fate, Function, Operator, Value};
-use crate::experiment::program::{Program, What};
+use crate::experiment::program::{Program, StatementKind};
 use crate::experiment::{Asks, Experiment, Field};
 
 /// A Java expression.
@@ -192,9 +192,9 @@ impl<'a> Writer<'a> {
 
 /// The `wait for` statements that a program starts with: each one's index and client.
 pub(super) fn predecessors(program: &Program) -> impl Iterator<Item = (usize, &str)> {
-    let steps = program.steps.iter().enumerate().filter(|(_, step)| !matches!(step.what, What::Use { .. }));
+    let steps = program.steps.iter().enumerate().filter(|(_, step)| !matches!(step.what, StatementKind::Use { .. }));
     steps.map_while(|(index, step)| match &step.what {
-        What::WaitFor { client } => Some((index, client.as_str())),
+        StatementKind::WaitFor { client } => Some((index, client.as_str())),
         _ => None,
     })
 }

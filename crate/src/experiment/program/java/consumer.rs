@@ -3,8 +3,8 @@
 use super::source::{list, number, partition, string};
 use super::writer::{Writer, handles, milliseconds, text};
 use crate::experiment::program::{
-    ConsumerCall, DatabaseCall, Insert, Offsets, On, POLL_UNTIL_TIMEOUT, PollGoal, Row, StartAt, Step, TransactionCall,
-    What,
+    ConsumerCall, DatabaseCall, Insert, Offsets, On, POLL_UNTIL_TIMEOUT, PollGoal, Row, StartAt, StatementKind, Step,
+    TransactionCall,
 };
 use crate::node::Duration;
 
@@ -15,11 +15,11 @@ impl Writer<'_> {
         self.has(|what| {
             matches!(
                 what,
-                What::ForEachRecord { .. }
-                    | What::Handle { .. }
-                    | What::Drain { .. }
-                    | What::Consumer(ConsumerCall::PollUntil(PollGoal::Records(_)))
-                    | What::Transaction(TransactionCall::SendOffsets(Offsets::Polled))
+                StatementKind::ForEachRecord { .. }
+                    | StatementKind::Handle { .. }
+                    | StatementKind::Drain { .. }
+                    | StatementKind::Consumer(ConsumerCall::PollUntil(PollGoal::Records(_)))
+                    | StatementKind::Transaction(TransactionCall::SendOffsets(Offsets::Polled))
             )
         })
     }
@@ -28,8 +28,8 @@ impl Writer<'_> {
     pub fn collects_records(&self) -> bool {
         let mut steps = self.program.steps.iter().enumerate();
         steps.any(|(index, step)| match step.what {
-            What::Drain { .. } | What::Consumer(ConsumerCall::PollUntil(_)) => true,
-            What::ForEachRecord { .. } => self.counts_iterations(index),
+            StatementKind::Drain { .. } | StatementKind::Consumer(ConsumerCall::PollUntil(_)) => true,
+            StatementKind::ForEachRecord { .. } => self.counts_iterations(index),
             _ => false,
         })
     }

@@ -3,7 +3,7 @@
 use super::condition::finished;
 use super::source::{comment, nested, string};
 use super::writer::{Writer, milliseconds, variable};
-use crate::experiment::program::{Action, Step, What};
+use crate::experiment::program::{Action, StatementKind, Step};
 use crate::experiment::{Client, ClientKind};
 use crate::node::Duration;
 use crate::ordered::BTreeMap;
@@ -26,8 +26,8 @@ impl Writer<'_> {
         let steps = &self.program.steps;
         self.block(0, steps.len());
         self.line = None;
-        let is_stopped = matches!(steps.last(), Some(Step { what: What::Close | What::Crash, .. }));
-        if !is_stopped && self.has(|what| matches!(what, What::Send(send) if !send.awaited)) {
+        let is_stopped = matches!(steps.last(), Some(Step { what: StatementKind::Close | StatementKind::Crash, .. }));
+        if !is_stopped && self.has(|what| matches!(what, StatementKind::Send(send) if !send.awaited)) {
             self.hide("producer.flush();");
         }
         for name in &self.program.counters {
@@ -73,7 +73,7 @@ impl Writer<'_> {
         let mut index = start;
         while let Some(step) = steps.get(index).filter(|_| index < end) {
             let last = step.what.block_end().unwrap_or(index);
-            if catches_crash && matches!(step.what, What::Restart { .. }) {
+            if catches_crash && matches!(step.what, StatementKind::Restart { .. }) {
                 self.hide("} catch (Crash crash) {\n// Continues with the restart.\n}");
                 catches_crash = false;
             }
@@ -105,12 +105,12 @@ impl Writer<'_> {
     /// Whether a crash in the statement at `index` continues at a later statement of the block, or ends the program.
     fn crash_continues_in_block(&self, index: usize, start: usize, end: usize) -> bool {
         let what = |index: usize| self.program.steps.get(index).map(|step| &step.what);
-        let last_of = |index: usize| what(index).and_then(What::block_end).unwrap_or(index);
+        let last_of = |index: usize| what(index).and_then(StatementKind::block_end).unwrap_or(index);
         let last = match what(index) {
-            Some(What::Try { end }) => last_of(*end as usize + 1),
+            Some(StatementKind::Try { end }) => last_of(*end as usize + 1),
             _ => last_of(index),
         };
-        let mut crashes = (index..=last).filter(|index| matches!(what(*index), Some(What::Crash)));
+        let mut crashes = (index..=last).filter(|index| matches!(what(*index), Some(StatementKind::Crash)));
         crashes.any(|crash| self.program.restart_after(crash).map_or(start == 0, |at| last < at && at < end))
     }
 
@@ -124,12 +124,12 @@ impl Writer<'_> {
     }
 
     pub fn open_loop(&mut self, step: &Step) {
-        let depth = self.depth(What::is_loop) + 1;
+        let depth = self.depth(StatementKind::is_loop) + 1;
         let i = nested("i", depth);
         let is_counted = self.counts_iterations(self.step);
         let java = match &step.what {
-            What::Repeat { times, .. } => format!("for (int {i} = 0; {i} < {times}; {i}++) {{"),
-            What::RepeatUntil { condition, .. } => match self.condition(condition, false) {
+            StatementKind::Repeat { times, .. } => format!("for (int {i} = 0; {i} < {times}; {i}++) {{"),
+            StatementKind::RepeatUntil { condition, .. } => match self.condition(condition, false) {
                 unfinished if is_counted => format!("for (int {i} = 0; {unfinished}; {i}++) {{"),
                 unfinished => format!("while ({unfinished}) {{"),
             },
@@ -166,9 +166,9 @@ impl Writer<'_> {
     pub fn close_block(&mut self, head: usize) {
         match self.program.steps.get(head).map(|step| &step.what) {
             // `} catch` closes it.
-            Some(What::Try { .. }) => return,
-            Some(What::Repeat { every, .. }) if *every > Duration::ZERO => self.sleep(*every),
-            Some(What::RepeatUntil { every, .. }) if every.as_ms() > 1 => self.sleep(*every),
+            Some(StatementKind::Try { .. }) => return,
+            Some(StatementKind::Repeat { every, .. }) if *every > Duration::ZERO => self.sleep(*every),
+            Some(StatementKind::RepeatUntil { every, .. }) if every.as_ms() > 1 => self.sleep(*every),
             _ => {}
         }
         self.show("}");
@@ -196,7 +196,7 @@ impl Writer<'_> {
     }
 
     fn restarts_with_overrides(&self) -> bool {
-        self.has(|what| matches!(what, What::Restart { config, .. } if !config.is_empty()))
+        self.has(|what| matches!(what, StatementKind::Restart { config, .. } if !config.is_empty()))
     }
 
     /// Stops the clients as the end of their process would, and drops what the process had in memory.
@@ -213,7 +213,7 @@ impl Writer<'_> {
 
     /// Starts the body of a callback: a killed process runs none.
     pub fn skip_if_killed(&mut self) {
-        if self.has(|what| matches!(what, What::Crash | What::Restart { .. })) {
+        if self.has(|what| matches!(what, StatementKind::Crash | StatementKind::Restart { .. })) {
             self.hide("if (killing) return;");
         }
     }

@@ -4,7 +4,7 @@ use super::control::constructor;
 use super::source::{list, nested, string};
 use super::writer::{Scope, Writer, handles, text, variable};
 use crate::experiment::ClientKind;
-use crate::experiment::program::{Datum, On, SendRecord, Step, TransactionCall, What};
+use crate::experiment::program::{Datum, On, SendRecord, StatementKind, Step, TransactionCall};
 use crate::ordered::BTreeMap;
 
 impl Writer<'_> {
@@ -14,7 +14,8 @@ impl Writer<'_> {
         if catches {
             self.show("try {");
         }
-        let future = if !send.awaited && self.has(|what| matches!(what, What::Await)) { "future = " } else { "" };
+        let future =
+            if !send.awaited && self.has(|what| matches!(what, StatementKind::Await)) { "future = " } else { "" };
         let call = format!("{future}producer.send({}", record(send, &self.scope()));
         self.with_callback(step, &call, "metadata", if send.awaited { ").get();" } else { ");" });
         if ignores_failure {
@@ -30,7 +31,10 @@ impl Writer<'_> {
 
     pub fn await_send(&mut self) {
         let mut earlier = self.program.steps.iter().take(self.step);
-        if !earlier.rfind(|step| matches!(step.what, What::Send(_))).is_some_and(|send| handles(send, On::Error)) {
+        if !earlier
+            .rfind(|step| matches!(step.what, StatementKind::Send(_)))
+            .is_some_and(|send| handles(send, On::Error))
+        {
             return self.show("future.get();");
         }
         self.show("try {\nfuture.get();");
@@ -73,7 +77,11 @@ impl Writer<'_> {
     }
 
     pub fn callback_scope(&self) -> Scope {
-        Scope { iteration: nested("n", self.depth(What::is_loop)), exception: self.new_exception(), ..self.scope() }
+        Scope {
+            iteration: nested("n", self.depth(StatementKind::is_loop)),
+            exception: self.new_exception(),
+            ..self.scope()
+        }
     }
 
     pub fn transaction_call(&mut self, step: &Step, call: &TransactionCall) {

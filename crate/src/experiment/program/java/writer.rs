@@ -2,7 +2,7 @@
 
 use super::JavaLine;
 use super::source::{Line, comment, layout, nested, number, partition, string};
-use crate::experiment::program::{Action, On, Program, Step, Template, What, modulus, next_word};
+use crate::experiment::program::{Action, On, Program, StatementKind, Step, Template, modulus, next_word};
 use crate::experiment::{Client, ClientKind, Experiment};
 use crate::node::Duration;
 
@@ -81,32 +81,32 @@ impl<'a> Writer<'a> {
         self.add(false, text);
     }
 
-    pub fn has(&self, matches: fn(&What) -> bool) -> bool {
+    pub fn has(&self, matches: fn(&StatementKind) -> bool) -> bool {
         self.program.steps.iter().any(|step| matches(&step.what))
     }
 
     /// The number of matching blocks around the current step.
-    pub fn depth(&self, matches: fn(&What) -> bool) -> usize {
+    pub fn depth(&self, matches: fn(&StatementKind) -> bool) -> usize {
         self.program.blocks_around(self.step).filter(|(_, head)| matches(head)).count()
     }
 
     pub fn scope(&self) -> Scope {
-        let caught = nested("e", self.depth(|head| matches!(head, What::Catch { .. })));
+        let caught = nested("e", self.depth(|head| matches!(head, StatementKind::Catch { .. })));
         Scope {
-            iteration: nested("i", self.depth(What::is_loop)),
-            subject: nested("record", self.depth(|head| matches!(head, What::ForEachRecord { .. }))),
+            iteration: nested("i", self.depth(StatementKind::is_loop)),
+            subject: nested("record", self.depth(|head| matches!(head, StatementKind::ForEachRecord { .. }))),
             exception: self.reason(&caught),
         }
     }
 
     /// A name for an exception that differs from those of the `catch` blocks around the current step.
     pub fn new_exception(&self) -> String {
-        nested("e", self.depth(|head| matches!(head, What::Catch { .. })) + 1)
+        nested("e", self.depth(|head| matches!(head, StatementKind::Catch { .. })) + 1)
     }
 
     /// As [`Writer::new_exception`], for a record.
     pub fn new_record(&self) -> String {
-        nested("record", self.depth(|head| matches!(head, What::ForEachRecord { .. })) + 1)
+        nested("record", self.depth(|head| matches!(head, StatementKind::ForEachRecord { .. })) + 1)
     }
 
     /// An admin client's futures wrap the exception that a program prints.
@@ -117,49 +117,51 @@ impl<'a> Writer<'a> {
     pub fn statement(&mut self, step: &Step) {
         let scope = self.scope();
         match &step.what {
-            What::Repeat { .. } | What::ForEachRecord { .. } | What::RepeatUntil { .. } => self.open_loop(step),
-            What::If { condition, .. } => {
+            StatementKind::Repeat { .. } | StatementKind::ForEachRecord { .. } | StatementKind::RepeatUntil { .. } => {
+                self.open_loop(step)
+            }
+            StatementKind::If { condition, .. } => {
                 let condition = self.condition(condition, true);
                 self.show(&format!("if ({condition}) {{"));
             }
-            What::Try { .. } => self.show("try {"),
-            What::Catch { .. } => self.show(&format!("}} catch (Exception {}) {{", self.new_exception())),
-            What::End { head } => self.close_block(*head as usize),
-            What::Use { client } => self.use_producer(client),
-            What::Crash => self.show("crash(); // Stops here: no commit, no close()."),
-            What::Restart { config, after } => self.restart(config, *after),
-            What::Wait(span) => self.sleep(*span),
-            What::WaitFor { client } => self.wait_for(client),
-            What::WaitUntil(condition) => self.wait_until(condition),
-            What::Reach { label } => self.signal(label),
-            What::Print(text) => self.print(text, &scope),
-            What::PrintConfig { key } => {
+            StatementKind::Try { .. } => self.show("try {"),
+            StatementKind::Catch { .. } => self.show(&format!("}} catch (Exception {}) {{", self.new_exception())),
+            StatementKind::End { head } => self.close_block(*head as usize),
+            StatementKind::Use { client } => self.use_producer(client),
+            StatementKind::Crash => self.show("crash(); // Stops here: no commit, no close()."),
+            StatementKind::Restart { config, after } => self.restart(config, *after),
+            StatementKind::Wait(span) => self.sleep(*span),
+            StatementKind::WaitFor { client } => self.wait_for(client),
+            StatementKind::WaitUntil(condition) => self.wait_until(condition),
+            StatementKind::Reach { label } => self.signal(label),
+            StatementKind::Print(text) => self.print(text, &scope),
+            StatementKind::PrintConfig { key } => {
                 self.show(&format!("System.out.println({} + setting({}));", string(&format!("{key} = ")), string(key)));
             }
-            What::Construct { kind, config } => self.construct(step, *kind, config),
-            What::Send(send) => self.send(step, send),
-            What::Await => self.await_send(),
-            What::Flush => self.call(step, "producer.flush();"),
-            What::Close => {
+            StatementKind::Construct { kind, config } => self.construct(step, *kind, config),
+            StatementKind::Send(send) => self.send(step, send),
+            StatementKind::Await => self.await_send(),
+            StatementKind::Flush => self.call(step, "producer.flush();"),
+            StatementKind::Close => {
                 let producer = if self.program.used_producer().is_some() { "producer.close();\n" } else { "" };
                 self.call(step, &format!("{producer}{}.close();", variable(self.client.kind)));
             }
-            What::Transaction(call) => self.transaction_call(step, call),
-            What::Assign { topic, partition: index, from } => {
+            StatementKind::Transaction(call) => self.transaction_call(step, call),
+            StatementKind::Assign { topic, partition: index, from } => {
                 self.show(&format!("consumer.assign(List.of({}));", partition(topic, *index)));
                 self.seek(step, topic, *index, *from);
             }
-            What::Seek { topic, partition, to } => self.seek(step, topic, *partition, *to),
-            What::Poll(timeout) => self.poll(step, *timeout),
-            What::Drain { topic } => self.drain(topic),
-            What::Consumer(call) => self.consumer_call(step, call),
-            What::Handle { all, kept } => self.handle(*all, *kept),
-            What::Row(row) => self.insert(row),
-            What::Database(call) => self.database_call(call),
-            What::Admin(command) => self.admin_call(step, command),
-            What::Ask { question, kept } => self.ask(step, question, *kept),
-            What::Query { query, kept, until } => self.query(step, query, *kept, until.as_ref()),
-            What::ProduceRaw(_) => self.leave_out(),
+            StatementKind::Seek { topic, partition, to } => self.seek(step, topic, *partition, *to),
+            StatementKind::Poll(timeout) => self.poll(step, *timeout),
+            StatementKind::Drain { topic } => self.drain(topic),
+            StatementKind::Consumer(call) => self.consumer_call(step, call),
+            StatementKind::Handle { all, kept } => self.handle(*all, *kept),
+            StatementKind::Row(row) => self.insert(row),
+            StatementKind::Database(call) => self.database_call(call),
+            StatementKind::Admin(command) => self.admin_call(step, command),
+            StatementKind::Ask { question, kept } => self.ask(step, question, *kept),
+            StatementKind::Query { query, kept, until } => self.query(step, query, *kept, until.as_ref()),
+            StatementKind::ProduceRaw(_) => self.leave_out(),
         }
     }
 

@@ -1,7 +1,7 @@
 //! Parses the `on` lines below a statement: its callbacks, exception handlers and rebalance listener.
 
 use super::{Parser, expect, index_of};
-use crate::experiment::program::{Action, Callback, On, What};
+use crate::experiment::program::{Action, Callback, On, StatementKind};
 use crate::experiment::syntax::{Cursor, SyntaxError, is_word};
 
 /// What a callback is told, by what it is told of.
@@ -35,7 +35,7 @@ impl Parser<'_> {
             return Err(cursor.error_at(place, format!("this belongs right below {of}, two spaces further in")));
         };
         let words: &[&str] = match (on, &step.what) {
-            (On::Ok, What::Send(_)) => &METADATA,
+            (On::Ok, StatementKind::Send(_)) => &METADATA,
             (On::Ok, _) => &[],
             (On::Assigned | On::Revoked | On::Lost, _) => &["partitions", "partition_count"],
             _ => &EXCEPTION,

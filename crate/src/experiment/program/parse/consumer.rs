@@ -1,7 +1,7 @@
 //! Parses the statements of consumers and transactional producers.
 
 use super::{NO_END, Parser, admin, expect};
-use crate::experiment::program::{ConsumerCall, Offsets, PollGoal, StartAt, TransactionCall, What};
+use crate::experiment::program::{ConsumerCall, Offsets, PollGoal, StartAt, StatementKind, TransactionCall};
 use crate::experiment::syntax::{Cursor, SyntaxError, is_name, is_word};
 use crate::experiment::{Asks, ClientKind};
 use crate::node::TopicPartition;
@@ -9,9 +9,9 @@ use crate::node::TopicPartition;
 type Read<T> = Result<T, SyntaxError>;
 
 impl Parser<'_> {
-    pub(super) fn consumer_call(&self, cursor: &mut Cursor<'_>, place: usize, word: &str) -> Read<What> {
+    pub(super) fn consumer_call(&self, cursor: &mut Cursor<'_>, place: usize, word: &str) -> Read<StatementKind> {
         self.require_kind(ClientKind::Consumer, cursor, place, word)?;
-        Ok(What::Consumer(match word {
+        Ok(StatementKind::Consumer(match word {
             "subscribe" => self.subscription(cursor)?,
             "unsubscribe" => ConsumerCall::Unsubscribe,
             "poll" => ConsumerCall::PollUntil(self.poll_goal(cursor)?),
@@ -70,24 +70,24 @@ impl Parser<'_> {
     }
 
     /// The arguments of `assign` or `seek`.
-    pub(super) fn assign_or_seek(&self, cursor: &mut Cursor<'_>, word: &str) -> Read<What> {
+    pub(super) fn assign_or_seek(&self, cursor: &mut Cursor<'_>, word: &str) -> Read<StatementKind> {
         expect(cursor, "(")?;
         let partition = self.names.partition(cursor)?;
         expect(cursor, ",")?;
         let what = if word == "seek" && cursor.take_word("timestamp") {
-            What::Consumer(ConsumerCall::SeekToTimestamp { partition, timestamp: admin::number(cursor)? })
+            StatementKind::Consumer(ConsumerCall::SeekToTimestamp { partition, timestamp: admin::number(cursor)? })
         } else {
             let TopicPartition { topic, partition } = partition;
             match word {
-                "seek" => What::Seek { topic, partition, to: start_at(cursor, "beginning", "end")? },
-                _ => What::Assign { topic, partition, from: start_at(cursor, "earliest", "latest")? },
+                "seek" => StatementKind::Seek { topic, partition, to: start_at(cursor, "beginning", "end")? },
+                _ => StatementKind::Assign { topic, partition, from: start_at(cursor, "earliest", "latest")? },
             }
         };
         expect(cursor, ")")?;
         Ok(what)
     }
 
-    pub(super) fn handle(&mut self, cursor: &mut Cursor<'_>, place: usize) -> Read<What> {
+    pub(super) fn handle(&mut self, cursor: &mut Cursor<'_>, place: usize) -> Read<StatementKind> {
         let (all, name) = handle_arguments(cursor);
         if !all && !self.is_for_each_record() {
             let message = "`handle` needs a current record: put it below `for each record:`, or write `handle all`";
@@ -96,17 +96,17 @@ impl Parser<'_> {
         if name.is_empty() {
             return Err(cursor.error("expected a name, e.g. `handle as reread`"));
         }
-        Ok(What::Handle { all, kept: self.declare_result(cursor, place, name, Asks::Records)? })
+        Ok(StatementKind::Handle { all, kept: self.declare_result(cursor, place, name, Asks::Records)? })
     }
 
-    pub(super) fn transaction_call(&self, cursor: &mut Cursor<'_>, place: usize, word: &str) -> Read<What> {
+    pub(super) fn transaction_call(&self, cursor: &mut Cursor<'_>, place: usize, word: &str) -> Read<StatementKind> {
         let is_send_offsets = word == "send_offsets";
         if self.program.used_producer().is_none() && (is_send_offsets || self.kind != ClientKind::Producer) {
             let producer = if is_send_offsets { "" } else { "a producer, or " };
             let message = format!("`{word}` is for {producer}a consumer whose program starts with `use PRODUCER`");
             return Err(cursor.error_at(place, message));
         }
-        Ok(What::Transaction(match word {
+        Ok(StatementKind::Transaction(match word {
             "init_transactions" => TransactionCall::Init,
             "begin_transaction" => TransactionCall::Begin,
             "send_offsets" => TransactionCall::SendOffsets(self.offsets(cursor)?),

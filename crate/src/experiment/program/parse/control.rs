@@ -2,7 +2,7 @@
 
 use super::{Parser, admin, expect, span};
 use crate::experiment::expression::{self, Expr};
-use crate::experiment::program::What;
+use crate::experiment::program::StatementKind;
 use crate::experiment::syntax::{Cursor, SyntaxError, is_word};
 use crate::experiment::{ClientKind, Names};
 use crate::node::Duration;
@@ -15,11 +15,11 @@ const TIMES_MAX: u64 = 1_000_000;
 const INTERVAL_MIN: Duration = Duration::from_ms(1);
 
 impl Parser<'_> {
-    pub(super) fn repeat(&self, cursor: &mut Cursor<'_>) -> Result<What, SyntaxError> {
+    pub(super) fn repeat(&self, cursor: &mut Cursor<'_>) -> Result<StatementKind, SyntaxError> {
         if ["until", "every"].contains(&cursor.clone().run(is_word)) {
             let every = interval(cursor)?.max(INTERVAL_MIN);
             expect(cursor, "until")?;
-            return Ok(What::RepeatUntil { condition: self.block_condition(cursor)?, every, end: 0 });
+            return Ok(StatementKind::RepeatUntil { condition: self.block_condition(cursor)?, every, end: 0 });
         }
         let place = cursor.place();
         let Some(times) = cursor.run(is_word).parse().ok().filter(|times| (1..=TIMES_MAX).contains(times)) else {
@@ -27,7 +27,7 @@ impl Parser<'_> {
         };
         let every = interval(cursor)?;
         expect(cursor, ":")?;
-        Ok(What::Repeat { times, every, end: 0 })
+        Ok(StatementKind::Repeat { times, every, end: 0 })
     }
 
     /// A condition followed by the `:` that opens a block.
@@ -49,15 +49,15 @@ impl Parser<'_> {
         let steps = &self.program.steps;
         let what = |index: usize| steps.get(index).map(|step| &step.what);
         let ends_try = |index: usize| match what(index) {
-            Some(What::End { head }) => matches!(what(*head as usize), Some(What::Try { .. })),
+            Some(StatementKind::End { head }) => matches!(what(*head as usize), Some(StatementKind::Try { .. })),
             _ => false,
         };
         for (index, step) in steps.iter().enumerate() {
             let message = match step.what {
-                What::Try { end } if !matches!(what(end as usize + 1), Some(What::Catch { .. })) => {
+                StatementKind::Try { end } if !matches!(what(end as usize + 1), Some(StatementKind::Catch { .. })) => {
                     "this `try:` block needs a `catch:` after it, with the same indentation"
                 }
-                What::Catch { .. } if !index.checked_sub(1).is_some_and(ends_try) => {
+                StatementKind::Catch { .. } if !index.checked_sub(1).is_some_and(ends_try) => {
                     "`catch:` must follow a `try:` block with the same indentation"
                 }
                 _ => continue,
@@ -67,16 +67,16 @@ impl Parser<'_> {
         Ok(())
     }
 
-    pub(super) fn use_producer(&self, cursor: &mut Cursor<'_>, place: usize) -> Result<What, SyntaxError> {
+    pub(super) fn use_producer(&self, cursor: &mut Cursor<'_>, place: usize) -> Result<StatementKind, SyntaxError> {
         self.require_kind(ClientKind::Consumer, cursor, place, "use")?;
         if !self.program.steps.is_empty() {
             return Err(cursor.error_at(place, "`use` must be the first statement"));
         }
-        Ok(What::Use { client: self.names.client(cursor)?.to_string() })
+        Ok(StatementKind::Use { client: self.names.client(cursor)?.to_string() })
     }
 
     /// Whether any block around the current line matches.
-    pub(super) fn is_inside(&self, matches: impl Fn(&What) -> bool) -> bool {
+    pub(super) fn is_inside(&self, matches: impl Fn(&StatementKind) -> bool) -> bool {
         self.open.iter().filter_map(|head| self.program.steps.get(*head as usize)).any(|step| matches(&step.what))
     }
 }
@@ -86,14 +86,14 @@ fn interval(cursor: &mut Cursor<'_>) -> Result<Duration, SyntaxError> {
 }
 
 /// What follows `restart`: `(group.id=b) after 2 s`, both optional.
-pub(super) fn restart(cursor: &mut Cursor<'_>) -> Result<What, SyntaxError> {
+pub(super) fn restart(cursor: &mut Cursor<'_>) -> Result<StatementKind, SyntaxError> {
     let place = cursor.place();
     let config = if cursor.rest().starts_with('(') { client_config(cursor)? } else { BTreeMap::new() };
     if config.contains_key("bootstrap.servers") {
         return Err(cursor.error_at(place, "`bootstrap.servers` is set by the run mode"));
     }
     let after = if cursor.take_word("after") { span(cursor)? } else { Duration::ZERO };
-    Ok(What::Restart { config, after })
+    Ok(StatementKind::Restart { config, after })
 }
 
 /// `(acks=1, client.id="a b")`.

@@ -2,7 +2,7 @@
 
 use super::{NO_END, Parser, expect};
 use crate::experiment::program::statement::QUERIES;
-use crate::experiment::program::{Query, What};
+use crate::experiment::program::{Query, StatementKind};
 use crate::experiment::suffix::INTERNAL_TOPICS;
 use crate::experiment::syntax::{Cursor, SyntaxError, did_you_mean, is_name, is_word};
 use crate::experiment::{Asks, ClientKind, Question};
@@ -16,7 +16,7 @@ pub(super) fn result_type(keyword: &str) -> Option<Asks> {
 
 impl Parser<'_> {
     /// What follows `name =`.
-    pub(super) fn assignment(&mut self, cursor: &mut Cursor<'_>, place: usize, name: &str) -> Read<What> {
+    pub(super) fn assignment(&mut self, cursor: &mut Cursor<'_>, place: usize, name: &str) -> Read<StatementKind> {
         let word_at = cursor.place();
         let word = cursor.run(is_word);
         if word == "produce_raw" {
@@ -51,12 +51,12 @@ impl Parser<'_> {
             _ => {
                 let of = asks.is_about_a_partition().then(|| self.names.partition(cursor)).transpose()?;
                 expect(cursor, ")")?;
-                return Ok(What::Ask { question: Question { asks, of }, kept });
+                return Ok(StatementKind::Ask { question: Question { asks, of }, kept });
             }
         };
         expect(cursor, ")")?;
         let until = cursor.take_word("until").then(|| self.condition(cursor, false)).transpose()?;
-        Ok(What::Query { query, kept, until })
+        Ok(StatementKind::Query { query, kept, until })
     }
 
     /// Returns the index of a result in [`super::Program::kept`], adding it on first use.

@@ -1,7 +1,7 @@
 //! `produce_raw(topic-0, {pid: 7, sequence: {i}})`.
 
 use super::{Parser, expect, index_of};
-use crate::experiment::program::{Number, RawSend, What};
+use crate::experiment::program::{Number, RawSend, StatementKind};
 use crate::experiment::syntax::{Cursor, SyntaxError, did_you_mean, is_name, is_word};
 use crate::node::{RawDomain, RawField, TopicPartition};
 
@@ -9,7 +9,11 @@ use crate::node::{RawDomain, RawField, TopicPartition};
 const TOPIC: &str = "topic";
 
 impl Parser<'_> {
-    pub(super) fn produce_raw(&mut self, cursor: &mut Cursor<'_>, kept: Option<&str>) -> Result<What, SyntaxError> {
+    pub(super) fn produce_raw(
+        &mut self,
+        cursor: &mut Cursor<'_>,
+        kept: Option<&str>,
+    ) -> Result<StatementKind, SyntaxError> {
         expect(cursor, "(")?;
         let TopicPartition { topic, partition } = self.names.partition(cursor)?;
         let (mut fields, mut instead) = (Vec::new(), None);
@@ -36,7 +40,7 @@ impl Parser<'_> {
         }
         expect(cursor, ")")?;
         let answer = kept.map(|name| index_of(&mut self.program.answers, name));
-        Ok(What::ProduceRaw(RawSend { topic, partition, instead, fields, answer }))
+        Ok(StatementKind::ProduceRaw(RawSend { topic, partition, instead, fields, answer }))
     }
 
     fn field_value(&self, cursor: &mut Cursor<'_>, domain: RawDomain) -> Result<Number, SyntaxError> {
@@ -51,7 +55,7 @@ impl Parser<'_> {
             RawDomain::Number(min, max) => (min, max),
         };
         if cursor.take("{i}") {
-            if !self.is_inside(What::is_loop) {
+            if !self.is_inside(StatementKind::is_loop) {
                 return Err(cursor.error_at(place, "`{i}` is the turn of a repeat, and this line is in none"));
             }
             return Ok(Number::Turn);

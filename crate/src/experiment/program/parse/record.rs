@@ -2,7 +2,7 @@
 
 use super::callback::EXCEPTION;
 use super::{NO_END, Parser, expect};
-use crate::experiment::program::{Datum, RECORD, SendRecord, Template, What, modulus, next_word};
+use crate::experiment::program::{Datum, RECORD, SendRecord, StatementKind, Template, modulus, next_word};
 use crate::experiment::syntax::{Cursor, SyntaxError, did_you_mean, is_name, is_word};
 
 /// What may follow key and value, each with how it goes on.
@@ -12,7 +12,7 @@ const EXTRAS: [&str; 3] = ["partition", "timestamp", "header"];
 const SIZE_MAX: u32 = 8 << 20;
 
 impl Parser<'_> {
-    pub(super) fn send(&mut self, cursor: &mut Cursor<'_>, awaited: bool) -> Result<What, SyntaxError> {
+    pub(super) fn send(&mut self, cursor: &mut Cursor<'_>, awaited: bool) -> Result<StatementKind, SyntaxError> {
         expect(cursor, "(")?;
         let topic = self.names.topic(cursor)?.to_string();
         expect(cursor, ",")?;
@@ -36,7 +36,7 @@ impl Parser<'_> {
                     record.timestamp = Some(number(cursor, record.timestamp.is_some(), place)?);
                     if cursor.take("+") {
                         let place = cursor.place();
-                        if !cursor.take("{i}") || !self.is_inside(What::is_loop) {
+                        if !cursor.take("{i}") || !self.is_inside(StatementKind::is_loop) {
                             let wanted = "expected `{i}`, the turn of the repeat that this line is in";
                             return Err(cursor.error_at(place, wanted));
                         }
@@ -64,7 +64,7 @@ impl Parser<'_> {
             }
         }
         expect(cursor, ")")?;
-        Ok(What::Send(record))
+        Ok(StatementKind::Send(record))
     }
 
     /// A key, value or header; `null` is none.
@@ -102,7 +102,7 @@ impl Parser<'_> {
     fn words(&self) -> Vec<&'static str> {
         let record: &[&str] = if self.is_for_each_record() { &RECORD } else { &[] };
         let exception: &[&str] =
-            if self.is_inside(|head| matches!(head, What::Catch { .. })) { &EXCEPTION } else { &[] };
+            if self.is_inside(|head| matches!(head, StatementKind::Catch { .. })) { &EXCEPTION } else { &[] };
         [record, exception].concat()
     }
 
@@ -130,7 +130,7 @@ impl Parser<'_> {
         while let Some((before, word, after)) = next_word(rest) {
             let message = match word {
                 _ if before.contains('}') => wrong(),
-                word if is_turn(word) && !self.is_inside(What::is_loop) => {
+                word if is_turn(word) && !self.is_inside(StatementKind::is_loop) => {
                     "`{i}` is the turn of a repeat, and this line is in none".to_string()
                 }
                 word if is_turn(word) => String::new(),

@@ -1,7 +1,7 @@
 //! `for each record:` and the toy database's `db.insert(orders, {key}, {value})`.
 
 use super::{Parser, expect, index_of};
-use crate::experiment::program::{DatabaseCall, Insert, Row, Template, What};
+use crate::experiment::program::{DatabaseCall, Insert, Row, StatementKind, Template};
 use crate::experiment::syntax::{Cursor, SyntaxError, did_you_mean, is_word};
 
 const INSERTS: [(&str, Insert); 3] =
@@ -10,17 +10,17 @@ const INSERTS: [(&str, Insert); 3] =
 const OTHER_METHODS: [&str; 6] = ["delete", "select", "save_offset", "begin", "commit", "rollback"];
 
 impl Parser<'_> {
-    pub(super) fn for_each_record(&mut self, cursor: &mut Cursor<'_>) -> Result<What, SyntaxError> {
+    pub(super) fn for_each_record(&mut self, cursor: &mut Cursor<'_>) -> Result<StatementKind, SyntaxError> {
         if !(cursor.take_word("each") && cursor.take_word("record")) {
             return Err(cursor.error("expected `for each record:`"));
         }
         expect(cursor, ":")?;
-        Ok(What::ForEachRecord { end: 0 })
+        Ok(StatementKind::ForEachRecord { end: 0 })
     }
 
     /// Whether this line is run for a record.
     pub(super) fn is_for_each_record(&self) -> bool {
-        self.is_inside(|head| matches!(head, What::ForEachRecord { .. }))
+        self.is_inside(|head| matches!(head, StatementKind::ForEachRecord { .. }))
     }
 
     pub(super) fn require_record(&self, cursor: &Cursor<'_>, place: usize, word: &str) -> Result<(), SyntaxError> {
@@ -30,18 +30,20 @@ impl Parser<'_> {
         Err(cursor.error_at(place, format!("`{word}` can only be used below `for each record:`")))
     }
 
-    pub(super) fn database(&mut self, cursor: &mut Cursor<'_>) -> Result<What, SyntaxError> {
+    pub(super) fn database(&mut self, cursor: &mut Cursor<'_>) -> Result<StatementKind, SyntaxError> {
         expect(cursor, ".")?;
         let place = cursor.place();
         let what = match cursor.run(is_word) {
-            "begin" => return Ok(What::Database(DatabaseCall::Begin)),
-            "commit" => return Ok(What::Database(DatabaseCall::Commit)),
-            "rollback" => return Ok(What::Database(DatabaseCall::Rollback)),
-            "select" => What::Database(DatabaseCall::Select { table: self.table(cursor)? }),
-            "delete" => What::Database(DatabaseCall::Delete { table: self.table(cursor)?, key: self.column(cursor)? }),
+            "begin" => return Ok(StatementKind::Database(DatabaseCall::Begin)),
+            "commit" => return Ok(StatementKind::Database(DatabaseCall::Commit)),
+            "rollback" => return Ok(StatementKind::Database(DatabaseCall::Rollback)),
+            "select" => StatementKind::Database(DatabaseCall::Select { table: self.table(cursor)? }),
+            "delete" => {
+                StatementKind::Database(DatabaseCall::Delete { table: self.table(cursor)?, key: self.column(cursor)? })
+            }
             "save_offset" => {
                 self.require_record(cursor, place, "db.save_offset")?;
-                What::Database(DatabaseCall::SaveOffset { table: self.table(cursor)? })
+                StatementKind::Database(DatabaseCall::SaveOffset { table: self.table(cursor)? })
             }
             "seek" => return Err(cursor.error_at(place, "`db.seek` can only be used after `on assigned:`")),
             word => {
@@ -49,7 +51,7 @@ impl Parser<'_> {
                     let near = did_you_mean(word, INSERTS.iter().map(|(name, _)| *name).chain(OTHER_METHODS));
                     return Err(cursor.error_at(place, format!("`db` has no `{word}`{near}")));
                 };
-                What::Row(Row {
+                StatementKind::Row(Row {
                     how,
                     table: self.table(cursor)?,
                     key: self.column(cursor)?,

@@ -23,21 +23,21 @@ fn a_program_becomes_steps_that_know_their_lines() {
     assert_eq!(program.counters, ["told_ok"]);
     let lines: Vec<u32> = program.steps.iter().map(|step| step.line).collect();
     assert_eq!(lines, [1, 2, 1, 4]);
-    assert_eq!(program.steps[0].what, What::Repeat { times: 400, every: Duration::from_ms(20), end: 2 });
-    assert_eq!(program.steps[2].what, What::End { head: 0 });
+    assert_eq!(program.steps[0].what, StatementKind::Repeat { times: 400, every: Duration::from_ms(20), end: 2 });
+    assert_eq!(program.steps[2].what, StatementKind::End { head: 0 });
 }
 
 #[test]
 fn a_record_may_say_everything_that_kafkas_can() {
     let text = "send(a2.acks0, null, \"a # b\" of 9 bytes, partition 3, timestamp -5, header h=null) # that";
-    let What::Send(send) = read(text).unwrap().steps.remove(0).what else { panic!("a send") };
+    let StatementKind::Send(send) = read(text).unwrap().steps.remove(0).what else { panic!("a send") };
     let value = send.value.unwrap();
     assert_eq!((send.key, send.partition, send.timestamp), (None, Some(3), Some(-5)));
     assert_eq!(
         (value.padded(value.text.0.clone()).as_str(), send.headers),
         ("a # b....", vec![("h".to_string(), None)])
     );
-    let What::Send(send) = read("send(a2.acks0, partition)").unwrap().steps.remove(0).what else { panic!() };
+    let StatementKind::Send(send) = read("send(a2.acks0, partition)").unwrap().steps.remove(0).what else { panic!() };
     assert_eq!(send.value.unwrap().text.0, "partition");
 }
 
@@ -169,10 +169,10 @@ fn read_admin(text: &str) -> Result<Program, SyntaxError> {
 fn an_admin_asks_by_name_and_changes_what_it_names() {
     let program = read_admin("x = describe(t-1)\ny = quorum()\nx = describe(t-0)").unwrap();
     assert_eq!(program.kept, [("x".to_string(), Asks::Describe), ("y".to_string(), Asks::Quorum)]);
-    let What::Ask { question, kept } = &program.steps[2].what else { panic!("{program:?}") };
+    let StatementKind::Ask { question, kept } = &program.steps[2].what else { panic!("{program:?}") };
     assert_eq!((question.of.as_ref().unwrap().partition, *kept), (0, 0));
     let admin = |text: &str| match read_admin(text).unwrap().steps.remove(0).what {
-        What::Admin(command) => command,
+        StatementKind::Admin(command) => command,
         other => panic!("{other:?}"),
     };
     let topic = NewTopic {

@@ -138,7 +138,7 @@ impl Nodes {
     }
 
     /// Obeys one line; gives its answer if it is done already.
-    pub fn obey(&mut self, line: &str) -> Option<String> {
+    pub fn handle_command(&mut self, line: &str) -> Option<String> {
         let words: Vec<&str> = line.split_whitespace().collect();
         let answer = match words.as_slice() {
             [] => return None,

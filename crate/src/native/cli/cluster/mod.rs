@@ -138,7 +138,7 @@ async fn run(
     let mut lines = lines_of_stdin();
     loop {
         let answers = tokio::select! {
-            Some(line) = lines.recv() => nodes.obey(&line).into_iter().collect(),
+            Some(line) = lines.recv() => nodes.handle_command(&line).into_iter().collect(),
             Some(what) = happened.recv() => nodes.take(what),
         };
         answers.iter().for_each(|answer| print(&format!("{answer}\n")));

@@ -21,7 +21,7 @@ use crate::node::{
 };
 use crate::ordered::BTreeMap;
 use crate::server::Server;
-use crate::sim::{Event, Invariants, ProcessId, Replayable, What};
+use crate::sim::{Event, EventKind, Invariants, ProcessId, Replayable};
 
 /// A guarantee to clients that does not hold.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -112,11 +112,11 @@ impl History {
     /// Takes the next event, which `logs` has already observed.
     pub fn observe(&mut self, event: &Event, lab: &Lab, logs: &Invariants) -> Vec<Violation> {
         match &event.what {
-            What::Booted { process } => self.start_client(*process, lab),
-            What::Handled { process, input, .. } if self.clients.contains_key(process) => {
+            EventKind::Booted { process } => self.start_client(*process, lab),
+            EventKind::Handled { process, input, .. } if self.clients.contains_key(process) => {
                 return self.observe_client(*process, input, event, &|partition| logs.covers(partition));
             }
-            What::Handled { process, .. } => {
+            EventKind::Handled { process, .. } => {
                 let results = event.notes().map(|note| self.observe_server(*process, event, note, lab, logs));
                 return results.filter_map(Result::err).collect();
             }

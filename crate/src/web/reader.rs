@@ -1,12 +1,8 @@
-//! The exports of the reader wasm, which the page loads only for an author's own file. The `reader` feature builds
-//! this module instead of the engine's.
+//! The TOML reader's exports. Only the playground build has them.
 
 use wasm_bindgen::prelude::*;
 
 use crate::experiment::reader;
-
-#[path = "web/panic.rs"]
-mod panic;
 
 /// Compiles the text of an `experiment.toml` to the bytes that the engine opens. Throws `file:line:column: message`.
 #[wasm_bindgen]
