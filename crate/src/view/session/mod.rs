@@ -3,6 +3,7 @@
 //! Simulation happens only in [`Session::work`], which the caller can interrupt after any event. Only the current branch
 //! has a run. The others are a journal and an outcome, and are replayed when the reader returns to one.
 
+mod branches;
 mod checks;
 mod error;
 mod journal;
@@ -12,6 +13,7 @@ mod sequence;
 mod setting_keys;
 mod timeline;
 
+pub use branches::BranchInfo;
 pub use checks::{Checks, FactUnit, FactValue, FactView, Violation, ViolationKind};
 pub use error::SessionError;
 pub use lesson_info::{ClientInfo, CodeView, JavaView, KnobInfo, KnobValueInfo, LessonInfo, OpeningInfo, TopicInfo};
@@ -21,17 +23,14 @@ pub use timeline::{LaneInfo, LaneKind, Moment, OutageInfo, TimelineInfo};
 
 use serde::Serialize;
 
+use self::branches::Branch;
 use self::journal::Journal;
 use self::replay::Replay;
-use super::action::{Entry, UserAction};
 use super::link::Translation;
-use super::run::{Intervention, Placement, Run};
-use super::{Inspected, Outcome, Scene, SceneOptions, StepKind, Unplayable};
-use crate::experiment::{Lesson, Setting, Variant};
+use super::run::Run;
+use super::{Inspected, Scene, SceneOptions, StepKind};
+use crate::experiment::{Lesson, Variant};
 use crate::ordered::BTreeMap;
-
-/// Beyond this the oldest branch is forgotten, except for the first, the previous and the newest scripted one.
-const BRANCHES_MAX: usize = 20;
 
 pub struct Session {
     lesson: Lesson,
@@ -50,12 +49,6 @@ pub struct Session {
     translation: Option<Translation>,
     /// The link's actions, from the first that is not known to apply.
     unapplied: Vec<String>,
-}
-
-struct Branch {
-    id: u32,
-    journal: Journal,
-    outcome: Option<Outcome>,
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize)]
@@ -82,24 +75,6 @@ pub struct Position {
     /// The last event that has happened.
     pub event: u64,
     pub at_end: bool,
-}
-
-#[derive(Debug, Clone, PartialEq, Serialize)]
-#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
-#[serde(rename_all = "camelCase")]
-#[non_exhaustive]
-pub struct BranchInfo {
-    pub id: u32,
-    pub current: bool,
-    /// Whether it was current before the last action.
-    pub previous: bool,
-    #[cfg_attr(target_arch = "wasm32", tsify(type = "Record<string, string>"))]
-    pub knobs: BTreeMap<String, String>,
-    /// Without the knobs.
-    pub actions: Vec<UserAction>,
-    /// Once it has been computed.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub outcome: Option<Outcome>,
 }
 
 impl Session {
@@ -160,144 +135,6 @@ impl Session {
             branch.outcome = self.replay.outcome(&branch.journal.variant(&self.lesson).presentation);
         }
         Ok(())
-    }
-
-    /// Replaces the journal's timed actions with those that the replay could take.
-    fn settle_journal(&mut self, taken: Vec<Entry>) -> Result<(), SessionError> {
-        self.unapplied.drain(..taken.len().min(self.unapplied.len()));
-        let journal = &mut self.branches[self.current].journal;
-        let was_scripted = journal.is_scripted();
-        journal.timed = taken.into_iter().map(Placement::Named).collect();
-        if journal.is_scripted() && !was_scripted {
-            // No action applied, so the run is replayed with its narration.
-            let (journal, unapplied) = (journal.clone(), std::mem::take(&mut self.unapplied));
-            self.abandon_branch()?;
-            self.show(journal)?;
-            self.unapplied = unapplied;
-        }
-        Ok(())
-    }
-
-    /// Forgets the current branch, unless it is the first, and returns to the previous one.
-    fn abandon_branch(&mut self) -> Result<(), SessionError> {
-        if self.current > 0 {
-            self.branches.remove(self.current);
-        }
-        self.current = 0;
-        let previous = self.previous.take().filter(|id| self.branches.iter().any(|branch| branch.id == *id));
-        self.switch_to(previous.unwrap_or(0))
-    }
-
-    /// Starts a branch, or returns to the one that has the same journal. If the action is refused, nothing changes.
-    ///
-    /// A knob or a setting reruns the experiment without the actions taken during the run, and moves to t = 0. The other
-    /// actions discard those taken after the position, and move to just after their own event.
-    pub fn apply(&mut self, action: UserAction) -> Result<(), SessionError> {
-        let intervention = match action {
-            UserAction::Knob { name, value } => {
-                return self.show(self.journal().with_knob(&self.lesson, name, value)?);
-            }
-            UserAction::Setting { target, key, value } => {
-                return self.show(self.journal().with_setting(target, key, value));
-            }
-            UserAction::Reconfigure { client, key, value } => {
-                let setting = Setting { client, key, value };
-                self.run()?.lab().check(&setting).map_err(Unplayable::Config)?;
-                Intervention::Reconfigure(setting)
-            }
-            UserAction::FrameFault { frame, fault, span_us } => {
-                let action = fault.action(span_us).ok_or(SessionError::SpanTooLong { span_us })?;
-                let run = self.run_mut()?;
-                let write = run.frame_named(&frame).filter(|write| run.at_event(write.ordinal) >= 0);
-                let (write, ordinal) = (write.ok_or(SessionError::UnknownFrame(frame.clone()))?, run.ordinal());
-                if !run.seek_in_flight(write)? {
-                    run.seek_ordinal(ordinal)?;
-                    return Err(SessionError::UnknownFrame(frame));
-                }
-                Intervention::FrameFault(write, action)
-            }
-        };
-        let timed = self.replay.act(intervention).into_iter().map(Placement::Named).collect();
-        self.enter(Journal { timed, ..self.journal().clone() });
-        Ok(())
-    }
-
-    /// Starts to replay a journal, as the current branch.
-    fn show(&mut self, journal: Journal) -> Result<(), SessionError> {
-        self.replay = Replay::new(&self.lesson, &journal, self.seed)?;
-        self.enter(journal);
-        Ok(())
-    }
-
-    /// Makes the branch with this journal current, and adds it if it is new.
-    fn enter(&mut self, journal: Journal) {
-        (self.translation, self.unapplied) = (None, Vec::new());
-        if *self.journal() == journal {
-            return;
-        }
-        let previous = self.branches[self.current].id;
-        self.previous = Some(previous);
-        if let Some(known) = self.branches.iter().position(|branch| branch.journal == journal) {
-            self.current = known;
-            return;
-        }
-        if self.branches.len() == BRANCHES_MAX {
-            let scripted =
-                self.branches.iter().rfind(|branch| branch.journal.is_scripted()).map_or(0, |branch| branch.id);
-            let oldest = self.branches.iter().position(|branch| ![0, previous, scripted].contains(&branch.id));
-            self.branches.remove(oldest.unwrap_or(1));
-        }
-        self.current = self.branches.len();
-        self.branches.push(Branch { id: self.next_id, journal, outcome: None });
-        self.next_id += 1;
-    }
-
-    /// Oldest first.
-    pub fn branches(&self) -> Vec<BranchInfo> {
-        let info = |(index, branch): (usize, &Branch)| BranchInfo {
-            id: branch.id,
-            current: index == self.current,
-            previous: index != self.current && self.previous == Some(branch.id),
-            knobs: branch.journal.knobs.clone(),
-            actions: branch.journal.entries().into_iter().map(|entry| entry.action).collect(),
-            outcome: branch.outcome.clone(),
-        };
-        self.branches.iter().enumerate().map(info).collect()
-    }
-
-    /// Starts to replay the branch with this id.
-    pub fn switch_to(&mut self, id: u32) -> Result<(), SessionError> {
-        let index = self.branches.iter().position(|branch| branch.id == id).ok_or(SessionError::UnknownBranch(id))?;
-        self.replay = Replay::new(&self.lesson, &self.branches[index].journal, self.seed)?;
-        (self.current, self.translation, self.unapplied) = (index, None, Vec::new());
-        Ok(())
-    }
-
-    /// The current branch as a share link holds it. Knobs that have their initial value are left out.
-    pub fn link_actions(&self) -> Vec<String> {
-        let initial = &self.branches[0].journal.knobs;
-        let knobs = self.journal().knobs.iter().filter(|(name, value)| initial.get(*name) != Some(value));
-        let knobs = knobs.map(|(name, value)| UserAction::Knob { name: name.clone(), value: value.clone() });
-        knobs.map(Entry::from_start).chain(self.journal().entries()).map(|entry| entry.to_string()).collect()
-    }
-
-    /// Starts to replay a share link's actions on the initial knobs. The first action that does not apply and those after
-    /// it are reported in [`Progress::unapplied`].
-    pub fn open_link(&mut self, actions: &[String]) -> Result<(), SessionError> {
-        let (journal, count) = self.branches[0].journal.with_link(&self.lesson, actions);
-        let applied = count - journal.timed.len();
-        self.show(journal)?;
-        self.unapplied = actions[applied..].to_vec();
-        Ok(())
-    }
-
-    /// As [`Session::open_link`], for a link of release 0.1.0. `hash` is the link's experiment hash, and `table` the
-    /// experiment's translation table, or empty if it has none.
-    pub fn open_version_1_link(&mut self, table: &str, hash: &str, actions: &[String]) {
-        let experiment = &self.branches[0].journal.variant(&self.lesson).experiment;
-        let seed = self.seed.unwrap_or(experiment.seed);
-        self.translation = Some(Translation::new(table, hash, actions, experiment, seed));
-        self.unapplied = actions.to_vec();
     }
 
     fn journal(&self) -> &Journal {
