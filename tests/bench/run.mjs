@@ -53,14 +53,14 @@ if (["native", "cluster", "groups", "transactions"].some(wants)) {
   if (values.binary === undefined) build("cargo", "dist-build", "--bin", "steplog");
 }
 if (wants("native")) {
-  const { loadNames, nativeRows } = await import("./native.mjs");
+  const { loadNames, nativeRows } = await import("./native.ts");
   const names = values.loads?.split(",") ?? loadNames;
   const unknown = names.filter((name) => !loadNames.includes(name));
   if (unknown.length > 0) usageError(`no load called ${unknown.join(", ")}; there are ${loadNames.join(", ")}`);
   rows.push(...(await nativeRows({ ...options, names })));
 }
 if (wants("cluster")) {
-  const { clusterRows } = await import("./cluster.mjs");
+  const { clusterRows } = await import("./cluster.ts");
   rows.push(...(await clusterRows(options)));
 }
 if (wants("groups")) {

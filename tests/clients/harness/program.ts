@@ -56,6 +56,10 @@ export class Program {
     );
   }
 
+  get pid() {
+    return Number(this.#child.pid);
+  }
+
   /** The end of stderr without stack frames, for error messages. */
   get log() {
     return this.stderr.replace(/^\s+at .*\n/gm, "").slice(-1500);
