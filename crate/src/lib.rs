@@ -28,6 +28,8 @@ pub mod server;
 pub mod sim;
 #[doc(hidden)]
 pub mod sorted;
+#[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
+pub mod tools;
 pub mod view;
 #[cfg(target_arch = "wasm32")]
 pub mod web;

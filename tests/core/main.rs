@@ -2,6 +2,7 @@
 
 mod broker;
 mod client;
+mod dump_log;
 mod fuzz;
 mod layout;
 mod log;

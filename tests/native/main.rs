@@ -7,6 +7,7 @@ mod clients;
 mod cluster;
 mod compatibility;
 mod decode;
+mod dump_log;
 mod errors;
 mod explain;
 mod frame_faults;

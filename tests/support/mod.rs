@@ -2,6 +2,7 @@
 
 #![allow(dead_code)] // Each binary uses a subset.
 
+pub mod kafka_directories;
 pub mod shell;
 pub mod story;
 pub mod thirty_records;

@@ -42,4 +42,6 @@ pub use producers::{BatchMetadata, ProducerState, ProducerStates};
 pub use read::{Read, ReadError, TimestampAndOffset};
 pub use recovery::{Loaded, OpenOptions, Progress, Recovery};
 pub use replication::{Replicated, ReplicationError};
+#[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
+pub(crate) use snapshot::decode as decode_producer_snapshot;
 pub use txn_index::AbortedTxn;

@@ -130,7 +130,7 @@ fn encode(producers: &ProducerStates) -> Vec<u8> {
     out
 }
 
-fn decode(bytes: &[u8]) -> Option<Vec<(i64, ProducerState)>> {
+pub(crate) fn decode(bytes: &[u8]) -> Option<Vec<(i64, ProducerState)>> {
     let (header, entries) = bytes.split_at_checked(HEADER_BYTES)?;
     let crc = u32::from_be_bytes(field(header, CRC_OFFSET)?);
     let count = i32::from_be_bytes(field(header, ENTRIES_OFFSET)?);

@@ -31,7 +31,7 @@ impl AbortedTxn {
         entry
     }
 
-    fn decode(entry: [u8; ENTRY_BYTES]) -> AbortedTxn {
+    pub(crate) fn decode(entry: [u8; ENTRY_BYTES]) -> AbortedTxn {
         let [producer_id, first_offset, last_offset, last_stable_offset] =
             [2, 10, 18, 26].map(|at| i64::from_be_bytes(std::array::from_fn(|i| entry[at + i])));
         AbortedTxn { producer_id, first_offset, last_offset, last_stable_offset }

@@ -12,6 +12,7 @@ use crate::wire::messages::metadata_records::{
 };
 
 use super::MetadataRecord;
+use super::acls::AclIds;
 use super::features::ELIGIBLE_LEADER_REPLICAS_VERSION;
 use super::registration::{BrokerRegistration, PartitionRegistration, directory};
 
@@ -66,6 +67,7 @@ pub struct MetadataImage {
     pub client_quotas: BTreeMap<QuotaEntityKey, BTreeMap<String, u64>>,
     /// By user and mechanism, the iterations: all that anybody may know.
     pub scram: BTreeMap<(String, i8), i32>,
+    pub(crate) acls: AclIds,
     pub next_producer_id: i64,
     /// The offset of the record that created the newest topic.
     pub(crate) last_topic_offset: i64,
@@ -208,7 +210,14 @@ impl MetadataImage {
                 self.controllers.insert(record.controller_id, record.clone());
                 Change::Nothing
             }
+            MetadataRecord::AccessControlEntry(_) | MetadataRecord::RemoveAccessControlEntry(_) => {
+                self.acls.replay(record);
+                Change::Nothing
+            }
             MetadataRecord::NoOp(_)
+            | MetadataRecord::DelegationToken(_)
+            | MetadataRecord::RemoveDelegationToken(_)
+            | MetadataRecord::ZkMigrationState(_)
             | MetadataRecord::BeginTransaction(_)
             | MetadataRecord::EndTransaction(_)
             | MetadataRecord::AbortTransaction(_) => Change::Nothing,

@@ -2,12 +2,14 @@
 //!
 //! The controller writes the records and [`crate::raft`] replicates them. Every node replays them into its own image.
 
+mod acls;
 mod features;
 mod image;
 mod record;
 mod registration;
 mod snapshot;
 
+pub(crate) use acls::AclIds;
 pub(crate) use features::{ELIGIBLE_LEADER_REPLICAS_VERSION, METADATA_VERSION};
 pub use features::{FINALIZED_AT_FORMAT, SUPPORTED_FEATURES};
 pub use image::{

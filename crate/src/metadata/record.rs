@@ -25,6 +25,16 @@ macro_rules! metadata_records {
                 }
             }
 
+            /// The name of the record's type, and its fields as Kafka's tools print them.
+            #[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
+            pub(crate) fn name_and_json(&self, version: i16) -> (&'static str, String) {
+                match self {
+                    $($(#[$attribute])* MetadataRecord::$variant(record) => {
+                        (stringify!($record), crate::wire::json::to_json(record, version))
+                    })*
+                }
+            }
+
             pub fn decode(value: &Bytes) -> Result<MetadataRecord, WireError> {
                 match record_type(value)?.0 {
                     $($(#[$attribute])* $key => Ok(MetadataRecord::$variant(decode_record(value)?)),)*
@@ -63,4 +73,9 @@ metadata_records! {
     AbortTransaction(AbortTransactionRecord) = 25, version 0;
     RegisterController(RegisterControllerRecord) = 27, version 0;
     ClearElr(ClearElrRecord) = 28, version 0;
+    DelegationToken(DelegationTokenRecord) = 10, version 0;
+    RemoveDelegationToken(RemoveDelegationTokenRecord) = 26, version 0;
+    AccessControlEntry(AccessControlEntryRecord) = 18, version 0;
+    RemoveAccessControlEntry(RemoveAccessControlEntryRecord) = 19, version 0;
+    ZkMigrationState(ZkMigrationStateRecord) = 21, version 0;
 }

@@ -2,7 +2,8 @@
 
 use std::fmt::Write;
 
-use crate::record::{Batch, TimestampType};
+use crate::record::Batch;
+use crate::tools::dump_log::BatchLine;
 
 const BYTES_PER_ROW: usize = 16;
 
@@ -12,8 +13,7 @@ pub fn file_text<'a>(batches: impl IntoIterator<Item = &'a [u8]>) -> String {
     let mut position = 0;
     for bytes in batches {
         if let Ok(batch) = Batch::new(bytes) {
-            text += &dump_log_line(&batch, position);
-            text.push('\n');
+            let _ = writeln!(text, "{}", BatchLine::new(&batch, position));
         }
         for (row, chunk) in bytes.chunks(BYTES_PER_ROW).enumerate() {
             let _ = write!(text, "  {:08x} ", position + (row * BYTES_PER_ROW) as u64);
@@ -25,39 +25,6 @@ pub fn file_text<'a>(batches: impl IntoIterator<Item = &'a [u8]>) -> String {
         position += bytes.len() as u64;
     }
     text
-}
-
-/// As `kafka.tools.DumpLogSegments` prints a batch.
-fn dump_log_line(batch: &Batch<&[u8]>, position: u64) -> String {
-    let delete_horizon = match batch.delete_horizon_ms() {
-        Some(ms) => format!("OptionalLong[{ms}]"),
-        None => "OptionalLong.empty".to_string(),
-    };
-    let time = match batch.timestamp_type() {
-        TimestampType::CreateTime => "CreateTime",
-        TimestampType::LogAppendTime => "LogAppendTime",
-    };
-    let codec = batch.compression_type().name();
-    format!(
-        "baseOffset: {} lastOffset: {} count: {} baseSequence: {} lastSequence: {} producerId: {} producerEpoch: {} \
-         partitionLeaderEpoch: {} isTransactional: {} isControl: {} deleteHorizonMs: {delete_horizon} \
-         position: {position} {time}: {} size: {} magic: {} compresscodec: {codec} crc: {} isvalid: {}",
-        batch.base_offset(),
-        batch.last_offset(),
-        batch.record_count(),
-        batch.base_sequence(),
-        batch.last_sequence(),
-        batch.producer_id(),
-        batch.producer_epoch(),
-        batch.partition_leader_epoch(),
-        batch.is_transactional(),
-        batch.is_control_batch(),
-        batch.max_timestamp(),
-        batch.size_in_bytes(),
-        batch.magic(),
-        batch.crc(),
-        batch.is_crc_valid(),
-    )
 }
 
 #[cfg(test)]

@@ -23,6 +23,7 @@
 mod action;
 mod difference;
 mod explanation;
+#[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
 mod file_text;
 mod inspect;
 mod link;
@@ -41,6 +42,7 @@ mod why;
 pub use action::{FrameFaultKind, Target, UserAction};
 pub use difference::Difference;
 pub use explanation::Explanation;
+#[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
 pub use file_text::file_text;
 pub use inspect::{BATCH_HEADER, Field, Inspected, frame_fields};
 pub use log_sizes::{BatchSizes, FieldSize, RECORD_FIELDS};

@@ -214,9 +214,13 @@ fn write_value(out: &mut String, ty: &Type, value: &Value<'_>, version: i16) {
     }
 }
 
-/// As Java prints them: a whole number has its ".0".
+/// As Java prints them: a whole number has its ".0", and large and small ones have an exponent.
 fn write_float(out: &mut String, number: f64) {
-    write_display(out, &format_args!("{number:?}"));
+    if number == 0.0 || (1e-3..1e7).contains(&number.abs()) {
+        return write_display(out, &format_args!("{number:?}"));
+    }
+    let text = format!("{number:E}");
+    out.push_str(&if text.contains('.') { text } else { text.replace('E', ".0E") });
 }
 
 fn write_display(out: &mut String, value: &dyn std::fmt::Display) {
@@ -230,8 +234,13 @@ fn write_string(out: &mut String, text: &str) {
         match character {
             '"' => out.push_str("\\\""),
             '\\' => out.push_str("\\\\"),
+            '\n' => out.push_str("\\n"),
+            '\r' => out.push_str("\\r"),
+            '\t' => out.push_str("\\t"),
+            '\u{8}' => out.push_str("\\b"),
+            '\u{c}' => out.push_str("\\f"),
             control if control < ' ' => {
-                let _ = write!(out, "\\u{:04x}", control as u32);
+                let _ = write!(out, "\\u{:04X}", control as u32);
             }
             other => out.push(other),
         }

@@ -6,6 +6,7 @@
 mod broker;
 mod cluster;
 mod decode;
+mod dump_log;
 mod explain;
 mod java;
 mod knobs;
@@ -75,6 +76,7 @@ enum Command {
     Broker(broker::Arguments),
     Cluster(cluster::Arguments),
     Decode(decode::Arguments),
+    DumpLog(dump_log::Arguments),
     Explain(explain::Arguments),
     Java(java::Arguments),
     List(list::Arguments),
@@ -90,6 +92,7 @@ pub fn main() -> ExitCode {
         Command::Broker(arguments) => broker::execute(arguments),
         Command::Cluster(arguments) => cluster::execute(arguments),
         Command::Decode(arguments) => decode::execute(arguments),
+        Command::DumpLog(arguments) => dump_log::execute(arguments),
         Command::Explain(arguments) => explain::execute(arguments),
         Command::Java(arguments) => java::execute(arguments),
         Command::List(arguments) => list::execute(arguments),

@@ -173,4 +173,42 @@ message! {
     pub struct ClearElrRecord: record 28, versions 0..=0, flexible 0.. {
         topic_name: String,
     }
+
+    /// A delegation token was created or renewed.
+    pub struct DelegationTokenRecord: record 10, versions 0..=0, flexible 0.. {
+        owner: String,
+        requester: String,
+        renewers: Vec<String>,
+        issue_timestamp: i64,
+        max_timestamp: i64,
+        expiration_timestamp: i64,
+        token_id: String,
+    }
+
+    /// A delegation token has expired.
+    pub struct RemoveDelegationTokenRecord: record 26, versions 0..=0, flexible 0.. {
+        token_id: String,
+    }
+
+    /// An ACL was created.
+    pub struct AccessControlEntryRecord: record 18, versions 0..=0, flexible 0.. {
+        id: Uuid,
+        resource_type: i8,
+        resource_name: String,
+        pattern_type: i8,
+        principal: String,
+        host: String,
+        operation: i8,
+        permission_type: i8,
+    }
+
+    /// An ACL was deleted.
+    pub struct RemoveAccessControlEntryRecord: record 19, versions 0..=0, flexible 0.. {
+        id: Uuid,
+    }
+
+    /// The progress of a migration from ZooKeeper. Written by Kafka 3 and ignored by Kafka 4.
+    pub struct ZkMigrationStateRecord: record 21, versions 0..=0, flexible 0.. {
+        zk_migration_state: i8,
+    }
 }

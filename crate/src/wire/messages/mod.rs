@@ -183,6 +183,11 @@ static SCHEMAS: &[&Schema] = &[
     metadata_records::UserScramCredentialRecord::SCHEMA,
     metadata_records::ClientQuotaRecord::SCHEMA,
     metadata_records::RemoveUserScramCredentialRecord::SCHEMA,
+    metadata_records::DelegationTokenRecord::SCHEMA,
+    metadata_records::RemoveDelegationTokenRecord::SCHEMA,
+    metadata_records::AccessControlEntryRecord::SCHEMA,
+    metadata_records::RemoveAccessControlEntryRecord::SCHEMA,
+    metadata_records::ZkMigrationStateRecord::SCHEMA,
 ];
 
 #[cfg(feature = "administration")]

@@ -1,0 +1,34 @@
+//! The ACLs that Apache Kafka has stored in a cluster. steplog has no authorizer, so it does not run while there are any.
+
+use crate::ordered::BTreeSet;
+use crate::wire::Uuid;
+
+use super::MetadataRecord;
+
+#[derive(Debug, Clone, Default)]
+pub(crate) struct AclIds(BTreeSet<Uuid>);
+
+impl AclIds {
+    pub fn replay(&mut self, record: &MetadataRecord) {
+        match record {
+            MetadataRecord::AccessControlEntry(acl) => {
+                self.0.insert(acl.id);
+            }
+            MetadataRecord::RemoveAccessControlEntry(acl) => {
+                self.0.remove(&acl.id);
+            }
+            _ => {}
+        }
+    }
+
+    /// What to tell the operator, unless there are no ACLs.
+    pub fn refusal(&self) -> Option<String> {
+        (!self.0.is_empty()).then(|| {
+            format!(
+                "this cluster has ACLs ({}), and steplog does not enforce ACLs: it would allow every request. To run \
+                 without them, start Apache Kafka and delete them with kafka-acls.sh --remove",
+                self.0.len()
+            )
+        })
+    }
+}

@@ -1,0 +1,185 @@
+//! Keys and values as text: strings, control records, and the records of Kafka's three internal topics as JSON.
+
+use std::borrow::Cow;
+
+use base64::prelude::{BASE64_STANDARD, Engine};
+use bytes::Bytes;
+
+use super::input::field;
+use crate::metadata::MetadataRecord;
+use crate::record::{ControlRecordType, Record};
+use crate::wire::json::to_json;
+use crate::wire::messages::consumer_protocol::{ConsumerProtocolAssignment, ConsumerProtocolSubscription};
+use crate::wire::messages::control_records::{
+    KRaftVersionRecord, LeaderChangeMessage, SnapshotFooterRecord, SnapshotHeaderRecord, VotersRecord,
+};
+use crate::wire::messages::group_records::*;
+use crate::wire::messages::transaction_records::{TransactionLogKey, TransactionLogValue};
+use crate::wire::prefixed::{decode_key, read_prefix};
+use crate::wire::{Message, WireError, decode, record_type};
+
+/// The size of the version in front of a coordinator record's value and of the consumer protocol's messages.
+const VERSION_BYTES: usize = 2;
+
+/// If several are given, Kafka uses the last in this order.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Decoder {
+    String,
+    ClusterMetadata,
+    TransactionLog,
+    Offsets,
+}
+
+/// Appends ` key: … payload: …`, with `prefix` in place of the first space.
+pub(super) fn print_contents(decoder: Decoder, record: &Record<'_>, mut prefix: &str, out: &mut String) {
+    let owned = |(key, payload): (Option<String>, Option<String>)| (key.map(Cow::Owned), payload.map(Cow::Owned));
+    let (key, payload) = match decoder {
+        Decoder::String => (record.key.map(utf8), record.value.map(utf8)),
+        Decoder::Offsets | Decoder::TransactionLog => owned(coordinator_record(decoder, record)),
+        Decoder::ClusterMetadata => {
+            let skipped = |error| format!("Error at {}, skipping. {error}", record.offset);
+            owned((None, Some(metadata_record(&bytes(record.value)).unwrap_or_else(skipped))))
+        }
+    };
+    for (label, text) in [("key: ", key), ("payload: ", payload)] {
+        if let Some(text) = text {
+            out.extend([prefix, label, &text]);
+            prefix = " ";
+        }
+    }
+}
+
+/// Validating is several times faster than the lossy conversion, and most text is valid.
+fn utf8(bytes: &[u8]) -> Cow<'_, str> {
+    str::from_utf8(bytes).map_or_else(|_| String::from_utf8_lossy(bytes), Cow::Borrowed)
+}
+
+fn bytes(slice: Option<&[u8]>) -> Bytes {
+    Bytes::copy_from_slice(slice.unwrap_or_default())
+}
+
+pub(super) fn control_record(record: &Record<'_>) -> String {
+    let value = bytes(record.value);
+    let marker = |end| format!("endTxnMarker: {end} coordinatorEpoch: {}", i32::from_be_bytes(field(&value, 2)));
+    // The first field of each of these messages is its version.
+    let (label, json) = match ControlRecordType::of(record) {
+        Some(ControlRecordType::Abort) => return marker("ABORT"),
+        Some(ControlRecordType::Commit) => return marker("COMMIT"),
+        Some(ControlRecordType::LeaderChange) => ("LeaderChange:", versioned::<LeaderChangeMessage>(&value, 0)),
+        Some(ControlRecordType::SnapshotHeader) => ("SnapshotHeader", versioned::<SnapshotHeaderRecord>(&value, 0)),
+        Some(ControlRecordType::SnapshotFooter) => ("SnapshotFooter", versioned::<SnapshotFooterRecord>(&value, 0)),
+        Some(ControlRecordType::KraftVersion) => ("KRaftVersion", versioned::<KRaftVersionRecord>(&value, 0)),
+        Some(ControlRecordType::KraftVoters) => ("KRaftVoters", versioned::<VotersRecord>(&value, 0)),
+        None => {
+            let id = i16::from_be_bytes(field(record.key.unwrap_or_default(), 2));
+            return format!("controlType: UNKNOWN({id})");
+        }
+    };
+    format!("{label} {}", json.unwrap_or_else(|error| format!("Error at offset {}, skipping. {error}", record.offset)))
+}
+
+/// The JSON of a message that begins at `at`, in the version that the first two bytes give.
+fn versioned<M: Message>(bytes: &Bytes, at: usize) -> Result<String, WireError> {
+    let version = read_prefix(bytes)?;
+    Ok(to_json(&decode::<M>(bytes, at, version)?, version))
+}
+
+fn metadata_record(value: &Bytes) -> Result<String, WireError> {
+    let (_, version, _) = record_type(value)?;
+    let (name, data) = MetadataRecord::decode(value)?.name_and_json(version);
+    let mut constant = String::new();
+    for character in name.chars() {
+        if character.is_ascii_uppercase() && !constant.is_empty() {
+            constant.push('_');
+        }
+        constant.push(character.to_ascii_uppercase());
+    }
+    Ok(format!(r#"{{"type":"{constant}","version":{version},"data":{data}}}"#))
+}
+
+/// How to print the key and the value of one type of coordinator record.
+struct RecordType {
+    key: fn(&Bytes) -> Result<String, WireError>,
+    value: fn(&Bytes) -> Result<String, WireError>,
+}
+
+impl RecordType {
+    fn of<K: Message, V: Message>() -> RecordType {
+        RecordType {
+            key: |key| Ok(to_json(&decode_key::<K>(key)?, 0)),
+            value: |value| versioned::<V>(value, VERSION_BYTES),
+        }
+    }
+
+    fn find(decoder: Decoder, id: i16) -> Option<RecordType> {
+        Some(match (decoder, id) {
+            (Decoder::TransactionLog, 0) => RecordType::of::<TransactionLogKey, TransactionLogValue>(),
+            (Decoder::Offsets, 1) => RecordType::of::<OffsetCommitKey, OffsetCommitValue>(),
+            (Decoder::Offsets, 2) => {
+                RecordType { value: group_metadata, ..RecordType::of::<GroupMetadataKey, GroupMetadataValue>() }
+            }
+            (Decoder::Offsets, 3) => RecordType::of::<ConsumerGroupMetadataKey, ConsumerGroupMetadataValue>(),
+            (Decoder::Offsets, 5) => {
+                RecordType::of::<ConsumerGroupMemberMetadataKey, ConsumerGroupMemberMetadataValue>()
+            }
+            (Decoder::Offsets, 6) => {
+                RecordType::of::<ConsumerGroupTargetAssignmentMetadataKey, ConsumerGroupTargetAssignmentMetadataValue>()
+            }
+            (Decoder::Offsets, 7) => {
+                RecordType::of::<ConsumerGroupTargetAssignmentMemberKey, ConsumerGroupTargetAssignmentMemberValue>()
+            }
+            (Decoder::Offsets, 8) => {
+                RecordType::of::<ConsumerGroupCurrentMemberAssignmentKey, ConsumerGroupCurrentMemberAssignmentValue>()
+            }
+            (Decoder::Offsets, 16) => {
+                RecordType::of::<ConsumerGroupRegularExpressionKey, ConsumerGroupRegularExpressionValue>()
+            }
+            _ => return None,
+        })
+    }
+}
+
+/// Key and payload. As in Kafka, an error takes the place of the key.
+fn coordinator_record(decoder: Decoder, record: &Record<'_>) -> (Option<String>, Option<String>) {
+    let (offset, key) = (record.offset, bytes(record.key));
+    let decoded = read_prefix(&key).and_then(|id| {
+        let Some(record_type) = RecordType::find(decoder, id) else {
+            return Ok((Some(format!("Unknown record type {id} at offset {offset}, skipping.")), None));
+        };
+        let key = format!(r#"{{"type":"{id}","data":{}}}"#, (record_type.key)(&key)?);
+        let payload = match record.value.map(Bytes::copy_from_slice) {
+            Some(value) => {
+                format!(r#"{{"version":"{}","data":{}}}"#, read_prefix(&value)?, (record_type.value)(&value)?)
+            }
+            None => "<DELETE>".to_owned(),
+        };
+        Ok((Some(key), Some(payload)))
+    });
+    decoded.unwrap_or_else(|error| (Some(format!("Error at offset {offset}, skipping. {error}")), None))
+}
+
+/// A classic group, with the subscriptions and assignments of consumers decoded in place of their base64.
+fn group_metadata(value: &Bytes) -> Result<String, WireError> {
+    let version = read_prefix(value)?;
+    let group: GroupMetadataValue = decode(value, VERSION_BYTES, version)?;
+    let json = to_json(&group, version);
+    if group.protocol_type != "consumer" {
+        return Ok(json);
+    }
+    let (mut decoded, mut rest) = (String::new(), json.as_str());
+    for member in &group.members {
+        let subscription = versioned::<ConsumerProtocolSubscription>(&member.subscription, VERSION_BYTES);
+        let assignment = versioned::<ConsumerProtocolAssignment>(&member.assignment, VERSION_BYTES);
+        for (name, raw, object) in
+            [("subscription", &member.subscription, subscription), ("assignment", &member.assignment, assignment)]
+        {
+            // Quotes inside JSON strings are escaped, so this can only match the field itself.
+            let as_base64 = format!(r#""{name}":"{}""#, BASE64_STANDARD.encode(raw));
+            if let (Ok(object), Some((before, after))) = (object, rest.split_once(&as_base64)) {
+                decoded += &format!(r#"{before}"{name}":{object}"#);
+                rest = after;
+            }
+        }
+    }
+    Ok(decoded + rest)
+}

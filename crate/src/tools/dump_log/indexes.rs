@@ -1,0 +1,184 @@
+//! The files beside a segment: its three indexes and the producer snapshots.
+
+use super::Failure;
+use super::batches::{OptionalLong, for_each_record};
+use super::input::{Input, field};
+use super::options::Options;
+use super::output::{Finding, Output};
+use crate::log::{AbortedTxn, decode_producer_snapshot};
+use crate::record::NO_TIMESTAMP;
+
+const OFFSET_ENTRY_BYTES: usize = 8;
+const TIME_ENTRY_BYTES: usize = 12;
+const TXN_ENTRY_BYTES: usize = 34;
+
+/// An offset or time index, with the segment that its entries are checked against.
+pub(super) struct Index {
+    pub file: Input,
+    pub log: Input,
+    pub base_offset: i64,
+}
+
+impl Index {
+    fn offset(&self, entry: &[u8], at: usize) -> i64 {
+        self.base_offset.wrapping_add(i32::from_be_bytes(field(entry, at)).into())
+    }
+
+    /// The check by which a starting broker decides whether to rebuild the index. `offset_at` is the position of the
+    /// relative offset in an entry; what precedes it is a timestamp.
+    fn check_sanity<const N: usize>(&mut self, offset_at: usize, out: &mut Output<'_, '_>) -> Result<(), Failure> {
+        let (entries, extra) = (self.file.len / N as u64, self.file.len % N as u64);
+        let last_slot = entries.saturating_sub(1);
+        if let (Some(first), Some(last)) = (self.file.entry::<N>(0)?, self.file.entry::<N>(last_slot)?) {
+            let timestamp = |entry: &[u8; N]| i64::from_be_bytes(field(&entry[..offset_at], 0));
+            let corrupt = |why| Err(self.file.damage(last_slot * N as u64, why));
+            if timestamp(&last) < timestamp(&first) {
+                return corrupt("the last timestamp is less than the first");
+            }
+            if self.offset(&last, offset_at) < self.base_offset {
+                return corrupt("the last offset is less than the base offset");
+            }
+        }
+        if extra > 0 {
+            return Err(self.file.damage(self.file.len - extra, "the file ends inside an entry"));
+        }
+        out.line(format_args!("{} passed sanity check.", self.file.path))
+    }
+
+    pub fn dump_offsets(mut self, options: &Options, out: &mut Output<'_, '_>) -> Result<(), Failure> {
+        if self.file.len < OFFSET_ENTRY_BYTES as u64 {
+            return out.line(format_args!("{} is empty.", self.file.path));
+        }
+        if options.index_sanity_check {
+            return self.check_sanity::<OFFSET_ENTRY_BYTES>(0, out);
+        }
+        for slot in 0.. {
+            let Some(entry) = self.file.entry::<OFFSET_ENTRY_BYTES>(slot)? else { break };
+            let (offset, position) = (self.offset(&entry, 0), u32::from_be_bytes(field(&entry, 4)));
+            // The index of an active segment is preallocated with zeros.
+            if offset == self.base_offset && slot > 0 {
+                break;
+            }
+            let Some(log_offset) = self.log.batch(position.into())?.map(|batch| batch.last_offset()) else {
+                let why = format!("the entry points to position {position}, where the segment has no batch");
+                return Err(self.file.damage(slot * OFFSET_ENTRY_BYTES as u64, why));
+            };
+            if log_offset != offset {
+                let line = format!("  Index offset: {offset}, log offset: {log_offset}");
+                out.note(Finding::IndexMismatch, &self.file.path, line)?;
+            }
+            if !options.verify_index_only {
+                out.line(format_args!("offset: {offset} position: {position}"))?;
+            }
+        }
+        Ok(())
+    }
+
+    pub fn dump_timestamps(mut self, options: &Options, out: &mut Output<'_, '_>) -> Result<(), Failure> {
+        if options.index_sanity_check {
+            return self.check_sanity::<TIME_ENTRY_BYTES>(8, out);
+        }
+        let path = self.file.path.clone();
+        let (mut previous_timestamp, mut previous_offset, mut position) = (NO_TIMESTAMP, i64::MIN, 0);
+        for slot in 0.. {
+            let Some(entry) = self.file.entry::<TIME_ENTRY_BYTES>(slot)? else { break };
+            let (timestamp, offset) = (i64::from_be_bytes(field(&entry, 0)), self.offset(&entry, 8));
+            if offset == self.base_offset && slot > 0 {
+                break;
+            }
+            // Offsets ascend in an intact index, so one pass over the segment checks all entries.
+            if offset < previous_offset {
+                position = 0;
+            }
+            let (log_offset, log_timestamp) = self.find(offset, &mut position)?;
+            if log_offset != offset {
+                let line = format!("Indexed offset: {offset}, found log offset: {log_offset}");
+                out.note(Finding::IndexedOffsetNotFound, &path, line)?;
+            } else {
+                if log_timestamp != timestamp {
+                    let line = format!("  Index timestamp: {timestamp}, log timestamp: {log_timestamp}");
+                    out.note(Finding::TimestampMismatch, &path, line)?;
+                }
+                if previous_timestamp >= timestamp {
+                    let line =
+                        format!("  Index timestamp: {timestamp}, Previously indexed timestamp: {previous_timestamp}");
+                    out.note(Finding::TimestampOutOfOrder, &path, line)?;
+                }
+            }
+            if !options.verify_index_only {
+                out.line(format_args!("timestamp: {timestamp} offset: {offset}"))?;
+            }
+            (previous_timestamp, previous_offset) = (timestamp, offset);
+        }
+        Ok(())
+    }
+
+    /// Advances to the first batch that reaches `offset`. Returns its last offset and the largest timestamp of its
+    /// records, or -1 for both.
+    fn find(&mut self, offset: i64, position: &mut u64) -> Result<(i64, i64), Failure> {
+        let path = self.log.path.clone();
+        while let Some(batch) = self.log.batch(*position)? {
+            if batch.last_offset() >= offset {
+                let mut largest = NO_TIMESTAMP;
+                for_each_record(&batch, &path, *position, |record| {
+                    largest = largest.max(record.timestamp);
+                    Ok(())
+                })?;
+                return Ok((batch.last_offset(), largest));
+            }
+            *position += batch.size_in_bytes();
+        }
+        Ok((-1, NO_TIMESTAMP))
+    }
+}
+
+pub(super) fn dump_aborted_transactions(mut file: Input, out: &mut Output<'_, '_>) -> Result<(), Failure> {
+    let mut slot = 0;
+    while let Some(entry) = file.entry::<TXN_ENTRY_BYTES>(slot)? {
+        let version = i16::from_be_bytes(field(&entry, 0));
+        let AbortedTxn { producer_id, first_offset, last_offset, last_stable_offset } = AbortedTxn::decode(entry);
+        out.line(format_args!(
+            "version: {version} producerId: {producer_id} firstOffset: {first_offset} lastOffset: {last_offset} \
+             lastStableOffset: {last_stable_offset}"
+        ))?;
+        slot += 1;
+    }
+    match slot * TXN_ENTRY_BYTES as u64 {
+        end if end < file.len => out.warn(Failure::describe(&file.path, end, "the file ends inside an entry")),
+        _ => Ok(()),
+    }
+}
+
+pub(super) fn dump_producer_snapshot(mut file: Input, out: &mut Output<'_, '_>) -> Result<(), Failure> {
+    let bytes = file.read(0, u64::MAX)?;
+    let Some(producers) = decode_producer_snapshot(bytes) else {
+        let stored = u32::from_be_bytes(field(bytes, 2));
+        return match bytes.get(6..).map(crate::checksum::crc32c).filter(|computed| *computed != stored) {
+            Some(computed) => out.warn(format_args!(
+                "Snapshot is corrupt (CRC is no longer valid). Stored crc: {stored}. Computed crc: {computed}"
+            )),
+            None => out.warn("Snapshot failed schema validation: unknown version or wrong length"),
+        };
+    };
+    for (producer_id, state) in producers {
+        out.print(format_args!(
+            "producerId: {producer_id} producerEpoch: {} coordinatorEpoch: {} currentTxnFirstOffset: {} lastTimestamp: {}",
+            state.producer_epoch,
+            state.coordinator_epoch,
+            OptionalLong(state.current_txn_first_offset),
+            state.last_timestamp,
+        ));
+        if let Some(batch) = state.batches.front() {
+            out.print(format_args!(
+                " firstSequence: {} lastSequence: {} lastOffset: {} offsetDelta: {} timestamp: {}",
+                batch.first_sequence(),
+                batch.last_sequence,
+                batch.last_offset,
+                batch.offset_delta,
+                batch.timestamp,
+            ));
+        }
+        out.end_line()?;
+    }
+    Ok(())
+}

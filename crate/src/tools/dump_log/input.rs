@@ -1,0 +1,104 @@
+//! Reads a file front to back through a window of bounded size.
+
+use super::Failure;
+use crate::disk::{Disk, DiskError, Slice};
+use crate::record::{Batch, BatchError, LOG_OVERHEAD, MAGIC_VALUE_V2, MIN_RECORD_OVERHEAD};
+
+/// Small enough to stay in the processor's cache between the read and the checksum.
+const WINDOW_BYTES: u64 = 128 * 1024;
+const MAGIC_POSITION: usize = 16;
+
+/// Read-only access to files. Every [`Disk`] has it.
+pub trait Files {
+    /// The whole file, which need not be in memory.
+    fn contents(&mut self, path: &str) -> Result<Slice, DiskError>;
+}
+
+impl<D: Disk> Files for D {
+    fn contents(&mut self, path: &str) -> Result<Slice, DiskError> {
+        let file = self.open(path, false)?;
+        let contents = self.len(file).and_then(|len| self.slice(file, 0, len));
+        self.close(file);
+        contents
+    }
+}
+
+pub(super) struct Input {
+    pub path: String,
+    /// May be lowered to ignore the rest of the file.
+    pub len: u64,
+    contents: Slice,
+    window: Vec<u8>,
+    window_start: u64,
+}
+
+impl Input {
+    pub fn open(files: &mut dyn Files, path: &str) -> Result<Input, Failure> {
+        let contents = files.contents(path)?;
+        Ok(Input {
+            path: path.to_owned(),
+            len: contents.size_in_bytes(),
+            contents,
+            window: Vec::new(),
+            window_start: 0,
+        })
+    }
+
+    /// Fewer than `len` bytes only at the end of the file.
+    pub fn read(&mut self, position: u64, len: u64) -> Result<&[u8], Failure> {
+        let left = self.len.saturating_sub(position);
+        let len = len.min(left);
+        let (bytes, start): (&[u8], u64) = match &self.contents {
+            Slice::Bytes(bytes) => (bytes, 0),
+            Slice::File(range) => {
+                if position < self.window_start || position + len > self.window_start + self.window.len() as u64 {
+                    self.window.resize(len.max(WINDOW_BYTES).min(left) as usize, 0);
+                    self.window_start = position;
+                    range.source.read_at(range.position + position, &mut self.window)?;
+                }
+                (&self.window, self.window_start)
+            }
+        };
+        Ok(bytes.get((position - start) as usize..(position - start + len) as usize).unwrap_or_default())
+    }
+
+    /// An entry of an index; `None` beyond the last whole one.
+    pub fn entry<const N: usize>(&mut self, slot: u64) -> Result<Option<[u8; N]>, Failure> {
+        Ok(self.read(slot * N as u64, N as u64)?.try_into().ok())
+    }
+
+    /// The batch at a position; `None` if the file ends before it does (`FileLogInputStream.nextBatch`).
+    pub fn batch(&mut self, position: u64) -> Result<Option<Batch<&[u8]>>, Failure> {
+        let Ok(header) = <[u8; MAGIC_POSITION + 2]>::try_from(self.read(position, MAGIC_POSITION as u64 + 2)?) else {
+            return Ok(None);
+        };
+        let length = i32::from_be_bytes(field(&header, 8));
+        if length < MIN_RECORD_OVERHEAD {
+            return Err(self.damage(position, BatchError::SizeBelowMinimum { size: length }));
+        }
+        let size = length as u64 + LOG_OVERHEAD as u64;
+        if position + size > self.len {
+            return Ok(None);
+        }
+        match header[MAGIC_POSITION] as i8 {
+            MAGIC_VALUE_V2 if size >= crate::record::RECORD_BATCH_OVERHEAD as u64 => {
+                Ok(Batch::new(self.read(position, size)?).ok())
+            }
+            MAGIC_VALUE_V2 => Err(self.damage(position, BatchError::TooShort { size })),
+            magic @ (0 | 1) => Err(self.damage(
+                position,
+                format_args!("magic {magic} is a message format from before Kafka 0.11, which steplog cannot read"),
+            )),
+            magic => Err(self.damage(position, BatchError::Magic { magic })),
+        }
+    }
+
+    pub fn damage(&self, position: u64, why: impl std::fmt::Display) -> Failure {
+        Failure::at(&self.path, position, why)
+    }
+}
+
+/// The `N` bytes at `at`, with zeros for those that are missing.
+pub(super) fn field<const N: usize>(bytes: &[u8], at: usize) -> [u8; N] {
+    std::array::from_fn(|i| bytes.get(at + i).copied().unwrap_or_default())
+}

@@ -1,0 +1,109 @@
+//! `kafka-dump-log.sh`: prints the files of a partition directory as text (`org.apache.kafka.tools.DumpLogSegments`).
+//!
+//! In: Kafka's arguments and read-only [`Files`]. Out: Kafka's text, passed to a [`Sink`] in pieces, and an exit code.
+
+mod batches;
+mod decoders;
+mod indexes;
+mod input;
+mod options;
+mod output;
+
+use std::fmt::Display;
+
+use self::indexes::Index;
+use self::input::Input;
+use self::options::Options;
+use self::output::Output;
+use crate::disk::DiskError;
+
+pub(crate) use batches::BatchLine;
+pub use input::Files;
+pub use options::flags;
+pub use output::{Sink, Stream};
+
+/// Why a file was not dumped to its end.
+#[derive(Debug)]
+enum Failure {
+    Error(String),
+    /// The sink wants no more text.
+    Stopped,
+}
+
+impl Failure {
+    fn describe(path: &str, position: u64, why: impl Display) -> String {
+        format!("{path}: position {position}: {why}")
+    }
+
+    fn at(path: &str, position: u64, why: impl Display) -> Failure {
+        Failure::Error(Failure::describe(path, position, why))
+    }
+}
+
+impl From<DiskError> for Failure {
+    fn from(error: DiskError) -> Failure {
+        Failure::Error(error.to_string())
+    }
+}
+
+/// Runs the tool. As in Kafka, the exit code is 1 after an error, and 0 if damage did not prevent reading on.
+pub fn run(arguments: &[String], files: &mut dyn Files, sink: &mut Sink<'_>) -> i32 {
+    let mut out = Output::new(sink);
+    // The only failure that is left here is a sink that has had enough.
+    let _ = dump_all(arguments, files, &mut out);
+    i32::from(out.has_failed)
+}
+
+fn dump_all(arguments: &[String], files: &mut dyn Files, out: &mut Output<'_, '_>) -> Result<(), Failure> {
+    match Options::parse(arguments) {
+        Ok(Some(options)) => {
+            for path in &options.files {
+                let dumped = dump_file(path, &options, files, out);
+                out.report(dumped)?;
+            }
+        }
+        Ok(None) => out.text += &options::help(),
+        Err(message) => out.report(Err(Failure::Error(message)))?,
+    }
+    out.print_findings()?;
+    out.flush()
+}
+
+fn dump_file(path: &str, options: &Options, files: &mut dyn Files, out: &mut Output<'_, '_>) -> Result<(), Failure> {
+    out.line(format_args!("Dumping {path}"))?;
+    let (stem, extension) = path.rsplit_once('.').unwrap_or((path, ""));
+    let name = file_name(stem);
+    let base_offset = name.split('.').next().and_then(|digits| digits.parse::<i64>().ok());
+    let index = |files: &mut dyn Files| {
+        let misnamed =
+            || Failure::Error(format!("{path}: an index must be named after the base offset of its segment"));
+        let file = Input::open(files, path)?;
+        let base_offset = base_offset.ok_or_else(misnamed)?;
+        Ok::<_, Failure>(Index { file, log: Input::open(files, &format!("{stem}.log"))?, base_offset })
+    };
+    match extension {
+        "log" | "checkpoint" => {
+            let file = Input::open(files, path)?;
+            let snapshot_id = name.split_once('-').map(|(offset, epoch)| (offset.parse::<i64>(), epoch.parse::<i32>()));
+            match (extension, base_offset, snapshot_id) {
+                ("log", Some(offset), _) => out.line(format_args!("Log starting offset: {offset}"))?,
+                ("checkpoint", _, Some((Ok(offset), Ok(epoch)))) => {
+                    out.line(format_args!("Snapshot end offset: {offset}, epoch: {epoch}"))?;
+                }
+                ("checkpoint", ..) if name == "bootstrap" => out.line(format_args!("KRaft bootstrap snapshot"))?,
+                // Kafka fails on a renamed file. Its batches are still readable.
+                _ => {}
+            }
+            batches::dump(file, options, out)
+        }
+        "index" => index(files)?.dump_offsets(options, out),
+        "timeindex" => index(files)?.dump_timestamps(options, out),
+        "txnindex" => indexes::dump_aborted_transactions(Input::open(files, path)?, out),
+        "snapshot" => indexes::dump_producer_snapshot(Input::open(files, path)?, out),
+        _ => out.warn(format_args!("Ignoring unknown file {path}")),
+    }
+}
+
+fn file_name(path: &str) -> &str {
+    path.rsplit('/').next().unwrap_or(path)
+}
