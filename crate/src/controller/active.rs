@@ -12,7 +12,7 @@ use crate::metadata::{
     BROKER_RESOURCE, ELIGIBLE_LEADER_REPLICAS_VERSION, FINALIZED_AT_FORMAT, MetadataImage, MetadataRecord,
 };
 use crate::node::{EventId, Instant, Outbox, Rng};
-use crate::raft::{Quorum, QuorumError};
+use crate::raft::{Quorum, QuorumError, read_bootstrap_records};
 use crate::wire::messages::broker_lifecycle::{
     AllocateProducerIdsRequest, AllocateProducerIdsResponse, BrokerHeartbeatRequest, BrokerHeartbeatResponse,
     BrokerRegistrationRequest, BrokerRegistrationResponse,
@@ -115,7 +115,8 @@ impl Controller {
         let alone = (self.config.voters.len() == 1).then_some(self.config.node_id);
         self.sessions.activate(&self.image, now.mono, alone);
         if self.image.features.is_empty() {
-            self.append(disk, quorum, bootstrap_records(&self.config), now.wall_ms)?;
+            let bootstrap = read_bootstrap_records(disk)?.unwrap_or_else(|| default_bootstrap_records(&self.config));
+            self.append(disk, quorum, bootstrap_transaction(&self.config, bootstrap), now.wall_ms)?;
         }
         quorum.request_flush(disk, out)
     }
@@ -284,19 +285,27 @@ impl Controller {
     }
 }
 
-/// What `kafka-storage format` of 4.3.0 leaves for the first controller to write: one transaction with the features
-/// and, if ELR is on, a cluster-wide `min.insync.replicas` (KIP-966).
-fn bootstrap_records(config: &ServerConfig) -> Vec<MetadataRecord> {
+/// What `kafka-storage format` of 4.3.0 would have left in `bootstrap.checkpoint`.
+fn default_bootstrap_records(config: &ServerConfig) -> Vec<MetadataRecord> {
+    let record = |(name, default): (&str, i16)| {
+        let feature_level = config.features.get(name).copied().unwrap_or(default);
+        let record = FeatureLevelRecord { name: name.to_string(), feature_level, ..Default::default() };
+        (feature_level > 0).then(|| record.into())
+    };
+    FINALIZED_AT_FORMAT.into_iter().filter_map(record).collect()
+}
+
+/// The first transaction of a cluster: the bootstrap records and, if ELR is on, a cluster-wide `min.insync.replicas`
+/// (KIP-966).
+fn bootstrap_transaction(config: &ServerConfig, bootstrap: Vec<MetadataRecord>) -> Vec<MetadataRecord> {
+    let has_elr = bootstrap.iter().any(|record| {
+        matches!(record, MetadataRecord::FeatureLevel(feature)
+            if feature.name == ELIGIBLE_LEADER_REPLICAS_VERSION && feature.feature_level > 0)
+    });
     let name = Some("Bootstrap records".to_string());
     let mut records: Vec<MetadataRecord> = vec![BeginTransactionRecord { name, ..Default::default() }.into()];
-    let level =
-        |(feature, usual): (&'static str, i16)| (feature, config.features.get(feature).copied().unwrap_or(usual));
-    let features: Vec<(&str, i16)> =
-        FINALIZED_AT_FORMAT.into_iter().map(level).filter(|(_, level)| *level > 0).collect();
-    records.extend(features.iter().map(|(feature, level)| {
-        FeatureLevelRecord { name: (*feature).to_string(), feature_level: *level, ..Default::default() }.into()
-    }));
-    if features.iter().any(|(feature, _)| *feature == ELIGIBLE_LEADER_REPLICAS_VERSION) {
+    records.extend(bootstrap);
+    if has_elr {
         let min_isr = config.get(broker_key!("min.insync.replicas" as i32)).to_string();
         records.push(
             ConfigRecord {

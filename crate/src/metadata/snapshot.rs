@@ -23,6 +23,14 @@ pub(crate) struct SnapshotBuilder {
     brokers: BTreeMap<i32, RegisterBrokerRecord>,
     /// By mechanism and user.
     credentials: BTreeMap<(i8, String), UserScramCredentialRecord>,
+    /// Delegation tokens and ACLs by id. Only Apache Kafka uses them.
+    unused: BTreeMap<(UnusedKind, String), MetadataRecord>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum UnusedKind {
+    Acl,
+    DelegationToken,
 }
 
 impl SnapshotBuilder {
@@ -42,6 +50,18 @@ impl SnapshotBuilder {
             }
             MetadataRecord::RemoveUserScramCredential(record) => {
                 self.credentials.remove(&(record.mechanism, record.name.clone()));
+            }
+            MetadataRecord::DelegationToken(token) => {
+                self.unused.insert((UnusedKind::DelegationToken, token.token_id.clone()), record.clone());
+            }
+            MetadataRecord::RemoveDelegationToken(token) => {
+                self.unused.remove(&(UnusedKind::DelegationToken, token.token_id.clone()));
+            }
+            MetadataRecord::AccessControlEntry(acl) => {
+                self.unused.insert((UnusedKind::Acl, acl.id.to_string()), record.clone());
+            }
+            MetadataRecord::RemoveAccessControlEntry(acl) => {
+                self.unused.remove(&(UnusedKind::Acl, acl.id.to_string()));
             }
             other => {
                 self.image.replay(offset, other);
@@ -72,7 +92,7 @@ impl SnapshotBuilder {
     }
 
     pub fn into_records(self) -> Vec<MetadataRecord> {
-        let SnapshotBuilder { image, brokers, credentials } = self;
+        let SnapshotBuilder { image, brokers, credentials, unused } = self;
         let feature = |(name, level): (&String, &i16)| {
             FeatureLevelRecord { name: name.clone(), feature_level: *level, ..Default::default() }.into()
         };
@@ -106,6 +126,7 @@ impl SnapshotBuilder {
             records.push(ProducerIdsRecord { broker_id: -1, next_producer_id, ..Default::default() }.into());
         }
         records.extend(credentials.into_values().map(MetadataRecord::from));
+        records.extend(unused.into_values());
         records
     }
 }

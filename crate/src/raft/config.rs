@@ -6,6 +6,8 @@ use crate::node::{Address, Duration, Rng};
 use crate::ordered::BTreeMap;
 use crate::wire::Uuid;
 
+use super::log::BATCH_BYTES_MAX;
+
 #[derive(Debug, Clone)]
 pub struct QuorumConfig {
     pub node_id: i32,
@@ -67,8 +69,7 @@ impl QuorumConfig {
             fetch_max_bytes: number(broker_key!("controller.quorum.fetch.max.bytes" as i64)) as i32,
             fetch_snapshot_max_bytes: number(broker_key!("controller.quorum.fetch.snapshot.max.bytes" as i64)) as i32,
             log: LogConfig {
-                // As large as a decision is.
-                max_message_bytes: 8 * 1024 * 1024,
+                max_message_bytes: BATCH_BYTES_MAX,
                 segment_bytes: number(broker_key!("metadata.log.segment.bytes" as i64)),
                 segment_ms: config.get(broker_key!("metadata.log.segment.ms" as i64)),
                 ..LogConfig::default()

@@ -11,6 +11,7 @@
 
 mod config;
 mod describe;
+mod directory_check;
 mod election;
 mod fetch_snapshot;
 mod following;
@@ -22,6 +23,7 @@ mod messages;
 mod roles;
 mod snapshot_generator;
 mod snapshots;
+mod voter_records;
 mod voting;
 
 use std::collections::VecDeque;
@@ -43,9 +45,11 @@ use self::log::MetadataLog;
 use self::roles::Role;
 
 pub use config::{QuorumConfig, SnapshotConfig};
+pub(crate) use directory_check::refusal;
 pub use links::QuorumSend;
 pub use messages::QuorumRequest;
 pub use snapshot_generator::SNAPSHOT_TURN;
+pub(crate) use snapshots::read_bootstrap_records;
 
 pub const METADATA_TOPIC: &str = "__cluster_metadata";
 /// Flush tokens of the metadata log have this bit, those of partitions do not.

@@ -5,7 +5,7 @@
 
 use bytes::Bytes;
 
-use crate::disk::Disk;
+use crate::disk::{Disk, read_file};
 use crate::metadata::{MetadataRecord, SnapshotBuilder};
 use crate::node::{EffectKind, Instant, Now, Outbox, SliceToken};
 use crate::record::{BatchBuilder, Batches, ControlRecordType, ProducerIdentity};
@@ -13,15 +13,16 @@ use crate::wire::messages::control_records::{SnapshotFooterRecord, SnapshotHeade
 use crate::wire::{decode, encode};
 
 use super::log::{MetadataLog, READ_BYTES, decode_batch};
-use super::snapshots::Snapshot;
+use super::snapshots::{Snapshot, decode_snapshot};
+use super::voter_records::VoterRecords;
 use super::{Quorum, QuorumError, corrupt};
 
 /// The quorum wants a tick after the inputs that wait.
 pub const SNAPSHOT_TURN: SliceToken = SliceToken(2);
 /// Of metadata, as in Kafka (`SnapshotEmitter`).
 const RECORDS_PER_BATCH: usize = 1024;
-/// More than the batch that a snapshot begins with.
-const HEADER_BYTES_MAX: u64 = 256;
+/// More than the batch that a snapshot begins with, which may list the voters and their addresses.
+const HEADER_BYTES_MAX: u64 = 64 * 1024;
 
 /// What has come since the last snapshot, and the one that is being made.
 #[derive(Debug, Clone)]
@@ -36,6 +37,7 @@ pub(super) struct SnapshotGenerator {
 struct PendingSnapshot {
     snapshot: Snapshot,
     metadata: SnapshotBuilder,
+    voters: VoterRecords,
     next_offset: i64,
     /// Of the last batch.
     timestamp: i64,
@@ -64,6 +66,7 @@ impl Quorum {
             let batch = batch.map_err(|error| corrupt(pending.next_offset, error))?;
             pending.next_offset = batch.next_offset();
             pending.timestamp = batch.max_timestamp();
+            pending.voters.replay(&batch);
             decode_batch(&batch, &mut records)?;
         }
         for (offset, record) in records {
@@ -90,16 +93,19 @@ impl Quorum {
 
     fn begin_snapshot(&mut self, disk: &mut dyn Disk) -> Result<PendingSnapshot, QuorumError> {
         let mut metadata = SnapshotBuilder::default();
+        let mut voters = VoterRecords::at_format(disk)?;
         let mut next_offset = self.log.start_offset();
         if let Some(latest) = self.log.latest_snapshot() {
             next_offset = latest.end_offset;
-            for record in self.log.read_snapshot(disk, latest)? {
+            let file = read_file(disk, &latest.path())?;
+            voters.replay_snapshot(file.clone());
+            for record in decode_snapshot(file, latest.end_offset)? {
                 metadata.add(next_offset - 1, &record);
             }
         }
         let epoch = self.log.log.leader_epochs().epoch_for_offset(self.committed - 1).unwrap_or_default();
         let snapshot = Snapshot { end_offset: self.committed, epoch };
-        Ok(PendingSnapshot { snapshot, metadata, next_offset, timestamp: 0 })
+        Ok(PendingSnapshot { snapshot, metadata, voters, next_offset, timestamp: 0 })
     }
 
     /// Forgets the earliest snapshots, and the log before the next one, while there is too much or they are too old.
@@ -162,7 +168,7 @@ impl MetadataLog {
 
 /// The file's bytes. Offsets count from 0, whatever the records' own were.
 fn encode_snapshot(pending: PendingSnapshot, now_ms: i64) -> Result<Vec<u8>, QuorumError> {
-    let PendingSnapshot { snapshot, metadata, timestamp, .. } = pending;
+    let PendingSnapshot { snapshot, metadata, voters, timestamp, .. } = pending;
     let failed = |error| corrupt(snapshot.end_offset, error);
     let mut file = Vec::new();
     let mut next_offset = 0;
@@ -175,7 +181,9 @@ fn encode_snapshot(pending: PendingSnapshot, now_ms: i64) -> Result<Vec<u8>, Quo
         file.extend_from_slice(&builder.build(ProducerIdentity::NONE));
     };
     let header = SnapshotHeaderRecord { last_contained_log_timestamp: timestamp, ..Default::default() };
-    add(true, &[(Some(ControlRecordType::SnapshotHeader.key()), encode(&header, 0).map_err(failed)?)]);
+    let header = [(ControlRecordType::SnapshotHeader, encode(&header, 0).map_err(failed)?)];
+    let first_batch = header.into_iter().chain(voters.into_records()).map(|(kind, value)| (Some(kind.key()), value));
+    add(true, &first_batch.collect::<Vec<_>>());
     for records in metadata.into_records().chunks(RECORDS_PER_BATCH) {
         let value = |record: &MetadataRecord| Ok((None, record.encode()?));
         add(false, &records.iter().map(value).collect::<Result<Vec<_>, _>>().map_err(failed)?);

@@ -15,6 +15,7 @@ use super::log::{DIRECTORY, MetadataLog, decode_batch};
 use super::{QuorumError, corrupt};
 
 const SUFFIX: &str = ".checkpoint";
+const BOOTSTRAP_FILE: &str = "bootstrap.checkpoint";
 
 /// A snapshot on the disk.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -32,7 +33,7 @@ impl Snapshot {
 
     /// The one that a file's name stands for. `kafka-storage format` leaves one that ends at offset 0, which is no
     /// snapshot of any log.
-    fn of_name(name: &str) -> Option<Snapshot> {
+    pub fn of_name(name: &str) -> Option<Snapshot> {
         let (end_offset, epoch) = name.strip_suffix(SUFFIX)?.split_once('-')?;
         let snapshot = Snapshot { end_offset: end_offset.parse().ok()?, epoch: epoch.parse().ok()? };
         (snapshot.end_offset > 0 && end_offset.len() == 20 && epoch.len() == 10).then_some(snapshot)
@@ -67,6 +68,19 @@ pub(super) fn decode_snapshot(bytes: Bytes, end_offset: i64) -> Result<Vec<Arc<M
         Ok(records.into_iter().map(|(_, record)| record).collect())
     } else {
         Err(corrupt(end_offset, "the snapshot has no end"))
+    }
+}
+
+/// The records that `kafka-storage format` left for the first controller to append; `None` if it did not format this
+/// directory.
+pub(crate) fn read_bootstrap_records(disk: &mut dyn Disk) -> Result<Option<Vec<MetadataRecord>>, QuorumError> {
+    if !disk.exists(BOOTSTRAP_FILE) {
+        return Ok(None);
+    }
+    match decode_snapshot(read_file(disk, BOOTSTRAP_FILE)?, 0) {
+        Ok(records) => Ok(Some(records.into_iter().map(Arc::unwrap_or_clone).collect())),
+        Err(QuorumError::Corrupt { offset, why }) => Err(corrupt(offset, format_args!("{BOOTSTRAP_FILE}: {why}"))),
+        Err(error) => Err(error),
     }
 }
 

@@ -56,6 +56,9 @@ fn failed(error: QuorumError) -> ExitReason {
 
 impl Router {
     pub fn start(cx: &mut Context<'_>, config: Arc<ServerConfig>, seed: &Rng) -> Result<Box<Router>, ExitReason> {
+        if let Some(why) = crate::raft::refusal(cx.disk, &config).map_err(failed)? {
+            return Err(ExitReason::BadDirectory(why));
+        }
         let mut rng = seed.fork("broker");
         let (identity, log_dirs) = identify(cx.disk, &config, &mut rng).map_err(StartError::exit_reason)?;
         let quorum = QuorumConfig::of(&config, &identity.cluster_id, identity.directory_id);
@@ -251,6 +254,7 @@ impl Router {
                     causes.extend(answers.iter().map(|answer| answer.cause));
                     broker.apply_committed(&mut cx.because(causes), records);
                 }
+                self.refuse_acls()?;
                 answers.into_iter().for_each(|answer| self.respond(cx, answer));
                 self.register_controller(cx);
                 self.begin_loading(cx)?;
@@ -262,6 +266,7 @@ impl Router {
                 if let Some(broker) = &mut self.broker {
                     broker.apply_snapshot(cx, end_offset, &records);
                 }
+                self.refuse_acls()?;
                 self.register_controller(cx);
                 self.begin_loading(cx)?;
             }
@@ -285,6 +290,14 @@ impl Router {
             }
         }
         Ok(())
+    }
+
+    /// ACLs can also be replicated from a controller that is Apache Kafka. Those that a later record deletes do not count.
+    fn refuse_acls(&self) -> Result<(), ExitReason> {
+        let of_broker = self.broker.as_ref().map(|broker| &broker.metadata.image);
+        let image = of_broker.or(self.controller.as_ref().map(Controller::committed_image));
+        let refusal = image.filter(|_| self.quorum.is_caught_up()).and_then(|image| image.acls.refusal());
+        refusal.map_or(Ok(()), |why| Err(ExitReason::BadDirectory(why)))
     }
 
     fn register_controller(&mut self, cx: &Context<'_>) {

@@ -4,6 +4,7 @@ mod administration;
 mod config_replies;
 mod edge_replies;
 mod group_differences;
+mod kafka_directories;
 mod lifecycle;
 mod log_dirs;
 mod produce_replies;

@@ -1,0 +1,89 @@
+//! Reads the metadata of a directory before anything is written to it, and refuses a cluster that Apache Kafka set up
+//! with features that steplog must not ignore.
+
+use bytes::Bytes;
+
+use crate::config::ServerConfig;
+use crate::disk::{Disk, FileId, read_file};
+use crate::log::{LOG_SUFFIX, offset_of, segment_file};
+use crate::metadata::AclIds;
+use crate::record::{Batch, Batches};
+
+use super::QuorumError;
+use super::log::{BATCH_BYTES_MAX, DIRECTORY, READ_BYTES, decode_batch};
+use super::snapshots::{Snapshot, decode_snapshot};
+use super::voter_records::VoterRecords;
+
+/// Why the node must not start on this directory, if there is a reason.
+pub(crate) fn refusal(disk: &mut dyn Disk, config: &ServerConfig) -> Result<Option<String>, QuorumError> {
+    let Metadata { acls, voters } = Metadata::read(disk)?;
+    let other_voters = voters.voter_ids().filter(|ids| !ids.iter().eq(config.voters.keys()));
+    Ok(acls.refusal().or_else(|| {
+        let ids: Vec<String> = other_voters?.iter().map(i32::to_string).collect();
+        Some(format!(
+            "the metadata log belongs to a dynamic quorum whose voters are {}. steplog supports only static quorums: \
+             list exactly these nodes in controller.quorum.voters",
+            ids.join(", ")
+        ))
+    }))
+}
+
+struct Metadata {
+    acls: AclIds,
+    voters: VoterRecords,
+}
+
+impl Metadata {
+    /// From the latest snapshot and the segments after it.
+    fn read(disk: &mut dyn Disk) -> Result<Metadata, QuorumError> {
+        let mut metadata = Metadata { acls: AclIds::default(), voters: VoterRecords::at_format(disk)? };
+        let names = disk.list(DIRECTORY)?;
+        let mut from = 0;
+        if let Some(snapshot) = names.iter().rev().find_map(|name| Snapshot::of_name(name)) {
+            from = snapshot.end_offset;
+            let file = read_file(disk, &snapshot.path())?;
+            decode_snapshot(file.clone(), from)?.iter().for_each(|record| metadata.acls.replay(record));
+            metadata.voters.replay_snapshot(file);
+        }
+        let base_offsets: Vec<i64> = names.iter().filter_map(|name| offset_of(name, LOG_SUFFIX)).collect();
+        let first = base_offsets.partition_point(|base_offset| *base_offset <= from).saturating_sub(1);
+        for base_offset in base_offsets.into_iter().skip(first) {
+            let file = disk.open(&segment_file(DIRECTORY, base_offset, LOG_SUFFIX), false)?;
+            let replayed = metadata.replay_segment(disk, file, from);
+            disk.close(file);
+            replayed?;
+        }
+        Ok(metadata)
+    }
+
+    /// Stops at the first damaged batch, where recovery will cut the segment.
+    fn replay_segment(&mut self, disk: &dyn Disk, file: FileId, from: i64) -> Result<(), QuorumError> {
+        let (mut position, mut window) = (0, READ_BYTES);
+        loop {
+            let start = position;
+            for batch in Batches::new(disk.read(file, position, window)?).map_while(Result::ok) {
+                position += batch.size_in_bytes();
+                if batch.base_offset() >= from {
+                    if !batch.is_crc_valid() {
+                        return Ok(());
+                    }
+                    self.replay(&batch)?;
+                }
+            }
+            if position == start {
+                if window == BATCH_BYTES_MAX {
+                    return Ok(());
+                }
+                window = BATCH_BYTES_MAX;
+            }
+        }
+    }
+
+    fn replay(&mut self, batch: &Batch<Bytes>) -> Result<(), QuorumError> {
+        let mut records = Vec::new();
+        decode_batch(batch, &mut records)?;
+        records.iter().for_each(|(_, record)| self.acls.replay(record));
+        self.voters.replay(batch);
+        Ok(())
+    }
+}
