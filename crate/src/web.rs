@@ -2,6 +2,8 @@
 //!
 //! Times, ordinals and indices are JavaScript numbers. Every error is thrown as an `Error`.
 
+#[cfg(feature = "playground")]
+mod actions;
 pub mod codecs;
 mod panic;
 #[cfg(feature = "playground")]

@@ -8,13 +8,24 @@ use std::sync::Arc;
 
 use super::member::{BadConfig, Member};
 use super::{
-    Client, Death, Direction, Experiment, FaultKind, Order, Party, Programs, Ran, Report, RunMode, Turn, Until, When,
+    CONTROL_TOKEN, Client, Control, DIRECT_CONTROL, Death, Direction, Experiment, FaultKind, Order, Party, Programs,
+    Ran, Report, RunMode, Turn, Until, When,
 };
 use crate::node::{CallId, Causes, Command, Duration, EventId, Instant, Reply};
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::sim::{self, Change, LinkSpec, ProcessId, ProcessSpec, Replayable, Stepped, Trace, Trap, World, WorldSetup};
 
+mod checks;
+#[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
+mod console;
+mod controls;
 mod orders;
+mod terminal;
+
+pub use checks::TopicSummary;
+pub(crate) use checks::check_partition_count;
+use terminal::{TERMINALS, Terminal};
+pub use terminal::{TerminalLine, TerminalLineKind, TerminalView};
 
 /// A run that has not ended by then never will: ten minutes of cluster time.
 const RUN_MAX: Duration = Duration::from_ms(600_000);
@@ -31,6 +42,8 @@ pub enum Action {
     /// Adds a fault to those of the experiment.
     Fault(sim::Fault),
     Set(Setting),
+    /// Takes effect in an event of its own. Check it first with [`Lab::check_control`].
+    Control(Control),
 }
 
 /// A client's key with another value, from some moment on.
@@ -59,9 +72,17 @@ pub struct Lab {
     /// The wake-ups that wait in the world's queue.
     wakes: BTreeSet<Instant>,
     /// What the reader has set, in that order.
-    settings: Vec<Setting>,
+    settings: Arc<Vec<Setting>>,
     /// The `Restart` call of each client that is starting.
     restarting: BTreeMap<usize, CallId>,
+    /// The controls whose wake-ups wait in the world's queue, oldest first.
+    controls: VecDeque<Control>,
+    controls_run: usize,
+    /// The nodes that the reader has cut off from every other process.
+    isolated: BTreeSet<i32>,
+    /// The nodes that have new static settings for their next start.
+    reconfigured_nodes: BTreeSet<i32>,
+    terminals: [Terminal; TERMINALS],
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -145,8 +166,13 @@ impl Lab {
             traps,
             at_their_line: VecDeque::new(),
             wakes: BTreeSet::new(),
-            settings: Vec::new(),
+            settings: Arc::default(),
             restarting: BTreeMap::new(),
+            controls: VecDeque::new(),
+            controls_run: 0,
+            isolated: BTreeSet::new(),
+            reconfigured_nodes: BTreeSet::new(),
+            terminals: Default::default(),
         })
     }
 
@@ -234,6 +260,15 @@ impl Lab {
         self.with(setting).map(|_| ())
     }
 
+    fn set(&mut self, at: Instant, setting: &Setting, because: Option<EventId>) {
+        let Ok((process, keys)) = self.with(setting) else { return };
+        let command = Command::Configure { set: format!("{}={}", setting.key, setting.value), keys };
+        self.world.command(at, process, CallId::NONE, command, because.map(Causes::from));
+        let settings = Arc::make_mut(&mut self.settings);
+        settings.retain(|old| old.client != setting.client || old.key != setting.key);
+        settings.push(setting.clone());
+    }
+
     /// Cluster time since t = 0.
     pub fn elapsed(&self) -> Duration {
         self.begun().map_or(Duration::ZERO, |begun| self.world.now().since(begun))
@@ -269,7 +304,12 @@ impl Lab {
     /// Hands what an event brought to the programs, and what they want to the world.
     fn follow(&mut self, stepped: Stepped) {
         let Stepped { event, at, replies, change } = stepped;
+        #[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
+        self.follow_tools(event, &replies, change);
         let mut orders = Vec::new();
+        if !replies.is_empty() && (self.controls_run > 0 || self.programs.has_endless_loop()) {
+            self.programs.forget_old_records();
+        }
         for (process, call, reply) in replies {
             if let Some(client) = self.clients.iter().position(|client| *client == process) {
                 self.programs.reply(at, client, call, &reply, &mut orders);
@@ -288,6 +328,7 @@ impl Lab {
                 self.wakes.remove(&at);
                 self.programs.tick(at, &mut orders);
             }
+            Some(Change::Woke(CONTROL_TOKEN)) if DIRECT_CONTROL => self.run_control(event, &mut orders),
             Some(Change::Woke(token)) => self.strike((token - 1) as usize, at, Some(event)),
             Some(Change::Line { .. }) => {
                 if let Some(order) = self.at_their_line.pop_front() {
@@ -419,6 +460,7 @@ impl Lab {
     fn befallen(&mut self, at: Instant, fault: sim::Fault) {
         if let sim::Fault::Start { process, .. } = fault {
             self.reconfigure(process);
+            self.reload_node_config(process);
         }
         let node = fault.process().and_then(|process| self.node_of(process));
         let is_death = matches!(fault, sim::Fault::Kill(_) | sim::Fault::PowerCut { .. } | sim::Fault::LoseDisk(_));
@@ -472,13 +514,8 @@ impl Replayable for Lab {
     fn act(&mut self, at: Instant, action: &Action) {
         match action {
             Action::Fault(fault) => self.world.fault(at, *fault, None),
-            Action::Set(setting) => {
-                if let Ok((process, keys)) = self.with(setting) {
-                    let set = format!("{}={}", setting.key, setting.value);
-                    self.world.command(at, process, CallId::NONE, Command::Configure { set, keys }, None);
-                    self.settings.push(setting.clone());
-                }
-            }
+            Action::Set(setting) => self.set(at, setting, None),
+            Action::Control(control) => self.queue_control(at, control.clone()),
         }
     }
 

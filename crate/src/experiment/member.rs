@@ -20,6 +20,13 @@ use crate::sim::{DiskLoss, Machine};
 const BROKER_PORT: u16 = 9092;
 const CONTROLLER_PORT: u16 = 9093;
 
+/// Keys that default to the number of brokers, each with its highest default.
+pub(super) const INTERNAL_TOPIC_KEYS: [(&str, usize); 3] = [
+    ("offsets.topic.replication.factor", 3),
+    ("transaction.state.log.replication.factor", 3),
+    ("transaction.state.log.min.isr", 2),
+];
+
 #[derive(Clone)]
 pub enum Member {
     Server(Box<Server<MemoryDisk>>),
@@ -88,18 +95,17 @@ impl ServerNode {
         let (roles, listeners): (Vec<&str>, Vec<String>) = roles.unzip();
         let voters = experiment.cluster.nodes.iter().filter(|node| node.roles.contains(&Role::Controller));
         let voters: Vec<String> = voters.map(|node| format!("{}@{}", node.id, at(node, Role::Controller))).collect();
-        let brokers = experiment.cluster.nodes.iter().filter(|node| node.roles.contains(&Role::Broker)).count();
         for (key, value) in [
             ("process.roles", roles.join(",")),
             ("listeners", listeners.join(",")),
             ("controller.quorum.voters", voters.join(",")),
             // The settings with which experiments are recorded on Apache Kafka.
             ("group.initial.rebalance.delay.ms", "0".to_string()),
-            ("offsets.topic.replication.factor", brokers.clamp(1, 3).to_string()),
-            ("transaction.state.log.replication.factor", brokers.clamp(1, 3).to_string()),
-            ("transaction.state.log.min.isr", brokers.clamp(1, 2).to_string()),
         ] {
             properties.insert(key.to_string(), value);
+        }
+        for (key, most) in INTERNAL_TOPIC_KEYS {
+            properties.insert(key.to_string(), experiment.brokers().count().clamp(1, most).to_string());
         }
         properties.extend(self.config.clone());
         properties
@@ -112,10 +118,14 @@ fn simulated_address(node: &ServerNode, role: Role) -> Address {
 }
 
 impl Experiment {
+    /// The nodes that have the broker role.
+    pub(crate) fn brokers(&self) -> impl Iterator<Item = &ServerNode> {
+        self.cluster.nodes.iter().filter(|node| node.roles.contains(&Role::Broker))
+    }
+
     /// `bootstrap.servers` in the simulated network.
     pub(super) fn simulated_bootstrap(&self) -> String {
-        let brokers = self.cluster.nodes.iter().filter(|node| node.roles.contains(&Role::Broker));
-        let brokers: Vec<String> = brokers.map(|node| format!("{}:{BROKER_PORT}", node.host())).collect();
+        let brokers: Vec<String> = self.brokers().map(|node| format!("{}:{BROKER_PORT}", node.host())).collect();
         brokers.join(",")
     }
 

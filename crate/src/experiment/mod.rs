@@ -5,6 +5,7 @@
 //! judged ([`Measures`], [`Report`]). In: the text of an `experiment.toml`, or the [`Lesson`] compiled from it.
 //! Out: commands for named clients, and a report. It knows the simulator, and no socket, file or clock.
 
+mod control;
 pub mod expression;
 mod lab;
 mod lesson;
@@ -21,7 +22,10 @@ mod schema;
 mod suffix;
 pub mod syntax;
 
-pub use lab::{Action, Lab, Setting, WarmUpError};
+pub(crate) use control::{CONTROL_TOKEN, DIRECT_CONTROL};
+pub use control::{ClientCommand, Control, ControlError, NodeCommand, Signal, Stream, Target, TransactionControl};
+pub(crate) use lab::check_partition_count;
+pub use lab::{Action, Lab, Setting, TerminalLine, TerminalLineKind, TerminalView, TopicSummary, WarmUpError};
 pub use lesson::{
     Anchor, Bar, CellText, Choice, Counter, DecodeLessonError, Fragment, Knob, KnobValue, Lesson, Narration,
     NarrationStep, Prediction, Presentation, Tab, UnknownChoice, Variant,

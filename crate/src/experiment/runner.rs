@@ -11,7 +11,10 @@ use std::sync::Arc;
 
 use super::program::{Program, StatementKind};
 use super::suffix::{ID_KEYS, Suffix};
-use super::{ADMIN, Asks, Client, ClientKind, Experiment, Failure, FaultKind, Measures, NodeSelector, Until, When};
+use super::{
+    ADMIN, Asks, Client, ClientKind, DIRECT_CONTROL, Experiment, Failure, FaultKind, Measures, NodeSelector, Until,
+    When,
+};
 use crate::node::{AdminCommand, CallId, Command, ConsumerRecord, Duration, Exception, Instant, NewTopic, Reply};
 use crate::ordered::{BTreeMap, BTreeSet};
 
@@ -21,6 +24,7 @@ mod config;
 mod consumer;
 mod control;
 mod database;
+mod direct;
 mod drain;
 mod lifecycle;
 mod listener;
@@ -68,6 +72,9 @@ pub struct Programs {
     waiting_faults: Vec<(usize, Turn)>,
     /// Whom faults befall that had to work it out.
     struck: BTreeMap<usize, i32>,
+    /// By the number of the reader's control.
+    action_errors: Arc<BTreeMap<usize, String>>,
+    streams_started: usize,
 }
 
 /// What a fault comes to.
@@ -105,6 +112,8 @@ impl Programs {
             lines_run: 0,
             waiting_faults: Vec::new(),
             struck: BTreeMap::new(),
+            action_errors: Arc::default(),
+            streams_started: 0,
             experiment,
         }
     }
@@ -152,10 +161,14 @@ impl Programs {
         self.lines_run
     }
 
-    /// Every program has ended, or one of them cannot go on.
+    /// Every program has ended or is in `repeat forever`, or one of them has failed.
     pub fn ended(&self) -> bool {
-        let all = self.begun.is_some() && self.clients.iter().all(|running| matches!(running.state, State::Ended));
-        all || !self.measures.failures.is_empty()
+        let is_done = |running: &Running| matches!(running.state, State::Ended) || running.endless_loop.is_some();
+        (self.begun.is_some() && self.clients.iter().all(is_done)) || !self.measures.failures.is_empty()
+    }
+
+    pub(super) fn has_endless_loop(&self) -> bool {
+        self.clients.iter().any(|running| running.endless_loop.is_some())
     }
 
     /// Creates the topics, then lets every producer learn of those that it sends to.
@@ -238,6 +251,9 @@ impl Programs {
         if self.begun.is_none() {
             return self.warmed(client, call, reply, out);
         }
+        if DIRECT_CONTROL {
+            self.complete_direct_call(client, call, reply);
+        }
         let client = self.owner_of(client);
         if let Reply::Rebalance { event, partitions } = reply {
             self.start_listener(client, *event, partitions, out);
@@ -262,7 +278,8 @@ impl Programs {
             State::Asking(asking) => Some(asking.until()),
             _ => None,
         });
-        untils.min()
+        let streams = (0..self.clients.len()).filter_map(|client| self.stream_timeout(client));
+        if DIRECT_CONTROL { untils.chain(streams).min() } else { untils.min() }
     }
 
     /// The process of a node is gone.
@@ -374,6 +391,9 @@ impl Programs {
     fn order_to(&mut self, client: usize, command: Command, out: &mut Vec<Order>) -> CallId {
         let owner = self.owner_of(client);
         let call = self.clients.get_mut(owner).map_or(CallId(0), Running::new_call);
+        if let Some(running) = self.clients.get_mut(client).filter(|_| DIRECT_CONTROL) {
+            running.direct.observe(call, &command);
+        }
         out.push(Order { client, call, command, line: self.line_of(owner) });
         call
     }

@@ -488,6 +488,11 @@ impl<M: Machine> World<M> {
         self.process(process).map_or(ProcessState::Down, |process| process.state)
     }
 
+    /// Whether the process has been asked to shut down and has not ended yet.
+    pub(crate) fn is_ending(&self, process: ProcessId) -> bool {
+        self.process(process).is_some_and(|process| process.ending)
+    }
+
     /// Every life that the process has had, the current one last.
     pub fn lives(&self, process: ProcessId) -> &[Life] {
         self.process(process).map_or(&[], |process| &process.lives)

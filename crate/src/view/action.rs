@@ -3,15 +3,31 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::experiment::Setting;
+pub use crate::experiment::Target;
+use crate::experiment::{Control, Setting};
 use crate::node::Duration;
 use crate::sim::FrameAction;
 
 /// One hour: longer than any run.
 pub(super) const SPAN_US_MAX: u64 = 3_600_000_000;
 
+/// The most actions during one run.
+pub(super) const JOURNAL_MAX: usize = 2_000;
+
+/// Six hours. Opening a link simulates everything up to its last action.
+pub(super) const ACTION_US_MAX: i64 = 6 * 3_600_000_000;
+
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+// tsify cannot derive the type of an untagged variant.
+#[cfg_attr(
+    target_arch = "wasm32",
+    tsify(type = r#"{ kind: "knob"; name: string; value: string }
+        | { kind: "setting"; target: Target; key: string; value: string }
+        | { kind: "reconfigure"; client: string; key: string; value: string }
+        | { kind: "frame-fault"; frame: string; fault: FrameFaultKind; spanUs: number }
+        | Control"#)
+)]
 #[serde(tag = "kind", rename_all = "kebab-case")]
 #[non_exhaustive]
 pub enum UserAction {
@@ -24,22 +40,10 @@ pub enum UserAction {
     /// Affects one frame: at the position if it is in flight, otherwise just after it was sent.
     #[serde(rename_all = "camelCase")]
     FrameFault { frame: String, fault: FrameFaultKind, span_us: u64 },
-}
-
-/// Whose configuration a setting changes.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
-#[serde(tag = "kind", rename_all = "kebab-case")]
-#[non_exhaustive]
-pub enum Target {
-    Client {
-        name: String,
-    },
-    Topic {
-        name: String,
-    },
-    /// Every node, including the controllers.
-    Brokers,
+    /// Direct control, at the position. From then on the run has no end.
+    #[cfg_attr(any(not(target_arch = "wasm32"), feature = "playground"), serde(untagged))]
+    #[cfg_attr(all(target_arch = "wasm32", not(feature = "playground")), serde(skip))]
+    Control(Control),
 }
 
 /// A [`FrameAction`] without its span.

@@ -235,6 +235,7 @@ impl Viewer {
                 action,
                 frame: self.story().frames[frame],
             }),
+            Intervention::Control(_) => None,
         };
         let mut run = self.run().clone();
         run.act(intervention);

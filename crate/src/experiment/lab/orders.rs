@@ -45,8 +45,12 @@ impl Lab {
             return;
         };
         let Some(client) = self.experiment().clients.get(index) else { return };
-        match Member::client(self.experiment(), &Client { config: self.config_of(client), ..client.clone() }) {
-            Ok(member) => self.world.replace_machine(process, member),
+        let client = Client { config: self.config_of(client), ..client.clone() };
+        match Member::client(self.experiment(), &client) {
+            Ok(member) => {
+                self.programs.set_transactional(index, client.config.contains_key("transactional.id"));
+                self.world.replace_machine(process, member);
+            }
             // The reader's settings conflict with those of the `restart` statement.
             Err(error) => self.programs.fail(self.programs.owner_of(index), error.why),
         }

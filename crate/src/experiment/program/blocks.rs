@@ -1,6 +1,7 @@
 //! The block structure of a program's flat step list, and the jump targets that follow from it.
 
-use super::{Program, StatementKind};
+use super::{ConsumerCall, Program, StatementKind};
+use crate::experiment::expression::{Expr, Value};
 
 impl StatementKind {
     /// For the first step of a block, the index of its [`StatementKind::End`].
@@ -28,6 +29,11 @@ impl StatementKind {
         }
     }
 
+    /// Whether it is `repeat forever`.
+    pub(crate) fn is_endless(&self) -> bool {
+        matches!(self, StatementKind::RepeatUntil { condition: Expr::Value(Value::Bool(false)), .. })
+    }
+
     pub(crate) fn is_loop(&self) -> bool {
         matches!(
             self,
@@ -37,6 +43,23 @@ impl StatementKind {
 }
 
 impl Program {
+    /// The topics that it sends to or reads, in order of first use.
+    pub(crate) fn topics(&self) -> Vec<String> {
+        let mut topics = Vec::new();
+        let used = self.steps.iter().flat_map(|step| match &step.what {
+            StatementKind::Send(send) => std::slice::from_ref(&send.topic),
+            StatementKind::Assign { topic, .. } | StatementKind::Drain { topic } => std::slice::from_ref(topic),
+            StatementKind::Consumer(ConsumerCall::Subscribe(topics)) => topics.as_slice(),
+            _ => &[],
+        });
+        for topic in used {
+            if !topics.contains(topic) {
+                topics.push(topic.clone());
+            }
+        }
+        topics
+    }
+
     /// The index and statement of each block that contains `step`, outermost first.
     pub(crate) fn blocks_around(&self, step: usize) -> impl DoubleEndedIterator<Item = (usize, &StatementKind)> {
         let before = self.steps.iter().take(step).map(|step| &step.what).enumerate();

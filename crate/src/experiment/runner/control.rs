@@ -1,7 +1,7 @@
 //! Control flow: loops, `if`, and exceptions.
 
 use super::Programs;
-use super::running::{Running, State};
+use super::running::{EndlessLoop, Running, State};
 use crate::experiment::program::{Program, StatementKind};
 use crate::node::{Duration, Exception, Instant};
 
@@ -11,6 +11,7 @@ impl Running {
         let depth = program.blocks_around(target).filter(|(_, head)| head.is_loop()).count();
         self.turns.truncate(depth);
         self.for_each = self.for_each.filter(|level| *level < depth);
+        self.endless_loop = self.endless_loop.filter(|endless| endless.level < depth);
         self.next_step = target;
     }
 }
@@ -32,6 +33,9 @@ impl Programs {
         } else if head.is_loop() {
             if matches!(head, StatementKind::ForEachRecord { .. }) {
                 running.for_each = Some(running.turns.len());
+            }
+            if head.is_endless() && running.endless_loop.is_none() {
+                running.endless_loop = Some(EndlessLoop { head: running.current_step(), level: running.turns.len() });
             }
             running.turns.push(0);
         }

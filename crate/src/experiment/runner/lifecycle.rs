@@ -76,19 +76,20 @@ impl Programs {
     }
 
     /// Kills the program's clients, and drops what the process had in memory.
-    fn kill(&mut self, client: usize, out: &mut Vec<Order>) {
+    pub(super) fn kill(&mut self, client: usize, out: &mut Vec<Order>) {
         let Some(running) = self.clients.get_mut(client).filter(|running| !running.is_down) else { return };
         running.is_down = true;
         running.records = Default::default();
         running.sends.clear();
         running.last_send = None;
+        running.listener = None;
         running.async_commits.clear();
         running.uncommitted_writes = None;
         self.order_all(client, Command::Crash, out);
     }
 
     /// Gives a command to each of the program's clients, and returns the last call.
-    fn order_all(&mut self, client: usize, command: Command, out: &mut Vec<Order>) -> CallId {
+    pub(super) fn order_all(&mut self, client: usize, command: Command, out: &mut Vec<Order>) -> CallId {
         let producer = self.producer_of(client);
         if producer != client {
             self.order_to(producer, command.clone(), out);

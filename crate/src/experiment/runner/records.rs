@@ -8,8 +8,11 @@ use super::Programs;
 use super::running::State;
 use crate::experiment::expression::Value;
 use crate::experiment::program::{Template, record_words};
-use crate::experiment::{Answer, Field};
+use crate::experiment::{Answer, Asks, Field};
 use crate::node::{ConsumerRecord, Duration, Instant, TopicPartition};
+
+/// How many processed records and printed lines a run without an end keeps.
+const RECENT_MAX: usize = 100;
 
 /// A record that a program has processed.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -52,9 +55,40 @@ fn add_record(result: &mut Answer, record: &ConsumerRecord) {
 }
 
 impl Programs {
-    /// Every record that a client's program has processed, in order, across restarts.
+    /// The records that a client's program has processed, in order, across restarts. After a `repeat forever` or a
+    /// reader's control, only the newest, which include all those of the last event.
     pub fn processed(&self, client: usize) -> &[ProcessedRecord] {
         self.clients.get(client).map_or(&[], |running| &running.processed)
+    }
+
+    /// How many records a client's program has processed, including those that [`Programs::processed`] has dropped.
+    pub fn processed_count(&self, client: usize) -> usize {
+        self.clients.get(client).map_or(0, |running| running.processed_forgotten + running.processed.len())
+    }
+
+    /// Keeps the lists of a run without an end short, because every keyframe copies them. Counts stay exact.
+    pub(in crate::experiment) fn forget_old_records(&mut self) {
+        let surplus = |len: usize| if len > 2 * RECENT_MAX { len - RECENT_MAX } else { 0 };
+        for running in &mut self.clients {
+            let old = surplus(running.processed.len());
+            if old > 0 {
+                running.processed = Arc::new(running.processed[old..].to_vec());
+                running.processed_forgotten += old;
+            }
+        }
+        let results = self.experiment.programs.iter().flat_map(|program| &program.kept);
+        for (name, _) in results.filter(|(_, asks)| *asks == Asks::Records) {
+            for (_, value) in self.measures.kept.get_mut(name).into_iter().flatten() {
+                match value {
+                    Value::List(items) => drop(items.drain(..surplus(items.len()))),
+                    Value::Texts(items) => drop(items.drain(..surplus(items.len()))),
+                    _ => {}
+                }
+            }
+        }
+        let old = surplus(self.printed_at.len());
+        self.printed_at.drain(..old);
+        self.measures.printed.drain(..old);
     }
 
     /// The records of the last poll, drain or select.
@@ -92,6 +126,7 @@ impl Programs {
             return State::Ready;
         };
         let result = self.measures.kept.entry(list.clone()).or_insert_with(no_records);
+        let busy = Duration(running.direct.processing_time.0.saturating_mul(records.len() as u64));
         for record in records {
             add_record(result, &record);
             let ConsumerRecord { partition, offset, key, value, .. } = record;
@@ -99,7 +134,7 @@ impl Programs {
                 ProcessedRecord { list: list.clone(), partition, offset, key, value, at, run: running.restarts };
             Arc::make_mut(&mut running.processed).push(processed);
         }
-        State::Ready
+        if busy == Duration::ZERO { State::Ready } else { State::Waiting { until: now + busy } }
     }
 
     /// Fills a template with the current iteration, record and exception.

@@ -5,18 +5,22 @@ use std::sync::Arc;
 use bytes::Bytes;
 
 use super::asking::Asking;
+use super::direct::Direct;
 use super::drain::Drain;
 use super::lifecycle::CLOSE;
 use super::listener::Listener;
 use super::{DatabaseWrite, Order, ProcessedRecord, Programs};
-use crate::experiment::Sent;
 use crate::experiment::program::plugins::prefix_of;
 use crate::experiment::program::{Datum, Number, On, Program, RawSend, SendRecord, StartAt, StatementKind};
+use crate::experiment::{DIRECT_CONTROL, Sent};
 use crate::node::{
     AdminCommand, CallId, Command, ConfigResource, ConsumerRecord, Instant, ProducerRecord, RawProduce, Reply, SeekTo,
     TopicPartition,
 };
 use crate::ordered::BTreeMap;
+
+/// The id of the sends in `repeat forever`, which would make the measures grow without limit.
+const UNMEASURED: usize = usize::MAX;
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct Running {
@@ -27,6 +31,8 @@ pub(super) struct Running {
     pub(super) turns: Vec<u64>,
     /// Which of them is the innermost `for each record`.
     pub(super) for_each: Option<usize>,
+    /// The outermost `repeat forever` that it is in.
+    pub(super) endless_loop: Option<EndlessLoop>,
     /// What the last poll or drain returned.
     pub(super) records: Arc<Vec<ConsumerRecord>>,
     pub(super) state: State,
@@ -51,8 +57,19 @@ pub(super) struct Running {
     /// The template words of the last exception caught.
     pub(super) caught: Vec<(&'static str, String)>,
     pub(super) processed: Arc<Vec<ProcessedRecord>>,
+    /// How many records have been dropped from the front of `processed`.
+    pub(super) processed_forgotten: usize,
     /// `Some` during a database transaction.
     pub(super) uncommitted_writes: Option<Vec<DatabaseWrite>>,
+    pub(super) direct: Direct,
+}
+
+#[derive(Debug, Clone, Copy)]
+pub(super) struct EndlessLoop {
+    /// Index of its first step.
+    pub(super) head: usize,
+    /// Index into [`Running::turns`].
+    pub(super) level: usize,
 }
 
 /// One execution of a statement.
@@ -116,6 +133,10 @@ pub(super) enum State {
     Down {
         until: Instant,
     },
+    /// The reader has started the client. Once it has booted, the program runs from its first line if it `reruns`.
+    Starting {
+        reruns: bool,
+    },
     Ended,
 }
 
@@ -146,14 +167,18 @@ impl Programs {
             for client in 0..self.clients.len() {
                 self.ask_on(now, client, out);
                 self.start_if_due(now, client, out);
-                while self.is_ready(client, now) {
+                while self.is_ready(client, now) && !(DIRECT_CONTROL && self.close_if_due(client)) {
                     self.run_line(now, client, out);
                 }
             }
             if self.lines_run == before {
-                return self.timestamp_output(now);
+                break;
             }
         }
+        if DIRECT_CONTROL {
+            self.run_direct_calls(now, out);
+        }
+        self.timestamp_output(now);
     }
 
     fn is_ready(&self, client: usize, now: Instant) -> bool {
@@ -177,16 +202,18 @@ impl Programs {
         let Some((program, step)) = program.and_then(|program| Some((program, program.steps.get(index)?))) else {
             running.line = None;
             running.state = State::Ended;
-            let name = experiment.clients.get(client).map_or_else(String::new, |client| client.name.clone());
-            let at = self.since_begin(now);
-            self.measures.ended.insert(name, at);
-            return;
+            return self.record_end(now, client);
         };
         running.line = Some(step.line);
         running.next_step += 1;
         running.state = State::Ready;
         let state = self.run_statement(now, client, program, index, out);
         self.set_state(client, state);
+    }
+
+    pub(super) fn record_end(&mut self, now: Instant, client: usize) {
+        let name = self.experiment.clients.get(client).map_or_else(String::new, |client| client.name.clone());
+        self.measures.ended.insert(name, self.since_begin(now));
     }
 
     fn run_statement(
@@ -337,8 +364,20 @@ impl Programs {
         let prefix = self.program_of(client).map_or_else(String::new, |program| prefix_of(&program.interceptors));
         let value = known_by(&prefix, record.key.as_deref(), record.value.as_deref());
         let call = self.order(client, Command::Send(record), out);
+        let is_endless = self.clients.get(client).is_some_and(|running| running.endless_loop.is_some());
+        let id = if is_endless { UNMEASURED } else { self.measure_send(now, client, &send.topic, value) };
+        let sent = InFlight { id, step, turn };
+        if let Some(running) = self.clients.get_mut(client) {
+            running.sends.insert(call, sent);
+            running.last_send = Some((call, sent));
+        }
+        State::Sending { call, sent, awaited: send.awaited }
+    }
+
+    /// Returns the send's id.
+    fn measure_send(&mut self, now: Instant, client: usize, topic: &str, value: String) -> usize {
         let id = self.measures.sends.len();
-        let (topic, value): (Arc<str>, Arc<str>) = (send.topic.as_str().into(), value.into());
+        let (topic, value): (Arc<str>, Arc<str>) = (topic.into(), value.into());
         let sent_to = Arc::make_mut(&mut self.sent_as).entry(topic.clone()).or_default();
         sent_to.entry(value.clone()).or_insert(id);
         let name = self.experiment.clients.get(self.producer_of(client)).map_or("", |client| &client.name);
@@ -351,12 +390,7 @@ impl Programs {
             threw: false,
             outcome: None,
         });
-        let sent = InFlight { id, step, turn };
-        if let Some(running) = self.clients.get_mut(client) {
-            running.sends.insert(call, sent);
-            running.last_send = Some((call, sent));
-        }
-        State::Sending { call, sent, awaited: send.awaited }
+        id
     }
 
     fn produce_raw(&mut self, client: usize, raw: &RawSend, out: &mut Vec<Order>) -> State {

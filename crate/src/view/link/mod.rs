@@ -10,9 +10,12 @@
 //! | `rerun.CLIENT.KEY=VALUE` | a client setting from the start |
 //! | `topic.TOPIC.KEY=VALUE` | a topic setting from the start |
 //! | `brokers.KEY=VALUE` | a setting of every node from the start |
+//! | `node.ID.KEY=VALUE` | a setting of one node from the start |
+//! | `do.POSITION.CONTROL` | direct control; see [`control`] |
 //! | `set.POSITION.CLIENT.KEY=VALUE` | a client setting from that position on |
 //! | `FAULT.SPAN_US.POSITION.FRAME` | `hold`, `cut-before`, `cut-after` or `send-again` |
 
+mod control;
 mod version_1;
 
 pub(super) use version_1::Translation;
@@ -22,9 +25,9 @@ use std::fmt;
 use super::Viewer;
 use super::action::{Entry, FrameFaultKind, Target, TimePosition, UserAction};
 use super::run::Placement;
-use crate::experiment::{Experiment, Setting};
+use crate::experiment::{DIRECT_CONTROL, Experiment, Setting};
 
-/// Each action computes a run up to its position, so a link is limited to this many.
+/// A link is limited to this many of the actions that each compute a whole run: settings, and any in a [`Viewer`].
 pub(super) const ACTIONS_MAX: usize = 100;
 
 impl fmt::Display for Entry {
@@ -36,7 +39,10 @@ impl fmt::Display for Entry {
                 Target::Client { name } => write!(f, "rerun.{name}.{key}={value}"),
                 Target::Topic { name } => write!(f, "topic.{name}.{key}={value}"),
                 Target::Brokers => write!(f, "brokers.{key}={value}"),
+                Target::Node { id } => write!(f, "node.{id}.{key}={value}"),
             },
+            UserAction::Control(action) if DIRECT_CONTROL => write!(f, "do.{us}_{events}.{}", control::write(action)),
+            UserAction::Control(_) => Ok(()),
             UserAction::Reconfigure { client, key, value } => write!(f, "set.{us}_{events}.{client}.{key}={value}"),
             UserAction::FrameFault { frame, fault, span_us } => {
                 write!(f, "{}.{span_us}.{us}_{events}.{frame}", fault.name())
@@ -61,6 +67,14 @@ impl Entry {
                 setting(Target::Topic { name }, rest)
             }
             "brokers" => setting(Target::Brokers, rest),
+            "node" => {
+                let (id, rest) = rest.split_once('.')?;
+                setting(Target::Node { id: id.parse().ok()? }, rest)
+            }
+            "do" if DIRECT_CONTROL => {
+                let (position, rest) = strip_position(rest)?;
+                Some(Entry { position, action: UserAction::Control(control::parse(rest)?) })
+            }
             "set" => {
                 let (position, rest) = strip_position(rest)?;
                 let Setting { client, key, value } = client_setting(rest, experiment)?;
@@ -108,8 +122,8 @@ impl Viewer {
     }
 
     /// Applies the actions of a share link in order, at most 100, and returns how many were applied. It stops at the
-    /// first that is malformed or has no counterpart in this run, because later ones depend on it. Knobs, topic settings
-    /// and broker settings need a [`super::session::Session`].
+    /// first that is malformed or has no counterpart in this run, because later ones depend on it. Knobs, topic settings,
+    /// broker settings and direct control need a [`super::session::Session`].
     pub fn apply_link(&mut self, actions: &[String]) -> usize {
         actions.iter().take(ACTIONS_MAX).map_while(|action| self.apply_action(action)).count()
     }
@@ -132,6 +146,7 @@ impl Viewer {
             UserAction::Setting { target: Target::Client { name }, key, value } => {
                 self.rerun_with(Setting { client: name, key, value }).ok()
             }
+            UserAction::Control(_) => None,
             _ => self.place(&Placement::Named(entry)),
         }
     }

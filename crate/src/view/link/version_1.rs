@@ -64,6 +64,7 @@ impl Table {
                 fault: FrameFaultKind::named(action.name())?,
                 span_us: action.span().0,
             },
+            Intervention::Control(_) => return None,
         };
         Some(Placement::Named(Entry { position: self.position(*ordinal)?, action }))
     }

@@ -1,7 +1,7 @@
 //! Actions during a run: finding their position, taking them, and listing them for a journal.
 
 use super::{FrameNames, Run};
-use crate::experiment::{Action, Setting};
+use crate::experiment::{Action, CONTROL_TOKEN, Control, DIRECT_CONTROL, Setting};
 use crate::node::{CallId, Command, Input};
 use crate::sim::{Event, EventKind, Fault, FrameAction, ReplayDiverged, WriteId};
 use crate::view::action::{Entry, FrameFaultKind, TimePosition, UserAction};
@@ -12,6 +12,7 @@ use crate::view::story::StoryBuilder;
 pub(in crate::view) enum Intervention {
     Reconfigure(Setting),
     FrameFault(WriteId, FrameAction),
+    Control(Control),
 }
 
 /// An action that is to be replayed.
@@ -41,6 +42,7 @@ impl Taken {
                 matches!(command, Command::Configure { .. })
             }
             (Intervention::Reconfigure(_), EventKind::CommandLost { call, .. }) => *call == CallId::NONE,
+            (Intervention::Control(_), EventKind::Woke { token }) => *token == CONTROL_TOKEN,
             _ => false,
         };
         if is_it && event.id.ordinal >= self.ordinal {
@@ -58,6 +60,7 @@ impl Run {
         self.timeline.act_and_discard_future(match intervention.clone() {
             Intervention::Reconfigure(setting) => Action::Set(setting),
             Intervention::FrameFault(write, action) => Action::Fault(Fault::Frame { write, action }),
+            Intervention::Control(control) => Action::Control(control),
         });
         self.taken.retain(|taken| taken.ordinal <= ordinal);
         self.taken.push(Taken { ordinal, intervention, entry, event: None });
@@ -79,6 +82,7 @@ impl Run {
                 fault: FrameFaultKind::named(action.name())?,
                 span_us: action.span().0,
             },
+            Intervention::Control(control) => UserAction::Control(control),
         })
     }
 
@@ -146,6 +150,7 @@ impl Run {
         let is_possible = match &intervention {
             Intervention::Reconfigure(setting) => self.lab().check(setting).is_ok(),
             Intervention::FrameFault(write, _) => self.is_in_flight(*write),
+            Intervention::Control(control) => DIRECT_CONTROL && self.lab().check_control(control).is_ok(),
         };
         is_possible.then_some(intervention)
     }
@@ -158,6 +163,7 @@ impl Run {
             UserAction::FrameFault { frame, fault, span_us } => {
                 Some(Intervention::FrameFault(self.frame_named(&frame)?, fault.action(span_us)?))
             }
+            UserAction::Control(control) => Some(Intervention::Control(control)),
             UserAction::Knob { .. } | UserAction::Setting { .. } => None,
         }
     }

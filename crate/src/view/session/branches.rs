@@ -5,9 +5,9 @@ use serde::Serialize;
 use super::journal::Journal;
 use super::replay::Replay;
 use super::{Session, SessionError};
-use crate::experiment::Setting;
+use crate::experiment::{ControlError, DIRECT_CONTROL, Setting};
 use crate::ordered::BTreeMap;
-use crate::view::action::{Entry, UserAction};
+use crate::view::action::{ACTION_US_MAX, Entry, JOURNAL_MAX, UserAction};
 use crate::view::link::Translation;
 use crate::view::run::{Intervention, Placement};
 use crate::view::{Outcome, Unplayable};
@@ -66,11 +66,15 @@ impl Session {
         self.switch_to(previous.unwrap_or(0))
     }
 
-    /// Starts a branch, or returns to the one that has the same journal. If the action is refused, nothing changes.
+    /// Takes an action. At the newest instant it extends the current branch; otherwise it starts a branch, or returns to the
+    /// one that has the same journal. If the action is refused, nothing changes.
     ///
     /// A knob or a setting reruns the experiment without the actions taken during the run, and moves to t = 0. The other
     /// actions discard those taken after the position, and move to just after their own event.
     pub fn apply(&mut self, action: UserAction) -> Result<(), SessionError> {
+        if !matches!(action, UserAction::Knob { .. } | UserAction::Setting { .. }) {
+            self.check_limits(self.journal().timed.len(), self.run()?.at())?;
+        }
         let intervention = match action {
             UserAction::Knob { name, value } => {
                 return self.show(self.journal().with_knob(&self.lesson, name, value)?);
@@ -94,10 +98,61 @@ impl Session {
                 }
                 Intervention::FrameFault(write, action)
             }
+            UserAction::Control(control) if DIRECT_CONTROL => {
+                self.run()?.lab().check_control(&control)?;
+                Intervention::Control(control)
+            }
+            UserAction::Control(_) => return Err(ControlError::from("this build has no playground".to_owned()).into()),
         };
-        let timed = self.replay.act(intervention).into_iter().map(Placement::Named).collect();
-        self.enter(Journal { timed, ..self.journal().clone() });
+        let run = self.run()?;
+        let is_newest = run.ordinal() >= run.story().next_ordinal() && matches!(intervention, Intervention::Control(_));
+        let timed: Vec<Placement> = self.replay.act(intervention).into_iter().map(Placement::Named).collect();
+        if is_newest && timed.len() > self.journal().timed.len() && !self.is_narrated() {
+            self.rewrite(timed);
+        } else {
+            self.enter(Journal { timed, ..self.journal().without_timed() });
+        }
         Ok(())
+    }
+
+    fn check_limits(&self, earlier_actions: usize, us: i64) -> Result<(), ControlError> {
+        if earlier_actions >= JOURNAL_MAX {
+            return Err(format!("a scenario is limited to {JOURNAL_MAX} actions: undo some, or start again").into());
+        }
+        if us > ACTION_US_MAX {
+            let hours = ACTION_US_MAX / 3_600_000_000;
+            return Err(
+                format!("actions are limited to the first {hours} hours of a run: rewind, or start again").into()
+            );
+        }
+        Ok(())
+    }
+
+    /// Whether the current branch is a lesson with its narration, which the reader can always return to.
+    fn is_narrated(&self) -> bool {
+        self.journal().is_scripted() && !self.variant().presentation.steps.is_empty()
+    }
+
+    /// Replaces the timed actions of the current branch.
+    fn rewrite(&mut self, timed: Vec<Placement>) {
+        let branch = &mut self.branches[self.current];
+        (branch.journal.timed, branch.outcome) = (timed, None);
+        self.unapplied.clear();
+    }
+
+    /// Removes the last action at or before the position. If later actions depend on it, their branch is kept. False if
+    /// there is none.
+    pub fn undo(&mut self) -> Result<bool, SessionError> {
+        let us = self.run()?.at();
+        let mut journal = self.journal().clone();
+        let taken =
+            journal.timed.partition_point(|one| matches!(one, Placement::Named(entry) if entry.position.us <= us));
+        journal.timed.truncate(taken.saturating_sub(1));
+        if taken == 0 && journal.settings.pop().is_none() {
+            return Ok(false);
+        }
+        self.show(journal)?;
+        Ok(true)
     }
 
     /// Starts to replay a journal, as the current branch.
@@ -162,7 +217,7 @@ impl Session {
     /// Starts to replay a share link's actions on the initial knobs. The first action that does not apply and those after
     /// it are reported in [`Progress::unapplied`].
     pub fn open_link(&mut self, actions: &[String]) -> Result<(), SessionError> {
-        let (journal, count) = self.branches[0].journal.with_link(&self.lesson, actions);
+        let (journal, count) = self.branches[0].journal.without_timed().with_link(&self.lesson, actions);
         let applied = count - journal.timed.len();
         self.show(journal)?;
         self.unapplied = actions[applied..].to_vec();

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use crate::experiment::UnknownChoice;
+use crate::experiment::{ControlError, UnknownChoice};
 use crate::sim::ReplayDiverged;
 use crate::view::Unplayable;
 use crate::view::action::SPAN_US_MAX;
@@ -24,6 +24,8 @@ pub enum SessionError {
     },
     /// The frame has no payload, or the partition has no leader.
     NoBytes,
+    /// A control does not apply at the position, or exceeds a limit.
+    Control(ControlError),
 }
 
 impl fmt::Display for SessionError {
@@ -39,6 +41,7 @@ impl fmt::Display for SessionError {
                 write!(f, "a frame fault of {span_us} µs is too long: the limit is {SPAN_US_MAX} µs")
             }
             SessionError::NoBytes => f.write_str("there are no bytes to show"),
+            SessionError::Control(error) => error.fmt(f),
         }
     }
 }
@@ -48,6 +51,12 @@ impl std::error::Error for SessionError {}
 impl From<UnknownChoice> for SessionError {
     fn from(error: UnknownChoice) -> SessionError {
         SessionError::Knob(error)
+    }
+}
+
+impl From<ControlError> for SessionError {
+    fn from(error: ControlError) -> SessionError {
+        SessionError::Control(error)
     }
 }
 

@@ -1,9 +1,9 @@
 //! What defines a branch: knob values, settings from the start, and actions during the run.
 
 use crate::config::{BrokerConfigs, check_topic_configs};
-use crate::experiment::{BadConfig, Experiment, Lesson, Member, Role, UnknownChoice, Variant};
+use crate::experiment::{BadConfig, Experiment, Lesson, Member, Role, UnknownChoice, Variant, check_partition_count};
 use crate::ordered::BTreeMap;
-use crate::view::action::{Entry, Target, UserAction};
+use crate::view::action::{ACTION_US_MAX, Entry, JOURNAL_MAX, Target, UserAction};
 use crate::view::link::ACTIONS_MAX;
 use crate::view::run::Placement;
 
@@ -81,9 +81,13 @@ impl Journal {
         Ok(journal)
     }
 
+    pub fn without_timed(&self) -> Journal {
+        Journal { knobs: self.knobs.clone(), variant: self.variant, settings: self.settings.clone(), timed: Vec::new() }
+    }
+
     /// The setting is checked when the journal is replayed.
     pub fn with_setting(&self, target: Target, key: String, value: String) -> Journal {
-        let mut journal = Journal { timed: Vec::new(), ..self.clone() };
+        let mut journal = self.without_timed();
         journal.settings.retain(|setting| setting.target != target || setting.key != key);
         journal.settings.push(InitialSetting { target, key, value });
         journal
@@ -93,16 +97,27 @@ impl Journal {
     pub fn with_link(&self, lesson: &Lesson, actions: &[String]) -> (Journal, usize) {
         let mut journal = self.clone();
         let mut valid = (self.clone(), 0);
-        for (index, text) in actions.iter().take(ACTIONS_MAX).enumerate() {
+        // Knobs and settings come first. Each is checked by building the experiment, so there are few.
+        let mut from_start = 0;
+        for (index, text) in actions.iter().enumerate() {
             let Some(entry) = Entry::parse(text, &journal.variant(lesson).experiment) else { break };
             match entry.action {
+                UserAction::Knob { .. } | UserAction::Setting { .. } if from_start == ACTIONS_MAX => break,
                 UserAction::Knob { name, value } => match journal.with_knob(lesson, name, value) {
                     Ok(changed) => journal = changed,
                     Err(_) => break,
                 },
                 UserAction::Setting { target, key, value } => journal = journal.with_setting(target, key, value),
-                _ => journal.timed.push(Placement::Named(entry)),
+                _ if valid.1 < index || valid.0.timed.len() == JOURNAL_MAX || entry.position.us > ACTION_US_MAX => {
+                    break;
+                }
+                _ => {
+                    valid.0.timed.push(Placement::Named(entry));
+                    valid.1 += 1;
+                    continue;
+                }
             }
+            from_start += 1;
             // A later setting may resolve a conflict.
             if journal.is_valid(lesson) {
                 valid = (journal.clone(), index + 1);
@@ -119,6 +134,9 @@ impl Journal {
     pub fn experiment(&self, lesson: &Lesson) -> Result<Experiment, BadConfig> {
         let mut experiment = self.variant(lesson).experiment.clone();
         for InitialSetting { target, key, value } in &self.settings {
+            if matches!(target, Target::Brokers | Target::Node { .. }) {
+                check_partition_count(key, value).map_err(|why| BadConfig { of: "brokers".to_owned(), why })?;
+            }
             for config in configs_mut(&mut experiment, target)? {
                 config.insert(key.clone(), value.clone());
             }
@@ -138,6 +156,7 @@ pub(super) fn config<'a>(experiment: &'a Experiment, target: &Target) -> Option<
         Target::Client { name } => &experiment.client(name)?.config,
         Target::Topic { name } => &experiment.topics.iter().find(|topic| topic.name == *name)?.config,
         Target::Brokers => &experiment.cluster.nodes.iter().find(|node| node.roles.contains(&Role::Broker))?.config,
+        Target::Node { id } => &experiment.cluster.nodes.iter().find(|node| node.id == *id)?.config,
     })
 }
 
@@ -156,6 +175,10 @@ fn configs_mut<'a>(
             vec![&mut topic.ok_or_else(|| unknown(name, "topic"))?.config]
         }
         Target::Brokers => experiment.cluster.nodes.iter_mut().map(|node| &mut node.config).collect(),
+        Target::Node { id } => {
+            let node = experiment.cluster.nodes.iter_mut().find(|node| node.id == *id);
+            vec![&mut node.ok_or_else(|| unknown(&format!("node {id}"), "node"))?.config]
+        }
     })
 }
 

@@ -5,6 +5,7 @@
 
 mod branches;
 mod checks;
+mod controls;
 mod error;
 mod journal;
 mod lesson_info;
@@ -15,6 +16,7 @@ mod timeline;
 
 pub use branches::BranchInfo;
 pub use checks::{Checks, FactUnit, FactValue, FactView, Violation, ViolationKind};
+pub use controls::{ClientControls, Controls, JournalEntry, NodeControls};
 pub use error::SessionError;
 pub use lesson_info::{ClientInfo, CodeView, JavaView, KnobInfo, KnobValueInfo, LessonInfo, OpeningInfo, TopicInfo};
 pub use sequence::{FrameOutcome, FrameView, MarkView, SequenceView, WhyStep};
@@ -36,7 +38,7 @@ pub struct Session {
     lesson: Lesson,
     /// Replaces the experiment's own.
     seed: Option<u64>,
-    /// Oldest first. The first has the initial knobs and no actions.
+    /// Oldest first. The first has the initial knobs and no settings.
     branches: Vec<Branch>,
     /// Index into `branches`.
     current: usize,

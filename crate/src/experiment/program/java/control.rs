@@ -129,6 +129,10 @@ impl Writer<'_> {
         let is_counted = self.counts_iterations(self.step);
         let java = match &step.what {
             StatementKind::Repeat { times, .. } => format!("for (int {i} = 0; {i} < {times}; {i}++) {{"),
+            endless if endless.is_endless() && is_counted => {
+                format!("for (int {i} = 0; !Thread.interrupted(); {i}++) {{")
+            }
+            endless if endless.is_endless() => "while (!Thread.interrupted()) {".to_string(),
             StatementKind::RepeatUntil { condition, .. } => match self.condition(condition, false) {
                 unfinished if is_counted => format!("for (int {i} = 0; {unfinished}; {i}++) {{"),
                 unfinished => format!("while ({unfinished}) {{"),

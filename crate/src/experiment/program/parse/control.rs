@@ -1,7 +1,7 @@
 //! Parses control flow and the client's life cycle: `repeat`, `if`, `try`, `catch`, `use` and `restart`.
 
 use super::{Parser, admin, expect, span};
-use crate::experiment::expression::{self, Expr};
+use crate::experiment::expression::{self, Expr, Value};
 use crate::experiment::program::StatementKind;
 use crate::experiment::syntax::{Cursor, SyntaxError, is_word};
 use crate::experiment::{ClientKind, Names};
@@ -16,6 +16,11 @@ const INTERVAL_MIN: Duration = Duration::from_ms(1);
 
 impl Parser<'_> {
     pub(super) fn repeat(&self, cursor: &mut Cursor<'_>) -> Result<StatementKind, SyntaxError> {
+        if cursor.take_word("forever") {
+            let every = interval(cursor)?.max(INTERVAL_MIN);
+            expect(cursor, ":")?;
+            return Ok(StatementKind::RepeatUntil { condition: Expr::Value(Value::Bool(false)), every, end: 0 });
+        }
         if ["until", "every"].contains(&cursor.clone().run(is_word)) {
             let every = interval(cursor)?.max(INTERVAL_MIN);
             expect(cursor, "until")?;

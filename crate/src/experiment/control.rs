@@ -1,0 +1,221 @@
+//! Direct control: what a reader can do to a running cluster and its clients, as data.
+//!
+//! [`super::Lab::check_control`] says whether a control applies, and [`super::Action::Control`] takes it.
+
+use serde::{Deserialize, Serialize};
+
+use crate::ordered::BTreeMap;
+
+/// Whether this build has direct control. The lesson wasm does not, so the linker drops the code behind this.
+pub(crate) const DIRECT_CONTROL: bool = cfg!(any(not(target_arch = "wasm32"), feature = "playground"));
+
+/// The token of the wake-up event in which a control takes effect.
+pub(crate) const CONTROL_TOKEN: u64 = u64::MAX;
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(tag = "kind", rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum Control {
+    /// Starts a node with the next free id and only the broker role.
+    AddBroker,
+    #[serde(rename_all = "camelCase")]
+    CreateTopic {
+        name: String,
+        partitions: i32,
+        replication_factor: i16,
+        #[cfg_attr(target_arch = "wasm32", tsify(type = "Record<string, string>"))]
+        config: BTreeMap<String, String>,
+    },
+    /// `total` includes the existing partitions.
+    AddPartitions {
+        topic: String,
+        total: i32,
+    },
+    AddProducer {
+        name: String,
+        #[cfg_attr(target_arch = "wasm32", tsify(type = "Record<string, string>"))]
+        config: BTreeMap<String, String>,
+    },
+    /// Starts a consumer that polls, processes and commits until it is stopped.
+    AddConsumer {
+        name: String,
+        topics: Vec<String>,
+        group: String,
+        #[cfg_attr(target_arch = "wasm32", tsify(type = "Record<string, string>"))]
+        config: BTreeMap<String, String>,
+    },
+    Client {
+        name: String,
+        command: ClientCommand,
+    },
+    /// A record without a value is a tombstone.
+    Send {
+        client: String,
+        topic: String,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        key: Option<String>,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        value: Option<String>,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        partition: Option<i32>,
+    },
+    /// Replaces the producer's stream; 0 per second stops it. `keys` is the number of distinct keys, 0 for none.
+    #[serde(rename_all = "camelCase")]
+    Stream {
+        client: String,
+        topic: String,
+        per_second: u32,
+        keys: u32,
+    },
+    /// Sets how long a consumer takes for each record.
+    ProcessingTime {
+        client: String,
+        ms: u32,
+    },
+    Transaction {
+        client: String,
+        command: TransactionControl,
+    },
+    Node {
+        node: i32,
+        command: NodeCommand,
+    },
+    /// Sets a key from now on. A static broker key applies at the node's next start.
+    Configure {
+        target: Target,
+        key: String,
+        value: String,
+    },
+    /// A command line, or a line of input if a tool is running in this terminal.
+    Console {
+        terminal: usize,
+        line: String,
+    },
+    Signal {
+        terminal: usize,
+        signal: Signal,
+    },
+}
+
+/// Whose configuration a setting changes.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(tag = "kind", rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum Target {
+    Client {
+        name: String,
+    },
+    Topic {
+        name: String,
+    },
+    /// Every node, including the controllers.
+    Brokers,
+    Node {
+        id: i32,
+    },
+}
+
+/// Declares an enum of words, each spelled as in links, messages and the page.
+macro_rules! words {
+    ($(#[$doc:meta])* $name:ident { $($(#[$variant_doc:meta])* $variant:ident = $word:literal,)* }) => {
+        $(#[$doc])*
+        #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+        #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+        #[serde(rename_all = "kebab-case")]
+        #[non_exhaustive]
+        pub enum $name {
+            $($(#[$variant_doc])* $variant,)*
+        }
+
+        impl $name {
+            pub const ALL: &[$name] = &[$($name::$variant,)*];
+
+            pub fn name(self) -> &'static str {
+                match self {
+                    $($name::$variant => $word,)*
+                }
+            }
+
+            pub fn named(name: &str) -> Option<$name> {
+                Self::ALL.iter().copied().find(|known| known.name() == name)
+            }
+        }
+    };
+}
+
+words! {
+    ClientCommand {
+        Crash = "crash",
+        /// A consumer first finishes the records of its last poll.
+        Close = "close",
+        /// Runs the program again from its first line, unless it is a producer's and has finished.
+        Restart = "restart",
+    }
+}
+
+words! {
+    TransactionControl {
+        /// Calls `initTransactions` first, if the producer has not.
+        Begin = "begin",
+        Commit = "commit",
+        Abort = "abort",
+    }
+}
+
+words! {
+    NodeCommand {
+        Kill = "kill",
+        ShutDown = "shut-down",
+        Pause = "pause",
+        Resume = "resume",
+        CutPower = "cut-power",
+        /// Cuts the links to every other process.
+        Isolate = "isolate",
+        Reconnect = "reconnect",
+        Start = "start",
+    }
+}
+
+words! {
+    Signal {
+        /// Ctrl-C.
+        Interrupt = "interrupt",
+        /// Ctrl-D.
+        EndOfInput = "end-of-input",
+    }
+}
+
+/// A steady stream of records.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct Stream {
+    pub topic: String,
+    pub per_second: u32,
+    /// The number of distinct keys, 0 for none.
+    pub keys: u32,
+}
+
+/// Why a control does not apply.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct ControlError {
+    pub message: String,
+}
+
+impl std::fmt::Display for ControlError {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str(&self.message)
+    }
+}
+
+impl std::error::Error for ControlError {}
+
+impl From<String> for ControlError {
+    fn from(message: String) -> ControlError {
+        ControlError { message }
+    }
+}

@@ -1,0 +1,120 @@
+//! A [`Control`] as the text of a share link: its kind and its arguments, separated by `/`.
+//!
+//! | text | |
+//! |---|---|
+//! | `add-broker` | |
+//! | `create-topic/NAME/PARTITIONS/REPLICATION_FACTOR/KEY=VALUE…` | |
+//! | `add-partitions/TOPIC/TOTAL` | |
+//! | `add-producer/NAME/KEY=VALUE…` | |
+//! | `add-consumer/NAME/GROUP/TOPIC,TOPIC/KEY=VALUE…` | |
+//! | `client/NAME/COMMAND`, `transaction/CLIENT/COMMAND`, `node/ID/COMMAND` | |
+//! | `send/CLIENT/TOPIC/key=K/value=V/partition=P` | the last three are optional |
+//! | `stream/CLIENT/TOPIC/PER_SECOND/KEYS` | |
+//! | `processing-time/CLIENT/MS` | |
+//! | `configure/TARGET/KEY=VALUE` | `client/NAME`, `topic/NAME`, `node/ID` or `brokers` |
+//! | `console/TERMINAL/LINE`, `signal/TERMINAL/SIGNAL` | |
+//!
+//! In an argument, `~` is written `~0` and `/` is written `~1`, as in a JSON pointer.
+
+use std::fmt::Display;
+
+use crate::experiment::{ClientCommand, Control, NodeCommand, Signal, Target, TransactionControl};
+use crate::ordered::BTreeMap;
+
+pub(super) fn write(control: &Control) -> String {
+    let mut arguments: Vec<String> = Vec::new();
+    let mut add = |more: &[&dyn Display], config: &BTreeMap<String, String>| {
+        arguments.extend(more.iter().map(ToString::to_string));
+        arguments.extend(config.iter().map(|(key, value)| format!("{key}={value}")));
+    };
+    let none = &BTreeMap::new();
+    match control {
+        Control::AddBroker => add(&[&"add-broker"], none),
+        Control::CreateTopic { name, partitions, replication_factor, config } => {
+            add(&[&"create-topic", name, partitions, replication_factor], config);
+        }
+        Control::AddPartitions { topic, total } => add(&[&"add-partitions", topic, total], none),
+        Control::AddProducer { name, config } => add(&[&"add-producer", name], config),
+        Control::AddConsumer { name, topics, group, config } => {
+            add(&[&"add-consumer", name, group, &topics.join(",")], config);
+        }
+        Control::Client { name, command } => add(&[&"client", name, &command.name()], none),
+        Control::Send { client, topic, key, value, partition } => {
+            let fields =
+                [("key", key.clone()), ("value", value.clone()), ("partition", partition.map(|p| p.to_string()))];
+            let fields = fields.into_iter().filter_map(|(name, text)| Some((name.to_owned(), text?)));
+            add(&[&"send", client, topic], &fields.collect());
+        }
+        Control::Stream { client, topic, per_second, keys } => add(&[&"stream", client, topic, per_second, keys], none),
+        Control::ProcessingTime { client, ms } => add(&[&"processing-time", client, ms], none),
+        Control::Transaction { client, command } => add(&[&"transaction", client, &command.name()], none),
+        Control::Node { node, command } => add(&[&"node", node, &command.name()], none),
+        Control::Configure { target, key, value } => {
+            let setting = &BTreeMap::from([(key.clone(), value.clone())]);
+            match target {
+                Target::Client { name } => add(&[&"configure", &"client", name], setting),
+                Target::Topic { name } => add(&[&"configure", &"topic", name], setting),
+                Target::Node { id } => add(&[&"configure", &"node", id], setting),
+                Target::Brokers => add(&[&"configure", &"brokers"], setting),
+            }
+        }
+        Control::Console { terminal, line } => add(&[&"console", terminal, line], none),
+        Control::Signal { terminal, signal } => add(&[&"signal", terminal, &signal.name()], none),
+    }
+    let escaped: Vec<String> = arguments.iter().map(|text| text.replace('~', "~0").replace('/', "~1")).collect();
+    escaped.join("/")
+}
+
+/// `None` if the text is malformed.
+pub(super) fn parse(text: &str) -> Option<Control> {
+    let arguments: Vec<String> = text.split('/').map(|text| text.replace("~1", "/").replace("~0", "~")).collect();
+    let arguments: Vec<&str> = arguments.iter().map(String::as_str).collect();
+    let config = |pairs: &[&str]| pairs.iter().map(|pair| super::assignment(pair)).collect::<Option<BTreeMap<_, _>>>();
+    let configure =
+        |target, pair| super::assignment(pair).map(|(key, value)| Control::Configure { target, key, value });
+    Some(match *arguments.as_slice() {
+        ["add-broker"] => Control::AddBroker,
+        ["create-topic", name, partitions, replication_factor, ref pairs @ ..] => Control::CreateTopic {
+            name: name.into(),
+            partitions: partitions.parse().ok()?,
+            replication_factor: replication_factor.parse().ok()?,
+            config: config(pairs)?,
+        },
+        ["add-partitions", topic, total] => Control::AddPartitions { topic: topic.into(), total: total.parse().ok()? },
+        ["add-producer", name, ref pairs @ ..] => Control::AddProducer { name: name.into(), config: config(pairs)? },
+        ["add-consumer", name, group, topics, ref pairs @ ..] => Control::AddConsumer {
+            name: name.into(),
+            topics: topics.split(',').map(str::to_owned).collect(),
+            group: group.into(),
+            config: config(pairs)?,
+        },
+        ["client", name, command] => Control::Client { name: name.into(), command: ClientCommand::named(command)? },
+        ["send", client, topic, ref pairs @ ..] => {
+            let mut fields = config(pairs)?;
+            let (key, value) = (fields.remove("key"), fields.remove("value"));
+            let partition = fields.remove("partition").map(|number| number.parse()).transpose().ok()?;
+            let send = Control::Send { client: client.into(), topic: topic.into(), key, value, partition };
+            fields.is_empty().then_some(send)?
+        }
+        ["stream", client, topic, per_second, keys] => Control::Stream {
+            client: client.into(),
+            topic: topic.into(),
+            per_second: per_second.parse().ok()?,
+            keys: keys.parse().ok()?,
+        },
+        ["processing-time", client, ms] => Control::ProcessingTime { client: client.into(), ms: ms.parse().ok()? },
+        ["transaction", client, command] => {
+            Control::Transaction { client: client.into(), command: TransactionControl::named(command)? }
+        }
+        ["node", node, command] => Control::Node { node: node.parse().ok()?, command: NodeCommand::named(command)? },
+        ["configure", "client", name, pair] => configure(Target::Client { name: name.into() }, pair)?,
+        ["configure", "topic", name, pair] => configure(Target::Topic { name: name.into() }, pair)?,
+        ["configure", "node", id, pair] => configure(Target::Node { id: id.parse().ok()? }, pair)?,
+        ["configure", "brokers", pair] => configure(Target::Brokers, pair)?,
+        ["console", terminal, line] => Control::Console { terminal: terminal.parse().ok()?, line: line.into() },
+        ["signal", terminal, signal] => {
+            Control::Signal { terminal: terminal.parse().ok()?, signal: Signal::named(signal)? }
+        }
+        _ => return None,
+    })
+}

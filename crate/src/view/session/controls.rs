@@ -1,0 +1,134 @@
+//! What the playground reads: the journal, the commands that apply at the position, and the terminals.
+
+use serde::Serialize;
+
+use super::{Session, SessionError};
+use crate::experiment::{
+    Client, ClientCommand, ClientKind, Control, Lab, NodeCommand, Role, ServerNode, Stream, TerminalView, TopicSummary,
+    TransactionControl,
+};
+use crate::view::UserAction;
+
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[non_exhaustive]
+pub struct JournalEntry {
+    /// Microseconds since t = 0.
+    pub us: i64,
+    pub action: UserAction,
+    /// Why the cluster or the client refused it later.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub error: Option<String>,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[non_exhaustive]
+pub struct Controls {
+    pub nodes: Vec<NodeControls>,
+    pub clients: Vec<ClientControls>,
+    pub topics: Vec<TopicSummary>,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[non_exhaustive]
+pub struct NodeControls {
+    pub id: i32,
+    pub broker: bool,
+    pub controller: bool,
+    pub commands: Vec<NodeCommand>,
+    /// Its static settings, including those that apply at its next start.
+    pub config: Vec<(String, String)>,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct ClientControls {
+    pub name: String,
+    #[cfg_attr(target_arch = "wasm32", tsify(type = "\"producer\" | \"consumer\""))]
+    pub kind: &'static str,
+    pub commands: Vec<ClientCommand>,
+    pub can_send: bool,
+    pub transaction_commands: Vec<TransactionControl>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub stream: Option<Stream>,
+    /// Absent if its program processes no records.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub processing_ms: Option<u64>,
+    /// Those that its program sends to or reads.
+    pub topics: Vec<String>,
+    pub config: Vec<(String, String)>,
+}
+
+impl Session {
+    /// The actions of the current branch other than knobs, oldest first.
+    pub fn actions(&self) -> Vec<JournalEntry> {
+        let programs = self.run().ok().map(|run| run.frontier().programs());
+        let mut controls = 0..;
+        let entries = self.journal().entries().into_iter().map(|entry| {
+            let number = matches!(entry.action, UserAction::Control(_)).then(|| controls.next()).flatten();
+            let error = number.and_then(|number| programs?.action_error(number));
+            JournalEntry { us: entry.position.us, action: entry.action, error: error.map(str::to_owned) }
+        });
+        entries.collect()
+    }
+
+    /// The nodes, clients and topics at the position, with the commands that apply to each.
+    pub fn controls(&self) -> Result<Controls, SessionError> {
+        let lab = self.run()?.lab();
+        let experiment = lab.experiment();
+        let clients = experiment.clients.iter().enumerate();
+        Ok(Controls {
+            nodes: experiment.cluster.nodes.iter().map(|node| node_controls(lab, node)).collect(),
+            clients: clients.filter_map(|(index, client)| client_controls(lab, index, client)).collect(),
+            topics: lab.topics(),
+        })
+    }
+
+    /// A terminal of the console at the position.
+    pub fn terminal(&self, terminal: usize) -> Result<TerminalView, SessionError> {
+        let lab = self.run()?.lab();
+        lab.check_control(&Control::Console { terminal, line: String::new() })?;
+        Ok(lab.terminal(terminal))
+    }
+
+    /// The candidates for the last word of a command line.
+    #[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
+    pub fn complete(&self, line: &str) -> Result<Vec<String>, SessionError> {
+        Ok(self.run()?.lab().complete(line))
+    }
+}
+
+fn node_controls(lab: &Lab, node: &ServerNode) -> NodeControls {
+    let commands = NodeCommand::ALL.iter().copied();
+    NodeControls {
+        id: node.id,
+        broker: node.roles.contains(&Role::Broker),
+        controller: node.roles.contains(&Role::Controller),
+        commands: commands.filter(|command| lab.check_node_command(node.id, *command).is_ok()).collect(),
+        config: node.config.clone().into_iter().collect(),
+    }
+}
+
+fn client_controls(lab: &Lab, index: usize, client: &Client) -> Option<ClientControls> {
+    let kind = match client.kind {
+        ClientKind::Producer => "producer",
+        ClientKind::Consumer => "consumer",
+        ClientKind::Admin | ClientKind::Raw => return None,
+    };
+    let (programs, transaction_commands) = (lab.programs(), TransactionControl::ALL.iter().copied());
+    Some(ClientControls {
+        name: client.name.clone(),
+        kind,
+        commands: programs.client_commands(index),
+        can_send: lab.check_can_send(index).is_ok(),
+        transaction_commands: transaction_commands.filter(|one| lab.check_transaction(index, *one).is_ok()).collect(),
+        stream: programs.stream_of(index),
+        processing_ms: programs.processing_time(index).map(|time| time.as_ms()),
+        topics: lab.experiment().program_of(&client.name).map(|program| program.topics()).unwrap_or_default(),
+        config: lab.config_of(client).into_iter().collect(),
+    })
+}

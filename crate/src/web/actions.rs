@@ -1,0 +1,32 @@
+//! Direct control and the console, in the playground build only.
+
+use tsify::Ts;
+use wasm_bindgen::prelude::*;
+
+use super::{Result, Session, list_to_js, to_js};
+use crate::experiment::TerminalView;
+use crate::view::session::{Controls, JournalEntry};
+
+#[wasm_bindgen]
+impl Session {
+    /// Removes the last action at or before the position, and those after it. Call `work` until the run is ready.
+    pub fn undo(&mut self) -> Result<bool> {
+        Ok(self.0.undo()?)
+    }
+
+    pub fn journal(&self) -> Result<Vec<Ts<JournalEntry>>> {
+        list_to_js(self.0.actions())
+    }
+
+    pub fn controls(&self) -> Result<Ts<Controls>> {
+        to_js(self.0.controls()?)
+    }
+
+    pub fn terminal(&self, id: usize) -> Result<Ts<TerminalView>> {
+        to_js(self.0.terminal(id)?)
+    }
+
+    pub fn complete(&self, line: &str) -> Result<Vec<String>> {
+        Ok(self.0.complete(line)?)
+    }
+}
