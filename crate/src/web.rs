@@ -5,6 +5,7 @@
 #[cfg(feature = "playground")]
 mod actions;
 pub mod codecs;
+mod files;
 mod panic;
 #[cfg(feature = "playground")]
 mod reader;

@@ -39,7 +39,8 @@ mod parse;
 
 pub use function::{Function, Type};
 pub use observation::{
-    Argument, ClientObservation, GroupObservation, LogObservation, Observation, SendObservation, TransactionObservation,
+    Argument, ClientObservation, FileObservation, GroupObservation, LogObservation, Observation, SendObservation,
+    TransactionObservation,
 };
 pub use parse::{condition, condition_in, is_measured, node, observation, parse};
 

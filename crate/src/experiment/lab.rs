@@ -432,6 +432,7 @@ impl Lab {
                     Death::Kill { dying } => sim::Fault::Die { process, dying: *dying },
                     Death::Shutdown => sim::Fault::Shutdown(process),
                     Death::PowerCut { batches } => sim::Fault::PowerCut { process, batches: *batches },
+                    Death::TornWrite { bytes } => sim::Fault::TornWrite { process, bytes: *bytes },
                     Death::DiskLost => sim::Fault::LoseDisk(process),
                 };
                 (begins, restart.as_ref().map(|restart| sim::Fault::Start { process, boot: restart.boot }))
@@ -463,7 +464,10 @@ impl Lab {
             self.reload_node_config(process);
         }
         let node = fault.process().and_then(|process| self.node_of(process));
-        let is_death = matches!(fault, sim::Fault::Kill(_) | sim::Fault::PowerCut { .. } | sim::Fault::LoseDisk(_));
+        let is_death = matches!(
+            fault,
+            sim::Fault::Kill(_) | sim::Fault::PowerCut { .. } | sim::Fault::TornWrite { .. } | sim::Fault::LoseDisk(_)
+        );
         if let (true, Some(node)) = (is_death, node) {
             self.programs.node_died(at, node);
         }

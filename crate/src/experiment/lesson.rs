@@ -10,6 +10,7 @@ use super::expression::{Expr, Value};
 use super::program::{ConsumerCall, StatementKind};
 use super::syntax::did_you_mean;
 use super::{Client, ClientKind, Experiment, Measures, Report, Text};
+use crate::node::TopicPartition;
 use crate::ordered::BTreeMap;
 
 /// The first bytes of a compiled lesson. The format version follows as a big-endian `u16`.
@@ -89,6 +90,7 @@ pub enum Tab {
     Code,
     Output,
     Chart,
+    Files,
 }
 
 /// The part of a record that a log cell shows.
@@ -133,7 +135,32 @@ pub struct NarrationStep {
     pub topics: Vec<String>,
     /// The tab that this step opens on.
     pub view: Option<Tab>,
+    pub files: Option<FilesFocus>,
     pub question: Option<Prediction>,
+}
+
+/// What the Files tab shows at a step. At most one of `file`, `batch`, `offset`, `timestamp` and `compaction` is set.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[non_exhaustive]
+pub struct FilesFocus {
+    pub partition: TopicPartition,
+    /// Without it, the leader.
+    pub broker: Option<i32>,
+    /// Opens the file with this name.
+    pub file: Option<String>,
+    /// Opens the batch that holds this offset.
+    pub batch: Option<i64>,
+    /// Selects the first field with this name, in the file or batch.
+    pub field: Option<String>,
+    /// Looks up this offset.
+    pub offset: Option<i64>,
+    /// Looks up this timestamp.
+    pub timestamp: Option<i64>,
+    /// Shows only so many steps of the lookup.
+    pub steps: Option<u8>,
+    /// Shows the log before and after its last compaction.
+    pub compaction: bool,
 }
 
 /// The event at which a step is shown.

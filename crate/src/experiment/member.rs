@@ -263,6 +263,11 @@ impl Machine for Member {
             DiskLoss::Unflushed { batches: Some(batches) } => {
                 server.disk_mut().lose_tails(LOG_SUFFIX, |unflushed| without_last_batches(unflushed, batches));
             }
+            DiskLoss::Tail { bytes } => {
+                server
+                    .disk_mut()
+                    .lose_tails(LOG_SUFFIX, |unflushed| (unflushed.len() as u64).saturating_sub(bytes.into()));
+            }
             DiskLoss::LogDir(number) => {
                 let config = server.config();
                 let log_dir = config.log_dirs.get(number as usize);

@@ -196,6 +196,8 @@ pub enum Death {
     PowerCut { batches: Option<u32> },
     /// The process dies, and its directory is empty afterwards.
     DiskLost,
+    /// A power cut while the kernel writes back: each log keeps all but the last so many of its unflushed bytes.
+    TornWrite { bytes: u32 },
 }
 
 /// Which node a fault befalls.

@@ -37,6 +37,8 @@ pub enum Fault {
     /// One of a server's log directories, counted from 0, cannot be read or written any more; it is mended before the next
     /// start.
     FailLogDir { process: ProcessId, log_dir: u32 },
+    /// A power cut that can leave part of a batch; see [`DiskLoss::Tail`].
+    TornWrite { process: ProcessId, bytes: u32 },
 }
 
 impl Fault {
@@ -50,6 +52,7 @@ impl Fault {
             | Fault::Continue(process)
             | Fault::Shutdown(process)
             | Fault::PowerCut { process, .. }
+            | Fault::TornWrite { process, .. }
             | Fault::LoseDisk(process)
             | Fault::FailLogDir { process, .. } => Some(*process),
             Fault::Frame { .. } | Fault::CutLink { .. } | Fault::MendLink { .. } => None,
@@ -86,6 +89,10 @@ impl<M: Machine> World<M> {
             Fault::PowerCut { process, batches } => {
                 self.kill(process, true, because);
                 self.lose_of_disk(process, DiskLoss::Unflushed { batches });
+            }
+            Fault::TornWrite { process, bytes } => {
+                self.kill(process, true, because);
+                self.lose_of_disk(process, DiskLoss::Tail { bytes });
             }
             Fault::LoseDisk(process) => {
                 self.kill(process, false, because);

@@ -29,4 +29,8 @@ pub enum DiskLoss {
     Everything,
     /// Of a server's log directories the one with this number.
     LogDir(u32),
+    /// The last so many unflushed bytes of each log, wherever its batches end.
+    Tail {
+        bytes: u32,
+    },
 }

@@ -118,13 +118,28 @@ fn add_batches(fields: &mut Vec<Field>, bytes: &Bytes, start: usize, end: usize,
     for batch in Batches::new(bytes.slice(start.min(end)..end.min(bytes.len()))) {
         let Ok(batch) = batch else { return };
         let size = batch.size_in_bytes() as usize;
-        add_batch(fields, &batch, at, depth);
+        add_batch(fields, &batch, at, depth, i32::MAX);
         at += size;
     }
 }
 
-fn add_batch(fields: &mut Vec<Field>, batch: &Batch<Bytes>, at: usize, depth: u8) {
-    let bytes = batch.bytes();
+/// The fields of a batch's header, as far as `bytes` go.
+pub(super) fn add_batch_header(fields: &mut Vec<Field>, bytes: &[u8], at: usize, depth: u8) {
+    for (name, offset, length) in BATCH_HEADER {
+        let Some(number) = bytes.get(offset..offset + length).map(signed) else { return };
+        let value = if name == "crc" { i64::from(number as u32) } else { number }.to_string();
+        fields.push(Field { name: name.to_owned(), value, start: at + offset, end: at + offset + length, depth });
+    }
+}
+
+pub(super) fn add_batch(
+    fields: &mut Vec<Field>,
+    batch: &Batch<impl AsRef<[u8]>>,
+    at: usize,
+    depth: u8,
+    records_max: i32,
+) {
+    let bytes = batch.bytes().as_ref();
     let crc = if batch.is_crc_valid() { "CRC ok" } else { "CRC wrong" };
     fields.push(Field {
         name: "batch".to_owned(),
@@ -133,17 +148,8 @@ fn add_batch(fields: &mut Vec<Field>, batch: &Batch<Bytes>, at: usize, depth: u8
         end: at + bytes.len(),
         depth,
     });
-    for (name, offset, length) in BATCH_HEADER {
-        let Some(raw) = bytes.get(offset..offset + length) else { return };
-        fields.push(Field {
-            name: name.to_owned(),
-            value: if name == "crc" { batch.crc().to_string() } else { signed(raw).to_string() },
-            start: at + offset,
-            end: at + offset + length,
-            depth: depth + 1,
-        });
-    }
-    // Packed records have no fields of their own until they are unpacked.
+    add_batch_header(fields, bytes, at, depth + 1);
+    // Compressed records have no byte ranges of their own.
     if batch.compression_type() != CompressionType::None {
         fields.push(Field {
             name: "records".to_owned(),
@@ -155,7 +161,7 @@ fn add_batch(fields: &mut Vec<Field>, batch: &Batch<Bytes>, at: usize, depth: u8
         return;
     }
     let mut rest = bytes.get(BATCH_OVERHEAD..).unwrap_or_default();
-    for index in 0..batch.record_count() {
+    for index in 0..batch.record_count().min(records_max) {
         let start = at + bytes.len() - rest.len();
         if add_record(fields, &mut rest, start, index, depth + 1).is_none() {
             return;
@@ -163,7 +169,8 @@ fn add_batch(fields: &mut Vec<Field>, batch: &Batch<Bytes>, at: usize, depth: u8
     }
 }
 
-fn signed(bytes: &[u8]) -> i64 {
+/// A big-endian integer of up to 8 bytes.
+pub(super) fn signed(bytes: &[u8]) -> i64 {
     let negative = bytes.first().is_some_and(|first| first & 0x80 != 0);
     bytes.iter().fold(if negative { -1 } else { 0 }, |value: i64, byte| value << 8 | i64::from(*byte))
 }
@@ -212,7 +219,7 @@ fn add_record(fields: &mut Vec<Field>, rest: &mut &[u8], start: usize, index: i3
     let left = rest.len();
     let mut head = *rest;
     let length = usize::try_from(read_varint(&mut head)?).ok()?;
-    let size = left - head.len() + length;
+    let size = (left - head.len()).checked_add(length)?;
     let (record, after) = rest.split_at_checked(size)?;
     *rest = after;
     let name = format!("record [{index}]");

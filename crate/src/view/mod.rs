@@ -14,6 +14,7 @@
 //! | `narration` | finds the event of each step of a lesson, and fills in its text |
 //! | `explanation` | a lesson played to its end, for `steplog explain` |
 //! | `inspect` | the bytes of a frame or segment beside their fields |
+//! | `files` | a partition's directory: segments, indexes and lookups |
 //! | `file_text` | a log's batches as dump-log prints them, and their bytes |
 //! | `log_sizes` | how many bytes of a batch each of its fields takes |
 //! | `difference` | where two branches first differ |
@@ -25,6 +26,7 @@ mod difference;
 mod explanation;
 #[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
 mod file_text;
+pub mod files;
 mod inspect;
 mod link;
 mod log_sizes;

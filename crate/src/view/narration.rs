@@ -5,9 +5,9 @@ use serde::Serialize;
 use super::observer::Observer;
 use super::observer::history::History;
 use super::state::servers;
-use super::{Outcome, Snapshot};
+use super::{Outcome, Snapshot, files};
 use crate::experiment::expression::{Expr, Observation, Operator, Value};
-use crate::experiment::{Anchor, Fragment, NarrationStep, Prediction, Presentation, Tab, Text};
+use crate::experiment::{Anchor, FilesFocus, Fragment, NarrationStep, Prediction, Presentation, Tab, Text};
 use crate::node::{EffectKind, Input, Note};
 use crate::sim::{Event, EventKind};
 
@@ -26,6 +26,8 @@ pub struct StepView {
     pub text: Text,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub view: Option<Tab>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub files: Option<FilesFocus>,
     /// The topics to draw, as this or an earlier step has set them. If empty, the lesson's.
     pub topics: Vec<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -140,6 +142,9 @@ impl Narrator {
         if let Some(check) = &step.check {
             problems.extend(check_problem(check, &observer));
         }
+        if let Some(Err(problem)) = step.files.as_ref().map(|focus| files::narration::check(&observer, focus)) {
+            problems.push(format!("`files`: {problem}"));
+        }
         let en = fill(&step.text.en, &observer, "en", |text| text.en, &mut problems);
         let zh = fill(&step.text.zh, &observer, "zh", |text| text.zh, &mut problems);
         let earlier_topics = self.steps.last().map(|step| &step.topics).filter(|_| step.topics.is_empty());
@@ -148,6 +153,7 @@ impl Narrator {
             us: snapshot.lab.elapsed().0,
             text: Text { en, zh },
             view: step.view,
+            files: step.files.clone(),
             topics: earlier_topics.unwrap_or(&step.topics).clone(),
             question: step.question.as_ref().map(question),
         });

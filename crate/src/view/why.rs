@@ -185,9 +185,9 @@ impl<E: Events> Walk<'_, E> {
                 let frame = self.story.frames.iter().position(is_this);
                 self.link(event, lane, kind, (action.span().as_ms() as i64, -1), frame);
             }
-            EventKind::Fault(Fault::Kill(_) | Fault::PowerCut { .. } | Fault::LoseDisk(_)) => {
-                self.link(event, lane, WhyKind::Killed, (-1, -1), None)
-            }
+            EventKind::Fault(
+                Fault::Kill(_) | Fault::PowerCut { .. } | Fault::TornWrite { .. } | Fault::LoseDisk(_),
+            ) => self.link(event, lane, WhyKind::Killed, (-1, -1), None),
             EventKind::Fault(Fault::Die { .. }) => self.link(event, lane, WhyKind::Dying, (-1, -1), None),
             EventKind::Handled { input, effects, .. } => {
                 match input {

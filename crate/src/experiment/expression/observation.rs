@@ -23,6 +23,28 @@ pub enum Observation {
     Events,
     Requests,
     Responses,
+    Files(FileObservation),
+}
+
+/// Of the leader's files.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum FileObservation {
+    Segments,
+    SegmentSizes,
+    StoredOffsets,
+    FlushedOffset,
+    UnflushedBytes,
+    TornBytes,
+    IndexOffsets,
+    IndexPositions,
+    TimeIndexOffsets,
+    TimeIndexTimestamps,
+    LookupSegment,
+    LookupStart,
+    LookupScanned,
+    LookupPosition,
+    OffsetForTime,
 }
 
 /// Of the leader's log, or of the replica that the second argument names.
@@ -96,7 +118,7 @@ pub enum Argument {
     Party(Party),
     /// A group, a transactional id or a table.
     Name(String),
-    /// A node id or a list of send ids.
+    /// A node id, an offset, a timestamp or a list of send ids.
     Value(Expr),
     /// The number of a [`crate::view::MarkKind`].
     MarkKind(u8),
@@ -113,6 +135,7 @@ pub(super) enum Parameter {
     Name,
     Table,
     Ids,
+    Integer,
     MarkKind,
     Api,
 }
@@ -149,6 +172,21 @@ const SIGNATURES: &[Signature] = {
         ("log_values", O::Log(LogObservation::Values), &[Partition, Node], Texts),
         ("log_keys", O::Log(LogObservation::Keys), &[Partition], Texts),
         ("log_keys", O::Log(LogObservation::Keys), &[Partition, Node], Texts),
+        ("segments", O::Files(FileObservation::Segments), &[Partition], List),
+        ("segment_sizes", O::Files(FileObservation::SegmentSizes), &[Partition], List),
+        ("stored_offsets", O::Files(FileObservation::StoredOffsets), &[Partition], List),
+        ("flushed_offset", O::Files(FileObservation::FlushedOffset), &[Partition], Number),
+        ("unflushed_bytes", O::Files(FileObservation::UnflushedBytes), &[Partition], Number),
+        ("torn_bytes", O::Files(FileObservation::TornBytes), &[Partition], Number),
+        ("index_offsets", O::Files(FileObservation::IndexOffsets), &[Partition], List),
+        ("index_positions", O::Files(FileObservation::IndexPositions), &[Partition], List),
+        ("time_index_offsets", O::Files(FileObservation::TimeIndexOffsets), &[Partition], List),
+        ("time_index_timestamps", O::Files(FileObservation::TimeIndexTimestamps), &[Partition], List),
+        ("lookup_segment", O::Files(FileObservation::LookupSegment), &[Partition, Integer], Number),
+        ("lookup_start", O::Files(FileObservation::LookupStart), &[Partition, Integer], Number),
+        ("lookup_scanned", O::Files(FileObservation::LookupScanned), &[Partition, Integer], Number),
+        ("lookup_position", O::Files(FileObservation::LookupPosition), &[Partition, Integer], Number),
+        ("offset_for_time", O::Files(FileObservation::OffsetForTime), &[Partition, Integer], Number),
         ("committed", O::Group(GroupObservation::Committed), &[Name, Partition], Number),
         ("pending", O::Group(GroupObservation::Pending), &[Name, Partition], Number),
         ("lag", O::Group(GroupObservation::Lag), &[Name], Number),

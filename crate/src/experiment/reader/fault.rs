@@ -63,6 +63,12 @@ impl<'a> Reader<'a> {
                 let how = match kind {
                     Kind::Shutdown => Death::Shutdown,
                     Kind::DiskLost => Death::DiskLost,
+                    Kind::PowerCut if section.value("bytes").is_some() => {
+                        if section.has("batches") {
+                            return Err(section.error("a power cut loses either `batches` or `bytes`: remove one"));
+                        }
+                        Death::TornWrite { bytes: section.int("bytes", None)?.value }
+                    }
                     Kind::PowerCut => match section.value("batches") {
                         Some(_) => Death::PowerCut { batches: Some(section.int("batches", None)?.value) },
                         None => Death::PowerCut { batches: None },

@@ -5,8 +5,10 @@ use std::ops::RangeInclusive;
 use super::narration;
 use super::section::{At, Node, Read, Section, Source, literal};
 use crate::experiment::expression::{self, Expr, Type, Value};
+use crate::experiment::syntax::Cursor;
 use crate::experiment::{
-    Anchor, Bar, CellText, Choice, Counter, Experiment, Names, Narration, NarrationStep, Prediction, Presentation, Tab,
+    Anchor, Bar, CellText, Choice, Counter, Experiment, FilesFocus, Names, Narration, NarrationStep, Prediction,
+    Presentation, Tab,
 };
 
 /// What fits in one row on a phone.
@@ -15,12 +17,13 @@ const COUNTERS_MAX: usize = 4;
 /// Fewer steps explain nothing, and more take longer than a reader stays.
 const STEPS: RangeInclusive<usize> = 3..=7;
 
-const TABS: [(&str, Tab); 5] = [
+const TABS: [(&str, Tab); 6] = [
     ("cluster", Tab::Cluster),
     ("sequence", Tab::Sequence),
     ("code", Tab::Code),
     ("output", Tab::Output),
     ("chart", Tab::Chart),
+    ("files", Tab::Files),
 ];
 
 const CELLS: [(&str, CellText); 3] = [("value", CellText::Value), ("key", CellText::Key), ("both", CellText::Both)];
@@ -152,17 +155,50 @@ impl Reader<'_> {
             "end" => Anchor::End,
             _ => Anchor::When(self.typed(&mut section, "when", Type::Truth, "`when`")?),
         };
+        let files = section.optional("files", |section, key| self.files(section.section(key, "`files`")?))?;
         let step = NarrationStep {
             when,
             check: section.optional("check", |section, key| self.typed(section, key, Type::Truth, "`check`"))?,
             text: self.narration(section.translations("text")?)?,
             topics: self.topics(&mut section)?.unwrap_or_default(),
-            view: self.view(&mut section)?,
+            view: self.view(&mut section)?.or(files.as_ref().map(|_| Tab::Files)),
+            files,
             question: section
                 .optional("question", |section, key| self.question(section.section(key, "`question`")?))?,
         };
         section.finish()?;
         Ok(step)
+    }
+
+    fn files(&self, mut section: Section<'_>) -> Read<FilesFocus> {
+        let name = section.text("partition")?;
+        let partition = self.names.partition(&mut Cursor::new(1, name.value));
+        let text = |section: &mut Section<'_>, key| Ok(section.text(key)?.value.to_string());
+        let number = |section: &mut Section<'_>, key| Ok(section.int::<i64>(key, None)?.value);
+        let focus = FilesFocus {
+            partition: partition.map_err(|error| self.source.inside(name, &error))?,
+            broker: section.optional("broker", |section, key| Ok(section.int(key, None)?.value))?,
+            file: section.optional("file", text)?,
+            batch: section.optional("batch", number)?,
+            field: section.optional("field", text)?,
+            offset: section.optional("offset", number)?,
+            timestamp: section.optional("timestamp", number)?,
+            steps: section.optional("steps", |section, key| Ok(section.int(key, None)?.value))?,
+            compaction: section.truth("compaction", false)?,
+        };
+        let count = |keys: &[&str]| keys.iter().filter(|key| section.has(key)).count();
+        let problem = if count(&["file", "batch", "offset", "timestamp", "compaction"]) > 1 {
+            "`files` shows one thing: keep one of `file`, `batch`, `offset`, `timestamp` and `compaction`"
+        } else if section.has("field") && count(&["file", "batch"]) == 0 {
+            "`field` needs a `file` or a `batch`"
+        } else if section.has("steps") && count(&["offset", "timestamp"]) == 0 {
+            "`steps` needs an `offset` or a `timestamp` to look up"
+        } else if focus.broker.is_some_and(|broker| !self.names.nodes.contains(&broker)) {
+            "`broker` must be the id of a node"
+        } else {
+            return section.finish().map(|()| focus);
+        };
+        Err(section.error(problem))
     }
 
     fn narration(&self, [en, zh]: [At<&str>; 2]) -> Read<Narration> {

@@ -198,6 +198,8 @@ fn steps_of(fault: &Fault) -> Vec<(Duration, Step)> {
             Death::Kill { dying } => vec![(Duration::ZERO, Step::Act(Action::Stop)), (*dying, Step::Act(Action::Kill))],
             Death::Shutdown => at_once(Action::Terminate),
             Death::PowerCut { batches } => at_once(Action::PowerCut { batches: *batches }),
+            // The run modes refuse it.
+            Death::TornWrite { .. } => Vec::new(),
             Death::DiskLost => at_once(Action::LoseDisk),
         },
         FaultKind::Pause { .. } => at_once(Action::Stop),

@@ -14,7 +14,7 @@ mod processes;
 use std::path::Path;
 use std::sync::Arc;
 
-use crate::experiment::{Experiment, FaultKind, Measures, Programs, Role};
+use crate::experiment::{Death, Experiment, FaultKind, Measures, Programs, Role};
 use crate::native::proxy::Proxies;
 use crate::native::shell::Clock;
 use crate::node::{Address, Duration, Instant};
@@ -128,7 +128,7 @@ pub fn real(
     until: Option<Duration>,
     steplog: &Path,
 ) -> Result<Ran, PlaceError> {
-    refuse_failing_log_dirs(&experiment)?;
+    refuse_simulated_disk_faults(&experiment)?;
     let programs = Programs::new(Arc::clone(&experiment));
     block_on(async {
         let clock = Clock::starting_now();
@@ -155,7 +155,7 @@ pub fn bootstrap(
     address: &str,
     hooks: Hooks,
 ) -> Result<Ran, PlaceError> {
-    refuse_failing_log_dirs(&experiment)?;
+    refuse_simulated_disk_faults(&experiment)?;
     let suffix = run_suffix();
     let programs = Programs::new(Arc::clone(&experiment)).with_topic_suffix(&suffix);
     block_on(async {
@@ -180,8 +180,13 @@ async fn proxies(
     Proxies::for_faults(experiment, address, clock).await.map_err(cannot)
 }
 
-/// No signal makes a directory fail, and a node that runs has its files open.
-fn refuse_failing_log_dirs(experiment: &Experiment) -> Result<(), PlaceError> {
+/// No signal makes a directory fail or tears a write, and a node that runs has its files open.
+fn refuse_simulated_disk_faults(experiment: &Experiment) -> Result<(), PlaceError> {
+    if experiment.faults.iter().any(|fault| matches!(fault.what, FaultKind::Down { how: Death::TornWrite { .. }, .. }))
+    {
+        let message = "a power cut with `bytes` works only in the simulator: run it without --real or --bootstrap";
+        return Err(PlaceError::CannotDo(message.to_owned()));
+    }
     match experiment.faults.iter().any(|fault| matches!(fault.what, FaultKind::LogDir { .. })) {
         true => Err(PlaceError::CannotDo(
             "log directories fail only in the simulator: run it without --real or --bootstrap".to_owned(),

@@ -90,6 +90,7 @@ impl Context for Observer<'_> {
                 log_value(wanted, log.replicas.iter().find(|replica| replica.node == node)?)
             }
             (Observation::Log(wanted), _) => log_value(wanted, self.logs().partitions.get(partition?)?.reference()),
+            (Observation::Files(wanted), _) => crate::view::files::narration::observe(self, wanted, arguments),
             (Observation::Group(wanted), [Name(id), ..]) => self.group_value(wanted, id, partition),
             (Observation::Transaction(wanted), [Name(id)]) => self.transaction_value(wanted, id),
             (Observation::Client(wanted), _) => self.client_value(wanted, self.client(party?)?, partition),

@@ -209,7 +209,7 @@ impl History {
         let (process, status) = match fault {
             Fault::Kill(process) => (process, Status::Crashed),
             Fault::Shutdown(process) => (process, Status::ShutDown),
-            Fault::PowerCut { process, .. } => (process, Status::PowerCut),
+            Fault::PowerCut { process, .. } | Fault::TornWrite { process, .. } => (process, Status::PowerCut),
             Fault::LoseDisk(process) => (process, Status::DiskLost),
             Fault::Start { process, .. } => return self.start(snapshot.lab, process),
             Fault::CutLink { between, .. } => return self.cut_links.push(ordered(between)),

@@ -7,6 +7,7 @@ mod branches;
 mod checks;
 mod controls;
 mod error;
+mod files;
 mod journal;
 mod lesson_info;
 mod replay;

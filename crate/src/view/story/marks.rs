@@ -203,7 +203,7 @@ impl StoryBuilder {
             Fault::Continue(_) => (MarkKind::Continued, -1),
             Fault::Start { .. } => (MarkKind::Started, -1),
             Fault::Shutdown(_) => (MarkKind::ShuttingDown, -1),
-            Fault::PowerCut { .. } => (MarkKind::PowerCut, -1),
+            Fault::PowerCut { .. } | Fault::TornWrite { .. } => (MarkKind::PowerCut, -1),
             Fault::LoseDisk(_) => (MarkKind::DiskLost, -1),
             Fault::FailLogDir { .. } => (MarkKind::LogDirFailed, -1),
             Fault::CutLink { between, .. } => (MarkKind::LinkCut, lane_of(between.1)),

@@ -25,7 +25,13 @@ impl StoryBuilder {
             (EventKind::Fault(Fault::Kill(_)), _) if self.closed[lane] => {}
             // A controlled shutdown counts from its start, although the broker serves until it has moved its leaders.
             (
-                EventKind::Fault(Fault::Kill(_) | Fault::Shutdown(_) | Fault::PowerCut { .. } | Fault::LoseDisk(_)),
+                EventKind::Fault(
+                    Fault::Kill(_)
+                    | Fault::Shutdown(_)
+                    | Fault::PowerCut { .. }
+                    | Fault::TornWrite { .. }
+                    | Fault::LoseDisk(_),
+                ),
                 _,
             ) => {
                 self.paused.retain(|outage| Some(*outage) != last);

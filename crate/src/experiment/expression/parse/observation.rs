@@ -50,6 +50,11 @@ impl Parser<'_, '_> {
                 self.expect(place, found, Type::List, &format!("argument 1 of `{function}`"))?;
                 Argument::Value(ids)
             }
+            Parameter::Integer => {
+                let (number, found) = self.level(0)?;
+                self.expect(place, found, Type::Number, &format!("argument 2 of `{function}`"))?;
+                Argument::Value(number)
+            }
             Parameter::MarkKind => Argument::MarkKind(self.one_of("kind of event", MARK_KINDS)?),
             Parameter::Api => {
                 let apis: Vec<_> = api::all().iter().map(|api| (api.name, api.key.0)).collect();

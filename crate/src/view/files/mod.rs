@@ -1,0 +1,132 @@
+//! A partition's directory as the Files tab shows it. The files come from a simulated disk or from the reader, and may
+//! hold any bytes.
+//!
+//! | file | contents |
+//! |---|---|
+//! | `replica` | reads a directory from a broker's disk |
+//! | `segment` | the batches of a `.log` file, a page at a time |
+//! | `entries` | the files that have entries of a fixed size: indexes and producer snapshots |
+//! | `part` | a part of a file with its fields |
+//! | `lookup` | the steps from an offset or a timestamp to a batch |
+//! | `narration` | narration functions, and checks of a step's `files` |
+
+mod entries;
+mod lookup;
+pub(super) mod narration;
+mod part;
+pub(super) mod replica;
+mod segment;
+
+pub use lookup::{Found, IndexEntry, Lookup, TimeIndexEntry};
+pub use part::{FilePart, LogLink};
+pub use replica::ReplicaDirectory;
+pub use segment::{BatchInfo, Damage, DamageKind, RecordInfo, SegmentPage};
+
+use bytes::Bytes;
+use serde::Serialize;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum FileKind {
+    Log,
+    Index,
+    TimeIndex,
+    TxnIndex,
+    Snapshot,
+    /// Checkpoints, `partition.metadata`, and any unknown file.
+    Other,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct FileInfo {
+    /// A file of the broker's log directory, such as a checkpoint, starts with `../`.
+    pub name: String,
+    pub kind: FileKind,
+    /// From the name; 0 if it has none.
+    pub base_offset: i64,
+    /// Whether the name ends in `.deleted`, `.cleaned` or `.swap`. Such a file is not part of the log.
+    pub is_temporary: bool,
+    pub size: u64,
+    /// The bytes that would survive a power cut.
+    pub flushed: u64,
+}
+
+#[derive(Debug, Clone)]
+struct File {
+    info: FileInfo,
+    /// Fewer than `size` for a large file of the reader's, and for an index without its preallocated zeros.
+    bytes: Bytes,
+}
+
+/// Files by name. Methods that take a name return `None` if there is no such file.
+#[derive(Debug, Clone, Default)]
+pub struct Directory {
+    files: Vec<File>,
+}
+
+impl Directory {
+    /// Adds or replaces a file of `size` bytes, of which `bytes` are the first.
+    pub fn add(&mut self, name: &str, bytes: Bytes, size: u64) {
+        self.insert(File { info: FileInfo::new(name, size, size), bytes });
+    }
+
+    fn insert(&mut self, file: File) {
+        match self.files.binary_search_by(|other| other.info.name.cmp(&file.info.name)) {
+            Ok(index) => self.files[index] = file,
+            Err(index) => self.files.insert(index, file),
+        }
+    }
+
+    /// Ordered by name.
+    pub fn files(&self) -> Vec<FileInfo> {
+        self.files.iter().map(|file| file.info.clone()).collect()
+    }
+
+    /// A simulated index has further zeros, up to its size.
+    pub fn bytes(&self, name: &str) -> Option<&Bytes> {
+        Some(&self.file(name)?.bytes)
+    }
+
+    fn file(&self, name: &str) -> Option<&File> {
+        self.files.iter().find(|file| file.info.name == name)
+    }
+
+    /// The `.log` files, in offset order.
+    fn segments(&self) -> impl Iterator<Item = &File> {
+        self.files.iter().filter(|file| file.info.kind == FileKind::Log && !file.info.is_temporary)
+    }
+
+    /// The file of this kind that belongs to the same segment.
+    fn sibling(&self, file: &File, kind: FileKind) -> Option<&File> {
+        let segment = |info: &FileInfo| (info.base_offset, info.is_temporary);
+        self.files.iter().find(|other| other.info.kind == kind && segment(&other.info) == segment(&file.info))
+    }
+}
+
+impl FileInfo {
+    fn new(name: &str, size: u64, flushed: u64) -> FileInfo {
+        let original = [".deleted", ".cleaned", ".swap"].iter().find_map(|suffix| name.strip_suffix(suffix));
+        let kind = match original.unwrap_or(name).rsplit_once('.').map(|(_, extension)| extension) {
+            Some("log") => FileKind::Log,
+            Some("index") => FileKind::Index,
+            Some("timeindex") => FileKind::TimeIndex,
+            Some("txnindex") => FileKind::TxnIndex,
+            Some("snapshot") => FileKind::Snapshot,
+            _ => FileKind::Other,
+        };
+        let base_offset = name.get(..20).and_then(|digits| digits.parse().ok()).map_or(0, js_safe);
+        let is_temporary = original.is_some();
+        FileInfo { name: name.to_owned(), kind, base_offset, is_temporary, size, flushed }
+    }
+}
+
+/// A damaged file can hold any number, and the page cannot receive one that JavaScript would round.
+fn js_safe(number: i64) -> i64 {
+    const MAX: i64 = (1 << 53) - 1;
+    number.clamp(-MAX, MAX)
+}

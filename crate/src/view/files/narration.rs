@@ -1,0 +1,108 @@
+//! What narration reads from a replica's files. `docs/narration.md` describes each function.
+
+use super::segment::visit_records;
+use super::{Directory, File, FileKind, entries, replica};
+use crate::experiment::FilesFocus;
+use crate::experiment::expression::{Argument, FileObservation, Value};
+use crate::log::log_directory_name;
+use crate::node::TopicPartition;
+use crate::view::observer::Observer;
+
+/// The files of the leader, or of this broker.
+fn directory(observer: &Observer<'_>, partition: &TopicPartition, broker: Option<i32>) -> Option<Directory> {
+    let node = broker.or_else(|| Some(observer.logs().partitions.get(partition)?.reference().node))?;
+    replica::read(observer.snapshot.lab, node, &log_directory_name(&partition.topic, partition.partition))
+}
+
+pub(in crate::view) fn observe(
+    observer: &Observer<'_>,
+    wanted: FileObservation,
+    arguments: &[Argument],
+) -> Option<Value> {
+    let [Argument::Partition(partition), rest @ ..] = arguments else { return None };
+    let directory = directory(observer, partition, None)?;
+    let number = || match rest {
+        [Argument::Value(number)] => match number.evaluate(observer)? {
+            Value::Int(number) => Some(number),
+            _ => None,
+        },
+        _ => None,
+    };
+    let each = |of: &dyn Fn(&File) -> Vec<i64>| directory.segments().flat_map(of).collect::<Vec<_>>();
+    let sum = |of: &dyn Fn(&File) -> u64| Value::Int(directory.segments().map(of).sum::<u64>() as i64);
+    let index = |segment: &File| directory.sibling(segment, FileKind::Index).map(entries::index).unwrap_or_default();
+    let time_index =
+        |segment: &File| directory.sibling(segment, FileKind::TimeIndex).map(entries::time_index).unwrap_or_default();
+    Some(match wanted {
+        FileObservation::Segments => Value::List(each(&|segment| vec![segment.info.base_offset])),
+        FileObservation::SegmentSizes => Value::List(each(&|segment| vec![segment.info.size as i64])),
+        FileObservation::StoredOffsets => Value::List(each(&stored_offsets)),
+        FileObservation::FlushedOffset => Value::Int(flushed_offset(&directory)?),
+        FileObservation::UnflushedBytes => sum(&|segment| segment.info.size - segment.info.flushed),
+        FileObservation::TornBytes => {
+            sum(&|segment| segment.info.size - segment.scan(0).map(|(_, batch)| batch.size_in_bytes()).sum::<u64>())
+        }
+        FileObservation::IndexOffsets => Value::List(each(&|file| index(file).iter().map(|at| at.offset).collect())),
+        FileObservation::IndexPositions => {
+            Value::List(each(&|file| index(file).iter().map(|at| at.position as i64).collect()))
+        }
+        FileObservation::TimeIndexOffsets => {
+            Value::List(each(&|file| time_index(file).iter().map(|at| at.offset).collect()))
+        }
+        FileObservation::TimeIndexTimestamps => {
+            Value::List(each(&|file| time_index(file).iter().map(|at| at.timestamp).collect()))
+        }
+        FileObservation::LookupSegment => Value::Int(directory.find_offset(number()?)?.base_offset),
+        FileObservation::LookupStart => {
+            Value::Int(directory.find_offset(number()?)?.index_entry.map_or(0, |entry| entry.position as i64))
+        }
+        FileObservation::LookupScanned => Value::Int(directory.find_offset(number()?)?.scanned as i64),
+        FileObservation::LookupPosition => Value::Int(directory.find_offset(number()?)?.found.position as i64),
+        FileObservation::OffsetForTime => Value::Int(directory.find_timestamp(number()?)?.found.offset),
+    })
+}
+
+fn stored_offsets(segment: &File) -> Vec<i64> {
+    let mut offsets = Vec::new();
+    for (_, batch) in segment.scan(0) {
+        visit_records(&batch, &mut |record| {
+            offsets.push(record.offset);
+            true
+        });
+    }
+    offsets
+}
+
+/// The first offset that a power cut would lose, or the log's end.
+fn flushed_offset(directory: &Directory) -> Option<i64> {
+    let mut end = None;
+    for segment in directory.segments() {
+        end = Some(segment.info.base_offset);
+        for (position, batch) in segment.scan(0) {
+            if position as u64 + batch.size_in_bytes() > segment.info.flushed {
+                return Some(batch.base_offset());
+            }
+            end = Some(batch.next_offset());
+        }
+    }
+    end
+}
+
+/// Checks that what a step's `files` names exists at the step's event.
+pub(in crate::view) fn check(observer: &Observer<'_>, focus: &FilesFocus) -> Result<(), String> {
+    let directory = directory(observer, &focus.partition, focus.broker).ok_or("the broker has no such partition")?;
+    let mut part = None;
+    if let Some(name) = &focus.file {
+        part = Some(directory.part(name, 0).ok_or_else(|| format!("there is no file `{name}`"))?);
+    }
+    if let Some(offset) = focus.batch {
+        let lookup = directory.find_offset(offset).ok_or_else(|| format!("no batch holds offset {offset}"))?;
+        part = directory.part(&lookup.segment, lookup.found.position);
+    }
+    match &focus.field {
+        Some(name) if !part.iter().flat_map(|part| &part.fields).any(|field| field.name == *name) => {
+            Err(format!("there is no field `{name}`"))
+        }
+        _ => Ok(()),
+    }
+}

@@ -1,0 +1,174 @@
+//! A part of a file with its fields: one batch, a page of entries, or a page of other bytes.
+
+use bytes::Bytes;
+use serde::Serialize;
+
+use super::entries::{Integers, Layout, size_of};
+use super::{Directory, File, FileKind, js_safe};
+use crate::view::Field;
+use crate::view::inspect::{add_batch, add_batch_header, signed};
+
+const PAGE_ENTRIES: usize = 16;
+const PAGE_BYTES: usize = 1024;
+/// A batch's further records get no fields.
+const RECORDS_MAX: i32 = 1000;
+/// Longer keys and values are cut. Their bytes are complete.
+const VALUE_CHARS_MAX: usize = 120;
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[non_exhaustive]
+pub struct FilePart {
+    /// The position of `bytes` in the file.
+    pub start: usize,
+    #[cfg_attr(target_arch = "wasm32", tsify(type = "Uint8Array"))]
+    pub bytes: Bytes,
+    /// Their ranges count from `start`.
+    pub fields: Vec<Field>,
+    /// One for each entry that refers to an offset.
+    pub links: Vec<LogLink>,
+    /// Positions in the neighbouring parts.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub previous: Option<usize>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub next: Option<usize>,
+}
+
+/// What an entry of an index or a snapshot points to.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[non_exhaustive]
+pub struct LogLink {
+    pub offset: i64,
+    /// Of an offset index entry.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub position: Option<i64>,
+    /// Of a time index entry.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub timestamp: Option<i64>,
+}
+
+impl Directory {
+    /// The part of a file that holds a position, or its last part.
+    pub fn part(&self, name: &str, position: usize) -> Option<FilePart> {
+        let file = self.file(name)?;
+        Some(match Layout::of(file.info.kind) {
+            Some(layout) => entries(file, &layout, position),
+            None if file.info.kind == FileKind::Log => batch(file, position),
+            None => lines(file, position),
+        })
+    }
+}
+
+impl FilePart {
+    /// Without fields. `end` is where the file's last part ends.
+    fn new(file: &File, start: usize, length: usize, end: usize) -> FilePart {
+        let after = (start + length).min(file.bytes.len());
+        FilePart {
+            start,
+            bytes: file.bytes.slice(start.min(after)..after),
+            fields: Vec::new(),
+            links: Vec::new(),
+            previous: start.checked_sub(1),
+            next: (after < end).then_some(after),
+        }
+    }
+
+    /// The page that holds `position`, of the pages from `first` to the end of the file.
+    fn page(file: &File, first: usize, position: usize) -> FilePart {
+        let position = position.min(file.bytes.len().saturating_sub(1)).saturating_sub(first);
+        FilePart::new(file, first + position / PAGE_BYTES * PAGE_BYTES, PAGE_BYTES, file.bytes.len())
+    }
+
+    fn push(&mut self, name: String, value: String, start: usize, length: usize, depth: u8) {
+        self.fields.push(Field { name, value, start, end: start + length, depth });
+    }
+
+    fn push_integers(&mut self, integers: Integers, mut start: usize, depth: u8) {
+        for &(name, length) in integers {
+            let Some(number) = self.bytes.get(start..start + length).map(signed) else { return };
+            let number = if name == "crc" { i64::from(number as u32) } else { number };
+            self.push(name.to_owned(), number.to_string(), start, length, depth);
+            start += length;
+        }
+    }
+}
+
+/// After the last whole batch, the remaining bytes, with the header's fields as far as they go.
+fn batch(file: &File, position: usize) -> FilePart {
+    let mut scan = file.scan(0);
+    let mut last = None;
+    for (start, batch) in scan.by_ref() {
+        let holds_position = position < start + batch.bytes().len();
+        last = Some((start, batch));
+        if holds_position {
+            break;
+        }
+    }
+    if let Some(damage) = scan.damage {
+        let mut part = FilePart::page(file, damage.position, position);
+        if part.start == damage.position {
+            add_batch_header(&mut part.fields, &part.bytes, 0, 0);
+        }
+        return part;
+    }
+    let Some((start, batch)) = last else { return FilePart::page(file, 0, position) };
+    let mut part = FilePart::new(file, start, batch.bytes().len(), file.bytes.len());
+    add_batch(&mut part.fields, &batch, 0, 0, RECORDS_MAX);
+    for field in &mut part.fields {
+        if let Some((cut, _)) = field.value.char_indices().nth(VALUE_CHARS_MAX) {
+            field.value.replace_range(cut.., "…");
+        }
+    }
+    part
+}
+
+fn entries(file: &File, layout: &Layout, position: usize) -> FilePart {
+    let (header, size, count) = (size_of(layout.header), size_of(layout.entry), layout.entries(file).count());
+    let first = (position.saturating_sub(header) / size).min(count.saturating_sub(1)) / PAGE_ENTRIES * PAGE_ENTRIES;
+    let start = if first == 0 { 0 } else { header + first * size };
+    let end = header + count * size;
+    let after = end.min(header + (first + PAGE_ENTRIES) * size);
+    // A file that ends inside an entry keeps those bytes on its last page.
+    let incomplete = file.bytes.len().checked_sub(after).filter(|rest| *rest < size).unwrap_or(0);
+    let mut part = FilePart::new(file, start, after + incomplete - start, end.min(file.bytes.len()));
+    if first == 0 {
+        part.push_integers(layout.header, 0, 0);
+    }
+    for (index, entry) in layout.entries(file).enumerate().skip(first).take(PAGE_ENTRIES) {
+        let (at, offset) = (header + index * size - start, layout.offset(file, entry).filter(|offset| *offset >= 0));
+        part.push(format!("entry [{index}]"), format!("{size} B"), at, size, 0);
+        part.push_integers(layout.entry, at, 1);
+        let timestamp = layout.value(entry, "timestamp").filter(|_| file.info.kind == FileKind::TimeIndex).map(js_safe);
+        part.links.extend(offset.map(|offset| LogLink {
+            offset,
+            position: layout.value(entry, "position"),
+            timestamp,
+        }));
+    }
+    part
+}
+
+/// A field for each line, if the bytes are text.
+fn lines(file: &File, position: usize) -> FilePart {
+    let mut part = FilePart::page(file, 0, position);
+    let bytes = part.bytes.clone();
+    let text =
+        std::str::from_utf8(&bytes).ok().filter(|text| text.chars().all(|c| !c.is_control() || c.is_whitespace()));
+    let entry = match file.info.name.as_str() {
+        "leader-epoch-checkpoint" => Some("leader_epoch start_offset"),
+        name if name.ends_with("-offset-checkpoint") => Some("topic partition offset"),
+        _ => None,
+    };
+    let mut start = 0;
+    for (index, line) in text.unwrap_or_default().split_inclusive('\n').enumerate() {
+        let name = match (entry, index) {
+            (Some(_), 0) if part.start == 0 => "version",
+            (Some(_), 1) if part.start == 0 => "entry_count",
+            (entry, _) => entry.unwrap_or("line"),
+        };
+        part.push(name.to_owned(), line.trim_end().to_owned(), start, line.len(), 0);
+        start += line.len();
+    }
+    part
+}

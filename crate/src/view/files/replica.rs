@@ -1,0 +1,100 @@
+//! Reads partition directories from the brokers' simulated disks, also while a broker is down.
+
+use bytes::Bytes;
+use serde::Serialize;
+
+use super::{Directory, File, FileInfo, FileKind};
+use crate::broker::Server;
+use crate::config::topic_key;
+use crate::disk::{Disk, FileId, MemoryDisk};
+use crate::experiment::Lab;
+use crate::log::parse_log_directory_name;
+use crate::view::state::servers;
+
+/// Whole entries of both indexes.
+const INDEX_BLOCK_BYTES: u64 = 24 * 64;
+
+/// A partition's directory on one node.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct ReplicaDirectory {
+    pub node: i32,
+    /// `orders-0`.
+    pub name: String,
+    /// Whether the node considers itself the leader.
+    pub is_leader: bool,
+    /// Whether the topic's `cleanup.policy` includes `compact`.
+    pub is_compacted: bool,
+}
+
+/// By node, then by name. Includes internal topics and the metadata log.
+pub(in crate::view) fn list(lab: &Lab) -> Vec<ReplicaDirectory> {
+    let mut replicas = Vec::new();
+    for (node, server) in servers(lab) {
+        let disk = readable(server);
+        for name in log_dirs(server).flat_map(|log_dir| disk.list(log_dir).unwrap_or_default()) {
+            let Some((topic, partition)) = parse_log_directory_name(&name) else { continue };
+            let ends = server.partition_ends(topic, partition);
+            let is_leader = ends.is_some_and(|ends| ends.registration.leader == node);
+            let configs = server.metadata().map(|image| image.topic_configs(topic, server.config()));
+            let policies = configs.map(|configs| configs.get(topic_key!("cleanup.policy" as Vec<String>)));
+            let is_compacted = policies.iter().flatten().any(|policy| policy == "compact");
+            replicas.push(ReplicaDirectory { node, name, is_leader, is_compacted });
+        }
+    }
+    replicas
+}
+
+/// The files of a partition, and those of the log directory that holds it.
+pub(in crate::view) fn read(lab: &Lab, node: i32, name: &str) -> Option<Directory> {
+    let (_, server) = servers(lab).find(|(id, _)| *id == node)?;
+    let mut written = readable(server);
+    let mut flushed = written.clone();
+    flushed.power_cut();
+    let log_dir = log_dirs(server).find(|log_dir| written.exists(&join(log_dir, name)))?;
+    let mut directory = Directory::default();
+    for (parent, prefix) in [(join(log_dir, name), ""), (log_dir.to_owned(), "../")] {
+        for name in written.list(&parent).ok()? {
+            let path = join(&parent, &name);
+            // A subdirectory cannot be opened.
+            let Ok(file) = written.open(&path, false) else { continue };
+            let size = written.len(file).ok()?;
+            let durable = flushed.open(&path, false).and_then(|file| flushed.len(file)).unwrap_or(0);
+            let info = FileInfo::new(&format!("{prefix}{name}"), size, durable.min(size));
+            let length = match info.kind {
+                FileKind::Index | FileKind::TimeIndex => used_length(&written, file),
+                _ => size,
+            };
+            directory.insert(File { info, bytes: written.read(file, 0, length).ok()? });
+        }
+    }
+    Some(directory)
+}
+
+/// A copy that shares the disk's contents, and in which a failed directory can be read.
+fn readable(server: &Server<MemoryDisk>) -> MemoryDisk {
+    let mut disk = server.disk().clone();
+    disk.process_kill();
+    disk
+}
+
+/// The first is the disk's root.
+fn log_dirs(server: &Server<MemoryDisk>) -> impl Iterator<Item = &str> {
+    std::iter::once("").chain(server.config().log_dirs.iter().map(String::as_str))
+}
+
+fn join(directory: &str, name: &str) -> String {
+    if directory.is_empty() { name.to_owned() } else { format!("{directory}/{name}") }
+}
+
+/// An active index is preallocated with 10 MiB of zeros, which are not worth copying.
+fn used_length(disk: &MemoryDisk, file: FileId) -> u64 {
+    let has_entries = |block: Bytes| block.iter().any(|byte| *byte != 0);
+    let mut length = 0;
+    while disk.read(file, length, INDEX_BLOCK_BYTES).is_ok_and(has_entries) {
+        length += INDEX_BLOCK_BYTES;
+    }
+    length
+}

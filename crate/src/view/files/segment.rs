@@ -1,0 +1,211 @@
+//! The batches of a `.log` file. Only headers are read, except for the page that is asked for.
+
+use std::num::NonZeroUsize;
+
+use serde::Serialize;
+
+use super::{Directory, File, FileKind, entries, js_safe};
+use crate::record::{Batch, EndTransactionMarker, LOG_OVERHEAD, MAGIC_VALUE_V2, RECORD_BATCH_OVERHEAD, Record};
+use crate::view::observer::display_text;
+
+/// The records that are listed for one batch.
+const RECORDS_MAX: usize = 6;
+/// A batch that decompresses to more is listed without its records.
+const DECOMPRESSED_BYTES_MAX: usize = 16 << 20;
+const MAGIC_POSITION: usize = 16;
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct SegmentPage {
+    pub batches: Vec<BatchInfo>,
+    /// The whole batches in the file, and how many of them come before this page.
+    pub total: usize,
+    pub skipped: usize,
+    /// Positions in the neighbouring pages.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub previous: Option<usize>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub next: Option<usize>,
+    /// What follows the file's last whole batch, on whichever page that is.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub damage: Option<Damage>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct BatchInfo {
+    pub position: usize,
+    pub size: usize,
+    pub base_offset: i64,
+    pub last_offset: i64,
+    pub record_count: i32,
+    pub max_timestamp: i64,
+    pub is_crc_valid: bool,
+    /// For a transaction marker, whether it commits.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub commits: Option<bool>,
+    /// The first few. None for a control batch.
+    pub records: Vec<RecordInfo>,
+    /// Whether an entry of the offset index, or of the time index, points to this batch.
+    pub in_index: bool,
+    pub in_time_index: bool,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[non_exhaustive]
+pub struct RecordInfo {
+    pub offset: i64,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub key: Option<String>,
+    /// Absent for a tombstone.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub value: Option<String>,
+}
+
+/// Bytes that are not a whole batch, up to the end of the file.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[non_exhaustive]
+pub struct Damage {
+    pub position: usize,
+    pub kind: DamageKind,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum DamageKind {
+    /// The file ends inside the batch.
+    Incomplete,
+    /// The length is too small for a batch, or the magic byte is unknown.
+    InvalidHeader,
+    /// Magic 0 or 1, from before Kafka 0.11.
+    OldFormat,
+}
+
+/// Iterates over whole batches with their positions, and then knows why it stopped.
+pub(super) struct Scan<'a> {
+    file: &'a File,
+    position: usize,
+    pub damage: Option<Damage>,
+}
+
+impl File {
+    pub(super) fn scan(&self, position: usize) -> Scan<'_> {
+        Scan { file: self, position, damage: None }
+    }
+}
+
+impl<'a> Scan<'a> {
+    /// `Ok(None)` at the end of the file, or of the part of it that was loaded.
+    fn read(&self) -> Result<Option<Batch<&'a [u8]>>, DamageKind> {
+        let rest = self.file.bytes.get(self.position..).unwrap_or_default();
+        let needs = |size: u64| match self.position as u64 + size > self.file.info.size {
+            true => Err(DamageKind::Incomplete),
+            false => Ok(None),
+        };
+        if rest.is_empty() {
+            return Ok(None);
+        }
+        let (Some(length), Some(&magic)) = (rest.get(8..).and_then(<[u8]>::first_chunk), rest.get(MAGIC_POSITION))
+        else {
+            return needs(RECORD_BATCH_OVERHEAD as u64);
+        };
+        let size = i64::from(i32::from_be_bytes(*length)) + LOG_OVERHEAD as i64;
+        if magic < 2 && size >= (LOG_OVERHEAD as i64 + i64::from(crate::record::MIN_RECORD_OVERHEAD)) {
+            return Err(DamageKind::OldFormat);
+        }
+        if magic as i8 != MAGIC_VALUE_V2 || size < RECORD_BATCH_OVERHEAD as i64 {
+            return Err(DamageKind::InvalidHeader);
+        }
+        match rest.get(..size as usize) {
+            Some(bytes) => Batch::new(bytes).map(Some).map_err(|_| DamageKind::InvalidHeader),
+            None => needs(size as u64),
+        }
+    }
+}
+
+impl<'a> Iterator for Scan<'a> {
+    type Item = (usize, Batch<&'a [u8]>);
+
+    fn next(&mut self) -> Option<Self::Item> {
+        let position = self.position;
+        let batch = self.read().unwrap_or_else(|kind| {
+            self.damage = Some(Damage { position, kind });
+            None
+        })?;
+        self.position += batch.bytes().len();
+        Some((position, batch))
+    }
+}
+
+/// Calls `visit` with each record that can be read, until it returns false.
+pub(super) fn visit_records(batch: &Batch<&[u8]>, visit: &mut dyn FnMut(Record<'_>) -> bool) {
+    if let Ok(bytes) = batch.unpacked_records(DECOMPRESSED_BYTES_MAX) {
+        batch.records_in(&bytes).map_while(Result::ok).all(visit);
+    }
+}
+
+impl Directory {
+    /// The page of `length` batches that holds a position. Beyond the last batch, the last `length` batches.
+    pub fn page(&self, name: &str, position: usize, length: NonZeroUsize) -> Option<SegmentPage> {
+        let (file, length) = (self.file(name)?, length.get());
+        let mut scan = file.scan(0);
+        let positions: Vec<usize> = scan.by_ref().map(|(position, _)| position).collect();
+        let skipped = match position < scan.position {
+            true => positions.partition_point(|start| *start <= position).saturating_sub(1) / length * length,
+            false => positions.len().saturating_sub(length),
+        };
+        let index = self.sibling(file, FileKind::Index).map(entries::index).unwrap_or_default();
+        let time_index = self.sibling(file, FileKind::TimeIndex).map(entries::time_index).unwrap_or_default();
+        let batches = file.scan(positions.get(skipped).copied().unwrap_or(0)).take(length);
+        let batches = batches.map(|(position, batch)| BatchInfo {
+            position,
+            size: batch.bytes().len(),
+            base_offset: js_safe(batch.base_offset()),
+            last_offset: js_safe(batch.last_offset()),
+            record_count: batch.record_count(),
+            max_timestamp: js_safe(batch.max_timestamp()),
+            is_crc_valid: batch.is_crc_valid(),
+            commits: EndTransactionMarker::of(&batch).map(|marker| marker.committed),
+            records: records(&batch),
+            in_index: index.iter().any(|entry| entry.position == position),
+            in_time_index: time_index
+                .iter()
+                .any(|entry| (batch.base_offset()..=batch.last_offset()).contains(&entry.offset)),
+        });
+        Some(SegmentPage {
+            batches: batches.collect(),
+            total: positions.len(),
+            skipped,
+            previous: skipped.checked_sub(1).and_then(|index| positions.get(index)).copied(),
+            next: positions.get(skipped.saturating_add(length)).copied(),
+            damage: scan.damage,
+        })
+    }
+}
+
+fn records(batch: &Batch<&[u8]>) -> Vec<RecordInfo> {
+    let mut records = Vec::new();
+    if !batch.is_control_batch() {
+        visit_records(batch, &mut |record| {
+            let (key, value) = (record.key.map(label), record.value.map(label));
+            records.push(RecordInfo { offset: js_safe(record.offset), key, value });
+            records.len() < RECORDS_MAX
+        });
+    }
+    records
+}
+
+/// Binary data, such as that of internal topics, is shown by its size.
+fn label(bytes: &[u8]) -> String {
+    let text = display_text(bytes);
+    let is_binary = text.chars().any(|character| character.is_control() || character == char::REPLACEMENT_CHARACTER);
+    if is_binary { format!("{} B", bytes.len()) } else { text }
+}
