@@ -14,6 +14,7 @@ mod frame_faults;
 mod hostile;
 mod java_command;
 mod knobs;
+mod lab;
 mod log_sizes;
 mod places;
 mod run_command;

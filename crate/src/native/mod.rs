@@ -13,6 +13,7 @@ pub mod cli;
 pub mod client;
 pub mod experiment;
 pub mod file_disk;
+mod lab;
 mod nodes;
 pub mod place;
 mod power_cut;

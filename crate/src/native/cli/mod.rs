@@ -10,6 +10,7 @@ mod dump_log;
 mod explain;
 mod java;
 mod knobs;
+mod lab;
 mod list;
 mod log_sizes;
 mod report;
@@ -79,6 +80,7 @@ enum Command {
     DumpLog(dump_log::Arguments),
     Explain(explain::Arguments),
     Java(java::Arguments),
+    Lab(lab::Arguments),
     List(list::Arguments),
     LogSizes(log_sizes::Arguments),
     Run(run::Arguments),
@@ -95,6 +97,7 @@ pub fn main() -> ExitCode {
         Command::DumpLog(arguments) => dump_log::execute(arguments),
         Command::Explain(arguments) => explain::execute(arguments),
         Command::Java(arguments) => java::execute(arguments),
+        Command::Lab(arguments) => lab::execute(arguments),
         Command::List(arguments) => list::execute(arguments),
         Command::LogSizes(arguments) => log_sizes::execute(arguments),
         Command::Run(arguments) => run::execute(arguments),

@@ -1,0 +1,39 @@
+//! Serves files.
+
+use std::path::Path;
+
+use hyper::StatusCode;
+
+use super::{Response, response, text};
+
+/// The site's file names are plain ASCII, so a path with an escape, a dot directory or a backslash names none of them.
+pub(super) fn of_site(site: &Path, path: &str) -> Response {
+    let is_plain = |part: &str| {
+        !part.starts_with('.') && part.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"._-".contains(&byte))
+    };
+    if !path.split('/').all(is_plain) {
+        return text(StatusCode::NOT_FOUND, "The site has no such file.");
+    }
+    let mut file = site.join(path);
+    if file.is_dir() {
+        file.push("index.html");
+    }
+    let content_type = match file.extension().and_then(|extension| extension.to_str()) {
+        Some("html") => "text/html; charset=utf-8",
+        Some("js") => "text/javascript",
+        Some("css") => "text/css",
+        Some("json") => "application/json",
+        Some("wasm") => "application/wasm",
+        Some("svg") => "image/svg+xml",
+        Some("png") => "image/png",
+        _ => "application/octet-stream",
+    };
+    read(&file, content_type)
+}
+
+pub(super) fn read(file: &Path, content_type: &'static str) -> Response {
+    match std::fs::read(file) {
+        Ok(bytes) => response(StatusCode::OK, content_type, bytes),
+        Err(error) => text(StatusCode::NOT_FOUND, format!("Cannot read this file: {error}.")),
+    }
+}

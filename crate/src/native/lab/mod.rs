@@ -1,0 +1,120 @@
+//! The HTTP server of `steplog lab`: the site's files, a watched experiment file, and an endpoint that runs an experiment.
+//!
+//! It listens on loopback only. Every request must name that address in `Host`, which stops DNS rebinding. The endpoint
+//! also needs the site's own `Origin` and a token that is new at each start.
+
+mod files;
+mod runs;
+
+use std::convert::Infallible;
+use std::io;
+use std::net::Ipv4Addr;
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use base64::prelude::{BASE64_URL_SAFE_NO_PAD, Engine};
+use bytes::Bytes;
+use http_body_util::Full;
+use hyper::body::Incoming;
+use hyper::header::{AUTHORIZATION, CACHE_CONTROL, CONTENT_TYPE, HOST, HeaderName, HeaderValue, ORIGIN};
+use hyper::server::conn::http1;
+use hyper::service::service_fn;
+use hyper::{Method, Request, StatusCode};
+use hyper_util::rt::{TokioIo, TokioTimer};
+use tokio::net::TcpListener;
+
+use self::runs::Runs;
+
+type Response = hyper::Response<Full<Bytes>>;
+
+/// The watched file's path in URLs. Its last part names the experiment in share links.
+const WATCHED: &str = "watched/experiment.toml";
+
+pub(super) struct LabServer {
+    site: PathBuf,
+    watched: Option<PathBuf>,
+    port: u16,
+    token: String,
+    runs: Runs,
+}
+
+impl LabServer {
+    pub async fn bind(port: u16, site: PathBuf, watched: Option<PathBuf>) -> io::Result<(LabServer, TcpListener)> {
+        let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, port)).await?;
+        let mut token = [0; 18];
+        getrandom::fill(&mut token).map_err(|error| io::Error::other(error.to_string()))?;
+        let (port, token) = (listener.local_addr()?.port(), BASE64_URL_SAFE_NO_PAD.encode(token));
+        Ok((LabServer { site, watched, port, token, runs: Runs::default() }, listener))
+    }
+
+    /// The page to open, with the token.
+    pub fn url(&self) -> String {
+        let page = match self.watched {
+            Some(_) => format!("embed.html?src={WATCHED}&watch"),
+            None => "?experiment=playground".to_owned(),
+        };
+        format!("http://127.0.0.1:{}/{page}&token={}", self.port, self.token)
+    }
+
+    /// Returns only if the listener fails.
+    pub async fn serve(self, listener: TcpListener) -> io::Error {
+        let server = Arc::new(self);
+        loop {
+            let socket = match listener.accept().await {
+                Ok((socket, _)) => socket,
+                Err(error) if error.kind() == io::ErrorKind::ConnectionAborted => continue,
+                Err(error) => return error,
+            };
+            let server = server.clone();
+            let service = service_fn(move |request| {
+                let server = server.clone();
+                async move { Ok::<_, Infallible>(server.respond(request).await) }
+            });
+            tokio::spawn(
+                http1::Builder::new().timer(TokioTimer::new()).serve_connection(TokioIo::new(socket), service),
+            );
+        }
+    }
+
+    async fn respond(&self, request: Request<Incoming>) -> Response {
+        let header = |name: HeaderName| request.headers().get(name).and_then(|value| value.to_str().ok());
+        let host = header(HOST).unwrap_or_default();
+        if !["127.0.0.1", "localhost"].iter().any(|name| host == format!("{name}:{}", self.port)) {
+            return text(StatusCode::FORBIDDEN, format!("Open this server as http://127.0.0.1:{}/.", self.port));
+        }
+        let path = request.uri().path().trim_start_matches('/');
+        match (request.method(), path, &self.watched) {
+            (&Method::POST, "api/run", _) => {
+                if header(ORIGIN) != Some(&format!("http://{host}")) {
+                    return text(StatusCode::FORBIDDEN, "Only this server's own pages may start a run.");
+                }
+                let token = header(AUTHORIZATION).and_then(|value| value.strip_prefix("Bearer "));
+                if !token.is_some_and(|token| equal_in_constant_time(token, &self.token)) {
+                    return text(StatusCode::UNAUTHORIZED, "Open the URL that `steplog lab` printed at its start.");
+                }
+                self.runs.run(request.into_body()).await
+            }
+            (&Method::GET | &Method::HEAD, WATCHED, Some(file)) => files::read(file, "text/plain; charset=utf-8"),
+            (&Method::GET | &Method::HEAD, _, _) => files::of_site(&self.site, path),
+            _ => text(StatusCode::METHOD_NOT_ALLOWED, "This path only serves GET."),
+        }
+    }
+}
+
+fn equal_in_constant_time(left: &str, right: &str) -> bool {
+    left.len() == right.len() && left.bytes().zip(right.bytes()).fold(0, |bits, (a, b)| bits | (a ^ b)) == 0
+}
+
+fn response(status: StatusCode, content_type: &'static str, body: impl Into<Bytes>) -> Response {
+    let mut response = Response::new(Full::new(body.into()));
+    *response.status_mut() = status;
+    let headers = response.headers_mut();
+    headers.insert(CONTENT_TYPE, HeaderValue::from_static(content_type));
+    headers.insert(CACHE_CONTROL, HeaderValue::from_static("no-cache"));
+    headers.insert("x-content-type-options", HeaderValue::from_static("nosniff"));
+    response
+}
+
+fn text(status: StatusCode, message: impl Into<String>) -> Response {
+    response(status, "text/plain; charset=utf-8", message.into())
+}

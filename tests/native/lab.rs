@@ -1,0 +1,133 @@
+//! `steplog lab`, over a stand-in for the site.
+
+use std::io::{BufRead, BufReader, Read, Write};
+use std::net::TcpStream;
+use std::process::{Child, Command, Stdio};
+
+use serde_json::Value;
+
+use super::broker_process::{stderr, steplog};
+
+const EXPERIMENT: &str = include_str!("../experiments/hello/experiment.toml");
+
+struct Lab {
+    child: Child,
+    host: String,
+    token: String,
+    directory: tempfile::TempDir,
+}
+
+impl Lab {
+    fn start() -> Lab {
+        let directory = tempfile::tempdir().unwrap();
+        std::fs::create_dir(directory.path().join("site")).unwrap();
+        for (file, text) in [("site/index.html", "the site"), ("mine.toml", "first"), ("private.txt", "private")] {
+            std::fs::write(directory.path().join(file), text).unwrap();
+        }
+        let mut child = Command::new(env!("CARGO_BIN_EXE_steplog"))
+            .current_dir(&directory)
+            .args(["lab", "--port", "0", "--site", "site", "--watch", "mine.toml"])
+            .stdout(Stdio::piped())
+            .spawn()
+            .unwrap();
+        let mut url = String::new();
+        BufReader::new(child.stdout.take().unwrap()).read_line(&mut url).unwrap();
+        let host = url.split('/').nth(2).unwrap().to_owned();
+        Lab { child, host, token: url.trim().split("token=").nth(1).unwrap().to_owned(), directory }
+    }
+
+    fn request(&self, line: &str, headers: &str, body: &str) -> (u16, String) {
+        let mut socket = TcpStream::connect(&self.host).unwrap();
+        let head = format!("{line} HTTP/1.1\r\n{headers}\r\nConnection: close\r\nContent-Length: {}", body.len());
+        socket.write_all(format!("{head}\r\n\r\n{body}").as_bytes()).unwrap();
+        let mut response = String::new();
+        socket.read_to_string(&mut response).unwrap();
+        (response[9..12].parse().unwrap(), response.split_once("\r\n\r\n").unwrap().1.to_owned())
+    }
+
+    fn get(&self, path: &str) -> (u16, String) {
+        self.request(&format!("GET {path}"), &format!("Host: {}", self.host), "")
+    }
+
+    fn run(&self, file: &str) -> (u16, String) {
+        let Lab { host, token, .. } = self;
+        self.request(
+            "POST /api/run",
+            &format!("Host: {host}\r\nOrigin: http://{host}\r\nAuthorization: Bearer {token}"),
+            file,
+        )
+    }
+}
+
+impl Drop for Lab {
+    fn drop(&mut self) {
+        self.child.kill().unwrap();
+        self.child.wait().unwrap();
+    }
+}
+
+#[test]
+fn it_serves_the_site_and_the_watched_file_and_nothing_else() {
+    let lab = Lab::start();
+    assert!(lab.host.starts_with("127.0.0.1:"));
+    assert_eq!(lab.get("/?experiment=playground"), (200, "the site".to_owned()));
+    assert_eq!(lab.get("/watched/experiment.toml").1, "first");
+    std::fs::write(lab.directory.path().join("mine.toml"), "second").unwrap();
+    assert_eq!(lab.get("/watched/experiment.toml").1, "second");
+    let absolute = format!("/{}/private.txt", lab.directory.path().display());
+    for path in ["/../private.txt", "/%2e%2e/private.txt", "/watched/private.txt", &absolute] {
+        assert_eq!(lab.get(path).0, 404, "{path}");
+    }
+}
+
+#[test]
+fn a_run_needs_the_host_the_origin_and_the_token() {
+    let (lab, other) = (Lab::start(), Lab::start());
+    let Lab { host, token, .. } = &lab;
+    for (headers, status) in [
+        (format!("Host: example.org\r\nOrigin: http://example.org\r\nAuthorization: Bearer {token}"), 403),
+        (format!("Host: {host}\r\nOrigin: http://{}\r\nAuthorization: Bearer {token}", other.host), 403),
+        (format!("Host: {host}\r\nAuthorization: Bearer {token}"), 403),
+        (format!("Host: {host}\r\nOrigin: http://{host}"), 401),
+        (format!("Host: {host}\r\nOrigin: http://{host}\r\nAuthorization: Bearer {}", other.token), 401),
+    ] {
+        assert_eq!(lab.request("POST /api/run", &headers, "").0, status, "{headers}");
+    }
+    assert_eq!(lab.request("GET /", "Host: example.org", "").0, 403);
+}
+
+#[test]
+fn a_run_takes_no_paths_or_addresses() {
+    let lab = Lab::start();
+    let elsewhere = lab.directory.path().join("elsewhere").display().to_string();
+    for (key, value) in [
+        ("log.dirs", elsewhere.as_str()),
+        ("metadata.log.dir", &elsewhere),
+        ("advertised.listeners", "PLAINTEXT://127.0.0.1:1"),
+    ] {
+        let node = format!(r#"{{ id = 1, roles = ["broker", "controller"], config = {{ "{key}" = "{value}" }} }}"#);
+        let file =
+            format!("cluster.node = [{node}]\n[[client]]\nname = \"P\"\nkind = \"producer\"\nprogram = \"close\"");
+        let (status, message) = lab.run(&file);
+        assert!(status == 400 && message.contains(key), "{status} {message}");
+    }
+}
+
+#[test]
+fn a_run_reports_the_simulator_beside_real_processes() {
+    let (status, body) = Lab::start().run(EXPERIMENT);
+    assert_eq!(status, 200, "{body}");
+    let results: Value = serde_json::from_str(&body).unwrap();
+    for (side, place) in [("simulated", "run"), ("real", "real")] {
+        let report = &results[side]["report"];
+        assert_eq!((report["place"].as_str(), report["ok"].as_bool()), (Some(place), Some(true)), "{body}");
+    }
+}
+
+#[test]
+fn without_a_site_it_says_how_to_build_one() {
+    let empty = tempfile::tempdir().unwrap();
+    let output = steplog(&["lab", "--site", empty.path().to_str().unwrap()]);
+    assert_eq!(output.status.code(), Some(2));
+    assert!(stderr(&output).contains("npm run build"), "{}", stderr(&output));
+}
