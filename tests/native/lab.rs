@@ -106,8 +106,9 @@ fn a_run_takes_no_paths_or_addresses() {
         ("advertised.listeners", "PLAINTEXT://127.0.0.1:1"),
     ] {
         let node = format!(r#"{{ id = 1, roles = ["broker", "controller"], config = {{ "{key}" = "{value}" }} }}"#);
-        let file =
-            format!("cluster.node = [{node}]\n[[client]]\nname = \"P\"\nkind = \"producer\"\nprogram = \"close\"");
+        let file = format!(
+            "title = \"t\"\nabout = \"a\"\ncluster.node = [{node}]\n[[client]]\nname = \"P\"\nkind = \"producer\"\nprogram = \"close\""
+        );
         let (status, message) = lab.run(&file);
         assert!(status == 400 && message.contains(key), "{status} {message}");
     }

@@ -12,6 +12,8 @@ pub struct TemporaryDirectory {
 impl TemporaryDirectory {
     pub fn create(name: &str) -> io::Result<TemporaryDirectory> {
         let parent = std::env::temp_dir();
+        // An experiment may be named by a path.
+        let name: String = name.chars().filter(|c| c.is_alphanumeric() || *c == '-').take(40).collect();
         let mut attempt = 0;
         loop {
             let path = parent.join(format!("steplog-{name}-{}-{attempt}", std::process::id()));
