@@ -5,12 +5,12 @@ use crate::node::{Exception, TopicPartition};
 use crate::wire::ErrorCode;
 
 /// The exception of a code, with its default message. Unknown codes are UNKNOWN_SERVER_ERROR, as in Kafka's clients.
-pub(super) fn exception(error: ErrorCode) -> Exception {
+pub(crate) fn exception(error: ErrorCode) -> Exception {
     exception_with(error, None)
 }
 
 /// The exception of a code, with the message that came along, if one did.
-pub(super) fn exception_with(error: ErrorCode, message: Option<&str>) -> Exception {
+pub(crate) fn exception_with(error: ErrorCode, message: Option<&str>) -> Exception {
     let index = usize::try_from(error.0).ok().and_then(|code| code.checked_sub(1));
     let (class, default) = index.and_then(|index| CLASSES.get(index)).unwrap_or(&UNKNOWN_SERVER_ERROR);
     Exception::new(class, message.unwrap_or(default).to_owned())
@@ -21,7 +21,7 @@ pub(super) fn check(error_code: i16) -> Result<(), ErrorCode> {
     if error_code == 0 { Ok(()) } else { Err(ErrorCode(error_code)) }
 }
 
-pub(super) fn illegal_argument(message: impl Into<String>) -> Exception {
+pub(crate) fn illegal_argument(message: impl Into<String>) -> Exception {
     Exception::new("IllegalArgumentException", message.into())
 }
 

@@ -13,16 +13,18 @@ mod connections;
 mod consumer;
 mod coordinator;
 mod drive;
-mod exceptions;
+pub(crate) mod exceptions;
 mod group_offsets;
-mod java_hash;
+pub(crate) mod java_hash;
 mod metadata;
 mod network;
 mod outbox;
 mod plugins;
 mod producer;
 mod raw;
-mod topics;
+#[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
+pub(crate) mod requester;
+pub(crate) mod topics;
 
 use self::admin::Admin;
 use self::consumer::Consumer;
@@ -34,6 +36,7 @@ use crate::node::Reply;
 use crate::node::{At, Command, Effect, Input, Instant, Node, Rng};
 use crate::ordered::BTreeMap;
 
+pub(crate) use self::consumer::decode_assignment;
 pub use self::plugins::{
     Console, ConsumerInterceptor, ConsumerPlugins, Partitioner, Partitions, ProducerInterceptor, ProducerPlugins,
 };

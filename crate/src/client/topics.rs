@@ -4,7 +4,7 @@ use crate::node::TopicPartition;
 use crate::ordered::BTreeMap;
 
 /// Groups per-partition entries by topic name.
-pub(super) fn by_topic<'a, P, T>(
+pub(crate) fn by_topic<'a, P, T>(
     entries: impl IntoIterator<Item = (&'a TopicPartition, P)>,
     topic: impl Fn(String, Vec<P>) -> T,
 ) -> Vec<T> {
@@ -16,7 +16,7 @@ pub(super) fn by_topic<'a, P, T>(
 }
 
 /// Groups partition indexes by topic name.
-pub(super) fn indexes_by_topic<'a, T>(
+pub(crate) fn indexes_by_topic<'a, T>(
     partitions: impl IntoIterator<Item = &'a TopicPartition>,
     topic: impl Fn(String, Vec<i32>) -> T,
 ) -> Vec<T> {
@@ -24,7 +24,7 @@ pub(super) fn indexes_by_topic<'a, T>(
 }
 
 /// The inverse of [`indexes_by_topic`]: sorted, without duplicates.
-pub(super) fn flatten(topics: impl IntoIterator<Item = (String, Vec<i32>)>) -> Vec<TopicPartition> {
+pub(crate) fn flatten(topics: impl IntoIterator<Item = (String, Vec<i32>)>) -> Vec<TopicPartition> {
     let mut partitions = Vec::new();
     for (topic, indexes) in topics {
         partitions.extend(indexes.into_iter().map(|partition| TopicPartition { topic: topic.clone(), partition }));
@@ -35,11 +35,11 @@ pub(super) fn flatten(topics: impl IntoIterator<Item = (String, Vec<i32>)>) -> V
 }
 
 /// `topic-0`, as Java prints a partition.
-pub(super) fn display(partition: &TopicPartition) -> String {
+pub(crate) fn display(partition: &TopicPartition) -> String {
     format!("{}-{}", partition.topic, partition.partition)
 }
 
 /// `[topic-0, topic-1]`.
-pub(super) fn display_all<'a>(partitions: impl IntoIterator<Item = &'a TopicPartition>) -> String {
+pub(crate) fn display_all<'a>(partitions: impl IntoIterator<Item = &'a TopicPartition>) -> String {
     format!("[{}]", partitions.into_iter().map(display).collect::<Vec<_>>().join(", "))
 }

@@ -4,8 +4,8 @@
 use bytes::Bytes;
 
 use super::{
-    Address, Duration, GroupDescription, GroupMetadata, RawAnswer, RawProduce, RebalanceEvent, SubscribeTo,
-    TransactionDescription,
+    Address, ConsoleInput, ConsoleOutput, Duration, GroupDescription, GroupMetadata, RawAnswer, RawProduce,
+    RebalanceEvent, SubscribeTo, TransactionDescription,
 };
 use crate::ordered::BTreeMap;
 
@@ -129,6 +129,8 @@ pub enum Command {
     Crash,
     /// To the run mode of an experiment: starts a new client after `Crash`. Reply: `Done`.
     Restart,
+    /// To a command-line tool. Reply: `Returned` once a line of input is consumed; none for the others.
+    Console(ConsoleInput),
 }
 
 /// The transactional methods of KafkaProducer.
@@ -395,4 +397,6 @@ pub enum Reply {
     GroupMetadata(GroupMetadata),
     Group(GroupDescription),
     Transaction(TransactionDescription),
+    /// From a command-line tool, with [`CallId::NONE`].
+    Console(ConsoleOutput),
 }

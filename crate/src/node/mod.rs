@@ -5,6 +5,7 @@
 //! and files; a node cannot tell them apart.
 
 mod call;
+mod console;
 mod effect;
 mod group;
 mod input;
@@ -17,6 +18,7 @@ mod rule;
 mod time;
 
 pub use call::*;
+pub use console::{ConsoleInput, ConsoleOutput};
 pub use effect::*;
 pub use group::*;
 pub use input::*;

@@ -1,3 +1,130 @@
-//! Kafka's command-line tools, without I/O.
+//! Kafka's command-line tools as nodes without I/O, for the page's terminals and for `steplog topics` and its siblings.
+//!
+//! In: arguments, [`ConsoleInput`](crate::node::ConsoleInput)s and the brokers' bytes. Out: requests and
+//! [`ConsoleOutput`](crate::node::ConsoleOutput)s, with the flags, text and exit codes of Apache Kafka 4.3.0.
+//! The console producer and consumer drive a [`Client`](crate::client::Client); the other tools are `admin` scripts.
 
+mod admin;
+pub mod command_line;
+mod configs;
+mod console;
+mod console_consumer;
+mod console_producer;
+mod consumer_groups;
+mod datetime;
+mod delete_records;
 pub mod dump_log;
+mod embedded;
+mod get_offsets;
+mod java;
+mod leader_election;
+mod metadata_quorum;
+mod options;
+mod partitions_json;
+mod table;
+mod tool;
+mod topics;
+mod transactions;
+
+pub use self::tool::Tool;
+
+use self::options::{Options, Usage};
+use crate::ordered::BTreeMap;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum ToolKind {
+    Topics,
+    ConsoleProducer,
+    ConsoleConsumer,
+    ConsumerGroups,
+    Configs,
+    GetOffsets,
+    Transactions,
+    LeaderElection,
+    DeleteRecords,
+    MetadataQuorum,
+}
+
+impl ToolKind {
+    pub const ALL: [ToolKind; 10] = [
+        ToolKind::Topics,
+        ToolKind::ConsoleProducer,
+        ToolKind::ConsoleConsumer,
+        ToolKind::ConsumerGroups,
+        ToolKind::Configs,
+        ToolKind::GetOffsets,
+        ToolKind::Transactions,
+        ToolKind::LeaderElection,
+        ToolKind::DeleteRecords,
+        ToolKind::MetadataQuorum,
+    ];
+
+    fn usage(self) -> &'static Usage {
+        match self {
+            ToolKind::Topics => &topics::USAGE,
+            ToolKind::ConsoleProducer => &console_producer::USAGE,
+            ToolKind::ConsoleConsumer => &console_consumer::USAGE,
+            ToolKind::ConsumerGroups => &consumer_groups::USAGE,
+            ToolKind::Configs => &configs::USAGE,
+            ToolKind::GetOffsets => &get_offsets::USAGE,
+            ToolKind::Transactions => &transactions::USAGE,
+            ToolKind::LeaderElection => &leader_election::USAGE,
+            ToolKind::DeleteRecords => &delete_records::USAGE,
+            ToolKind::MetadataQuorum => &metadata_quorum::USAGE,
+        }
+    }
+
+    /// The name without `kafka-`, such as `topics`.
+    pub fn name(self) -> &'static str {
+        self.usage().name
+    }
+
+    /// One sentence on what the tool does.
+    pub fn about(self) -> &'static str {
+        self.usage().about
+    }
+
+    /// Accepts any spelling of the command, such as `bin/kafka-topics.sh`.
+    pub fn from_name(command: &str) -> Option<ToolKind> {
+        let name = command_line::base_name(command);
+        ToolKind::ALL.into_iter().find(|kind| kind.name() == name.strip_prefix("kafka-").unwrap_or(name))
+    }
+
+    /// Subcommands and flags, for completion.
+    pub fn flags(self) -> Vec<String> {
+        self.usage().words()
+    }
+
+    /// The files that these arguments name. The caller reads them into the [`Environment`].
+    pub fn files(self, args: &[String]) -> Vec<(FileKind, String)> {
+        Options::parse(self.usage(), args).map(|options| options.files()).unwrap_or_default()
+    }
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum FileKind {
+    Text,
+    Properties,
+}
+
+/// What a tool needs besides its arguments.
+#[derive(Debug, Clone, Default)]
+#[non_exhaustive]
+pub struct Environment {
+    pub seed: u64,
+    /// Replaces the value of `--bootstrap-server`.
+    pub bootstrap: Option<String>,
+    /// Contents by path.
+    pub text_files: BTreeMap<String, String>,
+    pub property_files: BTreeMap<String, BTreeMap<String, String>>,
+    /// The terminal confirms each write to stdout, and the console consumer waits for that before it polls again.
+    pub flow_control: bool,
+}
+
+impl Environment {
+    pub fn new(seed: u64) -> Environment {
+        Environment { seed, ..Environment::default() }
+    }
+}

@@ -1,7 +1,7 @@
 //! Admin calls that go to a group or transaction coordinator.
 
-use crate::client::consumer::decode_assignment;
 use crate::client::coordinator::{Coordinator, CoordinatorKey};
+use crate::client::decode_assignment;
 use crate::client::exceptions::{check, exception_with};
 use crate::client::group_offsets::{self, LAST_VERSION_BY_NAME};
 use crate::client::network::{Completion, Network, Request, Sent};

@@ -122,7 +122,7 @@ fn read(given: &BTreeMap<String, String>, use_group: bool) -> Result<(ConsumerSe
 }
 
 /// Parses `PnDTnHnMn.nS`, the subset of ISO 8601 that java.time.Duration accepts, without signs.
-fn duration_ms(text: &str) -> Option<i64> {
+pub(crate) fn duration_ms(text: &str) -> Option<i64> {
     let text = text.to_ascii_uppercase();
     let text = text.strip_prefix('P').filter(|rest| !rest.is_empty() && !rest.ends_with('T'))?;
     let (date, time) = text.split_once('T').unwrap_or((text, ""));

@@ -6,7 +6,7 @@
 //! nearest key.
 
 mod admin;
-mod consumer;
+pub(crate) mod consumer;
 mod group;
 mod no_effect;
 mod producer;

@@ -19,8 +19,9 @@ use std::sync::Arc;
 
 use self::completed_fetch::CompletedFetch;
 use self::fetcher::Collected;
+pub(super) use self::group::GroupRequest;
+pub(crate) use self::group::decode_assignment;
 use self::group::{Context, Group};
-pub(super) use self::group::{GroupRequest, decode_assignment};
 pub(super) use self::offsets::Lookup;
 use self::offsets::OffsetsCall;
 use self::positions::PositionCall;

@@ -48,9 +48,7 @@ pub(super) fn available(metadata: &Metadata, topic: &str) -> Vec<i32> {
 
 /// Where TopicPartition.hashCode puts a partition.
 fn bucket(topic: &str, partition: i32, mask: u32) -> u32 {
-    let of_topic = java_hash::of_string(topic);
-    let hash = 31_u32.wrapping_add(partition as u32).wrapping_mul(31).wrapping_add(of_topic);
-    java_hash::bucket(hash, mask)
+    java_hash::bucket(java_hash::of_partition(topic, partition), mask)
 }
 
 #[cfg(test)]

@@ -17,6 +17,7 @@ mod report;
 mod run;
 mod simulate;
 mod table;
+mod tools;
 mod topics;
 mod trace;
 
@@ -86,6 +87,8 @@ enum Command {
     Run(run::Arguments),
     Simulate(simulate::Arguments),
     Trace(trace::Arguments),
+    #[command(flatten)]
+    Tool(tools::Arguments),
 }
 
 /// Parses the command line and runs what it asks for. Clap itself ends with 2 on a wrong command line.
@@ -103,6 +106,7 @@ pub fn main() -> ExitCode {
         Command::Run(arguments) => run::execute(arguments),
         Command::Simulate(arguments) => simulate::execute(arguments),
         Command::Trace(arguments) => trace::execute(arguments),
+        Command::Tool(arguments) => return tools::execute(arguments),
     };
     outcome.exit()
 }

@@ -20,7 +20,7 @@ use self::committed::OffsetFetches;
 use self::consumer_protocol::ConsumerMember;
 pub(super) use self::context::Context;
 use self::membership::{LeaveRequest, Membership, Step};
-pub(in crate::client) use self::protocol::decode_assignment;
+pub(crate) use self::protocol::decode_assignment;
 use self::subscribed::Subscribed;
 use crate::client::config::{GroupConfig, GroupProtocol};
 use crate::client::exceptions::{exception, illegal_state};

@@ -107,7 +107,7 @@ pub(super) fn encode_assignment(partitions: &[TopicPartition]) -> Result<Bytes, 
 }
 
 /// The coordinator sends no bytes to a member that the leader left out.
-pub(in crate::client) fn decode_assignment(bytes: &Bytes) -> Result<Vec<TopicPartition>, WireError> {
+pub(crate) fn decode_assignment(bytes: &Bytes) -> Result<Vec<TopicPartition>, WireError> {
     if bytes.is_empty() {
         return Ok(Vec::new());
     }

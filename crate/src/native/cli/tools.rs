@@ -1,0 +1,191 @@
+//! `steplog topics`, `steplog console-consumer` and Kafka's other tools, on sockets and the standard streams.
+//!
+//! The tool runs on the main thread. Standard input and output block, so each has a thread of its own.
+
+use std::io::{self, BufRead, IsTerminal, Write};
+use std::process::ExitCode;
+use std::sync::mpsc::{Receiver, Sender, SyncSender, channel, sync_channel};
+
+use clap::error::ErrorKind;
+use clap::{Arg, ArgMatches, FromArgMatches, Subcommand};
+use tokio::signal::unix::{SignalKind, signal};
+use tokio::sync::{mpsc, oneshot};
+
+use super::Outcome;
+use crate::native::properties;
+use crate::native::shell::{self, Clock, Order, Parts, Report};
+use crate::node::{CallId, Command, ConsoleInput, ConsoleOutput, Reply};
+use crate::tools::{Environment, FileKind, Tool, ToolKind};
+
+/// How far reading may be ahead of the producer.
+const UNCONSUMED_LINES_MAX: usize = 1024;
+/// A process that a signal ends exits with this plus the signal's number.
+const SIGNALLED: i32 = 128;
+
+/// Clap passes the arguments through: each tool parses them as Kafka's does.
+#[derive(Debug)]
+pub struct Arguments {
+    kind: ToolKind,
+    args: Vec<String>,
+}
+
+impl FromArgMatches for Arguments {
+    fn from_arg_matches(matches: &ArgMatches) -> Result<Arguments, clap::Error> {
+        let tool = matches.subcommand().and_then(|(name, matches)| Some((ToolKind::from_name(name)?, matches)));
+        let (kind, matches) = tool.ok_or_else(|| clap::Error::new(ErrorKind::InvalidSubcommand))?;
+        Ok(Arguments { kind, args: matches.get_many("args").into_iter().flatten().cloned().collect() })
+    }
+
+    fn update_from_arg_matches(&mut self, matches: &ArgMatches) -> Result<(), clap::Error> {
+        Arguments::from_arg_matches(matches).map(|arguments| *self = arguments)
+    }
+}
+
+impl Subcommand for Arguments {
+    fn augment_subcommands(command: clap::Command) -> clap::Command {
+        command.subcommands(ToolKind::ALL.map(|kind| {
+            let args = Arg::new("args").num_args(0..).allow_hyphen_values(true).help("--help lists them");
+            let about = format!("{} (kafka-{})", kind.about().trim_end_matches('.'), kind.name());
+            clap::Command::new(kind.name()).about(about).disable_help_flag(true).arg(args)
+        }))
+    }
+
+    fn augment_subcommands_for_update(command: clap::Command) -> clap::Command {
+        Arguments::augment_subcommands(command)
+    }
+
+    fn has_subcommand(name: &str) -> bool {
+        ToolKind::ALL.iter().any(|kind| kind.name() == name)
+    }
+}
+
+/// The exit code is that of Kafka's tool.
+pub fn execute(Arguments { kind, args }: Arguments) -> ExitCode {
+    let code = environment(kind, &args).and_then(|environment| {
+        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
+        let code = runtime.and_then(|runtime| {
+            let code = runtime.block_on(run(kind, Tool::new(kind, &args, environment)));
+            // Do not wait for a name lookup that is still running.
+            runtime.shutdown_background();
+            code
+        });
+        code.map_err(|error| format!("cannot run {}: {error}", kind.name()))
+    });
+    code.map_or_else(|error| Outcome::Failed(error).exit(), |code| ExitCode::from(u8::try_from(code).unwrap_or(1)))
+}
+
+fn environment(kind: ToolKind, args: &[String]) -> Result<Environment, String> {
+    let mut environment = Environment::new(super::random_seed());
+    environment.flow_control = true;
+    for (file_kind, path) in kind.files(args) {
+        let text = std::fs::read_to_string(&path).map_err(|error| format!("cannot read {path}: {error}"))?;
+        if file_kind == FileKind::Properties {
+            let entries = properties::parse(&text).map_err(|error| format!("{path}: {error}"))?;
+            environment
+                .property_files
+                .insert(path, entries.into_iter().map(|entry| (entry.key, entry.value)).collect());
+        } else {
+            environment.text_files.insert(path, text);
+        }
+    }
+    Ok(environment)
+}
+
+#[derive(Clone)]
+struct ToolInput(mpsc::UnboundedSender<Order>);
+
+impl ToolInput {
+    /// Sending fails only after the tool has exited.
+    fn send(&self, input: ConsoleInput) {
+        let _ = self.0.send(Order::Command(CallId(0), Command::Console(input)));
+    }
+}
+
+async fn run(kind: ToolKind, tool: Tool) -> io::Result<i32> {
+    let (orders, order_receiver) = mpsc::unbounded_channel();
+    let input = ToolInput(orders);
+    let (output, output_receiver) = channel();
+    let (exit_sender, exit) = oneshot::channel();
+    let (reserve_line, unconsumed_lines) = sync_channel(UNCONSUMED_LINES_MAX);
+    let (mut interrupt, mut terminate) = (signal(SignalKind::interrupt())?, signal(SignalKind::terminate())?);
+
+    let (writer_input, tool_output) = (input.clone(), output.clone());
+    std::thread::Builder::new().spawn(move || exit_sender.send(write_output(&output_receiver, &writer_input)))?;
+    let report = Box::new(move |report| match report {
+        Report::Reply(_, Reply::Console(text)) => drop(tool_output.send(text)),
+        Report::Reply(_, Reply::Returned) => unconsumed_lines.try_recv().unwrap_or_default(),
+        _ => {}
+    });
+    let parts = Parts {
+        node: tool,
+        flusher: Box::new(|_, _| Box::new(|| Ok(()))),
+        clock: Clock::starting_now(),
+        routes: shell::Routes::default(),
+        report,
+    };
+    let supervise = async move {
+        if kind == ToolKind::ConsoleProducer {
+            let input = input.clone();
+            std::thread::Builder::new().spawn(move || read_input(&input, &reserve_line, &output))?;
+        }
+        tokio::pin!(exit);
+        let mut signalled = None;
+        loop {
+            let received = tokio::select! {
+                code = &mut exit => return Ok(signalled.unwrap_or(code.unwrap_or(1))),
+                _ = interrupt.recv() => SignalKind::interrupt(),
+                _ = terminate.recv() => SignalKind::terminate(),
+            };
+            // A second signal waits neither for the cluster nor for a full pipe.
+            if let Some(code) = signalled.replace(SIGNALLED + received.as_raw_value()) {
+                return Ok(code);
+            }
+            input.send(ConsoleInput::Interrupt);
+        }
+    };
+    tokio::select! {
+        // The tool starts first, so that its warnings precede the prompt.
+        biased;
+        _ = shell::drive(parts, order_receiver) => Ok(1),
+        code = supervise => code,
+    }
+}
+
+/// Returns the tool's exit code once everything before it is written.
+fn write_output(output: &Receiver<ConsoleOutput>, input: &ToolInput) -> i32 {
+    let mut stdout = io::stdout().lock();
+    for item in output {
+        match item {
+            ConsoleOutput::Stdout(bytes) => input.send(match stdout.write_all(&bytes).and_then(|()| stdout.flush()) {
+                Ok(()) => ConsoleInput::OutputWritten,
+                Err(_) => ConsoleInput::OutputClosed,
+            }),
+            ConsoleOutput::Stderr(bytes) => drop(io::stderr().write_all(&bytes)),
+            ConsoleOutput::Exit(code) => return code,
+        }
+    }
+    1
+}
+
+/// `reserve_line` blocks while too many lines wait for the producer.
+fn read_input(input: &ToolInput, reserve_line: &SyncSender<()>, output: &Sender<ConsoleOutput>) {
+    let is_interactive = io::stdin().is_terminal() && io::stdout().is_terminal();
+    let mut lines = io::stdin().lock().split(b'\n');
+    while reserve_line.send(()).is_ok() {
+        if is_interactive {
+            let _ = output.send(ConsoleOutput::Stdout(">".into()));
+        }
+        match lines.next() {
+            Some(Ok(mut line)) => {
+                line.pop_if(|last| *last == b'\r');
+                input.send(ConsoleInput::Line(line.into()));
+            }
+            Some(Err(error)) => {
+                let _ = output
+                    .send(ConsoleOutput::Stderr(format!("steplog: cannot read standard input: {error}\n").into()));
+                return input.send(ConsoleInput::Interrupt);
+            }
+            None => return input.send(ConsoleInput::EndOfInput),
+        }
+    }
+}

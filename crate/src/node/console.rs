@@ -1,0 +1,29 @@
+//! The standard streams and signals of a command-line tool.
+
+use bytes::Bytes;
+
+/// What a terminal gives a tool.
+#[derive(Debug, Clone, PartialEq, Eq, serde::Serialize)]
+#[non_exhaustive]
+pub enum ConsoleInput {
+    /// A line of standard input, without its line terminator.
+    Line(Bytes),
+    /// Ctrl-D.
+    EndOfInput,
+    /// Ctrl-C. The tool closes its client first; a second interrupt ends it at once.
+    Interrupt,
+    /// With flow control: the oldest unconfirmed [`ConsoleOutput::Stdout`] was written.
+    OutputWritten,
+    /// With flow control: it could not be written, for example because the pipe is closed.
+    OutputClosed,
+}
+
+/// What a tool gives its terminal. Text includes its line terminators.
+#[derive(Debug, Clone, PartialEq, Eq, serde::Serialize)]
+#[non_exhaustive]
+pub enum ConsoleOutput {
+    Stdout(Bytes),
+    Stderr(Bytes),
+    /// The exit code. The tool has closed its connections and ignores further input.
+    Exit(i32),
+}

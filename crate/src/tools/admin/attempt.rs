@@ -1,0 +1,181 @@
+//! One attempt of an admin call: its requests, and the lookups of leaders and coordinators that route them.
+
+use std::fmt::Debug;
+
+use super::PartitionResults;
+use crate::client::exceptions::{exception, exception_with};
+use crate::client::requester::{Outgoing, Response};
+use crate::node::{Address, ClusterNode, Exception, TopicPartition};
+use crate::ordered::{BTreeMap, BTreeSet};
+use crate::wire::messages::find_coordinator::{FindCoordinatorRequest, FindCoordinatorResponse};
+use crate::wire::messages::metadata::{MetadataRequest, MetadataRequestTopic, MetadataResponse};
+use crate::wire::{ApiKey, ErrorCode, Message, decode_response};
+
+/// Why an attempt has no result.
+#[derive(Debug)]
+pub enum Failure {
+    /// It needs the response to this request.
+    Send(Outgoing),
+    Retry,
+    Fatal(Exception),
+}
+
+impl From<Exception> for Failure {
+    fn from(exception: Exception) -> Failure {
+        Failure::Fatal(exception)
+    }
+}
+
+pub type Attempted<T> = Result<T, Failure>;
+
+/// Starts the attempt over if the error is retriable. An unknown topic is reported at once.
+pub fn retry_if_possible(error_code: i16) -> Attempted<()> {
+    let error = ErrorCode(error_code);
+    if error.is_retriable() && error != ErrorCode::UNKNOWN_TOPIC_OR_PARTITION { Err(Failure::Retry) } else { Ok(()) }
+}
+
+/// The result of one entry of a response.
+pub fn result(error_code: i16, message: Option<&str>) -> Result<(), Exception> {
+    let message = message.filter(|message| !message.is_empty());
+    if error_code == 0 { Ok(()) } else { Err(exception_with(ErrorCode(error_code), message)) }
+}
+
+/// Retries or fails the call if there is an error.
+pub fn check(error_code: i16, message: Option<&str>) -> Attempted<()> {
+    retry_if_possible(error_code)?;
+    Ok(result(error_code, message)?)
+}
+
+/// The responses to an attempt's requests so far.
+pub struct Attempt<'a>(std::slice::Iter<'a, Response>);
+
+impl<'a> Attempt<'a> {
+    pub(super) fn new(responses: &'a [Response]) -> Attempt<'a> {
+        Attempt(responses.iter())
+    }
+
+    /// Sends a request to a broker, or with `None` to any. The result is `None` if the broker lacks the API.
+    pub fn send_if_supported<R: Message>(
+        &mut self,
+        broker: Option<&ClusterNode>,
+        request: impl Message + Clone + Debug + Send + Sync + 'static,
+    ) -> Attempted<Option<R>> {
+        match self.0.next() {
+            None => Err(Failure::Send(Outgoing::new(broker.cloned(), request))),
+            Some(Response::Lost) => Err(Failure::Retry),
+            Some(Response::Unsupported) => Ok(None),
+            Some(Response::Frame { frame, version }) => match decode_response(frame, *version) {
+                Ok((_, response)) => Ok(Some(response)),
+                Err(error) => Err(Exception::new("KafkaException", format!("Cannot read a response: {error}")).into()),
+            },
+        }
+    }
+
+    pub fn send<R: Message>(
+        &mut self,
+        broker: Option<&ClusterNode>,
+        request: impl Message + Clone + Debug + Send + Sync + 'static,
+    ) -> Attempted<R> {
+        self.send_if_supported(broker, request)?.ok_or_else(|| unsupported(ApiKey(R::SCHEMA.kind.key())))
+    }
+
+    /// `None` requests all topics.
+    pub fn metadata(&mut self, topics: Option<BTreeSet<&str>>) -> Attempted<MetadataResponse> {
+        let topic = |name: &str| MetadataRequestTopic { name: Some(name.to_owned()), ..Default::default() };
+        let topics = topics.map(|names| names.into_iter().map(topic).collect());
+        let request = MetadataRequest { topics, allow_auto_topic_creation: false, ..Default::default() };
+        let response: MetadataResponse = self.send(None, request)?;
+        if response.brokers.is_empty() { Err(Failure::Retry) } else { Ok(response) }
+    }
+
+    pub fn brokers(&mut self) -> Attempted<BTreeMap<i32, ClusterNode>> {
+        Ok(brokers(&self.metadata(Some(BTreeSet::new()))?))
+    }
+
+    pub fn broker(&mut self, id: i32) -> Attempted<ClusterNode> {
+        let missing = || Exception::new("BrokerNotAvailableException", format!("Broker {id} is not available."));
+        Ok(self.brokers()?.remove(&id).ok_or_else(missing)?)
+    }
+
+    /// Calls `send` for each leader with its partitions. It returns each partition's error code and value.
+    pub fn on_leaders<T>(
+        &mut self,
+        partitions: &[TopicPartition],
+        send: impl Fn(&mut Self, &ClusterNode, &[TopicPartition]) -> Attempted<Vec<(TopicPartition, i16, T)>>,
+    ) -> Attempted<PartitionResults<T>> {
+        let mut results = PartitionResults::new();
+        if partitions.is_empty() {
+            return Ok(results);
+        }
+        let metadata = self.metadata(Some(partitions.iter().map(|partition| &*partition.topic).collect()))?;
+        let brokers = brokers(&metadata);
+        let mut leaders = BTreeMap::new();
+        for topic in &metadata.topics {
+            let name = topic.name.as_deref().unwrap_or_default();
+            leaders.extend(topic.partitions.iter().map(|entry| ((name, entry.partition_index), entry.leader_id)));
+        }
+        let mut by_leader: BTreeMap<i32, Vec<TopicPartition>> = BTreeMap::new();
+        for partition in partitions {
+            let error = match leaders.get(&(&*partition.topic, partition.partition)) {
+                Some(leader) if brokers.contains_key(leader) => {
+                    by_leader.entry(*leader).or_default().push(partition.clone());
+                    ErrorCode::UNKNOWN_SERVER_ERROR // Until the response has an entry for it.
+                }
+                Some(_) => ErrorCode::LEADER_NOT_AVAILABLE,
+                None => ErrorCode::UNKNOWN_TOPIC_OR_PARTITION,
+            };
+            results.insert(partition.clone(), Err(exception(error)));
+        }
+        for (leader, partitions) in by_leader {
+            for (partition, error_code, value) in send(self, &brokers[&leader], &partitions)? {
+                // The leader of a new partition may not have applied the metadata yet.
+                if ErrorCode(error_code).is_retriable() {
+                    return Err(Failure::Retry);
+                }
+                results.insert(partition, result(error_code, None).map(|()| value));
+            }
+        }
+        Ok(results)
+    }
+
+    /// Each coordinator with those of the groups that it manages.
+    pub fn group_coordinators(&mut self, groups: &[String]) -> Attempted<Vec<(ClusterNode, Vec<String>)>> {
+        self.coordinators(0, groups)
+    }
+
+    pub fn group_coordinator(&mut self, group: &str) -> Attempted<ClusterNode> {
+        Ok(self.coordinators(0, &[group.to_owned()])?.pop().ok_or(Failure::Retry)?.0)
+    }
+
+    pub fn transaction_coordinator(&mut self, transactional_id: &str) -> Attempted<ClusterNode> {
+        Ok(self.coordinators(1, &[transactional_id.to_owned()])?.pop().ok_or(Failure::Retry)?.0)
+    }
+
+    fn coordinators(&mut self, key_type: i8, keys: &[String]) -> Attempted<Vec<(ClusterNode, Vec<String>)>> {
+        if keys.is_empty() {
+            return Ok(Vec::new());
+        }
+        let request = FindCoordinatorRequest { key_type, coordinator_keys: keys.to_vec(), ..Default::default() };
+        let response: FindCoordinatorResponse = self.send(None, request)?;
+        let mut coordinators = BTreeMap::new();
+        for found in response.coordinators {
+            check(found.error_code, found.error_message.as_deref())?;
+            let new = || (node(found.node_id, &found.host, found.port), Vec::new());
+            coordinators.entry(found.node_id).or_insert_with(new).1.push(found.key.clone());
+        }
+        Ok(coordinators.into_values().collect())
+    }
+}
+
+fn unsupported(api: ApiKey) -> Failure {
+    let message = format!("The node does not support {}", api.name());
+    Exception::new("UnsupportedVersionException", message).into()
+}
+
+fn node(id: i32, host: &str, port: i32) -> ClusterNode {
+    ClusterNode { id, address: Address { host: host.to_owned(), port: u16::try_from(port).unwrap_or(0) } }
+}
+
+fn brokers(metadata: &MetadataResponse) -> BTreeMap<i32, ClusterNode> {
+    metadata.brokers.iter().map(|broker| (broker.node_id, node(broker.node_id, &broker.host, broker.port))).collect()
+}

@@ -1,0 +1,272 @@
+//! kafka-configs (ConfigCommand), for topics, brokers, groups and client metrics.
+
+use super::admin::{Admin, check};
+use super::console::{Invocation, Properties, Step, Stop, rethrow};
+use super::java::{self, hash_order};
+use super::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, Options, PROPERTIES, Usage};
+use super::table::join;
+use crate::config::ConfigSource;
+use crate::ordered::{BTreeMap, BTreeSet};
+use crate::wire::messages::configs::{
+    DescribeConfigsResourceResult, IncrementalAlterConfigsRequest, IncrementalAlterConfigsResource,
+    IncrementalAlterConfigsResponse, IncrementalAlterableConfig, ListConfigResourcesRequest,
+    ListConfigResourcesResponse,
+};
+
+pub const USAGE: Usage = Usage {
+    name: "configs",
+    about: "Describe or alter the configuration of a topic, broker or group.",
+    subcommands: &[],
+    flags: &[
+        BOOTSTRAP_SERVER,
+        Flag("describe", "", "Show the dynamic configuration."),
+        Flag("all", "", "With --describe: include static and default values."),
+        Flag("alter", "", "Change the configuration."),
+        Flag("add-config", "K1=V1,K2=[A,B]", "The keys to set."),
+        Flag("add-config-file", PROPERTIES, "The keys to set."),
+        Flag("delete-config", "K1,K2...", "The keys to remove."),
+        Flag("entity-type", "TYPE", "topics, brokers, groups or client-metrics."),
+        Flag("entity-name", "NAME", "The topic, broker id or group."),
+        Flag("entity-default", "", "The defaults for all brokers."),
+        Flag("topic", "NAME", "Short for --entity-type topics --entity-name NAME."),
+        Flag("broker", "ID", "The same for a broker."),
+        Flag("group", "ID", "The same for a group."),
+        Flag("client-metrics", "NAME", "The same for a metrics subscription."),
+        Flag("broker-defaults", "", "Short for --entity-type brokers --entity-default."),
+        COMMAND_CONFIG,
+    ],
+    unsupported: &[
+        "bootstrap-controller",
+        "client",
+        "client-defaults",
+        "user",
+        "user-defaults",
+        "ip",
+        "ip-defaults",
+        "broker-logger",
+    ],
+};
+
+/// ConfigResource.Type.
+pub const TOPIC: i8 = 2;
+const BROKER: i8 = 4;
+const CLIENT_METRICS: i8 = 16;
+const GROUP: i8 = 32;
+
+/// AlterConfigOp.OpType.
+const SET: i8 = 0;
+const DELETE: i8 = 1;
+
+/// By the id of a [`ConfigSource`].
+const SOURCES: [&str; 9] = [
+    "UNKNOWN",
+    "DYNAMIC_TOPIC_CONFIG",
+    "DYNAMIC_BROKER_CONFIG",
+    "DYNAMIC_DEFAULT_BROKER_CONFIG",
+    "STATIC_BROKER_CONFIG",
+    "DEFAULT_CONFIG",
+    "DYNAMIC_BROKER_LOGGER_CONFIG",
+    "DYNAMIC_CLIENT_METRICS_CONFIG",
+    "DYNAMIC_GROUP_CONFIG",
+];
+
+struct EntityType {
+    name: &'static str,
+    flag: &'static str,
+    resource_type: i8,
+    source: ConfigSource,
+}
+
+static ENTITY_TYPES: [EntityType; 4] = [
+    EntityType { name: "topics", flag: "topic", resource_type: TOPIC, source: ConfigSource::Topic },
+    EntityType { name: "brokers", flag: "broker", resource_type: BROKER, source: ConfigSource::Broker },
+    EntityType { name: "groups", flag: "group", resource_type: GROUP, source: ConfigSource::Group },
+    EntityType {
+        name: "client-metrics",
+        flag: "client-metrics",
+        resource_type: CLIENT_METRICS,
+        source: ConfigSource::ClientMetrics,
+    },
+];
+
+impl EntityType {
+    fn singular(&self) -> &'static str {
+        self.name.trim_end_matches('s')
+    }
+
+    /// The broker that must handle requests about this entity.
+    fn broker(&self, name: &str) -> Option<i32> {
+        name.parse().ok().filter(|_| self.resource_type == BROKER)
+    }
+}
+
+pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
+    let options = &invocation.options;
+    if options.among(&["alter", "describe"]).len() != 1 {
+        return Err("Command must include exactly one action: --describe, --alter".into());
+    }
+    options.exclude("describe", &["add-config", "add-config-file", "delete-config"])?;
+    let (entity_type, name) = entity(options)?;
+    let result = match (options.has("alter"), name) {
+        (false, _) => describe(entity_type, name, options.has("all"), admin),
+        (true, Some(name)) => alter(entity_type, name, invocation, admin),
+        (true, None) if entity_type.resource_type == BROKER => {
+            Err("An entity-name or default entity must be specified with --alter of users, clients, brokers or ips"
+                .into())
+        }
+        (true, None) => Err(format!("An entity name must be specified with --alter of {}", entity_type.name).into()),
+    };
+    rethrow(result, |exception| {
+        let (args, trace) = (invocation.args.join(" "), java::stack_trace(&java::execution(exception)));
+        Stop::Error(format!("Error while executing config command with args '{args}'\n{trace}"))
+    })
+}
+
+/// The entity's type and name. An empty name stands for the default of all brokers.
+fn entity(options: &Options) -> Result<(&'static EntityType, Option<&str>), String> {
+    let mut entities: Vec<_> =
+        ENTITY_TYPES.iter().filter_map(|entity| Some((entity.name, Some(options.value(entity.flag)?)))).collect();
+    entities.extend(options.has("broker-defaults").then_some(("brokers", Some(""))));
+    if !entities.is_empty() && !options.among(&["entity-type", "entity-name", "entity-default"]).is_empty() {
+        return Err("--entity-{type,name,default} should not be used in conjunction with specific entity flags".into());
+    }
+    options.exclude("entity-name", &["entity-default"])?;
+    let name = options.value("entity-name").or(options.has("entity-default").then_some(""));
+    entities.extend(options.value("entity-type").map(|entity_type| (entity_type, name)));
+    let (type_name, name) = match entities[..] {
+        [] => return Err("At least one entity type must be specified".into()),
+        [entity] => entity,
+        _ => return Err("Only 'users' and 'clients' entity types may be specified together".into()),
+    };
+    let Some(entity_type) = ENTITY_TYPES.iter().find(|known| known.name == type_name) else {
+        let supported = join(ENTITY_TYPES.iter().map(|known| known.name), ", ");
+        return Err(format!("steplog does not support the entity type {type_name}. It supports {supported}."));
+    };
+    match (entity_type.resource_type == BROKER, name) {
+        (false, Some("")) => Err(format!("--entity-default must not be specified with {type_name}")),
+        (true, Some(id)) if !id.is_empty() && entity_type.broker(id).is_none() => {
+            Err(format!("The entity name for brokers must be a valid integer broker id, but it is: {id}"))
+        }
+        _ => Ok((entity_type, name)),
+    }
+}
+
+/// Parses `k1=v1,k2=[a,b]`.
+fn parse_additions(text: &str) -> Result<Properties, String> {
+    let mut in_brackets = false;
+    let pairs = text.split_terminator(|c| {
+        in_brackets = c == '[' || (in_brackets && c != ']');
+        c == ',' && !in_brackets
+    });
+    let pairs = pairs.map(|pair| {
+        let (key, value) = pair.split_once('=').filter(|(_, value)| value.contains('[') || !value.contains('='))?;
+        Some((key.trim().to_owned(), value.replace(['[', ']'], "").trim().to_owned()))
+    });
+    pairs.collect::<Option<_>>().ok_or_else(|| {
+        "requirement failed: Invalid entity config: all configs to be added must be in the format \"key=val\" or  \
+         \"key=[val1,val2]\" to group values which contain commas."
+            .to_owned()
+    })
+}
+
+fn alter(entity_type: &EntityType, name: &str, invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
+    let options = &invocation.options;
+    if options.among(&["add-config", "add-config-file", "delete-config"]).is_empty() {
+        return Err(
+            "At least one of --add-config, --add-config-file, or --delete-config must be specified with --alter".into(),
+        );
+    }
+    let additions = match options.value("add-config") {
+        Some(_) if options.has("add-config-file") => {
+            return Err("Only one of --add-config or --add-config-file must be specified".into());
+        }
+        Some(text) => parse_additions(text)?,
+        None => invocation.properties(&["add-config-file"], &[])?,
+    };
+    let deletions = options.values("delete-config").into_iter().flat_map(|list| list.split(','));
+    let changes = deletions.map(|key| (key.trim().to_owned(), DELETE, String::new()));
+    let changes = changes.chain(additions.into_iter().map(|(key, value)| (key, SET, value)));
+    let configs = changes.map(|(name, config_operation, value)| IncrementalAlterableConfig {
+        name,
+        config_operation,
+        value: Some(value),
+        ..Default::default()
+    });
+    let resource = IncrementalAlterConfigsResource {
+        resource_type: entity_type.resource_type,
+        resource_name: name.to_owned(),
+        configs: configs.collect(),
+        ..Default::default()
+    };
+    admin.call("incrementalAlterConfigs", |attempt| {
+        let broker = entity_type.broker(name).map(|id| attempt.broker(id)).transpose()?;
+        let request = IncrementalAlterConfigsRequest { resources: vec![resource.clone()], ..Default::default() };
+        let response: IncrementalAlterConfigsResponse = attempt.send(broker.as_ref(), request)?;
+        response.responses.iter().try_for_each(|resource| check(resource.error_code, resource.error_message.as_deref()))
+    })?;
+    admin.console.println(match name {
+        "" => format!("Completed updating default config for {} in the cluster.", entity_type.name),
+        _ => format!("Completed updating config for {} {name}.", entity_type.singular()),
+    });
+    Ok(())
+}
+
+fn existing(resource_type: i8, admin: &mut Admin<'_>) -> Step<Vec<String>> {
+    let mut names: BTreeSet<String> = match resource_type {
+        BROKER => return Ok(admin.brokers()?.keys().map(i32::to_string).chain([String::new()]).collect()),
+        TOPIC => return Ok(hash_order(admin.list_topics()?.into_iter().map(|topic| topic.name), |name| name)),
+        GROUP => admin.list_groups()?.into_iter().map(|group| group.group_id).collect(),
+        _ => BTreeSet::new(),
+    };
+    names.extend(admin.call("listConfigResources", |attempt| {
+        let request = ListConfigResourcesRequest { resource_types: vec![resource_type], ..Default::default() };
+        let response: ListConfigResourcesResponse = attempt.send_if_supported(None, request)?.unwrap_or_default();
+        check(response.error_code, None)?;
+        Ok(response.config_resources.into_iter().map(|resource| resource.resource_name).collect::<Vec<_>>())
+    })?);
+    Ok(names.into_iter().collect())
+}
+
+fn describe(entity_type: &EntityType, name: Option<&str>, all: bool, admin: &mut Admin<'_>) -> Step<()> {
+    let (resource_type, singular) = (entity_type.resource_type, entity_type.singular());
+    let names = match name {
+        None => existing(resource_type, admin)?,
+        Some(name) if all || existing(resource_type, admin)?.iter().any(|existing| existing == name) => {
+            vec![name.to_owned()]
+        }
+        Some(name) => {
+            admin.console.println(format!("The {singular} '{name}' doesn't exist and doesn't have dynamic config."));
+            return Ok(());
+        }
+    };
+    let mut configs = BTreeMap::new();
+    for names in names.chunks(if resource_type == BROKER { 1 } else { usize::MAX }) {
+        configs.extend(admin.describe_configs(entity_type.broker(&names[0]), resource_type, names, true)?);
+    }
+    for name in names {
+        admin.console.println(match name.as_str() {
+            "" => format!("Default configs for {} in the cluster are:", entity_type.name),
+            _ => format!("{} configs for {singular} {name} are:", if all { "All" } else { "Dynamic" }),
+        });
+        let source = if name.is_empty() { ConfigSource::ClusterDefault } else { entity_type.source };
+        let entries =
+            configs.get(&name).into_iter().flatten().filter(|entry| all || entry.config_source == source as i8);
+        let by_name: BTreeMap<_, _> = entries.map(|entry| (&entry.name, entry)).collect();
+        by_name.values().for_each(|entry| admin.console.println(entry_line(entry)));
+    }
+    Ok(())
+}
+
+fn entry_line(entry: &DescribeConfigsResourceResult) -> String {
+    let pair = |name: &str, value: &Option<String>| format!("{name}={}", value.as_deref().unwrap_or("null"));
+    let synonyms = entry.synonyms.iter().map(|synonym| {
+        let source = usize::try_from(synonym.source).ok().and_then(|id| SOURCES.get(id)).unwrap_or(&SOURCES[0]);
+        format!("{source}:{}", pair(&synonym.name, &synonym.value))
+    });
+    format!(
+        "  {} sensitive={} synonyms={{{}}}",
+        pair(&entry.name, &entry.value),
+        entry.is_sensitive,
+        join(synonyms, ", ")
+    )
+}

@@ -1,0 +1,186 @@
+//! A tool's view of its process: arguments, files, standard streams and exit code.
+
+use std::fmt::Display;
+
+use super::options::{Options, is_inline_json};
+use super::{Environment, datetime};
+use crate::client::ConfigError;
+use crate::node::{ConsoleOutput, Exception};
+use crate::ordered::BTreeMap;
+
+pub type Properties = BTreeMap<String, String>;
+
+/// 128 + SIGINT.
+pub const INTERRUPTED: i32 = 130;
+
+/// Why a tool does not continue.
+#[derive(Debug)]
+pub enum Stop {
+    /// A script waits for a call.
+    Pending,
+    /// The arguments are wrong. Exit code 1.
+    Usage(String),
+    /// A line for stderr. Exit code 1.
+    Error(String),
+    /// The error has been printed. Exit code 1.
+    Reported,
+    /// An exception that the tool may catch.
+    Throw(Exception),
+}
+
+pub type Step<T> = Result<T, Stop>;
+
+impl From<String> for Stop {
+    fn from(message: String) -> Stop {
+        Stop::Usage(message)
+    }
+}
+
+impl From<&str> for Stop {
+    fn from(message: &str) -> Stop {
+        Stop::Usage(message.to_owned())
+    }
+}
+
+impl From<Exception> for Stop {
+    fn from(exception: Exception) -> Stop {
+        Stop::Throw(exception)
+    }
+}
+
+impl From<ConfigError> for Stop {
+    fn from(error: ConfigError) -> Stop {
+        Stop::Error(error.to_string())
+    }
+}
+
+/// Turns a thrown exception into a value.
+pub fn catch<T>(step: Step<T>) -> Step<Result<T, Exception>> {
+    match step {
+        Err(Stop::Throw(exception)) => Ok(Err(exception)),
+        other => other.map(Ok),
+    }
+}
+
+/// Replaces a thrown exception.
+pub fn rethrow<T>(step: Step<T>, map: impl FnOnce(Exception) -> Stop) -> Step<T> {
+    catch(step)?.map_err(map)
+}
+
+#[derive(Debug, Clone)]
+pub struct Invocation {
+    pub args: Vec<String>,
+    pub options: Options,
+    pub environment: Environment,
+}
+
+impl Invocation {
+    /// The file that a flag names, or its inline JSON.
+    pub fn text_file(&self, flag: &str) -> Step<&str> {
+        let path = self.options.required(flag)?;
+        let text =
+            if is_inline_json(path) { Some(path) } else { self.environment.text_files.get(path).map(|text| &**text) };
+        let hint =
+            if flag.contains("json") { format!(" Give the JSON itself: --{flag} '{{…}}'") } else { String::new() };
+        text.ok_or_else(|| Stop::Error(format!("Cannot read {path}: this console has no files.{hint}")))
+    }
+
+    /// The files that `file_flags` name, overridden by the `key=value` pairs of `pair_flags`.
+    pub fn properties(&self, file_flags: &[&str], pair_flags: &[&str]) -> Step<Properties> {
+        let mut properties = Properties::new();
+        for path in file_flags.iter().filter_map(|flag| self.options.value(flag)) {
+            let Some(file) = self.environment.property_files.get(path) else {
+                let hint =
+                    pair_flags.first().map(|flag| format!(" Use --{flag} KEY=VALUE instead.")).unwrap_or_default();
+                return Err(Stop::Error(format!("Cannot read {path}: this console has no files.{hint}")));
+            };
+            properties.extend(file.clone());
+        }
+        for pair in pair_flags.iter().flat_map(|flag| self.options.values(flag)) {
+            let (key, value) = pair.split_once('=').unwrap_or((pair, ""));
+            properties.insert(key.to_owned(), value.to_owned());
+        }
+        Ok(properties)
+    }
+
+    /// Adds `bootstrap.servers`, and `client.id` unless it is set.
+    pub fn client_config(&self, mut config: Properties, client_id: &str) -> Step<Properties> {
+        let given = self.options.required("bootstrap-server")?;
+        if !given
+            .split(',')
+            .all(|address| address.rsplit_once(':').is_some_and(|(_, port)| port.parse::<u16>().is_ok()))
+        {
+            return Err("Please provide valid host:port like host1:9091,host2:9092\n".into());
+        }
+        config.insert("bootstrap.servers".into(), self.environment.bootstrap.as_deref().unwrap_or(given).into());
+        config.entry("client.id".into()).or_insert_with(|| client_id.into());
+        Ok(config)
+    }
+
+    /// Fails if a flag is given in both spellings. Returns whether the deprecated one is used.
+    pub fn uses_deprecated(&self, deprecated: &str, current: &str) -> Step<bool> {
+        if self.options.has(deprecated) && self.options.has(current) {
+            return Err(format!("Options --{deprecated} and --{current} cannot be specified together.").into());
+        }
+        Ok(self.options.has(deprecated))
+    }
+}
+
+/// Whether a property is `true`, as Kafka's readers and formatters parse it.
+pub fn is_true(value: &str) -> bool {
+    value.trim().eq_ignore_ascii_case("true")
+}
+
+/// Collects the output of one input.
+#[derive(Debug)]
+pub struct Console {
+    pub wall_ms: i64,
+    pub output: Vec<ConsoleOutput>,
+    /// Drops output, while a script repeats steps that have already printed theirs.
+    pub muted: bool,
+}
+
+impl Console {
+    pub fn new(wall_ms: i64) -> Console {
+        Console { wall_ms, output: Vec::new(), muted: false }
+    }
+
+    fn push(&mut self, output: ConsoleOutput) {
+        if !self.muted {
+            self.output.push(output);
+        }
+    }
+
+    pub fn write(&mut self, bytes: Vec<u8>) {
+        self.push(ConsoleOutput::Stdout(bytes.into()));
+    }
+
+    pub fn println(&mut self, text: impl Display) {
+        self.write(format!("{text}\n").into_bytes());
+    }
+
+    pub fn eprintln(&mut self, text: impl Display) {
+        self.push(ConsoleOutput::Stderr(format!("{text}\n").into()));
+    }
+
+    /// A line in the format of Kafka's tools-log4j2.yaml. `logger` is relative to `org.apache.kafka`.
+    pub fn log(&mut self, level: &str, logger: &str, message: impl Display) {
+        self.eprintln(format!("[{}] {level} {message} (org.apache.kafka.{logger})", datetime::format(self.wall_ms)));
+    }
+
+    pub fn exit(&mut self, code: i32) {
+        self.output.push(ConsoleOutput::Exit(code));
+    }
+
+    /// Ends the tool, unless it only waits.
+    pub fn stop(&mut self, stop: Stop) {
+        match stop {
+            Stop::Pending => return,
+            Stop::Usage(message) => self.eprintln(format!("{message}\nUse --help to list the options.")),
+            Stop::Error(message) => self.eprintln(message),
+            Stop::Reported => {}
+            Stop::Throw(exception) => self.eprintln(super::java::stack_trace(&exception)),
+        }
+        self.exit(1);
+    }
+}

@@ -1,0 +1,125 @@
+//! The flags of kafka-console-consumer (ConsoleConsumerOptions).
+
+use crate::node::{Command, Rng, SeekTo, SubscribeTo, TopicPartition};
+use crate::tools::console::{Console, Invocation, Properties, Step, Stop};
+use crate::tools::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, Options, PROPERTIES, Usage};
+
+pub const USAGE: Usage = Usage {
+    name: "console-consumer",
+    about: "Print the records of a topic.",
+    subcommands: &[],
+    flags: &[
+        BOOTSTRAP_SERVER,
+        Flag("topic", "NAME", "The topic."),
+        Flag("include", "REGEX", "All topics that match, instead of --topic."),
+        Flag("from-beginning", "", "Start at the earliest record if the group has no offset."),
+        Flag("group", "ID", "The consumer group. Offsets are committed only with one."),
+        Flag("partition", "N", "Read one partition, without a group."),
+        Flag("offset", "OFFSET", "With --partition: a number, earliest or latest."),
+        Flag("max-messages", "N", "Exit after this many records."),
+        Flag("timeout-ms", "MS", "Exit after this long without a record."),
+        Flag("isolation-level", "LEVEL", "read_uncommitted or read_committed."),
+        Flag(
+            "formatter-property",
+            "KEY=VALUE...",
+            "print.key, .offset, .partition, .timestamp, .headers; key.separator.",
+        ),
+        Flag("formatter-config", PROPERTIES, "Formatter properties."),
+        Flag("formatter", "CLASS", "Such as org.apache.kafka.tools.consumer.OffsetsMessageFormatter."),
+        Flag("key-deserializer", "CLASS", "Kafka's String, Short, Integer or Long deserializer."),
+        Flag("value-deserializer", "CLASS", "The same for values."),
+        Flag("skip-message-on-error", "", "Continue after a record that cannot be formatted."),
+        Flag("command-property", "KEY=VALUE...", "Consumer configuration."),
+        COMMAND_CONFIG,
+        Flag("property", "KEY=VALUE...", ""),
+        Flag("consumer-property", "KEY=VALUE...", ""),
+        Flag("consumer.config", PROPERTIES, ""),
+    ],
+    unsupported: &["enable-systest-events"],
+};
+
+const DEPRECATED: [(&str, &str); 3] = [
+    ("consumer-property", "command-property"),
+    ("consumer.config", "command-config"),
+    ("property", "formatter-property"),
+];
+
+/// The calls that choose what to read.
+pub fn subscription(options: &Options) -> Step<Vec<Command>> {
+    let to = match (options.value("topic"), options.value("include"), options.number("partition")?) {
+        (Some(_), Some(_), _) | (None, None, _) => {
+            return Err("Exactly one of the following arguments is required: [topic], [include]".into());
+        }
+        (None, _, Some(_)) => return Err("The topic is required when partition is specified.".into()),
+        (Some(topic), _, Some(partition)) => {
+            let partition = TopicPartition { topic: topic.to_owned(), partition };
+            let assign = Command::Assign { partitions: vec![partition.clone()] };
+            return Ok(vec![assign, Command::Seek { partition, to: offset(options)? }]);
+        }
+        _ if options.has("offset") => return Err("The partition is required when offset is specified.".into()),
+        (Some(topic), ..) => SubscribeTo::Topics(vec![topic.to_owned()]),
+        (_, Some(pattern), _) => SubscribeTo::Pattern(pattern.to_owned()),
+    };
+    Ok(vec![Command::Subscribe { to, listener: false }])
+}
+
+fn offset(options: &Options) -> Step<SeekTo> {
+    match (options.value("offset"), options.has("from-beginning")) {
+        (Some(_), true) => Err("Options from-beginning and offset cannot be specified together.".into()),
+        (None, true) => Ok(SeekTo::Beginning),
+        (None, false) => Ok(SeekTo::End),
+        (Some(offset), false) => match (offset.to_ascii_lowercase().as_str(), offset.parse()) {
+            ("earliest", _) => Ok(SeekTo::Beginning),
+            ("latest", _) => Ok(SeekTo::End),
+            (_, Ok(offset @ 0..)) => Ok(SeekTo::Offset(offset)),
+            _ => Err(Stop::Usage(format!(
+                "The provided offset value '{offset}' is incorrect. Valid values are 'earliest', 'latest', or a \
+                 non-negative long."
+            ))),
+        },
+    }
+}
+
+pub fn warn_if_deprecated(invocation: &Invocation, console: &mut Console) -> Step<()> {
+    for (old, new) in DEPRECATED {
+        if invocation.uses_deprecated(old, new)? {
+            console.println(format!(
+                "Option --{old} is deprecated and will be removed in a future version. Use --{new} instead."
+            ));
+        }
+    }
+    Ok(())
+}
+
+pub fn config(invocation: &Invocation) -> Step<Properties> {
+    let options = &invocation.options;
+    let mut config =
+        invocation.properties(&["command-config", "consumer.config"], &["command-property", "consumer-property"])?;
+    let group = match (options.value("group"), config.get("group.id")) {
+        (Some(flag), Some(property)) if flag != property => {
+            return Err(Stop::Usage(format!(
+                "The group ids provided in different places (directly using '--group', via '--consumer-property', or via \
+                 '--consumer.config') do not match. Detected group ids: '{flag}', '{property}'"
+            )));
+        }
+        (flag, property) => flag.map(str::to_owned).or(property.cloned()),
+    };
+    if group.is_some() && options.has("partition") {
+        return Err("Options group and partition cannot be specified together.".into());
+    }
+    let group = group.unwrap_or_else(|| {
+        config.entry("enable.auto.commit".into()).or_insert_with(|| "false".into());
+        format!("console-consumer-{}", Rng::new(invocation.environment.seed).fork("group").below(100_000))
+    });
+    config.insert("group.id".into(), group);
+    if options.has("from-beginning") {
+        let reset = config.entry("auto.offset.reset".into()).or_insert_with(|| "earliest".into());
+        if reset != "earliest" {
+            return Err(Stop::Error(format!(
+                "Can't simultaneously specify --from-beginning and 'auto.offset.reset={reset}', please remove one option"
+            )));
+        }
+    }
+    config.extend(options.value("isolation-level").map(|level| ("isolation.level".into(), level.into())));
+    invocation.client_config(config, "console-consumer")
+}

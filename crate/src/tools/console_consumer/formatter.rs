@@ -1,0 +1,199 @@
+//! Formats a record for stdout (DefaultMessageFormatter).
+
+use bytes::Bytes;
+
+use super::coordinator_records::CoordinatorRecords;
+use crate::node::{ConsumerRecord, Exception, FetchedBatch};
+use crate::record::{Batch, TimestampType};
+use crate::tools::console::{Invocation, Properties, Step, is_true};
+
+const PACKAGE: &str = "org.apache.kafka.tools.consumer";
+
+#[derive(Debug, Clone)]
+pub enum Formatter {
+    Default(Box<DefaultFormatter>),
+    Coordinator(CoordinatorRecords),
+    NoOp,
+}
+
+impl Formatter {
+    pub fn new(invocation: &Invocation) -> Step<Formatter> {
+        let mut properties = invocation.properties(&["formatter-config"], &["formatter-property", "property"])?;
+        for (flag, key) in [("key-deserializer", "key.deserializer"), ("value-deserializer", "value.deserializer")] {
+            if let Some(class) = invocation.options.value(flag) {
+                properties.entry(key.into()).or_insert_with(|| class.into());
+            }
+        }
+        let class = invocation.options.value("formatter");
+        let name = class.and_then(|class| class.rsplit(['.', '$']).next()).unwrap_or("DefaultMessageFormatter");
+        let formatter = match name {
+            "DefaultMessageFormatter" => Formatter::Default(Box::new(DefaultFormatter::new(properties)?)),
+            "OffsetsMessageFormatter" => Formatter::Coordinator(CoordinatorRecords::Offsets),
+            "GroupMetadataMessageFormatter" => Formatter::Coordinator(CoordinatorRecords::GroupMetadata),
+            "TransactionLogMessageFormatter" => Formatter::Coordinator(CoordinatorRecords::TransactionLog),
+            "NoOpMessageFormatter" => Formatter::NoOp,
+            _ => return Err(format!("steplog does not support the formatter {}.", class.unwrap_or(name)).into()),
+        };
+        match class.filter(|class| *class != format!("{PACKAGE}.{name}")) {
+            Some(class) => Err(format!("Kafka 4 has no class {class}. Use {PACKAGE}.{name} instead.").into()),
+            None => Ok(formatter),
+        }
+    }
+
+    /// `batches` are those of the record's poll.
+    pub fn write(&self, record: &ConsumerRecord, batches: &[FetchedBatch], out: &mut Vec<u8>) -> Result<(), Exception> {
+        match self {
+            Formatter::Default(formatter) => formatter.write(record, batches, out),
+            Formatter::Coordinator(records) => records.write(record, out),
+            Formatter::NoOp => Ok(()),
+        }
+    }
+}
+
+#[derive(Debug, Clone, Copy)]
+enum Column {
+    Timestamp,
+    Partition,
+    Offset,
+    Delivery,
+    Epoch,
+    Headers,
+    Key,
+    Value,
+}
+
+const COLUMNS: [(&str, Column); 8] = [
+    ("print.timestamp", Column::Timestamp),
+    ("print.partition", Column::Partition),
+    ("print.offset", Column::Offset),
+    ("print.delivery", Column::Delivery),
+    ("print.epoch", Column::Epoch),
+    ("print.headers", Column::Headers),
+    ("print.key", Column::Key),
+    ("print.value", Column::Value),
+];
+
+#[derive(Debug, Clone, Copy)]
+enum Deserializer {
+    Raw,
+    String,
+    /// A big-endian integer.
+    Integer {
+        class: &'static str,
+        size: usize,
+    },
+}
+
+impl Deserializer {
+    fn new(class: Option<String>) -> Result<Deserializer, String> {
+        let Some(class) = class else { return Ok(Deserializer::Raw) };
+        let name = class.strip_prefix("org.apache.kafka.common.serialization.").unwrap_or_default();
+        let integers = [("ShortDeserializer", 2), ("IntegerDeserializer", 4), ("LongDeserializer", 8)];
+        match integers.into_iter().find(|(class, _)| *class == name) {
+            Some((class, size)) => Ok(Deserializer::Integer { class, size }),
+            None if name == "StringDeserializer" => Ok(Deserializer::String),
+            None => Err(format!("steplog does not support the deserializer {class}.")),
+        }
+    }
+
+    fn write(self, bytes: &[u8], out: &mut Vec<u8>) -> Result<(), Exception> {
+        match self {
+            Deserializer::Raw => out.extend_from_slice(bytes),
+            Deserializer::String => out.extend_from_slice(String::from_utf8_lossy(bytes).as_bytes()),
+            Deserializer::Integer { size, .. } if bytes.len() == size => {
+                let sign = if bytes[0] < 0x80 { 0 } else { -1 };
+                out.extend(
+                    bytes.iter().fold(sign, |number: i64, byte| number << 8 | i64::from(*byte)).to_string().bytes(),
+                );
+            }
+            Deserializer::Integer { class, size } => {
+                return Err(Exception::new(
+                    "SerializationException",
+                    format!("Size of data received by {class} is not {size}"),
+                ));
+            }
+        }
+        Ok(())
+    }
+}
+
+#[derive(Debug, Clone)]
+pub struct DefaultFormatter {
+    columns: Vec<Column>,
+    column_separator: String,
+    line_separator: String,
+    headers_separator: String,
+    null_literal: String,
+    key: Deserializer,
+    value: Deserializer,
+    headers: Deserializer,
+}
+
+impl DefaultFormatter {
+    fn new(mut properties: Properties) -> Result<DefaultFormatter, String> {
+        let mut is_printed =
+            |name: &str| properties.remove(name).map_or(name == "print.value", |value| is_true(&value));
+        let columns = COLUMNS.into_iter().filter(|(name, _)| is_printed(name)).map(|(_, column)| column).collect();
+        let [key, value, headers] = ["key.deserializer", "value.deserializer", "headers.deserializer"]
+            .map(|name| Deserializer::new(properties.remove(name)));
+        let mut text = |name, default: &str| properties.remove(name).unwrap_or_else(|| default.to_owned());
+        let formatter = DefaultFormatter {
+            columns,
+            column_separator: text("key.separator", "\t"),
+            line_separator: text("line.separator", "\n"),
+            headers_separator: text("headers.separator", ","),
+            null_literal: text("null.literal", "null"),
+            key: key?,
+            value: value?,
+            headers: headers?,
+        };
+        match properties.keys().next() {
+            Some(name) => {
+                Err(format!("{name} is not a formatter property. Consumer configuration goes in --command-property."))
+            }
+            None => Ok(formatter),
+        }
+    }
+
+    fn write(&self, record: &ConsumerRecord, batches: &[FetchedBatch], out: &mut Vec<u8>) -> Result<(), Exception> {
+        let data = |deserializer: Deserializer, bytes: &Option<Bytes>, out: &mut Vec<u8>| {
+            deserializer.write(bytes.as_deref().unwrap_or(self.null_literal.as_bytes()), out)
+        };
+        for (index, column) in self.columns.iter().enumerate() {
+            match column {
+                Column::Timestamp => {
+                    out.extend(format!("{}:{}", timestamp_type(record, batches), record.timestamp).bytes())
+                }
+                Column::Partition => out.extend(format!("Partition:{}", record.partition.partition).bytes()),
+                Column::Offset => out.extend(format!("Offset:{}", record.offset).bytes()),
+                Column::Delivery => out.extend(b"Delivery:NOT_PRESENT"),
+                // Kafka's tool drops the leader epoch before it formats a record.
+                Column::Epoch => out.extend(b"Epoch:NOT_PRESENT"),
+                Column::Headers if record.headers.is_empty() => out.extend(b"NO_HEADERS"),
+                Column::Headers => {
+                    for (index, (key, value)) in record.headers.iter().enumerate() {
+                        out.extend(format!("{}{key}:", if index == 0 { "" } else { &self.headers_separator }).bytes());
+                        data(self.headers, value, out)?;
+                    }
+                }
+                Column::Key => data(self.key, &record.key, out)?,
+                Column::Value => data(self.value, &record.value, out)?,
+            }
+            out.extend(
+                if index + 1 < self.columns.len() { &self.column_separator } else { &self.line_separator }.bytes(),
+            );
+        }
+        Ok(())
+    }
+}
+
+fn timestamp_type(record: &ConsumerRecord, batches: &[FetchedBatch]) -> &'static str {
+    let batches = batches.iter().filter(|fetched| fetched.partition == record.partition);
+    let batch = batches
+        .filter_map(|fetched| Batch::new(&fetched.bytes).ok())
+        .find(|batch| batch.last_offset() >= record.offset);
+    match batch.map(|batch| batch.timestamp_type()) {
+        Some(TimestampType::LogAppendTime) => "LogAppendTime",
+        _ => "CreateTime",
+    }
+}

@@ -1,0 +1,217 @@
+//! kafka-console-producer (ConsoleProducer).
+
+mod line_reader;
+
+use std::collections::VecDeque;
+
+use bytes::Bytes;
+
+use self::line_reader::LineReader;
+use super::console::{Console, INTERRUPTED, Invocation, Properties, Step};
+use super::embedded::Embedded;
+use super::java;
+use super::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, PROPERTIES, Usage};
+use crate::client::{Client, ProducerPlugins, ProducerSettings};
+use crate::node::{
+    At, CallId, Command, ConsoleInput, Duration, Effect, EffectKind, Exception, Input, Instant, Outbox, Reply,
+};
+use crate::ordered::BTreeMap;
+
+pub const USAGE: Usage = Usage {
+    name: "console-producer",
+    about: "Send each line of standard input as a record.",
+    subcommands: &[],
+    flags: &[
+        BOOTSTRAP_SERVER,
+        Flag("topic", "NAME", "The topic. Required."),
+        Flag("reader-property", "KEY=VALUE...", "parse.key, key.separator, parse.headers, null.marker, ignore.error."),
+        Flag("reader-config", PROPERTIES, "Reader properties."),
+        Flag("command-property", "KEY=VALUE...", "Producer configuration."),
+        COMMAND_CONFIG,
+        Flag("sync", "", "Wait for each record's acknowledgement."),
+        Flag("compression-codec", "[CODEC]", "none, gzip, snappy, lz4 or zstd."),
+        Flag("request-required-acks", "ACKS", "Sets acks. Default: -1."),
+        Flag("timeout", "MS", "Sets linger.ms. Default: 1000."),
+        Flag("batch-size", "BYTES", "Sets batch.size."),
+        Flag("message-send-max-retries", "N", "Sets retries. Default: 3."),
+        Flag("retry-backoff-ms", "MS", "Sets retry.backoff.ms."),
+        Flag("request-timeout-ms", "MS", "Sets request.timeout.ms. Default: 1500."),
+        Flag("max-block-ms", "MS", "Sets max.block.ms."),
+        Flag("max-memory-bytes", "BYTES", "Sets buffer.memory."),
+        Flag("metadata-expiry-ms", "MS", "Sets metadata.max.age.ms."),
+        Flag("property", "KEY=VALUE...", ""),
+        Flag("producer-property", "KEY=VALUE...", ""),
+        Flag("producer.config", PROPERTIES, ""),
+    ],
+    unsupported: &["line-reader", "socket-buffer-size", "max-partition-memory-bytes"],
+};
+
+const DEPRECATED: [(&str, &str); 3] =
+    [("producer-property", "command-property"), ("producer.config", "command-config"), ("property", "reader-property")];
+
+/// Flag, key, and the tool's default where it differs from the producer's.
+const CONFIG_FLAGS: [(&str, &str, Option<&str>); 9] = [
+    ("timeout", "linger.ms", Some("1000")),
+    ("request-required-acks", "acks", Some("-1")),
+    ("request-timeout-ms", "request.timeout.ms", Some("1500")),
+    ("message-send-max-retries", "retries", Some("3")),
+    ("retry-backoff-ms", "retry.backoff.ms", None),
+    ("max-memory-bytes", "buffer.memory", None),
+    ("batch-size", "batch.size", None),
+    ("metadata-expiry-ms", "metadata.max.age.ms", None),
+    ("max-block-ms", "max.block.ms", None),
+];
+
+/// How long lines entered before Ctrl-C may still wait for metadata or buffer space.
+const INTERRUPT_GRACE: Duration = Duration::from_ms(2000);
+
+#[derive(Debug, Clone)]
+pub struct ConsoleProducer {
+    client: Embedded,
+    reader: LineReader,
+    sync: bool,
+    lines: VecDeque<(CallId, Bytes)>,
+    /// The send that the next line waits for.
+    sending: Option<CallId>,
+    /// The key and value sizes of records that have no result yet.
+    unacknowledged: BTreeMap<CallId, [Option<usize>; 2]>,
+    /// Set once input has ended.
+    exit_code: Option<i32>,
+    close_at: Option<Instant>,
+    closing: Option<CallId>,
+}
+
+impl ConsoleProducer {
+    pub fn new(invocation: &Invocation, console: &mut Console) -> Step<ConsoleProducer> {
+        let topic = invocation.options.required("topic")?;
+        for (old, new) in DEPRECATED {
+            if invocation.uses_deprecated(old, new)? {
+                console.println(format!(
+                    "Warning: --{old} is deprecated and will be removed in a future version. Use --{new} instead."
+                ));
+            }
+        }
+        let settings = ProducerSettings::parse(&config(invocation)?)?;
+        let reader =
+            LineReader::new(topic, invocation.properties(&["reader-config"], &["reader-property", "property"])?)?;
+        let client = Client::producer_from(
+            "console-producer",
+            settings,
+            ProducerPlugins::default(),
+            invocation.environment.seed,
+        );
+        Ok(ConsoleProducer {
+            client: Embedded::new(client),
+            reader,
+            sync: invocation.options.has("sync"),
+            lines: VecDeque::new(),
+            sending: None,
+            unacknowledged: BTreeMap::new(),
+            exit_code: None,
+            close_at: None,
+            closing: None,
+        })
+    }
+
+    pub fn reads_input(&self) -> bool {
+        self.exit_code.is_none()
+    }
+
+    pub fn handle(&mut self, at: At, input: Input, console: &mut Console, out: &mut Vec<Effect>) {
+        match input {
+            Input::Command(call, Command::Console(input)) => match input {
+                ConsoleInput::Line(line) if self.reads_input() => self.lines.push_back((call, line)),
+                ConsoleInput::EndOfInput if self.reads_input() => self.exit_code = Some(0),
+                ConsoleInput::Interrupt => {
+                    self.exit_code = Some(INTERRUPTED);
+                    self.close_at = Some(at.now.mono + INTERRUPT_GRACE);
+                }
+                _ => {}
+            },
+            Input::Command(..) => {}
+            input => self.client.handle(at, input, out),
+        }
+        loop {
+            self.advance(at, console, out);
+            let Some((call, reply)) = self.client.next_reply(at, out) else { return };
+            self.on_reply(call, reply, console);
+        }
+    }
+
+    /// Sends the next line, or closes the producer after the last.
+    fn advance(&mut self, at: At, console: &mut Console, out: &mut Vec<Effect>) {
+        if self.close_at.take_if(|close_at| *close_at <= at.now.mono).is_some() {
+            (self.lines, self.sending) = (VecDeque::new(), None);
+        }
+        if self.sending.is_some() || self.closing.is_some() {
+            return;
+        }
+        if let Some((call, line)) = self.lines.pop_front() {
+            Outbox::new(at, out).emit(EffectKind::Reply(call, Reply::Returned));
+            match self.reader.read(&line) {
+                Ok(record) => {
+                    let sizes = [&record.key, &record.value].map(|bytes| bytes.as_ref().map(Bytes::len));
+                    let send = self.client.call(Command::Send(record));
+                    self.unacknowledged.insert(send, sizes);
+                    self.sending = Some(send);
+                    return;
+                }
+                Err(exception) => self.fail(&exception, console),
+            }
+        }
+        if self.exit_code.is_some() {
+            self.closing = Some(self.client.call(Command::Shutdown));
+        }
+    }
+
+    fn on_reply(&mut self, call: CallId, reply: Reply, console: &mut Console) {
+        if self.closing == Some(call) {
+            return console.exit(self.exit_code.unwrap_or(0));
+        }
+        let sizes = if reply == Reply::Returned { None } else { self.unacknowledged.remove(&call) };
+        if !(reply == Reply::Returned && self.sync) && self.sending == Some(call) {
+            self.sending = None;
+        }
+        match reply {
+            Reply::Threw(exception) => self.fail(&exception, console),
+            Reply::Failed(exception) if self.sync => self.fail(&java::execution(exception), console),
+            Reply::Failed(exception) => {
+                let [key, value] = sizes
+                    .unwrap_or_default()
+                    .map(|size| size.map_or("null".to_owned(), |size| format!("{size} bytes")));
+                let topic = &self.reader.topic;
+                let message =
+                    format!("Error when sending message to topic {topic} with key: {key}, value: {value} with error:");
+                console.log("ERROR", "clients.producer.internals.ErrorLoggingCallback", message);
+                console.eprintln(java::stack_trace(&exception));
+            }
+            _ => {}
+        }
+    }
+
+    /// Stops reading. Records that were already sent are still flushed.
+    fn fail(&mut self, exception: &Exception, console: &mut Console) {
+        console.eprintln(java::stack_trace(exception));
+        self.lines.clear();
+        self.exit_code = self.exit_code.max(Some(1));
+    }
+
+    pub fn next_timeout(&self) -> Option<Instant> {
+        self.client.next_timeout().into_iter().chain(self.close_at).min()
+    }
+}
+
+fn config(invocation: &Invocation) -> Step<Properties> {
+    let options = &invocation.options;
+    let mut config =
+        invocation.properties(&["command-config", "producer.config"], &["command-property", "producer-property"])?;
+    if options.has("compression-codec") {
+        config.insert("compression.type".into(), options.value("compression-codec").unwrap_or("gzip").into());
+    }
+    for (flag, key, default) in CONFIG_FLAGS {
+        if let Some(value) = options.value(flag).or(default.filter(|_| !config.contains_key(key))) {
+            config.insert(key.into(), value.into());
+        }
+    }
+    invocation.client_config(config, "console-producer")
+}

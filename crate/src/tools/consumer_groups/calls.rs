@@ -1,0 +1,173 @@
+//! Admin calls to group coordinators.
+
+use crate::client::decode_assignment;
+use crate::client::topics::{by_topic, flatten};
+use crate::node::{ClusterNode, Exception, TopicPartition};
+use crate::ordered::BTreeMap;
+use crate::tools::admin::{Admin, check, result, retry_if_possible};
+use crate::tools::console::Step;
+use crate::wire::ErrorCode;
+use crate::wire::messages::consumer_group_describe::{
+    self, ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse,
+};
+use crate::wire::messages::describe_groups::{self, DescribeGroupsRequest, DescribeGroupsResponse};
+use crate::wire::messages::offset_commit::{
+    OffsetCommitRequest, OffsetCommitRequestPartition, OffsetCommitRequestTopic, OffsetCommitResponse,
+};
+use crate::wire::messages::offset_fetch::{OffsetFetchRequest, OffsetFetchRequestGroup, OffsetFetchResponse};
+
+/// A group of either protocol. Epochs and target assignments exist only with KIP-848.
+#[derive(Debug, Clone)]
+pub struct Group {
+    pub coordinator: ClusterNode,
+    pub state: String,
+    pub assignor: String,
+    pub epoch: Option<i32>,
+    pub target_epoch: Option<i32>,
+    pub members: Vec<Member>,
+}
+
+#[derive(Debug, Clone, Default)]
+pub struct Member {
+    pub id: String,
+    pub instance_id: String,
+    pub client_id: String,
+    pub host: String,
+    pub assignment: Vec<TopicPartition>,
+    pub target_assignment: Vec<TopicPartition>,
+    pub epoch: Option<i32>,
+    /// Whether a member of a KIP-848 group uses that protocol itself.
+    pub upgraded: Option<bool>,
+}
+
+#[derive(Debug, Clone, Copy)]
+pub struct Committed {
+    pub offset: i64,
+    pub leader_epoch: Option<i32>,
+}
+
+pub type Offsets = BTreeMap<TopicPartition, Committed>;
+
+fn consumer_group(coordinator: &ClusterNode, group: consumer_group_describe::DescribedGroup) -> Group {
+    let partitions = |assignment: consumer_group_describe::Assignment| {
+        flatten(assignment.topic_partitions.into_iter().map(|topic| (topic.topic_name, topic.partitions)))
+    };
+    let members = group.members.into_iter().map(|member| Member {
+        id: member.member_id,
+        instance_id: member.instance_id.unwrap_or_default(),
+        client_id: member.client_id,
+        host: member.client_host,
+        assignment: partitions(member.assignment),
+        target_assignment: partitions(member.target_assignment),
+        epoch: Some(member.member_epoch),
+        upgraded: (member.member_type >= 0).then_some(member.member_type == 1),
+    });
+    Group {
+        coordinator: coordinator.clone(),
+        state: group.group_state,
+        assignor: group.assignor_name,
+        epoch: Some(group.group_epoch),
+        target_epoch: Some(group.assignment_epoch),
+        members: members.collect(),
+    }
+}
+
+fn classic_group(coordinator: &ClusterNode, group: describe_groups::DescribedGroup) -> Group {
+    let members = group.members.into_iter().map(|member| Member {
+        id: member.member_id,
+        instance_id: member.group_instance_id.unwrap_or_default(),
+        client_id: member.client_id,
+        host: member.client_host,
+        assignment: decode_assignment(&member.member_assignment).unwrap_or_default(),
+        ..Member::default()
+    });
+    let (state, assignor) = (group.group_state, group.protocol_data);
+    Group {
+        coordinator: coordinator.clone(),
+        state,
+        assignor,
+        epoch: None,
+        target_epoch: None,
+        members: members.collect(),
+    }
+}
+
+/// Tries ConsumerGroupDescribe first, then DescribeGroups for the groups that it does not know.
+pub fn describe_groups(admin: &mut Admin<'_>, ids: &[String]) -> Step<BTreeMap<String, Result<Group, Exception>>> {
+    admin.call("describeConsumerGroups", |attempt| {
+        let mut groups = BTreeMap::new();
+        for (coordinator, mut ids) in attempt.group_coordinators(ids)? {
+            let request = ConsumerGroupDescribeRequest { group_ids: ids.clone(), ..Default::default() };
+            let response: Option<ConsumerGroupDescribeResponse> =
+                attempt.send_if_supported(Some(&coordinator), request)?;
+            for group in response.unwrap_or_default().groups {
+                retry_if_possible(group.error_code)?;
+                if !matches!(
+                    ErrorCode(group.error_code),
+                    ErrorCode::GROUP_ID_NOT_FOUND | ErrorCode::UNSUPPORTED_VERSION
+                ) {
+                    let result = result(group.error_code, group.error_message.as_deref());
+                    groups.insert(group.group_id.clone(), result.map(|()| consumer_group(&coordinator, group)));
+                }
+            }
+            ids.retain(|id| !groups.contains_key(id));
+            if ids.is_empty() {
+                continue;
+            }
+            let response: DescribeGroupsResponse =
+                attempt.send(Some(&coordinator), DescribeGroupsRequest { groups: ids, ..Default::default() })?;
+            for group in response.groups {
+                retry_if_possible(group.error_code)?;
+                let result = result(group.error_code, group.error_message.as_deref());
+                groups.insert(group.group_id.clone(), result.map(|()| classic_group(&coordinator, group)));
+            }
+        }
+        Ok(groups)
+    })
+}
+
+pub fn committed_offsets(admin: &mut Admin<'_>, ids: &[String]) -> Step<BTreeMap<String, Offsets>> {
+    admin.call("listConsumerGroupOffsets", |attempt| {
+        let mut groups: BTreeMap<String, Offsets> = BTreeMap::new();
+        for (coordinator, ids) in attempt.group_coordinators(ids)? {
+            let all_topics = |group_id| OffsetFetchRequestGroup { group_id, topics: None, ..Default::default() };
+            let request =
+                OffsetFetchRequest { groups: ids.into_iter().map(all_topics).collect(), ..Default::default() };
+            for group in attempt.send::<OffsetFetchResponse>(Some(&coordinator), request)?.groups {
+                check(group.error_code, None)?;
+                let offsets = groups.entry(group.group_id).or_default();
+                for topic in &group.topics {
+                    for entry in
+                        topic.partitions.iter().filter(|entry| entry.error_code == 0 && entry.committed_offset >= 0)
+                    {
+                        let partition = TopicPartition { topic: topic.name.clone(), partition: entry.partition_index };
+                        let leader_epoch = Some(entry.committed_leader_epoch).filter(|epoch| *epoch >= 0);
+                        offsets.insert(partition, Committed { offset: entry.committed_offset, leader_epoch });
+                    }
+                }
+            }
+        }
+        Ok(groups)
+    })
+}
+
+pub fn alter_offsets(admin: &mut Admin<'_>, group: &str, offsets: &BTreeMap<TopicPartition, i64>) -> Step<()> {
+    admin.call("alterConsumerGroupOffsets", |attempt| {
+        let entries = offsets.iter().map(|(partition, offset)| {
+            (
+                partition,
+                OffsetCommitRequestPartition {
+                    partition_index: partition.partition,
+                    committed_offset: *offset,
+                    ..Default::default()
+                },
+            )
+        });
+        let topics =
+            by_topic(entries, |name, partitions| OffsetCommitRequestTopic { name, partitions, ..Default::default() });
+        let coordinator = attempt.group_coordinator(group)?;
+        let request = OffsetCommitRequest { group_id: group.to_owned(), topics, ..Default::default() };
+        let response: OffsetCommitResponse = attempt.send(Some(&coordinator), request)?;
+        response.topics.iter().flat_map(|topic| &topic.partitions).try_for_each(|entry| check(entry.error_code, None))
+    })
+}

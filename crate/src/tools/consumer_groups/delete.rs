@@ -1,0 +1,113 @@
+//! `kafka-consumer-groups --delete` and `--delete-offsets`.
+
+use super::reset::listed_partitions;
+use super::{MISSING, print_error, selected_groups};
+use crate::client::topics::indexes_by_topic;
+use crate::node::TopicPartition;
+use crate::ordered::BTreeSet;
+use crate::tools::admin::{Admin, PartitionResults, check, result, retry_if_possible};
+use crate::tools::console::{Step, catch};
+use crate::tools::java::{self, hash_order};
+use crate::tools::options::Options;
+use crate::tools::table::{Width, join, row, spaced};
+use crate::wire::messages::delete_groups::{DeleteGroupsRequest, DeleteGroupsResponse};
+use crate::wire::messages::offset_delete::{
+    OffsetDeleteRequest, OffsetDeleteRequestPartition, OffsetDeleteRequestTopic, OffsetDeleteResponse,
+};
+
+pub fn delete_groups(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
+    let ids = selected_groups(options, admin)?;
+    let results = admin.call("deleteConsumerGroups", |attempt| {
+        let mut results = Vec::new();
+        for (coordinator, groups_names) in attempt.group_coordinators(&ids)? {
+            let request = DeleteGroupsRequest { groups_names, ..Default::default() };
+            for group in attempt.send::<DeleteGroupsResponse>(Some(&coordinator), request)?.results {
+                retry_if_possible(group.error_code)?;
+                results.push((group.group_id, result(group.error_code, None).err()));
+            }
+        }
+        Ok(results)
+    })?;
+    let results = hash_order(results, |(id, _)| id);
+    let deleted = join(results.iter().filter(|(_, failure)| failure.is_none()).map(|(id, _)| format!("'{id}'")), ", ");
+    if results.iter().all(|(_, failure)| failure.is_none()) {
+        admin.console.println(format!("Deletion of requested consumer groups ({deleted}) was successful."));
+        return Ok(());
+    }
+    print_error(admin.console, "Deletion of some consumer groups failed:");
+    for (id, failure) in results.iter().filter_map(|(id, failure)| Some((id, failure.as_ref()?))) {
+        admin.console.println(format!("* Group '{id}' could not be deleted due to: {}", java::to_string(failure)));
+    }
+    if !deleted.is_empty() {
+        admin.console.println(format!("\nThese consumer groups were deleted successfully: {deleted}"));
+    }
+    Ok(())
+}
+
+pub fn delete_offsets(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
+    let group = options.required("group")?;
+    let (mut partitions, mut results) = (BTreeSet::new(), PartitionResults::new());
+    for topic in options.values("topic") {
+        match listed_partitions(topic)? {
+            Some(listed) => partitions.extend(listed),
+            None => match catch(admin.describe_topics(&[topic]))? {
+                Ok(topics) => partitions.extend(topics.iter().flat_map(|topic| topic.topic_partitions())),
+                Err(exception) => {
+                    drop(results.insert(TopicPartition { topic: topic.to_owned(), partition: -1 }, Err(exception)))
+                }
+            },
+        }
+    }
+    match catch(offset_delete(admin, group, &partitions))? {
+        Ok(deleted) => {
+            if deleted.values().all(Result::is_ok) {
+                admin.console.println(format!("Request succeeded for deleting offsets from group {group}."));
+            } else {
+                print_error(admin.console, "Encountered some partition-level error, see the follow-up details.");
+            }
+            results.extend(deleted);
+        }
+        Err(exception) => {
+            print_error(admin.console, &exception.message);
+            results.extend(partitions.into_iter().map(|partition| (partition, Err(exception.clone()))));
+        }
+    }
+    let mut rows = Vec::new();
+    for (TopicPartition { topic, partition }, result) in results {
+        let status = result
+            .map_or_else(|exception| format!("Error: {}", java::to_string(&exception)), |()| "Successful".to_owned());
+        rows.push(row![topic, if partition < 0 { MISSING.to_owned() } else { partition.to_string() }, status]);
+    }
+    rows.sort_by_key(|row| row[..2].concat());
+    let columns = [("TOPIC", Width::AtLeast(15)), ("PARTITION", Width::Fixed(10)), ("STATUS", Width::Fixed(15))];
+    admin.console.println(format!("\n{}", spaced(&columns, &rows)));
+    Ok(())
+}
+
+fn offset_delete(
+    admin: &mut Admin<'_>,
+    group: &str,
+    partitions: &BTreeSet<TopicPartition>,
+) -> Step<PartitionResults<()>> {
+    admin.call("deleteConsumerGroupOffsets", |attempt| {
+        let topics = indexes_by_topic(partitions, |name, indexes| {
+            let entries = indexes
+                .into_iter()
+                .map(|partition_index| OffsetDeleteRequestPartition { partition_index, ..Default::default() });
+            OffsetDeleteRequestTopic { name, partitions: entries.collect(), ..Default::default() }
+        });
+        let coordinator = attempt.group_coordinator(group)?;
+        let request = OffsetDeleteRequest { group_id: group.to_owned(), topics, ..Default::default() };
+        let response: OffsetDeleteResponse = attempt.send(Some(&coordinator), request)?;
+        check(response.error_code, None)?;
+        let results = response.topics.iter().flat_map(|topic| {
+            topic.partitions.iter().map(|entry| {
+                (
+                    TopicPartition { topic: topic.name.clone(), partition: entry.partition_index },
+                    result(entry.error_code, None),
+                )
+            })
+        });
+        Ok(results.collect())
+    })
+}

@@ -1,0 +1,173 @@
+//! `kafka-consumer-groups --describe`.
+
+use super::calls::{self, Group, Member, Offsets};
+use super::{MISSING, print_error, selected_groups, unchecked};
+use crate::client::topics::indexes_by_topic;
+use crate::node::{Address, TopicPartition};
+use crate::ordered::{BTreeMap, BTreeSet};
+use crate::tools::admin::{Admin, LATEST, PartitionResults};
+use crate::tools::console::{Console, Step, rethrow};
+use crate::tools::java;
+use crate::tools::options::Options;
+use crate::tools::table::Width::{AtLeast, Fixed};
+use crate::tools::table::{Width, join, row, spaced};
+
+pub fn describe(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
+    let ids = selected_groups(options, admin)?;
+    let groups = rethrow(calls::describe_groups(admin, &ids), |exception| java::execution(exception).into())?;
+    let groups = groups.into_iter().map(|(id, group)| group.map(|group| (id, group)).map_err(java::execution));
+    let groups: BTreeMap<String, Group> = groups.collect::<Result<_, _>>()?;
+    let verbose = options.has("verbose");
+    if options.has("members") {
+        groups.iter().for_each(|(id, group)| print_members(id, group, verbose, admin.console));
+    } else if options.has("state") {
+        groups.iter().for_each(|(id, group)| print_state(id, group, verbose, admin.console));
+    } else {
+        let mut committed = rethrow(calls::committed_offsets(admin, &ids), unchecked)?;
+        let assigned = groups.values().flat_map(|group| &group.members).flat_map(|member| &member.assignment);
+        let partitions: BTreeSet<_> = assigned.chain(committed.values().flat_map(Offsets::keys)).cloned().collect();
+        let ends = rethrow(admin.list_offsets(&Vec::from_iter(partitions), LATEST), unchecked)?;
+        for (id, group) in &groups {
+            print_offsets(id, group, &committed.remove(id).unwrap_or_default(), &ends, verbose, admin.console);
+        }
+    }
+    Ok(())
+}
+
+/// Comments on the state. Returns whether the group exists.
+fn report_state(id: &str, group: &Group, console: &mut Console) -> bool {
+    match group.state.as_str() {
+        "Dead" => print_error(console, &format!("Consumer group '{id}' does not exist.")),
+        "Empty" => console.eprintln(format!("\nConsumer group '{id}' has no active members.")),
+        "Stable" => {}
+        _ => console.eprintln(format!("\nWarning: Consumer group '{id}' is rebalancing.")),
+    }
+    group.state != "Dead"
+}
+
+fn cell(value: Option<impl ToString>) -> String {
+    value.map_or_else(|| MISSING.to_owned(), |value| value.to_string())
+}
+
+/// The columns whose flag is set.
+fn table(columns: &[(&str, Width, bool)], mut rows: Vec<Vec<String>>) -> String {
+    for row in &mut rows {
+        let mut shown = columns.iter().map(|(.., shown)| *shown);
+        row.retain(|_| shown.next() == Some(true));
+    }
+    let shown: Vec<_> =
+        columns.iter().filter(|(.., shown)| *shown).map(|(header, width, _)| (*header, *width)).collect();
+    format!("\n{}", spaced(&shown, &rows))
+}
+
+fn print_offsets(
+    id: &str,
+    group: &Group,
+    committed: &Offsets,
+    ends: &PartitionResults<i64>,
+    verbose: bool,
+    console: &mut Console,
+) {
+    let row = |partition: &TopicPartition, member: Option<&Member>| {
+        let offset = committed.get(partition).map(|committed| committed.offset);
+        let end = ends.get(partition).and_then(|end| end.clone().ok());
+        row![
+            id,
+            partition.topic,
+            partition.partition,
+            cell(committed.get(partition).and_then(|committed| committed.leader_epoch)),
+            cell(offset),
+            cell(end),
+            cell(offset.zip(end).map(|(offset, end)| end.saturating_sub(offset))),
+            cell(member.map(|member| &member.id)),
+            cell(member.map(|member| &member.host)),
+            cell(member.map(|member| &member.client_id)),
+        ]
+    };
+    let mut members: Vec<&Member> = group.members.iter().collect();
+    members.sort_by_key(|member| std::cmp::Reverse(member.assignment.len()));
+    let assigned: BTreeSet<_> = members.iter().flat_map(|member| &member.assignment).collect();
+    let mut rows = Vec::new();
+    for member in &members {
+        rows.extend(member.assignment.iter().map(|partition| row(partition, Some(member))));
+    }
+    rows.extend(
+        committed.keys().filter(|partition| !assigned.contains(partition)).map(|partition| row(partition, None)),
+    );
+    let columns = [
+        ("GROUP", AtLeast(15), true),
+        ("TOPIC", AtLeast(15), true),
+        ("PARTITION", Fixed(10), true),
+        ("LEADER-EPOCH", Fixed(15), verbose),
+        ("CURRENT-OFFSET", Fixed(15), true),
+        ("LOG-END-OFFSET", Fixed(15), true),
+        ("LAG", Fixed(15), true),
+        ("CONSUMER-ID", AtLeast(15), true),
+        ("HOST", AtLeast(15), true),
+        ("CLIENT-ID", Fixed(0), true),
+    ];
+    if report_state(id, group, console) && !rows.is_empty() {
+        console.println(table(&columns, rows));
+    }
+}
+
+fn assignment_text(partitions: &[TopicPartition]) -> String {
+    let topics = indexes_by_topic(partitions, |topic, indexes| format!("{topic}:{}", join(indexes, ",")));
+    cell((!topics.is_empty()).then(|| topics.join(";")))
+}
+
+fn print_members(id: &str, group: &Group, verbose: bool, console: &mut Console) {
+    report_state(id, group, console);
+    let any = |test: fn(&Member) -> bool| group.members.iter().any(test);
+    let is_migrating = any(|member| member.upgraded == Some(true)) && any(|member| member.upgraded == Some(false));
+    let columns = [
+        ("GROUP", AtLeast(15), true),
+        ("CONSUMER-ID", AtLeast(15), true),
+        ("GROUP-INSTANCE-ID", AtLeast(17), any(|member| !member.instance_id.is_empty())),
+        ("HOST", AtLeast(15), true),
+        ("CLIENT-ID", AtLeast(15), true),
+        // Kafka prints a space after this column even if it is the last.
+        ("#PARTITIONS", Fixed(if verbose { 15 } else { 16 }), true),
+        ("CURRENT-EPOCH", Fixed(15), verbose),
+        ("CURRENT-ASSIGNMENT", AtLeast(20), verbose),
+        ("TARGET-EPOCH", Fixed(15), verbose),
+        ("TARGET-ASSIGNMENT", AtLeast(20), verbose),
+        ("UPGRADED", Fixed(0), verbose && is_migrating),
+    ];
+    let rows = group.members.iter().map(|member| {
+        row![
+            id,
+            member.id,
+            member.instance_id,
+            member.host,
+            member.client_id,
+            member.assignment.len(),
+            cell(member.epoch),
+            assignment_text(&member.assignment),
+            cell(group.target_epoch),
+            assignment_text(&member.target_assignment),
+            cell(member.upgraded),
+        ]
+    });
+    console.println(table(&columns, rows.collect()));
+}
+
+fn print_state(id: &str, group: &Group, verbose: bool, console: &mut Console) {
+    let columns = [
+        ("GROUP", AtLeast(15), true),
+        ("COORDINATOR (ID)", AtLeast(25), true),
+        ("ASSIGNMENT-STRATEGY", Fixed(20), true),
+        ("STATE", Fixed(20), true),
+        ("GROUP-EPOCH", Fixed(15), verbose),
+        ("TARGET-ASSIGNMENT-EPOCH", Fixed(25), verbose),
+        ("#MEMBERS", Fixed(0), true),
+    ];
+    let Address { host, port } = &group.coordinator.address;
+    let coordinator = format!("{host}:{port}  ({})", group.coordinator.id);
+    let assignor = cell(Some(&group.assignor).filter(|assignor| !assignor.is_empty()));
+    let row =
+        row![id, coordinator, assignor, group.state, cell(group.epoch), cell(group.target_epoch), group.members.len()];
+    if report_state(id, group, console) {
+        console.println(table(&columns, vec![row]));
+    }
+}

@@ -1,0 +1,185 @@
+//! kafka-consumer-groups (ConsumerGroupCommand).
+
+mod calls;
+mod delete;
+mod describe;
+mod reset;
+
+use super::admin::Admin;
+use super::console::{Console, Invocation, Step, Stop, catch, rethrow};
+use super::java::{self, hash_order};
+use super::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, CSV, Flag, Options, Usage};
+use super::table::{Width, join, row, spaced};
+use crate::node::Exception;
+use crate::wire::messages::list_groups::ListedGroup;
+
+pub const USAGE: Usage = Usage {
+    name: "consumer-groups",
+    about: "List, describe or delete consumer groups, or reset their offsets.",
+    subcommands: &[],
+    flags: &[
+        BOOTSTRAP_SERVER,
+        Flag("list", "", "List groups."),
+        Flag("describe", "", "Show offsets and lag."),
+        Flag("reset-offsets", "", "Change the offsets of a group without members."),
+        Flag("delete", "", "Delete groups."),
+        Flag("delete-offsets", "", "Delete a group's offsets for --topic."),
+        Flag("validate-regex", "REGEX", "Check a subscription pattern."),
+        Flag("group", "ID...", "The group."),
+        Flag("all-groups", "", "All groups."),
+        Flag("members", "", "With --describe: show the members."),
+        Flag("offsets", "", "With --describe: show the offsets. The default."),
+        Flag("state", "[STATES]", "Show the state. With --list, filter by it."),
+        Flag("type", "[TYPES]", "With --list: show the type, or filter by it."),
+        Flag("verbose", "", "With --describe: add epochs and assignments."),
+        Flag("topic", "NAME[:0,1]...", "The partitions to reset or delete."),
+        Flag("all-topics", "", "Reset every topic of the group."),
+        Flag("to-earliest", "", "Reset to the log start."),
+        Flag("to-latest", "", "Reset to the log end."),
+        Flag("to-current", "", "Reset to the committed offset."),
+        Flag("to-offset", "N", "Reset to this offset."),
+        Flag("shift-by", "N", "Add this to the committed offset."),
+        Flag("to-datetime", "TIME", "Reset to YYYY-MM-DDThh:mm:ss.sss."),
+        Flag("by-duration", "PnDTnHnMnS", "Reset to this long ago."),
+        Flag("from-file", CSV, "Reset to the offsets that --export printed."),
+        Flag("dry-run", "", "Only show the new offsets. The default."),
+        Flag("execute", "", "Commit the new offsets."),
+        Flag("export", "", "Print the new offsets as CSV."),
+        Flag("timeout", "MS", "The timeout of each call. Default: 30000."),
+        COMMAND_CONFIG,
+    ],
+    unsupported: &[],
+};
+
+const ACTIONS: [&str; 6] = ["list", "describe", "delete", "reset-offsets", "delete-offsets", "validate-regex"];
+const STATES: [&str; 7] =
+    ["Dead", "CompletingRebalance", "Empty", "Stable", "Assigning", "Reconciling", "PreparingRebalance"];
+const TYPES: [&str; 2] = ["Consumer", "Classic"];
+const MISSING: &str = "-";
+
+pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
+    let options = &invocation.options;
+    admin.timeout_ms = Some(options.number("timeout")?.unwrap_or(30_000));
+    let result = match validate(options)? {
+        "list" => list(options, admin),
+        "describe" => describe::describe(options, admin),
+        "delete" => delete::delete_groups(options, admin),
+        "reset-offsets" => reset::reset(invocation, admin),
+        "delete-offsets" => delete::delete_offsets(options, admin),
+        _ => {
+            let regex = options.required("validate-regex")?;
+            let verdict =
+                regex_lite::Regex::new(regex).map_or_else(|error| format!("invalid: {error}"), |_| "valid".to_owned());
+            admin.console.println(format!("The regular expression `{regex}` is {verdict}."));
+            Ok(())
+        }
+    };
+    // Kafka's tool exits with 0 after such a failure.
+    if let Err(exception) = catch(result)? {
+        print_error(admin.console, &format!("Executing consumer group command failed due to {}", exception.message));
+        admin.console.eprintln(java::stack_trace(&exception));
+    }
+    Ok(())
+}
+
+/// Returns the action.
+fn validate(options: &Options) -> Step<&'static str> {
+    if !options.has("validate-regex") {
+        options.required("bootstrap-server")?;
+    }
+    let [action] = options.among(&ACTIONS)[..] else {
+        return Err(format!("Command must include exactly one action: --{}", ACTIONS.join(", --")).into());
+    };
+    if matches!(action, "describe" | "delete" | "reset-offsets") && !options.has("group") && !options.has("all-groups")
+    {
+        return Err(format!("Option [{action}] takes one of these options: [group], [all-groups]").into());
+    }
+    match action {
+        "describe" if options.among(&["members", "offsets", "state"]).len() > 1 => {
+            return Err("Option [describe] takes at most one of these options: [members], [offsets], [state]".into());
+        }
+        "describe" if options.value("state").is_some() => {
+            return Err("Option [describe] does not take a value for [state]".into());
+        }
+        "delete" if options.has("topic") => {
+            return Err("The consumer does not support topic-specific offset deletion from a consumer group.".into());
+        }
+        "delete-offsets" if options.values("group").len() != 1 || !options.has("topic") => {
+            return Err("Option [delete-offsets] takes the following options: [group], [topic]".into());
+        }
+        _ => {}
+    }
+    let only_with: [(&[&str], &[&str]); 7] = [
+        (&["group"], &["describe", "delete", "reset-offsets", "delete-offsets"]),
+        (&["topic"], &["reset-offsets", "delete-offsets"]),
+        (&["members", "offsets", "verbose"], &["describe"]),
+        (&["state"], &["describe", "list"]),
+        (&["type"], &["list"]),
+        (&["all-topics", "dry-run", "export"], &["reset-offsets"]),
+        (&reset::SCENARIOS, &["reset-offsets"]),
+    ];
+    for (flags, _) in only_with.iter().filter(|(_, actions)| !actions.contains(&action)) {
+        flags.iter().try_for_each(|flag| options.exclude(flag, &[action]))?;
+    }
+    options.exclude("group", &["all-groups"])?;
+    Ok(action)
+}
+
+fn print_error(console: &mut Console, message: &str) {
+    console.println(format!("\nError: {message}"));
+}
+
+/// What Kafka's tool throws when a call fails inside a stream.
+fn unchecked(exception: Exception) -> Stop {
+    Stop::Throw(java::wrap("RuntimeException", java::execution(exception)))
+}
+
+fn consumer_groups(admin: &mut Admin<'_>) -> Step<Vec<ListedGroup>> {
+    let mut groups = rethrow(admin.list_groups(), unchecked)?;
+    groups.retain(|group| matches!(group.protocol_type.as_str(), "consumer" | ""));
+    Ok(hash_order(groups, |group| &group.group_id))
+}
+
+/// `--group` or `--all-groups`.
+fn selected_groups(options: &Options, admin: &mut Admin<'_>) -> Step<Vec<String>> {
+    if options.has("all-groups") {
+        return Ok(consumer_groups(admin)?.into_iter().map(|group| group.group_id).collect());
+    }
+    let groups: crate::ordered::BTreeSet<&str> = options.values("group").into_iter().collect();
+    Ok(groups.into_iter().map(str::to_owned).collect())
+}
+
+/// Kafka's spelling of a state or type.
+fn canonical(known: &[&'static str], name: &str) -> Option<&'static str> {
+    known.iter().copied().find(|known| known.eq_ignore_ascii_case(name.trim()))
+}
+
+fn list(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
+    let filter = |flag, known: &[&'static str], label: &str| {
+        let list = options.value(flag).unwrap_or_default();
+        let names: Option<Vec<_>> = list.split_terminator(',').map(|name| canonical(known, name)).collect();
+        names.ok_or_else(|| format!("Invalid {label} list '{list}'. Valid {flag}s are: {}", join(known, ", ")))
+    };
+    let (states, types) = (filter("state", &STATES, "state")?, filter("type", &TYPES, "types")?);
+    let mut rows = Vec::new();
+    for group in consumer_groups(admin)? {
+        let state = canonical(&STATES, &group.group_state).unwrap_or("Unknown");
+        let group_type = canonical(&TYPES, &group.group_type).unwrap_or("Unknown");
+        if (states.is_empty() || states.contains(&state)) && (types.is_empty() || types.contains(&group_type)) {
+            let mut row = row![group.group_id];
+            row.extend(options.has("type").then(|| group_type.to_owned()));
+            row.extend(options.has("state").then(|| state.to_owned()));
+            rows.push(row);
+        }
+    }
+    let width = rows.iter().map(|row| row[0].encode_utf16().count()).fold(15, usize::max) + 10;
+    let mut columns = vec![("GROUP", Width::Fixed(width))];
+    columns.extend(options.has("type").then_some(("TYPE", Width::Fixed(20))));
+    columns.extend(options.has("state").then_some(("STATE", Width::Fixed(20))));
+    if columns.len() > 1 {
+        admin.console.println(spaced(&columns, &rows));
+    } else {
+        rows.iter().for_each(|row| admin.console.println(&row[0]));
+    }
+    Ok(())
+}

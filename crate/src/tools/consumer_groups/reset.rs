@@ -1,0 +1,240 @@
+//! `kafka-consumer-groups --reset-offsets` (OffsetsUtils).
+
+use super::calls::{self, Offsets};
+use super::{print_error, selected_groups, unchecked};
+use crate::client::config::consumer::duration_ms;
+use crate::client::topics::display;
+use crate::node::{Exception, TopicPartition};
+use crate::ordered::{BTreeMap, BTreeSet};
+use crate::tools::admin::{Admin, EARLIEST, LATEST};
+use crate::tools::console::{Invocation, Step, Stop, rethrow};
+use crate::tools::datetime;
+use crate::tools::java::hash_order;
+use crate::tools::options::Options;
+use crate::tools::table::{Width, join, row, spaced};
+
+pub const SCENARIOS: [&str; 8] =
+    ["to-offset", "to-datetime", "by-duration", "to-earliest", "to-latest", "to-current", "shift-by", "from-file"];
+
+type Plan = BTreeMap<TopicPartition, i64>;
+
+pub fn reset(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
+    let options = &invocation.options;
+    let scenario = validate(options, admin)?;
+    let ids = selected_groups(options, admin)?;
+    let groups = rethrow(calls::describe_groups(admin, &ids), unchecked)?;
+    let mut rows = Vec::new();
+    for (id, group) in hash_order(groups, |(id, _)| id) {
+        match group.map(|group| group.state) {
+            Ok(state) if state != "Empty" && state != "Dead" => {
+                let message = format!(
+                    "Assignments can only be reset if the group '{id}' is inactive, but the current state is {state}."
+                );
+                print_error(admin.console, &message);
+                continue;
+            }
+            Err(exception) if exception.class != "GroupIdNotFoundException" => return Err(unchecked(exception)),
+            _ => {}
+        }
+        let plan = plan(invocation, scenario, &id, admin)?;
+        if options.has("execute") && !plan.is_empty() {
+            calls::alter_offsets(admin, &id, &plan)?;
+        }
+        let plan = hash_order(plan, |(partition, _)| partition);
+        rows.extend(plan.iter().map(|(partition, offset)| row![id, partition.topic, partition.partition, offset]));
+    }
+    let columns = [
+        ("GROUP", Width::AtLeast(15)),
+        ("TOPIC", Width::AtLeast(15)),
+        ("PARTITION", Width::Fixed(10)),
+        ("NEW-OFFSET", Width::Fixed(0)),
+    ];
+    let first_exported = usize::from(options.values("group").len() == 1);
+    admin.console.println(match (options.has("export"), ids.is_empty()) {
+        (false, false) => format!("\n{}", spaced(&columns, &rows)),
+        _ => join(rows.iter().map(|row| row[first_exported..].join(",") + "\n"), ""),
+    });
+    Ok(())
+}
+
+/// Returns the scenario.
+fn validate(options: &Options, admin: &mut Admin<'_>) -> Step<&'static str> {
+    match options.among(&["execute", "dry-run"]).len() {
+        0 => admin.console.eprintln(
+            "WARN: No action will be performed as the --execute option is missing. In version 5.0, this command will \
+             require either --dry-run or --execute to be specified. You should add the --dry-run option explicitly if \
+             you are scripting this command and want to keep the current default behavior without prompting.",
+        ),
+        1 => {}
+        _ => return Err("Option [reset-offsets] only accepts one of [execute] and [dry-run]".into()),
+    }
+    let Some(&scenario) = options.among(&SCENARIOS).first() else {
+        return Err(format!(
+            "Option '[reset-offsets]' requires one of the following scenarios: [[{}]]",
+            SCENARIOS.join("], [")
+        )
+        .into());
+    };
+    options.exclude(scenario, &SCENARIOS)?;
+    if options.among(&["all-topics", "topic", "from-file"]).is_empty() {
+        return Err("One of the reset scopes should be defined: --all-topics, --topic.".into());
+    }
+    Ok(scenario)
+}
+
+fn plan(invocation: &Invocation, scenario: &str, group: &str, admin: &mut Admin<'_>) -> Step<Plan> {
+    let options = &invocation.options;
+    if scenario == "from-file" {
+        let plan = parse_plan(invocation.text_file("from-file")?, group)?;
+        if plan.is_empty() {
+            print_error(admin.console, &format!("No reset plan for group {group} found"));
+        }
+        return clamp(plan, admin);
+    }
+    let committed =
+        rethrow(calls::committed_offsets(admin, &[group.to_owned()]), unchecked)?.remove(group).unwrap_or_default();
+    let partitions = scope(options, &committed, admin)?;
+    match scenario {
+        "to-earliest" => offsets(&partitions, EARLIEST, admin),
+        "to-latest" => offsets(&partitions, LATEST, admin),
+        "to-current" => {
+            let ends = offsets(&partitions, LATEST, admin)?.into_iter();
+            Ok(ends
+                .map(|(partition, end)| {
+                    (partition.clone(), committed.get(&partition).map_or(end, |current| current.offset))
+                })
+                .collect())
+        }
+        "to-offset" => {
+            let offset: i64 = options.required_number(scenario)?;
+            clamp(partitions.into_iter().map(|partition| (partition, offset)).collect(), admin)
+        }
+        "shift-by" => {
+            let shift = options.required_number(scenario)?;
+            let shifted = partitions.into_iter().map(|partition| match committed.get(&partition) {
+                Some(current) => Ok((partition, current.offset.saturating_add(shift))),
+                None => Err(format!(
+                    "Cannot shift offset for partition {} since there is no current committed offset",
+                    display(&partition)
+                )),
+            });
+            clamp(shifted.collect::<Result<_, _>>()?, admin)
+        }
+        _ => {
+            let text = options.required(scenario)?;
+            let (timestamp, format) = match scenario {
+                "to-datetime" => (datetime::parse(text), "YYYY-MM-DDThh:mm:ss.sss"),
+                _ => (
+                    duration_ms(text).zip(Some(admin.wall_ms()?)).map(|(ago, now)| now.saturating_sub(ago)),
+                    "PnDTnHnMnS",
+                ),
+            };
+            let timestamp = timestamp.ok_or_else(|| {
+                format!("Cannot parse argument '{text}' of option {scenario}. The format is {format}.")
+            })?;
+            at_time(&partitions, timestamp.max(0), admin)
+        }
+    }
+}
+
+/// The partitions of `--topic NAME:0,1`, or `None` for `--topic NAME`.
+pub fn listed_partitions(argument: &str) -> Result<Option<Vec<TopicPartition>>, String> {
+    let Some((topic, list)) = argument.split_once(':') else { return Ok(None) };
+    let partitions = list.split(',').map(|index| match index.parse() {
+        Ok(partition) => Ok(TopicPartition { topic: topic.to_owned(), partition }),
+        Err(_) => Err(format!("Invalid partition '{index}' specified in topic arg '{argument}''")),
+    });
+    partitions.collect::<Result<_, _>>().map(Some)
+}
+
+/// The partitions to reset. All of them exist and have a leader.
+fn scope(options: &Options, committed: &Offsets, admin: &mut Admin<'_>) -> Step<Vec<TopicPartition>> {
+    let mut partitions: BTreeSet<TopicPartition> = BTreeSet::new();
+    let mut whole_topics = Vec::new();
+    if options.has("all-topics") {
+        partitions.extend(committed.keys().cloned());
+    } else {
+        for argument in options.values("topic") {
+            match listed_partitions(argument)? {
+                Some(listed) => partitions.extend(listed),
+                None => whole_topics.push(argument),
+            }
+        }
+    }
+    let names: Vec<&str> =
+        partitions.iter().map(|partition| &*partition.topic).chain(whole_topics.iter().copied()).collect();
+    let mut leaders = BTreeMap::new();
+    for topic in admin.describe_topics(&names)? {
+        leaders.extend(topic.topic_partitions().zip(topic.partitions.iter().map(|partition| partition.leader_id)));
+        partitions.extend(topic.topic_partitions().filter(|_| whole_topics.contains(&&*topic.name)));
+    }
+    for (leader, class, problem) in [
+        (None, "UnknownTopicOrPartitionException", "do not exist"),
+        (Some(&-1), "LeaderNotAvailableException", "have no leader"),
+    ] {
+        let affected = join(partitions.iter().filter(|partition| leaders.get(partition) == leader).map(display), ",");
+        if !affected.is_empty() {
+            return Err(Exception::new(class, format!("The partitions \"{affected}\" {problem}")).into());
+        }
+    }
+    Ok(partitions.into_iter().collect())
+}
+
+fn offsets(partitions: &[TopicPartition], timestamp: i64, admin: &mut Admin<'_>) -> Step<Plan> {
+    let results = rethrow(admin.list_offsets(partitions, timestamp), unchecked)?;
+    results.into_iter().map(|(partition, offset)| Ok((partition, offset.map_err(unchecked)?))).collect()
+}
+
+fn at_time(partitions: &[TopicPartition], timestamp: i64, admin: &mut Admin<'_>) -> Step<Plan> {
+    let mut plan = offsets(partitions, timestamp, admin)?;
+    let without_record =
+        hash_order(partitions.iter().filter(|partition| plan.get(partition) == Some(&-1)).cloned(), |partition| {
+            partition
+        });
+    for TopicPartition { topic, partition } in &without_record {
+        admin.console.println(format!(
+            "\nWarn: Partition {partition} from topic {topic} is empty. Falling back to latest known offset."
+        ));
+    }
+    plan.extend(offsets(&without_record, LATEST, admin)?);
+    Ok(plan)
+}
+
+/// Moves offsets that lie outside the log to its nearest end.
+fn clamp(mut plan: Plan, admin: &mut Admin<'_>) -> Step<Plan> {
+    let partitions: Vec<_> = plan.keys().cloned().collect();
+    let (starts, ends) = (offsets(&partitions, EARLIEST, admin)?, offsets(&partitions, LATEST, admin)?);
+    for (partition, offset) in &mut plan {
+        let (limit, comparison) = match (starts[partition], ends[partition]) {
+            (_, end) if *offset > end => (end, "higher than latest"),
+            (start, _) if *offset < start => (start, "lower than earliest"),
+            _ => continue,
+        };
+        let partition = display(partition);
+        let message = format!(
+            "New offset ({offset}) is {comparison} offset for topic partition {partition}. Value will be set to {limit}"
+        );
+        admin.console.log("WARN", "tools.OffsetsUtils", message);
+        *offset = limit;
+    }
+    Ok(plan)
+}
+
+/// Reads lines of `[GROUP,]TOPIC,PARTITION,OFFSET`. Only a group's name can contain a comma.
+fn parse_plan(csv: &str, group: &str) -> Step<Plan> {
+    let mut plan = Plan::new();
+    for (number, line) in (1..).zip(csv.lines()).filter(|(_, line)| !line.trim().is_empty()) {
+        let mut fields = line.rsplitn(4, ',').map(|field| field.trim().trim_matches('"'));
+        let offset = fields.next().and_then(|offset| offset.parse().ok());
+        let partition = fields.next().and_then(|partition| partition.parse().ok());
+        let (Some(offset), Some(partition), Some(topic)) = (offset, partition, fields.next()) else {
+            return Err(Stop::Error(format!(
+                "Line {number} of --from-file is not [GROUP,]TOPIC,PARTITION,OFFSET: {line}"
+            )));
+        };
+        if fields.next().is_none_or(|named| named == group) {
+            plan.insert(TopicPartition { topic: topic.to_owned(), partition }, offset);
+        }
+    }
+    Ok(plan)
+}

@@ -1,0 +1,53 @@
+//! Converts between Unix time and calendar dates in UTC, with Howard Hinnant's algorithms for days and civil dates.
+
+use regex_lite::Regex;
+
+const DAY_MS: i64 = 86_400_000;
+/// Days in 400 years, and from 0000-03-01 to 1970-01-01.
+const ERA_DAYS: i64 = 146_097;
+const EPOCH_DAYS: i64 = 719_468;
+
+/// `2026-01-31 23:59:59,999`, as log4j prints it.
+pub fn format(wall_ms: i64) -> String {
+    let (days, ms) = (wall_ms.div_euclid(DAY_MS) + EPOCH_DAYS, wall_ms.rem_euclid(DAY_MS));
+    let day_of_era = days.rem_euclid(ERA_DAYS);
+    let year_of_era = (day_of_era - day_of_era / 1460 + day_of_era / 36_524 - day_of_era / 146_096) / 365;
+    let day_of_year = day_of_era - (365 * year_of_era + year_of_era / 4 - year_of_era / 100);
+    let months_since_march = (5 * day_of_year + 2) / 153;
+    let day = day_of_year - (153 * months_since_march + 2) / 5 + 1;
+    let month = (months_since_march + 2) % 12 + 1;
+    let year = year_of_era + days.div_euclid(ERA_DAYS) * 400 + i64::from(month <= 2);
+    let (hour, minute, second) = (ms / 3_600_000, ms / 60_000 % 60, ms / 1000 % 60);
+    format!("{year}-{month:02}-{day:02} {hour:02}:{minute:02}:{second:02},{:03}", ms % 1000)
+}
+
+/// Parses `YYYY-MM-DDThh:mm:ss.sss` with an optional UTC offset (Utils.getDateTime).
+pub fn parse(text: &str) -> Option<i64> {
+    let pattern = r"^(\d{4})-(\d\d)-(\d\d)T(\d\d):(\d\d):(\d\d)\.(\d{1,3})(?:Z|([+-])(\d\d):?(\d\d)?)?$";
+    let captures = Regex::new(pattern).ok()?.captures(text)?;
+    let number = |group| captures.get(group).and_then(|digits| digits.as_str().parse::<i64>().ok()).unwrap_or(0);
+    let [year, month, day, hour, minute, second, ms] = [1, 2, 3, 4, 5, 6, 7].map(number);
+    let year = year - i64::from(month <= 2);
+    let year_of_era = year.rem_euclid(400);
+    let day_of_year = (153 * ((month + 9) % 12) + 2) / 5 + day - 1;
+    let day_of_era = year_of_era * 365 + year_of_era / 4 - year_of_era / 100 + day_of_year;
+    let days = year.div_euclid(400) * ERA_DAYS + day_of_era - EPOCH_DAYS;
+    let local_ms = days * DAY_MS + ((hour * 60 + minute) * 60 + second) * 1000 + ms;
+    let sign = if captures.get(8).is_some_and(|sign| sign.as_str() == "-") { -1 } else { 1 };
+    // A field that is out of range formats as another date.
+    let is_valid = format(local_ms).replace(' ', "T").get(..19) == text.get(..19);
+    is_valid.then(|| local_ms - sign * (number(9) * 60 + number(10)) * 60_000)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn dates_convert_in_both_directions() {
+        assert_eq!(parse("2024-02-29T23:59:58.123"), Some(1_709_251_198_123));
+        assert_eq!(parse("2024-03-01T07:59:58.123+08:00"), Some(1_709_251_198_123));
+        assert_eq!(format(1_709_251_198_123), "2024-02-29 23:59:58,123");
+        assert_eq!(parse("2023-02-29T00:00:00.000"), None);
+    }
+}

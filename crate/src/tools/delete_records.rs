@@ -1,0 +1,69 @@
+//! kafka-delete-records (DeleteRecordsCommand).
+
+use super::admin::{Admin, REQUEST_TIMEOUT_MS};
+use super::console::{Invocation, Step, Stop};
+use super::java::{self, hash_order};
+use super::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, JSON, Usage};
+use super::partitions_json;
+use crate::client::topics::{by_topic, display};
+use crate::node::TopicPartition;
+use crate::ordered::BTreeMap;
+use crate::wire::messages::delete_records::{
+    DeleteRecordsPartition, DeleteRecordsRequest, DeleteRecordsResponse, DeleteRecordsTopic,
+};
+
+pub const USAGE: Usage = Usage {
+    name: "delete-records",
+    about: "Delete the records before an offset.",
+    subcommands: &[],
+    flags: &[
+        BOOTSTRAP_SERVER,
+        Flag("offset-json-file", JSON, r#"A file, or inline: {"partitions":[{"topic":"t","partition":0,"offset":1}]}"#),
+        COMMAND_CONFIG,
+    ],
+    unsupported: &[],
+};
+
+pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
+    invocation.options.required("bootstrap-server")?;
+    let mut offsets: BTreeMap<TopicPartition, i64> = BTreeMap::new();
+    for (partition, entry) in partitions_json::parse(invocation.text_file("offset-json-file")?).map_err(Stop::Error)? {
+        offsets.insert(partition, partitions_json::integer(&entry, "offset").map_err(Stop::Error)?);
+    }
+    admin.console.println("Executing records delete operation");
+    let partitions: Vec<_> = offsets.keys().cloned().collect();
+    let results = admin.call("deleteRecords", |attempt| {
+        attempt.on_leaders(&partitions, |attempt, leader, partitions| {
+            let entries = partitions.iter().map(|partition| {
+                (
+                    partition,
+                    DeleteRecordsPartition {
+                        partition_index: partition.partition,
+                        offset: offsets[partition],
+                        ..Default::default()
+                    },
+                )
+            });
+            let topics =
+                by_topic(entries, |name, partitions| DeleteRecordsTopic { name, partitions, ..Default::default() });
+            let request = DeleteRecordsRequest { topics, timeout_ms: REQUEST_TIMEOUT_MS, ..Default::default() };
+            let response: DeleteRecordsResponse = attempt.send(Some(leader), request)?;
+            let results = response.topics.iter().flat_map(|topic| {
+                topic.partitions.iter().map(|entry| {
+                    let partition = TopicPartition { topic: topic.name.clone(), partition: entry.partition_index };
+                    (partition, entry.error_code, entry.low_watermark)
+                })
+            });
+            Ok(results.collect())
+        })
+    })?;
+    admin.console.println("Records delete operation completed:");
+    for (partition, result) in hash_order(results, |(partition, _)| partition) {
+        let result = result.map_or_else(
+            |exception| format!("error: {}", java::to_string(&exception)),
+            |offset| format!("low_watermark: {offset}"),
+        );
+        admin.console.println(format!("partition: {}\t{result}", display(&partition)));
+    }
+    Ok(())
+}

@@ -1,0 +1,50 @@
+//! A client inside a tool. Its replies go to the tool, and its other effects to the shell.
+
+use std::collections::VecDeque;
+
+use crate::client::Client;
+use crate::node::{At, CallId, Command, Effect, EffectKind, Input, Instant, Node, Reply};
+
+#[derive(Debug, Clone)]
+pub struct Embedded {
+    client: Client,
+    next_call: u64,
+    commands: VecDeque<(CallId, Command)>,
+    replies: VecDeque<(CallId, Reply)>,
+}
+
+impl Embedded {
+    pub fn new(client: Client) -> Embedded {
+        Embedded { client, next_call: 0, commands: VecDeque::new(), replies: VecDeque::new() }
+    }
+
+    /// Queues a command for [`Embedded::next_reply`].
+    pub fn call(&mut self, command: Command) -> CallId {
+        self.next_call += 1;
+        self.commands.push_back((CallId(self.next_call), command));
+        CallId(self.next_call)
+    }
+
+    pub fn handle(&mut self, at: At, input: Input, out: &mut Vec<Effect>) {
+        let first = out.len();
+        self.client.handle(at, input, out);
+        for effect in out.extract_if(first.., |effect| matches!(effect.kind, EffectKind::Reply(..))) {
+            if let EffectKind::Reply(call, reply) = effect.kind {
+                self.replies.push_back((call, reply));
+            }
+        }
+    }
+
+    /// Runs queued commands until there is a reply.
+    pub fn next_reply(&mut self, at: At, out: &mut Vec<Effect>) -> Option<(CallId, Reply)> {
+        while self.replies.is_empty() {
+            let (call, command) = self.commands.pop_front()?;
+            self.handle(at, Input::Command(call, command), out);
+        }
+        self.replies.pop_front()
+    }
+
+    pub fn next_timeout(&self) -> Option<Instant> {
+        self.client.next_timeout()
+    }
+}

@@ -1,0 +1,121 @@
+//! kafka-get-offsets (GetOffsetShell).
+
+use std::ops::Range;
+
+use super::admin::{Admin, LATEST, TopicFilter};
+use super::console::{Invocation, Step, Stop, rethrow};
+use super::java;
+use super::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, Options, Usage};
+use crate::client::topics::display;
+use crate::node::TopicPartition;
+use crate::ordered::BTreeMap;
+
+pub const USAGE: Usage = Usage {
+    name: "get-offsets",
+    about: "Print the offsets of partitions.",
+    subcommands: &[],
+    flags: &[
+        BOOTSTRAP_SERVER,
+        Flag("topic", "REGEX", "The topics. Default: all."),
+        Flag("partitions", "0,1", "The partitions. Default: all."),
+        Flag("topic-partitions", "A:0,B:1-3", "Topics with a partition or a range, instead of the two above."),
+        Flag("time", "TIME", "latest (default), earliest, max-timestamp, or Unix milliseconds."),
+        Flag("exclude-internal-topics", "", "Leave out internal topics."),
+        COMMAND_CONFIG,
+    ],
+    unsupported: &[],
+};
+
+/// The names of the timestamps −1, −2 and so on.
+const TIMES: [&str; 6] =
+    ["latest", "earliest", "max-timestamp", "earliest-local", "latest-tiered", "earliest-pending-upload"];
+
+type Rule = (TopicFilter, Range<i32>);
+
+fn error(message: &str) -> Stop {
+    Stop::Error(format!("Error occurred: {message}"))
+}
+
+pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
+    invocation.options.required("bootstrap-server")?;
+    rethrow(print_offsets(&invocation.options, admin), |exception| error(&java::stack_trace(&exception)))
+}
+
+fn print_offsets(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
+    let (rules, timestamp) = (rules(options)?, timestamp(options)?);
+    let mut partitions = Vec::new();
+    for topic in
+        admin.list_topics()?.iter().filter(|topic| !(topic.is_internal && options.has("exclude-internal-topics")))
+    {
+        let ranges: Vec<_> =
+            rules.iter().filter(|(filter, _)| filter.matches(&topic.name)).map(|(_, range)| range).collect();
+        partitions.extend(
+            topic
+                .topic_partitions()
+                .filter(|partition| ranges.iter().any(|range| range.contains(&partition.partition))),
+        );
+    }
+    if partitions.is_empty() {
+        return Err(error("Could not match any topic-partitions with the specified filters"));
+    }
+    let results = admin.list_offsets(&partitions, timestamp)?.into_iter();
+    let by_name: BTreeMap<_, _> =
+        results.map(|(partition, offset)| (display(&partition), (partition, offset))).collect();
+    for (name, (TopicPartition { topic, partition }, offset)) in by_name {
+        match offset {
+            Ok(-1) => {}
+            Ok(offset) => admin.console.println(format!("{topic}:{partition}:{offset}")),
+            Err(exception) => admin.console.eprintln(format!(
+                "Skip getting offsets for topic-partition {name} due to error: {}",
+                java::to_string(&exception)
+            )),
+        }
+    }
+    Ok(())
+}
+
+fn timestamp(options: &Options) -> Step<i64> {
+    let Some(time) = options.value("time") else { return Ok(LATEST) };
+    let named = || (1..).map(|number: i64| -number).zip(TIMES);
+    named().find(|(_, name)| *name == time).map(|(timestamp, _)| timestamp).or(time.parse().ok()).ok_or_else(|| {
+        let choices: Vec<_> = named().map(|(timestamp, name)| format!("{timestamp} or {name}")).collect();
+        error(&format!(
+            "Malformed time argument {time}. Please use {}, or a specified long format timestamp",
+            choices.join(" / ")
+        ))
+    })
+}
+
+fn rules(options: &Options) -> Step<Vec<Rule>> {
+    let topic = options.value("topic");
+    match (options.value("topic-partitions"), options.value("partitions")) {
+        (Some(rules), None) if topic.is_none() => rules.split(',').map(rule).collect(),
+        (Some(_), _) => Err(error("--topic-partitions cannot be used with --topic or --partitions")),
+        (None, None | Some("")) => Ok(vec![(TopicFilter::new(topic)?, 0..i32::MAX)]),
+        (None, Some(list)) => {
+            let invalid = || {
+                error(&format!(
+                    "--partitions expects a comma separated list of numeric partition ids, but received: {list}"
+                ))
+            };
+            list.split(',').map(|index| Ok((TopicFilter::new(topic)?, single(index).ok_or_else(invalid)?))).collect()
+        }
+    }
+}
+
+fn single(index: &str) -> Option<Range<i32>> {
+    index.parse().ok().map(|index: i32| index..index.saturating_add(1))
+}
+
+/// `TOPIC`, `TOPIC:N` or `TOPIC:FROM-TO`. Each part may be empty, and `TO` is exclusive.
+fn rule(text: &str) -> Step<Rule> {
+    let (topic, partitions) = text.split_once(':').unwrap_or((text, ""));
+    let bound = |text: &str, default| if text.is_empty() { Some(default) } else { text.parse().ok() };
+    let range = match partitions.split_once('-') {
+        Some((from, to)) => bound(from, 0).zip(bound(to, i32::MAX)).map(|(from, to)| from..to),
+        None if partitions.is_empty() => Some(0..i32::MAX),
+        None => single(partitions),
+    };
+    let range = range.ok_or_else(|| error(&format!("Invalid rule specification: {text}")))?;
+    Ok((TopicFilter::new(Some(topic).filter(|topic| !topic.is_empty()))?, range))
+}

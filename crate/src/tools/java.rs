@@ -1,0 +1,71 @@
+//! Java behaviour that shows in the tools' output: exception text and the iteration order of HashMap.
+
+use crate::client::java_hash;
+use crate::node::{Exception, TopicPartition};
+
+/// Throwable.toString.
+pub fn to_string(exception: &Exception) -> String {
+    let package = match exception.class {
+        "IllegalArgumentException" | "IllegalStateException" | "NumberFormatException" | "RuntimeException" => {
+            "java.lang"
+        }
+        "ExecutionException" => "java.util.concurrent",
+        "KafkaException" => "org.apache.kafka.common",
+        "AdminCommandFailedException" | "AdminOperationException" => "org.apache.kafka.tools",
+        "NoOffsetForPartitionException" => "org.apache.kafka.clients.consumer",
+        _ => "org.apache.kafka.common.errors",
+    };
+    let separator = if exception.message.is_empty() { "" } else { ": " };
+    format!("{package}.{}{separator}{}", exception.class, exception.message)
+}
+
+/// Throwable.printStackTrace without the frames, and without causes that the message already quotes.
+pub fn stack_trace(exception: &Exception) -> String {
+    let causes = exception.chain().skip(1).filter(|cause| !exception.message.contains(&cause.message));
+    causes.fold(to_string(exception), |text, cause| format!("{text}\nCaused by: {}", to_string(cause)))
+}
+
+/// `new Class(cause)`.
+pub fn wrap(class: &'static str, cause: Exception) -> Exception {
+    Exception::new(class, to_string(&cause)).caused_by(cause)
+}
+
+/// What `Future.get` throws.
+pub fn execution(cause: Exception) -> Exception {
+    wrap("ExecutionException", cause)
+}
+
+pub trait HashCode {
+    fn hash_code(&self) -> u32;
+}
+
+impl HashCode for String {
+    fn hash_code(&self) -> u32 {
+        java_hash::of_string(self)
+    }
+}
+
+impl HashCode for TopicPartition {
+    fn hash_code(&self) -> u32 {
+        java_hash::of_partition(&self.topic, self.partition)
+    }
+}
+
+/// The order of `new HashMap<>()`.
+pub fn hash_order<T, K: HashCode>(items: impl IntoIterator<Item = T>, key: impl Fn(&T) -> &K) -> Vec<T> {
+    ordered(items.into_iter().collect(), 15, &|item| key(item).hash_code())
+}
+
+/// The order of `new HashMap<>(size)`.
+pub fn presized_hash_order<T, K: HashCode>(items: impl IntoIterator<Item = T>, key: impl Fn(&T) -> &K) -> Vec<T> {
+    ordered(items.into_iter().collect(), 0, &|item| key(item).hash_code())
+}
+
+fn ordered<T>(items: Vec<T>, mask_min: u32, hash: &dyn Fn(&T) -> u32) -> Vec<T> {
+    let mask = java_hash::mask(items.len()).max(mask_min);
+    let mut buckets: Vec<Vec<T>> = (0..=mask).map(|_| Vec::new()).collect();
+    for item in items {
+        buckets[java_hash::bucket(hash(&item), mask) as usize].push(item);
+    }
+    buckets.into_iter().flatten().collect()
+}

@@ -1,0 +1,110 @@
+//! kafka-leader-election (LeaderElectionCommand).
+
+use super::admin::{Admin, REQUEST_TIMEOUT_MS, check, result};
+use super::console::{Invocation, Step, Stop};
+use super::java::{self, hash_order};
+use super::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, JSON, PROPERTIES, Usage};
+use super::partitions_json;
+use super::table::join;
+use crate::client::topics::{display, indexes_by_topic};
+use crate::node::TopicPartition;
+use crate::wire::ErrorCode;
+use crate::wire::messages::elect_leaders::{ElectLeadersRequest, ElectLeadersResponse, TopicPartitions};
+
+pub const USAGE: Usage = Usage {
+    name: "leader-election",
+    about: "Elect the preferred or an unclean leader.",
+    subcommands: &[],
+    flags: &[
+        BOOTSTRAP_SERVER,
+        Flag("election-type", "TYPE", "preferred or unclean. Required."),
+        Flag("topic", "NAME", "The topic."),
+        Flag("partition", "N", "The partition. Required with --topic."),
+        Flag("all-topic-partitions", "", "Every eligible partition."),
+        Flag("path-to-json-file", JSON, r#"A file, or inline: {"partitions":[{"topic":"t","partition":0}]}"#),
+        COMMAND_CONFIG,
+        Flag("admin.config", PROPERTIES, ""),
+    ],
+    unsupported: &[],
+};
+
+const SCOPES: [&str; 3] = ["topic", "all-topic-partitions", "path-to-json-file"];
+
+pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
+    let options = &invocation.options;
+    let missing = join(["bootstrap-server", "election-type"].iter().filter(|flag| !options.has(flag)), ", ");
+    if !missing.is_empty() {
+        return Err(format!("Missing required option(s): {missing}").into());
+    }
+    let type_name = options.required("election-type")?.to_ascii_uppercase();
+    let election_type = match type_name.as_str() {
+        "PREFERRED" => 0,
+        "UNCLEAN" => 1,
+        _ => return Err("The value of --election-type must be preferred or unclean".into()),
+    };
+    let topic_partitions = scope(invocation)?.map(|partitions| {
+        indexes_by_topic(&partitions, |topic, partitions| TopicPartitions { topic, partitions, ..Default::default() })
+    });
+    if invocation.uses_deprecated("admin.config", "command-config")? {
+        admin.console.println(
+            "Option --admin.config has been deprecated and will be removed in a future version. Use --command-config instead.",
+        );
+    }
+    let request =
+        ElectLeadersRequest { election_type, topic_partitions, timeout_ms: REQUEST_TIMEOUT_MS, ..Default::default() };
+    let results = admin.call("electLeaders", |attempt| {
+        let response: ElectLeadersResponse = attempt.send(None, request.clone())?;
+        check(response.error_code, None)?;
+        let results = response.replica_election_results.into_iter().flat_map(|topic| {
+            topic
+                .partition_result
+                .into_iter()
+                .map(move |entry| (TopicPartition { topic: topic.topic.clone(), partition: entry.partition_id }, entry))
+        });
+        Ok(results.collect::<Vec<_>>())
+    })?;
+
+    let with = |test: &dyn Fn(ErrorCode) -> bool| {
+        hash_order(results.iter().filter(|(_, entry)| test(ErrorCode(entry.error_code))), |(partition, _)| partition)
+    };
+    let elected = format!("Successfully completed leader election ({type_name})");
+    for (outcome, text) in
+        [(ErrorCode::NONE, &*elected), (ErrorCode::ELECTION_NOT_NEEDED, "Valid replica already elected")]
+    {
+        let partitions = join(with(&|error| error == outcome).iter().map(|(partition, _)| display(partition)), ", ");
+        if !partitions.is_empty() {
+            admin.console.println(format!("{text} for partitions {partitions}"));
+        }
+    }
+    let failed = with(&|error| error.is_error() && error != ErrorCode::ELECTION_NOT_NEEDED);
+    for (partition, entry) in &failed {
+        if let Err(exception) = result(entry.error_code, entry.error_message.as_deref()) {
+            let (partition, exception) = (display(partition), java::to_string(&exception));
+            admin.console.println(format!(
+                "Error completing leader election ({type_name}) for partition: {partition}: {exception}"
+            ));
+        }
+    }
+    if failed.is_empty() {
+        Ok(())
+    } else {
+        Err(Stop::Error(format!("{} replica(s) could not be elected", failed.len())))
+    }
+}
+
+/// `None` stands for all partitions.
+fn scope(invocation: &Invocation) -> Step<Option<Vec<TopicPartition>>> {
+    let options = &invocation.options;
+    match (&options.among(&SCOPES)[..], options.number("partition")?) {
+        (["topic"], Some(partition)) => {
+            Ok(Some(vec![TopicPartition { topic: options.required("topic")?.to_owned(), partition }]))
+        }
+        (["topic"], None) => Err("Missing required option(s): partition".into()),
+        ([_], Some(_)) => Err("Option partition is only allowed if topic is used".into()),
+        (["all-topic-partitions"], None) => Ok(None),
+        ([file], None) => {
+            Ok(Some(partitions_json::parse(invocation.text_file(file)?).map_err(Stop::Error)?.into_keys().collect()))
+        }
+        _ => Err(format!("One and only one of the following options is required: {}", SCOPES.join(", ")).into()),
+    }
+}

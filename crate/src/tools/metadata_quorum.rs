@@ -1,0 +1,129 @@
+//! kafka-metadata-quorum (MetadataQuorumCommand).
+
+use super::admin::{Admin, check};
+use super::console::{Invocation, Step, Stop};
+use super::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, Usage};
+use super::table::{join, row, tabbed};
+use crate::wire::messages::describe_quorum::{
+    AskedPartition, AskedTopic, DescribeQuorumRequest, DescribeQuorumResponse, Node, PartitionData, ReplicaState,
+};
+
+pub const USAGE: Usage = Usage {
+    name: "metadata-quorum",
+    about: "Describe the KRaft metadata quorum.",
+    subcommands: &[("describe", &["status", "replication", "human-readable"], "Describe the quorum.")],
+    flags: &[
+        BOOTSTRAP_SERVER,
+        Flag("status", "", "Show the leader, voters and observers."),
+        Flag("replication", "", "Show each replica's offset and lag."),
+        Flag("human-readable", "", "With --replication: show ages instead of timestamps."),
+        COMMAND_CONFIG,
+    ],
+    unsupported: &["bootstrap-controller", "add-controller", "remove-controller"],
+};
+
+pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
+    let options = &invocation.options;
+    options.subcommand.ok_or("Missing command: describe")?;
+    match options.among(&["status", "replication", "human-readable"])[..] {
+        [] | ["human-readable"] => {
+            return Err("One of --status or --replication must be specified with describe sub-command".into());
+        }
+        ["status", "replication", ..] => {
+            return Err("Only one of --status or --replication should be specified with describe sub-command".into());
+        }
+        ["status", _] => return Err("The option --human-readable is only supported along with --replication".into()),
+        _ => {}
+    }
+    let (cluster_id, response) = admin.call("describeMetadataQuorum", |attempt| {
+        let cluster_id = attempt.metadata(Some(Default::default()))?.cluster_id.unwrap_or_default();
+        let topic = AskedTopic {
+            topic_name: "__cluster_metadata".to_owned(),
+            partitions: vec![AskedPartition::default()],
+            ..Default::default()
+        };
+        let response: DescribeQuorumResponse =
+            attempt.send(None, DescribeQuorumRequest { topics: vec![topic], ..Default::default() })?;
+        check(response.error_code, response.error_message.as_deref())?;
+        for partition in response.topics.iter().flat_map(|topic| &topic.partitions) {
+            check(partition.error_code, partition.error_message.as_deref())?;
+        }
+        Ok((cluster_id, response))
+    })?;
+    let quorum = response.topics.first().and_then(|topic| topic.partitions.first());
+    let leader =
+        quorum.and_then(|quorum| quorum.current_voters.iter().find(|voter| voter.replica_id == quorum.leader_id));
+    let (quorum, leader) = quorum.zip(leader).ok_or_else(|| Stop::Error("The quorum has no leader.".to_owned()))?;
+    let text = if options.has("status") {
+        status(&cluster_id, quorum, leader, &response.nodes)
+    } else {
+        replication(quorum, leader, options.has("human-readable").then_some(admin.console.wall_ms))
+    };
+    admin.console.println(text);
+    Ok(())
+}
+
+fn status(cluster_id: &str, quorum: &PartitionData, leader: &ReplicaState, nodes: &[Node]) -> String {
+    let slowest = quorum.current_voters.iter().min_by_key(|voter| voter.log_end_offset).unwrap_or(leader);
+    let lag_ms = match (leader.last_caught_up_timestamp, slowest.last_caught_up_timestamp) {
+        _ if slowest.replica_id == leader.replica_id => 0,
+        (-1, _) | (_, -1) => -1,
+        (leader, slowest) => leader.saturating_sub(slowest),
+    };
+    let replicas = |replicas: &[ReplicaState]| {
+        format!("[{}]", join(replicas.iter().map(|replica| replica_json(replica, nodes)), ", "))
+    };
+    let lines = [
+        ("ClusterId:", cluster_id.to_owned()),
+        ("LeaderId:", quorum.leader_id.to_string()),
+        ("LeaderEpoch:", quorum.leader_epoch.to_string()),
+        ("HighWatermark:", quorum.high_watermark.to_string()),
+        ("MaxFollowerLag:", leader.log_end_offset.saturating_sub(slowest.log_end_offset).to_string()),
+        ("MaxFollowerLagTimeMs:", lag_ms.to_string()),
+        ("CurrentVoters:", replicas(&quorum.current_voters)),
+        ("CurrentObservers:", replicas(&quorum.observers)),
+    ];
+    join(lines.map(|(label, value)| format!("{label:24}{value}")), "\n")
+}
+
+fn replica_json(replica: &ReplicaState, nodes: &[Node]) -> String {
+    let mut fields = vec![format!("\"id\": {}", replica.replica_id)];
+    if !replica.replica_directory_id.is_zero() {
+        fields.push(format!("\"directoryId\": \"{}\"", replica.replica_directory_id));
+    }
+    let listeners = nodes.iter().filter(|node| node.node_id == replica.replica_id).flat_map(|node| &node.listeners);
+    let endpoints =
+        join(listeners.map(|listener| format!("\"{}://{}:{}\"", listener.name, listener.host, listener.port)), ", ");
+    if !endpoints.is_empty() {
+        fields.push(format!("\"endpoints\": [{endpoints}]"));
+    }
+    format!("{{{}}}", fields.join(", "))
+}
+
+/// With `now_ms`, timestamps are shown as ages.
+fn replication(quorum: &PartitionData, leader: &ReplicaState, now_ms: Option<i64>) -> String {
+    let time = |timestamp: i64| match now_ms {
+        Some(now_ms) if timestamp >= 0 => format!("{} ms ago", now_ms - timestamp),
+        _ => timestamp.to_string(),
+    };
+    let followers = quorum.current_voters.iter().filter(|voter| voter.replica_id != leader.replica_id);
+    let replicas = [(leader, "Leader")].into_iter().chain(followers.map(|voter| (voter, "Follower")));
+    let rows =
+        replicas.chain(quorum.observers.iter().map(|observer| (observer, "Observer"))).map(|(replica, status)| {
+            let lag = leader.log_end_offset.saturating_sub(replica.log_end_offset);
+            let [fetched, caught_up] = [replica.last_fetch_timestamp, replica.last_caught_up_timestamp].map(time);
+            row![
+                replica.replica_id,
+                replica.replica_directory_id,
+                replica.log_end_offset,
+                lag,
+                fetched,
+                caught_up,
+                status
+            ]
+        });
+    tabbed(
+        &["NodeId", "DirectoryId", "LogEndOffset", "Lag", "LastFetchTimestamp", "LastCaughtUpTimestamp", "Status"],
+        rows.collect(),
+    )
+}

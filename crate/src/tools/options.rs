@@ -1,0 +1,196 @@
+//! Parses arguments as jopt-simple, the parser of Kafka's tools, does: `--flag value`, `--flag=value` and unique prefixes.
+
+use std::str::FromStr;
+
+use super::FileKind;
+
+/// Placeholders that mark a flag's value as the path of a file.
+pub const PROPERTIES: &str = "PROPERTIES-FILE";
+pub const JSON: &str = "JSON-FILE";
+pub const CSV: &str = "CSV-FILE";
+
+/// Name, placeholder and help. The placeholder is empty for a switch, in brackets if the value is optional, and ends in
+/// `...` if the flag may be repeated. A flag without help is a deprecated spelling and is not listed.
+#[derive(Debug, Clone, Copy)]
+pub struct Flag(pub &'static str, pub &'static str, pub &'static str);
+
+pub const BOOTSTRAP_SERVER: Flag = Flag("bootstrap-server", "HOST:PORT", "The brokers to connect to. Required.");
+pub const COMMAND_CONFIG: Flag = Flag("command-config", PROPERTIES, "Client configuration.");
+const COMMON: [Flag; 2] = [Flag("help", "", "Print this help."), Flag("version", "", "Print the version.")];
+
+/// Flags that older tutorials use, and their replacements.
+const REMOVED: [(&str, &str); 4] = [
+    ("zookeeper", "Kafka 4 has no ZooKeeper. Use --bootstrap-server localhost:9092 instead."),
+    ("broker-list", "Use --bootstrap-server instead."),
+    ("whitelist", "Use --include instead."),
+    ("new-consumer", "Remove it: there is only one consumer."),
+];
+
+#[derive(Debug)]
+pub struct Usage {
+    pub name: &'static str,
+    pub about: &'static str,
+    /// Name, the flags that it takes, and help.
+    pub subcommands: &'static [(&'static str, &'static [&'static str], &'static str)],
+    pub flags: &'static [Flag],
+    /// Flags and subcommands that Kafka's tool has and this one lacks.
+    pub unsupported: &'static [&'static str],
+}
+
+impl Usage {
+    fn all_flags(&self) -> impl Iterator<Item = &'static Flag> + use<> {
+        self.flags.iter().chain(&COMMON)
+    }
+
+    pub fn words(&self) -> Vec<String> {
+        let subcommands = self.subcommands.iter().map(|(name, ..)| (*name).to_owned());
+        subcommands.chain(self.all_flags().map(|Flag(name, ..)| format!("--{name}"))).collect()
+    }
+
+    pub fn help(&self) -> String {
+        let subcommands = self.subcommands.iter().map(|(name, _, help)| ((*name).to_owned(), *help));
+        let flags = self.all_flags().map(|Flag(name, value, help)| (format!("--{name} {value}"), *help));
+        let rows: Vec<_> = subcommands.chain(flags).filter(|(_, help)| !help.is_empty()).collect();
+        let width = rows.iter().map(|(left, _)| left.len()).max().unwrap_or(0);
+        let rows: String = rows.iter().map(|(left, help)| format!("  {left:width$}  {help}\n")).collect();
+        format!("{}\n\n{rows}", self.about)
+    }
+
+    fn find(&self, name: &str) -> Result<&'static Flag, String> {
+        if let Some(flag) = self.all_flags().find(|flag| flag.0 == name) {
+            return Ok(flag);
+        }
+        if self.unsupported.contains(&name) {
+            return Err(format!("--{name} is an option of Kafka's tool that steplog does not support."));
+        }
+        let candidates: Vec<_> = self.all_flags().filter(|flag| flag.0.starts_with(name)).collect();
+        let hint = match (candidates.as_slice(), REMOVED.iter().find(|(removed, _)| *removed == name)) {
+            ([flag], _) => return Ok(flag),
+            (_, Some((_, hint))) => format!("\n{hint}"),
+            ([], None) => {
+                let nearest = self.all_flags().map(|flag| (strsim::levenshtein(flag.0, name), flag.0)).min();
+                let nearest = nearest.filter(|(distance, _)| *distance <= 2);
+                nearest.map(|(_, name)| format!("\nDid you mean --{name}?")).unwrap_or_default()
+            }
+            (several, None) => {
+                let names: Vec<_> = several.iter().map(|flag| format!("--{}", flag.0)).collect();
+                format!("\nDid you mean {}?", names.join(" or "))
+            }
+        };
+        Err(format!("{name} is not a recognized option{hint}"))
+    }
+}
+
+/// Parsed arguments. Every error is a message for the user.
+#[derive(Debug, Clone)]
+pub struct Options {
+    pub subcommand: Option<&'static str>,
+    given: Vec<(&'static Flag, Option<String>)>,
+}
+
+impl Options {
+    pub fn parse(usage: &Usage, args: &[String]) -> Result<Options, String> {
+        let mut options = Options { subcommand: None, given: Vec::new() };
+        let mut args = args.iter().peekable();
+        while let Some(arg) = args.next() {
+            let Some(name) = arg.strip_prefix("--").or(arg.strip_prefix('-')).filter(|name| !name.is_empty()) else {
+                options.set_subcommand(usage, arg)?;
+                continue;
+            };
+            let (name, attached) = name.split_once('=').map_or((name, None), |(name, value)| (name, Some(value)));
+            let flag @ Flag(name, placeholder, _) = usage.find(name)?;
+            let value = match (attached, *placeholder) {
+                (Some(_), "") => return Err(format!("Option {name} does not take an argument")),
+                (Some(value), _) => Some(value.to_owned()),
+                (None, "") => None,
+                (None, optional) if optional.starts_with('[') => args.next_if(|next| !next.starts_with('-')).cloned(),
+                (None, _) => Some(args.next().ok_or_else(|| format!("Option {name} requires an argument"))?.clone()),
+            };
+            if value.is_some() && options.has(name) && !placeholder.ends_with("...") {
+                return Err(format!("Found multiple arguments for option {name}, but you asked for only one"));
+            }
+            options.given.push((flag, value));
+        }
+        options.check_subcommand_flags(usage)?;
+        Ok(options)
+    }
+
+    fn set_subcommand(&mut self, usage: &Usage, word: &str) -> Result<(), String> {
+        match usage.subcommands.iter().find(|(name, ..)| *name == word) {
+            Some((name, ..)) if self.subcommand.is_none() => {
+                self.subcommand = Some(name);
+                Ok(())
+            }
+            _ if usage.unsupported.contains(&word) => Err(format!("steplog does not support '{word}'.")),
+            _ => Err(format!("Unexpected argument '{word}'")),
+        }
+    }
+
+    fn check_subcommand_flags(&self, usage: &Usage) -> Result<(), String> {
+        let Some((name, own, _)) = usage.subcommands.iter().find(|(name, ..)| Some(*name) == self.subcommand) else {
+            return Ok(());
+        };
+        let mut of_subcommands = usage.subcommands.iter().flat_map(|(_, flags, _)| *flags);
+        match of_subcommands.find(|flag| self.has(flag) && !own.contains(flag)) {
+            Some(flag) => Err(format!("--{flag} is not an option of '{name}'")),
+            None => Ok(()),
+        }
+    }
+
+    pub fn files(&self) -> Vec<(FileKind, String)> {
+        let files = self.given.iter().filter_map(|(flag, value)| match (flag.1, value.clone()?) {
+            (PROPERTIES, path) => Some((FileKind::Properties, path)),
+            (JSON | CSV, path) if !is_inline_json(&path) => Some((FileKind::Text, path)),
+            _ => None,
+        });
+        files.collect()
+    }
+
+    pub fn has(&self, name: &str) -> bool {
+        self.given.iter().any(|(flag, _)| flag.0 == name)
+    }
+
+    /// Those of `names` that are given.
+    pub fn among<'n>(&self, names: &[&'n str]) -> Vec<&'n str> {
+        names.iter().copied().filter(|name| self.has(name)).collect()
+    }
+
+    pub fn values(&self, name: &str) -> Vec<&str> {
+        self.given.iter().filter(|(flag, _)| flag.0 == name).filter_map(|(_, value)| value.as_deref()).collect()
+    }
+
+    pub fn value(&self, name: &str) -> Option<&str> {
+        self.values(name).pop()
+    }
+
+    pub fn required(&self, name: &str) -> Result<&str, String> {
+        self.value(name).ok_or_else(|| missing(name))
+    }
+
+    pub fn number<T: FromStr>(&self, name: &str) -> Result<Option<T>, String> {
+        let parse =
+            |value: &str| value.parse().map_err(|_| format!("Cannot parse argument '{value}' of option {name}"));
+        self.value(name).map(parse).transpose()
+    }
+
+    pub fn required_number<T: FromStr>(&self, name: &str) -> Result<T, String> {
+        self.number(name)?.ok_or_else(|| missing(name))
+    }
+
+    /// Fails if `name` is given together with one of `others`.
+    pub fn exclude(&self, name: &str, others: &[&str]) -> Result<(), String> {
+        match self.among(others).into_iter().find(|other| *other != name && self.has(name)) {
+            Some(other) => Err(format!("Option \"[{name}]\" can't be used with option \"[{other}]\"")),
+            None => Ok(()),
+        }
+    }
+}
+
+fn missing(name: &str) -> String {
+    format!("Missing required argument \"[{name}]\"")
+}
+
+/// The page has no files, so JSON may stand in place of its file's path.
+pub fn is_inline_json(value: &str) -> bool {
+    value.trim_start().starts_with('{')
+}

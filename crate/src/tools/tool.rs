@@ -1,0 +1,162 @@
+//! What all tools share as nodes: starting, warnings about unreachable brokers, interrupts and exiting.
+
+use super::admin::{Main, Script};
+use super::console::{Console, INTERRUPTED, Invocation, Step, Stop};
+use super::console_consumer::ConsoleConsumer;
+use super::console_producer::ConsoleProducer;
+use super::options::Options;
+use super::{Environment, ToolKind};
+use super::{
+    configs, consumer_groups, delete_records, get_offsets, leader_election, metadata_quorum, topics, transactions,
+};
+use crate::node::{
+    Address, At, CallId, Command, ConnId, ConnectToken, ConsoleInput, ConsoleOutput, Effect, EffectKind, Input,
+    Instant, Node, Note, OpenedBy, Outbox, Reply,
+};
+use crate::ordered::{BTreeMap, BTreeSet};
+
+#[derive(Debug, Clone)]
+enum State {
+    New { args: Vec<String>, environment: Environment },
+    Script(Box<Script>),
+    Producer(Box<ConsoleProducer>),
+    Consumer(Box<ConsoleConsumer>),
+    Exited,
+}
+
+/// One run of a command-line tool.
+#[derive(Debug, Clone)]
+pub struct Tool {
+    kind: ToolKind,
+    state: State,
+    interrupted: bool,
+    connecting: BTreeMap<ConnectToken, Address>,
+    connections: BTreeSet<ConnId>,
+}
+
+impl Tool {
+    /// Errors in the arguments are printed when the tool starts.
+    pub fn new(kind: ToolKind, args: &[String], environment: Environment) -> Tool {
+        let state = State::New { args: args.to_vec(), environment };
+        Tool { kind, state, interrupted: false, connecting: BTreeMap::new(), connections: BTreeSet::new() }
+    }
+
+    /// What a terminal shows in front of a line of input.
+    pub fn prompt(&self) -> &'static str {
+        if matches!(&self.state, State::Producer(producer) if producer.reads_input()) { ">" } else { "" }
+    }
+
+    fn start(kind: ToolKind, args: &[String], environment: Environment, console: &mut Console) -> Step<State> {
+        let options = Options::parse(kind.usage(), args)?;
+        let help = kind.usage().help();
+        if args.is_empty() {
+            return Err(Stop::Error(help.trim_end().to_owned()));
+        }
+        if options.has("help") || options.has("version") {
+            let version = concat!("4.3.0 (steplog ", env!("CARGO_PKG_VERSION"), ")");
+            console.println(if options.has("help") { help.trim_end() } else { version });
+            console.exit(0);
+            return Ok(State::Exited);
+        }
+        let invocation = Invocation { args: args.to_vec(), options, environment };
+        let main: Main = match kind {
+            ToolKind::ConsoleProducer => {
+                return Ok(State::Producer(Box::new(ConsoleProducer::new(&invocation, console)?)));
+            }
+            ToolKind::ConsoleConsumer => {
+                return Ok(State::Consumer(Box::new(ConsoleConsumer::new(&invocation, console)?)));
+            }
+            ToolKind::Topics => topics::main,
+            ToolKind::ConsumerGroups => consumer_groups::main,
+            ToolKind::Configs => configs::main,
+            ToolKind::GetOffsets => get_offsets::main,
+            ToolKind::Transactions => transactions::main,
+            ToolKind::LeaderElection => leader_election::main,
+            ToolKind::DeleteRecords => delete_records::main,
+            ToolKind::MetadataQuorum => metadata_quorum::main,
+        };
+        Ok(State::Script(Box::new(Script::new(main, invocation))))
+    }
+
+    /// Returns the address if the input is a failed connection attempt.
+    fn track_input(&mut self, input: &Input) -> Option<Address> {
+        match input {
+            Input::Opened { conn, by: OpenedBy::Connect(token), .. } => {
+                self.connecting.remove(token);
+                self.connections.insert(*conn);
+            }
+            Input::Closed { conn, .. } => drop(self.connections.remove(conn)),
+            Input::ConnectFailed { token, .. } => return self.connecting.remove(token),
+            _ => {}
+        }
+        None
+    }
+
+    fn track_effect(&mut self, effect: &EffectKind, unreachable: Option<&Address>, console: &mut Console) {
+        match (effect, unreachable) {
+            (EffectKind::Connect { token, address }, _) => drop(self.connecting.insert(*token, address.clone())),
+            (EffectKind::Close(conn), _) => drop(self.connections.remove(conn)),
+            (EffectKind::Note(Note::ConnectionFailed { node_id, .. }), Some(Address { host, port })) => {
+                let client = match self.kind {
+                    ToolKind::ConsoleProducer => "Producer",
+                    ToolKind::ConsoleConsumer => "Consumer",
+                    _ => "AdminClient",
+                };
+                let message = format!(
+                    "[{client}] Connection to node {node_id} ({host}:{port}) could not be established. Node may not be \
+                     available."
+                );
+                console.log("WARN", "clients.NetworkClient", message);
+            }
+            _ => {}
+        }
+    }
+}
+
+impl Node for Tool {
+    fn handle(&mut self, at: At, input: Input, out: &mut Vec<Effect>) {
+        let mut console = Console::new(at.now.wall_ms);
+        let unreachable = self.track_input(&input);
+        if let State::New { args, environment } = &self.state {
+            self.state = Tool::start(self.kind, args, environment.clone(), &mut console).unwrap_or_else(|stop| {
+                console.stop(stop);
+                State::Exited
+            });
+        }
+        let interrupt = matches!(input, Input::Command(_, Command::Console(ConsoleInput::Interrupt)));
+        let first_effect = out.len();
+        match &mut self.state {
+            State::New { .. } | State::Exited => {}
+            State::Script(_) if interrupt => console.exit(INTERRUPTED),
+            _ if interrupt && self.interrupted => console.exit(INTERRUPTED),
+            State::Script(script) => script.handle(at, input, &mut console, out),
+            State::Producer(producer) => producer.handle(at, input, &mut console, out),
+            State::Consumer(consumer) => consumer.handle(at, input, &mut console, out),
+        }
+        self.interrupted |= interrupt;
+        for effect in &out[first_effect..] {
+            self.track_effect(&effect.kind, unreachable.as_ref(), &mut console);
+        }
+        let exit = console.output.iter().position(|output| matches!(output, ConsoleOutput::Exit(_)));
+        if let Some(index) = exit {
+            console.output.truncate(index + 1);
+            self.state = State::Exited;
+        }
+        let mut outbox = Outbox::new(at, out);
+        if matches!(self.state, State::Exited) {
+            std::mem::take(&mut self.connections).into_iter().for_each(|conn| outbox.emit(EffectKind::Close(conn)));
+        }
+        for output in console.output {
+            outbox.emit(EffectKind::Reply(CallId::NONE, Reply::Console(output)));
+        }
+    }
+
+    fn next_timeout(&self) -> Option<Instant> {
+        match &self.state {
+            State::New { .. } | State::Exited => None,
+            State::Script(script) => script.next_timeout(),
+            State::Producer(producer) => producer.next_timeout(),
+            State::Consumer(consumer) => consumer.next_timeout(),
+        }
+    }
+}

@@ -1,0 +1,164 @@
+//! `kafka-topics --describe`.
+
+use crate::client::exceptions::illegal_argument;
+use crate::config::ConfigSource;
+use crate::ordered::BTreeMap;
+use crate::tools::admin::{Admin, Topic, check};
+use crate::tools::configs::TOPIC;
+use crate::tools::console::Step;
+use crate::tools::java::{hash_order, presized_hash_order};
+use crate::tools::options::Options;
+use crate::tools::table::join;
+use crate::wire::messages::describe_topic_partitions::DescribeTopicPartitionsResponsePartition as Partition;
+use crate::wire::messages::describe_topic_partitions::{
+    DescribeTopicPartitionsRequest, DescribeTopicPartitionsResponse, TopicRequest,
+};
+use crate::wire::messages::reassignments::{
+    ListPartitionReassignmentsRequest, ListPartitionReassignmentsResponse, OngoingPartitionReassignment,
+};
+use crate::wire::{ErrorCode, Uuid};
+
+pub const FILTERS: [&str; 4] =
+    ["under-replicated-partitions", "unavailable-partitions", "under-min-isr-partitions", "at-min-isr-partitions"];
+
+pub fn describe(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
+    let topic_id = options.number::<Uuid>("topic-id")?.filter(|id| !id.is_zero());
+    let topics = match topic_id {
+        Some(id) => with_id(id, options, admin)?,
+        None => super::existing(options, admin)?,
+    };
+    if topics.is_empty() {
+        return Ok(());
+    }
+    let names: Vec<String> = topics.iter().map(|topic| topic.name.clone()).collect();
+    let limit = options.number("partition-size-limit-per-response")?.unwrap_or(2000);
+    let mut described = if topic_id.is_none() { describe_partitions(&names, limit, admin)? } else { BTreeMap::new() };
+    let mut configs = admin.describe_configs(None, TOPIC, &names, false)?;
+    let brokers = admin.brokers()?;
+    let reassignments = list_reassignments(admin)?;
+    let filters = options.among(&FILTERS);
+
+    for topic in presized_hash_order(topics, |topic| &topic.name) {
+        let name = &topic.name;
+        let partitions = described.remove(name).unwrap_or_else(|| from_metadata(&topic));
+        let config = hash_order(configs.remove(name).unwrap_or_default(), |entry| &entry.name);
+        let reassignment = |partition: &Partition| reassignments.get(&(name.clone(), partition.partition_index));
+        let replication_factor = |partition: &Partition| {
+            partition
+                .replica_nodes
+                .len()
+                .saturating_sub(reassignment(partition).map_or(0, |ongoing| ongoing.adding_replicas.len()))
+        };
+        let overrides = config.iter().filter(|entry| entry.config_source != ConfigSource::Default as i8);
+        let overrides =
+            join(overrides.map(|entry| format!("{}={}", entry.name, entry.value.as_deref().unwrap_or("null"))), ",");
+        if filters.is_empty() && !(options.has("topics-with-overrides") && overrides.is_empty()) {
+            admin.console.println(format!(
+                "Topic: {name}\tTopicId: {}\tPartitionCount: {}\tReplicationFactor: {}\tConfigs: {overrides}",
+                topic.id,
+                partitions.len(),
+                partitions.first().map_or(0, replication_factor),
+            ));
+        }
+        let min_isr = config.iter().find(|entry| entry.name == "min.insync.replicas");
+        let min_isr: usize = min_isr.and_then(|entry| entry.value.as_ref()?.parse().ok()).unwrap_or(1);
+        for partition in partitions.iter().filter(|_| !options.has("topics-with-overrides")) {
+            let (has_leader, isr) = (brokers.contains_key(&partition.leader_id), partition.isr_nodes.len());
+            let applies = |filter: &&str| match *filter {
+                "under-replicated-partitions" => isr < replication_factor(partition),
+                "unavailable-partitions" => !has_leader,
+                "under-min-isr-partitions" => !has_leader || isr < min_isr,
+                _ => isr == min_isr,
+            };
+            if filters.is_empty() || filters.iter().any(applies) {
+                admin.console.println(partition_line(name, partition, has_leader, reassignment(partition)));
+            }
+        }
+    }
+    Ok(())
+}
+
+fn partition_line(
+    topic: &str,
+    partition: &Partition,
+    has_leader: bool,
+    reassignment: Option<&OngoingPartitionReassignment>,
+) -> String {
+    let ids = |ids: &Vec<i32>| join(ids, ",");
+    let optional = |list: &Option<Vec<i32>>| list.as_ref().map_or("N/A".to_owned(), ids);
+    let reassignment = reassignment.map(|ongoing| {
+        format!(
+            "\tAdding Replicas: {}\tRemoving Replicas: {}",
+            ids(&ongoing.adding_replicas),
+            ids(&ongoing.removing_replicas)
+        )
+    });
+    format!(
+        "\tTopic: {topic}\tPartition: {}\tLeader: {}\tReplicas: {}\tIsr: {}{}\tElr: {}\tLastKnownElr: {}",
+        partition.partition_index,
+        if has_leader { partition.leader_id.to_string() } else { "none".to_owned() },
+        ids(&partition.replica_nodes),
+        ids(&partition.isr_nodes),
+        reassignment.unwrap_or_default(),
+        optional(&partition.eligible_leader_replicas),
+        optional(&partition.last_known_elr),
+    )
+}
+
+fn with_id(id: Uuid, options: &Options, admin: &mut Admin<'_>) -> Step<Vec<Topic>> {
+    let mut topics = admin.list_topics()?;
+    topics.retain(|topic| topic.id == id && !(topic.is_internal && options.has("exclude-internal")));
+    if topics.is_empty() && !options.has("if-exists") {
+        return Err(illegal_argument(format!("TopicId '{id}' does not exist as expected")).into());
+    }
+    Ok(topics)
+}
+
+/// Metadata has no eligible leader replicas.
+fn from_metadata(topic: &Topic) -> Vec<Partition> {
+    let partitions = topic.partitions.iter().map(|partition| Partition {
+        partition_index: partition.partition_index,
+        leader_id: partition.leader_id,
+        replica_nodes: partition.replica_nodes.clone(),
+        isr_nodes: partition.isr_nodes.clone(),
+        ..Default::default()
+    });
+    partitions.collect()
+}
+
+/// Empty if the cluster lacks DescribeTopicPartitions.
+fn describe_partitions(names: &[String], limit: i32, admin: &mut Admin<'_>) -> Step<BTreeMap<String, Vec<Partition>>> {
+    admin.call("describeTopicPartitions", |attempt| {
+        let mut described: BTreeMap<String, Vec<Partition>> = BTreeMap::new();
+        let topics = names.iter().map(|name| TopicRequest { name: name.clone(), ..Default::default() }).collect();
+        let mut request =
+            DescribeTopicPartitionsRequest { topics, response_partition_limit: limit, ..Default::default() };
+        while let Some(response) =
+            attempt.send_if_supported::<DescribeTopicPartitionsResponse>(None, request.clone())?
+        {
+            for topic in response.topics {
+                check(topic.error_code, None)?;
+                described.entry(topic.name.unwrap_or_default()).or_default().extend(topic.partitions);
+            }
+            if response.next_cursor.is_none() || response.next_cursor == request.cursor {
+                break;
+            }
+            request.cursor = response.next_cursor;
+        }
+        Ok(described)
+    })
+}
+
+fn list_reassignments(admin: &mut Admin<'_>) -> Step<BTreeMap<(String, i32), OngoingPartitionReassignment>> {
+    admin.call("listPartitionReassignments", |attempt| {
+        let response = attempt.send_if_supported(None, ListPartitionReassignmentsRequest::default())?;
+        let response: ListPartitionReassignmentsResponse = response.unwrap_or_default();
+        if ErrorCode(response.error_code) != ErrorCode::CLUSTER_AUTHORIZATION_FAILED {
+            check(response.error_code, response.error_message.as_deref())?;
+        }
+        let ongoing = response.topics.into_iter().flat_map(|topic| {
+            topic.partitions.into_iter().map(move |ongoing| ((topic.name.clone(), ongoing.partition_index), ongoing))
+        });
+        Ok(ongoing.collect())
+    })
+}

@@ -1,0 +1,250 @@
+//! kafka-topics (TopicCommand).
+
+mod describe;
+
+use super::admin::{Admin, Attempted, REQUEST_TIMEOUT_MS, Topic, TopicFilter, result, retry_if_possible};
+use super::console::{Invocation, Step, Stop, catch, rethrow};
+use super::java;
+use super::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, Options, Usage};
+use super::table::join;
+use crate::client::exceptions::illegal_argument;
+use crate::node::Exception;
+use crate::ordered::BTreeMap;
+use crate::wire::ErrorCode;
+use crate::wire::messages::create_partitions::{
+    CreatePartitionsAssignment, CreatePartitionsRequest, CreatePartitionsResponse, CreatePartitionsTopic,
+};
+use crate::wire::messages::create_topics::{
+    CreatableReplicaAssignment, CreatableTopic, CreatableTopicConfig, CreateTopicsRequest, CreateTopicsResponse,
+};
+use crate::wire::messages::delete_topics::{DeleteTopicState, DeleteTopicsRequest, DeleteTopicsResponse};
+
+pub const USAGE: Usage = Usage {
+    name: "topics",
+    about: "Create, list, describe, alter or delete topics.",
+    subcommands: &[],
+    flags: &[
+        BOOTSTRAP_SERVER,
+        Flag("create", "", "Create a topic."),
+        Flag("list", "", "List topics."),
+        Flag("describe", "", "Show leaders, replicas and configuration."),
+        Flag("alter", "", "Add partitions."),
+        Flag("delete", "", "Delete topics."),
+        Flag("topic", "NAME", "The topic. A regular expression, except with --create."),
+        Flag("topic-id", "ID", "The topic to describe."),
+        Flag("partitions", "N", "The number of partitions."),
+        Flag("replication-factor", "N", "The number of replicas of each partition."),
+        Flag("replica-assignment", "1:2,2:3", "The brokers of each partition."),
+        Flag("config", "KEY=VALUE...", "Configuration of the new topic."),
+        Flag("if-exists", "", "Do not fail if the topic does not exist."),
+        Flag("if-not-exists", "", "Do not fail if the topic exists."),
+        Flag("exclude-internal", "", "Leave out internal topics."),
+        Flag("under-replicated-partitions", "", "Only partitions with replicas outside the ISR."),
+        Flag("unavailable-partitions", "", "Only partitions without a leader."),
+        Flag("under-min-isr-partitions", "", "Only partitions below min.insync.replicas."),
+        Flag("at-min-isr-partitions", "", "Only partitions at min.insync.replicas."),
+        Flag("topics-with-overrides", "", "Only topics with non-default configuration."),
+        Flag("partition-size-limit-per-response", "N", "Partitions per response."),
+        COMMAND_CONFIG,
+    ],
+    unsupported: &["delete-config"],
+};
+
+const ACTIONS: [&str; 5] = ["alter", "create", "describe", "list", "delete"];
+
+pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
+    let options = &invocation.options;
+    let result = match validate(options)? {
+        "create" => create(options, admin),
+        "list" => matching(options, admin)
+            .map(|topics| admin.console.println(join(topics.iter().map(|topic| &topic.name), "\n"))),
+        "describe" => describe::describe(options, admin),
+        "alter" => alter(options, admin),
+        _ => delete(options, admin),
+    };
+    rethrow(result, |exception| {
+        admin.console.println(format!("Error while executing topic command : {}", exception.message));
+        admin.console.log("ERROR", "tools.TopicCommand", java::stack_trace(&exception) + "\n");
+        Stop::Reported
+    })
+}
+
+/// Returns the action.
+fn validate(options: &Options) -> Step<&'static str> {
+    let [action] = options.among(&ACTIONS)[..] else {
+        return Err("Command must include exactly one action: --list, --describe, --create, --alter or --delete".into());
+    };
+    if !options.has("bootstrap-server") {
+        return Err("--bootstrap-server must be specified".into());
+    }
+    if action == "describe" && options.has("if-exists") && options.among(&["topic", "topic-id"]).is_empty() {
+        return Err("--topic or --topic-id is required to describe a topic".into());
+    }
+    if !matches!(action, "list" | "describe") {
+        options.required("topic")?;
+    }
+    if action == "alter" && options.has("config") {
+        return Err(
+            "Option combination \"[[bootstrap-server], [config]]\" can't be used with option \"[alter]\" (To alter \
+                    topic configurations, the kafka-configs tool can be used.)"
+                .into(),
+        );
+    }
+    let only_with: [(&[&str], &[&str]); 6] = [
+        (&["config", "replication-factor", "if-not-exists"], &["create"]),
+        (&["partitions", "replica-assignment"], &["alter", "create"]),
+        (&describe::FILTERS, &["describe"]),
+        (&["topics-with-overrides", "topic-id", "partition-size-limit-per-response"], &["describe"]),
+        (&["if-exists"], &["alter", "delete", "describe"]),
+        (&["exclude-internal"], &["list", "describe"]),
+    ];
+    for (flags, _) in only_with.iter().filter(|(_, actions)| !actions.contains(&action)) {
+        flags.iter().try_for_each(|flag| options.exclude(flag, &[action]))?;
+    }
+    if action == "create" {
+        options.exclude("replica-assignment", &["partitions", "replication-factor"])?;
+    }
+    options.exclude("topics-with-overrides", &describe::FILTERS)?;
+    Ok(action)
+}
+
+fn matching(options: &Options, admin: &mut Admin<'_>) -> Step<Vec<Topic>> {
+    let filter = TopicFilter::new(options.value("topic"))?;
+    let mut topics = admin.list_topics()?;
+    topics.retain(|topic| filter.matches(&topic.name) && !(topic.is_internal && options.has("exclude-internal")));
+    Ok(topics)
+}
+
+/// Like `matching`, and fails if `--topic` matches nothing.
+fn existing(options: &Options, admin: &mut Admin<'_>) -> Step<Vec<Topic>> {
+    let topics = matching(options, admin)?;
+    match options.value("topic") {
+        Some(name) if topics.is_empty() && !name.is_empty() && !options.has("if-exists") => {
+            Err(illegal_argument(format!("Topic '{name}' does not exist as expected")).into())
+        }
+        _ => Ok(topics),
+    }
+}
+
+fn replica_assignment(options: &Options) -> Result<Vec<Vec<i32>>, Exception> {
+    let mut assignment: Vec<Vec<i32>> = Vec::new();
+    for (index, list) in options.value("replica-assignment").unwrap_or_default().split_terminator(',').enumerate() {
+        let mut brokers = Vec::new();
+        for id in list.split(':').map(str::trim) {
+            let invalid = |_| Exception::new("NumberFormatException", format!("For input string: \"{id}\""));
+            let id = id.parse().map_err(invalid)?;
+            if brokers.contains(&id) {
+                let message = format!("Partition replica lists may not contain duplicate entries: {id}");
+                return Err(Exception::new("AdminCommandFailedException", message));
+            }
+            brokers.push(id);
+        }
+        if assignment.first().is_some_and(|first| first.len() != brokers.len()) {
+            let message = format!("Partition {index} has different replication factor: {brokers:?}");
+            return Err(Exception::new("AdminOperationException", message));
+        }
+        assignment.push(brokers);
+    }
+    Ok(assignment)
+}
+
+fn topic_configs(options: &Options) -> Result<Vec<CreatableTopicConfig>, Exception> {
+    let mut configs = BTreeMap::new();
+    for pair in options.values("config") {
+        let Some((name, value)) = pair.split_once('=').filter(|(_, value)| !value.is_empty() && !value.contains('='))
+        else {
+            return Err(illegal_argument(
+                "requirement failed: Invalid topic config: all configs to be added must be in the format \"key=val\".",
+            ));
+        };
+        configs.insert(name.trim().to_owned(), Some(value.trim().to_owned()));
+    }
+    Ok(configs.into_iter().map(|(name, value)| CreatableTopicConfig { name, value, ..Default::default() }).collect())
+}
+
+/// The controller's decision is final even if its error is retriable, because it may have been carried out.
+fn decision(error_code: i16, message: Option<&str>) -> Attempted<()> {
+    if ErrorCode(error_code) == ErrorCode::NOT_CONTROLLER {
+        retry_if_possible(error_code)?;
+    }
+    Ok(result(error_code, message)?)
+}
+
+fn create(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
+    let name = options.required("topic")?;
+    let assignments = (0..).zip(replica_assignment(options)?);
+    let assignments = assignments.map(|(partition_index, broker_ids)| CreatableReplicaAssignment {
+        partition_index,
+        broker_ids,
+        ..Default::default()
+    });
+    let configs = topic_configs(options)?;
+    if name.contains(['.', '_']) {
+        admin.console.println(
+            "WARNING: Due to limitations in metric names, topics with a period ('.') or underscore ('_') could collide. \
+             To avoid issues it is best to use either, but not both.",
+        );
+    }
+    let replication_factor = match options.number::<i32>("replication-factor")?.map(i16::try_from) {
+        None => -1,
+        Some(Ok(factor @ 1..)) => factor,
+        Some(_) => return Err(illegal_argument("The replication factor must be between 1 and 32767 inclusive").into()),
+    };
+    let num_partitions = match options.number("partitions")? {
+        Some(..1) => return Err(illegal_argument("The partitions must be greater than 0").into()),
+        count => count.unwrap_or(-1),
+    };
+    let topic = CreatableTopic {
+        name: name.to_owned(),
+        num_partitions,
+        replication_factor,
+        assignments: assignments.collect(),
+        configs,
+        ..Default::default()
+    };
+    let created = admin.call("createTopics", |attempt| {
+        let request =
+            CreateTopicsRequest { topics: vec![topic.clone()], timeout_ms: REQUEST_TIMEOUT_MS, ..Default::default() };
+        let response: CreateTopicsResponse = attempt.send(None, request)?;
+        response.topics.iter().try_for_each(|topic| decision(topic.error_code, topic.error_message.as_deref()))
+    });
+    match catch(created)? {
+        Ok(()) => admin.console.println(format!("Created topic {name}.")),
+        Err(exception) if exception.class == "TopicExistsException" && options.has("if-not-exists") => {}
+        Err(exception) => return Err(exception.into()),
+    }
+    Ok(())
+}
+
+fn alter(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
+    let count = options.required_number("partitions")?;
+    let assignment = replica_assignment(options)?;
+    let topics = existing(options, admin)?.into_iter().map(|topic| {
+        let new = assignment.iter().skip(topic.partitions.len());
+        let new = new.map(|brokers| CreatePartitionsAssignment { broker_ids: brokers.clone(), ..Default::default() });
+        let assignments = (!assignment.is_empty()).then(|| new.collect());
+        CreatePartitionsTopic { name: topic.name, count, assignments, ..Default::default() }
+    });
+    let request =
+        CreatePartitionsRequest { topics: topics.collect(), timeout_ms: REQUEST_TIMEOUT_MS, ..Default::default() };
+    if request.topics.is_empty() {
+        return Ok(());
+    }
+    admin.call("createPartitions", |attempt| {
+        let response: CreatePartitionsResponse = attempt.send(None, request.clone())?;
+        response.results.iter().try_for_each(|topic| decision(topic.error_code, topic.error_message.as_deref()))
+    })
+}
+
+fn delete(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
+    let topics = existing(options, admin)?.into_iter();
+    let topics = topics.map(|topic| DeleteTopicState { name: Some(topic.name), ..Default::default() }).collect();
+    let request = DeleteTopicsRequest { topics, timeout_ms: REQUEST_TIMEOUT_MS, ..Default::default() };
+    if request.topics.is_empty() {
+        return Ok(());
+    }
+    admin.call("deleteTopics", |attempt| {
+        let response: DeleteTopicsResponse = attempt.send(None, request.clone())?;
+        response.responses.iter().try_for_each(|topic| decision(topic.error_code, topic.error_message.as_deref()))
+    })
+}

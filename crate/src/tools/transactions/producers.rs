@@ -1,0 +1,223 @@
+//! The subcommands of kafka-transactions that read the producer state of partitions.
+
+use super::{describe_transaction, failed_to, list_transactions, partitions};
+use crate::client::topics::{display, indexes_by_topic};
+use crate::node::{ClusterNode, TopicPartition};
+use crate::tools::admin::{Admin, Attempt, Attempted, result};
+use crate::tools::console::{Step, Stop, rethrow};
+use crate::tools::options::Options;
+use crate::tools::table::{row, tabbed};
+use crate::wire::messages::administration::describe_producers::{
+    DescribeProducersRequest, DescribeProducersResponse, ProducerState, TopicRequest,
+};
+use crate::wire::messages::list_transactions::ListTransactionsRequest;
+use crate::wire::messages::write_txn_markers::{
+    WritableTxnMarker, WritableTxnMarkerTopic, WriteTxnMarkersRequest, WriteTxnMarkersResponse,
+};
+
+const MINUTE_MS: i64 = 60_000;
+
+pub fn run(subcommand: &str, options: &Options, admin: &mut Admin<'_>) -> Step<()> {
+    let broker = options.number("broker-id")?;
+    if subcommand == "find-hanging" {
+        return find_hanging(options, broker, admin);
+    }
+    let partition = TopicPartition {
+        topic: options.required("topic")?.to_owned(),
+        partition: options.required_number("partition")?,
+    };
+    match subcommand {
+        "abort" => abort(&partition, options.required_number("start-offset")?, admin),
+        _ => describe(&partition, broker, admin),
+    }
+}
+
+fn request_producers(
+    attempt: &mut Attempt<'_>,
+    broker: &ClusterNode,
+    partitions: &[TopicPartition],
+) -> Attempted<Vec<(TopicPartition, i16, Vec<ProducerState>)>> {
+    let topics = indexes_by_topic(partitions, |name, partition_indexes| TopicRequest {
+        name,
+        partition_indexes,
+        ..Default::default()
+    });
+    let response: DescribeProducersResponse =
+        attempt.send(Some(broker), DescribeProducersRequest { topics, ..Default::default() })?;
+    let results = response.topics.into_iter().flat_map(|topic| {
+        topic.partitions.into_iter().map(move |entry| {
+            (
+                TopicPartition { topic: topic.name.clone(), partition: entry.partition_index },
+                entry.error_code,
+                entry.active_producers,
+            )
+        })
+    });
+    Ok(results.collect())
+}
+
+/// The active producers on `broker`, or on each partition's leader.
+fn producers(
+    partitions: &[TopicPartition],
+    broker: Option<i32>,
+    admin: &mut Admin<'_>,
+) -> Step<Vec<(TopicPartition, ProducerState)>> {
+    admin.call("describeProducers", |attempt| {
+        let results = match broker {
+            None => attempt.on_leaders(partitions, request_producers)?,
+            Some(id) => {
+                let broker = attempt.broker(id)?;
+                let results = request_producers(attempt, &broker, partitions)?.into_iter();
+                results
+                    .map(|(partition, error_code, states)| (partition, result(error_code, None).map(|()| states)))
+                    .collect()
+            }
+        };
+        let mut producers = Vec::new();
+        for (partition, states) in results {
+            producers.extend(states?.into_iter().map(|state| (partition.clone(), state)));
+        }
+        Ok(producers)
+    })
+}
+
+fn describe(partition: &TopicPartition, broker: Option<i32>, admin: &mut Admin<'_>) -> Step<()> {
+    let replica = broker.map_or("leader".to_owned(), |id| format!("broker {id}"));
+    let action = format!("describe producers for partition {} on {replica}", display(partition));
+    let producers =
+        rethrow(producers(std::slice::from_ref(partition), broker, admin), |cause| failed_to(&action, &cause))?;
+    let rows = producers.iter().map(|(_, state)| {
+        let start = if state.current_txn_start_offset < 0 {
+            "None".to_owned()
+        } else {
+            state.current_txn_start_offset.to_string()
+        };
+        row![
+            state.producer_id,
+            state.producer_epoch,
+            state.coordinator_epoch,
+            state.last_sequence,
+            state.last_timestamp,
+            start
+        ]
+    });
+    let headers = [
+        "ProducerId",
+        "ProducerEpoch",
+        "LatestCoordinatorEpoch",
+        "LastSequence",
+        "LastTimestamp",
+        "CurrentTransactionStartOffset",
+    ];
+    admin.console.println(tabbed(&headers, rows.collect()));
+    Ok(())
+}
+
+fn abort(partition: &TopicPartition, start_offset: i64, admin: &mut Admin<'_>) -> Step<()> {
+    let (partitions, name) = (std::slice::from_ref(partition), display(partition));
+    let producers = rethrow(producers(partitions, None, admin), |cause| {
+        failed_to(&format!("validate producer state for partition {name}"), &cause)
+    })?;
+    let Some((_, state)) =
+        producers.iter().find(|(_, state)| start_offset >= 0 && state.current_txn_start_offset == start_offset)
+    else {
+        return Err(Stop::Error(format!(
+            "Could not find any open transactions starting at offset {start_offset} on partition {name}"
+        )));
+    };
+    let marker = WritableTxnMarker {
+        producer_id: state.producer_id,
+        producer_epoch: i16::try_from(state.producer_epoch).unwrap_or(-1),
+        coordinator_epoch: state.coordinator_epoch.max(0),
+        transaction_result: false,
+        topics: indexes_by_topic(partitions, |name, partition_indexes| WritableTxnMarkerTopic {
+            name,
+            partition_indexes,
+            ..Default::default()
+        }),
+        ..Default::default()
+    };
+    let aborted = admin.call("abortTransaction", |attempt| {
+        let results = attempt.on_leaders(partitions, |attempt, leader, _| {
+            let request = WriteTxnMarkersRequest { markers: vec![marker.clone()], ..Default::default() };
+            let response: WriteTxnMarkersResponse = attempt.send(Some(leader), request)?;
+            let entries = response.markers.iter().flat_map(|marker| &marker.topics).flat_map(|topic| &topic.partitions);
+            Ok(entries.map(|entry| (partition.clone(), entry.error_code, ())).collect())
+        })?;
+        Ok(results.into_values().collect::<Result<(), _>>()?)
+    });
+    rethrow(aborted, |cause| failed_to(&format!("abort the transaction at offset {start_offset} of {name}"), &cause))
+}
+
+fn search_scope(options: &Options, broker: Option<i32>, admin: &mut Admin<'_>) -> Step<Vec<TopicPartition>> {
+    let topics = match (options.value("topic"), options.number("partition")?) {
+        (None, _) if broker.is_none() => {
+            return Err(
+                "The `find-hanging` command requires either --topic or --broker-id to limit the scope of the search"
+                    .into(),
+            );
+        }
+        (None, Some(_)) => return Err("The --partition argument requires --topic to be provided".into()),
+        (Some(topic), Some(partition)) => return Ok(vec![TopicPartition { topic: topic.to_owned(), partition }]),
+        (Some(topic), None) => admin.describe_topics(&[topic]),
+        (None, None) => admin.list_topics(),
+    };
+    let topics = rethrow(topics, |cause| failed_to("describe topics", &cause))?;
+    let partitions = topics.iter().flat_map(|topic| topic.topic_partitions().zip(&topic.partitions));
+    let hosted = partitions.filter(|(_, state)| broker.is_none_or(|broker| state.replica_nodes.contains(&broker)));
+    Ok(hosted.map(|(partition, _)| partition).collect())
+}
+
+/// A transaction hangs if it is open on a partition that its coordinator does not list.
+fn find_hanging(options: &Options, broker: Option<i32>, admin: &mut Admin<'_>) -> Step<()> {
+    let min_age_ms = i64::from(options.number::<i32>("max-transaction-timeout")?.unwrap_or(15)) * MINUTE_MS;
+    let scope = search_scope(options, broker, admin)?;
+    let mut open = rethrow(producers(&scope, broker, admin), |cause| failed_to("describe producers", &cause))?;
+    let now_ms = admin.wall_ms()?;
+    let age_ms = |state: &ProducerState| now_ms.saturating_sub(state.last_timestamp);
+    open.retain(|(_, state)| state.current_txn_start_offset >= 0 && age_ms(state) > min_age_ms);
+    if !open.is_empty() {
+        let producer_id_filters = open.iter().map(|(_, state)| state.producer_id).collect();
+        for (_, listed) in
+            list_transactions(&ListTransactionsRequest { producer_id_filters, ..Default::default() }, admin)?
+        {
+            let described = rethrow(describe_transaction(&listed.transactional_id, admin), |cause| {
+                failed_to("describe transactions", &cause)
+            })?;
+            let known = described.map(|(_, state)| partitions(&state)).unwrap_or_default();
+            open.retain(|(partition, state)| !(state.producer_id == listed.producer_id && known.contains(partition)));
+        }
+    }
+    let rows = open.iter().map(|(TopicPartition { topic, partition }, state)| {
+        let ProducerState {
+            producer_id,
+            producer_epoch,
+            coordinator_epoch,
+            current_txn_start_offset,
+            last_timestamp,
+            ..
+        } = state;
+        row![
+            topic,
+            partition,
+            producer_id,
+            producer_epoch,
+            coordinator_epoch,
+            current_txn_start_offset,
+            last_timestamp,
+            age_ms(state) / MINUTE_MS
+        ]
+    });
+    let headers = [
+        "Topic",
+        "Partition",
+        "ProducerId",
+        "ProducerEpoch",
+        "CoordinatorEpoch",
+        "StartOffset",
+        "LastTimestamp",
+        "Duration(min)",
+    ];
+    admin.console.println(tabbed(&headers, rows.collect()));
+    Ok(())
+}
