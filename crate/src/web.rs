@@ -6,6 +6,8 @@
 mod actions;
 pub mod codecs;
 mod files;
+#[cfg(feature = "playground")]
+mod live;
 mod panic;
 #[cfg(feature = "playground")]
 mod reader;

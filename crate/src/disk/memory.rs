@@ -114,15 +114,24 @@ impl MemoryDisk {
         })
     }
 
-    /// The files below `directory` whose names end with `suffix`, by path. A failed directory is readable here.
-    pub(crate) fn files_in(&self, directory: &str, suffix: &str) -> Vec<(&str, Bytes)> {
+    /// The length of each file below `directory` whose name ends with `suffix`, by path. A failed directory is readable
+    /// here, and in [`MemoryDisk::peek`].
+    pub(crate) fn lengths_in(&self, directory: &str, suffix: &str) -> Vec<(&str, u64)> {
         let prefix = format!("{directory}/");
         let below = self.names.range(prefix.clone()..).take_while(|(path, _)| path.starts_with(&prefix));
-        let files = below.filter(|(path, _)| path.ends_with(suffix)).filter_map(|(path, inode)| {
-            let content = &self.inodes.get(inode)?.written;
-            Some((path.as_str(), content.read(0, content.len)))
-        });
-        files.collect()
+        let files = below.filter(|(path, _)| path.ends_with(suffix));
+        files.filter_map(|(path, inode)| Some((path.as_str(), self.inodes.get(inode)?.written.len))).collect()
+    }
+
+    /// Part of a file, without opening it. Empty if there is no such file.
+    pub(crate) fn peek(&self, path: &str, position: u64, len: u64) -> Bytes {
+        let inode = self.names.get(path).and_then(|inode| self.inodes.get(inode));
+        inode.map(|inode| inode.written.read(position, len)).unwrap_or_default()
+    }
+
+    /// The number of files, and the bytes that they take.
+    pub(crate) fn usage(&self) -> (usize, u64) {
+        (self.names.len(), self.used())
     }
 
     fn used(&self) -> u64 {

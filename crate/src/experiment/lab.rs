@@ -285,6 +285,11 @@ impl Lab {
         }
     }
 
+    /// Makes the next event happen if it is at or before `limit`, even after the programs have ended.
+    pub(crate) fn step_until(&mut self, limit: Instant, trace: &mut dyn Trace) -> bool {
+        self.world.step_until(limit, trace).map(|stepped| self.follow(stepped)).is_some()
+    }
+
     /// What is true now. A run that was stopped on purpose is not `judged`.
     pub fn report(&self, place: RunMode, judged: bool) -> Report {
         let ran = Ran {
@@ -503,16 +508,7 @@ impl Replayable for Lab {
     type Action = Action;
 
     fn step(&mut self, trace: &mut dyn Trace) -> bool {
-        if self.programs.ended() || self.elapsed() >= RUN_MAX {
-            return false;
-        }
-        match self.world.step(trace) {
-            Some(stepped) => {
-                self.follow(stepped);
-                true
-            }
-            None => false,
-        }
+        !self.programs.ended() && self.elapsed() < RUN_MAX && self.step_until(Instant(u64::MAX), trace)
     }
 
     fn act(&mut self, at: Instant, action: &Action) {

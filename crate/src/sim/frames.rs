@@ -6,7 +6,10 @@ use super::frame_fault::{FrameAction, WriteId};
 use super::trace::{Cause, Event, EventKind, LostIn, LostWhy};
 use crate::disk::Slice;
 use crate::node::{Address, ConnId, EffectKind, EventId, Input, Instant, OpenedBy};
-use crate::ordered::BTreeMap;
+use crate::ordered::{BTreeMap, BTreeSet};
+
+/// More than a client has in flight. Older requests without a response were sent with acks=0.
+const OPEN_REQUESTS_MAX: usize = 16;
 
 /// A message from one process to another: one write, which in Kafka's protocol is one frame.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -59,6 +62,10 @@ pub struct Wire {
 #[derive(Debug, Clone, Default)]
 pub struct Frames {
     frames: Vec<Frame>,
+    /// Parallel to `frames`. Frames are numbered from 0 in the order in which they were sent.
+    numbers: Vec<usize>,
+    /// Including the forgotten frames.
+    count: usize,
     by_write: BTreeMap<Cause, usize>,
     /// Requests without a response yet, by the requester's end and correlation id.
     open_requests: BTreeMap<(ConnId, i32), usize>,
@@ -87,10 +94,62 @@ impl Frames {
     }
 
     pub fn by_write(&self, write: Cause) -> Option<&Frame> {
-        self.frames.get(self.index_of(write)?)
+        self.get(self.index_of(write)?)
     }
 
-    /// The index of a write's frame in [`Frames::all`].
+    /// How many frames were sent.
+    pub(crate) fn count(&self) -> usize {
+        self.count
+    }
+
+    /// The frame with this number, unless it was forgotten.
+    pub(crate) fn get(&self, number: usize) -> Option<&Frame> {
+        self.frames.get(self.numbers.binary_search(&number).ok()?)
+    }
+
+    fn get_mut(&mut self, number: usize) -> Option<&mut Frame> {
+        self.frames.get_mut(self.numbers.binary_search(&number).ok()?)
+    }
+
+    fn push(&mut self, frame: Frame) {
+        self.by_write.insert(frame.write, self.count);
+        self.frames.push(frame);
+        self.numbers.push(self.count);
+        self.count += 1;
+    }
+
+    pub(crate) fn has_connection(&self, conn: ConnId) -> bool {
+        self.wires.contains_key(&(conn.0 / 2))
+    }
+
+    /// Forgets the exchanges and connections that were over before the event `recent`.
+    pub(crate) fn prune(&mut self, recent: u64) {
+        self.wires.retain(|_, wire| wire.ends.last().is_none_or(|(event, ..)| event.ordinal >= recent));
+        self.connecting.retain(|attempt, _| attempt.event.ordinal >= recent);
+        let mut open: BTreeMap<ConnId, usize> = BTreeMap::new();
+        for (conn, _) in self.open_requests.keys() {
+            *open.entry(*conn).or_default() += 1;
+        }
+        self.open_requests.retain(|(conn, _), _| {
+            let later = open.entry(*conn).or_default();
+            *later -= 1;
+            *later < OPEN_REQUESTS_MAX && self.wires.contains_key(&(conn.0 / 2))
+        });
+        let mut kept: BTreeSet<usize> = self.open_requests.values().copied().collect();
+        for frame in &self.frames {
+            if frame.outcome == Outcome::Pending || frame.write.event.ordinal >= recent {
+                let related = [Some(frame.write), frame.copy_of, frame.header.and_then(|header| header.answers)];
+                kept.extend(related.into_iter().filter_map(|write| self.index_of(write?)));
+            }
+        }
+        let mut numbers = self.numbers.iter();
+        self.frames.retain(|_| numbers.next().is_some_and(|number| kept.contains(number)));
+        self.numbers.retain(|number| kept.contains(number));
+        self.by_write.retain(|_, number| kept.contains(number));
+        self.copies.retain(|original, _| kept.contains(original));
+    }
+
+    /// The number of a write's frame.
     pub(crate) fn index_of(&self, write: Cause) -> Option<usize> {
         self.by_write.get(&write).copied()
     }
@@ -139,7 +198,7 @@ impl Frames {
                 let index = self.by_write.get(write).copied();
                 let copy = index.and_then(|index| self.copies.get(&index)).copied();
                 for index in index.into_iter().chain(copy) {
-                    if let Some(frame) = self.frames.get_mut(index) {
+                    if let Some(frame) = self.get_mut(index) {
                         frame.outcome = lost;
                     }
                 }
@@ -149,12 +208,15 @@ impl Frames {
     }
 
     fn frame_mut(&mut self, write: &Cause) -> Option<&mut Frame> {
-        self.frames.get_mut(*self.by_write.get(write)?)
+        self.get_mut(*self.by_write.get(write)?)
     }
 
     fn input(&mut self, event: &Event, process: ProcessId, input: &Input) {
         match input {
-            Input::Listening { address, .. } => self.listeners.push((address.clone(), process)),
+            Input::Listening { address, .. } => {
+                self.listeners.retain(|(earlier, _)| earlier != address);
+                self.listeners.push((address.clone(), process));
+            }
             Input::Opened { conn, by, peer, .. } => {
                 let number = conn.0 / 2;
                 let listener = self.listeners.iter().rfind(|(address, _)| address == peer).map(|(_, process)| *process);
@@ -195,12 +257,10 @@ impl Frames {
         let Some(to) = to else { return };
         let start = first_bytes(chunks);
         let header = if opened_here { request_header(start) } else { self.response_header(start, peer) };
-        let index = self.frames.len();
         if opened_here && let Some(header) = header {
-            self.open_requests.insert((conn, header.correlation_id), index);
+            self.open_requests.insert((conn, header.correlation_id), self.count);
         }
-        self.by_write.insert(write, index);
-        self.frames.push(Frame {
+        self.push(Frame {
             write,
             copy_of: None,
             from,
@@ -228,9 +288,8 @@ impl Frames {
             buffered: None,
             ..frame.clone()
         };
-        self.copies.insert(index, self.frames.len());
-        self.by_write.insert(copy.write, self.frames.len());
-        self.frames.push(copy);
+        self.copies.insert(self.numbers[index], self.count);
+        self.push(copy);
     }
 
     /// A response names no API: that is known from the request with its correlation id.
@@ -241,7 +300,7 @@ impl Frames {
         if let Some(copy) = self.copies.get(&request) {
             self.open_requests.insert((requester, correlation_id), *copy);
         }
-        let request = self.frames.get(request)?;
+        let request = self.get(request)?;
         Some(Header { answers: Some(request.write), ..request.header? })
     }
 }

@@ -4,6 +4,8 @@
 //! In: events, in their order. Out: each broken promise with the event that broke it. It looks at what nodes say
 //! ([`Note`]s) and at what programs are told, and never at a node's insides: so it can watch a run that is over as well.
 
+use std::ops::Range;
+
 use super::fault::Fault;
 use super::process::ProcessId;
 use super::trace::{Event, EventKind};
@@ -46,12 +48,19 @@ struct Replica {
     log_start: i64,
     /// Below it everything has been compared.
     compared: i64,
+    /// Below it, consecutive batches of one epoch are merged.
+    merged_end: i64,
 }
 
 impl Replica {
     fn truncate(&mut self, log_end: i64) {
         let kept = self.batches.partition_point(|batch| batch.last_offset < log_end);
+        // Batches that were merged are cut.
+        let cut = self.batches.get(kept).filter(|batch| batch.base_offset < log_end.min(self.merged_end));
+        let cut = cut.map(|batch| Batch { last_offset: log_end - 1, ..*batch });
         self.batches.truncate(kept);
+        self.batches.extend(cut);
+        self.merged_end = self.merged_end.min(log_end);
         self.compared = self.compared.min(log_end);
     }
 
@@ -60,9 +69,33 @@ impl Replica {
     }
 
     fn at(&self, offset: i64) -> Option<&Batch> {
-        let at = self.batches.partition_point(|batch| batch.last_offset < offset);
-        self.batches.get(at).filter(|batch| batch.base_offset <= offset)
+        batch_at(&self.batches, offset)
     }
+
+    /// Merges the batches that have been compared.
+    fn merge(&mut self) {
+        let compared = self.batches.partition_point(|batch| batch.last_offset < self.compared);
+        let later = self.batches.split_off(compared);
+        self.batches.dedup_by(|next, batch| batch.absorb(next));
+        self.merged_end = self.batches.last().map_or(0, |batch| batch.last_offset + 1);
+        self.batches.extend(later);
+    }
+}
+
+impl Batch {
+    /// Extends it by a later batch, if that has the same epoch.
+    fn absorb(&mut self, next: &Batch) -> bool {
+        let is_same = self.leader_epoch == next.leader_epoch;
+        if is_same {
+            self.last_offset = self.last_offset.max(next.last_offset);
+        }
+        is_same
+    }
+}
+
+fn batch_at(batches: &[Batch], offset: i64) -> Option<&Batch> {
+    let at = batches.partition_point(|batch| batch.last_offset < offset);
+    batches.get(at).filter(|batch| batch.base_offset <= offset)
 }
 
 /// What a producer was told.
@@ -81,6 +114,31 @@ struct Partition {
     committed: BTreeMap<i64, Batch>,
     /// By offset; what was given out twice counts as it was acknowledged last.
     acknowledged: BTreeMap<i64, Acknowledged>,
+    /// What [`Invariants::merge`] has moved out of `committed`: one batch for each epoch.
+    committed_earlier: Vec<Batch>,
+    /// What it has moved out of `acknowledged`, unless it is lost. Each range has the event of its first offset.
+    acknowledged_earlier: Vec<(Range<i64>, Acknowledged)>,
+}
+
+impl Partition {
+    fn merge(&mut self) {
+        self.replicas.values_mut().for_each(Replica::merge);
+        for batch in std::mem::take(&mut self.committed).into_values() {
+            match self.committed_earlier.last_mut() {
+                Some(last) if batch.base_offset <= last.last_offset => {}
+                Some(last) if last.leader_epoch == batch.leader_epoch => _ = last.absorb(&batch),
+                _ => self.committed_earlier.push(batch),
+            }
+        }
+        for (offset, told) in std::mem::take(&mut self.acknowledged).into_iter().filter(|(_, told)| !told.is_lost) {
+            // With several producers, acknowledgements are not quite in offset order.
+            let mut recent = self.acknowledged_earlier.iter_mut().rev().take(4);
+            match recent.find(|(range, first)| range.end == offset && first.leader_epoch == told.leader_epoch) {
+                Some((range, _)) => range.end += 1,
+                None => self.acknowledged_earlier.push((offset..offset + 1, told)),
+            }
+        }
+    }
 }
 
 /// Watches a run from its first event on.
@@ -89,8 +147,12 @@ pub struct Invariants {
     partitions: BTreeMap<TopicPartition, Partition>,
     /// Whose event it was, by ordinal; clients and faults count as nobody's.
     nodes: Vec<Option<ProcessId>>,
+    /// The ordinal of the first of `nodes`.
+    first_event: u64,
     broken: Vec<Broken>,
     deleted_topics: BTreeSet<String>,
+    /// The brokers that have reported the creation of each topic.
+    created_topics: BTreeSet<(String, ProcessId)>,
 }
 
 impl Invariants {
@@ -132,6 +194,15 @@ impl Invariants {
         Some((last.last_offset, last.leader_epoch))
     }
 
+    /// Reduces what is known of the logs to one entry for each leader epoch, and forgets whose the events before `recent`
+    /// were. Afterwards logs are compared by epoch rather than by batch, and [`Invariants::last_committed`] starts anew.
+    pub(crate) fn merge(&mut self, recent: u64) {
+        self.partitions.values_mut().for_each(Partition::merge);
+        let old = recent.saturating_sub(self.first_event);
+        self.nodes.drain(..self.nodes.len().min(old as usize));
+        self.first_event += old;
+    }
+
     /// Takes the next event.
     pub fn observe(&mut self, event: &Event) {
         if let EventKind::Handled { input: Input::Command(_, command), .. } = &event.what
@@ -164,7 +235,7 @@ impl Invariants {
         // What a node sends may be an acknowledgement.
         is_node |= effects.iter().any(|effect| matches!(effect.kind, EffectKind::Send { .. }));
         if is_node {
-            let at = event.id.ordinal as usize;
+            let at = (event.id.ordinal - self.first_event) as usize;
             if self.nodes.len() <= at {
                 self.nodes.resize(at + 1, None);
             }
@@ -173,7 +244,7 @@ impl Invariants {
     }
 
     fn node_of(&self, event: EventId) -> Option<ProcessId> {
-        self.nodes.get(event.ordinal as usize).copied().flatten()
+        self.nodes.get(event.ordinal.checked_sub(self.first_event)? as usize).copied().flatten()
     }
 
     /// Tells whether only a server says that.
@@ -182,6 +253,10 @@ impl Invariants {
             Note::Appended { partition, base_offset, last_offset, leader_epoch, .. } => {
                 let batch = Batch { base_offset: *base_offset, last_offset: *last_offset, leader_epoch: *leader_epoch };
                 self.replica(partition, node).batches.push(batch);
+            }
+            // A console tool has deleted it.
+            Note::TopicCreated { topic, .. } if !self.created_topics.insert((topic.clone(), node)) => {
+                self.deleted_topics.insert(topic.clone());
             }
             Note::Truncated { partition, log_end, .. } => self.replica(partition, node).truncate(*log_end),
             Note::LogCreated { partition } => *self.replica(partition, node) = Replica::default(),
@@ -208,17 +283,19 @@ impl Invariants {
 
     /// Everything below a high watermark is what whoever had it first had there.
     fn compare(&mut self, event: EventId, node: ProcessId, partition: &TopicPartition, high_watermark: i64) {
-        let Partition { replicas, committed, .. } = self.partition(partition);
+        let Partition { replicas, committed, committed_earlier, .. } = self.partition(partition);
         let Some(replica) = replicas.get_mut(&node) else { return };
         let from = replica.batches.partition_point(|batch| batch.base_offset < replica.compared);
         let mut differs = None;
         for batch in replica.batches.iter().skip(from).take_while(|batch| batch.last_offset < high_watermark) {
             match committed.get(&batch.base_offset) {
                 Some(first) if first == batch => {}
-                None => {
+                None if batch_at(committed_earlier, batch.base_offset)
+                    .is_none_or(|first| first.leader_epoch == batch.leader_epoch) =>
+                {
                     committed.insert(batch.base_offset, *batch);
                 }
-                Some(_) => {
+                _ => {
                     differs.get_or_insert(batch.base_offset);
                 }
             }
@@ -241,11 +318,21 @@ impl Invariants {
     }
 
     fn lead(&mut self, event: EventId, node: ProcessId, partition: &TopicPartition, leader_epoch: i32) {
-        let Partition { leaders, replicas, acknowledged, .. } = self.partition(partition);
+        let Partition { leaders, replicas, acknowledged, acknowledged_earlier, .. } = self.partition(partition);
         let first = *leaders.entry(leader_epoch).or_insert(node);
         let replica = replicas.entry(node).or_default();
         let mut lost: Option<(i64, EventId)> = None;
         let mut records = 0;
+        for (range, told) in acknowledged_earlier.iter_mut().filter(|(_, told)| told.leader_epoch <= leader_epoch) {
+            // A log loses an epoch's records from the end.
+            let kept = range.clone().rfind(|offset| replica.has(*offset, told.leader_epoch));
+            let end = kept.map_or(range.start, |last| last + 1);
+            if end < range.end {
+                lost.get_or_insert((end, told.event));
+                records += (range.end - end) as u32;
+                range.end = end;
+            }
+        }
         for (offset, told) in acknowledged.iter_mut() {
             // Who hears late that it led once need not have what was written since.
             let is_due = told.leader_epoch <= leader_epoch;

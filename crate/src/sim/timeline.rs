@@ -149,11 +149,6 @@ impl<T: Replayable> Timeline<T> {
         self.branches.get(branch as usize)?.taken.as_ref()
     }
 
-    /// The ordinal at which the timeline begins. The events before it are its history.
-    pub(crate) fn first_ordinal(&self) -> u64 {
-        self.branch(0).first
-    }
-
     pub fn branch_count(&self) -> u32 {
         self.branches.len() as u32
     }
@@ -212,11 +207,6 @@ impl<T: Replayable> Timeline<T> {
     /// Moves to just after all that happens at `instant` or before.
     pub fn seek(&mut self, instant: Instant) -> Result<Position, ReplayDiverged> {
         self.compute_until(instant);
-        self.seek_computed(instant)
-    }
-
-    /// As [`Timeline::seek`], among the events that have been computed.
-    pub(crate) fn seek_computed(&mut self, instant: Instant) -> Result<Position, ReplayDiverged> {
         let branch = self.position.branch;
         self.go_to(branch, self.ordinal_after(branch, instant))?;
         self.position.at = self.position.at.max(instant);
@@ -286,21 +276,6 @@ impl<T: Replayable> Timeline<T> {
         self.state_of = branch;
         self.position.branch = branch;
         self.position
-    }
-
-    /// Acts at the position and frees everything after it. A timeline that only this method acts on is one chain of
-    /// branches, which it requires.
-    pub(crate) fn act_and_discard_future(&mut self, action: T::Action) {
-        let Position { branch: current, ordinal, .. } = self.position;
-        let owner = self.owner(current, ordinal).unwrap_or(current);
-        self.branches.truncate(owner as usize + 1);
-        let branch = &mut self.branches[owner as usize];
-        branch.store.truncate(ordinal);
-        branch.keyframes.retain(|keyframe| keyframe.next_ordinal() <= ordinal);
-        branch.checks.truncate((ordinal / CHECK_EVERY - branch.first / CHECK_EVERY) as usize);
-        (branch.frontier, branch.ended) = (self.state.clone(), false);
-        self.position.branch = owner;
-        self.act(action);
     }
 
     // --- inside ---

@@ -187,11 +187,6 @@ impl Store {
         &self.events
     }
 
-    /// Drops the events from `ordinal` on.
-    pub(super) fn truncate(&mut self, ordinal: u64) {
-        self.events.truncate(usize::try_from(ordinal.saturating_sub(self.first)).unwrap_or(usize::MAX));
-    }
-
     /// The first recorded ordinal whose event happens after `instant`; the end if there is none.
     pub fn first_after(&self, instant: Instant) -> u64 {
         self.first + self.events.partition_point(|event| event.at <= instant) as u64

@@ -3,7 +3,6 @@
 use serde::Serialize;
 
 use super::observer::Observer;
-use super::observer::history::History;
 use super::state::servers;
 use super::{Outcome, Snapshot, files};
 use crate::experiment::expression::{Expr, Observation, Operator, Value};
@@ -46,7 +45,6 @@ pub struct QuestionView {
 #[derive(Debug, Clone)]
 pub(crate) struct Narrator {
     presentation: Presentation,
-    history: History,
     /// The end of the newest committed metadata when a condition was last evaluated for the current step.
     evaluated_at: Option<i64>,
     steps: Vec<StepView>,
@@ -59,7 +57,6 @@ impl Narrator {
     pub fn new(presentation: &Presentation) -> Narrator {
         Narrator {
             presentation: presentation.clone(),
-            history: History::default(),
             evaluated_at: None,
             steps: Vec::new(),
             answer: None,
@@ -86,8 +83,7 @@ impl Narrator {
                 }
                 let condition = condition.clone();
                 self.evaluated_at = metadata;
-                self.history.advance(snapshot);
-                holds(&condition, &Observer::new(*snapshot, &self.history))
+                holds(&condition, &Observer::new(*snapshot))
             }
             Some(Anchor::End) | None => false,
         };
@@ -135,8 +131,7 @@ impl Narrator {
     }
 
     fn reach(&mut self, snapshot: &Snapshot<'_>) {
-        self.history.advance(snapshot);
-        let observer = Observer::new(*snapshot, &self.history);
+        let observer = Observer::new(*snapshot);
         let Some(step) = self.presentation.steps.get(self.steps.len()) else { return };
         let mut problems = Vec::new();
         if let Some(check) = &step.check {

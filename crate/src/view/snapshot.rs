@@ -1,8 +1,10 @@
 //! A run between two events, read-only. Scenes and narration are computed from this alone.
 
 use super::Story;
+use super::observer::history::History;
+use super::run::Run;
 use crate::experiment::Lab;
-use crate::sim::{Event, Timeline};
+use crate::sim::Event;
 
 #[derive(Clone, Copy)]
 pub(crate) struct Snapshot<'a> {
@@ -11,23 +13,22 @@ pub(crate) struct Snapshot<'a> {
     pub story: &'a Story,
     /// How many events have happened.
     pub ordinal: u64,
-    timeline: &'a Timeline<Lab>,
-    branch: u32,
+    pub(super) history: &'a History,
+    run: &'a Run,
 }
 
 impl<'a> Snapshot<'a> {
-    /// `lab` is a state on this branch of the timeline: its position or its frontier.
-    pub fn new(lab: &'a Lab, story: &'a Story, timeline: &'a Timeline<Lab>, branch: u32) -> Snapshot<'a> {
-        Snapshot { lab, story, ordinal: lab.world().next_ordinal(), timeline, branch }
+    /// `lab` and `history` are both at the run's position, or both at its frontier.
+    pub(super) fn new(run: &'a Run, lab: &'a Lab, history: &'a History) -> Snapshot<'a> {
+        Snapshot { lab, story: run.story(), ordinal: lab.world().next_ordinal(), history, run }
     }
 
-    /// The first event after the warm-up.
-    pub fn first_event(&self) -> u64 {
-        self.timeline.first_ordinal()
+    pub fn is_live(&self) -> bool {
+        self.run.is_live()
     }
 
-    /// An event that has happened.
+    /// An event that has happened, unless a live run has discarded it.
     pub fn event(&self, ordinal: u64) -> Option<&'a Event> {
-        self.timeline.event_at(self.branch, ordinal).filter(|_| ordinal < self.ordinal)
+        self.run.event(ordinal).filter(|_| ordinal < self.ordinal)
     }
 }

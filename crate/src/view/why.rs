@@ -3,7 +3,7 @@
 use super::story::{FrameRow, RecordStory, Story, since};
 use crate::node::{Command, EffectKind, EventId, Input, Instant, Note, Reply};
 use crate::ordered::BTreeSet;
-use crate::sim::{Event, EventKind, Events, Fault, FrameAction, LostWhy, WriteId, causes};
+use crate::sim::{Event, EventKind, Events, Fault, FrameAction, LostWhy, causes};
 
 /// What happened at a link.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, serde::Serialize)]
@@ -102,11 +102,9 @@ pub(super) fn of_record(
     // Nothing that happened makes a leader fall silent for good but what befell it last: the walk cannot find that.
     let befell = |before: u64| {
         let writer = events.get(id_of(landed?)?)?.process();
-        let faults = (0..before).rev().filter(|at| {
-            let event = id_of(*at).and_then(|id| events.get(id));
-            event.is_some_and(|event| matches!(event.what, EventKind::Fault(_)) && event.process() == writer)
-        });
-        faults.into_iter().next()
+        let mut earlier = (0..before).rev().map_while(|at| events.get(id_of(at)?));
+        let fault = earlier.find(|event| matches!(event.what, EventKind::Fault(_)) && event.process() == writer)?;
+        Some(fault.id.ordinal)
     };
     for start in [gone, gone.and_then(befell), lost, landed, failed, ok].into_iter().flatten().filter_map(id_of) {
         walk.from(start, 0);
@@ -181,8 +179,7 @@ impl<E: Events> Walk<'_, E> {
                     FrameAction::CutBefore(_) | FrameAction::CutAfter(_) => WhyKind::Cut,
                     FrameAction::SendAgain => WhyKind::SentAgain,
                 };
-                let is_this = |frame: &FrameRow| frame.write().and_then(WriteId::of) == Some(*write);
-                let frame = self.story.frames.iter().position(is_this);
+                let frame = self.story.frame_of(*write);
                 self.link(event, lane, kind, (action.span().as_ms() as i64, -1), frame);
             }
             EventKind::Fault(
@@ -190,19 +187,6 @@ impl<E: Events> Walk<'_, E> {
             ) => self.link(event, lane, WhyKind::Killed, (-1, -1), None),
             EventKind::Fault(Fault::Die { .. }) => self.link(event, lane, WhyKind::Dying, (-1, -1), None),
             EventKind::Handled { input, effects, .. } => {
-                match input {
-                    Input::Written { .. } | Input::Bytes { .. } => {
-                        let kind = match input {
-                            Input::Written { .. } => WhyKind::Written,
-                            _ => WhyKind::FrameDelivered,
-                        };
-                        let frame = event.cause.and_then(|write| self.story.frame_written(write));
-                        if let Some(frame) = frame.filter(|frame| self.concerns(*frame)) {
-                            self.link(event, lane, kind, (-1, -1), Some(frame));
-                        }
-                    }
-                    _ => {}
-                }
                 for effect in effects {
                     match &effect.kind {
                         note @ EffectKind::Note(Note::Appended { base_offset, .. }) if self.is_ours(note) => {
@@ -226,6 +210,16 @@ impl<E: Events> Walk<'_, E> {
                 if sender && matches!(input, Input::Command(call, Command::Send(_)) if *call == self.record.call) {
                     self.link(event, lane, WhyKind::SendCalled, (record, -1), None);
                 }
+                // The input comes last, because it caused the event's effects.
+                let kind = match input {
+                    Input::Written { .. } => WhyKind::Written,
+                    Input::Bytes { .. } => WhyKind::FrameDelivered,
+                    _ => return,
+                };
+                let frame = event.cause.and_then(|write| self.story.frame_written(write));
+                if let Some(frame) = frame.filter(|frame| self.concerns(*frame)) {
+                    self.link(event, lane, kind, (-1, -1), Some(frame));
+                }
             }
             _ => {}
         }
@@ -238,7 +232,7 @@ impl<E: Events> Walk<'_, E> {
 
     /// Whether a frame carries the record, or is the answer to one that does.
     fn concerns(&self, frame: usize) -> bool {
-        let Some(frame) = self.story.frames.get(frame) else { return false };
+        let Some(frame) = self.story.frame(frame) else { return false };
         let asked = |other: &FrameRow| (other.conn, other.correlation_id) == (frame.conn, frame.correlation_id);
         self.carries(frame) || self.story.frames.iter().any(|other| asked(other) && self.carries(other))
     }
@@ -246,7 +240,7 @@ impl<E: Events> Walk<'_, E> {
     /// The frame that this event sent with the record in it.
     fn sent(&mut self, event: &Event, lane: Option<usize>) {
         let carries = |frame: &FrameRow| frame.event == event.id.ordinal && self.carries(frame);
-        let frame = self.story.frames.iter().position(carries);
+        let frame = self.story.numbered_frames().find(|(_, frame)| carries(frame)).map(|(id, _)| id);
         if frame.is_some() {
             self.link(event, lane, WhyKind::FrameSent, (-1, -1), frame);
         }
@@ -255,7 +249,7 @@ impl<E: Events> Walk<'_, E> {
     /// Where nobody handled the event (a loss), the link's lane is the one that the frame was bound for.
     fn link(&mut self, event: &Event, lane: Option<usize>, kind: WhyKind, (a, b): (i64, i64), frame: Option<usize>) {
         let at = since(self.begun, event.at);
-        let lane = lane.or_else(|| Some(self.story.frames.get(frame?)?.to));
+        let lane = lane.or_else(|| Some(self.story.frame(frame?)?.to));
         self.links.push(WhyLink { event: event.id.ordinal, at, lane, kind, a, b, frame });
     }
 }

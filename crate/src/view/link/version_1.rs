@@ -52,7 +52,7 @@ impl Table {
 
     /// Whether the run sends every frame in the event with the same ordinal.
     fn matches(&self, run: &Run) -> bool {
-        self.frames.iter().all(|(write, name)| run.frame_name(*write) == Some(name))
+        self.frames.iter().all(|(write, name)| run.frame_name(*write).as_ref() == Some(name))
     }
 
     fn translate(&self, placement: &Placement) -> Option<Placement> {

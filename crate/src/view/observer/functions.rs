@@ -3,8 +3,8 @@
 use bytes::Bytes;
 
 use super::consumption::Consumed;
-use super::history::SendState;
-use super::logs::{Metadata, Presence, ReplicaLog};
+use super::history::{Send, SendState};
+use super::logs::{LogTotals, Metadata, Presence, ReplicaLog};
 use super::{Observer, display_text};
 use crate::experiment::expression::{
     Argument, ClientObservation, Context, GroupObservation, Ids, LogObservation, Observation, SendObservation, Texts,
@@ -23,40 +23,49 @@ impl Context for Observer<'_> {
 
     fn ids(&self, ids: Ids) -> Option<Vec<i64>> {
         let sends = &self.history.sends;
-        // As in a drain, a record that the application sent again counts as its first send.
-        let copies = |wanted: fn(Option<RecordMark>) -> bool| {
-            let entries = self.logs().entries().filter(move |entry| wanted(entry.mark));
+        let copies = || self.logs().entries().filter_map(|entry| Some(entry.send? as i64));
+        // A record that the application sent again counts as its first send.
+        let duplicates = || {
+            let entries = self.logs().entries().filter(|entry| entry.mark == Some(RecordMark::Duplicate));
             entries.filter_map(|entry| Some(sends.get(entry.send?)?.original as i64))
         };
-        let sends_where =
-            |wanted: &dyn Fn(usize) -> bool| (0..sends.len()).filter(|id| wanted(*id)).map(|id| id as i64).collect();
+        let sends_where = |wanted: &dyn Fn(&Send) -> bool| {
+            sends.recent().iter().filter(|send| wanted(send)).map(|send| send.id as i64).collect()
+        };
+        // A send that is only counted has the id −1.
+        let padded = |ids: Vec<i64>, count: fn(LogTotals) -> usize| {
+            let older = count(self.logs().totals(self.snapshot.lab)).saturating_sub(ids.len());
+            std::iter::repeat_n(-1, older).chain(ids).collect()
+        };
         Some(match ids {
-            Ids::Log => copies(|_| true).collect(),
+            Ids::Log | Ids::Landed | Ids::FailedButLanded if self.history.is_summarized => return None,
+            Ids::Log => copies().collect(),
             Ids::Landed => {
                 let mut seen = BTreeSet::new();
-                copies(|_| true).filter(|id| seen.insert(*id)).collect()
+                copies().filter(|id| seen.insert(*id)).collect()
             }
-            Ids::LandedTwice => copies(|mark| mark == Some(RecordMark::Duplicate)).collect(),
-            Ids::Lost => sends_where(&|id| self.logs().is_lost(id)),
+            Ids::LandedTwice => padded(duplicates().collect(), |totals| totals.duplicates),
+            Ids::Lost => padded(sends_where(&|send| self.logs().is_lost(send.id)), |totals| totals.lost),
             Ids::FailedButLanded => {
-                sends_where(&|id| sends[id].state == SendState::Failed && self.logs().is_in_log(id))
+                sends_where(&|send| send.state == SendState::Failed && self.logs().is_in_log(send.id))
             }
             _ => return Context::ids(self.measures(), ids),
         })
     }
 
     fn texts(&self, texts: Texts) -> Option<Vec<String>> {
-        let records = || self.logs().partitions.values().flat_map(|log| log.reference().records());
+        let records = || Some(self.whole_logs()?.partitions.values().flat_map(|log| log.reference().records()));
         match texts {
             Texts::Printed => Context::texts(self.measures(), texts),
-            Texts::LandedKeys => Some(records().map(|(_, key, _)| text(&key)).collect()),
-            Texts::LandedValues => Some(records().map(|(.., value)| text(&value)).collect()),
+            Texts::LandedKeys => Some(records()?.map(|(_, key, _)| text(&key)).collect()),
+            Texts::LandedValues => Some(records()?.map(|(.., value)| text(&value)).collect()),
         }
     }
 
     fn batches(&self) -> Option<&[FetchedBatch]> {
+        let logs = self.whole_logs()?;
         Some(self.batches.get_or_init(|| {
-            let all = self.logs().partitions.iter().flat_map(|(partition, log)| {
+            let all = logs.partitions.iter().flat_map(|(partition, log)| {
                 let batches = log.reference().batches.iter();
                 batches.map(|batch| FetchedBatch { partition: partition.clone(), bytes: batch.bytes().clone() })
             });
@@ -178,13 +187,15 @@ impl Observer<'_> {
     fn client_value(&self, wanted: ClientObservation, client: usize, of: Option<&TopicPartition>) -> Option<Value> {
         let history = self.history.clients.get(client)?;
         let sends = |state: SendState| {
-            let sends = self.history.sends.iter().filter(|send| send.client == client && send.state == state);
+            let sends = self.history.sends.recent().iter().filter(|send| send.client == client && send.state == state);
             sends.map(|send| text(&send.value)).collect()
         };
         let consumed = || {
             let values = self.consumed(client)?.into_iter().filter_map(|record| match (wanted, record) {
-                (ClientObservation::Processed, Consumed::Processed(record) | Consumed::Repeated(record))
-                | (ClientObservation::Repeated, Consumed::Repeated(record)) => Some(text(&record.value)),
+                (ClientObservation::Processed, Consumed::Processed(of)) => Some(text(&of.record.value)),
+                (ClientObservation::Repeated, Consumed::Processed(of)) if of.is_repeated => {
+                    Some(text(&of.record.value))
+                }
                 (ClientObservation::Skipped, Consumed::Skipped(record)) => Some(text(&record.value)),
                 _ => None,
             });
@@ -193,7 +204,7 @@ impl Observer<'_> {
         Some(Value::Texts(match wanted {
             ClientObservation::Buffered => sends(SendState::Buffered),
             ClientObservation::InFlight => sends(SendState::InFlight),
-            ClientObservation::Received => history.received.iter().map(|record| text(&record.value)).collect(),
+            ClientObservation::Received => history.records.received.iter().map(|record| text(&record.value)).collect(),
             ClientObservation::Processed | ClientObservation::Skipped | ClientObservation::Repeated => consumed()?,
             ClientObservation::Assigned => {
                 self.assignment(client).iter().map(|of| format!("{}-{}", of.topic, of.partition)).collect()
@@ -215,13 +226,13 @@ impl Observer<'_> {
             SendObservation::Values => {
                 // A send is in `sent` a few events before its producer has it.
                 let before_the_call = |id| Some(display_text(self.measures().sends.get::<usize>(id)?.value.as_bytes()));
-                let value = |id| self.history.sends.get::<usize>(id).map(|send| text(&send.value));
+                let value = |id| self.history.sends.get(id).map(|send| text(&send.value));
                 Some(Value::Texts(ids().filter_map(|id| value(id).or_else(|| before_the_call(id))).collect()))
             }
             SendObservation::Keys => Some(Value::Texts(sends.map(|send| text(&send.key)).collect())),
             SendObservation::Partitions => list(sends.filter_map(|send| Some(send.partition.as_ref()?.partition))),
-            SendObservation::Offsets => list(ids().filter_map(|id| match self.logs().presence.get(id)? {
-                Presence::InLog(offset) => Some(*offset),
+            SendObservation::Offsets => list(ids().filter_map(|id| match self.logs().presence(id)? {
+                Presence::InLog(offset) => Some(offset),
                 _ => None,
             })),
             SendObservation::Reordered => marked(RecordMark::Reordered),
@@ -269,6 +280,7 @@ fn log_value(wanted: LogObservation, log: &ReplicaLog) -> Option<Value> {
         LogObservation::Start => number(log.start),
         LogObservation::End => number(log.end),
         LogObservation::HighWatermark => number(log.high_watermark),
+        _ if log.read_from > log.start => None,
         LogObservation::LastStableOffset => number(log.last_stable_offset()),
         LogObservation::Bytes => number(log.batches.iter().map(Batch::size_in_bytes).sum::<u64>()),
         LogObservation::BatchCount => number(log.batches.len()),

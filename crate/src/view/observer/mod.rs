@@ -17,7 +17,7 @@ use std::cell::OnceCell;
 use self::history::History;
 use self::logs::Logs;
 use super::{GroupView, Snapshot, Status, state};
-use crate::node::FetchedBatch;
+use crate::node::{FetchedBatch, TopicPartition};
 use crate::ordered::BTreeMap;
 use crate::sim::ProcessState;
 
@@ -28,19 +28,26 @@ const TEXT_CHARS_MAX: usize = 40;
 pub(super) struct Observer<'a> {
     pub snapshot: Snapshot<'a>,
     pub history: &'a History,
-    logs: OnceCell<Logs>,
+    /// An offset from which a log is read even if the history is summarized.
+    pub opened: Option<(TopicPartition, i64)>,
+    logs: OnceCell<Logs<'a>>,
     groups: OnceCell<Vec<GroupView>>,
     batches: OnceCell<Vec<FetchedBatch>>,
 }
 
 impl<'a> Observer<'a> {
-    /// `history` must be advanced to the snapshot.
-    pub fn new(snapshot: Snapshot<'a>, history: &'a History) -> Observer<'a> {
-        Observer { snapshot, history, logs: OnceCell::new(), groups: OnceCell::new(), batches: OnceCell::new() }
+    pub fn new(snapshot: Snapshot<'a>) -> Observer<'a> {
+        let (logs, groups, batches) = (OnceCell::new(), OnceCell::new(), OnceCell::new());
+        Observer { snapshot, history: snapshot.history, opened: None, logs, groups, batches }
     }
 
-    pub fn logs(&self) -> &Logs {
-        self.logs.get_or_init(|| Logs::read(self.snapshot.lab, self.history))
+    pub fn logs(&self) -> &Logs<'a> {
+        self.logs.get_or_init(|| Logs::read(self.snapshot.lab, self.history, self.opened.as_ref()))
+    }
+
+    /// `None` if only their ends are read.
+    fn whole_logs(&self) -> Option<&Logs<'a>> {
+        (!self.history.is_summarized).then(|| self.logs())
     }
 
     pub fn groups(&self) -> &[GroupView] {

@@ -1,11 +1,10 @@
 //! Actions during a run: finding their position, taking them, and listing them for a journal.
 
-use super::{FrameNames, Run};
+use super::Run;
 use crate::experiment::{Action, CONTROL_TOKEN, Control, DIRECT_CONTROL, Setting};
 use crate::node::{CallId, Command, Input};
 use crate::sim::{Event, EventKind, Fault, FrameAction, ReplayDiverged, WriteId};
 use crate::view::action::{Entry, FrameFaultKind, TimePosition, UserAction};
-use crate::view::story::StoryBuilder;
 
 /// An action in terms of one run.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -57,28 +56,20 @@ impl Run {
         let (ordinal, us) = (self.ordinal(), self.at());
         let position = TimePosition { us, events: self.events_at(us, ordinal) };
         let entry = self.user_action(&intervention).map(|action| Entry { position, action });
-        self.timeline.act_and_discard_future(match intervention.clone() {
+        self.taken.truncate(self.actions_taken());
+        self.record_action(match intervention.clone() {
             Intervention::Reconfigure(setting) => Action::Set(setting),
             Intervention::FrameFault(write, action) => Action::Fault(Fault::Frame { write, action }),
             Intervention::Control(control) => Action::Control(control),
         });
-        self.taken.retain(|taken| taken.ordinal <= ordinal);
         self.taken.push(Taken { ordinal, intervention, entry, event: None });
-
-        let mut processed_in = std::mem::take(&mut self.builder.story.processed_in);
-        for events in &mut processed_in {
-            events.retain(|event| *event < ordinal);
-        }
-        self.builder = StoryBuilder::new(self.lab(), self.begun);
-        self.builder.story.processed_in = processed_in;
-        (self.names, self.has_ended) = (FrameNames::default(), false);
     }
 
     fn user_action(&self, intervention: &Intervention) -> Option<UserAction> {
         Some(match intervention.clone() {
             Intervention::Reconfigure(Setting { client, key, value }) => UserAction::Reconfigure { client, key, value },
             Intervention::FrameFault(write, action) => UserAction::FrameFault {
-                frame: self.frame_name(write)?.to_owned(),
+                frame: self.frame_name(write)?,
                 fault: FrameFaultKind::named(action.name())?,
                 span_us: action.span().0,
             },
@@ -98,7 +89,7 @@ impl Run {
 
     /// Whether the last action's event is still to be computed.
     pub fn awaits_action(&self) -> bool {
-        !self.has_ended && self.taken.last().is_some_and(|taken| taken.event.is_none())
+        !self.has_ended() && self.taken.last().is_some_and(|taken| taken.event.is_none())
     }
 
     pub fn is_in_flight(&self, write: WriteId) -> bool {
@@ -123,7 +114,7 @@ impl Run {
                     && !matches!(action, UserAction::FrameFault { frame, .. } if self.frame_named(frame).is_none())
             }
         };
-        self.has_ended || self.is_story_current() && is_computed()
+        self.is_computed() || self.is_story_current() && is_computed()
     }
 
     /// Moves to where an action is to be taken. `None` if it has no counterpart in this run, or is refused.

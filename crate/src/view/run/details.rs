@@ -20,8 +20,8 @@ pub(super) fn frame_bytes(frame: &FrameRow, events: &dyn Events) -> Option<Bytes
 impl Run {
     /// The bytes of one of the story's frames, with their fields.
     pub fn frame(&self, index: usize) -> Option<Inspected> {
-        let frame = self.story().frames.get(index)?;
-        Some(inspect::frame(frame_bytes(frame, &self.timeline)?, frame))
+        let frame = self.story().frame(index)?;
+        Some(inspect::frame(frame_bytes(frame, &self.recording)?, frame))
     }
 
     /// The active segment of a shown partition as it lies on its leader's disk at the position.
@@ -58,8 +58,8 @@ impl Run {
 
     /// The chain of causes of what is known of a record at the position.
     pub fn why(&self, record: usize) -> Vec<WhyLink> {
-        let Some(story) = self.story().records.get(record) else { return Vec::new() };
+        let Some(story) = self.story().record(record) else { return Vec::new() };
         let id_of = |ordinal| self.event(ordinal).map(|event| event.id);
-        why::of_record(&self.timeline, self.story(), story, record, self.begun, self.ordinal(), id_of)
+        why::of_record(&self.recording, self.story(), story, record, self.begun, self.ordinal(), id_of)
     }
 }

@@ -3,6 +3,9 @@
 //!
 //! A request is `FROM.TO.API[_SUBJECT].N`: the n-th request between those two lanes with that API and subject. The
 //! subject of a Produce is its records and that of a Fetch its offsets. A response is its request's name and `.response`.
+//!
+//! A live run discards old frames, so it cannot count them. Its names are `FROM.TO.API.atUS.N`: the n-th frame between
+//! those two lanes with that API that was sent in this microsecond.
 
 use super::Run;
 use super::details::frame_bytes;
@@ -12,7 +15,7 @@ use crate::view::{FrameKind, FrameRow, Story};
 use crate::wire::messages::fetch::FetchRequest;
 use crate::wire::{ApiKey, RequestFrame, Uuid};
 
-/// The name of every frame that a fault can affect.
+/// The counted name of every frame that a fault can affect.
 #[derive(Clone, Default)]
 pub(super) struct FrameNames {
     /// How many of the story's frames have been considered.
@@ -31,7 +34,7 @@ pub(super) struct FrameNames {
 
 impl FrameNames {
     /// Names the frames that the story has gained.
-    pub(super) fn update(&mut self, story: &Story, events: &dyn Events) {
+    fn update(&mut self, story: &Story, events: &dyn Events) {
         for frame in &story.frames[std::mem::replace(&mut self.seen, story.frames.len())..] {
             let Some(write) = frame.write().and_then(WriteId::of) else { continue };
             let exchange = (frame.conn, frame.correlation_id);
@@ -82,13 +85,47 @@ fn fetch_subject(frame: &FrameRow, events: &dyn Events) -> Option<String> {
     Some(format!("_{}", partitions.map(|partition| partition.fetch_offset).max()?))
 }
 
+/// `None` for a frame that no process wrote.
+fn timed_name(story: &Story, id: usize) -> Option<String> {
+    let frame = story.frame(id).filter(|frame| frame.write().and_then(WriteId::of).is_some())?;
+    let earlier = (0..id).rev().map_while(|id| story.frame(id)).filter(|earlier| earlier.write().is_some());
+    let route = |frame: &FrameRow| (frame.from, frame.to, frame.api_key);
+    let same =
+        earlier.take_while(|earlier| earlier.sent == frame.sent).filter(|earlier| route(earlier) == route(frame));
+    let (from, to) = (&story.lanes[frame.from].name, &story.lanes[frame.to].name);
+    Some(format!("{from}.{to}.{}.at{}.{}", ApiKey(frame.api_key).name(), frame.sent, same.count() + 1))
+}
+
+fn timed_write(story: &Story, name: &str) -> Option<WriteId> {
+    let sent: i64 = name.rsplit('.').nth(1)?.strip_prefix("at")?.parse().ok()?;
+    let (_, frame) = story
+        .numbered_frames()
+        .find(|(id, frame)| frame.sent == sent && timed_name(story, *id).as_deref() == Some(name))?;
+    WriteId::of(frame.write()?)
+}
+
 impl Run {
-    pub fn frame_name(&self, write: WriteId) -> Option<&str> {
-        let names = &self.names.names;
-        Some(&names[names.binary_search_by_key(&write, |(write, _)| *write).ok()?].1)
+    /// Names the frames that the story has gained, unless it has discarded any.
+    pub(super) fn update_names(&self) {
+        if self.recording.first_stored() == 0 && self.story().frame(0).is_some() {
+            self.names.borrow_mut().update(self.story(), &self.recording);
+        }
+    }
+
+    pub fn frame_name(&self, write: WriteId) -> Option<String> {
+        if self.is_live() {
+            return timed_name(self.story(), self.story().frame_of(write)?);
+        }
+        self.update_names();
+        let names = &self.names.borrow().names;
+        Some(names[names.binary_search_by_key(&write, |(write, _)| *write).ok()?].1.clone())
     }
 
     pub fn frame_named(&self, name: &str) -> Option<WriteId> {
-        Some(self.names.names[*self.names.by_name.get(name)?].0)
+        timed_write(self.story(), name).or_else(|| {
+            self.update_names();
+            let names = self.names.borrow();
+            Some(names.names[*names.by_name.get(name)?].0)
+        })
     }
 }

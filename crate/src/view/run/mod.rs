@@ -1,34 +1,47 @@
 //! One history of an experiment, computed one event at a time, and a position in it.
 //!
-//! Only [`Run::advance`] simulates new events; seeking is limited to those that have been computed. An action discards
-//! everything after the position, and the story is then rebuilt from the stored events, also by `advance`.
+//! Only [`Run::advance`] simulates new events; seeking is limited to those that have been computed. A run ends with its
+//! programs unless it is live. A live run is computed up to a horizon, and keeps only its newest events.
 
 mod actions;
+mod checkpoints;
 mod details;
 mod frame_names;
+mod recording;
+mod samples;
 
 pub(super) use actions::{Intervention, Placement};
+pub(super) use recording::{Processing, Recording};
+pub(super) use samples::Sample;
 
+use std::cell::{OnceCell, RefCell};
 use std::sync::Arc;
 
 use self::actions::Taken;
+use self::checkpoints::Checkpoint;
 use self::frame_names::FrameNames;
+use self::samples::Samples;
+use super::action::TimePosition;
+use super::observer::history::History;
 use super::story::{StepKind, Story, StoryBuilder, since};
 use super::{Snapshot, Unplayable};
-use crate::experiment::{Experiment, Lab};
+use crate::experiment::{Action, DIRECT_CONTROL, Experiment, Lab};
 use crate::node::Instant;
-use crate::sim::{Event, ReplayDiverged, Replayable, Store, Timeline};
+use crate::sim::{Event, ReplayDiverged, Replayable};
+
+/// One year. It keeps arithmetic on instants from overflowing.
+const HORIZON_US_MAX: i64 = 365 * 24 * 3_600_000_000;
 
 /// A cluster on its way to t = 0.
 pub(super) struct WarmUp {
     lab: Lab,
-    events: Store,
+    events: Vec<Event>,
 }
 
 impl WarmUp {
     /// `seed` replaces the experiment's own.
     pub fn new(experiment: Arc<Experiment>, seed: Option<u64>) -> Result<WarmUp, Unplayable> {
-        Ok(WarmUp { lab: Lab::new(experiment, seed).map_err(Unplayable::Config)?, events: Store::default() })
+        Ok(WarmUp { lab: Lab::new(experiment, seed).map_err(Unplayable::Config)?, events: Vec::new() })
     }
 
     /// Simulates one event. At t = 0 it returns the run, and must not be called again.
@@ -36,61 +49,122 @@ impl WarmUp {
         if self.lab.step_warm_up(&mut self.events).map_err(Unplayable::Cold)? {
             return Ok(None);
         }
-        let (lab, events) = (&self.lab, std::mem::take(&mut self.events));
+        let lab = &self.lab;
         let begun = lab.begun().unwrap_or(lab.now());
+        let (mut builder, history) = (StoryBuilder::new(lab, begun), History::new(lab.next_ordinal()));
         Ok(Some(Run {
-            timeline: Timeline::new(lab.seed(), &lab.experiment().name, lab.clone(), events),
+            recording: Recording::new(lab.clone(), std::mem::take(&mut self.events)),
             begun,
-            builder: StoryBuilder::new(lab, begun),
-            names: FrameNames::default(),
+            checkpoints: vec![Checkpoint::first(&history, &mut builder)],
+            builder,
+            history,
+            history_at_position: OnceCell::new(),
+            unweighed_bytes: 0,
+            names: RefCell::default(),
+            samples: Samples::default(),
             taken: Vec::new(),
-            has_ended: false,
+            horizon: None,
+            is_computed: false,
+            limit: None,
         }))
     }
 }
 
 #[derive(Clone)]
 pub(super) struct Run {
-    timeline: Timeline<Lab>,
+    recording: Recording,
     /// t = 0.
     begun: Instant,
     builder: StoryBuilder,
-    names: FrameNames,
+    /// Of the same events as the story.
+    history: History,
+    /// Computed on demand. Unused while the position is the end of the story.
+    history_at_position: OnceCell<History>,
+    /// Oldest first. There is at least one.
+    checkpoints: Vec<Checkpoint>,
+    /// The estimated memory of the events and keyframes since the last checkpoint.
+    unweighed_bytes: usize,
+    /// Updated on demand.
+    names: RefCell<FrameNames>,
+    samples: Samples,
     /// The reader's actions, oldest first.
     taken: Vec<Taken>,
-    has_ended: bool,
+    /// Set if the run is live.
+    horizon: Option<TimePosition>,
+    /// Whether the run has reached its end or its horizon.
+    is_computed: bool,
+    /// Why a live run cannot continue.
+    limit: Option<String>,
 }
 
 impl Run {
-    /// Adds one event to the story, and simulates it first if it is new. False once the run has ended.
+    /// Adds one event to the story, and simulates it first if it is new. False at the end or the horizon.
     pub fn advance(&mut self) -> bool {
-        let (branch, ordinal) = (self.timeline.position().branch, self.story().next_ordinal());
-        if self.is_story_current() {
-            self.has_ended = !self.timeline.compute(1);
-            self.builder.note_processing(ordinal, self.timeline.frontier());
+        let ordinal = self.story().next_ordinal();
+        if self.is_story_current() && !self.compute() {
+            return false;
         }
-        let Some(event) = self.timeline.event_at(branch, ordinal) else { return false };
-        self.builder.observe(event, self.timeline.frontier(), &self.timeline);
-        self.names.update(&self.builder.story, &self.timeline);
+        let Some(event) = self.recording.event(ordinal) else { return false };
+        let lab = self.recording.frontier();
+        self.builder.is_live = self.is_live();
+        self.builder.observe(event, lab, &self.recording, self.recording.processing(ordinal));
+        self.history.add(event, lab, &self.recording);
         if let Some(taken) = self.taken.last_mut() {
             taken.observe(event);
         }
+        self.update_checkpoints();
         true
+    }
+
+    fn compute(&mut self) -> bool {
+        let has_advanced = match self.horizon.filter(|_| self.is_live()) {
+            Some(_) if self.limit.is_some() => false,
+            Some(TimePosition { us, events }) => self.recording.compute_until(self.instant(us), events),
+            None => self.recording.compute(),
+        };
+        self.is_computed = !has_advanced;
+        if has_advanced && DIRECT_CONTROL {
+            self.samples.update(self.recording.frontier(), &self.history);
+        }
+        has_advanced
     }
 
     /// Computes the run to its end, and sorts the story's frames.
     pub fn complete(&mut self) {
         while self.advance() {}
+        self.update_names();
         self.builder.story.sort_frames();
+    }
+
+    /// Makes the run live, and sets how far [`Run::advance`] computes it.
+    pub fn set_horizon(&mut self, horizon: TimePosition) {
+        let horizon = Some(TimePosition { us: horizon.us.clamp(0, HORIZON_US_MAX), ..horizon });
+        self.is_computed &= self.horizon == horizon;
+        self.horizon = horizon;
+    }
+
+    pub fn is_live(&self) -> bool {
+        DIRECT_CONTROL && self.horizon.is_some()
     }
 
     /// Whether the story covers every simulated event. It does not right after the warm-up or an action.
     pub fn is_story_current(&self) -> bool {
-        self.story().next_ordinal() >= self.timeline.computed(self.timeline.position().branch)
+        self.story().next_ordinal() >= self.recording.computed()
     }
 
+    /// Whether [`Run::advance`] has reached the end, the horizon or a limit.
+    pub fn is_computed(&self) -> bool {
+        self.is_computed
+    }
+
+    /// Never true of a live run.
     pub fn has_ended(&self) -> bool {
-        self.has_ended
+        self.is_computed && !self.is_live()
+    }
+
+    /// Why a live run has stopped before its horizon.
+    pub fn limit(&self) -> Option<&str> {
+        self.limit.as_deref()
     }
 
     pub fn story(&self) -> &Story {
@@ -99,29 +173,41 @@ impl Run {
 
     /// The state at the position.
     pub fn lab(&self) -> &Lab {
-        self.timeline.state()
+        self.recording.state()
     }
 
     /// The state after the last simulated event.
     pub fn frontier(&self) -> &Lab {
-        self.timeline.frontier()
+        self.recording.frontier()
     }
 
     pub fn snapshot(&self) -> Snapshot<'_> {
-        Snapshot::new(self.lab(), self.story(), &self.timeline, self.timeline.position().branch)
+        Snapshot::new(self, self.lab(), self.position_history())
     }
 
+    /// The story must be current.
     pub fn frontier_snapshot(&self) -> Snapshot<'_> {
-        Snapshot::new(self.frontier(), self.story(), &self.timeline, self.timeline.position().branch)
+        Snapshot::new(self, self.frontier(), &self.history)
     }
 
+    /// `None` if it has not been computed, or has been discarded.
     pub fn event(&self, ordinal: u64) -> Option<&Event> {
-        self.timeline.event_at(self.timeline.position().branch, ordinal)
+        self.recording.event(ordinal)
     }
 
     /// The position in microseconds since t = 0.
     pub fn at(&self) -> i64 {
-        since(self.begun, self.timeline.position().at)
+        since(self.begun, self.recording.position().at)
+    }
+
+    /// The earliest instant that a seek can reach.
+    pub fn start(&self) -> i64 {
+        since(self.begun, self.recording.earliest().at)
+    }
+
+    /// The latest instant that a seek can reach.
+    pub fn end(&self) -> i64 {
+        if self.is_live() { since(self.begun, self.recording.reached()) } else { self.story().end }
     }
 
     /// When an event happens; 0 if there is none.
@@ -131,26 +217,34 @@ impl Run {
 
     /// How many events have happened.
     pub fn ordinal(&self) -> u64 {
-        self.timeline.position().ordinal
+        self.recording.position().ordinal
     }
 
     pub fn at_end(&self) -> bool {
-        self.has_ended && self.ordinal() >= self.story().next_ordinal()
+        self.has_ended() && self.ordinal() >= self.story().next_ordinal()
+    }
+
+    fn instant(&self, us: i64) -> Instant {
+        Instant(self.begun.0 + us.max(0).unsigned_abs())
     }
 
     /// Moves to just after the last event at or before `at`.
     pub fn seek(&mut self, at: i64) -> Result<(), ReplayDiverged> {
-        self.seek_unclamped(at.min(self.story().end))
+        self.seek_unclamped(at.min(self.end()))
     }
 
     /// As [`Run::seek`], but the clock may pass the last event.
     pub fn seek_unclamped(&mut self, at: i64) -> Result<(), ReplayDiverged> {
-        self.timeline.seek_computed(Instant(self.begun.0 + at.max(0).unsigned_abs())).map(|_| ())
+        let result = self.recording.seek(self.instant(at));
+        self.move_history();
+        result
     }
 
     /// Moves to where `ordinal` events have happened.
     pub fn seek_ordinal(&mut self, ordinal: u64) -> Result<(), ReplayDiverged> {
-        self.timeline.seek_ordinal(ordinal.min(self.story().next_ordinal())).map(|_| ())
+        let result = self.recording.seek_ordinal(ordinal.min(self.story().next_ordinal()));
+        self.move_history();
+        result
     }
 
     /// Moves to just after this event.
@@ -164,5 +258,43 @@ impl Run {
             Some(ordinal) => self.seek_ordinal(ordinal),
             None => Ok(()),
         }
+    }
+
+    /// How many actions are at or before the position.
+    pub fn actions_taken(&self) -> usize {
+        self.recording.position().actions
+    }
+
+    /// Moves to just before an action, and discards it and everything after it. False, without any change, if that
+    /// position can no longer be reached.
+    pub fn remove_action(&mut self, index: usize) -> Result<bool, ReplayDiverged> {
+        if !self.recording.seek_before_action(index)? {
+            return Ok(false);
+        }
+        self.move_history();
+        self.taken.truncate(index);
+        self.discard_future();
+        Ok(true)
+    }
+
+    /// Acts at the position. Everything after it is discarded.
+    fn record_action(&mut self, action: Action) {
+        self.discard_future();
+        self.recording.act(action);
+    }
+
+    /// Makes the position the newest instant. A live run stays readable; any other must be advanced until its story is
+    /// current.
+    fn discard_future(&mut self) {
+        self.recording.discard_future();
+        self.samples.truncate(self.ordinal());
+        if self.story().next_ordinal() > self.ordinal() {
+            self.restore_checkpoint();
+        }
+        if self.is_live() {
+            self.horizon = Some(TimePosition { us: self.at(), events: 0 });
+            while !self.is_story_current() && self.advance() {}
+        }
+        (self.is_computed, self.limit) = (false, None);
     }
 }

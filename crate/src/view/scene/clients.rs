@@ -5,10 +5,10 @@ use super::elision::{Interest, elide, shared_mark};
 use super::types::{ClientView, ListItem, NetworkFault, NetworkView, RecordList, RecordMark, RecordView, Status};
 use crate::experiment::ClientKind;
 use crate::node::TopicPartition;
-use crate::ordered::{BTreeMap, BTreeSet};
+use crate::ordered::BTreeMap;
 use crate::sim::WriteId;
 use crate::view::observer::consumption::Consumed;
-use crate::view::observer::history::{Received, Send, SendState, acks};
+use crate::view::observer::history::{ClientHistory, OlderRecords, Processed, Received, Send, SendState, acks};
 use crate::view::observer::logs::Presence;
 use crate::view::observer::{Observer, display_text};
 use crate::view::{FrameKind, FrameRow, state};
@@ -20,16 +20,23 @@ pub(super) fn client(
     is_drawn: TopicFilter<'_>,
     chips: usize,
 ) -> Option<ClientView> {
-    let (lab, history) = (observer.snapshot.lab, observer.history.clients.get(index)?);
+    // A client that was just added has no history yet.
+    let (lab, empty) = (observer.snapshot.lab, ClientHistory::default());
+    let history = observer.history.clients.get(index).unwrap_or(&empty);
     let client = lab.experiment().clients.get(index)?;
     let (config, status) = (observer.config(index), observer.client_status(index));
     let owner = lab.programs().owner_of(index);
     let acks = (client.kind == ClientKind::Producer).then(|| acks(&config));
     let is_running = status == Status::Running;
-    let sends = |states: &[SendState]| {
-        sends(observer, &|send| send.client == index && states.contains(&send.state) && is_drawn(&send.topic), chips)
+    let room = |count: fn(&OlderRecords) -> usize| {
+        let older = history.records.older.iter().filter(|(topic, _)| is_drawn(topic));
+        Room { chips, older: older.map(|(_, older)| count(older)).sum() }
     };
-    let polled: Vec<_> = history.received.iter().filter(|record| is_drawn(&record.partition.topic)).collect();
+    let sends = |states: &[SendState], older| {
+        let is_listed = |send: &Send| send.client == index && states.contains(&send.state) && is_drawn(&send.topic);
+        sends(observer, &is_listed, room(older))
+    };
+    let polled = history.records.received.iter().filter(|record| is_drawn(&record.partition.topic));
     Some(ClientView {
         name: client.name.clone(),
         role: client.kind.into(),
@@ -46,17 +53,17 @@ pub(super) fn client(
         group: config.get("group.id").cloned(),
         transactional_id: config.get("transactional.id").cloned(),
         read_committed: config.get("isolation.level").is_some_and(|level| level == "read_committed"),
-        buffered: sends(&[SendState::Buffered]),
-        in_flight: sends(&[SendState::InFlight]),
-        acknowledged: sends(&[SendState::Acknowledged]),
-        failed: sends(&[SendState::Failed, SendState::Abandoned]),
-        received: received(observer, &polled, chips),
+        buffered: sends(&[SendState::Buffered], |_| 0),
+        in_flight: sends(&[SendState::InFlight], |_| 0),
+        acknowledged: sends(&[SendState::Acknowledged], |older| older.acknowledged),
+        failed: sends(&[SendState::Failed, SendState::Abandoned], |older| older.failed + older.abandoned),
+        received: received(observer, polled.collect(), room(|older| older.received)),
         processed: observer.consumed(index).map(|mut records| {
             // A row that the program has selected from its database is in no topic.
             records.retain(|record| {
                 is_drawn(&record.partition().topic) || !observer.history.partitions.contains_key(record.partition())
             });
-            processed(observer, &records, &polled, chips)
+            processed(observer, records, room(|older| older.processed))
         }),
         assignment: observer.assignment(index),
         uncommitted_rows: state::uncommitted_rows(lab, index),
@@ -67,27 +74,43 @@ pub(super) fn client(
 
 fn is_blocked(observer: &Observer<'_>, client: usize) -> bool {
     let ordinal = observer.snapshot.ordinal;
-    let calls = observer.snapshot.story.calls.get(&client).into_iter().flatten();
-    let last = calls.rev().find(|(called, _)| *called < ordinal);
+    let calls = observer.snapshot.story.calls.get(&client).map_or(&[][..], Vec::as_slice);
+    let last = calls[..calls.partition_point(|(called, _)| *called < ordinal)].last();
     last.is_some_and(|(_, returned)| returned.is_none_or(|returned| returned >= ordinal))
 }
 
-/// Builds a view only for the records that are shown.
-fn list<T>(records: &[(T, Option<RecordMark>)], chips: usize, view: impl Fn(&T) -> RecordView) -> RecordList {
-    let mut interest = Interest::default();
-    interest.add_marks((0..).zip(records.iter().map(|(_, mark)| *mark)));
-    let items = elide(0..records.len() as i64, chips, &interest).into_iter().map(|range| {
-        match &records[range.start as usize..range.end as usize] {
-            [(record, mark)] => ListItem::Record { record: Box::new(RecordView { mark: *mark, ..view(record) }) },
-            gap => ListItem::Gap { gap: gap.len(), mark: shared_mark(gap.iter().map(|(_, mark)| *mark)) },
-        }
-    });
-    RecordList { total: records.len(), items: items.collect() }
+/// How many items a list may have, and how many of its records are only counted.
+#[derive(Clone, Copy)]
+struct Room {
+    chips: usize,
+    older: usize,
 }
 
-fn sends(observer: &Observer<'_>, is_listed: &dyn Fn(&Send) -> bool, chips: usize) -> RecordList {
+/// Builds a view only for the records that are shown. Those that are only counted are a gap before the others.
+fn list<T>(
+    records: &[(T, Option<RecordMark>)],
+    Room { chips, older }: Room,
+    view: impl Fn(&T) -> RecordView,
+) -> RecordList {
+    let mut interest = Interest::default();
+    interest.add_marks((0..).zip(records.iter().map(|(_, mark)| *mark)));
+    let ranges = elide(0..records.len() as i64, chips.saturating_sub(usize::from(older > 0)), &interest);
+    let items = ranges.into_iter().map(|range| match &records[range.start as usize..range.end as usize] {
+        [(record, mark)] => ListItem::Record { record: Box::new(RecordView { mark: *mark, ..view(record) }) },
+        gap => ListItem::Gap { gap: gap.len(), mark: shared_mark(gap.iter().map(|(_, mark)| *mark)) },
+    });
+    let mut items: Vec<_> = items.collect();
+    match items.first_mut() {
+        _ if older == 0 => {}
+        Some(ListItem::Gap { gap, mark: None }) => *gap += older,
+        _ => items.insert(0, ListItem::Gap { gap: older, mark: None }),
+    }
+    RecordList { total: older + records.len(), items }
+}
+
+fn sends(observer: &Observer<'_>, is_listed: &dyn Fn(&Send) -> bool, room: Room) -> RecordList {
     let logs = observer.logs();
-    let mark = |id: usize, send: &Send| match *logs.presence.get(id)? {
+    let mark = |send: &Send| match logs.presence(send.id)? {
         Presence::Lost => Some(RecordMark::Lost),
         Presence::InLog(_) if matches!(send.state, SendState::Failed | SendState::Abandoned) => {
             Some(RecordMark::Written)
@@ -98,35 +121,35 @@ fn sends(observer: &Observer<'_>, is_listed: &dyn Fn(&Send) -> bool, chips: usiz
         }
         Presence::Absent | Presence::Deleted => None,
     };
-    let sends = observer.history.sends.iter().enumerate();
-    let sends = sends.filter(|(_, send)| is_listed(send));
-    let records: Vec<_> = sends.map(|(id, send)| ((id, send), mark(id, send))).collect();
-    list(&records, chips, |(id, send)| RecordView {
-        record: Some(*id),
+    let sends = observer.history.sends.recent().iter().filter(|send| is_listed(send));
+    let records: Vec<_> = sends.map(|send| (send, mark(send))).collect();
+    list(&records, room, |send| RecordView {
+        record: Some(send.id),
         key: send.key.as_deref().map(display_text),
         value: send.value.as_deref().map(display_text),
         partition: send.partition.clone(),
-        offset: send.offset,
+        offset: send.landings.last().map(|landing| landing.offset),
         ..RecordView::default()
     })
 }
 
 /// The mark that a record has in the log now, or `Lost` if it has disappeared since it was read.
-fn mark_in_log(observer: &Observer<'_>, record: &Received) -> Option<RecordMark> {
+fn mark_in_log(
+    observer: &Observer<'_>,
+    partition: &TopicPartition,
+    leader_epoch: i32,
+    offset: i64,
+) -> Option<RecordMark> {
     let logs = observer.logs();
-    match logs.partitions.get(&record.partition)?.entry(record.leader_epoch, record.offset) {
-        Some(entry) => entry.mark.filter(|mark| *mark != RecordMark::Written),
-        None => logs.is_lost(send_of(observer, record)?).then_some(RecordMark::Lost),
+    match logs.partitions.get(partition)?.entry(leader_epoch, offset) {
+        Some(entry) => entry.mark.filter(|mark| !matches!(mark, RecordMark::Written | RecordMark::Compacted)),
+        None => logs.is_lost(observer.history.send_at(partition, leader_epoch, offset)?).then_some(RecordMark::Lost),
     }
-}
-
-fn send_of(observer: &Observer<'_>, record: &Received) -> Option<usize> {
-    observer.history.send_at(&record.partition, record.leader_epoch, record.offset)
 }
 
 fn received_view(observer: &Observer<'_>, record: &Received) -> RecordView {
     RecordView {
-        record: send_of(observer, record),
+        record: observer.history.send_at(&record.partition, record.leader_epoch, record.offset),
         key: record.key.as_deref().map(display_text),
         value: record.value.as_deref().map(display_text),
         partition: Some(record.partition.clone()),
@@ -135,43 +158,44 @@ fn received_view(observer: &Observer<'_>, record: &Received) -> RecordView {
     }
 }
 
-fn received(observer: &Observer<'_>, received: &[&Received], chips: usize) -> RecordList {
-    let mut seen = BTreeSet::new();
-    let marked = received.iter().map(|&record| {
-        let is_first = seen.insert((record.offset, record.leader_epoch, &record.partition));
-        (record, if is_first { mark_in_log(observer, record) } else { Some(RecordMark::Duplicate) })
+fn received(observer: &Observer<'_>, received: Vec<&Received>, room: Room) -> RecordList {
+    let marked = received.into_iter().map(|record| match record.is_repeated {
+        true => (record, Some(RecordMark::Duplicate)),
+        false => (record, mark_in_log(observer, &record.partition, record.leader_epoch, record.offset)),
     });
-    list(&marked.collect::<Vec<_>>(), chips, |record| received_view(observer, record))
+    list(&marked.collect::<Vec<_>>(), room, |record| received_view(observer, record))
 }
 
-fn processed(observer: &Observer<'_>, consumed: &[Consumed<'_>], received: &[&Received], chips: usize) -> RecordList {
-    let mut polled: BTreeMap<(i64, &TopicPartition, &Option<bytes::Bytes>), &Received> = BTreeMap::new();
-    polled.extend(received.iter().map(|&record| ((record.offset, &record.partition, &record.value), record)));
-    let marked = consumed.iter().map(|consumed| match *consumed {
-        Consumed::Skipped(record) => (received_view(observer, record), Some(RecordMark::Skipped)),
-        Consumed::Processed(record) | Consumed::Repeated(record) => {
-            // A program also processes rows that it has selected from its database.
-            let source = polled.get(&(record.offset, &record.partition, &record.value));
-            let view = RecordView {
-                record: source.and_then(|source| send_of(observer, source)),
-                key: record.key.as_deref().map(display_text),
-                value: record.value.as_deref().map(display_text),
-                partition: source.map(|source| source.partition.clone()),
-                offset: source.map(|source| source.offset),
-                ..RecordView::default()
-            };
-            let repeated = matches!(consumed, Consumed::Repeated(_)).then_some(RecordMark::Duplicate);
-            (view, repeated.or_else(|| mark_in_log(observer, source?)))
+fn processed(observer: &Observer<'_>, consumed: Vec<Consumed<'_>>, room: Room) -> RecordList {
+    let mark = |consumed: Consumed<'_>| match consumed {
+        Consumed::Skipped(_) => Some(RecordMark::Skipped),
+        Consumed::Processed(Processed { is_repeated: true, .. }) => Some(RecordMark::Duplicate),
+        Consumed::Processed(Processed { record, leader_epoch, .. }) => {
+            mark_in_log(observer, &record.partition, (*leader_epoch)?, record.offset)
         }
-    });
-    list(&marked.collect::<Vec<_>>(), chips, RecordView::clone)
+    };
+    let marked: Vec<_> = consumed.into_iter().map(|consumed| (consumed, mark(consumed))).collect();
+    list(&marked, room, |consumed| match *consumed {
+        Consumed::Skipped(record) => received_view(observer, record),
+        Consumed::Processed(Processed { record, leader_epoch, .. }) => RecordView {
+            record: leader_epoch.and_then(|epoch| observer.history.send_at(&record.partition, epoch, record.offset)),
+            key: record.key.as_deref().map(display_text),
+            value: record.value.as_deref().map(display_text),
+            partition: leader_epoch.map(|_| record.partition.clone()),
+            offset: leader_epoch.map(|_| record.offset),
+            ..RecordView::default()
+        },
+    })
 }
 
 /// The client's latest frame that is held, or is lost and not yet followed by a successful request of the same API.
 fn network(observer: &Observer<'_>, client: usize, expects_no_response: bool) -> Option<NetworkView> {
     let (story, ordinal) = (observer.snapshot.story, observer.snapshot.ordinal);
     let lane = story.lanes.iter().position(|lane| lane.client == Some(client))?;
-    let frames = story.frames.iter().filter(|frame| frame.from == lane || frame.to == lane);
+    let is_own = |frame: &&FrameRow| frame.from == lane || frame.to == lane;
+    let mut faulty = observer.history.frame_faults.iter().filter_map(|write| story.frame_of(*write));
+    let first = faulty.find(|id| story.frame(*id).is_some_and(|frame| is_own(&frame)))?;
+    let frames = (first..).map_while(|id| story.frame(id)).filter(is_own);
     let has_arrived = |frame: &FrameRow| frame.delivered_in().is_some_and(|event| event < ordinal);
     // By API key: when the latest frame was sent that shows a success.
     let mut succeeded = BTreeMap::new();

@@ -5,14 +5,14 @@ mod elision;
 mod partitions;
 pub(super) mod types;
 
-use self::types::{NodeView, Outcome, OutputLine, Reading, ReadingValue, RecordMark, Scene, SceneOptions, Totals};
+use self::types::{NodeView, Outcome, OutputLine, Reading, ReadingValue, Scene, SceneOptions, Totals};
 use super::narration::format_value;
 use super::observer::Observer;
 use super::observer::consumption::Consumed;
-use super::observer::history::{History, SendState, client_of, node_of};
+use super::observer::history::{OlderRecords, SendState, client_of, node_of};
 use super::{Snapshot, Viewer, state};
 use crate::experiment::expression::{Expr, Value};
-use crate::experiment::{Presentation, Role, Text};
+use crate::experiment::{ClientKind, Presentation, Role, Text};
 
 const OUTPUT_LINES_MAX: usize = 200;
 
@@ -27,16 +27,16 @@ impl Viewer {
 
     /// The value at the position of an expression read by [`crate::experiment::expression::observation`].
     pub fn evaluate(&self, expression: &Expr) -> Option<Value> {
-        let snapshot = self.snapshot();
-        expression.evaluate(&Observer::new(snapshot, &History::of(&snapshot)))
+        expression.evaluate(&Observer::new(self.snapshot()))
     }
 }
 
 impl Snapshot<'_> {
     pub fn scene(&self, presentation: &Presentation, options: &SceneOptions) -> Scene {
-        let history = History::of(self);
-        let observer = Observer::new(*self, &history);
-        let topics = if options.topics.is_empty() { &presentation.topics } else { &options.topics };
+        let mut observer = Observer::new(*self);
+        let names = partitions::names(self);
+        observer.opened = options.around.and_then(|around| Some((names.get(around.partition)?.clone(), around.offset)));
+        let topics = if options.topics.is_empty() && !self.is_live() { &presentation.topics } else { &options.topics };
         let is_drawn = |topic: &str| topics.is_empty() || topics.iter().any(|drawn| drawn == topic);
         let clients = observer.drawn_clients(presentation);
         let Outcome { counters, totals } = observer.outcome(presentation);
@@ -44,8 +44,9 @@ impl Snapshot<'_> {
         let older = output.len().saturating_sub(OUTPUT_LINES_MAX);
         Scene {
             nodes: observer.nodes(),
-            partitions: partitions::partitions(&observer, &is_drawn, options),
+            partitions: partitions::partitions(&observer, &names, &is_drawn, options),
             clients: clients
+                .into_iter()
                 .filter_map(|client| clients::client(&observer, client, &is_drawn, options.chips))
                 .collect(),
             cut_links: observer.cut_links(),
@@ -60,7 +61,7 @@ impl Snapshot<'_> {
     }
 
     pub fn outcome(&self, presentation: &Presentation) -> Outcome {
-        Observer::new(*self, &History::of(self)).outcome(presentation)
+        Observer::new(*self).outcome(presentation)
     }
 }
 
@@ -71,9 +72,15 @@ impl Observer<'_> {
         Outcome { counters: counters.collect(), totals: self.totals(presentation) }
     }
 
-    fn drawn_clients(&self, presentation: &Presentation) -> impl Iterator<Item = usize> {
+    /// The lesson's. A live run adds every other client that is not an admin client.
+    fn drawn_clients(&self, presentation: &Presentation) -> Vec<usize> {
         let clients = &self.snapshot.lab.experiment().clients;
-        presentation.clients.iter().filter_map(|name| clients.iter().position(|client| client.name == *name))
+        let listed =
+            presentation.clients.iter().filter_map(|name| clients.iter().position(|client| client.name == *name));
+        let others = clients.iter().enumerate().filter(|(_, client)| {
+            self.snapshot.is_live() && client.kind != ClientKind::Admin && !presentation.clients.contains(&client.name)
+        });
+        listed.chain(others.map(|(index, _)| index)).collect()
     }
 
     fn nodes(&self) -> Vec<NodeView> {
@@ -112,26 +119,32 @@ impl Observer<'_> {
     }
 
     fn totals(&self, presentation: &Presentation) -> Totals {
-        let (sends, logs) = (&self.history.sends, self.logs());
-        let in_state = |state| sends.iter().filter(|send| send.state == state).count();
-        let marked = |mark| logs.entries().filter(|entry| entry.mark == Some(mark)).count();
-        let lost = || sends.iter().enumerate().filter(|(id, _)| logs.is_lost(*id));
-        let drawn = || self.drawn_clients(presentation);
-        let consumed: Vec<_> = drawn().filter_map(|client| self.consumed(client)).flatten().collect();
+        let (history, drawn) = (self.history, self.drawn_clients(presentation));
+        let in_state = |state| history.sends.recent().iter().filter(|send| send.state == state).count();
+        let older = |clients: &[usize], count: fn(&OlderRecords) -> usize| {
+            let clients = clients.iter().filter_map(|client| history.clients.get(*client));
+            clients.flat_map(|client| client.records.older.values()).map(count).sum::<usize>()
+        };
+        let all: Vec<usize> = (0..history.clients.len()).collect();
+        let received =
+            drawn.iter().filter_map(|client| history.clients.get(*client)).map(|of| of.records.received.len());
+        let consumed: Vec<_> = drawn.iter().filter_map(|client| self.consumed(*client)).flatten().collect();
         let skipped = consumed.iter().filter(|record| matches!(record, Consumed::Skipped(_))).count();
+        let repeated = consumed.iter().filter(|record| matches!(record, Consumed::Processed(of) if of.is_repeated));
+        let logs = self.logs().totals(self.snapshot.lab);
         let offsets = self.groups().iter().flat_map(|group| &group.offsets);
         Totals {
-            sent: sends.len(),
-            acknowledged: in_state(SendState::Acknowledged),
-            failed: in_state(SendState::Failed),
-            in_log: logs.entries().count() - marked(RecordMark::CommitMarker) - marked(RecordMark::AbortMarker),
-            lost: lost().count(),
-            lost_with_acks_all: lost().filter(|(_, send)| send.acks_all).count(),
-            duplicates: marked(RecordMark::Duplicate),
-            received: drawn().filter_map(|client| self.history.clients.get(client)).map(|of| of.received.len()).sum(),
-            processed: consumed.len() - skipped,
+            sent: history.sends.count(),
+            acknowledged: in_state(SendState::Acknowledged) + older(&all, |older| older.acknowledged),
+            failed: in_state(SendState::Failed) + older(&all, |older| older.failed),
+            in_log: logs.in_log,
+            lost: logs.lost,
+            lost_with_acks_all: logs.lost_with_acks_all,
+            duplicates: logs.duplicates,
+            received: received.sum::<usize>() + older(&drawn, |older| older.received),
+            processed: consumed.len() - skipped + older(&drawn, |older| older.processed),
             skipped,
-            repeated: consumed.iter().filter(|record| matches!(record, Consumed::Repeated(_))).count(),
+            repeated: repeated.count() + older(&drawn, |older| older.repeated),
             lag: offsets.filter_map(|offset| offset.lag).reduce(i64::saturating_add),
         }
     }

@@ -6,30 +6,39 @@ use bytes::Bytes;
 
 use super::TopicFilter;
 use super::elision::{Interest, elide, shared_mark};
-use super::types::{BatchView, Column, PartitionView, RecordView, ReplicaView, SceneOptions};
+use super::types::{BatchView, Column, PartitionView, RecordMark, RecordView, ReplicaView, SceneOptions};
 use crate::node::TopicPartition;
 use crate::ordered::BTreeMap;
 use crate::record::{Batch, add_to_sequence};
-use crate::view::observer::logs::{Decoded, Entry, ReplicaLog, decode};
+use crate::view::Snapshot;
+use crate::view::observer::history::PartitionHistory;
+use crate::view::observer::logs::{Decoded, Entry, PartitionLog, ReplicaLog, decode};
 use crate::view::observer::{Observer, display_text};
+use crate::view::state::servers;
 
 /// The decoded records of each batch that has a cell, by leader epoch and base offset. Replicas share them.
 type DecodedBatches = BTreeMap<(i32, i64), Vec<Decoded>>;
 
-/// The partitions of the drawn topics: first those of the story, in its order.
-pub(super) fn partitions(
-    observer: &Observer<'_>,
-    is_drawn: TopicFilter<'_>,
-    options: &SceneOptions,
-) -> Vec<PartitionView> {
-    let of_story = observer.snapshot.story.partitions.iter();
+/// Every partition, by its index in a scene: first those of the story, in its order.
+pub(super) fn names(snapshot: &Snapshot<'_>) -> Vec<TopicPartition> {
+    let of_story = snapshot.story.partitions.iter();
     let mut names: Vec<_> =
         of_story.map(|of| TopicPartition { topic: of.topic.clone(), partition: of.partition }).collect();
-    for name in observer.history.partitions.keys() {
+    for name in snapshot.history.partitions.keys() {
         if !names.contains(name) {
             names.push(name.clone());
         }
     }
+    names
+}
+
+/// The partitions of the drawn topics.
+pub(super) fn partitions(
+    observer: &Observer<'_>,
+    names: &[TopicPartition],
+    is_drawn: TopicFilter<'_>,
+    options: &SceneOptions,
+) -> Vec<PartitionView> {
     let drawn = names.iter().enumerate().filter(|(_, name)| is_drawn(&name.topic));
     drawn.filter_map(|(index, name)| partition(observer, index, name, options)).collect()
 }
@@ -42,9 +51,8 @@ fn partition(
 ) -> Option<PartitionView> {
     let (logs, history) = (observer.logs(), observer.history.partitions.get(name)?);
     let log = logs.partitions.get(name)?;
-    let entries: Vec<_> = log.replicas.iter().map(|replica| logs.entries_of(log, replica, history)).collect();
-    let is_transactional = log.reference().batches.iter().any(Batch::is_transactional);
-    let last_stable_offset = is_transactional.then(|| log.reference().last_stable_offset());
+    let entries: Vec<_> = log.replicas.iter().map(|replica| log.entries_of(logs, replica, history)).collect();
+    let last_stable_offset = last_stable_offset(observer, name, log, history);
 
     let offsets = observer.groups().iter().flat_map(|group| &group.offsets);
     let committed = offsets.filter(|offset| offset.partition == *name).filter_map(|offset| offset.committed);
@@ -56,11 +64,13 @@ fn partition(
         boundaries: boundaries.chain(of_replicas).collect(),
     };
     for entries in &entries {
-        interest.add_marks(entries.iter().map(|entry| (entry.offset, entry.mark)));
+        // The records that compaction has kept matter more than the offsets that it has removed.
+        let marks = entries.iter().filter(|entry| entry.mark != Some(RecordMark::Compacted));
+        interest.add_marks(marks.map(|entry| (entry.offset, entry.mark)));
     }
     let start = log.replicas.iter().map(|replica| replica.start).min()?;
     let end = log.replicas.iter().map(|replica| replica.end).max()?;
-    let columns = elide(start..end, options.columns, &interest);
+    let columns = columns(start..end, log.shown_from, options.columns, &interest);
 
     let mut decoded = DecodedBatches::new();
     let replicas = log.replicas.iter().zip(&entries);
@@ -81,6 +91,49 @@ fn partition(
     })
 }
 
+/// `None` unless the log has transactional data.
+fn last_stable_offset(
+    observer: &Observer<'_>,
+    name: &TopicPartition,
+    log: &PartitionLog,
+    history: &PartitionHistory,
+) -> Option<i64> {
+    let log = log.reference();
+    let in_batches = log.batches.iter().any(Batch::is_transactional).then(|| log.last_stable_offset());
+    if log.read_from == log.start {
+        return in_batches;
+    }
+    // Only the broker knows of a transaction that began before the batches that were read.
+    let server = servers(observer.snapshot.lab).find(|(node, _)| *node == log.node);
+    let Some(known) = server.and_then(|(_, server)| server.partition_transactions(&name.topic, name.partition)) else {
+        return in_batches;
+    };
+    let has_markers = history.epochs.values().any(|offsets| !offsets.markers.is_empty());
+    (has_markers || !known.open.is_empty()).then_some(known.last_stable_offset)
+}
+
+/// The offsets before `shown_from` have not been read, so they are gaps: two if a boundary lies among them.
+fn columns(all: Range<i64>, shown_from: i64, width: usize, interest: &Interest) -> Vec<Range<i64>> {
+    let unread = all.start..shown_from.min(all.end);
+    if unread.end - unread.start < 2 {
+        return elide(all, width, interest);
+    }
+    let mut gaps = Vec::new();
+    match interest.boundaries.iter().find(|boundary| (unread.start + 2..unread.end - 1).contains(*boundary)) {
+        Some(boundary) => gaps.extend([unread.start..*boundary, *boundary..unread.end]),
+        None => gaps.push(unread.clone()),
+    }
+    let mut shown = elide(unread.end..all.end, width.saturating_sub(gaps.len()), interest).into_iter().peekable();
+    let mut end = unread.end;
+    while let Some(gap) = shown.next_if(|column| column.end - column.start > 1) {
+        end = gap.end;
+    }
+    if let Some(last) = gaps.last_mut() {
+        last.end = end;
+    }
+    gaps.into_iter().chain(shown).collect()
+}
+
 fn replica(
     name: &TopicPartition,
     log: &ReplicaLog,
@@ -92,7 +145,14 @@ fn replica(
         let index = |offset| entries.partition_point(|entry| entry.offset < offset);
         let entries = &entries[index(column.start)..index(column.end)];
         if column.end - column.start > 1 {
-            return (None, shared_mark(entries.iter().map(|entry| entry.mark)));
+            let is_read = column.start.max(log.start) >= log.read_from;
+            return (None, shared_mark(entries.iter().map(|entry| entry.mark)).filter(|_| is_read));
+        }
+        if let [Entry { offset, mark: mark @ Some(RecordMark::Compacted), .. }] = *entries {
+            return (
+                Some(RecordView { partition: Some(name.clone()), offset: Some(offset), mark, ..RecordView::default() }),
+                None,
+            );
         }
         (entries.first().and_then(|entry| Some(cell(name, entry, log.batch_at(entry.offset)?, decoded))), None)
     });

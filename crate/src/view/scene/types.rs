@@ -265,6 +265,8 @@ pub enum RecordMark {
     Written,
     /// Below the committed offset, but never processed.
     Skipped,
+    /// Compaction has removed the record at this offset. Its cell has no key, value or batch.
+    Compacted,
 }
 
 /// A list of records, shortened with gaps.

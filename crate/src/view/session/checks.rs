@@ -114,7 +114,7 @@ impl Session {
         let facts = lab.experiment().facts.iter().zip(report.facts);
         Ok(Checks {
             facts: facts.map(|(fact, judged)| fact_view(fact, judged, has_ended)).collect(),
-            violations: run.story().broken.iter().map(|broken| violation(run, broken)).collect(),
+            violations: run.story().violations().map(|(us, broken)| violation(run, us, broken)).collect(),
             failures: measures.failures.iter().map(|failure| format!("{}: {}", failure.client, failure.what)).collect(),
         })
     }
@@ -147,7 +147,7 @@ fn is_time(expression: &Expr) -> bool {
     }
 }
 
-fn violation(run: &Run, broken: &Broken) -> Violation {
+fn violation(run: &Run, us: i64, broken: &Broken) -> Violation {
     let (kind, a, b, process) = match broken.how {
         Breach::AcknowledgedLost { offset, records, leader, .. } => {
             (ViolationKind::AcknowledgedLost, offset, i64::from(records), leader)
@@ -157,7 +157,7 @@ fn violation(run: &Run, broken: &Broken) -> Violation {
     };
     Violation {
         event: broken.event.ordinal,
-        us: run.at_event(broken.event.ordinal),
+        us,
         kind,
         partition: format!("{}-{}", broken.partition.topic, broken.partition.partition),
         a,

@@ -4,10 +4,11 @@ use serde::Serialize;
 
 use super::journal::config;
 use super::{Session, SessionError};
-use crate::experiment::{ADMIN, Ask, CellText, Client, Experiment, Tab, Text};
+use crate::experiment::{ADMIN, Ask, CellText, Client, ClientKind, Experiment, Tab, Text};
 use crate::ordered::BTreeMap;
 use crate::view::ClientRole;
-use crate::view::action::{Target, UserAction};
+use crate::view::action::{Entry, Target, UserAction};
+use crate::view::run::{Placement, Run};
 
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
@@ -171,19 +172,25 @@ impl Session {
         }
     }
 
+    fn is_drawn(&self, client: &Client) -> bool {
+        let is_live = self.run().is_ok_and(Run::is_live);
+        self.variant().presentation.clients.contains(&client.name) || is_live && client.kind != ClientKind::Admin
+    }
+
     fn client_info(&self, client: &Client) -> ClientInfo {
         let mut config = client.config.clone();
-        for entry in self.journal().entries() {
-            if let UserAction::Reconfigure { client: name, key, value } = entry.action
-                && name == client.name
+        for placement in &self.journal().timed {
+            if let Placement::Named(Entry { action: UserAction::Reconfigure { client: name, key, value }, .. }) =
+                placement
+                && *name == client.name
             {
-                config.insert(key, value);
+                config.insert(key.clone(), value.clone());
             }
         }
         ClientInfo {
             name: client.name.clone(),
             kind: client.kind.into(),
-            drawn: self.variant().presentation.clients.contains(&client.name),
+            drawn: self.is_drawn(client),
             has_program: self.replay.experiment().program_of(&client.name).is_some(),
             config: pairs(&config),
         }

@@ -12,6 +12,7 @@ mod journal;
 mod lesson_info;
 mod replay;
 mod sequence;
+mod series;
 mod setting_keys;
 mod timeline;
 
@@ -21,8 +22,9 @@ pub use controls::{ClientControls, Controls, JournalEntry, NodeControls};
 pub use error::SessionError;
 pub use lesson_info::{ClientInfo, CodeView, JavaView, KnobInfo, KnobValueInfo, LessonInfo, OpeningInfo, TopicInfo};
 pub use sequence::{FrameOutcome, FrameView, MarkView, SequenceView, WhyStep};
+pub use series::{GroupLag, Series};
 pub use setting_keys::{SettingKey, SettingKind, setting_keys};
-pub use timeline::{LaneInfo, LaneKind, Moment, OutageInfo, TimelineInfo};
+pub use timeline::{LaneInfo, LaneKind, OutageInfo, TimelineInfo};
 
 use serde::Serialize;
 
@@ -52,6 +54,8 @@ pub struct Session {
     translation: Option<Translation>,
     /// The link's actions, from the first that is not known to apply.
     unapplied: Vec<String>,
+    /// Whether every run of the session is live.
+    is_live: bool,
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize)]
@@ -61,11 +65,14 @@ pub struct Session {
 pub struct Progress {
     /// Whether the run can be read, up to `computed_us`.
     pub ready: bool,
-    /// Whether the run has been computed to its end.
+    /// Whether the run has been computed to its end. For a live run: to its horizon, or until it `stopped`.
     pub done: bool,
     pub computed_us: i64,
     /// Once ready: the actions of the opened link that could not be applied.
     pub unapplied: Vec<String>,
+    /// Why a live run cannot continue: it needs too much memory. An action lets it try again.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub stopped: Option<String>,
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize)]
@@ -94,6 +101,7 @@ impl Session {
             next_id: 1,
             translation: None,
             unapplied: Vec::new(),
+            is_live: false,
         })
     }
 
@@ -111,9 +119,17 @@ impl Session {
         Ok(Progress {
             ready: run.is_some(),
             done: self.is_done(),
-            computed_us: run.map_or(0, |run| run.story().end),
+            computed_us: run.map_or(0, Run::end),
+            stopped: run.and_then(Run::limit).map(str::to_owned),
             unapplied: run.map_or_else(Vec::new, |_| self.unapplied.clone()),
         })
+    }
+
+    /// Makes the session live: its runs never end, and [`Session::work`] computes up to `us` and no further. An action,
+    /// an undo, a link or a branch switch moves that horizon back to the last action.
+    pub fn run_until(&mut self, us: i64) {
+        self.is_live = true;
+        self.replay.run_until(us);
     }
 
     fn is_done(&self) -> bool {
@@ -127,6 +143,9 @@ impl Session {
             self.show(Journal { timed: placements, ..self.branches[0].journal.clone() })?;
             self.unapplied = texts;
             return Ok(());
+        }
+        if self.is_live {
+            self.replay.make_live();
         }
         let was_ready = self.replay.run().is_some();
         self.replay.advance()?;
@@ -161,7 +180,8 @@ impl Session {
         Ok(Position { us: run.at(), event: run.ordinal().saturating_sub(1), at_end: run.at_end() })
     }
 
-    /// Moves to just after the last event at or before `us`. Like every seek, it stops at what has been computed.
+    /// Moves to just after the last event at or before `us`. Like every seek, it stops at what has been computed,
+    /// and at [`TimelineInfo::rewind_from_us`].
     pub fn seek(&mut self, us: i64) -> Result<(), SessionError> {
         Ok(self.run_mut()?.seek(us)?)
     }

@@ -4,9 +4,12 @@ use std::sync::Arc;
 
 use super::journal::Journal;
 use crate::experiment::{Experiment, Lesson, Presentation};
-use crate::view::action::Entry;
+use crate::view::action::{Entry, TimePosition, UserAction};
 use crate::view::run::{Intervention, Placement, Run, WarmUp};
 use crate::view::{Narrator, Outcome, StepView, Unplayable};
+
+/// The longest run that a version 1 link can refer to.
+const VERSION_1_RUN_US_MAX: i64 = 600_000_000;
 
 pub(super) struct Replay {
     /// With the journal's settings.
@@ -18,11 +21,18 @@ pub(super) struct Replay {
     is_ready: bool,
     /// Only for a scripted run.
     narrator: Option<Narrator>,
+    /// How far to compute after the last action, if the run is live.
+    horizon_us: Option<i64>,
 }
 
 enum Stage {
     WarmingUp(Box<WarmUp>),
     Running(Box<Run>),
+}
+
+/// Whether an action can be taken only in a live run.
+fn needs_live_run(placement: &Placement) -> bool {
+    matches!(placement, Placement::Named(Entry { action: UserAction::Control(_), .. }))
 }
 
 impl Replay {
@@ -41,11 +51,36 @@ impl Replay {
             remaining: journal.timed.iter().rev().cloned().collect(),
             is_ready: false,
             narrator: journal.is_scripted().then(|| Narrator::new(presentation)),
+            horizon_us: journal.timed.iter().any(needs_live_run).then_some(0),
         })
     }
 
+    /// Once the run is ready, with what the reader has added up to the position.
     pub fn experiment(&self) -> &Experiment {
-        &self.experiment
+        self.run().filter(|run| run.is_live()).map_or(&self.experiment, |run| run.lab().experiment())
+    }
+
+    /// Makes the run live, if it is not yet. It is computed up to its last action.
+    pub fn make_live(&mut self) {
+        if self.horizon_us.is_none() {
+            self.run_until(0);
+        }
+    }
+
+    /// Makes the run live. It is computed up to its last action or up to `us`, whichever is later.
+    pub fn run_until(&mut self, us: i64) {
+        self.horizon_us = Some(us);
+        self.update_horizon();
+    }
+
+    /// A live run stops at each action's position, so that it never has to go back.
+    fn update_horizon(&mut self) {
+        let (Stage::Running(run), Some(us)) = (&mut self.stage, self.horizon_us) else { return };
+        run.set_horizon(match self.remaining.last() {
+            Some(Placement::Named(entry)) => entry.position,
+            Some(Placement::AtOrdinal(..)) => TimePosition { us: VERSION_1_RUN_US_MAX, events: usize::MAX },
+            None => TimePosition { us, events: usize::MAX },
+        });
     }
 
     /// Computes one event, or takes one action.
@@ -55,16 +90,25 @@ impl Replay {
             Stage::WarmingUp(warm_up) => {
                 if let Some(run) = warm_up.advance()? {
                     self.stage = Stage::Running(Box::new(run));
+                    self.update_horizon();
                 }
                 return Ok(());
             }
         };
-        if let Some(next) = self.remaining.pop_if(|next| run.has_reached(next)) {
-            match run.locate(&next) {
+        let is_due = |next: &mut Placement| match next {
+            Placement::Named(_) if run.is_live() => run.is_computed(),
+            _ => run.has_reached(next),
+        };
+        if let Some(next) = self.remaining.pop_if(is_due) {
+            let is_reached =
+                !matches!(&next, Placement::Named(entry) if run.is_live() && run.end() < entry.position.us);
+            match is_reached.then(|| run.locate(&next)).flatten() {
                 Some(intervention) => run.act(intervention),
                 // Later actions depend on this one.
                 None => self.remaining.clear(),
             }
+            self.is_ready = run.is_live() && self.remaining.is_empty();
+            self.update_horizon();
             return Ok(());
         }
         let has_advanced = run.advance();
@@ -73,10 +117,10 @@ impl Replay {
         }
         match &mut self.narrator {
             Some(narrator) if has_advanced => narrator.observe(&run.frontier_snapshot()),
-            Some(narrator) => narrator.finish(&run.frontier_snapshot()),
-            None => {}
+            Some(narrator) if run.has_ended() => narrator.finish(&run.frontier_snapshot()),
+            _ => {}
         }
-        if !self.is_ready && self.remaining.is_empty() && !run.awaits_action() {
+        if !self.is_ready && self.remaining.is_empty() && (run.is_live() || !run.awaits_action()) {
             self.is_ready = true;
             if let Some(event) = run.action_event() {
                 run.seek_event(event)?;
@@ -85,12 +129,29 @@ impl Replay {
         Ok(())
     }
 
-    /// Acts at the position of a run that is ready, and returns the actions that it now has.
+    /// Acts at the position of a run that is ready, and returns the actions that it now has. A live run stays ready, with
+    /// its horizon at the position.
     pub fn act(&mut self, intervention: Intervention) -> Vec<Entry> {
+        if matches!(intervention, Intervention::Control(_)) {
+            self.make_live();
+        }
         let Stage::Running(run) = &mut self.stage else { return Vec::new() };
         run.act(intervention);
-        (self.is_ready, self.narrator) = (false, None);
+        (self.is_ready, self.narrator) = (run.is_live(), None);
+        self.horizon_us = run.is_live().then(|| run.at());
         run.entries()
+    }
+
+    /// Removes an action of a live run that is ready, with everything after it, and moves to where it was taken. Returns
+    /// the remaining actions, or `None` if the journal has to be replayed instead.
+    pub fn remove_action(&mut self, index: usize) -> Result<Option<Vec<Entry>>, Unplayable> {
+        let Some(run) = self.run_mut().filter(|run| run.is_live()) else { return Ok(None) };
+        if !run.remove_action(index)? {
+            return Ok(None);
+        }
+        let (us, entries) = (run.at(), run.entries());
+        self.horizon_us = Some(us);
+        Ok(Some(entries))
     }
 
     /// `None` until it is ready.
@@ -109,7 +170,7 @@ impl Replay {
     }
 
     pub fn is_done(&self) -> bool {
-        self.run().is_some_and(Run::has_ended)
+        self.run().is_some_and(Run::is_computed)
     }
 
     /// The narration steps reached so far.

@@ -8,7 +8,7 @@ use crate::sim::{EventKind, WriteId};
 use crate::view::observer::display_text;
 use crate::view::run::Run;
 use crate::view::story::{DELIVERED, IN_FLIGHT};
-use crate::view::{FrameKind, FrameSource, MarkKind, WhyKind};
+use crate::view::{FrameKind, FrameRow, FrameSource, MarkKind, WhyKind};
 use crate::wire::{ApiKey, ErrorCode};
 
 #[derive(Debug, Clone, PartialEq, Serialize)]
@@ -109,21 +109,20 @@ pub struct WhyStep {
 
 /// The value that a program passed to `send`.
 fn record_value(run: &Run, record: i64) -> Option<String> {
-    let sent = run.story().records.get(usize::try_from(record).ok()?)?.sent;
+    let sent = run.story().record(usize::try_from(record).ok()?)?.sent;
     let EventKind::Handled { input: Input::Command(_, Command::Send(record)), .. } = &run.event(sent)?.what else {
         return None;
     };
     Some(record.value.as_ref().map_or_else(|| "null".to_owned(), |value| display_text(value)))
 }
 
-fn frame_view(run: &Run, id: usize) -> FrameView {
-    let frame = &run.story().frames[id];
+fn frame_view(run: &Run, id: usize, frame: &FrameRow) -> FrameView {
     let write = frame.write().and_then(WriteId::of).filter(|_| frame.sent >= 0);
     let (first, last) = frame.records;
     let records = std::iter::once(first).chain((last != first).then_some(last));
     FrameView {
         id,
-        name: write.and_then(|write| run.frame_name(write)).map(str::to_owned),
+        name: write.and_then(|write| run.frame_name(write)),
         from: frame.from,
         to: frame.to,
         sent_us: frame.sent,
@@ -176,16 +175,16 @@ impl Session {
     pub fn sequence(&self, from_us: i64, fold: bool) -> Result<SequenceView, SessionError> {
         let (run, position) = (self.run()?, self.position()?);
         let story = run.story();
-        let frames = (0..story.frames.len()).filter(|id| {
-            let frame = &story.frames[*id];
-            frame.event < run.ordinal() && frame.end >= from_us && !(fold && frame.background)
-        });
+        let frames = story
+            .numbered_frames()
+            .filter(|(_, frame)| frame.event < run.ordinal() && frame.end >= from_us && !(fold && frame.background));
+        let frames = story.in_sending_order(frames.map(|(id, _)| id).collect()).into_iter();
         let marks = story.marks.partition_point(|mark| mark.at < from_us)..mark_count(run);
         let marks = marks.filter(|index| !(fold && story.marks[*index].background));
         Ok(SequenceView {
             us: position.us,
             event: position.event,
-            frames: story.in_sending_order(frames.collect()).into_iter().map(|id| frame_view(run, id)).collect(),
+            frames: frames.filter_map(|id| Some(frame_view(run, id, story.frame(id)?))).collect(),
             marks: marks.map(|index| mark_view(run, index)).collect(),
         })
     }
@@ -210,7 +209,7 @@ impl Session {
     pub fn why(&self, record: usize) -> Result<Vec<WhyStep>, SessionError> {
         let run = self.run()?;
         let steps = run.why(record).into_iter().map(|link| {
-            let exception = run.story().strings.get(link.b as usize).filter(|_| link.kind == WhyKind::Failed);
+            let exception = run.story().string(link.b).filter(|_| link.kind == WhyKind::Failed);
             WhyStep {
                 event: link.event,
                 us: link.at,
@@ -218,7 +217,7 @@ impl Session {
                 kind: link.kind,
                 a: link.a,
                 b: link.b,
-                detail: exception.cloned().unwrap_or_default(),
+                detail: exception.unwrap_or_default().to_owned(),
                 frame: link.frame,
             }
         });

@@ -11,7 +11,9 @@ use crate::view::{Lane, StepView};
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct TimelineInfo {
-    /// The last computed event.
+    /// The earliest instant that a seek can reach. It is 0 until a live run discards its oldest events.
+    pub rewind_from_us: i64,
+    /// The last computed event, or how far a live run has been computed.
     pub end_us: i64,
     /// The narration steps reached so far.
     pub steps: Vec<StepView>,
@@ -22,8 +24,6 @@ pub struct TimelineInfo {
     pub problems: Vec<String>,
     pub lanes: Vec<LaneInfo>,
     pub outages: Vec<OutageInfo>,
-    /// The events at which a step by moment stops.
-    pub moments: Vec<Moment>,
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize)]
@@ -35,6 +35,8 @@ pub struct LaneInfo {
     pub name: String,
     pub kind: LaneKind,
     pub drawn: bool,
+    /// When it was added to the cluster; 0 if it is part of the experiment.
+    pub added_us: i64,
     /// From when to when it takes part: with background traffic, and without.
     pub spans: [Option<(i64, i64)>; 2],
 }
@@ -65,15 +67,6 @@ pub struct OutageInfo {
     pub serving_us: Option<i64>,
 }
 
-#[derive(Debug, Clone, PartialEq, Serialize)]
-#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
-#[serde(rename_all = "camelCase")]
-#[non_exhaustive]
-pub struct Moment {
-    pub event: u64,
-    pub us: i64,
-}
-
 fn lane_kind(lane: &Lane, lab: &Lab) -> LaneKind {
     let mut nodes = lab.experiment().cluster.nodes.iter();
     match nodes.find(|node| lab.servers().get(&node.id) == Some(&lane.process)) {
@@ -87,30 +80,30 @@ impl Session {
     pub fn timeline(&self) -> Result<TimelineInfo, SessionError> {
         let run = self.run()?;
         let story = run.story();
+        let spans = story.spans();
         let lanes = story.lanes.iter().enumerate().map(|(index, lane)| LaneInfo {
             name: lane.name.clone(),
             kind: lane_kind(lane, run.frontier()),
-            drawn: lane.client.is_none() || self.variant().presentation.clients.contains(&lane.name),
-            spans: [false, true].map(|fold| story.span(index, fold)),
+            added_us: story.lane_added(index),
+            drawn: run.is_live() || lane.client.is_none() || self.variant().presentation.clients.contains(&lane.name),
+            spans: spans[index],
         });
-        let outages = story.outages.iter().map(|outage| OutageInfo {
+        let outages = story.outages.iter().filter(|outage| outage.serving.is_none_or(|end| end >= run.start()));
+        let outages = outages.map(|outage| OutageInfo {
             lane: outage.lane,
             dying_us: outage.dying,
             dead_us: outage.dead,
             start_us: outage.start,
             serving_us: outage.serving,
         });
-        let moments = story.marks.iter().filter(|mark| mark.at >= 0 && mark.kind.is_moment() && !mark.background);
-        let mut moments: Vec<Moment> = moments.map(|mark| Moment { event: mark.event, us: mark.at }).collect();
-        moments.dedup();
         Ok(TimelineInfo {
-            end_us: story.end,
+            rewind_from_us: run.start(),
+            end_us: run.end(),
             steps: self.replay.steps().to_vec(),
             answer: self.replay.answer(),
             problems: self.replay.problems(),
             lanes: lanes.collect(),
             outages: outages.collect(),
-            moments,
         })
     }
 }

@@ -2,17 +2,17 @@
 
 mod applications;
 mod groups;
+mod segments;
 mod transactions;
 
 pub use applications::{ApplicationView, ProcessedView, RowView};
 pub(super) use applications::{database, uncommitted_rows};
 pub(super) use groups::groups;
 pub use groups::{GroupView, MemberView, OffsetView};
-pub(super) use transactions::marker_at;
-pub(super) use transactions::transactions;
+pub(super) use segments::{batches_from, segments};
+pub(super) use transactions::{MARKER_BYTES, marker_at, transactions};
 pub use transactions::{MarkerView, TransactionView, TransactionalLogView};
 
-use bytes::Bytes;
 use serde::Serialize;
 
 use super::Viewer;
@@ -21,7 +21,6 @@ use crate::config::BrokerKey;
 use crate::coordinator::partition_for;
 use crate::disk::MemoryDisk;
 use crate::experiment::Lab;
-use crate::log::{LOG_SUFFIX, log_directory_name, offset_of};
 use crate::sim::ProcessState;
 
 /// See [`Viewer::state`].
@@ -53,17 +52,6 @@ pub struct CoordinatorView {
 /// Every server with its node id, including those that are down.
 pub(super) fn servers(lab: &Lab) -> impl Iterator<Item = (i32, &Server<MemoryDisk>)> {
     lab.servers().iter().filter_map(|(node, process)| Some((*node, lab.world().machine(*process)?.as_server()?)))
-}
-
-/// The base offset and bytes of each segment of a partition on a server's disk, in offset order.
-pub(super) fn segments(server: &Server<MemoryDisk>, topic: &str, partition: i32) -> Vec<(i64, Bytes)> {
-    let name = log_directory_name(topic, partition);
-    let in_other_log_dirs = server.config().log_dirs.iter().map(|log_dir| format!("{log_dir}/{name}"));
-    let mut directories = std::iter::once(name.clone()).chain(in_other_log_dirs);
-    let files = directories
-        .find_map(|directory| Some(server.disk().files_in(&directory, LOG_SUFFIX)).filter(|files| !files.is_empty()));
-    let segment = |(path, bytes): (&str, Bytes)| Some((offset_of(path.rsplit('/').next()?, LOG_SUFFIX)?, bytes));
-    files.into_iter().flatten().filter_map(segment).collect()
 }
 
 /// Of the brokers that consider themselves the partition's leader, the one with the highest leader epoch.

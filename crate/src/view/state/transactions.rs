@@ -3,14 +3,17 @@
 use bytes::Bytes;
 use serde::Serialize;
 
-use super::{CoordinatorView, coordinator, segments, servers};
+use super::{CoordinatorView, batches_from, coordinator, segments, servers};
 use crate::broker::Server;
 use crate::config::broker_key;
 use crate::disk::MemoryDisk;
 use crate::experiment::Lab;
 use crate::node::TopicPartition;
-use crate::record::{Batch, Batches, EndTransactionMarker};
+use crate::record::{Batch, EndTransactionMarker};
 use crate::view::{ShownPartition, Viewer};
+
+/// The size of a transaction marker: a batch header of 61 bytes and a control record of 17.
+pub(in crate::view) const MARKER_BYTES: u32 = 78;
 
 /// A transactional id as its coordinator has it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -106,9 +109,9 @@ pub(in crate::view) fn marker_at(
     leader_epoch: i32,
 ) -> Option<MarkerView> {
     servers(lab).find_map(|(_, server)| {
-        let mut segments = segments(server, &partition.topic, partition.partition).into_iter();
-        let (_, segment) = segments.rfind(|(base_offset, _)| *base_offset <= offset)?;
-        let batch = Batches::new(segment).map_while(Result::ok).find(|batch| batch.base_offset() == offset)?;
+        let segments = segments(server, &partition.topic, partition.partition);
+        let mut earlier = batches_from(&segments, offset).take_while(|batch| batch.base_offset() <= offset);
+        let batch = earlier.find(|batch| batch.base_offset() == offset)?;
         marker(&batch).filter(|marker| marker.leader_epoch == leader_epoch)
     })
 }
@@ -125,6 +128,5 @@ fn marker(batch: &Batch<Bytes>) -> Option<MarkerView> {
 
 /// In offset order.
 fn transactional_batches(server: &Server<MemoryDisk>, partition: &ShownPartition) -> Vec<Batch<Bytes>> {
-    let segments = segments(server, &partition.topic, partition.partition).into_iter();
-    segments.flat_map(|(_, bytes)| Batches::new(bytes).map_while(Result::ok)).filter(Batch::is_transactional).collect()
+    batches_from(&segments(server, &partition.topic, partition.partition), 0).filter(Batch::is_transactional).collect()
 }

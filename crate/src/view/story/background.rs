@@ -10,11 +10,12 @@ use crate::wire::messages::heartbeat::HeartbeatResponse;
 use crate::wire::{self, ApiKey, Message, RequestFrame};
 
 impl StoryBuilder {
-    /// APIs outside the experiment's focus, and fetches and heartbeats that change nothing. A request and its response
+    /// APIs outside the experiment's focus, unless a console tool calls them, and fetches and heartbeats that change nothing. A request and its response
     /// are folded together.
     pub(super) fn is_background(&self, request: &Frame, response: Option<&Frame>, events: &dyn Events) -> bool {
         let Some(header) = request.header else { return false };
-        let in_focus = |key: ApiKey| self.experiment.focus.apis.iter().any(|api| api == key.name());
+        let is_from_tool = self.is_terminal(request.from);
+        let in_focus = |key: ApiKey| is_from_tool || self.experiment.focus.apis.iter().any(|api| api == key.name());
         match ApiKey(header.api_key) {
             // A failed heartbeat is how a member learns that it must rejoin.
             ApiKey::HEARTBEAT if in_focus(ApiKey::HEARTBEAT) || in_focus(ApiKey::JOIN_GROUP) => {

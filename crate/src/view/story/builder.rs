@@ -1,4 +1,4 @@
-//! Builds a story one event at a time. Rows are only appended, so their indices are stable; a row may be completed later,
+//! Builds a story one event at a time. Rows are only appended, so their ids are stable; a row may be completed later,
 //! when a frame arrives or a record is acknowledged.
 
 use std::sync::Arc;
@@ -12,17 +12,25 @@ use crate::experiment::{Experiment, Lab};
 use crate::node::{Instant, TopicPartition};
 use crate::ordered::BTreeMap;
 use crate::sim::{Event, EventKind, Events, Frames, Invariants, ProcessId};
+use crate::view::run::Processing;
+
+/// Further violations of invariants are not listed.
+const VIOLATIONS_MAX: usize = 1_000;
 
 #[derive(Clone)]
 pub(in crate::view) struct StoryBuilder {
     pub(in crate::view) story: Story,
+    /// A live run shows every user topic and added node, whatever the experiment's focus.
+    pub(in crate::view) is_live: bool,
     pub(super) experiment: Arc<Experiment>,
     pub(super) begun: Instant,
     /// Every frame, including those between processes that have no lane.
     pub(super) frames: Frames,
     pub(super) invariants: Invariants,
-    /// How many processes have been considered for a lane.
-    pub(super) processes: usize,
+    /// The processes that have been considered for a lane, each with its lane if it has one.
+    pub(super) processes: BTreeMap<ProcessId, Option<usize>>,
+    /// The lanes that run console tools.
+    pub(super) terminals: Vec<usize>,
     /// Parallel to the story's lanes: whether the client was closed and has not started again.
     pub(super) closed: Vec<bool>,
     /// Indices into the story's partitions.
@@ -31,8 +39,8 @@ pub(in crate::view) struct StoryBuilder {
     pub(super) partitions: Vec<PartitionState>,
     /// The outages of processes that are paused now.
     pub(super) paused: Vec<usize>,
-    /// By client: how many processed records have a mark.
-    pub(super) processed: Vec<usize>,
+    /// By client: the event of its first call.
+    pub(super) first_calls: BTreeMap<usize, u64>,
     pub(super) records: RecordIndex,
     pub(super) rows: FrameState,
     pub(super) labeler: Labeler,
@@ -47,37 +55,48 @@ impl StoryBuilder {
             begun,
             frames: Frames::default(),
             invariants: Invariants::default(),
-            processes: 0,
+            is_live: false,
+            processes: BTreeMap::new(),
+            terminals: Vec::new(),
             closed: Vec::new(),
             partition_index: BTreeMap::new(),
             partitions: Vec::new(),
             paused: Vec::new(),
-            processed: Vec::new(),
+            first_calls: BTreeMap::new(),
             records: RecordIndex::default(),
             rows: FrameState::default(),
             labeler: Labeler::default(),
         };
-        builder.add_lanes(lab);
+        builder.add_declared_lanes(lab);
         builder.add_declared_partitions();
         builder
     }
 
     /// Adds the next event. `lab` is at or after it, and `events` has the earlier ones.
-    pub(in crate::view) fn observe(&mut self, event: &Event, lab: &Lab, events: &dyn Events) {
+    pub(in crate::view) fn observe(
+        &mut self,
+        event: &Event,
+        lab: &Lab,
+        events: &dyn Events,
+        processing: &[Processing],
+    ) {
         let (ordinal, at) = (event.id.ordinal, self.at(event));
-        if self.story.events.is_empty() {
+        if self.story.events.end == 0 {
             (self.story.events.start, self.story.start) = (ordinal, at.min(0));
         }
         (self.story.events.end, self.story.end) = (ordinal + 1, at);
         self.frames.absorb(event);
         self.invariants.observe(event);
-        self.story.broken.extend(self.invariants.take_broken());
-        self.add_lanes(lab);
+        for broken in self.invariants.take_broken().into_iter().take(VIOLATIONS_MAX - self.story.broken.len()) {
+            self.story.broken.push(broken);
+            self.story.broken_at.push(at);
+        }
+        self.observe_process(event, lab);
         self.observe_partitions(event);
         self.observe_outages(event);
         self.observe_records(event, lab, events);
         self.observe_marks(event, lab);
-        self.mark_processed(event, lab);
+        self.mark_processed(processing);
         self.observe_frames(event, events);
         if let EventKind::Line { program, line } = event.what {
             self.story.lines.entry(program as usize).or_default().push(LineChange { event: ordinal, line });
@@ -89,7 +108,7 @@ impl StoryBuilder {
     }
 
     pub(super) fn lane(&self, process: ProcessId) -> Option<usize> {
-        self.story.lanes.iter().position(|lane| lane.process == process)
+        *self.processes.get(&process)?
     }
 
     /// The index of a lane's client in the experiment; `None` for a server.
@@ -105,9 +124,6 @@ impl StoryBuilder {
 
     /// Whether the lane is a client that its program had not called by this event. All its traffic is background.
     pub(super) fn is_idle(&self, lane: usize, event: u64) -> bool {
-        self.client(lane).is_some_and(|client| {
-            let first_call = self.story.calls.get(&client).and_then(|calls| calls.first());
-            first_call.is_none_or(|(called, _)| event < *called)
-        })
+        self.client(lane).is_some_and(|client| self.first_calls.get(&client).is_none_or(|called| event < *called))
     }
 }

@@ -3,12 +3,11 @@
 //! Each carries a text that is the same in every language: a name, a Kafka state or a Java call.
 
 use super::{MarkKind, StoryBuilder};
-use crate::experiment::Lab;
 use crate::node::{
     CallId, Command, EffectKind, Note, RemovalReason, Reply, SeekTo, SubscribeTo, TopicPartition, TransactionCommand,
 };
 use crate::ordered::BTreeMap;
-use crate::sim::Event;
+use crate::view::run::Processing;
 
 /// A mark before it has an event and a lane.
 pub(super) struct Label {
@@ -56,6 +55,10 @@ impl Labeler {
         // Without a group, a seek is usually how `drain` starts reading.
         let background = matches!(command, Command::Seek { .. }) && !in_group;
         Some(Label { background, ..Label::new(MarkKind::Called, -1, text?) })
+    }
+
+    pub(super) fn retain_calls(&mut self, is_kept: impl Fn(usize, CallId) -> bool) {
+        self.calls.retain(|(lane, call), _| is_kept(*lane, *call));
     }
 
     /// The mark for a call that has completed, if it gets one.
@@ -157,25 +160,11 @@ fn reply_label(marked: MarkedReplies, reply: &Reply) -> Option<Label> {
 }
 
 impl StoryBuilder {
-    /// Records that the programs' latest processing happened in this event. Processing has no event of its own, so `lab`
-    /// must be right after it. Call this before `observe`.
-    pub(in crate::view) fn note_processing(&mut self, ordinal: u64, lab: &Lab) {
-        self.story.processed_in.resize(lab.clients().len(), Vec::new());
-        for (client, events) in self.story.processed_in.iter_mut().enumerate() {
-            events.resize(lab.programs().processed(client).len(), ordinal);
-        }
-    }
-
-    /// One mark for each range of consecutive offsets that a program processes in this event.
-    pub(super) fn mark_processed(&mut self, event: &Event, lab: &Lab) {
-        self.processed.resize(self.story.processed_in.len(), 0);
-        for client in 0..self.processed.len() {
-            let from = self.processed[client];
-            let unmarked = self.story.processed_in[client][from..].iter();
-            self.processed[client] += unmarked.take_while(|ordinal| **ordinal <= event.id.ordinal).count();
-            let records = lab.programs().processed(client).get(from..self.processed[client]).unwrap_or_default();
+    /// One mark for each range of consecutive offsets that a program processes in the latest event.
+    pub(super) fn mark_processed(&mut self, processing: &[Processing]) {
+        for Processing { client, records, .. } in processing {
             for range in records.chunk_by(|a, b| a.partition == b.partition && a.offset + 1 == b.offset) {
-                let Some(lane) = self.story.lanes.iter().position(|lane| lane.client == Some(client)) else { break };
+                let Some(lane) = self.story.lanes.iter().position(|lane| lane.client == Some(*client)) else { break };
                 let (first, count) = (&range[0], range.len() as i64);
                 let last = if count > 1 { format!("–{}", first.offset + count - 1) } else { String::new() };
                 let text = format!("{} @{}{last}", name(&first.partition), first.offset);

@@ -6,7 +6,7 @@ use super::{StoryBuilder, since};
 use crate::disk::Slice;
 use crate::node::{CloseReason, ConnId, EffectKind, Input, OpenedBy};
 use crate::ordered::BTreeMap;
-use crate::sim::{Cause, Event, EventKind, Events, Frame, Outcome, ProcessId};
+use crate::sim::{Cause, Event, EventKind, Events, Frame, Frames, Outcome, ProcessId};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
@@ -78,7 +78,7 @@ const NO_CONNECTION: u64 = u64::MAX >> 12;
 pub(super) struct FrameState {
     /// How many of the world's frames have been considered for a row.
     seen: usize,
-    /// Indices into the world's frames.
+    /// Numbers of the world's frames.
     in_flight: Vec<usize>,
     /// The process at each end, for segments that name only the connection.
     ends: BTreeMap<ConnId, ProcessId>,
@@ -86,16 +86,23 @@ pub(super) struct FrameState {
     refusers: BTreeMap<ProcessId, ProcessId>,
 }
 
+impl FrameState {
+    /// Forgets the connections that `frames` has forgotten.
+    pub(super) fn prune(&mut self, frames: &Frames) {
+        self.ends.retain(|conn, _| frames.has_connection(*conn));
+    }
+}
+
 impl StoryBuilder {
     pub(super) fn observe_frames(&mut self, event: &Event, events: &dyn Events) {
-        for index in std::mem::replace(&mut self.rows.seen, self.frames.all().len())..self.rows.seen {
+        for index in std::mem::replace(&mut self.rows.seen, self.frames.count())..self.rows.seen {
             self.rows.in_flight.push(index);
             self.add_row(index);
             self.update_background(index, events);
         }
         let mut in_flight = std::mem::take(&mut self.rows.in_flight);
         in_flight.retain(|index| {
-            let is_pending = self.update_outcome(*index) == Outcome::Pending;
+            let is_pending = self.update_outcome(*index) == Some(Outcome::Pending);
             if !is_pending {
                 self.update_background(*index, events);
             }
@@ -106,11 +113,11 @@ impl StoryBuilder {
     }
 
     fn add_row(&mut self, index: usize) {
-        let frame = &self.frames.all()[index];
+        let Some(frame) = self.frames.get(index) else { return };
         let (Some(from), Some(to)) = (self.lane(frame.from), self.lane(frame.to)) else { return };
         let is_response = frame.header.is_some_and(|header| header.answers.is_some());
         let original = frame.copy_of.and_then(|write| self.frames.index_of(write)).unwrap_or(index);
-        self.story.writes.push((frame.write, self.story.frames.len()));
+        self.story.writes.push((frame.write, self.story.counts().frames));
         self.story.frames.push(FrameRow {
             source: FrameSource::Written { write: frame.write, bytes: frame.copy_of.unwrap_or(frame.write) },
             event: frame.write.event.ordinal,
@@ -131,11 +138,10 @@ impl StoryBuilder {
         });
     }
 
-    fn update_outcome(&mut self, index: usize) -> Outcome {
-        let Frame { write, outcome, .. } = self.frames.all()[index];
+    fn update_outcome(&mut self, index: usize) -> Option<Outcome> {
+        let Frame { write, outcome, .. } = *self.frames.get(index)?;
         let now = self.story.end;
-        if let Some(row) = self.story.frame_written(write) {
-            let row = &mut self.story.frames[row];
+        if let Some(row) = self.story.frame_written(write).and_then(|row| self.story.frame_mut(row)) {
             row.end = now;
             match outcome {
                 Outcome::Pending => {}
@@ -146,19 +152,21 @@ impl StoryBuilder {
         if let Outcome::Lost { event, .. } = outcome {
             self.lose_records(index, event.ordinal);
         }
-        outcome
+        Some(outcome)
     }
 
     /// Updates a frame's row and, if it is a response, its request's.
     fn update_background(&mut self, index: usize, events: &dyn Events) {
-        let frame = &self.frames.all()[index];
+        let Some(frame) = self.frames.get(index) else { return };
         let Some(row) = self.story.frame_written(frame.write) else { return };
         let request = frame.header.and_then(|header| self.frames.by_write(header.answers?));
         let background = self.is_background(request.unwrap_or(frame), request.and(Some(frame)), events);
         let request_row = request.and_then(|request| self.story.frame_written(request.write));
         for row in std::iter::once(row).chain(request_row) {
-            let frame = &self.story.frames[row];
-            self.story.frames[row].background = background && frame.outcome != LOST || self.has_idle_end(frame);
+            let has_idle_end = self.story.frame(row).is_some_and(|frame| self.has_idle_end(frame));
+            if let Some(frame) = self.story.frame_mut(row) {
+                frame.background = background && frame.outcome != LOST || has_idle_end;
+            }
         }
     }
 

@@ -155,6 +155,8 @@ impl StoryBuilder {
         };
         let Some(lane) = process.and_then(|process| self.lane(process)) else { return };
         match &event.what {
+            // A terminal starts and ends its process for each command.
+            EventKind::Fault(_) if self.terminals.contains(&lane) => {}
             EventKind::Fault(fault) => self.mark_fault(lane, fault),
             EventKind::Handled { process, input, effects } => {
                 if let Input::Command(call, command) = input {
@@ -191,8 +193,8 @@ impl StoryBuilder {
     }
 
     pub(super) fn mark_label(&mut self, lane: usize, label: Label) {
-        self.mark(lane, label.kind, label.number, self.story.strings.len() as i64, label.background);
-        self.story.strings.push(label.text);
+        let text = self.story.add_string(label.text);
+        self.mark(lane, label.kind, label.number, text as i64, label.background);
     }
 
     fn mark_fault(&mut self, lane: usize, fault: &Fault) {
@@ -234,8 +236,8 @@ impl StoryBuilder {
         match command {
             Command::Send(_) => self.mark(lane, MarkKind::SendCalled, self.record_of(lane, call), -1, true),
             Command::Configure { set, .. } => {
-                self.mark(lane, MarkKind::Configured, self.story.strings.len() as i64, -1, false);
-                self.story.strings.push(set.clone());
+                let text = self.story.add_string(set.clone());
+                self.mark(lane, MarkKind::Configured, text as i64, -1, false);
             }
             _ => {}
         }
@@ -245,8 +247,8 @@ impl StoryBuilder {
         let record = self.record_of(lane, call);
         match reply {
             Reply::Acked(metadata) => self.mark(lane, MarkKind::Ok, record, metadata.offset, false),
-            Reply::Failed(_) | Reply::Threw(_) if record >= 0 => {
-                let text = self.story.records[record as usize].failed.map_or(-1, |(_, text)| text as i64);
+            Reply::Failed(exception) | Reply::Threw(exception) if record >= 0 => {
+                let text = self.exception_text(exception) as i64;
                 self.mark(lane, MarkKind::Failed, record, text, false);
             }
             Reply::Polled { records, .. } => {
@@ -321,7 +323,7 @@ impl StoryBuilder {
             }
             _ => kind == MarkKind::HighWatermark,
         };
-        self.story.mark_partitions.push((self.story.marks.len(), partition));
+        self.story.mark_partitions.push((self.story.counts().marks, partition));
         self.mark(lane, kind, a, b, background);
     }
 }

@@ -2,9 +2,12 @@
 //!
 //! [`StoryBuilder`] adds them one event at a time. Each row has the ordinal of the event that makes it true, so the rows
 //! at a position are found by comparing ordinals.
+//!
+//! A live run discards its oldest rows. Frames, records and strings keep their ids, which are then no longer indices.
 
 mod background;
 mod builder;
+mod checkpoint;
 mod coordination;
 mod frames;
 mod marks;
@@ -14,6 +17,7 @@ mod steps;
 mod topology;
 
 pub(super) use builder::StoryBuilder;
+pub(super) use checkpoint::StoryCheckpoint;
 pub(super) use frames::{DELIVERED, IN_FLIGHT, sent_bytes};
 pub use frames::{FrameKind, FrameRow, FrameSource};
 pub use marks::{Mark, MarkKind};
@@ -26,14 +30,14 @@ use std::ops::Range;
 use crate::experiment::Lab;
 use crate::node::{EventId, Instant};
 use crate::ordered::BTreeMap;
-use crate::sim::{Broken, Cause, Event, Events, ProcessId};
+use crate::sim::{Broken, Cause, Event, Events, ProcessId, WriteId};
 
 /// One participant of the diagram.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Lane {
     pub name: String,
     pub process: ProcessId,
-    /// Index into the experiment's clients; `None` for a server.
+    /// Index into the experiment's clients; `None` for a server or a terminal.
     pub client: Option<usize>,
 }
 
@@ -100,12 +104,24 @@ pub struct Story {
     pub end: i64,
     /// The ordinals of its events.
     events: Range<u64>,
-    /// The index in `frames` of each write, sorted by write.
+    /// The frame id of each write, sorted by write.
     writes: Vec<(Cause, usize)>,
-    /// Indices into `marks` and `partitions`, for the marks that are about a log. Sorted.
+    /// Mark ids and indices into `partitions`, for the marks that are about a log. Sorted.
     mark_partitions: Vec<(usize, usize)>,
-    /// By client: the event in which its program processed each record.
-    pub(super) processed_in: Vec<Vec<u64>>,
+    /// Parallel to `lanes`: when each was added, or 0.
+    lanes_added: Vec<i64>,
+    /// Parallel to `broken`.
+    broken_at: Vec<i64>,
+    discarded: RowCounts,
+}
+
+/// Numbers of rows, from the start of a run.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+struct RowCounts {
+    frames: usize,
+    marks: usize,
+    records: usize,
+    strings: usize,
 }
 
 /// Microseconds from `begun` to `at`; negative in the warm-up.
@@ -128,7 +144,7 @@ impl Story {
     pub fn tell(lab: &Lab, begun: Instant, events: &[&Event]) -> Story {
         let mut builder = StoryBuilder::new(lab, begun);
         for event in events {
-            builder.observe(event, lab, &EventList(events));
+            builder.observe(event, lab, &EventList(events), &[]);
         }
         builder.story.sort_frames();
         builder.story
@@ -139,11 +155,61 @@ impl Story {
         self.events.end
     }
 
-    /// Sorts indices into `frames` by the instant of sending.
+    /// Including the discarded rows, so each is the id of the next row.
+    fn counts(&self) -> RowCounts {
+        RowCounts {
+            frames: self.discarded.frames + self.frames.len(),
+            marks: self.discarded.marks + self.marks.len(),
+            records: self.discarded.records + self.records.len(),
+            strings: self.discarded.strings + self.strings.len(),
+        }
+    }
+
+    pub(super) fn frame(&self, id: usize) -> Option<&FrameRow> {
+        self.frames.get(id.checked_sub(self.discarded.frames)?)
+    }
+
+    fn frame_mut(&mut self, id: usize) -> Option<&mut FrameRow> {
+        self.frames.get_mut(id.checked_sub(self.discarded.frames)?)
+    }
+
+    /// Each frame with its id.
+    pub(super) fn numbered_frames(&self) -> impl Iterator<Item = (usize, &FrameRow)> {
+        (self.discarded.frames..).zip(&self.frames)
+    }
+
+    pub(super) fn record(&self, id: usize) -> Option<&RecordStory> {
+        self.records.get(id.checked_sub(self.discarded.records)?)
+    }
+
+    fn record_mut(&mut self, id: usize) -> Option<&mut RecordStory> {
+        self.records.get_mut(id.checked_sub(self.discarded.records)?)
+    }
+
+    pub(super) fn string(&self, id: i64) -> Option<&str> {
+        self.strings.get(usize::try_from(id).ok()?.checked_sub(self.discarded.strings)?).map(String::as_str)
+    }
+
+    /// Returns its id.
+    fn add_string(&mut self, text: String) -> usize {
+        self.strings.push(text);
+        self.counts().strings - 1
+    }
+
+    pub(super) fn lane_added(&self, lane: usize) -> i64 {
+        self.lanes_added.get(lane).copied().unwrap_or(0)
+    }
+
+    /// Each violated invariant with its instant.
+    pub(super) fn violations(&self) -> impl Iterator<Item = (i64, &Broken)> {
+        self.broken_at.iter().copied().zip(&self.broken)
+    }
+
+    /// Sorts frame ids by the instant of sending.
     pub(super) fn in_sending_order(&self, frames: Vec<usize>) -> Vec<usize> {
-        let key = |index: usize| (self.frames[index].sent, self.frames[index].event, self.frames[index].end, index);
+        let key = |id: usize| self.frame(id).map(|frame| (frame.sent, frame.event, frame.end, id));
         // A heap's code is a fifth of a sort's.
-        let keys: BinaryHeap<_> = frames.into_iter().map(key).collect();
+        let keys: BinaryHeap<_> = frames.into_iter().filter_map(key).collect();
         keys.into_sorted_vec().into_iter().map(|(.., index)| index).collect()
     }
 
@@ -163,26 +229,48 @@ impl Story {
     /// Distinct instants at which something is drawn, ascending.
     pub fn beats(&self, fold: bool) -> Vec<i64> {
         let shown = |background: bool| !(fold && background);
-        let frames = self.frames.iter().filter(|frame| shown(frame.background));
-        let marks = self.marks.iter().filter(|mark| shown(mark.background));
-        let mut beats: Vec<i64> = frames.flat_map(|frame| [frame.sent, frame.end]).collect();
-        beats.extend(marks.map(|mark| mark.at));
-        let mut beats = BinaryHeap::from(beats).into_sorted_vec();
-        beats.dedup();
+        let mut marks = self.marks.iter().filter(|mark| shown(mark.background)).peekable();
+        let mut beats = Vec::new();
+        // Rows are nearly in order, so each instant belongs close to the end.
+        let mut add = |at: i64| {
+            let index = beats.iter().rposition(|beat| *beat <= at).map_or(0, |last| last + 1);
+            if beats[..index].last() != Some(&at) {
+                beats.insert(index, at);
+            }
+        };
+        for frame in self.frames.iter().filter(|frame| shown(frame.background)) {
+            while let Some(mark) = marks.next_if(|mark| mark.at <= frame.sent) {
+                add(mark.at);
+            }
+            add(frame.sent);
+            add(frame.end);
+        }
+        marks.for_each(|mark| add(mark.at));
         beats
     }
 
     /// From when to when a lane takes part.
     pub fn span(&self, lane: usize, fold: bool) -> Option<(i64, i64)> {
-        let shown = |background: bool| !(fold && background);
-        let frames =
-            self.frames.iter().filter(|frame| shown(frame.background) && [frame.from, frame.to].contains(&lane));
-        let marks = self.marks.iter().filter(|mark| shown(mark.background) && mark.lane == lane);
-        let instants = frames.flat_map(|frame| [frame.sent, frame.end]).chain(marks.map(|mark| mark.at));
-        instants.fold(None, |span, at| {
-            let (from, to) = span.unwrap_or((at, at));
-            Some((at.min(from), at.max(to)))
-        })
+        self.spans().get(lane)?[usize::from(fold)]
+    }
+
+    /// By lane: its span with background traffic, and without.
+    pub(super) fn spans(&self) -> Vec<[Option<(i64, i64)>; 2]> {
+        let mut spans = vec![[None; 2]; self.lanes.len()];
+        let mut extend = |lane: usize, from: i64, to: i64, background: bool| {
+            for span in &mut spans[lane][..if background { 1 } else { 2 }] {
+                let (first, last) = span.unwrap_or((from, to));
+                *span = Some((from.min(first), to.max(last)));
+            }
+        };
+        for frame in &self.frames {
+            extend(frame.from, frame.sent, frame.end, frame.background);
+            extend(frame.to, frame.sent, frame.end, frame.background);
+        }
+        for mark in &self.marks {
+            extend(mark.lane, mark.at, mark.at, mark.background);
+        }
+        spans
     }
 
     /// Instants of what is rare and changes the story, ascending.
@@ -197,6 +285,12 @@ impl Story {
         Some(self.writes[at].1)
     }
 
+    /// The id of the frame that a process wrote.
+    pub(super) fn frame_of(&self, write: WriteId) -> Option<usize> {
+        let key = |(of, _): &(Cause, usize)| (of.event.ordinal, of.effect);
+        Some(self.writes[self.writes.binary_search_by_key(&(write.ordinal, Some(write.effect)), key).ok()?].1)
+    }
+
     /// The text that a mark refers to, if it has one.
     pub(super) fn text_of(&self, mark: &Mark) -> Option<&str> {
         let index = match mark.kind {
@@ -204,12 +298,12 @@ impl Story {
             kind if kind.has_text() => mark.b,
             _ => return None,
         };
-        self.strings.get(usize::try_from(index).ok()?).map(String::as_str)
+        self.string(index)
     }
 
     /// The partition that the mark with this index is about, if it is a log mark.
     pub(super) fn partition_of(&self, mark: usize) -> Option<&ShownPartition> {
-        let at = self.mark_partitions.binary_search_by_key(&mark, |(mark, _)| *mark).ok()?;
+        let at = self.mark_partitions.binary_search_by_key(&(self.discarded.marks + mark), |(mark, _)| *mark).ok()?;
         self.partitions.get(self.mark_partitions[at].1)
     }
 }

@@ -10,7 +10,8 @@ impl StoryBuilder {
         for outage in &self.paused {
             self.story.outages[*outage].dead = at;
         }
-        let Some(lane) = event.process().and_then(|process| self.lane(process)) else { return };
+        let process = event.process().filter(|process| !self.is_terminal(*process));
+        let Some(lane) = process.and_then(|process| self.lane(process)) else { return };
         let is_client = self.client(lane).is_some();
         let outages = &mut self.story.outages;
         let last = outages.iter().rposition(|outage| outage.lane == lane);

@@ -1,14 +1,13 @@
 //! The fate of every record that a program sent: which events decide what is known of it.
 
-use super::StoryBuilder;
+use super::{Story, StoryBuilder};
 use crate::experiment::Lab;
-use crate::node::{CallId, Command, ConnId, Effect, EffectKind, EventId, Input, Note, Reply, TopicPartition};
+use crate::node::{
+    CallId, Command, ConnId, Effect, EffectKind, EventId, Exception, Input, Note, Reply, TopicPartition,
+};
 use crate::ordered::BTreeMap;
-use crate::sim::{Event, EventKind, Events, Header, ProcessId};
-use crate::view::state::marker_at;
-
-/// A batch header of 61 bytes and a control record of 17.
-const MARKER_BYTES: u32 = 78;
+use crate::sim::{Event, EventKind, Events, Frames, Header, ProcessId};
+use crate::view::state::{MARKER_BYTES, marker_at};
 
 /// A place in a log that the record was given.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -102,8 +101,10 @@ struct Batch {
 /// A call of a program.
 #[derive(Clone, Copy)]
 struct Call {
-    /// Index into its client's calls in the story.
-    index: usize,
+    /// The event in which it began.
+    called: u64,
+    /// Whether its result has come: for a send, the callback.
+    is_complete: bool,
     /// The record that it sends.
     record: Option<usize>,
 }
@@ -127,6 +128,29 @@ impl RecordIndex {
     /// The record that a lane's call sent.
     pub(super) fn sent_by(&self, lane: usize, call: CallId) -> Option<usize> {
         self.calls.get(&(lane, call))?.record
+    }
+
+    pub(super) fn has_call(&self, lane: usize, call: CallId) -> bool {
+        self.calls.contains_key(&(lane, call))
+    }
+
+    /// Forgets what later events cannot refer to: complete calls before `recent`, and what the story has discarded.
+    pub(super) fn prune(&mut self, story: &Story, frames: &Frames, recent: u64) {
+        // A poll may block for longer than the story reaches back, so a lane's last call stays.
+        let mut last_calls = BTreeMap::new();
+        for ((lane, _), call) in &self.calls {
+            let last = last_calls.entry(*lane).or_insert(0);
+            *last = call.called.max(*last);
+        }
+        self.calls.retain(|(lane, _), call| {
+            let is_stored = call.called >= story.events.start || last_calls.get(lane) == Some(&call.called);
+            call.called >= recent || !call.is_complete && is_stored
+        });
+        let is_open =
+            |id: &usize| story.record(*id).is_some_and(|record| record.ok.is_none() && record.failed.is_none());
+        self.batches.retain(|_, batch| batch.records.iter().any(is_open));
+        self.carried.retain(|frame, _| frames.get(*frame).is_some());
+        self.exceptions.clear();
     }
 
     fn batches_in(&self, frame: usize) -> impl Iterator<Item = &Batch> {
@@ -169,34 +193,42 @@ impl StoryBuilder {
         if matches!(command, Command::Configure { .. } | Command::ListenerReturned) {
             return;
         }
-        let calls = self.story.calls.entry(client).or_default();
-        let record = matches!(command, Command::Send(_)).then_some(self.story.records.len());
-        self.records.calls.insert((lane, call), Call { index: calls.len(), record });
-        calls.push((ordinal, None));
+        let record = matches!(command, Command::Send(_)).then_some(self.story.counts().records);
+        self.records.calls.insert((lane, call), Call { called: ordinal, is_complete: false, record });
+        self.story.calls.entry(client).or_default().push((ordinal, None));
+        self.first_calls.entry(client).or_insert(ordinal);
         if record.is_some() {
             self.story.records.push(RecordStory { lane, call, sent: ordinal, ..RecordStory::default() });
         }
     }
 
     fn add_reply(&mut self, ordinal: u64, lane: usize, call: CallId, reply: &Reply) -> Option<()> {
-        let (call, client) = (*self.records.calls.get(&(lane, call))?, self.client(lane)?);
-        if !matches!(reply, Reply::Acked(_) | Reply::Printed(_) | Reply::Rebalance { .. }) {
-            self.story.calls.get_mut(&client)?.get_mut(call.index)?.1.get_or_insert(ordinal);
+        let (client, call) = (self.client(lane)?, self.records.calls.get_mut(&(lane, call))?);
+        let has_returned = !matches!(reply, Reply::Acked(_) | Reply::Printed(_) | Reply::Rebalance { .. });
+        call.is_complete |= match reply {
+            Reply::Acked(_) | Reply::Failed(_) | Reply::Threw(_) => true,
+            _ => has_returned && call.record.is_none(),
+        };
+        let (Call { called, record, .. }, calls) = (*call, self.story.calls.get_mut(&client)?);
+        if has_returned && let Ok(index) = calls.binary_search_by_key(&called, |(called, _)| *called) {
+            calls[index].1.get_or_insert(ordinal);
         }
-        let record = self.story.records.get_mut(call.record?)?;
+        let record = record?;
         match reply {
-            Reply::Acked(metadata) => record.ok = Some((ordinal, metadata.offset)),
+            Reply::Acked(metadata) => self.story.record_mut(record)?.ok = Some((ordinal, metadata.offset)),
             Reply::Failed(exception) | Reply::Threw(exception) => {
-                let (text, strings) = (format!("{}: {}", exception.class, exception.message), &mut self.story.strings);
-                let index = *self.records.exceptions.entry(text.clone()).or_insert(strings.len());
-                if index == strings.len() {
-                    strings.push(text);
-                }
-                record.failed = Some((ordinal, index));
+                let text = self.exception_text(exception);
+                self.story.record_mut(record)?.failed = Some((ordinal, text));
             }
             _ => {}
         }
         Some(())
+    }
+
+    /// The id of an exception's text. The records of a batch share one.
+    pub(super) fn exception_text(&mut self, exception: &Exception) -> usize {
+        let text = format!("{}: {}", exception.class, exception.message);
+        *self.records.exceptions.entry(text.clone()).or_insert_with(|| self.story.add_string(text))
     }
 
     fn observe_batches(&mut self, event: EventId, lane: usize, note: &Note) {
@@ -215,7 +247,7 @@ impl StoryBuilder {
                 self.records.carried.insert(frame, batches.cloned().collect());
                 for batch in self.records.batches_in(frame) {
                     for record in &batch.records {
-                        let record = &mut self.story.records[*record];
+                        let Some(record) = self.story.record_mut(*record) else { continue };
                         (record.partition, record.lost) = (batch.partition, None);
                         record.carried_by.push(frame);
                     }
@@ -228,7 +260,7 @@ impl StoryBuilder {
     /// The frame with this index into the world's frames was lost.
     pub(super) fn lose_records(&mut self, frame: usize, ordinal: u64) {
         for record in self.records.records_in(frame) {
-            let record = &mut self.story.records[record];
+            let Some(record) = self.story.record_mut(record) else { continue };
             if record.carried_by.last() == Some(&frame) {
                 record.lost = Some(ordinal);
             }
@@ -256,14 +288,16 @@ impl StoryBuilder {
         let Some(batch) = batches.find(|batch| batch.partition == Some(shown)) else { return };
         for (offset, record) in (*base_offset..).zip(&batch.records) {
             let landing = Landing { event: event.ordinal, offset, leader_epoch: *leader_epoch, gone: None };
-            self.story.records[*record].landings.push(landing);
+            if let Some(record) = self.story.record_mut(*record) {
+                record.landings.push(landing);
+            }
         }
     }
 
     /// If the note is the append of a transaction marker to a shown partition: whether the marker commits.
     pub(super) fn marker(&self, note: &Note, lab: &Lab) -> Option<bool> {
         let Note::Appended { partition, base_offset, leader_epoch, size, .. } = note else { return None };
-        // Only the log can tell, and reading it is slow.
+        // Only the log can tell.
         let may_be_marker =
             self.records.has_transactions && *size == MARKER_BYTES && self.partition(partition).is_some();
         Some(may_be_marker.then(|| marker_at(lab, partition, *base_offset, *leader_epoch))??.committed)
@@ -277,8 +311,8 @@ impl StoryBuilder {
 
     /// The request that the latest event sent on the connection.
     fn frame_sent(&self, event: EventId, conn: ConnId, correlation_id: i32) -> Option<usize> {
-        let mut sent = self.frames.all().iter().enumerate().rev().take_while(|(_, frame)| frame.write.event == event);
+        let mut sent = self.frames.all().iter().rev().take_while(|frame| frame.write.event == event);
         let fits = |header: Header| header.correlation_id == correlation_id && header.answers.is_none();
-        Some(sent.find(|(_, frame)| frame.conns.0 == conn && frame.header.is_some_and(fits))?.0)
+        self.frames.index_of(sent.find(|frame| frame.conns.0 == conn && frame.header.is_some_and(fits))?.write)
     }
 }

@@ -3,7 +3,8 @@
 use super::{Decision, Lane, ShownPartition, StoryBuilder};
 use crate::experiment::{ADMIN, Lab};
 use crate::node::{Note, TopicPartition};
-use crate::sim::Event;
+use crate::sim::{Event, ProcessId};
+use crate::view::observer::history::{client_of, node_of};
 
 #[derive(Clone)]
 pub(super) struct PartitionState {
@@ -15,31 +16,44 @@ pub(super) struct PartitionState {
 }
 
 impl StoryBuilder {
-    /// Adds a lane for each new client that runs a program, then for each new server in focus.
-    pub(super) fn add_lanes(&mut self, lab: &Lab) {
-        let processes = lab.clients().len() + lab.servers().len();
-        if std::mem::replace(&mut self.processes, processes) == processes {
-            return;
-        }
-        self.experiment = lab.experiment().clone();
-        for (index, (client, process)) in lab.experiment().clients.iter().zip(lab.clients()).enumerate() {
-            if client.name != ADMIN {
-                self.add_lane(Lane { name: client.name.clone(), process: *process, client: Some(index) });
-            }
-        }
-        let focus = &lab.experiment().focus.nodes;
-        for (id, process) in lab.servers() {
-            if focus.is_empty() || focus.contains(id) {
-                self.add_lane(Lane { name: id.to_string(), process: *process, client: None });
-            }
+    /// The experiment's clients come first, then its nodes.
+    pub(super) fn add_declared_lanes(&mut self, lab: &Lab) {
+        for process in lab.clients().iter().chain(lab.servers().values()) {
+            self.add_process(*process, lab, 0);
         }
     }
 
-    fn add_lane(&mut self, lane: Lane) {
-        if self.lane(lane.process).is_none() {
-            self.story.lanes.push(lane);
+    /// A process that is added during the run gets its lane with its first event.
+    pub(super) fn observe_process(&mut self, event: &Event, lab: &Lab) {
+        if let Some(process) = event.process().filter(|process| !self.processes.contains_key(process)) {
+            self.experiment = lab.experiment().clone();
+            self.add_process(process, lab, self.at(event));
+        }
+    }
+
+    /// Adds a lane, except for the admin client of the warm-up and for a node that is not in focus.
+    fn add_process(&mut self, process: ProcessId, lab: &Lab, at: i64) {
+        let (client, focus) = (client_of(lab, process), &lab.experiment().focus.nodes);
+        let name = match (client, node_of(lab, process)) {
+            (Some(client), _) => {
+                lab.experiment().clients.get(client).map(|client| client.name.clone()).filter(|name| name != ADMIN)
+            }
+            (_, Some(id)) => (self.is_live || focus.is_empty() || focus.contains(&id)).then(|| id.to_string()),
+            _ => {
+                self.terminals.push(self.story.lanes.len());
+                Some(lab.world().spec(process).map(|spec| spec.name.clone()).unwrap_or_default())
+            }
+        };
+        self.processes.insert(process, name.is_some().then_some(self.story.lanes.len()));
+        if let Some(name) = name {
+            self.story.lanes.push(Lane { name, process, client });
+            self.story.lanes_added.push(at);
             self.closed.push(false);
         }
+    }
+
+    pub(super) fn is_terminal(&self, process: ProcessId) -> bool {
+        self.lane(process).is_some_and(|lane| self.terminals.contains(&lane))
     }
 
     /// The experiment's own topics come first, in its order.
@@ -55,8 +69,8 @@ impl StoryBuilder {
     /// The partition's index, or `None` if its topic is not in focus.
     fn add_partition(&mut self, partition: &TopicPartition, is_replicated: bool) -> Option<usize> {
         let focus = &self.experiment.focus.topics;
-        let in_focus =
-            if focus.is_empty() { !partition.topic.starts_with("__") } else { focus.contains(&partition.topic) };
+        let shows_all = focus.is_empty() || self.is_live;
+        let in_focus = focus.contains(&partition.topic) || shows_all && !partition.topic.starts_with("__");
         if in_focus && self.partition(partition).is_none() {
             self.partition_index.insert(partition.clone(), self.partitions.len());
             self.partitions.push(PartitionState { is_replicated, leader: None, partition_epoch: None });

@@ -23,13 +23,6 @@ function connective(previous: WhyStep, step: WhyStep): "because" | "meanwhile" |
   return ROOT_CAUSES.includes(previous.kind) ? "earlier" : "because";
 }
 
-/** Within one event, the engine lists the input before what it caused. */
-function effectsFirst(steps: WhyStep[]): WhyStep[] {
-  const first = ({ event }: WhyStep): number => steps.findIndex((step) => step.event === event);
-  const isInput = ({ kind }: WhyStep): number => Number(kind === "frame-delivered" || kind === "written");
-  return steps.toSorted((a, b) => first(a) - first(b) || isInput(a) - isInput(b));
-}
-
 @customElement("step-why")
 export class StepWhy extends LitElement {
   @property({ attribute: false }) steps: WhyStep[] = [];
@@ -95,7 +88,7 @@ export class StepWhy extends LitElement {
 
   override render(): TemplateResult {
     if (this.steps.length === 0) return html`<p>${whyMessages[this.language].empty}</p>`;
-    const steps = effectsFirst(this.steps);
+    const { steps } = this;
     return html`<ol>
       ${steps.map((step, index) => this.#link(step, steps[index - 1]))}
     </ol>`;

@@ -1,0 +1,318 @@
+//! What each client has called, received and processed.
+
+use bytes::Bytes;
+
+use super::offset_set::OffsetSet;
+use super::sends::ProducerBatch;
+use super::{History, Send, SendState};
+use crate::experiment::program::StatementKind;
+use crate::experiment::{Lab, ProcessedRecord};
+use crate::node::{
+    CallId, Command, ConsumerRecord, EffectKind, Input, Note, RawAnswer, RebalanceEvent, Reply, TopicPartition,
+};
+use crate::ordered::BTreeMap;
+use crate::sim::{Event, EventKind, WriteId};
+use crate::view::run::{Processing, Recording};
+use crate::wire::ErrorCode;
+
+/// How many of a client's newest received records a summarized history keeps; likewise of the processed ones.
+const RECENT_RECORDS: usize = 64;
+
+/// How many older records it keeps because they have not been processed.
+const UNPROCESSED_MAX: usize = 2_000;
+
+pub(super) type ProcessedOffsets = BTreeMap<TopicPartition, OffsetSet>;
+
+#[derive(Debug, Clone, Default)]
+pub(in crate::view) struct ClientHistory {
+    /// It has made a call since t = 0.
+    pub is_active: bool,
+    pub is_closed: bool,
+    pub restarts: u32,
+    /// The program line that crashed it.
+    pub crash_line: Option<u32>,
+    /// The class of the last exception or the name of the last retried error, until the next success.
+    pub error: Option<&'static str>,
+    /// The partitions of the last `assign()`.
+    pub assigned: Vec<TopicPartition>,
+    /// The partitions that its rebalance listener has given up, and that it has not been assigned again.
+    pub revoked: Vec<TopicPartition>,
+    /// Its member id since the last restart.
+    pub member_id: Option<String>,
+    pub positions: BTreeMap<TopicPartition, i64>,
+    pub records: ClientRecords,
+    client_id: String,
+    acks_all: bool,
+    closing: Option<CallId>,
+    /// Send ids by call.
+    pub(super) sends: BTreeMap<CallId, usize>,
+    pub(super) batches: BTreeMap<u64, ProducerBatch>,
+}
+
+/// A client's records, across restarts.
+#[derive(Debug, Clone, Default)]
+pub(in crate::view) struct ClientRecords {
+    pub received: Vec<Received>,
+    pub processed: Vec<Processed>,
+    /// Older than `received`, and perhaps skipped.
+    pub unprocessed: Vec<Received>,
+    /// By topic: those that are only counted.
+    pub older: BTreeMap<String, OlderRecords>,
+    /// By leader epoch.
+    received_offsets: BTreeMap<i32, ProcessedOffsets>,
+    processed_offsets: ProcessedOffsets,
+}
+
+#[derive(Debug, Clone, Copy, Default)]
+pub(in crate::view) struct OlderRecords {
+    pub acknowledged: usize,
+    pub failed: usize,
+    pub abandoned: usize,
+    pub received: usize,
+    /// Including the repeated ones.
+    pub processed: usize,
+    pub repeated: usize,
+}
+
+/// A record that a poll returned.
+#[derive(Debug, Clone)]
+pub(in crate::view) struct Received {
+    pub partition: TopicPartition,
+    pub offset: i64,
+    pub leader_epoch: i32,
+    pub key: Option<Bytes>,
+    pub value: Option<Bytes>,
+    /// How often the client had restarted by then.
+    pub restarts: u32,
+    /// An earlier poll of this client returned it too.
+    pub is_repeated: bool,
+}
+
+#[derive(Debug, Clone)]
+pub(in crate::view) struct Processed {
+    pub record: ProcessedRecord,
+    /// `None` for a row that the program has selected from its database.
+    pub leader_epoch: Option<i32>,
+    /// This consumer or another member of its group had processed the same offset before.
+    pub is_repeated: bool,
+}
+
+/// `acks` as `0`, `1` or `all`.
+pub(in crate::view) fn acks(config: &BTreeMap<String, String>) -> &str {
+    config.get("acks").map(|acks| acks.trim()).filter(|acks| matches!(*acks, "0" | "1")).unwrap_or("all")
+}
+
+/// Whether a client's program has a `handle` statement.
+pub(in crate::view) fn handles_records(lab: &Lab, client: usize) -> bool {
+    let program = lab.experiment().clients.get(client).and_then(|client| lab.experiment().program_of(&client.name));
+    program.is_some_and(|program| program.steps.iter().any(|step| matches!(step.what, StatementKind::Handle { .. })))
+}
+
+impl ClientHistory {
+    pub(super) fn add_older_send(&mut self, send: &Send) {
+        let older = self.records.older.entry(send.topic.clone()).or_default();
+        match send.state {
+            SendState::Acknowledged => older.acknowledged += 1,
+            SendState::Failed => older.failed += 1,
+            _ => older.abandoned += 1,
+        }
+    }
+
+    /// The topic's offsets start again.
+    pub(super) fn forget_offsets(&mut self, topic: &str) {
+        let ClientRecords { received_offsets, processed_offsets, .. } = &mut self.records;
+        for offsets in received_offsets.values_mut().chain([processed_offsets]) {
+            offsets.retain(|partition, _| partition.topic != topic);
+        }
+    }
+
+    fn receive(&mut self, record: &ConsumerRecord) {
+        let ConsumerRecord { partition, offset, leader_epoch, key, value, .. } = record;
+        self.error = None;
+        self.positions.insert(partition.clone(), offset.saturating_add(1));
+        let offsets = self.records.received_offsets.entry(*leader_epoch).or_default();
+        self.records.received.push(Received {
+            is_repeated: !offsets.entry(partition.clone()).or_default().insert(*offset),
+            partition: partition.clone(),
+            offset: *offset,
+            leader_epoch: *leader_epoch,
+            key: key.clone(),
+            value: value.clone(),
+            restarts: self.restarts,
+        });
+    }
+}
+
+impl History {
+    /// Whether a client or a member of its group has processed an offset.
+    pub fn is_processed(&self, client: usize, group: Option<&str>, record: &Received) -> bool {
+        let own = self.clients.get(client).map(|client| &client.records.processed_offsets);
+        let mut sets = own.into_iter().chain(group.and_then(|group| self.group_processed.get(group)));
+        sets.any(|offsets| offsets.get(&record.partition).is_some_and(|offsets| offsets.contains(record.offset)))
+    }
+
+    /// Adds the clients up to this one.
+    pub(super) fn add_clients(&mut self, lab: &Lab, last: usize) {
+        for client in lab.experiment().clients.iter().take(last + 1).skip(self.clients.len()) {
+            let client_id = client.config.get("client.id").unwrap_or(&client.name).clone();
+            let acks_all = acks(&client.config) == "all";
+            self.clients.push(ClientHistory { client_id, acks_all, ..ClientHistory::default() });
+        }
+    }
+
+    pub(super) fn restart(&mut self, client: usize) {
+        let Some(client) = self.clients.get_mut(client) else { return };
+        let ClientHistory { restarts, records, client_id, acks_all, sends, .. } = std::mem::take(client);
+        for id in sends.into_values() {
+            self.sends.set_pending_state(&[id], SendState::Abandoned);
+        }
+        let restarts = restarts + 1;
+        *client = ClientHistory { is_active: true, restarts, records, client_id, acks_all, ..Default::default() };
+    }
+
+    pub(super) fn client_event(&mut self, client: usize, event: &Event, recording: &Recording) {
+        let ordinal = event.id.ordinal;
+        if let EventKind::Handled { input: Input::Command(call, command), .. } = &event.what
+            && ordinal >= self.first_event
+        {
+            self.command(client, *call, command, !recording.has_direct_control(ordinal));
+        }
+        for (index, effect) in (0..).zip(event.effects()) {
+            match &effect.kind {
+                // A request's bytes are the effect after its note.
+                EffectKind::Note(note) => self.client_note(client, note, WriteId { ordinal, effect: index + 1 }),
+                EffectKind::Reply(call, reply) => self.reply(client, *call, reply),
+                _ => {}
+            }
+        }
+    }
+
+    fn command(&mut self, index: usize, call: CallId, command: &Command, is_scripted: bool) {
+        let Some(client) = self.clients.get_mut(index) else { return };
+        client.is_active = true;
+        match command {
+            Command::Send(record) => {
+                let id = self.sends.add(index, record, client.acks_all, is_scripted && !self.is_summarized);
+                client.sends.insert(call, id);
+            }
+            Command::Close { .. } => client.closing = Some(call),
+            Command::Assign { partitions } => client.assigned = partitions.clone(),
+            Command::Subscribe { .. } | Command::Unsubscribe => client.assigned.clear(),
+            Command::Configure { keys, .. } => client.acks_all = acks(keys) == "all",
+            _ => {}
+        }
+    }
+
+    fn client_note(&mut self, client: usize, note: &Note, next_effect: WriteId) {
+        let Some(client) = self.clients.get_mut(client) else { return };
+        match note {
+            Note::BatchCreated { batch, partition } => {
+                client.batches.insert(*batch, ProducerBatch { partition: partition.clone(), sends: Vec::new() });
+            }
+            Note::RecordBatched { call, batch } => {
+                let (Some(id), Some(batch)) = (client.sends.get(call), client.batches.get_mut(batch)) else { return };
+                batch.sends.push(*id);
+                self.sends.update(&[*id], |send| {
+                    (send.partition, send.state) = (Some(batch.partition.clone()), SendState::Buffered);
+                });
+            }
+            Note::RequestSent { batches, .. } if !batches.is_empty() => {
+                let batches = batches.iter().filter_map(|batch| client.batches.get(batch));
+                self.sends.enter_network(next_effect, batches.cloned().collect());
+            }
+            Note::BatchRetried { batch, error_code, .. } => {
+                client.error = Some(ErrorCode(*error_code).name());
+                if let Some(batch) = client.batches.get(batch) {
+                    self.sends.set_pending_state(&batch.sends, SendState::Buffered);
+                }
+            }
+            Note::PositionSet { partition, offset } => _ = client.positions.insert(partition.clone(), *offset),
+            _ => {}
+        }
+    }
+
+    fn reply(&mut self, client: usize, call: CallId, reply: &Reply) {
+        let Some(client) = self.clients.get_mut(client) else { return };
+        let send = client.sends.get(&call).map_or(&[][..], std::slice::from_ref);
+        match reply {
+            Reply::Acked(_) => {
+                client.error = None;
+                self.sends.set_pending_state(send, SendState::Acknowledged);
+            }
+            Reply::Failed(exception) | Reply::Threw(exception) => {
+                client.error = Some(exception.class);
+                self.sends.set_pending_state(send, SendState::Failed);
+            }
+            Reply::Produced(RawAnswer::Answered { error_code, .. }) => {
+                client.error = Some(ErrorCode(*error_code)).filter(|code| code.is_error()).map(ErrorCode::name);
+            }
+            Reply::Polled { records, .. } => {
+                self.consumed += records.len() as u64;
+                records.iter().for_each(|record| client.receive(record));
+            }
+            Reply::Rebalance { event: RebalanceEvent::Revoked | RebalanceEvent::Lost, partitions } => {
+                client.revoked.extend_from_slice(partitions);
+            }
+            Reply::Rebalance { partitions, .. } => client.revoked.retain(|revoked| !partitions.contains(revoked)),
+            Reply::Offsets(_) => client.error = None,
+            Reply::Done => client.is_closed |= client.closing == Some(call),
+            _ => {}
+        }
+    }
+
+    /// A note of a group coordinator.
+    pub(super) fn member_note(&mut self, note: &Note) {
+        for client in &mut self.clients {
+            match note {
+                Note::MemberJoined { member_id, client_id, .. } if client.client_id == *client_id => {
+                    client.member_id = Some(member_id.clone());
+                }
+                Note::MemberAssigned { member_id, partitions, .. } if client.member_id.as_ref() == Some(member_id) => {
+                    client.revoked.retain(|revoked| !partitions.contains(revoked));
+                }
+                _ => {}
+            }
+        }
+    }
+
+    pub(super) fn add_processed(&mut self, Processing { client, group, records: new, .. }: &Processing) {
+        let Some(ClientHistory { records, .. }) = self.clients.get_mut(*client) else { return };
+        let mut of_group = group.clone().map(|group| self.group_processed.entry(group).or_default());
+        for record in new {
+            let insert = |offsets: &mut ProcessedOffsets| {
+                offsets.entry(record.partition.clone()).or_default().insert(record.offset)
+            };
+            let is_new = insert(&mut records.processed_offsets) & of_group.as_deref_mut().is_none_or(insert);
+            let source = records.unprocessed.iter().chain(&records.received).rfind(|source| {
+                source.offset == record.offset && source.partition == record.partition && source.value == record.value
+            });
+            let leader_epoch = source.map(|source| source.leader_epoch);
+            records.processed.push(Processed { record: record.clone(), leader_epoch, is_repeated: !is_new });
+        }
+    }
+
+    /// Replaces each client's older received and processed records with counts.
+    pub(super) fn summarize_clients(&mut self, lab: &Lab) {
+        for (index, client) in lab.experiment().clients.iter().enumerate().take(self.clients.len()) {
+            let ClientRecords { received, processed, unprocessed, older, .. } = &mut self.clients[index].records;
+            for Processed { record, is_repeated, .. } in
+                processed.drain(..processed.len().saturating_sub(RECENT_RECORDS))
+            {
+                let older = older.entry(record.partition.topic).or_default();
+                older.processed += 1;
+                older.repeated += usize::from(is_repeated);
+            }
+            let mut candidates = std::mem::take(unprocessed);
+            for record in received.drain(..received.len().saturating_sub(RECENT_RECORDS)) {
+                older.entry(record.partition.topic.clone()).or_default().received += 1;
+                candidates.push(record);
+            }
+            if handles_records(lab, index) {
+                let group = lab.config_of(client).remove("group.id");
+                candidates.retain(|record| !self.is_processed(index, group.as_deref(), record));
+                candidates.drain(..candidates.len().saturating_sub(UNPROCESSED_MAX));
+                self.clients[index].records.unprocessed = candidates;
+            }
+        }
+    }
+}

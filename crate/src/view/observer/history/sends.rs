@@ -1,0 +1,223 @@
+//! Each send, from its call to its callback, and the offsets at which leaders appended it.
+
+use std::sync::Arc;
+
+use bytes::Bytes;
+
+use super::partitions::is_user_topic;
+use super::{History, TAIL_OFFSETS};
+use crate::node::{ProducerRecord, TopicPartition};
+use crate::ordered::BTreeMap;
+use crate::sim::WriteId;
+
+/// How many of the newest sends a summarized history keeps, besides the pending ones and those at the end of each log.
+const RECENT_SENDS: usize = 128;
+
+#[derive(Debug, Clone, Default)]
+pub(in crate::view) struct Sends {
+    /// By id. Shared with checkpoints.
+    recent: Vec<Arc<Send>>,
+    /// Including those that are only counted.
+    count: usize,
+    /// How many acknowledged sends that are only counted never reached a log, and how many of those had acks=all.
+    pub never_appended: (usize, usize),
+    /// The first send of each value, key and topic.
+    originals: BTreeMap<(Option<Bytes>, Option<Bytes>, String), usize>,
+    /// The batches of each Produce request.
+    requests: BTreeMap<WriteId, Vec<ProducerBatch>>,
+}
+
+#[derive(Debug, Clone)]
+pub(in crate::view) struct Send {
+    /// Sends are numbered from 0.
+    pub id: usize,
+    pub client: usize,
+    pub topic: String,
+    pub key: Option<Bytes>,
+    pub value: Option<Bytes>,
+    /// The first send with the same topic, key and value. It differs if a scripted program sent the record again.
+    pub original: usize,
+    pub acks_all: bool,
+    pub state: SendState,
+    /// Known once it is in a batch.
+    pub partition: Option<TopicPartition>,
+    /// Oldest first. There are several if its batch was retried.
+    pub landings: Vec<Landing>,
+    /// The last request that carried it has neither arrived nor been lost.
+    pub in_network: bool,
+    /// Its topic was deleted and created again.
+    pub is_obsolete: bool,
+}
+
+/// Where a leader appended a record. Earlier ones compare as less.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(in crate::view) struct Landing {
+    pub event: u64,
+    pub offset: i64,
+    pub leader_epoch: i32,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(in crate::view) enum SendState {
+    Buffered,
+    InFlight,
+    Acknowledged,
+    Failed,
+    /// The producer restarted before the callback ran.
+    Abandoned,
+}
+
+#[derive(Debug, Clone)]
+pub(super) struct ProducerBatch {
+    pub partition: TopicPartition,
+    pub sends: Vec<usize>,
+}
+
+impl Send {
+    /// Whether its callback has yet to run.
+    fn is_pending(&self) -> bool {
+        matches!(self.state, SendState::Buffered | SendState::InFlight)
+    }
+}
+
+impl Sends {
+    /// All of them, unless the history is summarized.
+    pub fn recent(&self) -> &[Arc<Send>] {
+        &self.recent
+    }
+
+    pub fn count(&self) -> usize {
+        self.count
+    }
+
+    pub fn pending(&self) -> usize {
+        self.recent.iter().filter(|send| send.is_pending()).count()
+    }
+
+    /// Its index in [`Sends::recent`].
+    pub fn index_of(&self, id: usize) -> Option<usize> {
+        self.recent.binary_search_by_key(&id, |send| send.id).ok()
+    }
+
+    pub fn get(&self, id: usize) -> Option<&Send> {
+        Some(&self.recent[self.index_of(id)?])
+    }
+
+    pub(super) fn update(&mut self, ids: &[usize], mut change: impl FnMut(&mut Send)) {
+        for id in ids {
+            if let Some(index) = self.index_of(*id) {
+                change(Arc::make_mut(&mut self.recent[index]));
+            }
+        }
+    }
+
+    /// Returns its id. With `match_by_value`, a record that equals an earlier one counts as a copy of it.
+    pub(super) fn add(
+        &mut self,
+        client: usize,
+        record: &ProducerRecord,
+        acks_all: bool,
+        match_by_value: bool,
+    ) -> usize {
+        let (id, ProducerRecord { topic, key, value, .. }) = (self.count, record);
+        let original =
+            match_by_value.then(|| *self.originals.entry((value.clone(), key.clone(), topic.clone())).or_insert(id));
+        self.count += 1;
+        self.recent.push(Arc::new(Send {
+            id,
+            client,
+            topic: topic.clone(),
+            key: key.clone(),
+            value: value.clone(),
+            original: original.unwrap_or(id),
+            acks_all,
+            state: SendState::Buffered,
+            partition: None,
+            landings: Vec::new(),
+            in_network: false,
+            is_obsolete: false,
+        }));
+        id
+    }
+
+    /// Changes the state of those sends whose callback has not run.
+    pub(super) fn set_pending_state(&mut self, ids: &[usize], state: SendState) {
+        self.update(ids, |send| {
+            if send.is_pending() {
+                send.state = state;
+            }
+        });
+    }
+
+    pub(super) fn enter_network(&mut self, request: WriteId, batches: Vec<ProducerBatch>) {
+        for batch in &batches {
+            self.update(&batch.sends, |send| (send.state, send.in_network) = (SendState::InFlight, true));
+        }
+        self.requests.insert(request, batches);
+    }
+
+    /// A frame has arrived or is lost. Returns whether it is a Produce request.
+    pub(super) fn leave_network(&mut self, request: WriteId) -> bool {
+        let Some(batches) = self.requests.get(&request) else { return false };
+        let ids: Vec<usize> = batches.iter().flat_map(|batch| &batch.sends).copied().collect();
+        self.update(&ids, |send| send.in_network = false);
+        true
+    }
+
+    pub(super) fn batches_in(&self, request: WriteId) -> &[ProducerBatch] {
+        self.requests.get(&request).map_or(&[], Vec::as_slice)
+    }
+
+    pub(super) fn make_obsolete(&mut self, topic: &str) {
+        for send in self.recent.iter_mut().filter(|send| send.topic == topic && !send.landings.is_empty()) {
+            Arc::make_mut(send).is_obsolete = true;
+        }
+    }
+}
+
+impl History {
+    /// The send that a leader of this epoch wrote at this offset.
+    pub fn send_at(&self, partition: &TopicPartition, leader_epoch: i32, offset: i64) -> Option<usize> {
+        self.partitions.get(partition)?.send_at(leader_epoch, offset)
+    }
+
+    /// Replaces the older sends that are complete with counts in their client and offsets in their partition.
+    pub(super) fn summarize_sends(&mut self) {
+        let newest = self.sends.count.saturating_sub(RECENT_SENDS);
+        self.sends.recent.retain(|send| {
+            let partition = send.partition.as_ref().and_then(|partition| self.partitions.get_mut(partition));
+            let partition = partition.filter(|_| !send.is_obsolete && !send.landings.is_empty());
+            let is_in_tail = partition.as_ref().zip(send.landings.last()).is_some_and(|(partition, landing)| {
+                (partition.end - TAIL_OFFSETS..partition.end + TAIL_OFFSETS).contains(&landing.offset)
+            });
+            if send.id >= newest || send.is_pending() || send.in_network || is_in_tail {
+                return true;
+            }
+            if let Some(partition) = partition {
+                partition.add_older(send);
+            } else if send.state == SendState::Acknowledged && send.landings.is_empty() && is_user_topic(&send.topic) {
+                self.sends.never_appended.0 += 1;
+                self.sends.never_appended.1 += usize::from(send.acks_all);
+            }
+            if let Some(client) = self.clients.get_mut(send.client) {
+                client.add_older_send(send);
+            }
+            false
+        });
+        self.sends.originals.clear();
+        let mut requests = std::mem::take(&mut self.sends.requests);
+        // An append can wait for a transaction's verification, even after a send with acks=0 is complete.
+        let is_open = |id: &usize| {
+            self.sends.get(*id).is_some_and(|send| send.is_pending() || send.in_network || send.id >= newest)
+        };
+        requests.retain(|_, batches| batches.iter().flat_map(|batch| &batch.sends).any(is_open));
+        for client in &mut self.clients {
+            client.sends.retain(|_, id| is_open(id));
+            client.batches.retain(|_, batch| batch.sends.iter().any(is_open));
+        }
+        self.sends.requests = requests;
+        for partition in self.partitions.values_mut() {
+            partition.appends.retain(|_, sends| sends.iter().any(|id| self.sends.index_of(*id).is_some()));
+        }
+    }
+}

@@ -1,0 +1,197 @@
+//! Keyframes and saved folds, which make a seek or an action independent of the run's length, and the memory limits of a
+//! live run.
+//!
+//! Sizes are estimated from the events and the disks, so that every build discards and stops at the same event.
+
+use super::Run;
+use crate::disk::Slice;
+use crate::experiment::Lab;
+use crate::node::{Effect, EffectKind, Reply};
+use crate::sim::{Event, KEYFRAME_EVERY};
+use crate::view::observer::history::History;
+use crate::view::state::servers;
+use crate::view::story::{StoryBuilder, StoryCheckpoint};
+
+/// The events between two checkpoints of a live run, which has a keyframe at each and no others.
+const CHECKPOINT_EVERY: u64 = 8 * KEYFRAME_EVERY;
+
+/// What a live run keeps for rewinding.
+const WINDOW_BYTES_MAX: usize = 96 << 20;
+
+/// A live run stops when the files on all its disks are larger.
+const DISK_BYTES_MAX: u64 = 96 << 20;
+
+/// A live run stops when its disks have more files. A replica has about five.
+const FILES_MAX: usize = 20_000;
+
+/// A live run stops when more sends are waiting for their callback.
+const PENDING_SENDS_MAX: usize = 50_000;
+
+/// An event without its effects, and its rows in the story.
+const EVENT_BYTES: usize = 400;
+const EFFECT_BYTES: usize = 250;
+const POLLED_RECORD_BYTES: usize = 400;
+
+/// A keyframe's share of a server's state for each file on its disk.
+const KEYFRAME_BYTES_PER_FILE: usize = 1_000;
+
+/// A keyframe keeps its own copy of the last chunk of each log that grows, and of the indexes.
+const KEYFRAME_BYTES_PER_REPLICA: usize = 16_000;
+
+/// A send in a keyframe's producer and in a checkpoint's history and story.
+const CHECKPOINT_BYTES_PER_SEND: usize = 300;
+
+/// The folds over the events before some ordinal.
+#[derive(Clone)]
+pub(super) struct Checkpoint {
+    history: History,
+    /// Only the first checkpoint and those of a live run have one.
+    story: Option<StoryCheckpoint>,
+    /// The estimated memory of this checkpoint, and of the events and keyframes since the previous one.
+    bytes: usize,
+}
+
+impl Checkpoint {
+    /// Before the warm-up.
+    pub fn first(history: &History, builder: &mut StoryBuilder) -> Checkpoint {
+        Checkpoint { history: history.clone(), story: Some(builder.checkpoint()), bytes: 0 }
+    }
+
+    fn ordinal(&self) -> u64 {
+        self.history.events
+    }
+}
+
+impl Run {
+    /// Call this after each event that is added to the story.
+    pub(super) fn update_checkpoints(&mut self) {
+        let ordinal = self.history.events;
+        if !self.is_live() {
+            if ordinal.is_multiple_of(KEYFRAME_EVERY) {
+                self.recording.add_keyframe(ordinal);
+            }
+            // These grow with the run, so their distance does too.
+            let last = self.checkpoint_at(ordinal).ordinal();
+            if ordinal - last >= CHECKPOINT_EVERY.max(ordinal / 8) {
+                self.checkpoints.push(Checkpoint { history: self.history.clone(), story: None, bytes: 0 });
+            }
+            return;
+        }
+        self.unweighed_bytes += self.event(ordinal - 1).map_or(0, event_bytes);
+        if ordinal.is_multiple_of(CHECKPOINT_EVERY) && self.is_story_current() && self.recording.add_keyframe(ordinal) {
+            self.add_live_checkpoint();
+            self.shrink_window();
+        }
+    }
+
+    fn add_live_checkpoint(&mut self) {
+        let lab = self.recording.frontier();
+        self.history.summarize(lab);
+        self.builder.prune();
+        let (files, disk_bytes) = disk_usage(lab);
+        let replicas: usize = self.history.partitions.values().map(|partition| partition.replicas.len()).sum();
+        let bytes = std::mem::take(&mut self.unweighed_bytes)
+            + files * KEYFRAME_BYTES_PER_FILE
+            + replicas * KEYFRAME_BYTES_PER_REPLICA
+            + self.history.sends.recent().len() * CHECKPOINT_BYTES_PER_SEND;
+        self.checkpoints.push(Checkpoint {
+            history: self.history.clone(),
+            story: Some(self.builder.checkpoint()),
+            bytes,
+        });
+        self.limit = exceeded_limit(files, disk_bytes, self.history.sends.pending());
+    }
+
+    /// Discards the oldest events until the rest fit, but keeps those since the last checkpoint but one.
+    fn shrink_window(&mut self) {
+        let mut bytes = 0;
+        let newest_first = self.checkpoints.iter().rev();
+        let fitting = newest_first.take_while(|checkpoint| {
+            bytes += checkpoint.bytes;
+            bytes <= WINDOW_BYTES_MAX
+        });
+        let first = self.checkpoints.len().saturating_sub(fitting.count().max(2));
+        let Some(Checkpoint { story: Some(story), history, .. }) = self.checkpoints.get(first).filter(|_| first > 0)
+        else {
+            return;
+        };
+        self.builder.story.discard_before(story);
+        self.recording.discard_before(history.events, CHECKPOINT_EVERY);
+        self.checkpoints.drain(..first);
+        self.history_at_position.take();
+        self.names.take();
+    }
+
+    /// Takes the story and the history back to the last checkpoint at or before the position that has both.
+    pub(super) fn restore_checkpoint(&mut self) {
+        let ordinal = self.ordinal();
+        let is_usable = |checkpoint: &Checkpoint| checkpoint.ordinal() <= ordinal && checkpoint.story.is_some();
+        let index = self.checkpoints.iter().rposition(is_usable).unwrap_or(0);
+        self.checkpoints.truncate(index + 1);
+        if let Checkpoint { history, story: Some(story), .. } = &self.checkpoints[index] {
+            self.builder.restore(story);
+            self.history = history.clone();
+        }
+        self.unweighed_bytes = 0;
+        self.history_at_position.take();
+        self.names.take();
+    }
+
+    /// The last one at or before `ordinal`.
+    fn checkpoint_at(&self, ordinal: u64) -> &Checkpoint {
+        let after = self.checkpoints.partition_point(|checkpoint| checkpoint.ordinal() <= ordinal);
+        &self.checkpoints[after.saturating_sub(1)]
+    }
+
+    pub(super) fn position_history(&self) -> &History {
+        if self.ordinal() == self.history.events {
+            return &self.history;
+        }
+        self.history_at_position.get_or_init(|| self.fold(self.checkpoint_at(self.ordinal()).history.clone()))
+    }
+
+    /// Keeps the history of the previous position if it is nearer than a checkpoint.
+    pub(super) fn move_history(&mut self) {
+        let nearer = self.checkpoint_at(self.ordinal()).ordinal()..=self.ordinal();
+        let previous = self.history_at_position.take().filter(|history| nearer.contains(&history.events));
+        if let Some(history) = previous.filter(|_| self.ordinal() != self.history.events) {
+            self.history_at_position = self.fold(history).into();
+        }
+    }
+
+    /// Adds the events up to the position.
+    fn fold(&self, mut history: History) -> History {
+        for event in (history.events..self.ordinal()).filter_map(|ordinal| self.event(ordinal)) {
+            history.add(event, self.frontier(), &self.recording);
+        }
+        history
+    }
+}
+
+fn event_bytes(event: &Event) -> usize {
+    let effect_bytes = |effect: &Effect| match &effect.kind {
+        EffectKind::Send { chunks, .. } => chunks.iter().map(Slice::size_in_bytes).sum::<u64>() as usize,
+        EffectKind::Reply(_, Reply::Polled { records, .. }) => records.len() * POLLED_RECORD_BYTES,
+        _ => 0,
+    };
+    EVENT_BYTES + event.effects().iter().map(|effect| EFFECT_BYTES + effect_bytes(effect)).sum::<usize>()
+}
+
+/// The number of files on all disks, and their bytes.
+fn disk_usage(lab: &Lab) -> (usize, u64) {
+    let disks = servers(lab).map(|(_, server)| server.disk().usage());
+    disks.fold((0, 0), |(files, bytes), disk| (files + disk.0, bytes + disk.1))
+}
+
+fn exceeded_limit(files: usize, disk_bytes: u64, pending_sends: usize) -> Option<String> {
+    let (excess, remedy) = if disk_bytes > DISK_BYTES_MAX {
+        (format!("the brokers' logs exceed {} MB", DISK_BYTES_MAX >> 20), "lower retention.bytes or delete a topic")
+    } else if files > FILES_MAX {
+        (format!("the brokers have more than {FILES_MAX} files"), "use fewer partitions or larger segments")
+    } else if pending_sends > PENDING_SENDS_MAX {
+        (format!("more than {PENDING_SENDS_MAX} sends are waiting for a response"), "send fewer records")
+    } else {
+        return None;
+    };
+    Some(format!("The simulation stopped because {excess}. To continue, {remedy}, or start a new playground."))
+}

@@ -1,0 +1,66 @@
+//! Reads a partition's log from a server's disk, whether or not the server runs.
+
+use bytes::Bytes;
+
+use crate::broker::Server;
+use crate::disk::MemoryDisk;
+use crate::log::{LOG_SUFFIX, log_directory_name, offset_of};
+use crate::record::{Batch, Batches};
+
+/// The default of `index.interval.bytes`. With a smaller one, a read only starts earlier than it could.
+const INDEX_INTERVAL_BYTES: u64 = 4_096;
+const INDEX_ENTRY_BYTES: usize = 8;
+
+/// A `.log` file.
+pub(in crate::view) struct Segment<'a> {
+    pub base_offset: i64,
+    disk: &'a MemoryDisk,
+    path: &'a str,
+    len: u64,
+}
+
+/// In offset order.
+pub(in crate::view) fn segments<'a>(server: &'a Server<MemoryDisk>, topic: &str, partition: i32) -> Vec<Segment<'a>> {
+    let (name, disk) = (log_directory_name(topic, partition), server.disk());
+    let in_other_log_dirs = server.config().log_dirs.iter().map(|log_dir| format!("{log_dir}/{name}"));
+    let mut directories = std::iter::once(name.clone()).chain(in_other_log_dirs);
+    let files = directories
+        .find_map(|directory| Some(disk.lengths_in(&directory, LOG_SUFFIX)).filter(|files| !files.is_empty()));
+    let segment = |(path, len): (&'a str, u64)| {
+        Some(Segment { base_offset: offset_of(path.rsplit('/').next()?, LOG_SUFFIX)?, disk, path, len })
+    };
+    files.into_iter().flatten().filter_map(segment).collect()
+}
+
+/// The batches from `offset` on, after some earlier ones. The last batch of the segment of `offset` is always included.
+pub(in crate::view) fn batches_from(segments: &[Segment<'_>], offset: i64) -> impl Iterator<Item = Batch<Bytes>> {
+    let first = segments.partition_point(|segment| segment.base_offset <= offset).saturating_sub(1);
+    segments[first..].iter().flat_map(move |segment| segment.batches_from(offset))
+}
+
+impl Segment<'_> {
+    fn batches_from(&self, offset: i64) -> impl Iterator<Item = Batch<Bytes>> + use<> {
+        let read =
+            |position| Batches::new(self.disk.peek(self.path, position, self.len)).map_while(Result::ok).peekable();
+        let position = self.position_before(offset);
+        let mut batches = read(position);
+        // After a power cut, the index may not match the log.
+        if position > 0 && batches.peek().is_none_or(|first| first.base_offset() > offset) { read(0) } else { batches }
+    }
+
+    /// The position in the last entry of the offset index that is not after `offset`, or 0.
+    fn position_before(&self, offset: i64) -> u64 {
+        if offset <= self.base_offset || self.len < INDEX_INTERVAL_BYTES {
+            return 0;
+        }
+        let path = format!("{}.index", self.path.trim_end_matches(LOG_SUFFIX));
+        let index = self.disk.peek(&path, 0, self.len / INDEX_INTERVAL_BYTES * INDEX_ENTRY_BYTES as u64);
+        let entries = index.as_chunks::<INDEX_ENTRY_BYTES>().0.iter().map(|entry| {
+            let entry = u64::from_be_bytes(*entry);
+            (self.base_offset + (entry >> 32) as i64, entry & u64::from(u32::MAX))
+        });
+        // The unused rest of the file is zeros.
+        let found = entries.rev().find(|(last, position)| *last <= offset && (1..self.len).contains(position));
+        found.map_or(0, |(_, position)| position)
+    }
+}
