@@ -127,9 +127,13 @@ pub fn remove_clean_shutdown(disk: &mut dyn Disk, prefix: &str) -> Result<(), Di
 pub fn read_clean_shutdown(disk: &mut dyn Disk, prefix: &str) -> Result<Option<i64>, DirectoryError> {
     let path = format!("{prefix}{CLEAN_SHUTDOWN}");
     let Some(text) = read_optional(disk, &path)? else { return Ok(None) };
-    let epoch = text.split_once("\"brokerEpoch\":").map(|(_, rest)| rest.trim_start());
-    let epoch = epoch.and_then(|rest| rest.split(|c: char| c != '-' && !c.is_ascii_digit()).next()?.parse().ok());
-    Ok(Some(epoch.unwrap_or(-1)))
+    Ok(Some(serde_json::from_slice(text.as_bytes()).map_or(-1, |stored: CleanShutdown| stored.broker_epoch)))
+}
+
+#[derive(serde::Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct CleanShutdown {
+    broker_epoch: i64,
 }
 
 #[cfg(test)]

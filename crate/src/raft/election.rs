@@ -26,6 +26,15 @@ pub(super) struct ElectionState {
     pub voted: Option<ReplicaKey>,
 }
 
+/// The fields that both versions of `quorum-state` have. An id of −1 means none.
+#[derive(serde::Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct StoredState {
+    leader_epoch: i32,
+    leader_id: i32,
+    voted_id: i32,
+}
+
 impl ElectionState {
     /// Epoch 0 without a leader if there is no file yet.
     pub fn read(disk: &mut dyn Disk) -> Result<ElectionState, QuorumError> {
@@ -34,19 +43,11 @@ impl ElectionState {
             Err(DiskError::NotFound { .. }) => return Ok(ElectionState::default()),
             Err(error) => return Err(error.into()),
         };
-        let text = std::str::from_utf8(&bytes).unwrap_or_default();
-        let number = |name: &str| -> Option<i32> {
-            let (_, rest) = text.split_once(name)?;
-            let rest = rest.trim_start().strip_prefix(':')?.trim_start();
-            rest.split(|c: char| c != '-' && !c.is_ascii_digit()).next()?.parse().ok()
-        };
-        let known = |name: &str| number(name).map(|id| (id >= 0).then_some(id));
-        match (number("\"leaderEpoch\""), known("\"leaderId\""), known("\"votedId\"")) {
-            (Some(epoch), Some(leader), Some(voted)) => {
-                Ok(ElectionState { epoch, leader, voted: voted.map(|id| ReplicaKey { id, directory_id: Uuid::ZERO }) })
-            }
-            _ => Err(QuorumError::State { path: QUORUM_STATE }),
-        }
+        let stored: StoredState =
+            serde_json::from_slice(&bytes).map_err(|_| QuorumError::State { path: QUORUM_STATE })?;
+        let known = |id: i32| (id >= 0).then_some(id);
+        let voted = known(stored.voted_id).map(|id| ReplicaKey { id, directory_id: Uuid::ZERO });
+        Ok(ElectionState { epoch: stored.leader_epoch, leader: known(stored.leader_id), voted })
     }
 
     /// Version 0, that of a quorum whose voters are configured.
