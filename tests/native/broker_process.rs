@@ -27,8 +27,11 @@ impl Broker {
         Broker::spawn(command)
     }
 
-    /// A command that becomes a broker.
+    /// A command that becomes a broker. It logs only warnings, unless the command says otherwise.
     pub fn spawn(mut command: Command) -> Broker {
+        if command.get_envs().all(|(name, _)| name != "RUST_LOG") {
+            command.env("RUST_LOG", "warn");
+        }
         let mut child = command
             .stdin(Stdio::null())
             .stdout(Stdio::piped())
@@ -87,7 +90,12 @@ impl Drop for Broker {
 
 /// Runs the binary to its end.
 pub fn steplog(arguments: &[&str]) -> Output {
-    Command::new(STEPLOG).args(arguments).stdin(Stdio::null()).output().expect("the binary can be started")
+    Command::new(STEPLOG)
+        .args(arguments)
+        .env("RUST_LOG", "warn")
+        .stdin(Stdio::null())
+        .output()
+        .expect("the binary can be started")
 }
 
 pub fn stderr(output: &Output) -> String {

@@ -112,7 +112,7 @@ fn acknowledged_records_survive_sigkill_and_the_restarted_broker_serves_at_once(
 
 #[test]
 fn a_signal_asks_for_a_controlled_shutdown_that_leaves_a_clean_directory() {
-    for signal in [Signal::TERM, Signal::INT] {
+    for signal in [Signal::TERM, Signal::INT, Signal::HUP] {
         let directory = tempfile::tempdir().unwrap();
         let log_dirs = format!("log.dirs={}", directory.path().display());
         let mut broker = Broker::start(&["--set", &log_dirs]);

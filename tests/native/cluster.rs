@@ -23,7 +23,7 @@ struct Cluster {
 impl Cluster {
     fn start(arguments: &[&str]) -> Cluster {
         let mut command = Command::new(STEPLOG);
-        command.arg("cluster").args(arguments).stdin(Stdio::piped()).stdout(Stdio::piped());
+        command.arg("cluster").env("RUST_LOG", "warn").args(arguments).stdin(Stdio::piped()).stdout(Stdio::piped());
         let mut child = command.spawn().expect("the binary can be started");
         let (stdin, stdout) = (child.stdin.take().expect("a pipe"), child.stdout.take().expect("a pipe"));
         let (sender, lines) = channel();
@@ -82,18 +82,18 @@ fn every_command_is_answered_in_one_line() {
     assert_eq!(cluster.ask("pause 1"), "paused 1");
     assert!(cluster.ask("nodes").starts_with("1 is paused"));
     assert_eq!(cluster.ask("continue 1"), "continued 1");
-    assert_eq!(cluster.ask("start 1"), "error: node 1 runs already");
+    assert_eq!(cluster.ask("start 1"), "error: node 1 is already running");
     assert_eq!(cluster.ask("kill 1"), "killed 1");
     assert_eq!(cluster.ask("nodes"), "1 is down");
-    assert_eq!(cluster.ask("stop 1"), "error: node 1 does not run");
+    assert_eq!(cluster.ask("stop 1"), "error: node 1 is not running");
     assert_eq!(cluster.ask("start 1"), format!("ready 1 {address}"), "it comes back where it was");
     assert_eq!(cluster.ask("kill 1\nstart 1"), "killed 1");
     assert_eq!(cluster.next_line(), format!("ready 1 {address}"), "who is told at once waits for the end");
     assert_eq!(cluster.ask("stop 1"), "stopped 1");
-    assert_eq!(cluster.ask("kill 7"), "error: there is no node 7, only 1");
-    assert!(cluster.ask("explode").starts_with("error: \"explode\" is no command; there are: kill N, "));
+    assert_eq!(cluster.ask("kill 7"), "error: unknown node 7; the nodes are 1");
+    assert!(cluster.ask("explode").starts_with("error: unknown command \"explode\". Commands: kill N, "));
     cluster.stdin.write_all(b"\xff\n").expect("it reads what is no text, too");
-    assert!(cluster.next_line().contains("is no command"));
+    assert!(cluster.next_line().contains("unknown command"));
     assert!(cluster.ask("help").starts_with("kill N, start N, "));
 }
 
@@ -109,9 +109,9 @@ fn nodes_that_are_cut_off_do_not_hear_each_other_until_they_are_healed() {
     assert!(matches!(hasty.send("orders", b"by one"), Some(Reply::Failed(_))));
     assert_eq!(cluster.ask("heal 2 1"), "healed 2 1");
     assert!(matches!(producer.send("orders", b"by both again"), Some(Reply::Acked(_))));
-    assert_eq!(cluster.ask("cut 1 1"), "error: node 1 always hears itself");
+    assert_eq!(cluster.ask("cut 1 1"), "error: cut and heal need two different nodes");
     let mut without = Cluster::start(&["2", "--memory"]);
-    assert_eq!(without.ask("cut 1 2"), "error: start the cluster with --links to cut and heal them");
+    assert_eq!(without.ask("cut 1 2"), "error: cut and heal need a cluster started with --links");
 }
 
 #[test]
@@ -151,8 +151,8 @@ fn a_cluster_is_the_same_when_it_is_started_over_its_directory_again_and_may_gro
     let output = steplog(&["cluster", "3", "--directory", path]);
     assert_eq!(output.status.code(), Some(2));
     let expected = format!(
-        "steplog: {path} holds a cluster whose controllers are 100, and what they know of its topics would be lost; \
-         start it as before, or choose another --directory\n"
+        "steplog: {path} holds a cluster with controllers 100. Changing them would lose its metadata. Use the same \
+         controllers as before, or choose another --directory.\n"
     );
     assert_eq!(stderr(&output), expected);
 }
@@ -165,7 +165,8 @@ fn what_is_wrong_with_the_keys_is_said_once_before_anything_starts() {
     assert_eq!(stderr(&output), expected);
     let output = steplog(&["cluster", "3", "--set", "listeners=PLAINTEXT://:9092"]);
     assert_eq!(output.status.code(), Some(2));
-    let expected = "steplog: --set listeners: every node has its own here; --port, --directory and --controllers have a say in it\n";
+    let expected =
+        "steplog: --set: listeners is set per node. Use --port instead, or run each node with `steplog broker`.\n";
     assert_eq!(stderr(&output), expected);
 }
 
@@ -176,7 +177,7 @@ fn a_taken_port_exits_1_and_says_how_to_choose_another() {
     let output = steplog(&["cluster", "3", "--port", &port.to_string()]);
     assert_eq!(output.status.code(), Some(1));
     let expected = format!(
-        "steplog: cannot listen on 127.0.0.1:{port}: the port is in use; choose another --port, or none for any free ones\n"
+        "steplog: cannot listen on 127.0.0.1:{port}: the port is in use. Choose another --port, or omit it to use free ports.\n"
     );
     assert_eq!(stderr(&output), expected);
 }
@@ -189,7 +190,7 @@ fn a_second_cluster_leaves_the_directory_of_one_that_runs_alone() {
     let file = || std::fs::read(directory.path().join("node-1.properties")).unwrap();
     let before = file();
     let said = stderr(&steplog(&["cluster", "1", "--directory", path]));
-    assert_eq!(said, format!("steplog: another cluster is using {path}; end it, or choose another --directory\n"));
+    assert_eq!(said, format!("steplog: another cluster is using {path}. Stop it, or choose another --directory.\n"));
     assert_eq!(file(), before);
 }
 
@@ -199,7 +200,7 @@ fn a_node_is_not_started_twice_nor_a_lone_controller_that_has_forgotten_all() {
     assert!(!cluster.bootstrap.ends_with(":1"), "{}", cluster.bootstrap);
     // Paused, it does not end before the second start is asked for.
     assert_eq!(cluster.ask("pause 2"), "paused 2");
-    assert_eq!(cluster.ask("stop 2\nstart 2\nstart 2"), "error: node 2 is to start already");
+    assert_eq!(cluster.ask("stop 2\nstart 2\nstart 2"), "error: node 2 is already waiting to start");
     assert_eq!(cluster.ask("kill 100"), "killed 100");
     assert!(cluster.ask("start 100").starts_with("error: node 100 is the only controller"));
 }

@@ -90,29 +90,37 @@ fn the_tree_gives_every_field_its_bytes() {
 #[test]
 fn what_is_wrong_is_said_with_its_byte_and_what_would_be_right() {
     let texts = [
-        (vec!["0g"], "byte 0: `g` is no hexadecimal digit; a byte is two of 0-9 and a-f"),
-        (vec!["00123"], "byte 2 has one digit; a byte is two of 0-9 and a-f"),
+        (vec!["0g"], "byte 0: `g` is not a hexadecimal digit"),
+        (vec!["00123"], "byte 2 has one hexadecimal digit, but needs two"),
         (
             vec!["13880000"],
-            "byte 0: 5000 is the key of no API; a request begins with key and version, 2 bytes each. A response is \
-             read with --response KEY VERSION",
+            "byte 0: unknown API key 5000. A request starts with its API key and version, 2 bytes each. For a response, \
+             use --response KEY VERSION",
         ),
-        (vec!["0000000a00120000000000010000"], "bytes 0 to 3 are the frame's size; leave them out"),
+        (
+            vec!["0000002000120000000000010000"],
+            "the length prefix of this ApiVersions request says 32 bytes, but 10 follow",
+        ),
+        (vec![""], "the input contains no bytes"),
+        (vec!["[0, 18, 0, 0]"], "byte 0 has one hexadecimal digit, but needs two"),
+        (vec!["0000: 0012 0000\n0010: 0000 0001"], "line 2: the offset 0010 does not match the bytes before it"),
+        (vec!["0000: 0012\n0000: 0012"], "line 2: a second packet starts here; decode one at a time"),
+        (vec!["0000: 0012 00g0"], "line 1: expected hexadecimal bytes after the offset"),
         (vec!["0003006300000001ffff00"], "byte 2: Metadata has versions 0 to 13, not 99"),
         (
             vec!["000300000000"],
-            "byte 4 of 6 (Metadata request, correlation_id): 4 bytes are needed and 2 are left; a response is read \
-             with --response KEY VERSION",
+            "byte 4 of 6 (Metadata request, correlation_id): 4 bytes are needed and 2 are left; for a response, \
+             use --response KEY VERSION",
         ),
         (
             vec!["--response", "3", "0", "000000010000000500000000"],
-            "byte 4 of 12 (Metadata response, brokers): 5 elements are announced and 4 bytes are left; is it an answer \
-             to this API, in this version?",
+            "byte 4 of 12 (Metadata response, brokers): 5 elements are announced and 4 bytes are left; check the API \
+             and version of the request",
         ),
         (vec!["--response", "3", "14", "00"], "--response: Metadata has versions 0 to 13, not `14`"),
         (
             vec!["--response", "Metdata", "0", "00"],
-            "--response: `Metdata` is no API of Kafka 4.3.0, neither name nor key (did you mean `Metadata`?)",
+            "--response: `Metdata` is not the name or key of a Kafka 4.3.0 API (did you mean `Metadata`?)",
         ),
     ];
     for (arguments, text) in texts {
@@ -136,4 +144,53 @@ fn bytes_after_the_body_are_told_of_and_ignored() {
     assert_eq!(output.status.code(), Some(0));
     let text = "steplog: the body ends at byte 29; 2 bytes after it are ignored, as Kafka ignores them\n";
     assert_eq!(stderr(&output), text);
+}
+
+const INPUTS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/inputs");
+
+fn decode_file(path: impl AsRef<std::path::Path>, arguments: &[&str]) -> Value {
+    let path = std::path::Path::new(INPUTS).join(path);
+    let file = std::fs::File::open(&path).unwrap();
+    let output = Command::new(STEPLOG).arg("decode").args(arguments).arg("-").stdin(file).output().unwrap();
+    assert!(output.status.success() && !stderr(&output).contains("ignored"), "{path:?}: {}", stderr(&output));
+    serde_json::from_slice(&output.stdout).unwrap()
+}
+
+fn api_versions(client_id: &str) -> Value {
+    let header = json!({ "requestApiKey": 18, "requestApiVersion": 0, "correlationId": 1, "clientId": client_id });
+    json!({ "header": header, "body": {} })
+}
+
+#[test]
+fn every_dump_format_gives_the_same_request() {
+    for file in ["wireshark.hex", "with-0x.hex"] {
+        assert_eq!(decode_file(file, &[]), api_versions("me"), "{file}");
+    }
+    // Long enough for `*` lines, with the formats' delimiters, and with a text column that looks like hexadecimal.
+    let client_id = format!("a|b */ \"c\" {}cafe01f", "x".repeat(53));
+    let files: Vec<_> =
+        std::fs::read_dir(format!("{INPUTS}/dumps")).unwrap().map(|entry| entry.unwrap().path()).collect();
+    assert_eq!(files.len(), 20);
+    for file in files {
+        assert_eq!(decode_file(&file, &[]), api_versions(&client_id), "{file:?}");
+    }
+}
+
+#[test]
+fn a_length_prefix_is_recognized() {
+    let response = decode_file("response-with-size.hex", &["--response", "InitProducerId", "0"]);
+    assert_eq!((&response["header"]["correlationId"], &response["body"]["producerId"]), (&json!(7), &json!(1000)));
+    let output = steplog(&["decode", &"0000000a00120000000000010000".repeat(2)]);
+    assert_eq!(stderr(&output), "steplog: skipped the 4-byte length prefix\nsteplog: decoded the first of 2 frames\n");
+}
+
+#[test]
+fn input_that_parses_both_ways_says_which_was_used() {
+    // A ListGroups v0 response: correlation id 10 with one group, or a prefix, correlation id 0 and error code 1.
+    let arguments = ["decode", "--response", "ListGroups", "0", "0000000a", "00000000", "0001", "00000000"];
+    let output = steplog(&arguments);
+    assert_eq!(stderr(&output), "steplog: assumed no length prefix; the input also parses with --length-prefix yes\n");
+    let correlation_id = |text: &str| serde_json::from_str::<Value>(text).unwrap()["header"]["correlationId"].clone();
+    assert_eq!(correlation_id(&stdout(&arguments)), 10);
+    assert_eq!(correlation_id(&stdout(&[&arguments[..], &["--length-prefix", "yes"]].concat())), 0);
 }

@@ -48,8 +48,8 @@ fn a_busy_port_exits_1_and_says_how_to_choose_another() {
     let output = steplog(&["broker", "--memory", "--set", &format!("listeners=PLAINTEXT://127.0.0.1:{port}")]);
     assert_eq!((output.status.code(), output.stdout.as_slice()), (Some(1), &b""[..]));
     let expected = format!(
-        "steplog: cannot listen on 127.0.0.1:{port}: the port is in use; choose another with \
-         --set listeners=PLAINTEXT://HOST:PORT (port 0: any free one)\n"
+        "steplog: cannot listen on 127.0.0.1:{port}: the port is in use. Choose another address with \
+         --set listeners=PLAINTEXT://HOST:PORT; port 0 picks a free port.\n"
     );
     assert_eq!(stderr(&output), expected);
 }
@@ -62,7 +62,7 @@ fn a_second_broker_on_the_same_directory_exits_1_and_leaves_the_first_alone() {
     let output = steplog(&["broker", "--set", "listeners=PLAINTEXT://127.0.0.1:0", "--set", &log_dirs]);
     assert_eq!(output.status.code(), Some(1));
     let expected = format!(
-        "steplog: another process is using {}; end it, or choose another directory with --set log.dirs=DIR\n",
+        "steplog: another process is using {}. Stop it, or choose another directory with --set log.dirs=DIR.\n",
         directory.path().display()
     );
     assert_eq!(stderr(&output), expected);

@@ -71,7 +71,7 @@ fn the_chapters_two_records_take_95_bytes() {
     assert!(lines.contains(&vec!["batch", "header", "61", "1", "61"]), "{text}");
     assert!(lines.contains(&vec!["key", "4", "2", "8"]), "{text}");
     assert!(lines.contains(&vec!["in", "all", "95"]), "{text}");
-    assert!(text.ends_with("\n20 bytes are keys, values and headers; 75 describe them, 37.5 a record\n"), "{text}");
+    assert!(text.ends_with("\n20 bytes are keys, values and headers; 75 are overhead, 37.5 per record\n"), "{text}");
 }
 
 /// Written by Apache Kafka 4.3.0.
@@ -105,7 +105,7 @@ fn a_file_that_ends_within_a_batch_shows_the_whole_ones_and_says_where_it_is_cut
     std::fs::write(&file, &whole[..200]).unwrap();
     let output = steplog(&["log-sizes", file.to_str().unwrap()]);
     assert_eq!(output.status.code(), Some(2));
-    let expected = format!("steplog: {}, byte 144: the last 56 bytes are no whole batch\n", file.display());
+    let expected = format!("steplog: {}, byte 144: the last 56 bytes are an incomplete batch\n", file.display());
     assert_eq!(stderr(&output), expected);
     let text = String::from_utf8(output.stdout).unwrap();
     assert!(text.lines().any(|line| line.split_whitespace().next() == Some("72")), "{text}");
@@ -118,7 +118,7 @@ fn an_empty_log_is_said_to_be_empty_and_has_zeros_for_its_numbers() {
     std::fs::write(&file, []).unwrap();
     let text = stdout(&["log-sizes", file.to_str().unwrap()]);
     assert!(text.starts_with("The log is empty.\n"), "{text}");
-    let sums: Vec<&str> = text.lines().filter_map(|line| line.trim().strip_prefix("in all")).collect();
+    let sums: Vec<&str> = text.lines().filter_map(|line| line.trim().strip_prefix("total")).collect();
     assert_eq!(sums.len(), 2, "one of batches, one of fields: {text}");
     for number in sums.iter().flat_map(|sum| sum.split_whitespace()) {
         assert_eq!(number, "0", "{text}");
@@ -137,7 +137,7 @@ fn what_is_no_log_file_is_refused_at_its_byte() {
 fn a_batch_of_more_than_a_gibibyte_is_refused() {
     for arguments in [["--value-size", "4000000000"], ["--key-size", "1073741824"]] {
         let output = steplog(&[&["log-sizes"], &arguments[..]].concat());
-        let expected = "steplog: the batch is larger than 1073741824 bytes; ask for fewer or smaller records\n";
+        let expected = "steplog: the batch is larger than 1073741824 bytes; use fewer or smaller records\n";
         assert_eq!((output.status.code(), stderr(&output).as_str()), (Some(2), expected));
     }
 }
@@ -166,5 +166,5 @@ fn a_described_batch_is_packed_on_request() {
     }
     let output = steplog(&["log-sizes", "--compression", "brotli"]);
     assert_eq!(output.status.code(), Some(2));
-    assert!(stderr(&output).contains("it must be one of none, gzip, snappy, lz4, zstd"), "{}", stderr(&output));
+    assert!(stderr(&output).contains("expected one of none, gzip, snappy, lz4, zstd"), "{}", stderr(&output));
 }

@@ -12,6 +12,7 @@ use tokio::net::TcpSocket;
 
 use super::broker_process::{Broker, STEPLOG, stderr, steplog};
 use super::clients::{Producer, create, leader, read};
+use super::logging::assert_logged;
 
 /// A directory with `N.properties` for nodes 1 to N, brokers that are controllers too.
 struct Files {
@@ -84,6 +85,7 @@ struct Waiting(Child);
 
 impl Waiting {
     fn start(command: &mut Command) -> Waiting {
+        command.arg("--log-level=warn");
         Waiting(command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::piped()).spawn().unwrap())
     }
 
@@ -149,11 +151,32 @@ fn a_leader_whose_disk_is_full_gives_way_and_goes_on_with_its_other_directory() 
     assert_eq!((leader(&brokers[1].address, "quiet"), leader(&brokers[1].address, "busy")), (1, 2));
     let (status, said) = brokers[0].end(Some(Signal::TERM));
     let failed = files.path().join("1/two").display().to_string();
-    let expected = format!(
-        "steplog: the log directory {failed} has failed: {failed}/busy-0/00000000000000000000.log: no space left (or the \
-         file-size limit is reached)\n"
-    );
-    assert_eq!((status.code(), said), (Some(0), expected));
+    assert_eq!(status.code(), Some(0), "{said}");
+    let error = format!("{failed}/busy-0/00000000000000000000.log: no space left (or the file-size limit is reached)");
+    assert_logged(&said, &["ERROR", &format!("Log directory failed log_dir={failed:?} error={error:?}")]);
+}
+
+#[test]
+fn a_failover_is_logged_and_a_restart_is_not_taken_for_a_duplicate() {
+    let files = Files::write(3);
+    let command = |name| {
+        let mut command = files.command(name);
+        command.arg("--log-level=info");
+        command
+    };
+    let mut brokers = start_all(["1", "2", "3"].into_iter().map(command));
+    create(&brokers[1].address, "orders", vec![1, 2, 3]);
+    brokers[0].end(Some(Signal::KILL));
+    let mut restarted = Broker::spawn(command("1"));
+    // With acks=all, a record is acknowledged only after the new leader has taken over.
+    let reply = Producer::start(&brokers[1].address, &[]).send("orders", b"one");
+    assert!(matches!(reply, Some(Reply::Acked(_))), "{reply:?}");
+    brokers[2].end(Some(Signal::TERM));
+    let (_, log) = restarted.end(Some(Signal::KILL));
+    assert!(!log.contains("another broker"), "{log}");
+    let (_, log) = brokers[1].end(Some(Signal::KILL));
+    assert_logged(&log, &["node{id=2}", "Became leader partition=\"orders-0\""]);
+    assert_logged(&log, &["ISR shrank partition=\"orders-0\""]);
 }
 
 #[test]
@@ -168,7 +191,7 @@ fn a_broker_starts_without_a_failed_directory_and_refuses_an_empty_one() {
     std::fs::write(&two, "").unwrap();
     let (status, said) = start().end(Some(Signal::TERM));
     assert_eq!(status.code(), Some(0), "{said}");
-    assert!(said.starts_with(&format!("steplog: the log directory {} has failed: ", two.display())), "{said}");
+    assert_logged(&said, &["ERROR", &format!("Log directory failed log_dir={two:?}")]);
     std::fs::remove_file(&two).unwrap();
     let output = steplog(&["broker", "--set", "listeners=PLAINTEXT://127.0.0.1:0", "--set", &log_dirs]);
     let expected = format!("steplog: {}: there is no meta.properties, yet {} has one.", two.display(), one.display());
@@ -183,17 +206,8 @@ fn a_broker_that_cannot_join_its_cluster_says_why() {
     let _running = (files.start_all(1), Broker::spawn(files.command("2")));
     let mut twin = Waiting::start(&mut files.command("twin"));
     let mut stranger = Waiting::start(files.command("3").arg("--cluster-id=elsewhere"));
-    assert_eq!(
-        twin.says(),
-        "steplog: node 2 does not serve yet: the active controller, node 1, has not let it in; if it was killed, its old \
-         session has to run out (broker.session.timeout.ms); or is there another broker with node.id=2?\n"
-    );
-    let expected = format!(
-        "steplog: node 3 does not serve yet: it knows no active controller; most of controller.quorum.voters={} must \
-         run, with the same cluster.id in their meta.properties\n",
-        files.voters
-    );
-    assert_eq!(stranger.says(), expected);
+    assert_logged(&twin.says(), &["WARN", "Is another broker running with node.id=2?"]);
+    assert_logged(&stranger.says(), &["WARN node{id=3}", "No active controller", "cluster.id", &files.voters]);
 }
 
 #[test]

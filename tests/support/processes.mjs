@@ -29,7 +29,8 @@ export function temporaryDirectory(name) {
 /** A child of ours that says `ready …` once it serves: resolves then, with what it said and how it may be ended. */
 function untilReady(binary, command, stdin) {
   const started = performance.now();
-  const child = spawn(binary, command, { stdio: [stdin, "pipe", "inherit"] });
+  const env = { RUST_LOG: "warn", ...process.env };
+  const child = spawn(binary, command, { stdio: [stdin, "pipe", "inherit"], env });
   process.on("exit", () => child.kill("SIGKILL"));
   const ended = new Promise((resolve) => child.once("exit", (code, signal) => resolve(signal ?? code)));
   const stop = (signal = "SIGTERM") => (child.kill(signal), ended);

@@ -160,9 +160,11 @@ impl Table {
         None
     }
 
-    /// The name that is nearest to `name` by edit distance; the first of equals.
+    /// The key that `name` most likely misspells; `None` if no key is within a few edits.
     pub fn nearest(self, name: &str) -> Option<&'static str> {
-        self.keys().map(|key| key.name).min_by_key(|key| strsim::levenshtein(key, name))
+        let edits_max = (1 + name.len() / 8).min(3);
+        let candidates = self.keys().map(|key| (strsim::levenshtein(key.name, name), key.name));
+        candidates.min().filter(|(edits, _)| *edits <= edits_max).map(|(_, key)| key)
     }
 }
 

@@ -127,8 +127,8 @@ impl ServerConfig {
         let bootstrap = values.get(broker_key!("controller.quorum.bootstrap.servers" as Vec<String>));
         if voters.is_empty() && bootstrap.len() > usize::from(process_roles.controller) {
             return Err(ConfigError::NotYet(
-                "a quorum of several by controller.quorum.bootstrap.servers; give all its nodes the same \
-                 controller.quorum.voters"
+                "dynamic quorums (controller.quorum.bootstrap.servers). Set the same controller.quorum.voters on \
+                 every node instead."
                     .into(),
             ));
         }
@@ -199,12 +199,12 @@ impl ServerConfig {
     /// The properties of a node that is a whole cluster by itself: what `steplog broker` starts from, and what a
     /// caller's own keys are laid over.
     pub fn standalone_properties(node_id: i32, listener: &Address) -> BTreeMap<String, String> {
-        let Address { host, port } = listener;
+        let controller = Address { host: listener.host.clone(), port: 0 };
         let one = || "1".to_string();
         [
             ("node.id", node_id.to_string()),
             ("process.roles", "broker,controller".to_string()),
-            ("listeners", format!("PLAINTEXT://{host}:{port},CONTROLLER://{host}:0")),
+            ("listeners", format!("PLAINTEXT://{listener},CONTROLLER://{controller}")),
             ("controller.listener.names", "CONTROLLER".to_string()),
             // As in the server.properties that Kafka comes with: internal topics of one replica.
             ("offsets.topic.replication.factor", one()),
@@ -218,7 +218,7 @@ impl ServerConfig {
         .collect()
     }
 
-    /// Given keys that Kafka knows and that change nothing here, sorted. A shell tells the user.
+    /// The configured keys that Kafka defines and that have no effect here, sorted.
     pub fn without_effect(&self) -> Vec<&'static str> {
         let changes_nothing = |name: &&&'static str| BROKER_KEYS.find(name).is_some_and(|key| !key.is_acted_on());
         self.given.keys().filter(changes_nothing).copied().collect()
@@ -267,7 +267,7 @@ fn parse_roles(values: &Values<'_>) -> Result<ProcessRoles, ConfigError> {
         return Err(ConfigError::Invalid {
             key: "process.roles".to_string(),
             value: (*stray).to_string(),
-            why: "the roles are broker and controller".to_string(),
+            why: "expected broker, controller or both".to_string(),
         });
     }
     let roles = ProcessRoles { broker: roles.contains(&"broker"), controller: roles.contains(&"controller") };
@@ -286,7 +286,7 @@ fn parse_voters(entries: &[String]) -> Result<BTreeMap<i32, Address>, ConfigErro
         let (id, address) = voter.ok_or_else(|| ConfigError::Invalid {
             key: "controller.quorum.voters".to_string(),
             value: entry.to_string(),
-            why: "a voter is written id@host:port".to_string(),
+            why: "expected ID@HOST:PORT, e.g. 1@localhost:9093".to_string(),
         })?;
         voters.insert(id, address);
     }
@@ -364,8 +364,12 @@ fn parse_listeners(values: &Values<'_>, key: BrokerKey<Option<Vec<String>>>) -> 
             value: entry.to_string(),
             why: why.to_string(),
         };
-        let (name, rest) = entry.split_once("://").ok_or_else(|| invalid("a listener is written NAME://host:port"))?;
-        let (host, port) = rest.rsplit_once(':').ok_or_else(|| invalid("a listener is written NAME://host:port"))?;
+        let (name, rest) = entry
+            .split_once("://")
+            .ok_or_else(|| invalid("expected NAME://HOST:PORT, e.g. PLAINTEXT://localhost:9092"))?;
+        let (host, port) = rest
+            .rsplit_once(':')
+            .ok_or_else(|| invalid("expected NAME://HOST:PORT, e.g. PLAINTEXT://localhost:9092"))?;
         let port: u16 = port.parse().map_err(|_| invalid("the port must be a number from 0 to 65535"))?;
         let host = host.trim_start_matches('[').trim_end_matches(']');
         let host = if host.is_empty() { EVERY_INTERFACE } else { host };

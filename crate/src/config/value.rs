@@ -19,14 +19,14 @@ pub enum ConfigError {
         value: String,
         why: String,
     },
-    /// No such key. Kafka only warns; a typing error is worth more than that.
+    /// No such key. `nearest` is empty if no valid key is similar.
     Unknown {
         key: String,
         nearest: &'static str,
     },
     /// A rule over several keys, or one that has its own text; the text is Kafka's.
     Conflict(String),
-    /// Kafka can do it, this server not yet.
+    /// Kafka supports it, this server does not.
     NotYet(String),
 }
 
@@ -39,6 +39,7 @@ impl fmt::Display for ConfigError {
             ConfigError::Invalid { key, value, why } => {
                 write!(f, "Invalid value {value} for configuration {key}: {why}")
             }
+            ConfigError::Unknown { key, nearest: "" } => write!(f, "Unknown configuration {key}."),
             ConfigError::Unknown { key, nearest } => {
                 write!(f, "Unknown configuration {key}. The nearest valid key is {nearest}.")
             }

@@ -1,11 +1,11 @@
 //! The native shell: real sockets, files, clocks and processes.
 //!
-//! The only module that knows tokio and the operating system; the determinism bans do not hold here.
+//! The only module that uses tokio and the operating system. The determinism rules do not apply here.
 //!
-//! [`shell`] drives one node and [`file_disk`] is its storage, `power_cut` tells what that would lose, `nodes` are nodes
-//! as child processes and `proxy` comes between them, [`client`] is our clients for Rust programs, [`place`] runs an
-//! experiment on real time, [`experiment`] reads experiments, [`cli`] is the command line, [`server_settings`] reads a
-//! server's keys for it.
+//! [`shell`] drives one node and [`file_disk`] is its storage; `power_cut` tracks what a power cut would lose. `nodes` runs nodes
+//! as child processes, and `proxy` injects faults between them. [`client`] wraps our clients for Rust programs, [`place`] runs
+//! an experiment in real time, and [`experiment`] reads experiment files. [`cli`] is the command line, [`server_settings`]
+//! loads a server's configuration, and `logging` writes its log.
 
 #![allow(clippy::disallowed_types, clippy::disallowed_methods)]
 
@@ -14,12 +14,13 @@ pub mod client;
 pub mod experiment;
 pub mod file_disk;
 mod lab;
+mod logging;
 mod nodes;
 pub mod place;
 mod power_cut;
 mod properties;
 mod proxy;
-mod security;
 pub mod server_settings;
 pub mod shell;
 pub mod simulation;
+mod text;

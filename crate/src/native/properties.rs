@@ -1,6 +1,6 @@
 //! Java's `.properties` format (`java.util.Properties.load`), in which Kafka's `server.properties` is written.
 //!
-//! In: the text of a file. Out: its keys with the lines they stand on, in the file's order.
+//! In: the text of a file. Out: its keys with their line numbers, in the file's order.
 
 use std::collections::BTreeMap;
 use std::iter::Peekable;
@@ -22,12 +22,13 @@ pub struct MalformedEscape {
 
 impl std::fmt::Display for MalformedEscape {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "line {}: \\u must be followed by four hexadecimal digits", self.line)
+        write!(f, "line {}: \\u must be followed by four hexadecimal digits; write a backslash as \\\\", self.line)
     }
 }
 
 pub fn parse(text: &str) -> Result<Vec<Property>, MalformedEscape> {
-    logical_lines(text).map(|(line, text)| parse_entry(line, &text)).collect()
+    let text = text.replace("\r\n", "\n").replace('\r', "\n");
+    logical_lines(&text).map(|(line, text)| parse_entry(line, &text)).collect()
 }
 
 /// A file of these keys, as [`parse`] reads it.
@@ -80,31 +81,30 @@ fn unescape(
     line: usize,
     is_end: impl Fn(char) -> bool,
 ) -> Result<String, MalformedEscape> {
-    let mut out = String::new();
+    // UTF-16, because two escapes can form a surrogate pair.
+    let mut units = Vec::new();
     while let Some(c) = rest.next_if(|c| !is_end(*c)) {
-        if c != '\\' {
-            out.push(c);
-            continue;
-        }
-        match rest.next() {
-            Some('t') => out.push('\t'),
-            Some('n') => out.push('\n'),
-            Some('r') => out.push('\r'),
-            Some('f') => out.push('\x0c'),
-            Some('u') => {
-                let mut code = 0;
+        let c = match (c == '\\').then(|| rest.next()) {
+            None => c,
+            Some(Some('t')) => '\t',
+            Some(Some('n')) => '\n',
+            Some(Some('r')) => '\r',
+            Some(Some('f')) => '\x0c',
+            Some(Some('u')) => {
+                let mut unit = 0;
                 for _ in 0..4 {
                     let digit = rest.next().and_then(|c| c.to_digit(16)).ok_or(MalformedEscape { line })?;
-                    code = code * 16 + digit;
+                    unit = unit * 16 + digit as u16;
                 }
-                // Half of a surrogate pair has no meaning by itself.
-                out.push(char::from_u32(code).unwrap_or(char::REPLACEMENT_CHARACTER));
+                units.push(unit);
+                continue;
             }
-            Some(other) => out.push(other),
-            None => {}
-        }
+            Some(Some(other)) => other,
+            Some(None) => break,
+        };
+        units.extend_from_slice(c.encode_utf16(&mut [0; 2]));
     }
-    Ok(out)
+    Ok(String::from_utf16_lossy(&units))
 }
 
 #[cfg(test)]
@@ -128,6 +128,12 @@ mod tests {
             ("path", "C:\\xé"),
         ];
         assert_eq!(pairs(text), expected.map(|(key, value)| (key.to_owned(), value.to_owned())));
+    }
+
+    #[test]
+    fn a_carriage_return_ends_a_line_and_two_escapes_form_a_surrogate_pair() {
+        let expected = [("a", "1"), ("b", "\u{1f600}")].map(|(key, value)| (key.to_owned(), value.to_owned()));
+        assert_eq!(pairs("#\ra=1\r\nb=\\ud83d\\ude00\r"), expected);
     }
 
     #[test]

@@ -1,14 +1,19 @@
-//! A server's keys as the user gave them: a `server.properties`, `--set` over it, and below both what makes a lone
-//! node run. Owns where each key came from, so that an error can say where to mend it.
+//! A server's configuration from its sources: defaults for a single node, `server.properties`, the environment and the
+//! command line. Remembers where each key was set, so that errors and warnings can say where to fix it.
+
+mod environment;
+mod listeners;
+mod security;
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use super::{properties, security};
-use crate::broker::{ConfigError, ServerConfig};
+pub(super) use self::listeners::{advertise_chosen_ports, is_wildcard};
+use super::{properties, text};
+use crate::config::{BROKER_KEYS, ConfigError, ServerConfig, broker_name_of};
 use crate::node::Address;
 
-/// Why there is no configuration. The text says where, and what would be right.
+/// Why the configuration cannot be used. The text says where, and how to fix it.
 #[derive(Debug)]
 pub enum SettingsError {
     Unreadable { file: PathBuf, error: std::io::Error },
@@ -23,21 +28,43 @@ impl std::fmt::Display for SettingsError {
             SettingsError::Unreadable { file, error } => write!(f, "cannot read {}: {error}", file.display()),
             SettingsError::Malformed { file, error } => write!(f, "{}: {error}", file.display()),
             SettingsError::NotKeyValue { argument } => {
-                write!(f, "--set {argument}: expected KEY=VALUE, e.g. --set num.partitions=3")
+                write!(f, "invalid setting `{argument}`: expected KEY=VALUE, e.g. --set num.partitions=3")
             }
-            SettingsError::Refused { origin: Some(origin), error } => write!(f, "{origin}: {error}"),
-            SettingsError::Refused { origin: None, error } => error.fmt(f),
+            SettingsError::Refused { origin, error } => {
+                if let Some(origin) = origin {
+                    write!(f, "{origin}: ")?;
+                }
+                write!(f, "{error}{}", advice(error).unwrap_or_default())
+            }
         }
     }
 }
 
 impl std::error::Error for SettingsError {}
 
-/// Where a key was given.
+/// What to do about an error, where Kafka's text does not say.
+fn advice(error: &ConfigError) -> Option<String> {
+    let ConfigError::Invalid { key, value, .. } = error else { return None };
+    if key == "log.segment.bytes" && value.parse::<i32>().is_ok_and(|bytes| bytes > 0) {
+        return Some(format!(". For smaller segments, set the topic configuration internal.segment.bytes={value}."));
+    }
+    value.contains(" #").then(|| ". A comment must be on a line of its own.".to_owned())
+}
+
+/// Where a key was set.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Origin {
-    File { file: PathBuf, line: usize },
+    File {
+        file: PathBuf,
+        line: usize,
+    },
+    /// `--set`
     Argument,
+    /// `--override`
+    Override,
+    Environment {
+        variable: String,
+    },
 }
 
 impl std::fmt::Display for Origin {
@@ -45,55 +72,126 @@ impl std::fmt::Display for Origin {
         match self {
             Origin::File { file, line } => write!(f, "{}, line {line}", file.display()),
             Origin::Argument => f.write_str("--set"),
+            Origin::Override => f.write_str("--override"),
+            Origin::Environment { variable } => write!(f, "${variable}"),
         }
     }
 }
 
-/// Reads the file, if there is one, lays the `KEY=VALUE` arguments over it, and checks everything.
+/// The sources of a configuration. A later field overrides an earlier one.
+#[derive(Debug, Default)]
+pub(super) struct Sources<'a> {
+    pub file: Option<&'a Path>,
+    /// Variables with their values. Those that name no key are skipped.
+    pub environment: &'a [(String, String)],
+    /// `KEY=VALUE`
+    pub overrides: &'a [String],
+    /// `KEY=VALUE`. Only here is a misspelled key an error: Kafka ignores it in the other sources.
+    pub set: &'a [String],
+}
+
+/// A key that Kafka 4.3 does not define, and that is ignored as Kafka ignores it.
+#[derive(Debug)]
+pub(super) struct UnknownKey {
+    pub key: String,
+    pub origin: Origin,
+    pub suggestion: Option<&'static str>,
+}
+
+type Given = BTreeMap<String, (String, Origin)>;
+
+/// Reads the file, if there is one, applies the `KEY=VALUE` arguments, and validates the result. Unknown keys are ignored,
+/// except for a misspelled argument.
 pub fn load(file: Option<&Path>, arguments: &[String]) -> Result<ServerConfig, SettingsError> {
-    let mut given: BTreeMap<String, (String, Origin)> = BTreeMap::new();
-    if let Some(file) = file {
-        let text = std::fs::read_to_string(file)
-            .map_err(|error| SettingsError::Unreadable { file: file.to_owned(), error })?;
-        let properties =
-            properties::parse(&text).map_err(|error| SettingsError::Malformed { file: file.to_owned(), error })?;
-        for property in properties {
-            let origin = Origin::File { file: file.to_owned(), line: property.line };
-            given.insert(property.key, (property.value, origin));
-        }
-    }
-    for argument in arguments {
-        let (key, value) = argument
-            .split_once('=')
-            .filter(|(key, _)| !key.trim().is_empty())
-            .ok_or_else(|| SettingsError::NotKeyValue { argument: argument.clone() })?;
-        given.insert(key.trim().to_owned(), (value.to_owned(), Origin::Argument));
-    }
-    let keys = with_defaults(&given);
-    security::reject_unsupported(&keys).and_then(|()| ServerConfig::from_properties(&keys)).map_err(|error| {
-        let origin = key_of(&error).and_then(|key| given.get(key)).map(|(_, origin)| origin.clone());
-        SettingsError::Refused { origin, error }
-    })
+    Sources { file, set: arguments, ..Sources::default() }.load().map(|(config, _)| config)
 }
 
-/// Kafka's quick start asks for a dozen lines before a lone node runs; here they have defaults, on loopback.
-fn with_defaults(given: &BTreeMap<String, (String, Origin)>) -> BTreeMap<String, String> {
+impl Sources<'_> {
+    pub fn load(&self) -> Result<(ServerConfig, Vec<UnknownKey>), SettingsError> {
+        let mut given = self.read()?;
+        let unknown = remove_unknown(&mut given)?;
+        let config = validate(&given).map_err(|error| {
+            let origin = key_of(&error).and_then(|key| given.get(key)).map(|(_, origin)| origin.clone());
+            SettingsError::Refused { origin, error }
+        })?;
+        Ok((config, unknown))
+    }
+
+    fn read(&self) -> Result<Given, SettingsError> {
+        let mut given = Given::new();
+        if let Some(file) = self.file {
+            let bytes =
+                std::fs::read(file).map_err(|error| SettingsError::Unreadable { file: file.to_owned(), error })?;
+            let properties = properties::parse(&text::decode(&bytes))
+                .map_err(|error| SettingsError::Malformed { file: file.to_owned(), error })?;
+            for property in properties {
+                let origin = Origin::File { file: file.to_owned(), line: property.line };
+                given.insert(property.key, (property.value, origin));
+            }
+        }
+        for (variable, value) in self.environment {
+            if let Some(key) = environment::key_of(variable) {
+                given.insert(key, (value.clone(), Origin::Environment { variable: variable.clone() }));
+            }
+        }
+        if let Some((advertised, origin @ Origin::Environment { .. })) = given.get("advertised.listeners").cloned() {
+            given.entry("listeners".to_owned()).or_insert((environment::listeners_for(&advertised), origin));
+        }
+        for (arguments, origin) in [(self.overrides, Origin::Override), (self.set, Origin::Argument)] {
+            for argument in arguments {
+                let (key, value) = argument
+                    .split_once('=')
+                    .filter(|(key, _)| !key.trim().is_empty())
+                    .ok_or_else(|| SettingsError::NotKeyValue { argument: argument.clone() })?;
+                given.insert(key.trim().to_owned(), (value.to_owned(), origin.clone()));
+            }
+        }
+        Ok(given)
+    }
+}
+
+fn remove_unknown(given: &mut Given) -> Result<Vec<UnknownKey>, SettingsError> {
+    let unknown = given.extract_if(.., |key, _| BROKER_KEYS.find(key).is_none());
+    let checked = unknown.map(|(key, (_, origin))| {
+        let normalized = key.to_lowercase().replace(['_', '-'], ".");
+        match broker_name_of(&normalized).or_else(|| BROKER_KEYS.nearest(&normalized)) {
+            Some(nearest) if origin == Origin::Argument => {
+                Err(SettingsError::Refused { origin: Some(origin), error: ConfigError::Unknown { key, nearest } })
+            }
+            suggestion => Ok(UnknownKey { key, origin, suggestion }),
+        }
+    });
+    checked.collect()
+}
+
+fn validate(given: &Given) -> Result<ServerConfig, ConfigError> {
+    let keys = with_defaults(given);
+    security::reject_unsupported(&keys)?;
+    let mut config = ServerConfig::from_properties(&keys)?;
+    listeners::check_protocols(&config, given.contains_key("controller.listener.names"))?;
+    listeners::check_routable(&config, &keys)?;
+    listeners::advertise_host_name(&mut config, &gethostname::gethostname().to_string_lossy());
+    Ok(config)
+}
+
+/// Adds defaults, on loopback, for the keys that Kafka requires of a single node.
+fn with_defaults(given: &Given) -> BTreeMap<String, String> {
     let value = |key: &str| given.get(key).map(|(value, _)| value.trim());
-    let node_id = value("node.id").and_then(|id| id.parse().ok()).unwrap_or(1);
+    let node_id = value("node.id").or(value("broker.id")).and_then(|id| id.parse().ok()).unwrap_or(1);
     let default_listener = Address { host: "127.0.0.1".to_owned(), port: 9092 };
     let mut keys = ServerConfig::standalone_properties(node_id, &default_listener);
     if value("controller.quorum.voters").is_some() {
-        // It need not be alone: how many replicas Kafka's own topics have is Kafka's to say.
+        // The node may be part of a cluster, so internal topics get Kafka's default replication.
         keys.retain(|key, _| !key.ends_with(".replication.factor") && !key.ends_with(".min.isr"));
     } else {
         // A development broker serves its first consumer at once.
         keys.insert("group.initial.rebalance.delay.ms".to_owned(), "0".to_owned());
     }
     keys.extend(given.iter().map(|(key, (value, _))| (key.clone(), value.clone())));
-    // Whoever only moves the clients' listener need not know that a controller has one too.
-    let controls = keys.get("process.roles").is_some_and(|roles| roles.contains("controller"));
+    // Setting only the client listener keeps the default controller listener.
+    let is_controller = keys.get("process.roles").is_some_and(|roles| roles.contains("controller"));
     if let Some(listeners) = keys.get_mut("listeners")
-        && controls
+        && is_controller
         && value("controller.listener.names").is_none()
         && !listeners.to_ascii_uppercase().contains("CONTROLLER://")
     {
@@ -118,7 +216,7 @@ mod tests {
     }
 
     #[test]
-    fn without_a_file_a_lone_node_listens_on_loopback() {
+    fn without_a_file_a_single_node_listens_on_loopback() {
         let config = arguments(&[]).unwrap();
         assert_eq!(config.listeners[0].address, Address { host: "127.0.0.1".into(), port: 9092 });
     }
@@ -138,13 +236,13 @@ mod tests {
     }
 
     #[test]
-    fn an_argument_wins_over_the_file_and_an_error_says_where_to_mend_it() {
+    fn an_argument_wins_over_the_file_and_an_error_says_where_to_fix_it() {
         let directory = tempfile::tempdir().unwrap();
         let file = directory.path().join("server.properties");
-        std::fs::write(&file, "# one\nnum.partitions=3\nnum.partition=4\n").unwrap();
+        std::fs::write(&file, "# one\nnum.partitions=3\nnum.io.threads=0\n").unwrap();
         let error = load(Some(&file), &[]).unwrap_err().to_string();
         let expected = format!(
-            "{}, line 3: Unknown configuration num.partition. The nearest valid key is num.partitions.",
+            "{}, line 3: Invalid value 0 for configuration num.io.threads: Value must be at least 1",
             file.display()
         );
         assert_eq!(error, expected);
@@ -155,6 +253,6 @@ mod tests {
     #[test]
     fn an_argument_without_an_equals_sign_is_explained() {
         let error = arguments(&["num.partitions"]).unwrap_err().to_string();
-        assert_eq!(error, "--set num.partitions: expected KEY=VALUE, e.g. --set num.partitions=3");
+        assert_eq!(error, "invalid setting `num.partitions`: expected KEY=VALUE, e.g. --set num.partitions=3");
     }
 }

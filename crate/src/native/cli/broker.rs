@@ -1,6 +1,6 @@
-//! `steplog broker`: one node from a Kafka `server.properties`, until a signal ends it.
+//! `steplog broker`: one node from a Kafka `server.properties`, until a signal stops it.
 //!
-//! stdout gets one line, `ready HOST:PORT`, once clients are served; stderr what went wrong.
+//! stdout gets one line, `ready HOST:PORT`, once clients are served. The log goes to stderr.
 
 use std::collections::BTreeMap;
 use std::io::{self, Write};
@@ -9,53 +9,67 @@ use std::time::Duration;
 
 use rustix::process::Pid;
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
-use tokio::signal::unix::{Signal, SignalKind, signal};
-use tokio::sync::{mpsc, oneshot, watch};
+use tokio::signal::unix::{SignalKind, signal};
+use tokio::sync::{mpsc, oneshot};
+use tracing::{info, warn};
 
+use super::signals::StopSignals;
 use super::{Outcome, topics};
 use crate::broker::{Server, ServerConfig};
+use crate::config::Listener;
 use crate::controller::SUPPORTED_FEATURES;
-use crate::disk::{DiskError, FileId, MemoryDisk};
+use crate::disk::{Disk, DiskError, FileId, MemoryDisk};
 use crate::experiment::syntax::did_you_mean;
 use crate::native::file_disk::FileDisk;
+use crate::native::logging::{self, LoggedServer, SERVER};
 use crate::native::nodes::{choose_port, end_with};
 use crate::native::power_cut::FlushLog;
-use crate::native::server_settings;
+use crate::native::server_settings::{Sources, advertise_chosen_ports, is_wildcard};
 use crate::native::shell::{self, Clock, End, FlushJob, Flusher, Order, Parts, Report, Routes};
-use crate::node::{Address, CallId, Command, ExitReason, NewTopic, Node, Note};
+use crate::node::{Address, CallId, Command, ExitReason, NewTopic, Note};
 
-/// What takes longer than this is explained. A broker that was killed may wait for its own dead session, which is over
-/// after `broker.session.timeout.ms`: nine seconds.
-const PATIENCE: Duration = Duration::from_secs(10);
+/// A controlled shutdown that takes longer than this is explained in the log.
+const SLOW_SHUTDOWN: Duration = Duration::from_secs(10);
 
-/// Serve one node from a Kafka server.properties file.
+/// POSIX leaves the number open, but it is the same on Linux and the BSDs.
+const SIGXFSZ: i32 = 25;
+
+/// Run one Kafka node: a broker, a controller or both.
 #[derive(Debug, clap::Args)]
 pub struct Arguments {
-    /// A Kafka server.properties file. Without it: one node for itself on 127.0.0.1:9092.
+    /// A Kafka server.properties file [default: a single node on 127.0.0.1:9092, with data in /tmp/kafka-logs]
     file: Option<PathBuf>,
-    /// Set or override one key of the file.
+    /// Set a configuration key. Takes precedence over every other source, and rejects a misspelled key.
     #[arg(long = "set", value_name = "KEY=VALUE")]
     set: Vec<String>,
-    /// Keep everything in memory; nothing survives the process.
+    /// Override a key of the file, as with kafka-server-start.sh.
+    #[arg(long = "override", value_name = "KEY=VALUE")]
+    overrides: Vec<String>,
+    /// Read keys from KAFKA_* environment variables, and CLUSTER_ID, as Kafka's container images do.
+    #[arg(long)]
+    from_env: bool,
+    /// Keep all data in memory. It is lost on exit.
     #[arg(long)]
     memory: bool,
     /// Create this topic if it does not exist.
     #[arg(long = "topic", value_name = topics::FORM, value_parser = topics::parse)]
     topics: Vec<NewTopic>,
-    /// The level of a feature in an empty cluster, as for Kafka's `kafka-storage format`.
+    /// Set a feature level in a new cluster, as with `kafka-storage.sh format`.
     #[arg(long = "feature", value_name = "NAME=LEVEL", value_parser = parse_feature)]
     features: Vec<(String, i16)>,
-    /// The id of the cluster that an empty directory shall belong to, as for Kafka's `kafka-storage format`. Without it
-    /// nodes with the same controller.quorum.voters agree on one.
+    /// The cluster id for an empty log directory, as with `kafka-storage.sh format`. By default, nodes with the same
+    /// controller.quorum.voters derive the same id.
     #[arg(long, value_name = "ID", value_parser = clap::builder::NonEmptyStringValueParser::new())]
     cluster_id: Option<String>,
-    /// Connect to the second address where the first is meant: somebody stands between.
+    #[command(flatten)]
+    log: logging::Options,
+    /// Connect to the second address, a proxy, in place of the first.
     #[arg(long = "route", value_name = "HOST:PORT=HOST:PORT", value_parser = parse_route, hide = true)]
     routes: Vec<(Address, Address)>,
-    /// Write down in this file what has been flushed, so that a power cut can be emulated.
+    /// Record flushes in this file, so that a power cut can be emulated.
     #[arg(long = "flushes", value_name = "FILE", hide = true)]
     flushes: Option<PathBuf>,
-    /// End as soon as the process PID does, which has started this one; so nothing is left behind if that is killed.
+    /// Exit when the parent process, PID, exits or is killed.
     #[arg(long, value_name = "PID")]
     parent: Option<i32>,
 }
@@ -64,12 +78,12 @@ fn parse_feature(text: &str) -> Result<(String, i16), String> {
     let (name, level) = text.split_once('=').ok_or("expected NAME=LEVEL")?;
     let Some(feature) = SUPPORTED_FEATURES.iter().find(|feature| feature.name == name) else {
         return Err(format!(
-            "there is no feature {name}{}",
+            "unknown feature {name}{}",
             did_you_mean(name, SUPPORTED_FEATURES.map(|feature| feature.name))
         ));
     };
     let level = level.parse().ok().filter(|level| (feature.min..=feature.max).contains(level));
-    let level = level.ok_or_else(|| format!("{name} has a level from {} to {}", feature.min, feature.max))?;
+    let level = level.ok_or_else(|| format!("the level of {name} must be from {} to {}", feature.min, feature.max))?;
     Ok((name.to_owned(), level))
 }
 
@@ -83,36 +97,34 @@ fn parse_route(text: &str) -> Result<(Address, Address), String> {
 }
 
 pub fn execute(arguments: Arguments) -> Outcome {
-    let mut config = match server_settings::load(arguments.file.as_deref(), &arguments.set) {
+    arguments.log.install();
+    let mut config = match configure(&arguments) {
         Ok(config) => config,
-        Err(error) => return Outcome::Wrong(error.to_string()),
+        Err(message) => return Outcome::Wrong(message),
     };
-    match arguments.parent.map(follow) {
-        Some(Err(text)) => return Outcome::Failed(text),
-        // Whoever starts nodes has the keys, and tells it once.
-        Some(Ok(())) => {}
-        None => tell_without_effect(&config),
+    if let Some(Err(message)) = arguments.parent.map(exit_with_parent) {
+        return Outcome::Failed(message);
     }
-    allow_many_files();
-    config.features.extend(arguments.features);
-    config.cluster_id = arguments.cluster_id;
-    if let Err(error) = name_in_full(&mut config) {
-        return Outcome::Failed(format!("cannot tell where log.dirs are: {error}"));
+    raise_open_file_limit();
+    if let Err(error) = make_paths_absolute(&mut config) {
+        return Outcome::Failed(format!("cannot resolve log.dirs: {error}"));
     }
-    // A broker tells the others where it listens before it does.
+    // A broker registers its ports before it listens on them.
     let _held: Vec<_> = config.listeners.iter_mut().map(|listener| choose_port(&mut listener.address)).collect();
+    advertise_chosen_ports(&mut config);
+    let _span = logging::enter_node(config.node_id);
     let routes: Routes = arguments.routes.into_iter().collect();
-    let promise = Promise::of(&config, arguments.topics);
     let seed = super::random_seed();
     if arguments.memory {
+        log_start(&config, true);
         let server = Server::new(config, MemoryDisk::new(), seed);
-        return serve(server, Box::new(|_, _| Box::new(|| Ok(()))), routes, promise);
+        return serve(server, Box::new(|_, _| Box::new(|| Ok(()))), routes, arguments.topics);
     }
     let mut disk = match open_disk(&config) {
         Ok(disk) => disk,
         Err(DiskError::Locked { path }) => {
             return Outcome::Failed(format!(
-                "another process is using {path}; end it, or choose another directory with --set log.dirs=DIR"
+                "another process is using {path}. Stop it, or choose another directory with --set log.dirs=DIR."
             ));
         }
         Err(error) => return Outcome::Failed(format!("cannot use log.dirs={}: {error}", config.metadata_log_dir)),
@@ -123,42 +135,78 @@ pub fn execute(arguments: Arguments) -> Outcome {
             Err(error) => return Outcome::Failed(format!("cannot use {}: {error}", file.display())),
         };
     }
-    serve(Server::new(config, disk, seed), Box::new(flush_on_file), routes, promise)
+    log_start(&config, false);
+    serve(Server::new(config, disk, seed), Box::new(flush_on_file), routes, arguments.topics)
 }
 
-/// Known keys that are accepted and not obeyed are no error; that they are not is told.
-pub(super) fn tell_without_effect(config: &ServerConfig) {
-    let keys = config.without_effect();
-    if !keys.is_empty() {
-        eprintln!("steplog: known keys that change nothing here: {}", keys.join(", "));
+fn configure(arguments: &Arguments) -> Result<ServerConfig, String> {
+    let variables = std::env::vars_os().filter(|_| arguments.from_env);
+    let mut environment: Vec<(String, String)> =
+        variables.map(|(name, value)| (name.to_string_lossy().into(), value.to_string_lossy().into())).collect();
+    environment.sort();
+    let sources = Sources {
+        file: arguments.file.as_deref(),
+        environment: &environment,
+        overrides: &arguments.overrides,
+        set: &arguments.set,
+    };
+    let (mut config, unknown) = sources.load().map_err(|error| error.to_string())?;
+    // A parent that starts several nodes warns once for all of them.
+    if arguments.parent.is_none() {
+        logging::warn_about_ignored_keys(&config, &unknown);
+    }
+    config.features.extend(arguments.features.iter().cloned());
+    let from_environment = environment.into_iter().find(|(name, id)| name == "CLUSTER_ID" && !id.is_empty());
+    config.cluster_id = arguments.cluster_id.clone().or(from_environment.map(|(_, id)| id));
+    Ok(config)
+}
+
+fn log_start(config: &ServerConfig, is_in_memory: bool) {
+    let join = |listeners: &[Listener]| {
+        let entries: Vec<_> =
+            listeners.iter().map(|Listener { name, address }| format!("{name}://{address}")).collect();
+        (!entries.is_empty()).then(|| entries.join(","))
+    };
+    info!(
+        target: SERVER,
+        version = env!("CARGO_PKG_VERSION"),
+        roles = config.value("process.roles"),
+        listeners = join(&config.listeners),
+        advertised = join(&config.advertised_listeners),
+        "Starting"
+    );
+    if is_in_memory {
+        info!(target: SERVER, "Keeping data in memory; it is lost on exit");
+    } else {
+        let metadata_log_dir = Some(&config.metadata_log_dir).filter(|path| !config.log_dirs.contains(path));
+        info!(target: SERVER, log_dirs = config.log_dirs.join(","), metadata_log_dir, "Keeping data on disk");
     }
 }
 
-fn follow(parent: i32) -> Result<(), String> {
+fn exit_with_parent(parent: i32) -> Result<(), String> {
     match Pid::from_raw(parent).map(end_with) {
         Some(Ok(true)) => Ok(()),
         Some(Err(error)) => Err(format!("--parent {parent}: {error}")),
-        Some(Ok(false)) | None => Err(format!("--parent {parent}: this is not the process that has started this one")),
+        Some(Ok(false)) | None => Err(format!("--parent {parent}: this is not the id of the parent process")),
     }
 }
 
-/// Each segment holds three files open, and shells allow 1024 unless more are asked for, as a JVM does.
-fn allow_many_files() {
+/// Each segment keeps three files open, and the usual soft limit is 1024. A JVM raises it in the same way.
+fn raise_open_file_limit() {
     let maximum = getrlimit(Resource::Nofile).maximum;
-    // Where that is refused, the error of the first file too many says so.
+    // If this fails, the error for the first file over the limit names `ulimit`.
     let _ = setrlimit(Resource::Nofile, Rlimit { current: maximum, maximum });
 }
 
-/// The core knows directories apart by their full names, which are also what tools are told.
-fn name_in_full(config: &mut ServerConfig) -> io::Result<()> {
+/// The core identifies directories by path, and reports these paths to tools.
+fn make_paths_absolute(config: &mut ServerConfig) -> io::Result<()> {
     for path in config.log_dirs.iter_mut().chain([&mut config.metadata_log_dir]) {
         *path = std::path::absolute(&path)?.display().to_string();
     }
     Ok(())
 }
 
-/// Without the directory of the metadata log there is no broker. Any other may have failed: the node will see that, and go
-/// on without it.
+/// Only the metadata log's directory is required. The node takes any other failed directory offline by itself.
 fn open_disk(config: &ServerConfig) -> Result<FileDisk, DiskError> {
     let mut disk = FileDisk::open(Path::new(&config.metadata_log_dir))?;
     for path in config.log_dirs.iter().filter(|path| **path != config.metadata_log_dir) {
@@ -169,51 +217,58 @@ fn open_disk(config: &ServerConfig) -> Result<FileDisk, DiskError> {
     Ok(disk)
 }
 
-fn flush_on_file(server: &Server<FileDisk>, file: FileId) -> FlushJob {
-    let shared = server.disk().shared(file);
+fn flush_on_file(node: &LoggedServer<FileDisk>, file: FileId) -> FlushJob {
+    let shared = node.server.disk().shared(file);
     Box::new(move || shared?.flush())
 }
 
-fn serve<N: Node + 'static>(node: N, flusher: Flusher<N>, routes: Routes, promise: Promise) -> Outcome {
+fn serve<D: Disk + 'static>(
+    server: Server<D>,
+    flusher: Flusher<LoggedServer<D>>,
+    routes: Routes,
+    topics: Vec<NewTopic>,
+) -> Outcome {
     let runtime = match tokio::runtime::Builder::new_current_thread().enable_all().build() {
         Ok(runtime) => runtime,
-        Err(error) => return Outcome::Failed(format!("cannot start: {error}")),
+        Err(error) => return Outcome::Failed(format!("cannot start the runtime: {error}")),
     };
     let (orders, receiver) = mpsc::unbounded_channel();
-    let end: io::Result<End> = runtime.block_on(async {
-        // Until the first signal is waited for, it would end the process at once.
-        let signals = Signals::install()?;
-        tokio::spawn(signals.handle_command(orders.clone()));
+    let end: Result<End, String> = runtime.block_on(async {
+        // With a handler for this signal, a write past the file-size limit fails like one to a full disk.
+        drop(signal(SignalKind::from_raw(SIGXFSZ)).map_err(|error| format!("cannot handle SIGXFSZ: {error}"))?);
+        tokio::spawn(shut_down_on(StopSignals::install()?, orders));
         let (serving, served) = oneshot::channel();
-        let (leads, leader) = watch::channel(None);
-        tokio::spawn(promise.keep(served, leader, orders));
-        let report = Box::new(until_serving(serving, leads));
-        Ok(shell::drive(Parts { node, flusher, clock: Clock::starting_now(), routes, report }, receiver).await)
+        let report = Box::new(report_serving(serving));
+        let parts = Parts { node: LoggedServer::new(server), flusher, clock: Clock::starting_now(), routes, report };
+        tokio::select! {
+            end = shell::drive(parts, receiver) => Ok(end),
+            Err(message) = announce_ready(served, topics) => Err(message),
+        }
     });
-    // What still syncs must not delay the end: it is the kernel's by now.
+    // A running fsync must not delay the exit: the kernel finishes it.
     runtime.shutdown_background();
-    match end {
-        Ok(end) => outcome_of(end),
-        Err(error) => Outcome::Failed(format!("cannot wait for signals: {}", error)),
-    }
+    end.map_or_else(Outcome::Failed, outcome_of)
 }
 
 fn outcome_of(end: End) -> Outcome {
     match end {
-        End::Exited { why: ExitReason::Shutdown, .. } => Outcome::Success,
+        End::Exited { why: ExitReason::Shutdown, .. } => {
+            info!(target: SERVER, "Shutdown complete");
+            Outcome::Success
+        }
         End::Exited { why: ExitReason::BadDirectory(text), .. } => Outcome::Failed(text),
         End::Exited { why: ExitReason::StorageFailed(text), .. } => Outcome::Failed(format!("storage failed: {text}")),
-        End::ListenFailed { address: Address { host, port }, error } => Outcome::Failed(format!(
-            "cannot listen on {host}:{port}: {}; choose another with --set listeners=PLAINTEXT://HOST:PORT (port 0: any \
-             free one)",
+        End::ListenFailed { address, error } => Outcome::Failed(format!(
+            "cannot listen on {address}: {}. Choose another address with --set listeners=PLAINTEXT://HOST:PORT; port 0 \
+             picks a free port.",
             if error.kind() == io::ErrorKind::AddrInUse { "the port is in use".to_owned() } else { error.to_string() }
         )),
         End::Stopped => Outcome::Failed(String::new()),
     }
 }
 
-/// Hears the node's reports and tells who leads the controllers and, once, where the first listener is when the node serves.
-fn until_serving(serving: oneshot::Sender<Address>, leads: watch::Sender<Option<i32>>) -> impl FnMut(Report) {
+/// Sends the address of the first listener once the node serves.
+fn report_serving(serving: oneshot::Sender<Address>) -> impl FnMut(Report) {
     let mut serving = Some(serving);
     let mut listening = BTreeMap::new();
     move |report| match report {
@@ -225,124 +280,40 @@ fn until_serving(serving: oneshot::Sender<Address>, leads: watch::Sender<Option<
                 let _ = serving.send(address);
             }
         }
-        Report::Note { note: Note::LogDirFailed { log_dir, error }, .. } => {
-            eprintln!("steplog: the log directory {log_dir} has failed: {error}");
-        }
-        Report::Note { note: Note::StrayLog { directory }, .. } => {
-            eprintln!("steplog: a log that is no replica of this broker is put aside as {directory}");
-        }
-        Report::Note { note: Note::InternalTopicNotCreated { topic, error, replication_factor_key }, .. } => {
-            let advice = replication_factor_key.map(|key| format!(" Start more brokers, or lower {key}."));
-            eprintln!(
-                "steplog: no coordinator is available: cannot create {topic}. {error}{}",
-                advice.unwrap_or_default()
-            );
-        }
-        Report::Note { note: Note::CoordinatorLoadFailed { partition, error }, .. } => {
-            eprintln!("steplog: cannot load the coordinator of {}-{}: {error}", partition.topic, partition.partition);
-        }
-        Report::Note { note: Note::QuorumLeader { leader, .. }, .. } => {
-            leads.send_replace(leader);
-        }
         Report::Note { .. } | Report::Reply(..) => {}
     }
 }
 
-/// The line `ready HOST:PORT`: what has to be done before it is said, and what may keep the node from it.
-struct Promise {
-    node_id: i32,
-    /// As `controller.quorum.voters` has them.
-    voters: String,
-    topics: Vec<NewTopic>,
+/// Creates the requested topics, then prints an address that a client on this machine can bootstrap from.
+async fn announce_ready(served: oneshot::Receiver<Address>, topics: Vec<NewTopic>) -> Result<(), String> {
+    let Ok(mut address) = served.await else { return Ok(()) };
+    if is_wildcard(&address) {
+        "localhost".clone_into(&mut address.host);
+    }
+    if !topics.is_empty() {
+        topics::create(address.to_string(), topics).await.map_err(|message| format!("--topic: {message}"))?;
+    }
+    info!(target: SERVER, %address, "Ready");
+    // On a terminal, `ready` then comes after the startup log.
+    let _ = tokio::task::spawn_blocking(logging::flush).await;
+    // A closed pipe is no reason to stop.
+    let mut stdout = io::stdout();
+    let _ = writeln!(stdout, "ready {address}").and_then(|()| stdout.flush());
+    Ok(())
 }
 
-impl Promise {
-    fn of(config: &ServerConfig, topics: Vec<NewTopic>) -> Promise {
-        let voters = config.voters.iter().map(|(id, address)| format!("{id}@{}:{}", address.host, address.port));
-        Promise { node_id: config.node_id, voters: voters.collect::<Vec<_>>().join(","), topics }
+/// The first signal starts a controlled shutdown, the second stops waiting for the controller, and the third exits at once.
+async fn shut_down_on(mut signals: StopSignals, orders: mpsc::UnboundedSender<Order>) {
+    // Sending fails only if the node has already stopped.
+    let shut_down = || drop(orders.send(Order::Command(CallId(0), Command::Shutdown)));
+    let signal = signals.next().await;
+    info!(target: SERVER, signal, "Shutting down");
+    shut_down();
+    if tokio::time::timeout(SLOW_SHUTDOWN, signals.next()).await.is_err() {
+        warn!(target: SERVER, "Still waiting for a controller to move partition leadership. Signal again to skip this");
+        signals.next().await;
     }
-
-    /// Creates the topics that were asked for, then says that the broker is ready.
-    async fn keep(
-        self,
-        mut served: oneshot::Receiver<Address>,
-        leader: watch::Receiver<Option<i32>>,
-        orders: mpsc::UnboundedSender<Order>,
-    ) {
-        let served = match tokio::time::timeout(PATIENCE, &mut served).await {
-            Ok(served) => served,
-            Err(_) => {
-                eprintln!("steplog: node {} does not serve yet: {}", self.node_id, self.obstacle(*leader.borrow()));
-                served.await
-            }
-        };
-        let Ok(address) = served else {
-            return;
-        };
-        if !self.topics.is_empty()
-            && let Err(text) = topics::create(format!("{}:{}", address.host, address.port), self.topics).await
-        {
-            eprintln!("steplog: --topic: {text}");
-            let _ = orders.send(Order::Stop);
-            return;
-        }
-        // Whoever started us may have closed the pipe; that ends nothing.
-        let mut stdout = io::stdout();
-        let _ = writeln!(stdout, "ready {}:{}", address.host, address.port);
-        let _ = stdout.flush();
-    }
-
-    fn obstacle(&self, leader: Option<i32>) -> String {
-        let Promise { node_id, voters, .. } = self;
-        match leader {
-            Some(leader) => format!(
-                "the active controller, node {leader}, has not let it in; if it was killed, its old session has to run out \
-                 (broker.session.timeout.ms); or is there another broker with node.id={node_id}?"
-            ),
-            None => format!(
-                "it knows no active controller; most of controller.quorum.voters={voters} must run, with the same \
-                 cluster.id in their meta.properties"
-            ),
-        }
-    }
+    shut_down();
+    signals.next().await;
+    let _ = orders.send(Order::Stop);
 }
-
-struct Signals {
-    interrupt: Signal,
-    terminate: Signal,
-}
-
-impl Signals {
-    fn install() -> io::Result<Signals> {
-        // A write past the file-size limit raises it; handled, the write fails like one to a full disk.
-        drop(signal(SignalKind::from_raw(SIGXFSZ))?);
-        Ok(Signals { interrupt: signal(SignalKind::interrupt())?, terminate: signal(SignalKind::terminate())? })
-    }
-
-    /// The first signal asks for a controlled shutdown, the second not to wait for the controller any longer, a third
-    /// ends the process at once. An order fails only when there is nobody left to end.
-    async fn handle_command(mut self, orders: mpsc::UnboundedSender<Order>) {
-        let shutdown = || Order::Command(CallId(0), Command::Shutdown);
-        self.next().await;
-        let _ = orders.send(shutdown());
-        if tokio::time::timeout(PATIENCE, self.next()).await.is_err() {
-            eprintln!(
-                "steplog: no controller has given this broker's partitions other leaders yet; another signal ends it"
-            );
-            self.next().await;
-        }
-        let _ = orders.send(shutdown());
-        self.next().await;
-        let _ = orders.send(Order::Stop);
-    }
-
-    async fn next(&mut self) {
-        tokio::select! {
-            _ = self.interrupt.recv() => {}
-            _ = self.terminate.recv() => {}
-        }
-    }
-}
-
-/// POSIX leaves the numbers open, but this one is the same on Linux and the BSDs.
-const SIGXFSZ: i32 = 25;

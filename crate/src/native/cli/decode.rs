@@ -1,93 +1,81 @@
 //! `steplog decode`: one frame's bytes as header and body.
 
+mod hex;
+mod packet;
+mod reading;
+
 use std::fmt::Write;
+use std::io::Read;
 
 use bytes::Bytes;
 use serde_json::{Value as Json, json};
 
+use self::reading::{LengthPrefix, Reading};
 use super::{Outcome, print};
 use crate::experiment::syntax::did_you_mean;
+use crate::native::text;
 use crate::view::{Field, frame_fields};
 use crate::wire::schema::Kind;
-use crate::wire::{ApiKey, ErrorCode, WireError, WireErrorKind, json, messages, tree};
+use crate::wire::{ApiKey, ErrorCode, RequestFrame, WireError, WireErrorKind, json, messages};
 
-/// Show a frame's header and body.
+/// Decode a Kafka request or response from hexadecimal.
 #[derive(Debug, clap::Args)]
 pub struct Arguments {
-    /// The frame in hexadecimal, without the 4-byte size in front; spaces are skipped, `-` reads standard input.
-    hex: String,
-    /// A request, which says itself what it is. This is the default.
+    /// The frame: hexadecimal digits, a byte array, or a dump from Wireshark, tcpdump, xxd, hexdump or od. `-` reads
+    /// standard input.
+    #[arg(required = true)]
+    hex: Vec<String>,
+    /// Decode a request. This is the default.
     #[arg(long, conflicts_with = "response")]
     request: bool,
-    /// A response: to which API (name or key), in which version.
+    /// Decode a response to this API (a name or a number) and version.
     #[arg(long, num_args = 2, value_names = ["KEY", "VERSION"])]
     response: Option<Vec<String>>,
-    /// Every field with the bytes that it was read from, record batches included.
+    /// Whether the input starts with the 4-byte length prefix.
+    #[arg(long, value_name = "WHEN", default_value = "auto")]
+    length_prefix: LengthPrefix,
+    /// Show every field with its bytes, including record batches.
     #[arg(long)]
     tree: bool,
-    /// With --tree: one JSON array instead of lines.
+    /// With --tree, print a JSON array.
     #[arg(long, requires = "tree")]
     json: bool,
 }
 
 pub fn execute(arguments: Arguments) -> Outcome {
-    match decode(&arguments) {
-        Ok(outcome) => outcome,
-        Err(text) => Outcome::Wrong(text),
-    }
+    decode(&arguments).map_or_else(Outcome::Wrong, |()| Outcome::Success)
 }
 
-fn decode(arguments: &Arguments) -> Result<Outcome, String> {
-    let answered = arguments.response.as_deref().map(parse_response).transpose()?;
-    let frame = match arguments.hex.as_str() {
-        "-" => parse_hex(&std::io::read_to_string(std::io::stdin()).map_err(|e| format!("standard input: {e}"))?)?,
-        hex => parse_hex(hex)?,
-    };
-    let (kind, (tree, error)) = match answered {
-        Some((key, version)) => (Kind::Response(key.0), tree::response(&frame, key, version)),
-        None => (Kind::Request(request_key(&frame)), tree::request(&frame)),
-    };
+fn decode(arguments: &Arguments) -> Result<(), String> {
+    let response = arguments.response.as_deref().map(parse_response).transpose()?;
+    let input = read_input(&arguments.hex.join(" "))?;
+    let (Reading { frame, tree, error, .. }, remarks) = reading::choose(&input, response, arguments.length_prefix)?;
+    let kind = response.map_or(Kind::Request(request_key(&frame)), |(key, _)| Kind::Response(key.0));
     if arguments.tree {
         let fields = frame_fields(&frame, &tree);
         print(&if arguments.json { tree_json(&fields) } else { tree_text(&frame, &fields) });
     } else if error.is_none() {
         print(&format!("{}\n", json::frame_to_json(&frame, &tree, kind)));
     }
-    if let Some(error) = error {
-        return Err(explain(&frame, kind, &error));
+    for remark in remarks {
+        eprintln!("steplog: {remark}");
     }
-    let end = tree.nodes.iter().map(|node| node.end as usize).max().unwrap_or_default();
-    if end < frame.len() {
-        let left = frame.len() - end;
-        eprintln!("steplog: the body ends at byte {end}; {left} bytes after it are ignored, as Kafka ignores them");
-    }
-    Ok(Outcome::Success)
+    error.map_or(Ok(()), |error| Err(explain(&frame, kind, &error)))
 }
 
-/// Bytes of pairs of digits. Positions in errors count bytes from 0, as everywhere.
-fn parse_hex(text: &str) -> Result<Bytes, String> {
-    let mut bytes = Vec::new();
-    let mut high = None;
-    for digit in text.chars().filter(|digit| !digit.is_whitespace()) {
-        let Some(value) = digit.to_digit(16) else {
-            let at = bytes.len();
-            return Err(format!("byte {at}: `{digit}` is no hexadecimal digit; a byte is two of 0-9 and a-f"));
-        };
-        high = match high {
-            None => Some(value),
-            Some(high) => {
-                bytes.push((high << 4 | value) as u8);
-                None
-            }
-        };
-    }
-    match high {
-        Some(_) => Err(format!("byte {} has one digit; a byte is two of 0-9 and a-f", bytes.len())),
-        None => Ok(bytes.into()),
+fn read_input(argument: &str) -> Result<String, String> {
+    if argument == "-" {
+        let mut bytes = Vec::new();
+        std::io::stdin().read_to_end(&mut bytes).map_err(|error| format!("cannot read standard input: {error}"))?;
+        Ok(text::decode(&bytes).replace("\r\n", "\n").replace('\r', "\n"))
+    } else if hex::parse_plain(argument).is_err() && std::path::Path::new(argument).is_file() {
+        Err(format!("{argument} is a file; pass it on standard input: steplog decode - < {argument}"))
+    } else {
+        Ok(argument.to_owned())
     }
 }
 
-/// Key and version of the request that a response answers.
+/// Key and version of the request that a response belongs to.
 fn parse_response(values: &[String]) -> Result<(ApiKey, i16), String> {
     let [key, version] = values else { return Err("--response takes an API and a version".to_string()) };
     let api = match key.parse() {
@@ -96,7 +84,7 @@ fn parse_response(values: &[String]) -> Result<(ApiKey, i16), String> {
     };
     let Some(api) = api else {
         let near = did_you_mean(key, crate::wire::api::all().iter().map(|api| api.name));
-        return Err(format!("--response: `{key}` is no API of Kafka 4.3.0, neither name nor key{near}"));
+        return Err(format!("--response: `{key}` is not the name or key of a Kafka 4.3.0 API{near}"));
     };
     let range = format!("{} has versions {} to {}", api.name, api.first_version, api.last_version);
     match version.parse() {
@@ -112,9 +100,13 @@ fn request_key(frame: &Bytes) -> i16 {
 
 /// What is wrong with a frame, at which byte, and what would be right.
 fn explain(frame: &Bytes, kind: Kind, error: &WireError) -> String {
-    let has_size = frame.first_chunk().is_some_and(|size| u32::from_be_bytes(*size) as usize == frame.len() - 4);
-    if has_size {
-        return "bytes 0 to 3 are the frame's size; leave them out".to_string();
+    if let (Kind::Request(_), Some((size, rest))) = (kind, frame.split_first_chunk())
+        && matches!(error.kind, WireErrorKind::UnsupportedVersion { .. })
+        && u32::from_be_bytes(*size) as usize != rest.len()
+        && let Ok(request) = RequestFrame::new(frame.slice_ref(rest))
+    {
+        let (name, size) = (request.api_key().name(), u32::from_be_bytes(*size));
+        return format!("the length prefix of this {name} request says {size} bytes, but {} follow", rest.len());
     }
     let key = ApiKey(kind.key());
     let name = match (kind, key.api()) {
@@ -124,25 +116,25 @@ fn explain(frame: &Bytes, kind: Kind, error: &WireError) -> String {
     };
     let what = match error.kind {
         WireErrorKind::UnknownMessage { .. } if key.api().is_some() && messages::schema(kind).is_none() => {
-            return format!("byte 0: {} (key {}) cannot be read yet", key.name(), key.0);
+            return format!("byte 0: {} (key {}) cannot be decoded: it is not implemented", key.name(), key.0);
         }
         WireErrorKind::UnknownMessage { key } => {
             return format!(
-                "byte 0: {key} is the key of no API; a request begins with key and version, 2 bytes each. A response \
-                 is read with --response KEY VERSION"
+                "byte 0: unknown API key {key}. A request starts with its API key and version, 2 bytes each. For a \
+                 response, use --response KEY VERSION"
             );
         }
         WireErrorKind::UnsupportedVersion { version, min, max, .. } => {
             return format!("byte 2: {} has versions {min} to {max}, not {version}", key.name());
         }
         WireErrorKind::TooShort { needed, left } => format!("{needed} bytes are needed and {left} are left"),
-        // The error's own text without its place, which stands in front here.
+        // The error's own text without its position, which is printed first.
         _ => WireError { at: 0, field: "", ..error.clone() }.to_string(),
     };
     let field = if error.field.is_empty() { String::new() } else { format!(", {}", error.field) };
     let hint = match kind {
-        Kind::Request(_) => "a response is read with --response KEY VERSION",
-        _ => "is it an answer to this API, in this version?",
+        Kind::Request(_) => "for a response, use --response KEY VERSION",
+        _ => "check the API and version of the request",
     };
     format!("byte {} of {} ({name}{field}): {what}; {hint}", error.at, frame.len())
 }

@@ -22,7 +22,7 @@ pub struct Arguments {
     /// The language of the lesson's text.
     #[arg(long, value_enum, default_value_t = Language::En)]
     lang: Language,
-    /// Go through every combination of knob values.
+    /// Check every combination of knob values.
     #[arg(long, conflicts_with = "choices")]
     all: bool,
 }

@@ -9,10 +9,10 @@ use super::{Outcome, print};
 use crate::experiment::{Client, Experiment, Knob, Lesson, Role, RunMode, ServerNode, Topic};
 use crate::native::experiment;
 
-/// List the experiments.
+/// List the built-in experiments.
 #[derive(Debug, clap::Args)]
 pub struct Arguments {
-    /// Print one JSON array, with what a script needs to build the cluster that an experiment wants and to run it
+    /// Print one JSON array with each experiment's cluster, topics, clients and faults.
     #[arg(long)]
     json: bool,
 }
@@ -32,7 +32,7 @@ pub fn execute(arguments: Arguments) -> Outcome {
 }
 
 fn table_text(experiments: &[(&Lesson, &Experiment)]) -> String {
-    let mut table = super::table::new(&["name", "what it shows", "where", "knobs (default first)"]);
+    let mut table = super::table::new(&["name", "title", "run modes", "knobs (default first)"]);
     for (lesson, experiment) in experiments {
         let knobs = lesson.knobs.iter().map(knob_text).collect::<Vec<_>>().join(" ");
         table.add_row([&experiment.name, &experiment.title.en, &places(experiment).join(", "), &knobs]);

@@ -16,33 +16,33 @@ use crate::view::{BATCH_HEADER, BatchSizes, FieldSize, RECORD_FIELDS};
 
 /// Show a batch's size, field by field.
 #[derive(Debug, clap::Args)]
-#[command(group = ArgGroup::new("a record").multiple(true).conflicts_with("file"))]
+#[command(group = ArgGroup::new("record").multiple(true).conflicts_with("file"))]
 pub struct Arguments {
-    /// A partition's .log file; without one, the batch of the records that the options describe.
+    /// A segment's .log file. Without one, the options below describe a batch.
     file: Option<PathBuf>,
-    /// Each record's key; without it and --key-size it is null.
-    #[arg(long, group = "a record", conflicts_with = "key_size")]
+    /// The key of each record [default: null]
+    #[arg(long, group = "record", conflicts_with = "key_size")]
     key: Option<String>,
-    /// A key of so many zero bytes.
-    #[arg(long, value_name = "BYTES", group = "a record")]
+    /// Use a key of this many zero bytes.
+    #[arg(long, value_name = "BYTES", group = "record")]
     key_size: Option<u32>,
-    /// Each record's value; without it and --value-size it is null.
-    #[arg(long, group = "a record", conflicts_with = "value_size")]
+    /// The value of each record [default: null]
+    #[arg(long, group = "record", conflicts_with = "value_size")]
     value: Option<String>,
-    /// A value of so many zero bytes.
-    #[arg(long, value_name = "BYTES", group = "a record")]
+    /// Use a value of this many zero bytes.
+    #[arg(long, value_name = "BYTES", group = "record")]
     value_size: Option<u32>,
-    /// A header of each record; without `=` its value is null.
-    #[arg(long = "header", value_name = "NAME=VALUE", group = "a record")]
+    /// Add a header to each record. Without `=`, its value is null.
+    #[arg(long = "header", value_name = "NAME=VALUE", group = "record")]
     headers: Vec<String>,
-    /// How many records the batch holds.
-    #[arg(long, default_value_t = 1, group = "a record", value_parser = clap::value_parser!(u32).range(1..))]
+    /// The number of records in the batch.
+    #[arg(long, default_value_t = 1, group = "record", value_parser = clap::value_parser!(u32).range(1..))]
     records: u32,
-    /// Milliseconds between one record's timestamp and the next one's.
-    #[arg(long, value_name = "MS", default_value_t = 0, group = "a record")]
+    /// Milliseconds between the timestamps of consecutive records.
+    #[arg(long, value_name = "MS", default_value_t = 0, group = "record")]
     interval: u32,
-    /// The codec that packs the records, at its default level.
-    #[arg(long, value_name = "CODEC", default_value = "none", group = "a record", value_parser = parse_codec)]
+    /// Compress with this codec at its default level: none, gzip, snappy, lz4 or zstd.
+    #[arg(long, value_name = "CODEC", default_value = "none", group = "record", value_parser = parse_codec)]
     compression: CodecOption,
     /// Print one JSON document instead of tables.
     #[arg(long)]
@@ -60,7 +60,7 @@ fn parse_codec(name: &str) -> Result<CodecOption, String> {
     let codec = Codec::ALL.into_iter().find(|codec| codec.name() == name);
     codec
         .map(|codec| CodecOption(Some(codec)))
-        .ok_or_else(|| "it must be one of none, gzip, snappy, lz4, zstd".to_owned())
+        .ok_or_else(|| "expected one of none, gzip, snappy, lz4, zstd".to_owned())
 }
 
 pub fn execute(arguments: Arguments) -> Outcome {
@@ -104,7 +104,7 @@ fn read_file(path: &PathBuf) -> Result<Read, String> {
         }
     }
     let left = size - position;
-    let cut = (left > 0).then(|| broken(position, format!("the last {left} bytes are no whole batch"))).flatten();
+    let cut = (left > 0).then(|| broken(position, format!("the last {left} bytes are an incomplete batch"))).flatten();
     Ok((sizes, cut))
 }
 
@@ -129,7 +129,7 @@ fn build(arguments: &Arguments) -> Result<BatchSizes, String> {
         let timestamp = i64::from(index) * i64::from(arguments.interval);
         let size = builder.next_record_size(timestamp, key.as_deref(), value.as_deref(), headers.iter().copied());
         if too_large || builder.unpacked_size() + size > BATCH_BYTES_MAX {
-            return Err(format!("the batch is larger than {BATCH_BYTES_MAX} bytes; ask for fewer or smaller records"));
+            return Err(format!("the batch is larger than {BATCH_BYTES_MAX} bytes; use fewer or smaller records"));
         }
         builder.append(timestamp, key.as_deref(), value.as_deref(), headers.iter().copied());
     }
@@ -143,18 +143,18 @@ fn about(is_header: bool, field: &str) -> &'static str {
         (true, "base_offset") => "of the first record; the leader sets it",
         (true, "batch_length") => "how many bytes follow",
         (true, "partition_leader_epoch") => "the leader sets it, outside the CRC",
-        (true, "magic") => "the format: 2",
+        (true, "magic") => "format version: 2",
         (true, "crc") => "CRC-32C of all that follows",
         (true, "attributes") => "codec, timestamp type, transactional, control",
-        (true, "last_offset_delta") => "what to add for the last record's offset",
+        (true, "last_offset_delta") => "last offset minus base_offset",
         (true, "base_timestamp") => "of the first record",
         (true, "max_timestamp") => "of all records",
         (true, "producer_id" | "producer_epoch") => "-1 without idempotence",
         (true, "base_sequence") => "of the first record; -1 without idempotence",
         (false, "length") => "varint: how many bytes of this record follow",
         (false, "attributes") => "unused",
-        (false, "timestamp_delta") => "varint: to base_timestamp, 1 byte up to 63 ms",
-        (false, "offset_delta") => "varint: to base_offset, 1 byte up to 63",
+        (false, "timestamp_delta") => "varint: relative to base_timestamp, 1 byte up to 63 ms",
+        (false, "offset_delta") => "varint: relative to base_offset, 1 byte up to 63",
         (false, "key_length" | "value_length" | "header_value_length") => "varint; -1 is null",
         (false, "header_key_length" | "headers_count") => "varint",
         _ => "",
@@ -163,7 +163,7 @@ fn about(is_header: bool, field: &str) -> &'static str {
 
 /// Every field of all batches together: how large one is, how often it occurs, what that makes.
 fn fields_text(batches: &[(u64, BatchSizes)]) -> String {
-    let mut table = table::new(&["field", "each", "times", "bytes", ""]);
+    let mut table = table::new(&["field", "each", "count", "bytes", ""]);
     right(&mut table, 1..4);
     let count = batches.len() as u64;
     let header = RECORD_BATCH_OVERHEAD as u64 * count;
@@ -183,15 +183,15 @@ fn fields_text(batches: &[(u64, BatchSizes)]) -> String {
     }
     let packed = sum(|batch| batch.packed);
     if packed != unpacked {
-        table.add_row(["records as packed", "", "", &packed.to_string(), ""]);
+        table.add_row(["records, compressed", "", "", &packed.to_string(), ""]);
     }
     let (bytes, data) = (sum(|batch| batch.bytes), sum(BatchSizes::data));
-    table.add_row(["in all", "", "", &bytes.to_string(), ""]);
+    table.add_row(["total", "", "", &bytes.to_string(), ""]);
     let rest = (header + unpacked).saturating_sub(data);
-    let overhead = format!("{data} bytes are keys, values and headers; {rest} describe them");
+    let overhead = format!("{data} bytes are keys, values and headers; {rest} are overhead");
     let text = match records {
         0 => overhead,
-        records => format!("{overhead}, {} a record", tenths(rest, records)),
+        records => format!("{overhead}, {} per record", tenths(rest, records)),
     };
     format!("{}\n{text}\n", table::text(&table))
 }
@@ -206,8 +206,19 @@ fn all_fields(batches: &[(u64, BatchSizes)]) -> [FieldSize; RECORD_FIELDS.len()]
 
 /// A row for each batch, and their sum.
 fn batches_text(batches: &[(u64, BatchSizes)]) -> String {
-    let heads =
-        ["position", "offsets", "records", "codec", "header", "fields", "keys", "values", "headers", "packed", "bytes"];
+    let heads = [
+        "position",
+        "offsets",
+        "records",
+        "codec",
+        "header",
+        "fields",
+        "keys",
+        "values",
+        "headers",
+        "compressed",
+        "bytes",
+    ];
     let mut table = table::new(&heads);
     right(&mut table, 0..heads.len());
     let mut row = |place: [String; 4], batches: &[(u64, BatchSizes)]| {
@@ -238,7 +249,7 @@ fn batches_text(batches: &[(u64, BatchSizes)]) -> String {
         row(place, &[(*position, batch.clone())]);
     }
     if batches.len() != 1 {
-        row(["in all".to_string(), String::new(), records.to_string(), String::new()], batches);
+        row(["total".to_string(), String::new(), records.to_string(), String::new()], batches);
     }
     table::text(&table)
 }

@@ -1,4 +1,4 @@
-//! The command line: what is typed, which subcommand it means, and how the process ends.
+//! The command line: parsing, dispatch and exit codes.
 //!
 //! One file per subcommand. A subcommand prints its result on stdout, everything else on stderr, and returns an
 //! [`Outcome`]; only [`main`] turns that into an exit code.
@@ -15,27 +15,29 @@ mod list;
 mod log_sizes;
 mod report;
 mod run;
+mod signals;
 mod simulate;
 mod table;
 mod tools;
 mod topics;
 mod trace;
 
+use std::io::Write;
 use std::process::ExitCode;
 
 use clap::{Parser, Subcommand};
 
-/// How a command ended. The numbers are a contract for books, scripts and tests.
+/// How a command ended. Scripts rely on the exit codes.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Outcome {
     /// 0: done; all structural facts hold.
     Success,
-    /// 1: it ran and failed: a structural fact does not hold, or the server could not start or go on. The text is for
-    /// stderr; empty if everything is said already.
+    /// 1: it ran and failed: a structural fact does not hold, or the server could not start or continue. The text is
+    /// for stderr, and empty if the error was already printed.
     Failed(String),
-    /// 2: the command or a file it names is wrong.
+    /// 2: the command line or an input file is invalid.
     Wrong(String),
-    /// 3: this place cannot do a step of the experiment.
+    /// 3: this run mode does not support a step of the experiment.
     CannotDo(String),
 }
 
@@ -47,20 +49,21 @@ impl Outcome {
             Outcome::Wrong(text) => (2, text),
             Outcome::CannotDo(text) => (3, text),
         };
+        super::logging::flush();
         if !text.is_empty() {
-            eprintln!("steplog: {text}");
+            // `eprintln!` would panic if the terminal is gone.
+            let _ = writeln!(std::io::stderr(), "steplog: {text}");
         }
         ExitCode::from(code)
     }
 }
 
-/// Prints a result. Who has read enough (`steplog list | head -1`) may close the pipe.
+/// Prints a result. The reader may close the pipe early (`steplog list | head -1`).
 fn print(text: &str) {
-    use std::io::Write;
     let _ = std::io::stdout().write_all(text.as_bytes());
 }
 
-/// Which producer id, topic id or jitter is drawn must differ from node to node; nothing secret depends on it.
+/// Seeds the ids and jitter of a node. It must differ between nodes; nothing secret depends on it.
 fn random_seed() -> u64 {
     use std::hash::{BuildHasher, Hasher};
     std::collections::hash_map::RandomState::new().build_hasher().finish()

@@ -4,29 +4,31 @@ use std::ops::Range;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 
+use indicatif::{ProgressBar, ProgressStyle};
+
 use super::{Outcome, print};
 use crate::native::experiment;
 use crate::native::simulation::{EventLog, Failure, read, run, watch_and_log, write};
 use crate::node::{Rule, RuleText};
 
-/// Within how many seeds each rule has to be missed.
+/// A disabled rule must cause a violation within this many seeds.
 const SEEDS_PER_RULE: u64 = 2000;
 
-/// Put clusters under random faults and watch what they promise.
+/// Run random workloads under random faults in virtual time, and check Kafka's guarantees.
 #[derive(Debug, clap::Args)]
 pub struct Arguments {
-    /// Watch this experiment (its name, or a path) instead of random ones; every seed is its simulator's.
+    /// Run this experiment (a name or a path) with each seed, instead of random workloads.
     experiment: Option<String>,
-    /// How many seeds [default: 200, and 2000 to miss a rule]
+    /// The number of seeds [default: 200, or 2000 per disabled rule]
     #[arg(long)]
     seeds: Option<u64>,
-    /// The first of them.
+    /// The first seed.
     #[arg(long, default_value_t = 0)]
     from: u64,
-    /// Switch a rule of the protocol off, and stop at the first seed that notices.
+    /// Disable a protocol rule, and stop at the first seed that violates its guarantee.
     #[arg(long, value_name = "RULE", value_parser = rule_named, conflicts_with = "experiment")]
     without: Option<Rule>,
-    /// The same for every rule, one after the other.
+    /// Like --without, for every rule in turn.
     #[arg(long, conflicts_with_all = ["experiment", "without"])]
     each_rule: bool,
     /// Print the experiment of this seed instead of running it.
@@ -40,7 +42,7 @@ pub struct Arguments {
 fn rule_named(name: &str) -> Result<Rule, String> {
     let known = || Rule::ALL.iter().map(|text| text.name).collect::<Vec<_>>().join(", ");
     let found = Rule::ALL.iter().find(|text| text.name == name);
-    found.map(|text| text.rule).ok_or_else(|| format!("the rules are {}", known()))
+    found.map(|text| text.rule).ok_or_else(|| format!("expected one of {}", known()))
 }
 
 pub fn execute(arguments: Arguments) -> Outcome {
@@ -58,48 +60,63 @@ pub fn execute(arguments: Arguments) -> Outcome {
         };
         let (from, seeds) = trace.map_or((from, seeds.unwrap_or(200)), |seed| (seed, 1));
         let log = trace.map(|_| print as EventLog);
+        let progress = if trace.is_some() { ProgressBar::hidden() } else { progress_bar(seeds, String::new()) };
         let failed = on_all_cores(from..from.saturating_add(seeds), |seed| {
             let experiment = given.clone().map_or_else(|| read(seed, &write(seed, without)), Ok);
             let outcome = experiment.and_then(|experiment| watch_and_log(experiment, Some(seed), log));
-            outcome.inspect_err(|failure| tell(seed, failure, given.is_none() && without.is_none())).is_err()
+            progress.inc(1);
+            let is_random = given.is_none() && without.is_none();
+            outcome.inspect_err(|failure| progress.suspend(|| print_failure(seed, failure, is_random))).is_err()
         });
+        progress.finish_and_clear();
         (seeds.saturating_sub(failed), failed)
     } else {
-        let missed = rules.iter().filter(|rule| {
+        let detected = rules.iter().filter(|rule| {
             let seeds = from..from.saturating_add(seeds.unwrap_or(SEEDS_PER_RULE));
-            let noticed = first_to_notice(rule, seeds);
+            let violation = first_violation(rule, seeds);
             let RuleText { name, source, meaning, breaks, .. } = rule;
-            print(&format!("without {name} ({source})\n  rule:  {}\n  keeps: {breaks}\n", meaning.trim()));
-            print(&match &noticed {
-                Some((seed, how)) => format!("  seed {seed}: {how}\n{}", opener(&format!("{seed} --without {name}"))),
-                None => "  noticed by no seed\n".to_owned(),
+            print(&format!("without {name} ({source})\n  rule:      {}\n  guarantee: {breaks}\n", meaning.trim()));
+            print(&match &violation {
+                Some((seed, how)) => {
+                    format!("  seed {seed}: {how}\n{}", open_command(&format!("{seed} --without {name}")))
+                }
+                None => "  no seed violated the guarantee\n".to_owned(),
             });
-            noticed.is_some()
+            violation.is_some()
         });
-        let missed = missed.count() as u64;
-        (missed, rules.len() as u64 - missed)
+        let detected = detected.count() as u64;
+        (detected, rules.len() as u64 - detected)
     };
     print(&format!("{passed} passed, {failed} failed\n"));
     if failed == 0 { Outcome::Success } else { Outcome::Failed(String::new()) }
 }
 
-fn tell(seed: u64, failure: &Failure, is_random: bool) {
-    let open = if is_random { opener(&seed.to_string()) } else { String::new() };
+/// Draws on stderr, and only if that is a terminal.
+fn progress_bar(seeds: u64, message: String) -> ProgressBar {
+    let style = ProgressStyle::with_template("{bar:30} {pos}/{len} seeds, {elapsed} {msg}");
+    let progress = ProgressBar::new(seeds).with_style(style.unwrap_or_else(|_| ProgressStyle::default_bar()));
+    progress.set_message(message);
+    progress
+}
+
+fn print_failure(seed: u64, failure: &Failure, is_random: bool) {
+    let open = if is_random { open_command(&seed.to_string()) } else { String::new() };
     print(&format!("seed {seed}: {failure}\n{open}"));
 }
 
-fn opener(arguments: &str) -> String {
+fn open_command(arguments: &str) -> String {
     format!("  npm run test:sim -- --open {arguments}   # opens it in the page\n")
 }
 
 /// The lowest seed in which the rule's invariant breaks without it.
-fn first_to_notice(rule: &RuleText, seeds: Range<u64>) -> Option<(u64, Failure)> {
+fn first_violation(rule: &RuleText, seeds: Range<u64>) -> Option<(u64, Failure)> {
     let first: Mutex<Option<(u64, Failure)>> = Mutex::new(None);
     let end = AtomicU64::new(seeds.end);
+    let progress = progress_bar(seeds.end - seeds.start, format!("without {}", rule.name));
     on_all_cores(seeds, |seed| {
-        // Lower ones are under way.
+        // Lower seeds that are still running may yet replace the first violation.
         if seed < end.load(Ordering::Relaxed)
-            && let Err(failure) = run(seed, Some(rule.rule))
+            && let Err(failure) = run(seed, Some(rule.rule)).inspect(|_| progress.inc(1))
             && failure.breaks() == Some(rule.breaks)
         {
             end.fetch_min(seed, Ordering::Relaxed);
@@ -110,6 +127,7 @@ fn first_to_notice(rule: &RuleText, seeds: Range<u64>) -> Option<(u64, Failure)>
         }
         false
     });
+    progress.finish_and_clear();
     first.into_inner().unwrap_or_else(std::sync::PoisonError::into_inner)
 }
 

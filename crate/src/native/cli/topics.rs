@@ -1,4 +1,4 @@
-//! `--topic`: topics that are there before a broker or a cluster says that it is ready.
+//! `--topic`: topics to create before a broker or a cluster reports that it is ready.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -24,7 +24,7 @@ pub fn parse(text: &str) -> Result<NewTopic, String> {
     };
     let count = |text: &str, of: &str| {
         let count = text.parse::<i32>().ok().filter(|count| *count > 0);
-        count.ok_or_else(|| wrong(format!("{text:?} is no number of {of}; ")))
+        count.ok_or_else(|| wrong(format!("invalid number of {of}: {text:?}; ")))
     };
     let partitions = count(partitions, "partitions")?;
     let replication_factor = match parts.next() {
@@ -37,21 +37,21 @@ pub fn parse(text: &str) -> Result<NewTopic, String> {
     }
 }
 
-/// By our own admin client on a connection like any other's. Those that exist are left as they are.
+/// Creates topics with our admin client. Existing topics are left unchanged.
 pub async fn create(bootstrap: String, topics: Vec<NewTopic>) -> Result<(), String> {
     let keys = BTreeMap::from([("bootstrap.servers".to_owned(), bootstrap)]);
     let config = AdminConfig::parse(&keys).map_err(|error| error.to_string())?;
     let ask = move || -> Result<(), String> {
         let admin = NativeClient::start(Client::admin("steplog", config, random_seed()));
         let mut admin = admin.map_err(|error| error.to_string())?;
-        // One by one: a call tells only of the first topic that it could not create.
+        // One by one: a call reports only its first failure.
         topics.into_iter().try_for_each(|topic| {
             let create = AdminCommand::CreateTopics { topics: vec![topic] };
             match admin.ask(Command::Admin(create), CREATE_WITHIN) {
                 Some(Reply::Done) => Ok(()),
                 Some(Reply::Failed(exception)) if exception.class == "TopicExistsException" => Ok(()),
                 Some(Reply::Failed(exception)) => Err(exception.to_string()),
-                _ => Err("the broker did not answer".to_owned()),
+                _ => Err("timed out waiting for the broker".to_owned()),
             }
         })
     };

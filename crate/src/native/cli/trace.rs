@@ -1,6 +1,6 @@
 //! `steplog trace`: every event of a run on the virtual clock, as lines of JSON or as a table.
 //!
-//! Both forms come from one description of an event, so they cannot tell two stories.
+//! Both forms come from one description of an event, so they cannot disagree.
 
 use std::fmt::Write;
 use std::sync::Arc;
@@ -22,13 +22,13 @@ pub struct Arguments {
     name: String,
     #[command(flatten)]
     knobs: Knobs,
-    /// Replaces the experiment's seed.
+    /// Use this seed instead of the experiment's.
     #[arg(long)]
     seed: Option<u64>,
-    /// Stop at this instant of cluster time, e.g. `3.2s` or `900ms`.
+    /// Stop at this virtual time, e.g. `3.2s` or `900ms`.
     #[arg(long, value_name = "T", value_parser = parse_instant)]
     until: Option<Duration>,
-    /// One JSON object a line instead of a table.
+    /// Print one JSON object per line instead of a table.
     #[arg(long)]
     json: bool,
 }
@@ -47,13 +47,13 @@ pub fn execute(arguments: Arguments) -> Outcome {
     if warm.is_ok() {
         lab.run(arguments.until, &mut store);
     }
-    let teller = Teller { frames: Frames::of(store.events()), store: &store, lab: &lab };
+    let describer = Describer { frames: Frames::of(store.events()), store: &store, lab: &lab };
     let mut text = String::new();
     if !arguments.json {
-        text.push_str("  event            ms  node          what\n");
+        text.push_str("  event            ms  node          details\n");
     }
     for event in store.events() {
-        let described = teller.describe(event);
+        let described = describer.describe(event);
         match arguments.json {
             true => _ = writeln!(text, "{}", Json::from(described)),
             false => line(&mut text, &described),
@@ -66,13 +66,13 @@ pub fn execute(arguments: Arguments) -> Outcome {
     }
 }
 
-struct Teller<'a> {
+struct Describer<'a> {
     lab: &'a Lab,
     store: &'a Store,
     frames: Frames,
 }
 
-impl Teller<'_> {
+impl Describer<'_> {
     fn describe(&self, event: &Event) -> Map<String, Json> {
         let mut of = Map::new();
         of.insert("event".into(), event.id.ordinal.into());
@@ -105,7 +105,7 @@ impl Teller<'_> {
             EventKind::Handled { input, .. } => match input {
                 Input::Started => tell("started", Json::Null),
                 Input::Listening { address, .. } => {
-                    tell("listening", json!({"address": format!("{}:{}", address.host, address.port)}));
+                    tell("listening", json!({"address": address.to_string()}));
                 }
                 Input::Opened { conn, peer, .. } => {
                     tell("opened", json!({"connection": number_of(*conn), "peer": peer.host}));

@@ -7,6 +7,7 @@ use std::net::{Ipv4Addr, SocketAddr, ToSocketAddrs};
 use tokio::net::TcpSocket;
 
 use crate::experiment::Role;
+use crate::native::shell::socket_for;
 use crate::node::Address;
 
 pub const HOST: &str = "127.0.0.1";
@@ -57,7 +58,7 @@ pub fn choose_port(address: &mut Address) -> Option<TcpSocket> {
 }
 
 fn bind(address: SocketAddr) -> io::Result<(TcpSocket, u16)> {
-    let socket = if address.is_ipv4() { TcpSocket::new_v4()? } else { TcpSocket::new_v6()? };
+    let (socket, address) = socket_for(address)?;
     // Linux lets several sockets that say so have one port until one of them listens. A port that nobody chose must not
     // be had in that way; a given one must be had although connections of an earlier life linger there.
     socket.set_reuseaddr(address.port() != 0)?;

@@ -11,7 +11,9 @@ use rustix::process::{Pid, Signal, kill_process};
 use tokio::io::{AsyncBufReadExt, BufReader};
 use tokio::process::{Child, Command};
 
-/// What becomes of a process.
+use crate::native::logging;
+
+/// A change in the state of a process.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Life {
     /// It serves, first of all at this HOST:PORT.
@@ -28,6 +30,7 @@ pub struct NodeProcess {
     steplog: PathBuf,
     /// Those of `steplog broker`.
     arguments: Vec<OsString>,
+    log: logging::Options,
     running: Rc<Running>,
 }
 
@@ -40,7 +43,12 @@ struct Running {
 
 impl NodeProcess {
     pub fn new(steplog: PathBuf, arguments: Vec<OsString>) -> NodeProcess {
-        NodeProcess { steplog, arguments, running: Rc::default() }
+        NodeProcess { steplog, arguments, log: logging::Options::ERRORS_ONLY, running: Rc::default() }
+    }
+
+    /// By default a node logs only errors.
+    pub(in crate::native) fn with_log(self, log: logging::Options) -> NodeProcess {
+        NodeProcess { log, ..self }
     }
 
     /// Starts the process, on a tokio `LocalSet`; `tell` hears what becomes of it.
@@ -48,6 +56,7 @@ impl NodeProcess {
         let mut child = Command::new(&self.steplog)
             .arg("broker")
             .args(["--parent", &std::process::id().to_string()])
+            .args(self.log.arguments())
             .args(&self.arguments)
             .stdin(Stdio::null())
             .stdout(Stdio::piped())

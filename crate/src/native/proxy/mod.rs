@@ -401,7 +401,7 @@ async fn read_frame(from: &mut OwnedReadHalf) -> io::Result<Option<Vec<u8>>> {
         Err(error) => return Err(error),
     }
     let size = int_at(&frame, 0).and_then(|size| usize::try_from(size).ok()).filter(|size| *size <= FRAME_BYTES_MAX);
-    let size = size.ok_or_else(|| io::Error::new(io::ErrorKind::InvalidData, "no frame of Kafka's"))?;
+    let size = size.ok_or_else(|| io::Error::new(io::ErrorKind::InvalidData, "invalid Kafka frame size"))?;
     frame.resize(4 + size, 0);
     from.read_exact(&mut frame[4..]).await?;
     Ok(Some(frame))

@@ -1,8 +1,10 @@
 //! The machine's two clocks, as a node sees them.
 
-use std::time::{Instant as StdInstant, SystemTime, UNIX_EPOCH};
+use std::time::{Duration, Instant as StdInstant, SystemTime, UNIX_EPOCH};
 
 use crate::node::{Instant, Now};
+
+const DAY: Duration = Duration::from_secs(24 * 3600);
 
 /// Counts from `origin`. Shells that share an origin agree on every instant.
 #[derive(Debug, Clone, Copy)]
@@ -21,11 +23,26 @@ impl Clock {
         Now { mono, wall_ms: i64::try_from(since_epoch.as_millis()).unwrap_or(i64::MAX) }
     }
 
-    /// When a timer for `instant` has to fire.
+    /// When a timer for `instant` has to fire. A timer further away than a day fires after a day and is then set again.
     pub fn deadline(&self, instant: Instant) -> tokio::time::Instant {
-        // A node may wish for "never" as an instant that no clock reaches; a year is as good.
-        const FOREVER_US: u64 = 365 * 24 * 3600 * 1_000_000;
-        let span = std::time::Duration::from_micros(instant.0.min(FOREVER_US));
-        tokio::time::Instant::from_std(self.origin + span)
+        tokio::time::Instant::from_std(self.origin + timer_offset(instant, self.origin.elapsed()))
+    }
+}
+
+/// A node may ask for an instant that no clock can represent. The limit counts from now, so it is never in the past.
+fn timer_offset(instant: Instant, elapsed: Duration) -> Duration {
+    Duration::from_micros(instant.0).min(elapsed + DAY)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn timers_still_wait_after_a_year_of_uptime() {
+        let elapsed = 400 * DAY;
+        let soon = elapsed + Duration::from_secs(1);
+        assert_eq!(timer_offset(Instant(soon.as_micros() as u64), elapsed), soon);
+        assert_eq!(timer_offset(Instant(u64::MAX), elapsed), 401 * DAY);
     }
 }

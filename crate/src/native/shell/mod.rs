@@ -29,6 +29,7 @@ pub use self::handle::{Handle, spawn};
 
 use self::connection::Connection;
 use self::outbox::SendScratch;
+pub(super) use self::sockets::socket_for;
 use crate::disk::{DiskError, FileId};
 use crate::node::{
     Address, At, CallId, CloseReason, Command, ConnId, Effect, EffectKind, EventId, ExitReason, Input, Instant,

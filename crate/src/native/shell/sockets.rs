@@ -1,7 +1,7 @@
 //! Listening, connecting, reading and writing.
 
 use std::io;
-use std::net::{SocketAddr, ToSocketAddrs};
+use std::net::{Ipv6Addr, SocketAddr, ToSocketAddrs};
 use std::pin::pin;
 use std::rc::Rc;
 
@@ -85,7 +85,7 @@ impl<N: Node + 'static> Shell<N> {
                 accepted: matches!(by, OpenedBy::Listener(_)),
             },
         );
-        let peer = Address { host: peer.ip().to_string(), port: peer.port() };
+        let peer = Address { host: peer.ip().to_canonical().to_string(), port: peer.port() };
         core.inputs.push_back(Input::Opened { conn, by, peer });
         self.drain(&mut core);
     }
@@ -204,7 +204,7 @@ impl Writer {
 }
 
 fn bind(address: &Address) -> io::Result<(TcpListener, SocketAddr)> {
-    let mut last = io::Error::new(io::ErrorKind::NotFound, "the name has no address");
+    let mut last = io::Error::new(io::ErrorKind::NotFound, "the host name does not resolve");
     for candidate in (address.host.as_str(), address.port).to_socket_addrs()? {
         match bind_one(candidate) {
             Ok(listener) => {
@@ -217,8 +217,20 @@ fn bind(address: &Address) -> io::Result<(TcpListener, SocketAddr)> {
     Err(last)
 }
 
+/// An unbound socket for `address`, and the address to bind it to. As in Java, a wildcard address serves both IPv4 and IPv6
+/// if the machine has IPv6.
+pub(crate) fn socket_for(address: SocketAddr) -> io::Result<(TcpSocket, SocketAddr)> {
+    if address.ip().is_unspecified()
+        && let Ok(socket) = TcpSocket::new_v6()
+        && socket2::SockRef::from(&socket).set_only_v6(false).is_ok()
+    {
+        return Ok((socket, (Ipv6Addr::UNSPECIFIED, address.port()).into()));
+    }
+    Ok((if address.is_ipv4() { TcpSocket::new_v4()? } else { TcpSocket::new_v6()? }, address))
+}
+
 fn bind_one(address: SocketAddr) -> io::Result<TcpListener> {
-    let socket = if address.is_ipv4() { TcpSocket::new_v4()? } else { TcpSocket::new_v6()? };
+    let (socket, address) = socket_for(address)?;
     // A restarted broker must get its port back although old connections are still in TIME_WAIT.
     socket.set_reuseaddr(true)?;
     socket.bind(address)?;

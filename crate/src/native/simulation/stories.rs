@@ -1,17 +1,17 @@
-//! What befell a cluster that lacked one rule of the protocol, told anew with other numbers for each seed. Chance alone comes
-//! upon them too seldom; with every rule in force they do no harm.
+//! Scripted scenarios that violate a guarantee if one protocol rule is disabled, with random timing for each seed. Purely
+//! random faults rarely produce them. With all rules enabled they must pass.
 
 use crate::node::Rng;
 
 macro_rules! stories {
     ($($name:literal),* $(,)?) => {
-        /// Names, and the ends of experiments' files, in which `<a..b>` stands for one of these numbers.
+        /// Each name with the end of an experiment file, in which `<a..b>` stands for a random number in that range.
         const STORIES: &[(&str, &str)] = &[$(($name, include_str!(concat!("stories/", $name, ".toml")))),*];
     };
 }
 
 stories! {
-    // Each is called like the rule without which it ends badly.
+    // Each is named after the rule that it tests.
     "truncation-by-leader-epoch",
     "fencing-by-leader-epoch",
     "fencing-by-broker-epoch",
@@ -25,26 +25,26 @@ stories! {
     "transaction-verification",
     "last-stable-offset",
     "prepare-before-markers",
-    // In these Kafka 4.3.0 can lose records with all its rules.
+    // In these, Kafka 4.3.0 can lose records although it has every rule.
     "elected-again-unawares",
     "isr-change-forgotten",
 }
 
-/// The name of any of them.
+/// The name of a random scenario.
 pub fn any(rng: &mut Rng) -> &'static str {
     STORIES[rng.below(STORIES.len() as u64) as usize].0
 }
 
-/// With numbers of this generator; nothing if there is no such story.
+/// The scenario with its random numbers filled in; empty if the name is unknown.
 pub fn tell(name: &str, rng: &mut Rng) -> String {
     let mut rest = STORIES.iter().find(|(known, _)| *known == name).map_or("", |(_, story)| story);
-    let mut told = String::new();
+    let mut text = String::new();
     while let Some((before, (range, after))) = rest.split_once('<').and_then(|(a, b)| Some((a, b.split_once('>')?))) {
         let number = range.split_once("..").and_then(|(from, to)| Some((from.parse().ok()?, to.parse().ok()?)));
         let (from, to): (u64, u64) = number.unwrap_or_default();
-        told += before;
-        told += &(from + rng.below(to - from + 1)).to_string();
+        text += before;
+        text += &(from + rng.below(to - from + 1)).to_string();
         rest = after;
     }
-    told + rest
+    text + rest
 }

@@ -1,7 +1,6 @@
-//! The nodes of a running cluster, and what can be done to them by name.
+//! The nodes of a running cluster, and the commands that act on them.
 //!
-//! In: a line, or what became of a process. Out: the lines that answer. A command that takes time is answered when it is
-//! done; others are obeyed meanwhile.
+//! Every command gets one response line. A slow command responds when it is done, and does not block later ones.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -11,22 +10,23 @@ use tokio::sync::mpsc;
 
 use super::layout::{Properties, Roles};
 use crate::experiment::{Party, Role};
+use crate::native::logging;
 use crate::native::nodes::{Life, NodeProcess};
 use crate::native::proxy::Proxies;
 
-const HELP: &str = "kill N, start N, stop N (a controlled shutdown), pause N, continue N, cut N M (they do not hear each \
-                    other any more), heal N M, nodes, help; Ctrl-C ends all";
+const HELP: &str = "kill N, start N, stop N (a controlled shutdown), pause N, continue N, cut N M (block traffic between two \
+                    nodes), heal N M, nodes, help; Ctrl-C stops the cluster";
 
-/// What became of a node's process.
-pub struct Happened {
+/// A node became ready or exited.
+pub struct NodeEvent {
     node: i32,
     life: Life,
 }
 
 pub struct Nodes {
     nodes: BTreeMap<i32, Node>,
-    happened: mpsc::UnboundedSender<Happened>,
-    /// What stands between the nodes, if something does.
+    events: mpsc::UnboundedSender<NodeEvent>,
+    /// With `--links`.
     proxies: Option<Proxies>,
 }
 
@@ -36,10 +36,10 @@ struct Node {
     /// HOST:PORT, while it serves.
     serves_at: Option<String>,
     is_paused: bool,
-    /// The only controller of other nodes, without a disk: they would end on hearing its empty log.
+    /// The only controller, in memory: the other nodes would exit if it came back with an empty log.
     is_irreplaceable: bool,
-    /// Not yet answered.
-    asked: Vec<Verb>,
+    /// Commands that await their response.
+    pending: Vec<Verb>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -63,44 +63,45 @@ impl Verb {
 
 impl Nodes {
     /// None of them runs yet.
-    pub fn new(
+    pub(super) fn new(
         steplog: &Path,
         roles: &Roles,
         properties: &BTreeMap<i32, Properties>,
         memory: bool,
+        log: logging::Options,
         proxies: Option<Proxies>,
-    ) -> (Nodes, mpsc::UnboundedReceiver<Happened>) {
-        let (happened, receiver) = mpsc::unbounded_channel();
+    ) -> (Nodes, mpsc::UnboundedReceiver<NodeEvent>) {
+        let (events, receiver) = mpsc::unbounded_channel();
         let nodes = properties.iter().map(|(id, properties)| {
             let mut arguments = vec![properties.file.clone().into()];
             arguments.extend(memory.then(|| "--memory".into()));
             arguments.extend(properties.cluster_id.iter().map(|id| format!("--cluster-id={id}").into()));
             arguments.extend(proxies.iter().flat_map(|proxies| proxies.arguments(*id)));
             let node = Node {
-                process: NodeProcess::new(steplog.to_owned(), arguments),
+                process: NodeProcess::new(steplog.to_owned(), arguments).with_log(log),
                 is_irreplaceable: memory && roles.len() > 1 && properties.config.voters.keys().eq([id]),
                 roles: roles.get(id).cloned().unwrap_or_default(),
                 serves_at: None,
                 is_paused: false,
-                asked: Vec::new(),
+                pending: Vec::new(),
             };
             (*id, node)
         });
-        (Nodes { nodes: nodes.collect(), happened, proxies }, receiver)
+        (Nodes { nodes: nodes.collect(), events, proxies }, receiver)
     }
 
     /// Starts every node and waits until all serve.
-    pub async fn start_all(&mut self, happened: &mut mpsc::UnboundedReceiver<Happened>) -> Result<(), String> {
+    pub async fn start_all(&mut self, events: &mut mpsc::UnboundedReceiver<NodeEvent>) -> Result<(), String> {
         for (id, node) in &mut self.nodes {
-            node.start(*id, &self.happened).map_err(|error| format!("cannot start node {id}: {error}"))?;
+            node.start(*id, &self.events).map_err(|error| format!("cannot start node {id}: {error}"))?;
         }
         while self.nodes.values().any(|node| node.serves_at.is_none())
-            && let Some(Happened { node: id, life }) = happened.recv().await
+            && let Some(NodeEvent { node: id, life }) = events.recv().await
         {
             if let Life::Ended { how, .. } = &life {
-                return Err(format!("node {id} ended before it served: {how}"));
+                return Err(format!("node {id} exited before it was ready: {how}"));
             }
-            self.take(Happened { node: id, life });
+            self.take(NodeEvent { node: id, life });
         }
         Ok(())
     }
@@ -137,13 +138,13 @@ impl Nodes {
         self.brokers().for_each(|node| node.process.signal(signal));
     }
 
-    /// Obeys one line; gives its answer if it is done already.
+    /// Runs one command, and returns its response if it is already done.
     pub fn handle_command(&mut self, line: &str) -> Option<String> {
         let words: Vec<&str> = line.split_whitespace().collect();
-        let answer = match words.as_slice() {
+        let response = match words.as_slice() {
             [] => return None,
             ["help"] => Ok(Some(HELP.to_owned())),
-            ["nodes"] => Ok(Some(self.told())),
+            ["nodes"] => Ok(Some(self.status())),
             ["cut", one, other] => self.link([one, other], true),
             ["heal", one, other] => self.link([one, other], false),
             [verb, node] => match Verb::ALL.iter().find(|(name, _)| name == verb) {
@@ -152,43 +153,45 @@ impl Nodes {
             },
             _ => Err(unknown(line)),
         };
-        answer.unwrap_or_else(|text| Some(format!("error: {text}")))
+        response.unwrap_or_else(|text| Some(format!("error: {text}")))
     }
 
     /// The node of this name.
     fn find(&mut self, name: &str) -> Result<(i32, &mut Node), String> {
         let ids: Vec<String> = self.nodes.keys().map(i32::to_string).collect();
         let found = name.parse().ok().and_then(|id| Some((id, self.nodes.get_mut(&id)?)));
-        found.ok_or_else(|| format!("there is no node {name}, only {}", ids.join(", ")))
+        found.ok_or_else(|| format!("unknown node {name}; the nodes are {}", ids.join(", ")))
     }
 
     fn link(&mut self, ends: [&str; 2], is_cut: bool) -> Result<Option<String>, String> {
         let [one, other] = [self.find(ends[0])?.0, self.find(ends[1])?.0];
         if one == other {
-            return Err(format!("node {one} always hears itself"));
+            return Err("cut and heal need two different nodes".to_owned());
         }
-        let proxies = self.proxies.as_ref().ok_or("start the cluster with --links to cut and heal them")?;
+        let proxies = self.proxies.as_ref().ok_or("cut and heal need a cluster started with --links")?;
         proxies.silences.set(&[Party::Node(one), Party::Node(other)], false, is_cut);
         Ok(Some(format!("{} {one} {other}", if is_cut { "cut" } else { "healed" })))
     }
 
     fn act(&mut self, verb: Verb, name: &str) -> Result<Option<String>, String> {
-        let happened = self.happened.clone();
+        let events = self.events.clone();
         let (id, node) = self.find(name)?;
         match (verb, node.runs()) {
-            (Verb::Start, runs) if node.is_irreplaceable && (!runs || !node.asked.is_empty()) => {
-                return Err(format!("node {id} is the only controller, and with --memory has forgotten the cluster"));
+            (Verb::Start, runs) if node.is_irreplaceable && (!runs || !node.pending.is_empty()) => {
+                return Err(format!(
+                    "node {id} is the only controller, and cannot restart because --memory lost its metadata"
+                ));
             }
-            (Verb::Start, true) if node.asked.iter().skip(1).any(|asked| *asked == Verb::Start) => {
-                return Err(format!("node {id} is to start already"));
+            (Verb::Start, true) if node.pending.iter().skip(1).any(|pending| *pending == Verb::Start) => {
+                return Err(format!("node {id} is already waiting to start"));
             }
             // It starts as soon as it has ended.
-            (Verb::Start, true) if node.asked.iter().any(|asked| matches!(asked, Verb::Kill | Verb::Stop)) => {}
-            (Verb::Start, true) => return Err(format!("node {id} runs already")),
+            (Verb::Start, true) if node.pending.iter().any(|pending| matches!(pending, Verb::Kill | Verb::Stop)) => {}
+            (Verb::Start, true) => return Err(format!("node {id} is already running")),
             (Verb::Start, false) => {
-                node.start(id, &happened).map_err(|error| format!("cannot start node {id}: {error}"))?;
+                node.start(id, &events).map_err(|error| format!("cannot start node {id}: {error}"))?;
             }
-            (_, false) => return Err(format!("node {id} does not run")),
+            (_, false) => return Err(format!("node {id} is not running")),
             (Verb::Kill, true) => node.process.signal(Signal::KILL),
             (Verb::Stop, true) => node.process.signal(Signal::TERM),
             (Verb::Pause, true) => {
@@ -202,71 +205,71 @@ impl Nodes {
                 return Ok(Some(format!("continued {id}")));
             }
         }
-        node.asked.push(verb);
+        node.pending.push(verb);
         Ok(None)
     }
 
-    /// Every node in a few words.
-    fn told(&self) -> String {
-        let told = self.nodes.iter().map(|(id, node)| {
+    /// The state of every node, on one line.
+    fn status(&self) -> String {
+        let states = self.nodes.iter().map(|(id, node)| {
             let state = match (node.process.pid(), &node.serves_at) {
                 (None, _) => return format!("{id} is down"),
                 (Some(_), _) if node.is_paused => "is paused".to_owned(),
                 (Some(_), Some(address)) => format!("serves at {address}"),
-                (Some(_), None) => "starts".to_owned(),
+                (Some(_), None) => "is starting".to_owned(),
             };
             let pid = node.process.pid().map_or(0, |pid| pid.as_raw_nonzero().get());
             format!("{id} {state}, pid {pid}")
         });
-        told.collect::<Vec<_>>().join("; ")
+        states.collect::<Vec<_>>().join("; ")
     }
 
-    /// Takes what became of a process; gives the answers to whom had asked for it.
-    pub fn take(&mut self, happened: Happened) -> Vec<String> {
-        let Happened { node: id, life } = happened;
+    /// Applies an event, and returns the responses of the commands that it completes.
+    pub fn take(&mut self, event: NodeEvent) -> Vec<String> {
+        let NodeEvent { node: id, life } = event;
         let Some(node) = self.nodes.get_mut(&id) else { return Vec::new() };
         match life {
             Life::Serves(address) => {
-                let answer = format!("ready {id} {address}");
+                let response = format!("ready {id} {address}");
                 node.serves_at = Some(address);
-                let asked = node.asked.len();
-                node.asked.retain(|verb| *verb != Verb::Start);
-                if node.asked.len() < asked { vec![answer] } else { Vec::new() }
+                let pending = node.pending.len();
+                node.pending.retain(|verb| *verb != Verb::Start);
+                if node.pending.len() < pending { vec![response] } else { Vec::new() }
             }
             Life::Ended { how, by_order } => {
                 node.serves_at = None;
                 node.is_paused = false;
-                let asked = std::mem::take(&mut node.asked);
-                if !by_order && !asked.contains(&Verb::Start) {
-                    eprintln!("steplog: node {id} ended by itself: {how}");
+                let pending = std::mem::take(&mut node.pending);
+                if !by_order && !pending.contains(&Verb::Start) {
+                    tracing::error!(target: logging::SERVER, node = id, status = how, "A node exited unexpectedly");
                 }
-                let mut answers = Vec::new();
-                for verb in asked {
-                    answers.push(match verb {
+                let mut responses = Vec::new();
+                for verb in pending {
+                    responses.push(match verb {
                         Verb::Kill => format!("killed {id}"),
                         Verb::Stop => format!("stopped {id}"),
-                        _ if answers.is_empty() => format!("error: node {id} ended before it served: {how}"),
-                        _ => match node.start(id, &self.happened) {
+                        _ if responses.is_empty() => format!("error: node {id} exited before it was ready: {how}"),
+                        _ => match node.start(id, &self.events) {
                             Ok(()) => {
-                                node.asked.push(verb);
+                                node.pending.push(verb);
                                 continue;
                             }
                             Err(error) => format!("error: cannot start node {id}: {error}"),
                         },
                     });
                 }
-                answers
+                responses
             }
         }
     }
 }
 
 impl Node {
-    fn start(&mut self, id: i32, happened: &mpsc::UnboundedSender<Happened>) -> std::io::Result<()> {
-        let happened = happened.clone();
+    fn start(&mut self, id: i32, events: &mpsc::UnboundedSender<NodeEvent>) -> std::io::Result<()> {
+        let events = events.clone();
         self.process.start(move |life| {
-            // It fails only when nobody is left to be told.
-            let _ = happened.send(Happened { node: id, life });
+            // It fails only while the cluster is exiting.
+            let _ = events.send(NodeEvent { node: id, life });
         })
     }
 
@@ -276,5 +279,5 @@ impl Node {
 }
 
 fn unknown(line: &str) -> String {
-    format!("{:?} is no command; there are: {HELP}", line.trim())
+    format!("unknown command {:?}. Commands: {HELP}", line.trim())
 }

@@ -8,13 +8,13 @@ use super::Outcome;
 use crate::broker::ServerConfig;
 use crate::experiment::Role;
 use crate::native::nodes::{HOST, Ports};
-use crate::native::{properties, server_settings};
-use crate::node::Address;
+use crate::native::properties;
+use crate::native::server_settings::{Sources, UnknownKey};
 
 const FIRST_CONTROLLER: i32 = 100;
 
 /// Keys in which the nodes differ, or have to agree.
-const OURS: &[&str] = &[
+const MANAGED_KEYS: &[&str] = &[
     "node.id",
     "broker.id",
     "process.roles",
@@ -46,7 +46,7 @@ pub fn ports(roles: &Roles, first: Option<u16>) -> Result<Ports, Outcome> {
     Ports::hold(&listeners, first).map_err(|(port, error)| {
         let why = match error.kind() {
             io::ErrorKind::AddrInUse => {
-                "the port is in use; choose another --port, or none for any free ones".to_owned()
+                "the port is in use. Choose another --port, or omit it to use free ports.".to_owned()
             }
             _ => error.to_string(),
         };
@@ -62,6 +62,7 @@ fn with_role(roles: &Roles, role: Role) -> impl Iterator<Item = i32> {
 pub struct Properties {
     pub file: PathBuf,
     pub config: ServerConfig,
+    pub(super) unknown_keys: Vec<UnknownKey>,
     /// Of the cluster that the directory held before.
     pub cluster_id: Option<String>,
 }
@@ -74,10 +75,13 @@ pub fn write(
     directory: &Path,
 ) -> Result<BTreeMap<i32, Properties>, Outcome> {
     let keys_set = set.iter().map(|argument| argument.split_once('=').map_or(argument.as_str(), |(key, _)| key).trim());
-    if let Some(key) = keys_set.into_iter().find(|key| OURS.contains(key)) {
-        return Err(Outcome::Wrong(format!(
-            "--set {key}: every node has its own here; --port, --directory and --controllers have a say in it"
-        )));
+    if let Some(key) = keys_set.into_iter().find(|key| MANAGED_KEYS.contains(key)) {
+        let instead = match key {
+            _ if key.contains("log.dir") => "Use --directory instead.",
+            _ if key.ends_with("listeners") => "Use --port instead, or run each node with `steplog broker`.",
+            _ => "Use N and --controllers to choose the nodes.",
+        };
+        return Err(Outcome::Wrong(format!("--set: {key} is set per node. {instead}")));
     }
     let failed = |path: &Path, error: io::Error| Outcome::Failed(format!("cannot write {}: {error}", path.display()));
     let directory = std::path::absolute(directory).map_err(|error| failed(directory, error))?;
@@ -87,8 +91,8 @@ pub fn write(
     {
         let controllers: Vec<String> = controllers.iter().map(i32::to_string).collect();
         return Err(Outcome::Wrong(format!(
-            "{} holds a cluster whose controllers are {}, and what they know of its topics would be lost; start it as \
-             before, or choose another --directory",
+            "{} holds a cluster with controllers {}. Changing them would lose its metadata. Use the same controllers as \
+             before, or choose another --directory.",
             directory.display(),
             controllers.join(", ")
         )));
@@ -98,12 +102,14 @@ pub fn write(
         keys.insert("log.dirs".to_owned(), directory.join(format!("node-{id}")).display().to_string());
         let ours = keys.iter().map(|(key, value)| format!("{key}={value}"));
         let arguments: Vec<String> = ours.chain(set.iter().cloned()).collect();
-        let config = server_settings::load(None, &arguments).map_err(|error| Outcome::Wrong(error.to_string()))?;
+        let (config, unknown_keys) = Sources { set: &arguments, ..Sources::default() }
+            .load()
+            .map_err(|error| Outcome::Wrong(error.to_string()))?;
         let set = set.iter().filter_map(|argument| argument.split_once('='));
         keys.extend(set.map(|(key, value)| (key.trim().to_owned(), value.to_owned())));
         let file = directory.join(format!("node-{id}.properties"));
         std::fs::write(&file, properties::write(&keys)).map_err(|error| failed(&file, error))?;
-        Ok((*id, Properties { file, config, cluster_id: cluster_id.clone() }))
+        Ok((*id, Properties { file, config, unknown_keys, cluster_id: cluster_id.clone() }))
     });
     written.collect()
 }
@@ -121,10 +127,7 @@ fn held(directory: &Path) -> Option<(String, Vec<i32>)> {
 }
 
 fn keys(roles: &Roles, ports: &Ports, id: i32) -> BTreeMap<String, String> {
-    let address = |id, role| {
-        let Address { host, port } = ports.address(id, role);
-        format!("{host}:{port}")
-    };
+    let address = |id, role| ports.address(id, role);
     let own = roles.get(&id).into_iter().flatten().map(|role| match role {
         Role::Broker => ("broker", format!("PLAINTEXT://{}", address(id, Role::Broker))),
         Role::Controller => ("controller", format!("CONTROLLER://{}", address(id, Role::Controller))),
@@ -139,7 +142,7 @@ fn keys(roles: &Roles, ports: &Ports, id: i32) -> BTreeMap<String, String> {
         ("controller.quorum.voters", voters.collect::<Vec<_>>().join(",")),
         ("group.initial.rebalance.delay.ms", "0".to_owned()),
     ];
-    // Kafka's own topics want three brokers.
+    // The internal topics default to three replicas.
     let brokers = with_role(roles, Role::Broker).count();
     if brokers < 3 {
         keys.extend([

@@ -1,7 +1,7 @@
 //! `steplog cluster`: brokers and controllers as child processes, and commands that make them fail.
 //!
-//! stdout gets one line, `ready HOST:PORT,…`, once all of them serve, then one for each command that came on stdin;
-//! stderr what went wrong. However this process ends, its nodes end with it.
+//! stdout gets one line, `ready HOST:PORT,…`, once all of them serve, then one line for each command on stdin. The
+//! nodes log to stderr, and always exit with this process.
 
 mod commands;
 mod layout;
@@ -10,15 +10,15 @@ use std::io::BufRead;
 use std::path::PathBuf;
 
 use rustix::process::Signal;
-use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::mpsc;
 
-use self::commands::{Happened, Nodes};
-use super::{Outcome, broker, print, topics};
+use self::commands::{NodeEvent, Nodes};
+use super::signals::StopSignals;
+use super::{Outcome, print, topics};
 use crate::disk::DiskError;
-use crate::native::file_disk;
 use crate::native::nodes::TemporaryDirectory;
 use crate::native::proxy::Proxies;
+use crate::native::{file_disk, logging};
 use crate::node::NewTopic;
 
 /// Nodes that have not ended by then are killed.
@@ -27,41 +27,42 @@ const END_WITHIN: std::time::Duration = std::time::Duration::from_secs(30);
 /// More replicas than this are rarely wanted, and Kafka's own topics have as many.
 const REPLICAS: i16 = 3;
 
-/// Run several nodes as processes of their own, until a signal ends them. Commands on stdin make them fail: `help` tells
-/// which there are.
+/// Run a local cluster, one process per node. Type `help` on stdin for commands that kill, pause and restart nodes.
 #[derive(Debug, clap::Args)]
 pub struct Arguments {
-    /// How many brokers; their ids are 1, 2, ….
+    /// The number of brokers. Their ids start at 1.
     #[arg(value_name = "N", value_parser = clap::value_parser!(u16).range(1..=99))]
     brokers: u16,
-    /// So many controllers beside them, with the ids 100, 101, …. Without it every broker is a controller too.
+    /// Run this many dedicated controllers, with ids from 100 [default: every broker is also a controller]
     #[arg(long, value_name = "M", value_parser = clap::value_parser!(u16).range(1..=99))]
     controllers: Option<u16>,
-    /// Set one key of every node's server.properties.
-    #[arg(long = "set", value_name = "KEY=VALUE")]
+    /// Set a configuration key on every node.
+    #[arg(long = "set", visible_alias = "override", value_name = "KEY=VALUE")]
     set: Vec<String>,
-    /// Keep everything in memory; a node that is killed comes back empty.
+    /// Keep all data in memory. A restarted node is empty.
     #[arg(long)]
     memory: bool,
-    /// Create this topic if it does not exist, with a replica on every broker, or on three if there are more.
+    /// Create this topic if it does not exist. REPLICAS defaults to the number of brokers, at most 3.
     #[arg(long = "topic", value_name = topics::FORM, value_parser = topics::parse)]
     topics: Vec<NewTopic>,
-    /// Where each node has its directory and its server.properties, to be started over again. Without it a temporary one.
+    /// Keep each node's data and server.properties here across restarts [default: a temporary directory]
     #[arg(long, value_name = "DIR")]
     directory: Option<PathBuf>,
-    /// Lead what the nodes tell each other through this process, so that `cut 1 3` can silence two of them. It costs
-    /// throughput.
+    /// Proxy traffic between nodes, which enables `cut` and `heal`. This reduces throughput.
     #[arg(long)]
     links: bool,
-    /// The first broker's port; the others' follow, then the controllers'. Without it, or with 0, any free ones.
+    /// The first broker's port. The other brokers and then the controllers use the next ones [default: free ports]
     #[arg(long, value_name = "PORT")]
     port: Option<u16>,
+    #[command(flatten)]
+    log: logging::Options,
 }
 
 pub fn execute(arguments: Arguments) -> Outcome {
+    arguments.log.install();
     let runtime = match tokio::runtime::Builder::new_current_thread().enable_all().build() {
         Ok(runtime) => runtime,
-        Err(error) => return Outcome::Failed(format!("cannot start: {error}")),
+        Err(error) => return Outcome::Failed(format!("cannot start the runtime: {error}")),
     };
     let outcome = tokio::task::LocalSet::new().block_on(&runtime, start_and_run(arguments));
     // A topic that is still being created must not delay the end.
@@ -70,7 +71,7 @@ pub fn execute(arguments: Arguments) -> Outcome {
 }
 
 async fn start_and_run(arguments: Arguments) -> Outcome {
-    let Arguments { brokers, controllers, set, memory, mut topics, directory, links, port } = arguments;
+    let Arguments { brokers, controllers, set, memory, mut topics, directory, links, port, log } = arguments;
     for topic in topics.iter_mut().filter(|topic| topic.replication_factor == topics::DEFAULT_REPLICAS) {
         topic.replication_factor = i16::try_from(brokers).unwrap_or(REPLICAS).min(REPLICAS);
     }
@@ -82,7 +83,9 @@ async fn start_and_run(arguments: Arguments) -> Outcome {
     let _lock = match file_disk::lock(&directory) {
         Ok(lock) => lock,
         Err(DiskError::Locked { path }) => {
-            return Outcome::Failed(format!("another cluster is using {path}; end it, or choose another --directory"));
+            return Outcome::Failed(format!(
+                "another cluster is using {path}. Stop it, or choose another --directory."
+            ));
         }
         Err(error) => return Outcome::Failed(format!("cannot use --directory {error}")),
     };
@@ -97,39 +100,42 @@ async fn start_and_run(arguments: Arguments) -> Outcome {
         Err(outcome) => return outcome,
     };
     if let Some((_, first)) = properties.first_key_value() {
-        broker::tell_without_effect(&first.config);
+        logging::warn_about_ignored_keys(&first.config, &first.unknown_keys);
+    }
+    if temporary.is_some() && !memory {
+        tracing::info!(target: logging::SERVER, "Using a temporary directory that is deleted on exit; --directory keeps the data");
     }
     let steplog = match std::env::current_exe() {
         Ok(steplog) => steplog,
-        Err(error) => return Outcome::Failed(format!("cannot find the program itself: {error}")),
+        Err(error) => return Outcome::Failed(format!("cannot find the steplog executable: {error}")),
     };
-    let mut signals = match until_signalled() {
+    let mut signals = match StopSignals::install() {
         Ok(signals) => signals,
-        Err(error) => return Outcome::Failed(format!("cannot wait for signals: {error}")),
+        Err(message) => return Outcome::Failed(message),
     };
     let mut proxies = None;
     if links {
         match Proxies::between_nodes(&roles, |id, role| ports.address(id, role)).await {
             Ok(between) => proxies = Some(between),
-            Err(error) => return Outcome::Failed(format!("cannot listen between the nodes: {error}")),
+            Err(error) => return Outcome::Failed(format!("cannot start the proxies for --links: {error}")),
         }
     }
-    let (mut nodes, mut happened) = Nodes::new(&steplog, &roles, &properties, memory, proxies);
+    let (mut nodes, mut events) = Nodes::new(&steplog, &roles, &properties, memory, log, proxies);
     let outcome = tokio::select! {
-        Err(text) = run(&mut nodes, &mut happened, topics) => Outcome::Failed(text),
-        Some(()) = signals.recv() => Outcome::Success,
+        Err(text) = run(&mut nodes, &mut events, topics) => Outcome::Failed(text),
+        _ = signals.next() => Outcome::Success,
     };
-    end(&mut nodes, &mut happened, &mut signals).await;
+    end(&mut nodes, &mut events, &mut signals).await;
     outcome
 }
 
-/// Starts all nodes and obeys commands, for ever unless a node does not come up.
+/// Starts all nodes and handles commands. Returns only if a node fails to start.
 async fn run(
     nodes: &mut Nodes,
-    happened: &mut mpsc::UnboundedReceiver<Happened>,
+    events: &mut mpsc::UnboundedReceiver<NodeEvent>,
     topics: Vec<NewTopic>,
 ) -> Result<std::convert::Infallible, String> {
-    nodes.start_all(happened).await?;
+    nodes.start_all(events).await?;
     let bootstrap = nodes.bootstrap();
     if !topics.is_empty() {
         topics::create(bootstrap.clone(), topics).await.map_err(|text| format!("--topic: {text}"))?;
@@ -137,61 +143,47 @@ async fn run(
     print(&format!("ready {bootstrap}\n"));
     let mut lines = lines_of_stdin();
     loop {
-        let answers = tokio::select! {
+        let responses = tokio::select! {
             Some(line) = lines.recv() => nodes.handle_command(&line).into_iter().collect(),
-            Some(what) = happened.recv() => nodes.take(what),
+            Some(what) = events.recv() => nodes.take(what),
         };
-        answers.iter().for_each(|answer| print(&format!("{answer}\n")));
+        responses.iter().for_each(|response| print(&format!("{response}\n")));
     }
 }
 
-/// Asks every node to end in order, and waits until they have, or somebody is out of patience.
-async fn end(
-    nodes: &mut Nodes,
-    happened: &mut mpsc::UnboundedReceiver<Happened>,
-    signals: &mut mpsc::UnboundedReceiver<()>,
-) {
+/// Shuts every node down cleanly. Kills the rest after a timeout or another signal.
+async fn end(nodes: &mut Nodes, events: &mut mpsc::UnboundedReceiver<NodeEvent>, signals: &mut StopSignals) {
     nodes.signal_all(Signal::CONT);
     let all_ended = async {
-        // Controllers of their own go last: a broker asks them whether it may go, and who takes its partitions.
+        // Dedicated controllers stop last, because a controlled shutdown needs them.
         nodes.signal_brokers(Signal::TERM);
-        let mut is_decided = true;
+        let mut has_quorum = true;
         while nodes.any_broker_runs() {
-            // Who is left cannot give its leaderships away any more, and shall not wait until somebody decides that.
-            if is_decided && !nodes.has_quorum() {
-                is_decided = false;
+            // Without a quorum no leadership can move, so a second signal ends the wait.
+            if has_quorum && !nodes.has_quorum() {
+                has_quorum = false;
                 nodes.signal_brokers(Signal::INT);
             }
-            if let Some(what) = happened.recv().await {
+            if let Some(what) = events.recv().await {
                 nodes.take(what);
             }
         }
         nodes.signal_all(Signal::TERM);
         while nodes.any_runs()
-            && let Some(what) = happened.recv().await
+            && let Some(what) = events.recv().await
         {
             nodes.take(what);
         }
     };
     tokio::select! {
         () = all_ended => {}
-        Some(()) = signals.recv() => {}
+        _ = signals.next() => {}
         () = tokio::time::sleep(END_WITHIN) => {}
     }
     nodes.signal_all(Signal::KILL);
 }
 
-/// A message for each signal that asks for the end.
-fn until_signalled() -> std::io::Result<mpsc::UnboundedReceiver<()>> {
-    let (sender, receiver) = mpsc::unbounded_channel();
-    for kind in [SignalKind::interrupt(), SignalKind::terminate(), SignalKind::hangup()] {
-        let (mut signals, sender) = (signal(kind)?, sender.clone());
-        tokio::task::spawn_local(async move { while signals.recv().await.is_some() && sender.send(()).is_ok() {} });
-    }
-    Ok(receiver)
-}
-
-/// On a thread of its own: reading stdin cannot be given up. Its end ends nothing.
+/// Reads on a thread, because a read of stdin cannot be cancelled. The cluster keeps running after end of input.
 fn lines_of_stdin() -> mpsc::UnboundedReceiver<String> {
     let (sender, receiver) = mpsc::unbounded_channel();
     std::thread::spawn(move || {

@@ -1,0 +1,206 @@
+//! Bytes from pasted hexadecimal: plain digits, byte lists and string literals from source code, and dumps with columns.
+
+use std::iter::once;
+
+/// `*` in a dump may not expand to more than Kafka's default request limit.
+const BYTES_MAX: usize = crate::wire::frame::FRAME_BYTES_MAX as usize;
+
+/// Hexadecimal digits, grouped in any way, or a byte list or string literal. Errors count bytes from 0.
+pub(super) fn parse_plain(text: &str) -> Result<Vec<u8>, String> {
+    if text.contains("\\x") {
+        return parse_string_literal(text);
+    }
+    let text = without_comments(text);
+    let list =
+        [('{', '}'), ('[', ']')].into_iter().find_map(|(open, close)| text.rsplit_once(open)?.1.split_once(close));
+    let list = list.map_or(text.as_str(), |(inside, _)| inside).replace("(byte)", "");
+    let list = list.trim().trim_matches(['"', '\'']);
+    let mut bytes = Vec::new();
+    if !list.contains([',', ':', '-', 'x', 'X']) {
+        return push_digits(&mut bytes, list).map(|()| bytes);
+    }
+    for item in list.split(|c: char| c.is_whitespace() || ",:-".contains(c)).filter(|item| !item.is_empty()) {
+        match item.strip_prefix("0x").or_else(|| item.strip_prefix("0X")) {
+            Some(digit) if digit.len() == 1 => push_digits(&mut bytes, &format!("0{digit}"))?,
+            digits => push_digits(&mut bytes, digits.unwrap_or(item))?,
+        }
+    }
+    Ok(bytes)
+}
+
+fn push_digits(bytes: &mut Vec<u8>, digits: &str) -> Result<(), String> {
+    let mut high = None;
+    for digit in digits.chars().filter(|digit| !digit.is_whitespace()) {
+        let Some(value) = digit.to_digit(16) else {
+            return Err(format!("byte {}: `{}` is not a hexadecimal digit", bytes.len(), digit.escape_debug()));
+        };
+        match high.take() {
+            None => high = Some(value),
+            Some(high) => bytes.push((high << 4 | value) as u8),
+        }
+    }
+    high.map_or(Ok(()), |_| Err(format!("byte {} has one hexadecimal digit, but needs two", bytes.len())))
+}
+
+fn without_comments(text: &str) -> String {
+    let mut parts = text.split("/*");
+    let first = parts.next().unwrap_or_default();
+    let rest = parts.map(|part| part.rsplit_once("*/").map_or("", |(_, after)| after));
+    let code: String = once(first).chain(rest).collect();
+    code.lines().map(|line| line.split("//").next().unwrap_or_default()).collect::<Vec<_>>().join("\n")
+}
+
+/// `\x00\x12`, bare or in the string literals of C and Python. In a literal, other characters stand for themselves.
+fn parse_string_literal(text: &str) -> Result<Vec<u8>, String> {
+    let is_quoted = !text.trim_start().starts_with('\\');
+    let mut quote = None;
+    let mut bytes = Vec::new();
+    let mut rest = text.chars();
+    while let Some(c) = rest.next() {
+        match c {
+            '"' | '\'' if is_quoted && quote.is_none_or(|quote| quote == c) => quote = quote.xor(Some(c)),
+            _ if is_quoted && quote.is_none() => {}
+            '\n' | '\r' => {}
+            ' ' | '\t' if !is_quoted && rest.as_str().trim_start().chars().next().is_none_or(|next| next == '\\') => {}
+            '\\' => match rest.next() {
+                Some('x') => push_digits(&mut bytes, &rest.by_ref().take(2).collect::<String>())?,
+                Some('n') => bytes.push(b'\n'),
+                Some('r') => bytes.push(b'\r'),
+                Some('t') => bytes.push(b'\t'),
+                Some(c @ ('\\' | '"' | '\'')) => bytes.push(c as u8),
+                Some('\n' | '\r') => {}
+                _ => return Err(format!("byte {}: unsupported escape; write it as \\x and two digits", bytes.len())),
+            },
+            _ => bytes.extend(c.encode_utf8(&mut [0; 4]).bytes()),
+        }
+    }
+    Ok(bytes)
+}
+
+/// One line of a dump.
+struct Row<'a> {
+    number: usize,
+    offset: &'a str,
+    bytes: Vec<u8>,
+    /// The previous row was followed by `*`: it repeats up to this offset.
+    follows_repeat: bool,
+}
+
+/// The bytes of a dump whose lines start with an offset. `None` if the text is not such a dump.
+pub(super) fn parse_dump(text: &str) -> Option<Result<Vec<u8>, String>> {
+    let lines = (1..).zip(text.lines().map(str::trim)).filter(|(_, line)| !line.is_empty());
+    // A prompt, or tcpdump's summary of the packet, may come first.
+    let mut lines = lines.skip_while(|(_, line)| split_offset(line).is_none() && parse_plain(line).is_err()).peekable();
+    let (offset, has_colon, rest) = split_offset(lines.peek()?.1)?;
+    let width = rest.split_whitespace().next()?.len();
+    // `od -x` and plain `hexdump` print little-endian words.
+    let is_swapped = !has_colon && width == 4 && matches!(offset.len(), 6 | 7);
+    if !has_colon && width == 6 && offset == "0000000" {
+        return Some(Err("this is an octal dump; use `od -A x -t x1`".to_owned()));
+    }
+    if !(has_colon || is_swapped || width == 2) {
+        return None;
+    }
+    let mut rows = Vec::new();
+    let mut follows_repeat = false;
+    for (number, line) in lines {
+        if line == "*" {
+            follows_repeat = true;
+        } else if let Some((offset, _, rest)) = split_offset(line) {
+            let Some(bytes) = row_bytes(rest, is_swapped) else {
+                return Some(Err(format!("line {number}: expected hexadecimal bytes after the offset")));
+            };
+            rows.push(Row { number, offset, bytes, follows_repeat: std::mem::take(&mut follows_repeat) });
+        } else if !is_tcpdump_remark(line) {
+            return Some(Err(format!("line {number}: expected an offset at the start of the line")));
+        }
+    }
+    // With nothing to confirm it, a number other than zero is more likely the first field.
+    if rows.len() == 1 && !has_colon && offset.contains(|digit| digit != '0') && parse_plain(rest).is_ok() {
+        return None;
+    }
+    Some(
+        join(&rows, 16, is_swapped)
+            .or_else(|error| join(&rows, 8, is_swapped).or_else(|_| join(&rows, 10, is_swapped)).map_err(|_| error)),
+    )
+}
+
+/// The summary of a packet, or the statistics at the end.
+fn is_tcpdump_remark(line: &str) -> bool {
+    line.contains(" > ") || line.contains(" packet")
+}
+
+/// The digits of the offset, whether a colon follows them, and the rest of the line.
+fn split_offset(line: &str) -> Option<(&str, bool, &str)> {
+    let (first, rest) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
+    let (first, has_colon) = first.strip_suffix(':').map_or((first, false), |first| (first, true));
+    let digits = first.strip_prefix("0x").filter(|_| has_colon).unwrap_or(first);
+    ((4..=16).contains(&digits.len()) && is_hex(digits)).then_some((digits, has_colon, rest))
+}
+
+fn is_hex(word: &str) -> bool {
+    word.bytes().all(|digit| digit.is_ascii_hexdigit())
+}
+
+/// The bytes of a row without its text column, which can itself look like hexadecimal.
+fn row_bytes(mut rest: &str, is_swapped: bool) -> Option<Vec<u8>> {
+    let mut bytes = Vec::new();
+    loop {
+        let next = rest.trim_start();
+        let has_gap = rest.len() - next.len() > 1 || rest.starts_with('\t');
+        let (word, after) = next.split_at(next.find(char::is_whitespace).unwrap_or(next.len()));
+        let is_group = word.len().is_multiple_of(2) && is_hex(word);
+        let column = text_column(next);
+        if next.is_empty() || (has_gap && column == printable(&bytes)) {
+            return Some(bytes);
+        }
+        if !is_group {
+            return (has_gap && column.chars().count() <= bytes.len()).then_some(bytes);
+        }
+        let start = bytes.len();
+        push_digits(&mut bytes, word).ok()?;
+        if is_swapped {
+            bytes[start..].reverse();
+        }
+        rest = after;
+    }
+}
+
+/// Without the delimiters of hexdump and od, and without spaces, which Wireshark also uses as padding.
+fn text_column(text: &str) -> String {
+    let inside = |(open, close): (char, char)| text.strip_prefix(open)?.strip_suffix(close);
+    [('|', '|'), ('>', '<')].into_iter().find_map(inside).unwrap_or(text).replace(' ', "")
+}
+
+fn printable(bytes: &[u8]) -> String {
+    let shown = bytes.iter().filter(|byte| **byte != b' ');
+    shown.map(|byte| if byte.is_ascii_graphic() { char::from(*byte) } else { '.' }).collect()
+}
+
+/// Joins the rows, checking that their offsets, read in `radix`, count the bytes before them.
+fn join(rows: &[Row<'_>], radix: u32, is_swapped: bool) -> Result<Vec<u8>, String> {
+    let mut bytes = Vec::new();
+    let mut previous: &[u8] = &[];
+    let mut start = None;
+    for row in rows {
+        let mismatch = || format!("line {}: the offset {} does not match the bytes before it", row.number, row.offset);
+        let offset = usize::from_str_radix(row.offset, radix).map_err(|_| mismatch())?;
+        let position = offset.checked_sub(*start.get_or_insert(offset)).ok_or_else(mismatch)?;
+        if position == 0 && !bytes.is_empty() {
+            return Err(format!("line {}: a second packet starts here; decode one at a time", row.number));
+        }
+        while row.follows_repeat && !previous.is_empty() && bytes.len() < position && position <= BYTES_MAX {
+            bytes.extend_from_slice(previous);
+        }
+        // The last word of an odd number of bytes is padded.
+        if is_swapped && row.bytes.is_empty() && bytes.len().checked_sub(1) == Some(position) {
+            bytes.pop();
+        }
+        if bytes.len() != position {
+            return Err(mismatch());
+        }
+        bytes.extend_from_slice(&row.bytes);
+        previous = &row.bytes;
+    }
+    Ok(bytes)
+}

@@ -1,0 +1,138 @@
+//! Chooses between the ways to read pasted text as a frame: with or without an offset column, packet headers and a length prefix.
+
+use bytes::Bytes;
+
+use super::{hex, packet};
+use crate::wire::frame::FrameSplitter;
+use crate::wire::tree::{self, Tree};
+use crate::wire::{ApiKey, WireError};
+
+/// Every frame has at least a correlation id.
+const FRAME_BYTES_MIN: usize = 4;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
+pub(super) enum LengthPrefix {
+    Auto,
+    Yes,
+    No,
+}
+
+/// One interpretation of the input.
+pub(super) struct Reading {
+    /// Without the length prefix.
+    pub frame: Bytes,
+    pub tree: Tree,
+    pub error: Option<WireError>,
+    has_offsets: bool,
+    packet_header_bytes: usize,
+    has_prefix: bool,
+    later_frames: usize,
+}
+
+impl Reading {
+    /// The bytes of the frame after its last field.
+    fn trailing_bytes(&self) -> usize {
+        let end = self.tree.nodes.iter().map(|node| node.end as usize).max().unwrap_or_default();
+        self.frame.len().saturating_sub(end)
+    }
+
+    /// Lower is better. Among valid readings the most literal one wins. Among invalid ones, the one that recognized the most
+    /// structure has the most useful error.
+    fn rank(&self) -> (u8, i8) {
+        let skipped = i8::from(self.has_offsets) + i8::from(self.packet_header_bytes > 0) + i8::from(self.has_prefix);
+        match (&self.error, self.trailing_bytes()) {
+            (None, 0) => (0, skipped),
+            (None, _) => (1, skipped),
+            (Some(_), _) => (2, -skipped),
+        }
+    }
+
+    /// What the user should know about this choice, given the other valid readings.
+    fn remarks(&self, others: &[Reading]) -> Vec<String> {
+        let mut remarks = Vec::new();
+        if others.iter().any(|other| other.has_offsets != self.has_offsets) {
+            let (used, other) = if self.has_offsets { ("offsets", "data") } else { ("data", "offsets") };
+            remarks.push(format!("read the first column as {used}; the input also parses with it as {other}"));
+        }
+        if self.packet_header_bytes > 0 {
+            remarks.push(format!("skipped {} bytes of packet headers", self.packet_header_bytes));
+        }
+        let is_ambiguous = others.iter().any(|other| other.has_prefix != self.has_prefix);
+        let prefix = match (self.has_prefix, is_ambiguous) {
+            (true, true) => Some("skipped the 4-byte length prefix; the input also parses with --length-prefix no"),
+            (true, false) => Some("skipped the 4-byte length prefix"),
+            (false, true) => Some("assumed no length prefix; the input also parses with --length-prefix yes"),
+            (false, false) => None,
+        };
+        remarks.extend(prefix.map(str::to_owned));
+        if self.later_frames > 0 {
+            remarks.push(format!("decoded the first of {} frames", self.later_frames + 1));
+        }
+        if let (None, left @ 1..) = (&self.error, self.trailing_bytes()) {
+            let end = self.frame.len() - left;
+            remarks
+                .push(format!("the body ends at byte {end}; {left} bytes after it are ignored, as Kafka ignores them"));
+        }
+        remarks
+    }
+}
+
+/// The best reading of `text`, with remarks for stderr. `response` is the API and version of a response.
+pub(super) fn choose(
+    text: &str,
+    response: Option<(ApiKey, i16)>,
+    prefix: LengthPrefix,
+) -> Result<(Reading, Vec<String>), String> {
+    let inputs = match (hex::parse_plain(text), hex::parse_dump(text)) {
+        (Ok(plain), Some(Ok(dump))) => vec![(plain, false), (dump, true)],
+        (_, Some(Ok(dump))) => vec![(dump, true)],
+        (Ok(plain), None) => vec![(plain, false)],
+        // A damaged dump must not be misread as data, so only an exact parse counts.
+        (Ok(plain), Some(Err(error))) => {
+            let exact =
+                readings(plain.into(), false, response, prefix).into_iter().find(|reading| reading.rank().0 == 0);
+            let reading = exact.ok_or(error)?;
+            let remarks = reading.remarks(&[]);
+            return Ok((reading, remarks));
+        }
+        (Err(_), Some(Err(error))) | (Err(error), None) => return Err(error),
+    };
+    if inputs.iter().all(|(bytes, _)| bytes.is_empty()) {
+        return Err("the input contains no bytes".to_owned());
+    }
+    let all = inputs.into_iter().flat_map(|(bytes, has_offsets)| readings(bytes.into(), has_offsets, response, prefix));
+    let mut all: Vec<Reading> = all.collect();
+    all.sort_by_key(Reading::rank);
+    let mut all = all.into_iter();
+    let best = all.next().ok_or("--length-prefix yes: the first 4 bytes do not match the length of the rest")?;
+    let remarks = best.remarks(&all.filter(|other| other.error.is_none()).collect::<Vec<_>>());
+    Ok((best, remarks))
+}
+
+fn readings(bytes: Bytes, has_offsets: bool, response: Option<(ApiKey, i16)>, prefix: LengthPrefix) -> Vec<Reading> {
+    let mut readings = Vec::new();
+    let payload = packet::tcp_payload(&bytes).map(|range| (range.start, bytes.slice(range)));
+    for (packet_header_bytes, bytes) in [(0, bytes)].into_iter().chain(payload) {
+        let prefixed = split_frames(&bytes).filter(|_| prefix != LengthPrefix::No);
+        let bare = (prefix != LengthPrefix::Yes).then_some((bytes, 0));
+        for (has_prefix, candidate) in [(false, bare), (true, prefixed)] {
+            let Some((frame, later_frames)) = candidate else { continue };
+            let (tree, error) = match response {
+                Some((key, version)) => tree::response(&frame, key, version),
+                None => tree::request(&frame),
+            };
+            readings.push(Reading { frame, tree, error, has_offsets, packet_header_bytes, has_prefix, later_frames });
+        }
+    }
+    readings
+}
+
+/// The first frame and the number of later ones, if the bytes are whole frames with length prefixes.
+fn split_frames(bytes: &Bytes) -> Option<(Bytes, usize)> {
+    let mut splitter = FrameSplitter::new(i32::MAX);
+    splitter.push(bytes.clone());
+    let next = || splitter.next_frame().ok().flatten().map(|frame| (frame.len() >= FRAME_BYTES_MIN).then_some(frame));
+    let frames: Vec<Bytes> = std::iter::from_fn(next).collect::<Option<_>>()?;
+    let first = frames.first().filter(|_| splitter.buffered() == 0)?;
+    Some((first.clone(), frames.len() - 1))
+}

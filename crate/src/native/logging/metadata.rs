@@ -1,0 +1,66 @@
+//! Log lines for changes in the cluster's metadata: fenced brokers, and dynamic keys without effect.
+
+use std::collections::BTreeMap;
+
+use tracing::{info, warn};
+
+use super::{CONFIG, CONTROLLER};
+use crate::config::{BROKER_KEYS, GROUP_KEYS, TOPIC_KEYS};
+use crate::metadata::{BROKER_RESOURCE, GROUP_RESOURCE, MetadataImage, TOPIC_RESOURCE};
+
+/// Kafka applies these at once. Here they are read only from the static configuration.
+const STATIC_ONLY: [&str; 2] = ["listeners", "listener.security.protocol.map"];
+
+/// The metadata as of the previous inspection.
+#[derive(Debug, Default)]
+pub(super) struct MetadataLog {
+    end_offset: i64,
+    is_fenced: BTreeMap<i32, bool>,
+    configs: BTreeMap<(i8, String), BTreeMap<String, String>>,
+}
+
+impl MetadataLog {
+    pub fn log_changes(&mut self, image: &MetadataImage, is_active_controller: bool) {
+        if std::mem::replace(&mut self.end_offset, image.end_offset) == image.end_offset {
+            return;
+        }
+        for (&broker, registration) in &image.brokers {
+            let was_fenced = self.is_fenced.insert(broker, registration.fenced);
+            match (was_fenced, registration.fenced) {
+                (Some(false), true) if is_active_controller => info!(target: CONTROLLER, broker, "Fenced a broker"),
+                (Some(true), false) if is_active_controller => info!(target: CONTROLLER, broker, "Unfenced a broker"),
+                _ => {}
+            }
+        }
+        if self.configs != image.configs {
+            self.warn_about_new_keys(image);
+            self.configs.clone_from(&image.configs);
+        }
+    }
+
+    /// One line per key, however many resources set it.
+    fn warn_about_new_keys(&self, image: &MetadataImage) {
+        let mut ignored: BTreeMap<(&str, &str), Vec<&str>> = BTreeMap::new();
+        for (resource @ (kind, name), configs) in &image.configs {
+            let (label, table) = match *kind {
+                // The broker sets the keys of its internal topics.
+                TOPIC_RESOURCE if !super::notes::is_internal(name) => ("topic", TOPIC_KEYS),
+                BROKER_RESOURCE => ("broker", BROKER_KEYS),
+                GROUP_RESOURCE => ("group", GROUP_KEYS),
+                _ => continue,
+            };
+            let before = self.configs.get(resource);
+            for (key, value) in configs {
+                if before.and_then(|before| before.get(key)) != Some(value)
+                    && (STATIC_ONLY.contains(&key.as_str()) || !table.find(key).is_some_and(|key| key.is_acted_on()))
+                {
+                    ignored.entry((label, key)).or_default().push(if name.is_empty() { "<default>" } else { name });
+                }
+            }
+        }
+        for ((label, key), names) in ignored {
+            let (name, others) = (names.first().copied(), Some(names.len() - 1).filter(|count| *count > 0));
+            warn!(target: CONFIG, key, name, others, "This {label} configuration key is stored but has no effect in steplog");
+        }
+    }
+}

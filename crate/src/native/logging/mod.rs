@@ -1,0 +1,129 @@
+//! The server's log: `tracing` events on stderr.
+//!
+//! The core does no logging. [`LoggedServer`] wraps it and derives log lines from its inputs, effects and metadata.
+//!
+//! Text that a client or a file supplies goes into a `&str` field, never into the message: both formats quote and escape
+//! fields.
+
+mod framing;
+mod metadata;
+mod notes;
+mod progress;
+mod requests;
+mod server;
+mod throttle;
+mod writer;
+
+use std::ffi::OsString;
+
+use clap::ValueEnum;
+use tracing::level_filters::LevelFilter;
+use tracing::warn;
+use tracing_subscriber::filter::Targets;
+use tracing_subscriber::prelude::*;
+
+pub(super) use self::server::LoggedServer;
+pub(super) use self::writer::flush;
+use super::server_settings::UnknownKey;
+use crate::config::ServerConfig;
+
+// The targets that `RUST_LOG` selects.
+pub(super) const SERVER: &str = "steplog::server";
+const CONFIG: &str = "steplog::config";
+const CONTROLLER: &str = "steplog::controller";
+const REPLICATION: &str = "steplog::replication";
+const STORAGE: &str = "steplog::storage";
+const GROUP: &str = "steplog::group";
+const TRANSACTION: &str = "steplog::transaction";
+const NETWORK: &str = "steplog::network";
+const REQUEST: &str = "steplog::request";
+/// The span that names the node in every line.
+const NODE: &str = "steplog::node";
+
+#[derive(Debug, Clone, Copy, clap::Args)]
+pub(super) struct Options {
+    /// What to log on stderr; debug adds one line per request [default: RUST_LOG, or info]
+    #[arg(long, value_name = "LEVEL", ignore_case = true)]
+    log_level: Option<Level>,
+    /// The format of log lines.
+    #[arg(long, value_name = "FORMAT", ignore_case = true, default_value = "text")]
+    log_format: Format,
+}
+
+#[derive(Debug, Clone, Copy, ValueEnum)]
+enum Level {
+    Off,
+    Error,
+    Warn,
+    Info,
+    Debug,
+    Trace,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
+enum Format {
+    Text,
+    Json,
+}
+
+impl Options {
+    /// For the nodes of an experiment, whose report is the only expected output.
+    pub const ERRORS_ONLY: Options = Options { log_level: Some(Level::Error), log_format: Format::Text };
+
+    /// Starts logging for this process.
+    pub fn install(self) {
+        let directives = match self.log_level {
+            Some(level) => name_of(&level),
+            None => std::env::var("RUST_LOG").ok().filter(|text| !text.trim().is_empty()).unwrap_or("info".to_owned()),
+        };
+        let parsed = directives.parse::<Targets>();
+        let targets = parsed.as_ref().cloned().unwrap_or_default();
+        let default = targets.default_level().unwrap_or(LevelFilter::INFO);
+        let targets = targets.with_default(default).with_target(NODE, LevelFilter::ERROR);
+        let layer = tracing_subscriber::fmt::layer().with_writer(writer::start);
+        let layer = match self.log_format {
+            Format::Text => layer.boxed(),
+            Format::Json => layer.json().flatten_event(true).with_span_list(false).boxed(),
+        };
+        // It fails only if a program that embeds us has its own subscriber, which then gets the events.
+        let _ = tracing_subscriber::registry().with(layer).with(targets).try_init();
+        if let Err(error) = parsed {
+            warn!(target: CONFIG, error = error.to_string(), "Ignoring RUST_LOG: expected LEVEL or TARGET=LEVEL,...");
+        }
+    }
+
+    /// The same options for a child process.
+    pub fn arguments(self) -> impl Iterator<Item = OsString> {
+        let level = self.log_level.map(|level| format!("--log-level={}", name_of(&level)));
+        level.into_iter().chain([format!("--log-format={}", name_of(&self.log_format))]).map(OsString::from)
+    }
+}
+
+fn name_of(value: &impl ValueEnum) -> String {
+    value.to_possible_value().map(|value| value.get_name().to_owned()).unwrap_or_default()
+}
+
+/// While the guard lives, the lines of this thread name the node.
+pub(super) fn enter_node(id: i32) -> tracing::span::EnteredSpan {
+    tracing::error_span!(target: NODE, "node", id).entered()
+}
+
+/// Warns about keys that are accepted and ignored. Values are left out, since they may be secrets.
+pub(super) fn warn_about_ignored_keys(config: &ServerConfig, unknown: &[UnknownKey]) {
+    for UnknownKey { key, origin, suggestion } in unknown {
+        let (key, origin) = (key.as_str(), origin.to_string());
+        match suggestion {
+            Some(suggestion) => {
+                warn!(target: CONFIG, key, origin, "Ignoring an unknown configuration key. Did you mean {suggestion}?");
+            }
+            None if key.starts_with("listener.name.") => {
+                warn!(target: CONFIG, key, origin, "Ignoring a per-listener configuration key");
+            }
+            None => warn!(target: CONFIG, key, origin, "Ignoring an unknown configuration key"),
+        }
+    }
+    let keys = config.without_effect();
+    if !keys.is_empty() {
+        warn!(target: CONFIG, keys = keys.join(", "), "These configuration keys have no effect in steplog");
+    }
+}

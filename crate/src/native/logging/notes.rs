@@ -1,0 +1,159 @@
+//! Log lines for the server's notes.
+
+use std::collections::HashMap;
+
+use tracing::{debug, error, info, trace, warn};
+
+use super::{CONTROLLER, GROUP, REPLICATION, SERVER, STORAGE, TRANSACTION};
+use crate::metadata::{MetadataImage, NO_LEADER};
+use crate::node::{GroupState, Note, RemovalReason, TopicPartition};
+
+/// Logs at info, or at debug if the condition does not hold.
+macro_rules! info_if {
+    ($condition:expr, $($event:tt)+) => {
+        if $condition { info!($($event)+) } else { debug!($($event)+) }
+    };
+}
+
+/// Their fifty partitions change together, which would bury the lines about the user's topics.
+pub(super) fn is_internal(topic: &str) -> bool {
+    matches!(topic, "__consumer_offsets" | "__transaction_state" | "__share_group_state")
+}
+
+pub(super) fn name(partition: &TopicPartition) -> String {
+    format!("{}-{}", partition.topic, partition.partition)
+}
+
+#[derive(Debug)]
+pub(super) struct NoteLog {
+    node_id: i32,
+    pub is_shutting_down: bool,
+    /// The ISR of each partition that this node leads.
+    led: HashMap<TopicPartition, Vec<i32>>,
+    /// The size of `led` at which deleted topics are next removed from it.
+    prune_at: usize,
+}
+
+impl NoteLog {
+    pub fn new(node_id: i32) -> NoteLog {
+        NoteLog { node_id, is_shutting_down: false, led: HashMap::new(), prune_at: 0 }
+    }
+
+    pub fn forget_deleted_topics(&mut self, image: &MetadataImage) {
+        if self.led.len() > self.prune_at {
+            self.led.retain(|partition, _| image.topic(&partition.topic).is_some());
+            self.prune_at = 2 * self.led.len();
+        }
+    }
+
+    pub fn log(&mut self, note: &Note) {
+        match note {
+            Note::QuorumLeader { leader: Some(leader), epoch } => {
+                info!(target: CONTROLLER, leader, epoch, "Active controller elected");
+            }
+            Note::QuorumLeader { leader: None, epoch } => {
+                info!(target: CONTROLLER, epoch, "Waiting for a controller election");
+            }
+            Note::TopicCreated { topic, partitions } => info!(target: REPLICATION, topic, partitions, "Topic created"),
+            Note::PartitionChanged { partition, leader, leader_epoch, partition_epoch, in_sync_replicas, .. } => {
+                self.partition_changed(partition, *leader, *leader_epoch, *partition_epoch == 0, in_sync_replicas);
+            }
+            Note::BecameFollower { partition, leader, leader_epoch } if *leader != NO_LEADER => info_if!(
+                *leader_epoch > 0 && !is_internal(&partition.topic),
+                target: REPLICATION, partition = name(partition), leader, leader_epoch, "Became follower"
+            ),
+            Note::Truncated { partition, from, log_end } => info!(
+                target: REPLICATION, partition = name(partition), from, to = log_end,
+                "Truncated the log to match the leader"
+            ),
+            Note::LogLoaded { partition, log_end, truncated: bytes @ 1.., .. } => warn!(
+                target: STORAGE, partition = name(partition), log_end, bytes,
+                "Truncated an incomplete or corrupt tail during log recovery"
+            ),
+            Note::LogLoaded { partition, log_start, log_end, .. } => {
+                debug!(target: STORAGE, partition = name(partition), log_start, log_end, "Loaded a log");
+            }
+            Note::SegmentRolled { partition, base_offset } => {
+                debug!(target: STORAGE, partition = name(partition), base_offset, "Rolled a new segment");
+            }
+            Note::LogStart { partition, offset } => {
+                debug!(target: STORAGE, partition = name(partition), offset, "Log start offset advanced");
+            }
+            Note::LogDirFailed { log_dir, error } => error!(target: STORAGE, log_dir, error, "Log directory failed"),
+            Note::StrayLog { directory } => {
+                warn!(target: STORAGE, directory, "Renamed a stray log that is not assigned to this broker");
+            }
+            Note::GroupStateChanged { group, state, generation } => match state {
+                GroupState::PreparingRebalance | GroupState::Assigning => {
+                    info!(target: GROUP, group, generation, "Rebalance started");
+                }
+                GroupState::Stable => info!(target: GROUP, group, generation, "Group is stable"),
+                GroupState::Empty => info!(target: GROUP, group, generation, "Group is empty"),
+                _ => debug!(target: GROUP, group, generation, %state, "Group state changed"),
+            },
+            Note::MemberJoined { group, member_id, client_id } => {
+                info!(target: GROUP, group, member_id, client_id, "Member joined");
+            }
+            Note::MemberRemoved { group, member_id, reason } => {
+                info!(target: GROUP, group, member_id, reason = removal_reason(*reason), "Member removed");
+            }
+            Note::MemberAssigned { group, member_id, generation, partitions } => debug!(
+                target: GROUP, group, member_id, generation,
+                partitions = partitions.iter().map(name).collect::<Vec<_>>().join(","), "Assignment changed"
+            ),
+            Note::TransactionStateChanged { transactional_id, state, producer_id, producer_epoch } => debug!(
+                target: TRANSACTION, transactional_id, state, producer_id, producer_epoch, "Transaction state changed"
+            ),
+            Note::TransactionTimedOut { transactional_id, timeout_ms } => {
+                warn!(target: TRANSACTION, transactional_id, timeout_ms, "Aborting a transaction that timed out");
+            }
+            Note::InternalTopicNotCreated { topic, error, replication_factor_key } => {
+                let advice = replication_factor_key.as_ref().map(|key| format!(". Start more brokers, or lower {key}"));
+                let advice = advice.unwrap_or_default();
+                error!(target: SERVER, topic, error, "No coordinator is available: cannot create its topic{advice}");
+            }
+            Note::CoordinatorLoadFailed { partition, error } => {
+                error!(target: SERVER, partition = name(partition), error, "Cannot load a coordinator");
+            }
+            _ => trace!(target: SERVER, ?note),
+        }
+    }
+
+    /// The leader reports elections and ISR changes, so that a cluster logs each once.
+    fn partition_changed(
+        &mut self,
+        partition: &TopicPartition,
+        leader: i32,
+        leader_epoch: i32,
+        is_new: bool,
+        isr: &[i32],
+    ) {
+        let is_notable = !is_new && !is_internal(&partition.topic);
+        if leader != self.node_id {
+            if self.led.remove(partition).is_some() && leader == NO_LEADER && !self.is_shutting_down {
+                warn!(target: REPLICATION, partition = name(partition), leader_epoch, "Partition has no leader");
+            }
+            return;
+        }
+        match self.led.insert(partition.clone(), isr.to_vec()).filter(|_| !is_new) {
+            None => {
+                info_if!(is_notable, target: REPLICATION, partition = name(partition), leader_epoch, ?isr, "Became leader")
+            }
+            Some(from) if from != isr => {
+                let change = if from.iter().all(|replica| isr.contains(replica)) { "expanded" } else { "shrank" };
+                info_if!(is_notable, target: REPLICATION, partition = name(partition), ?from, to = ?isr, "ISR {change}");
+            }
+            Some(_) => {}
+        }
+    }
+}
+
+fn removal_reason(reason: RemovalReason) -> &'static str {
+    match reason {
+        RemovalReason::Left => "left the group",
+        RemovalReason::SessionTimeout => "session timeout",
+        RemovalReason::RebalanceTimeout => "rebalance timeout",
+        RemovalReason::Replaced => "replaced by a member with the same group.instance.id",
+        RemovalReason::GroupFull => "the group is full",
+    }
+}

@@ -1,0 +1,99 @@
+//! Explains why a node has no controller, or does not become ready.
+
+use tracing::{info, warn};
+
+use super::{CONTROLLER, SERVER};
+use crate::config::{ServerConfig, broker_key};
+use crate::metadata::MetadataImage;
+use crate::node::{Duration, Instant, Note};
+
+const NO_CONTROLLER_AFTER: Duration = Duration::from_ms(10_000);
+/// Longer than it takes to hear of an ordinary unfencing.
+const OLD_SESSION_AFTER: Duration = Duration::from_ms(3_000);
+/// Added to two session timeouts, after which the session of a crashed process has certainly expired.
+const DUPLICATE_MARGIN: Duration = Duration::from_ms(5_000);
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Obstacle {
+    NoController,
+    /// This node does not serve, yet its id is unfenced: another process holds or held the session.
+    SessionInUse,
+}
+
+#[derive(Debug, Default)]
+pub(super) struct ProgressLog {
+    is_serving: bool,
+    controller: Option<i32>,
+    obstacle: Option<Obstacle>,
+    since: Instant,
+    /// How long the obstacle had lasted at the previous check.
+    lasted: Duration,
+}
+
+impl ProgressLog {
+    pub fn is_serving(&self) -> bool {
+        self.is_serving
+    }
+
+    pub fn is_active_controller(&self, config: &ServerConfig) -> bool {
+        self.controller == Some(config.node_id)
+    }
+
+    pub fn observe(&mut self, note: &Note, now: Instant) {
+        match note {
+            Note::Serving { .. } => self.is_serving = true,
+            Note::QuorumLeader { leader, .. } => {
+                self.controller = *leader;
+                // A new controller restarts every session timeout.
+                if leader.is_some() {
+                    (self.since, self.lasted) = (now, Duration::ZERO);
+                }
+            }
+            _ => {}
+        }
+    }
+
+    pub fn check(&mut self, config: &ServerConfig, image: &MetadataImage, now: Instant) {
+        let node_id = config.node_id;
+        let obstacle = match self.controller {
+            None => Some(Obstacle::NoController),
+            Some(_) if self.is_serving => None,
+            Some(_) => image.brokers.get(&node_id).filter(|broker| !broker.fenced).map(|_| Obstacle::SessionInUse),
+        };
+        if obstacle != self.obstacle {
+            (self.obstacle, self.since, self.lasted) = (obstacle, now, Duration::ZERO);
+        }
+        let lasted = now.since(self.since);
+        let before = std::mem::replace(&mut self.lasted, lasted);
+        let just_passed = |limit: Duration| before < limit && limit <= lasted;
+        match obstacle {
+            Some(Obstacle::NoController) if just_passed(NO_CONTROLLER_AFTER) => {
+                let voters: Vec<_> = config.voters.iter().map(|(id, address)| format!("{id}@{address}")).collect();
+                warn!(
+                    target: CONTROLLER,
+                    voters = voters.join(","),
+                    "No active controller. A majority of controller.quorum.voters must be running, with the same \
+                     cluster.id in meta.properties"
+                );
+            }
+            Some(Obstacle::SessionInUse) => {
+                let session = config.get(broker_key!("broker.session.timeout.ms" as Duration));
+                if just_passed(OLD_SESSION_AFTER) {
+                    info!(
+                        target: SERVER,
+                        session_timeout_ms = session.as_ms(),
+                        "Waiting for the previous session of this broker to expire"
+                    );
+                }
+                if just_passed(Duration(session.0.saturating_mul(2).saturating_add(DUPLICATE_MARGIN.0))) {
+                    warn!(
+                        target: SERVER,
+                        "Cannot register: the session for this id is still active. Is another broker running with \
+                         node.id={node_id}?"
+                    );
+                }
+            }
+            _ => {}
+        }
+    }
+}

@@ -1,0 +1,247 @@
+//! Log lines for inbound connections and requests: why one was closed or rejected and, at debug, every request.
+//!
+//! Above debug, requests on the data path are not decoded, timed or stored.
+
+use std::collections::BTreeMap;
+
+use tracing::{Level, debug, enabled, info, warn};
+
+use super::framing::Framing;
+use super::notes::name;
+use super::throttle::Throttle;
+use super::{NETWORK, REQUEST};
+use crate::config::ServerConfig;
+use crate::disk::Slice;
+use crate::node::{Address, ConnId, Effect, EffectKind, Input, Instant, Note, OpenedBy};
+use crate::wire::api::ListenerKind;
+use crate::wire::frame::FrameSplitter;
+use crate::wire::messages::produce::ProduceRequest;
+use crate::wire::tree::{self, Label, Leaf};
+use crate::wire::{ApiKey, ErrorCode, RequestFrame, without_size};
+
+/// Requests that set something up. They are rare, so their responses are searched for errors at every level.
+const SETUP_APIS: [ApiKey; 14] = [
+    ApiKey::CREATE_TOPICS,
+    ApiKey::DELETE_TOPICS,
+    ApiKey::CREATE_PARTITIONS,
+    ApiKey::DELETE_RECORDS,
+    ApiKey::ALTER_CONFIGS,
+    ApiKey::INCREMENTAL_ALTER_CONFIGS,
+    ApiKey::ALTER_PARTITION_REASSIGNMENTS,
+    ApiKey::UPDATE_FEATURES,
+    ApiKey::DELETE_GROUPS,
+    ApiKey::OFFSET_DELETE,
+    ApiKey::JOIN_GROUP,
+    ApiKey::INIT_PRODUCER_ID,
+    ApiKey::SASL_HANDSHAKE,
+    ApiKey::CREATE_ACLS,
+];
+
+/// Errors that are part of normal operation, although they are not retriable.
+const ROUTINE_ERRORS: [ErrorCode; 3] =
+    [ErrorCode::MEMBER_ID_REQUIRED, ErrorCode::REBALANCE_IN_PROGRESS, ErrorCode::TOPIC_ALREADY_EXISTS];
+
+#[derive(Debug)]
+struct Connection {
+    peer: Address,
+    listener: ListenerKind,
+    framing: Framing,
+    /// At debug: the bytes of the requests that the server has not taken yet.
+    frames: Option<FrameSplitter>,
+}
+
+/// A request whose response is awaited.
+#[derive(Debug)]
+struct Request {
+    api: ApiKey,
+    version: i16,
+    correlation_id: i32,
+    received: Instant,
+    /// At debug only.
+    frame: Option<RequestFrame>,
+}
+
+#[derive(Debug)]
+pub(super) struct RequestLog {
+    client_listeners: usize,
+    frame_bytes_max: i32,
+    logs_every_request: bool,
+    connections: BTreeMap<ConnId, Connection>,
+    pending: BTreeMap<ConnId, Request>,
+    closed: Throttle,
+    rejected: Throttle,
+}
+
+impl RequestLog {
+    pub fn new(config: &ServerConfig) -> RequestLog {
+        RequestLog {
+            client_listeners: config.listeners.len(),
+            frame_bytes_max: config.socket_request_max_bytes,
+            logs_every_request: enabled!(target: REQUEST, Level::DEBUG),
+            connections: BTreeMap::new(),
+            pending: BTreeMap::new(),
+            closed: Throttle::default(),
+            rejected: Throttle::default(),
+        }
+    }
+
+    pub fn observe_input(&mut self, input: &Input, now: Instant) {
+        match input {
+            Input::Opened { conn, by: OpenedBy::Listener(listener), peer } => {
+                debug!(target: NETWORK, %peer, "Accepted a connection");
+                let is_broker = (listener.0 as usize) < self.client_listeners;
+                let connection = Connection {
+                    peer: peer.clone(),
+                    listener: if is_broker { ListenerKind::Broker } else { ListenerKind::Controller },
+                    framing: Framing::default(),
+                    frames: self.logs_every_request.then(|| FrameSplitter::new(self.frame_bytes_max)),
+                };
+                self.connections.insert(*conn, connection);
+            }
+            Input::Bytes { conn, bytes } => {
+                if let Some(connection) = self.connections.get_mut(conn) {
+                    connection.framing.push(bytes, self.frame_bytes_max);
+                    if let Some(frames) = &mut connection.frames {
+                        frames.push(bytes.clone());
+                    }
+                }
+            }
+            Input::Closed { conn, why } => {
+                if let Some(Connection { peer, .. }) = self.remove(*conn, now) {
+                    debug!(target: NETWORK, %peer, how = ?why, "The peer closed the connection");
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// Takes the effects of one input.
+    pub fn observe_effects(&mut self, effects: &[Effect], now: Instant) {
+        for (index, effect) in effects.iter().enumerate() {
+            match &effect.kind {
+                EffectKind::Note(Note::RequestReceived { conn, api_key, api_version, correlation_id })
+                    if self.logs_every_request || SETUP_APIS.contains(&ApiKey(*api_key)) =>
+                {
+                    let (api, version, correlation_id) = (ApiKey(*api_key), *api_version, *correlation_id);
+                    self.begin(*conn, Request { api, version, correlation_id, received: now, frame: None });
+                }
+                EffectKind::Send { conn, chunks } => self.complete(*conn, Some(chunks), now),
+                EffectKind::Note(Note::Refused { partition, error_code }) => self.rejected.run(now, |suppressed| {
+                    let (partition, error) = (name(partition), ErrorCode(*error_code).name());
+                    info!(target: REQUEST, api = "Produce", partition, error, suppressed, "Rejected a request");
+                }),
+                EffectKind::Close(conn) => self.close(*conn, effects.split_at(index), now),
+                _ => {}
+            }
+        }
+    }
+
+    fn begin(&mut self, conn: ConnId, mut request: Request) {
+        let frames = self.connections.get_mut(&conn).and_then(|connection| connection.frames.as_mut());
+        request.frame = frames.and_then(|frames| RequestFrame::new(frames.next_frame().ok()??).ok());
+        let produce = request.frame.as_ref().filter(|_| request.api == ApiKey::PRODUCE);
+        let has_no_response =
+            produce.and_then(|frame| frame.read::<ProduceRequest>()).is_some_and(|body| body.acks == 0);
+        let now = request.received;
+        self.pending.insert(conn, request);
+        if has_no_response {
+            self.complete(conn, None, now);
+        }
+    }
+
+    fn complete(&mut self, conn: ConnId, response: Option<&[Slice]>, now: Instant) {
+        let Some(request) = self.pending.remove(&conn) else { return };
+        let Some(Connection { peer, .. }) = self.connections.get(&conn) else { return };
+        let (error, detail) = response.and_then(|chunks| first_error(&request, chunks)).unzip();
+        let (api, detail) = (request.api.name(), detail.flatten());
+        debug!(
+            target: REQUEST,
+            api,
+            version = request.version,
+            correlation_id = request.correlation_id,
+            client_id = request.frame.as_ref().map(RequestFrame::client_id),
+            %peer,
+            request_bytes = request.frame.as_ref().map(|frame| frame.bytes().len()),
+            response_bytes = response.map(|chunks| chunks.iter().map(Slice::size_in_bytes).sum::<u64>().saturating_sub(4)),
+            duration_us = now.since(request.received).0,
+            error = error.map(ErrorCode::name),
+            detail,
+            "Request"
+        );
+        if let Some(error) = error.filter(|error| !error.is_retriable() && !ROUTINE_ERRORS.contains(error))
+            && SETUP_APIS.contains(&request.api)
+        {
+            self.rejected.run(now, |suppressed| {
+                info!(target: REQUEST, api, %peer, error = error.name(), detail, suppressed, "Rejected a request");
+            });
+        }
+    }
+
+    /// The server closes a connection. `after` starts with that effect.
+    fn close(&mut self, conn: ConnId, (before, after): (&[Effect], &[Effect]), now: Instant) {
+        let Some(connection) = self.remove(conn, now) else { return };
+        let peer = &connection.peer;
+        if after.get(1).is_some_and(|next| next.kind == EffectKind::Note(Note::ConnectionRefused { conn })) {
+            self.closed.run(now, |suppressed| {
+                warn!(target: NETWORK, %peer, reason = refusal_reason(conn, &connection, before), suppressed, "Closed a connection");
+            });
+        } else if !after.last().is_some_and(|last| matches!(last.kind, EffectKind::Exit { .. })) {
+            self.closed.run(now, |suppressed| {
+                info!(target: NETWORK, %peer, reason = "idle for connections.max.idle.ms", suppressed, "Closed a connection");
+            });
+        }
+    }
+
+    fn remove(&mut self, conn: ConnId, now: Instant) -> Option<Connection> {
+        self.complete(conn, None, now);
+        self.connections.remove(&conn)
+    }
+}
+
+/// The first error code in a response, with its message.
+fn first_error(request: &Request, chunks: &[Slice]) -> Option<(ErrorCode, Option<String>)> {
+    let (tree, _) = tree::response(&without_size(chunks.to_vec())?, request.api, request.version);
+    let mut nodes = tree.nodes.into_iter();
+    let code = nodes.find_map(|node| match (node.label, node.value) {
+        (Label::Field(name), Leaf::Int(code)) if code != 0 && name.ends_with("error_code") => Some(code as i16),
+        _ => None,
+    })?;
+    let message = nodes.find(|node| node.label == Label::Field("error_message")).and_then(|node| match node.value {
+        Leaf::Text(text) => Some(text),
+        _ => None,
+    });
+    Some((ErrorCode(code), message))
+}
+
+/// Why the server gave up on a connection, judging by the effects that came before.
+fn refusal_reason(conn: ConnId, connection: &Connection, before: &[Effect]) -> String {
+    let mut produce_error = None;
+    let mut unanswered = None;
+    for effect in before.iter().rev() {
+        match &effect.kind {
+            EffectKind::Note(Note::Refused { error_code, .. }) => produce_error = Some(ErrorCode(*error_code)),
+            EffectKind::Note(Note::RequestReceived { conn: from, api_key, api_version, .. }) if *from == conn => {
+                unanswered = ApiKey(*api_key).api().map(|api| (api, *api_version));
+                break;
+            }
+            EffectKind::Send { conn: to, .. } if *to == conn => break,
+            _ => {}
+        }
+    }
+    let problem = connection.framing.problem.clone();
+    if let Some(error) = produce_error {
+        return format!("a Produce request with acks=0 failed with {}", error.name());
+    }
+    let Some((api, version)) = unanswered else {
+        return problem
+            .unwrap_or_else(|| "malformed request header, or a request that cannot get a response".to_owned());
+    };
+    match api.served(connection.listener) {
+        None => format!("{} is not supported on this listener", api.name),
+        Some(versions) if !versions.contains(&version) => {
+            format!("{} v{version} is not supported; use v{} to v{}", api.name, versions.start(), versions.end())
+        }
+        // A valid Produce request with acks=0 is also unanswered, so an invalid frame after it takes precedence.
+        Some(_) => problem.unwrap_or_else(|| format!("malformed {} v{version} request", api.name)),
+    }
+}

@@ -1,0 +1,74 @@
+//! A server that logs what it does.
+
+use super::metadata::MetadataLog;
+use super::notes::NoteLog;
+use super::progress::ProgressLog;
+use super::requests::RequestLog;
+use crate::disk::Disk;
+use crate::node::{At, Command, Duration, Effect, EffectKind, Input, Instant, Node};
+use crate::server::Server;
+
+/// How often the metadata is inspected, at most. The quorum's timers provide enough inputs to need no timer for this.
+const INSPECT_EVERY: Duration = Duration::from_ms(250);
+
+/// Passes inputs and effects through unchanged.
+pub(crate) struct LoggedServer<D: Disk> {
+    pub server: Server<D>,
+    requests: RequestLog,
+    notes: NoteLog,
+    metadata: MetadataLog,
+    progress: ProgressLog,
+    next_inspection: Instant,
+}
+
+impl<D: Disk> LoggedServer<D> {
+    pub fn new(server: Server<D>) -> LoggedServer<D> {
+        LoggedServer {
+            requests: RequestLog::new(server.config()),
+            notes: NoteLog::new(server.config().node_id),
+            metadata: MetadataLog::default(),
+            progress: ProgressLog::default(),
+            next_inspection: Instant::ZERO,
+            server,
+        }
+    }
+
+    fn inspect(&mut self, now: Instant) {
+        self.next_inspection = now + INSPECT_EVERY;
+        let Some(image) = self.server.metadata() else { return };
+        self.progress.check(self.server.config(), image, now);
+        // Until the node serves, it may be replaying the history of earlier runs.
+        if self.progress.is_serving() {
+            self.metadata.log_changes(image, self.progress.is_active_controller(self.server.config()));
+            self.notes.forget_deleted_topics(image);
+        }
+    }
+}
+
+impl<D: Disk> Node for LoggedServer<D> {
+    fn handle(&mut self, at: At, input: Input, out: &mut Vec<Effect>) {
+        let now = at.now.mono;
+        if matches!(input, Input::Command(_, Command::Shutdown)) {
+            self.inspect(now);
+            self.notes.is_shutting_down = true;
+        }
+        self.requests.observe_input(&input, now);
+        let first = out.len();
+        self.server.handle(at, input, out);
+        let effects = out.get(first..).unwrap_or_default();
+        self.requests.observe_effects(effects, now);
+        for effect in effects {
+            if let EffectKind::Note(note) = &effect.kind {
+                self.notes.log(note);
+                self.progress.observe(note, now);
+            }
+        }
+        if now >= self.next_inspection && !self.notes.is_shutting_down {
+            self.inspect(now);
+        }
+    }
+
+    fn next_timeout(&self) -> Option<Instant> {
+        self.server.next_timeout()
+    }
+}

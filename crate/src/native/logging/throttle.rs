@@ -1,0 +1,42 @@
+//! Limits the lines that clients can cause, so that one in a retry loop cannot flood the log.
+
+use crate::node::{Duration, Instant};
+
+const LINES_PER_WINDOW: u32 = 20;
+const WINDOW: Duration = Duration::from_ms(10_000);
+
+#[derive(Debug, Default)]
+pub(super) struct Throttle {
+    window_start: Instant,
+    lines: u32,
+    suppressed: u64,
+}
+
+impl Throttle {
+    /// Calls `log` unless the limit is reached. Its argument counts the lines suppressed since the previous one, if any.
+    pub fn run(&mut self, now: Instant, log: impl FnOnce(Option<u64>)) {
+        if now.since(self.window_start) >= WINDOW {
+            (self.window_start, self.lines) = (now, 0);
+        }
+        if self.lines == LINES_PER_WINDOW {
+            self.suppressed += 1;
+        } else {
+            self.lines += 1;
+            log(Some(std::mem::take(&mut self.suppressed)).filter(|count| *count > 0));
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_first_line_of_a_window_counts_the_suppressed_ones() {
+        let (mut throttle, mut lines) = (Throttle::default(), Vec::new());
+        for now in [Instant::ZERO; 25].into_iter().chain([Instant::ZERO + WINDOW]) {
+            throttle.run(now, |suppressed| lines.push(suppressed));
+        }
+        assert_eq!(lines, [&[None; 20][..], &[Some(5)]].concat());
+    }
+}

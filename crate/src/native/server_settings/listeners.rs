@@ -1,0 +1,91 @@
+//! Kafka's checks of listeners that matter only on a real network, and the host that a wildcard listener advertises.
+
+use std::collections::BTreeMap;
+use std::net::IpAddr;
+
+use crate::config::{ConfigError, Listener, ServerConfig, list};
+use crate::node::Address;
+
+const PROTOCOL_MAP: &str = "listener.security.protocol.map";
+const PROTOCOLS: [&str; 4] = ["PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"];
+
+/// Whether an address stands for every interface.
+pub(crate) fn is_wildcard(address: &Address) -> bool {
+    address.host.parse().is_ok_and(|ip: IpAddr| ip.is_unspecified())
+}
+
+/// Every listener name needs a security protocol (`AbstractKafkaConfig.effectiveListenerSecurityProtocolMap`).
+///
+/// The controller's names need no entry in the default map, or if they are our default and not the user's.
+pub(super) fn check_protocols(config: &ServerConfig, has_own_controller_names: bool) -> Result<(), ConfigError> {
+    let mut mapped = Vec::new();
+    for entry in list(config.value(PROTOCOL_MAP).unwrap_or_default()) {
+        match entry.rsplit_once(':') {
+            Some((name, protocol)) if PROTOCOLS.iter().any(|known| known.eq_ignore_ascii_case(protocol.trim())) => {
+                mapped.push(name.trim().to_ascii_uppercase());
+            }
+            _ => {
+                let why = format!("expected NAME:PROTOCOL, where PROTOCOL is one of {}", PROTOCOLS.join(", "));
+                return Err(ConfigError::Invalid { key: PROTOCOL_MAP.to_owned(), value: entry.to_owned(), why });
+            }
+        }
+    }
+    let mut names: Vec<_> = config.listeners.iter().map(|listener| ("listeners", listener.name.clone())).collect();
+    if has_own_controller_names && config.given(PROTOCOL_MAP).is_some() {
+        let key = "controller.listener.names";
+        let controller_names = list(config.value(key).unwrap_or_default());
+        names.extend(controller_names.into_iter().map(|name| (key, name.to_ascii_uppercase())));
+    }
+    let Some((key, name)) = names.into_iter().find(|(_, name)| !mapped.contains(name)) else { return Ok(()) };
+    let why = format!("No security protocol defined for listener {name}. Add {name}:PLAINTEXT to {PROTOCOL_MAP}.");
+    Err(ConfigError::Invalid { key: key.to_owned(), value: config.value(key).unwrap_or_default().to_owned(), why })
+}
+
+/// Kafka refuses to advertise a literal 0.0.0.0, though it accepts an empty host. The parsed listeners no longer tell the two apart.
+pub(super) fn check_routable(config: &ServerConfig, keys: &BTreeMap<String, String>) -> Result<(), ConfigError> {
+    let literal_in = |key: &str| {
+        let entries = list(keys.get(key).map_or("", String::as_str));
+        entries.into_iter().filter(|entry| entry.contains("://0.0.0.0:"))
+    };
+    let is_for_clients = |entry: &&str| {
+        let name = entry.split(':').next().unwrap_or_default();
+        config.listeners.iter().any(|listener| listener.name.eq_ignore_ascii_case(name))
+    };
+    let implied = literal_in("listeners").filter(is_for_clients).find(|_| config.advertised_listeners.is_empty());
+    let (key, entry, advice) = match (literal_in("advertised.listeners").next(), implied) {
+        (Some(entry), _) => ("advertised.listeners", entry, String::new()),
+        (None, Some(entry)) => {
+            let example = entry.replace("0.0.0.0", "localhost");
+            ("listeners", entry, format!(" For clients on this machine, set advertised.listeners={example}."))
+        }
+        (None, None) => return Ok(()),
+    };
+    let why = format!(
+        "advertised.listeners cannot use the nonroutable meta-address 0.0.0.0. Use a routable IP address.{advice}"
+    );
+    Err(ConfigError::Invalid { key: key.to_owned(), value: entry.to_owned(), why })
+}
+
+/// Replaces wildcard hosts in advertised addresses (`ListenerInfo.withWildcardHostnamesResolved`).
+pub(super) fn advertise_host_name(config: &mut ServerConfig, host_name: &str) {
+    if config.advertised_listeners.is_empty() && config.listeners.iter().any(|listener| is_wildcard(&listener.address))
+    {
+        config.advertised_listeners = config.listeners.clone();
+    }
+    let advertised = config.advertised_listeners.iter_mut().chain(&mut config.advertised_controller_listeners);
+    let addresses = advertised.map(|listener| &mut listener.address).chain(config.voters.get_mut(&config.node_id));
+    for address in addresses.filter(|address| is_wildcard(address)) {
+        address.host = host_name.to_owned();
+    }
+}
+
+/// Replaces port 0 in advertised addresses once the ports are chosen (`ListenerInfo.withEphemeralPortsCorrected`).
+pub(crate) fn advertise_chosen_ports(config: &mut ServerConfig) {
+    for Listener { name, address } in
+        config.advertised_listeners.iter_mut().filter(|listener| listener.address.port == 0)
+    {
+        if let Some(bound) = config.listeners.iter().find(|listener| listener.name == *name) {
+            address.port = bound.address.port;
+        }
+    }
+}
