@@ -70,7 +70,7 @@ fn the_chapters_two_records_take_95_bytes() {
     let lines: Vec<Vec<&str>> = text.lines().map(|line| line.split_whitespace().collect()).collect();
     assert!(lines.contains(&vec!["batch", "header", "61", "1", "61"]), "{text}");
     assert!(lines.contains(&vec!["key", "4", "2", "8"]), "{text}");
-    assert!(lines.contains(&vec!["in", "all", "95"]), "{text}");
+    assert!(lines.contains(&vec!["total", "95"]), "{text}");
     assert!(text.ends_with("\n20 bytes are keys, values and headers; 75 are overhead, 37.5 per record\n"), "{text}");
 }
 

@@ -7,7 +7,7 @@ use std::process::Command;
 
 use rustix::process::Signal;
 use serde_json::Value;
-use steplog::client::{Client, ConsumerConfig};
+use steplog::client::{Client, ConsumerPlugins, ConsumerSettings};
 use steplog::native::client::NativeClient;
 use steplog::node::{self, AdminCommand, ConfigResource, NewTopic, Reply};
 
@@ -124,8 +124,10 @@ fn rebalances_are_logged() {
     Producer::start(&broker.address, &[]).send("orders", b"one");
     let keys =
         [("bootstrap.servers", broker.address.as_str()), ("group.id", "billing"), ("auto.offset.reset", "earliest")];
-    let config = ConsumerConfig::parse(&BTreeMap::from(keys.map(|(key, value)| (key.to_owned(), value.to_owned()))));
-    let mut consumer = NativeClient::start(Client::consumer("test", config.unwrap(), 1)).unwrap();
+    let settings =
+        ConsumerSettings::parse(&BTreeMap::from(keys.map(|(key, value)| (key.to_owned(), value.to_owned()))));
+    let consumer = Client::consumer_from("test", settings.unwrap(), ConsumerPlugins::default(), 1);
+    let mut consumer = NativeClient::start(consumer).unwrap();
     let to = node::SubscribeTo::Topics(vec!["orders".to_owned()]);
     consumer.ask(node::Command::Subscribe { to, listener: false }, PATIENCE).unwrap();
     consumer.ask(node::Command::Poll { timeout: node::Duration::from_ms(20_000) }, PATIENCE).unwrap();
