@@ -37,6 +37,8 @@ mod function;
 mod observation;
 mod parse;
 
+#[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
+pub(super) use function::FUNCTIONS;
 pub use function::{Function, Type};
 pub use observation::{
     Argument, ClientObservation, FileObservation, GroupObservation, LogObservation, Observation, SendObservation,

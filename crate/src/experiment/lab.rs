@@ -24,6 +24,8 @@ mod terminal;
 
 pub use checks::TopicSummary;
 pub(crate) use checks::check_partition_count;
+#[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
+pub(super) use controls::consumer_source;
 use terminal::{TERMINALS, Terminal};
 pub use terminal::{TerminalLine, TerminalLineKind, TerminalView};
 

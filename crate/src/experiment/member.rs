@@ -31,6 +31,8 @@ pub(super) const INTERNAL_TOPIC_KEYS: [(&str, usize); 3] = [
 pub enum Member {
     Server(Box<Server<MemoryDisk>>),
     Client(Box<ClientProcess>),
+    #[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
+    Tool(Box<super::tool_process::ToolProcess>),
 }
 
 /// A client with what makes it anew.
@@ -155,10 +157,16 @@ impl Member {
     }
 
     pub fn as_server(&self) -> Option<&Server<MemoryDisk>> {
-        match self {
-            Member::Server(server) => Some(server),
-            Member::Client(_) => None,
+        if let Member::Server(server) = self { Some(server) } else { None }
+    }
+
+    /// What a terminal shows in front of a line of input for this process.
+    pub(super) fn prompt(&self) -> &'static str {
+        #[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
+        if let Member::Tool(tool) = self {
+            return tool.prompt();
         }
+        ""
     }
 }
 
@@ -223,6 +231,8 @@ impl Node for Member {
         match self {
             Member::Server(server) => server.handle(at, input, out),
             Member::Client(process) => process.client.handle(at, input, out),
+            #[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
+            Member::Tool(tool) => tool.handle(at, input, out),
         }
     }
 
@@ -230,6 +240,8 @@ impl Node for Member {
         match self {
             Member::Server(server) => server.next_timeout(),
             Member::Client(process) => process.client.next_timeout(),
+            #[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
+            Member::Tool(tool) => tool.next_timeout(),
         }
     }
 }
@@ -244,15 +256,15 @@ impl Machine for Member {
                 **server = Server::new(server.config().clone(), disk, seed);
             }
             Member::Client(process) => process.client = process.config.make(&process.name, seed),
+            #[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
+            Member::Tool(tool) => tool.boot(seed),
         }
     }
 
     fn flush(&mut self, file: FileId) -> Result<(), DiskError> {
-        match self {
-            Member::Server(server) => server.disk_mut().flush(file),
-            // A client has no disk.
-            Member::Client(_) => Ok(()),
-        }
+        // Only a server has a disk.
+        let Member::Server(server) = self else { return Ok(()) };
+        server.disk_mut().flush(file)
     }
 
     fn lose(&mut self, loss: DiskLoss) {

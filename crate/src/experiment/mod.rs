@@ -6,6 +6,8 @@
 //! Out: commands for named clients, and a report. It knows the simulator, and no socket, file or clock.
 
 mod control;
+#[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
+mod export;
 pub mod expression;
 mod lab;
 mod lesson;
@@ -21,9 +23,15 @@ mod runner;
 mod schema;
 mod suffix;
 pub mod syntax;
+#[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
+mod tool_process;
+#[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
+mod writer;
 
 pub(crate) use control::{CONTROL_TOKEN, DIRECT_CONTROL};
 pub use control::{ClientCommand, Control, ControlError, NodeCommand, Signal, Stream, Target, TransactionControl};
+#[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
+pub(crate) use export::Export;
 pub(crate) use lab::check_partition_count;
 pub use lab::{Action, Lab, Setting, TerminalLine, TerminalLineKind, TerminalView, TopicSummary, WarmUpError};
 pub use lesson::{

@@ -26,6 +26,12 @@ impl Session {
         to_js(self.0.terminal(id)?)
     }
 
+    /// An `experiment.toml` for the current branch up to the position.
+    #[wasm_bindgen(js_name = exportToml)]
+    pub fn export_toml(&self) -> Result<String> {
+        Ok(self.0.export_toml()?)
+    }
+
     pub fn complete(&self, line: &str) -> Result<Vec<String>> {
         Ok(self.0.complete(line)?)
     }

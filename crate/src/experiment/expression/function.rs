@@ -67,7 +67,7 @@ type Signature = (&'static str, Function, &'static [Type], Type);
 
 /// One name may stand here for several types of its first argument.
 #[rustfmt::skip]
-pub(super) const FUNCTIONS: [Signature; 34] = {
+pub(in crate::experiment) const FUNCTIONS: [Signature; 34] = {
     use Type::*;
     [
         ("count", Function::Count, &[List], Number),

@@ -43,7 +43,7 @@ const FIXED_NODE_KEYS: [&str; 11] = [
 const PARTITION_COUNT_KEYS: [&str; 3] =
     ["num.partitions", "offsets.topic.num.partitions", "transaction.state.log.num.partitions"];
 
-pub(super) type Check<T = ()> = Result<T, String>;
+pub(in crate::experiment) type Check<T = ()> = Result<T, String>;
 
 fn ensure(holds: bool, message: impl FnOnce() -> String) -> Check {
     if holds { Ok(()) } else { Err(message()) }

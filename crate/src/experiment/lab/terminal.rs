@@ -59,6 +59,8 @@ pub(super) struct Terminal {
     pub early_input: Option<Vec<Command>>,
     /// The lines of a command that is not complete yet.
     pub continued: String,
+    /// The numbers of the controls whose lines went to a tool.
+    pub inputs: Arc<Vec<usize>>,
     /// Shared between keyframes.
     lines: Arc<VecDeque<Arc<TerminalLine>>>,
     /// Whether the last line has no line break yet.
@@ -114,7 +116,7 @@ impl Lab {
     pub(crate) fn terminal(&self, id: usize) -> TerminalView {
         let terminal = self.terminals.get(id).cloned().unwrap_or_default();
         let prompt = match terminal.process.and_then(|process| self.world.machine(process)) {
-            Some(_) if terminal.is_running => "",
+            Some(member) if terminal.is_running => member.prompt(),
             _ if terminal.continued.is_empty() => "$ ",
             _ => "> ",
         };

@@ -97,7 +97,7 @@ pub(crate) use statement::{POLL_UNTIL_TIMEOUT, QUERY_INTERVAL};
 pub use self::StatementKind as What;
 
 /// A client's program: its lines as the reader sees them, and what they do.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Program {
     /// Whose program it is.
     pub client: String,

@@ -7,6 +7,8 @@ mod branches;
 mod checks;
 mod controls;
 mod error;
+#[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
+mod export;
 mod files;
 mod journal;
 mod lesson_info;

@@ -1,0 +1,114 @@
+//! Writes expressions and the tokens of programs as their parsers read them.
+
+use crate::experiment::expression::{AnswerField, BatchField, Expr, FUNCTIONS, Fate, Ids, Operator, Texts, Value};
+use crate::experiment::syntax::is_name;
+use crate::node::Duration;
+
+/// A string in quotes, without placeholders.
+pub(in crate::experiment) fn quoted(text: &str) -> String {
+    let mut quoted = String::from('"');
+    for c in text.chars() {
+        match c {
+            '"' | '\\' | '{' => quoted.extend(['\\', c]),
+            '\n' => quoted += "\\n",
+            '\r' => quoted += "\\r",
+            c => quoted.push(c),
+        }
+    }
+    quoted + "\""
+}
+
+/// A name or a value, in quotes only if it needs them.
+pub(in crate::experiment) fn word(text: &str) -> String {
+    let is_keyword = ["null", "partition", "timestamp", "header", "node"].iter().any(|word| text.starts_with(word));
+    if text.is_empty() || is_keyword || !text.chars().all(is_name) { quoted(text) } else { text.to_owned() }
+}
+
+pub(in crate::experiment) fn duration(duration: Duration) -> String {
+    match duration.0 {
+        us if us.is_multiple_of(1_000_000) => format!("{} s", us / 1_000_000),
+        us if us.is_multiple_of(1_000) => format!("{} ms", us / 1_000),
+        us => format!("{}.{} ms", us / 1_000, format!("{:03}", us % 1_000).trim_end_matches('0')),
+    }
+}
+
+/// `quote` writes a string in the language at hand.
+pub(super) fn literal(value: &Value, quote: fn(&str) -> String) -> String {
+    match value {
+        Value::Int(number) => number.to_string(),
+        Value::Bool(truth) => truth.to_string(),
+        Value::Text(text) => quote(text),
+        Value::List(numbers) => super::list(numbers),
+        Value::Texts(texts) => super::list(texts.iter().map(|text| quote(text))),
+    }
+}
+
+fn name_in<T: PartialEq>(table: &[(&'static str, T)], wanted: &T) -> &'static str {
+    table.iter().find(|(_, known)| known == wanted).map_or("", |(name, _)| name)
+}
+
+/// Its spelling, and its precedence: higher binds tighter.
+fn operator(operator: Operator) -> (&'static str, u8) {
+    match operator {
+        Operator::Or => ("or", 1),
+        Operator::And => ("and", 2),
+        Operator::Equal => ("==", 4),
+        Operator::NotEqual => ("!=", 4),
+        Operator::Less => ("<", 4),
+        Operator::LessOrEqual => ("<=", 4),
+        Operator::Greater => (">", 4),
+        Operator::GreaterOrEqual => (">=", 4),
+        Operator::Add => ("+", 5),
+        Operator::Subtract => ("-", 5),
+        Operator::Multiply => ("*", 6),
+        Operator::DivideDown => ("//", 6),
+    }
+}
+
+const NOT: u8 = 3;
+
+/// In parentheses if it binds less tightly than `precedence`.
+fn operand(expr: &Expr, precedence: u8) -> String {
+    let own = match expr {
+        Expr::Not(_) => NOT,
+        Expr::Binary(of, ..) => operator(*of).1,
+        _ => u8::MAX,
+    };
+    if own < precedence { format!("({})", expression(expr)) } else { expression(expr) }
+}
+
+/// An expression of a fact or a fault. Those that query the cluster or the simulator occur in neither.
+pub(super) fn expression(expr: &Expr) -> String {
+    let of_topic = |topic: &Option<String>| topic.as_ref().map_or_else(String::new, |one| format!("({})", quoted(one)));
+    match expr {
+        Expr::Value(value) => literal(value, quoted),
+        Expr::Ids(ids) => name_in(&Ids::ALL, ids).to_owned(),
+        Expr::Texts(texts) => name_in(&Texts::ALL, texts).to_owned(),
+        Expr::Batch(field, topic) => format!("batch.{}{}", name_in(&BatchField::ALL, field), of_topic(topic)),
+        Expr::Codecs(topic) => format!("batch.codec{}", of_topic(topic)),
+        Expr::Answers(name, field) => format!("{name}.{}", name_in(&AnswerField::ALL, field)),
+        Expr::Counter(name) => name.clone(),
+        Expr::Kept(name, field) => format!("{name}.{}", field.name()),
+        Expr::Rows(table) => format!("rows({table})"),
+        Expr::Keys(table) => format!("keys({table})"),
+        Expr::Fate(fate, client, n) => format!("{}({}, {n})", name_in(&Fate::ALL, fate), word(client)),
+        Expr::Reached(label) => format!("reached({label})"),
+        Expr::ReachedAt(label) => format!("reached_at({label})"),
+        Expr::DeadAt(node) => format!("dead_at({})", expression(node)),
+        Expr::ServingAt(node) => format!("serving_at({})", expression(node)),
+        Expr::FaultAt(index) => format!("fault_at({})", index + 1),
+        Expr::Ended(client) => format!("ended({})", word(client)),
+        Expr::Said(ids, text) => format!("said({}, {})", expression(ids), quoted(text)),
+        Expr::By(ids, client) => format!("by({}, {})", expression(ids), word(client)),
+        Expr::Call(function, arguments) => {
+            let name = FUNCTIONS.iter().find(|signature| signature.1 == *function).map_or("", |signature| signature.0);
+            format!("{name}({})", arguments.iter().map(expression).collect::<Vec<_>>().join(", "))
+        }
+        Expr::Not(negated) => format!("not {}", operand(negated, NOT)),
+        Expr::Binary(of, left, right) => {
+            let (spelling, precedence) = operator(*of);
+            format!("{} {spelling} {}", operand(left, precedence), operand(right, precedence + 1))
+        }
+        Expr::Asked(..) | Expr::Observed(..) => String::new(),
+    }
+}

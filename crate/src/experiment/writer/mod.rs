@@ -1,0 +1,303 @@
+//! Writes an [`Experiment`] as an `experiment.toml` that the reader compiles to the same value. A program is written
+//! from its lines.
+
+mod expression;
+
+use std::fmt::{Display, Write};
+
+pub(super) use self::expression::{duration, quoted, word};
+use self::expression::{expression, literal};
+use super::{
+    ADMIN, Client, ClientKind, Death, Direction, Expected, Experiment, Fact, FactKind, Fault, FaultKind, FrameFault,
+    NodeSelector, Party, Role, Source, Text, Topic, Until, When,
+};
+use crate::node::{Duration, Rule};
+use crate::ordered::BTreeMap;
+use crate::sim::FrameAction;
+use crate::wire::ApiKey;
+
+/// The text between the quotes of a TOML string.
+fn escaped(text: &str, is_multiline: bool) -> String {
+    let mut escaped = String::new();
+    for c in text.chars() {
+        match c {
+            '\n' if is_multiline => escaped.push(c),
+            '"' if is_multiline && !escaped.ends_with('"') => escaped.push(c),
+            '"' | '\\' => escaped.extend(['\\', c]),
+            '\n' => escaped += "\\n",
+            c if c.is_control() => escaped += &format!("\\u{:04x}", u32::from(c)),
+            c => escaped.push(c),
+        }
+    }
+    escaped
+}
+
+fn string(text: &str) -> String {
+    format!("\"{}\"", escaped(text, false))
+}
+
+fn list<T: Display>(items: impl IntoIterator<Item = T>) -> String {
+    format!("[{}]", items.into_iter().map(|item| item.to_string()).collect::<Vec<_>>().join(", "))
+}
+
+fn localized(Text { en, zh }: &Text) -> String {
+    format!("{{ en = {}, zh = {} }}", string(en), string(zh))
+}
+
+fn source(Source { file, pointer }: &Source) -> String {
+    string(&format!("{file}#{pointer}"))
+}
+
+fn role(role: Role) -> &'static str {
+    if role == Role::Broker { "broker" } else { "controller" }
+}
+
+fn party(party: &Party) -> String {
+    match party {
+        Party::Node(node) => node.to_string(),
+        Party::Client(name) => string(name),
+    }
+}
+
+#[derive(Default)]
+struct Writer(String);
+
+impl Writer {
+    fn table(&mut self, header: &str) {
+        self.0 += &format!("\n{header}\n");
+    }
+
+    fn value(&mut self, key: &str, value: impl Display) {
+        // Writing to a string cannot fail.
+        let _ = writeln!(self.0, "{key} = {value}");
+    }
+
+    fn text(&mut self, key: &str, text: &str) {
+        self.value(key, string(text));
+    }
+
+    fn duration(&mut self, key: &str, value: Duration) {
+        self.text(key, &duration(value));
+    }
+
+    fn config(&mut self, header: &str, config: &BTreeMap<String, String>) {
+        if !config.is_empty() {
+            self.table(header);
+        }
+        for (key, value) in config {
+            let is_bare = value.parse::<bool>().is_ok() || value.parse::<i64>().is_ok_and(|n| n.to_string() == *value);
+            self.value(&string(key), if is_bare { value.clone() } else { string(value) });
+        }
+    }
+
+    fn header(&mut self, experiment: &Experiment) {
+        let Experiment { title, about, seed, focus, opening, links, .. } = experiment;
+        self.value("title", localized(title));
+        self.value("about", localized(about));
+        self.value("seed", seed);
+        self.value("places", list(experiment.places.iter().map(|mode| string(mode.name()))));
+        for left_out in &experiment.left_out {
+            self.table("[[left_out]]");
+            self.text("place", left_out.place.name());
+            self.value("reason", localized(&left_out.reason));
+        }
+        self.table("[focus]");
+        if !focus.nodes.is_empty() {
+            self.value("nodes", list(&focus.nodes));
+        }
+        if !focus.topics.is_empty() {
+            self.value("topics", list(focus.topics.iter().map(|topic| string(topic))));
+        }
+        self.value("apis", list(focus.apis.iter().map(|api| string(api))));
+        if !opening.question.en.is_empty() {
+            self.table("[opening]");
+            self.duration("at", opening.at);
+            self.value("question", localized(&opening.question));
+            for ask in &opening.asks {
+                self.table("[[opening.ask]]");
+                self.text("fact", &ask.fact);
+                self.value("label", localized(&ask.label));
+            }
+        }
+        self.table("[links]");
+        self.duration("delay", links.delay);
+        self.duration("jitter", links.jitter);
+        self.value("bytes_per_second", links.bytes_per_second);
+    }
+
+    fn cluster(&mut self, experiment: &Experiment) {
+        let cluster = &experiment.cluster;
+        if !cluster.rules_off.is_empty() {
+            self.table("[cluster]");
+            let rules = cluster.rules_off.iter().filter_map(|rule| Rule::ALL.iter().find(|text| text.rule == *rule));
+            self.value("rules_off", list(rules.map(|text| string(text.name))));
+        }
+        let features = cluster.features.iter().map(|(name, level)| (name.clone(), level.to_string()));
+        self.config("[cluster.features]", &features.collect());
+        let mut shared = cluster.nodes.first().map(|node| node.config.clone()).unwrap_or_default();
+        shared.retain(|key, value| cluster.nodes.iter().all(|node| node.config.get(key) == Some(&*value)));
+        self.config("[cluster.config]", &shared);
+        for node in &cluster.nodes {
+            self.table("[[cluster.node]]");
+            self.value("id", node.id);
+            self.value("roles", list(node.roles.iter().map(|one| string(role(*one)))));
+            let mut own = node.config.clone();
+            own.retain(|key, _| !shared.contains_key(key));
+            self.config("[cluster.node.config]", &own);
+        }
+    }
+
+    fn topic(&mut self, topic: &Topic) {
+        self.table("[[topic]]");
+        self.text("name", &topic.name);
+        if topic.assignment.is_empty() {
+            self.value("partitions", topic.partitions);
+            self.value("replication_factor", topic.replication_factor);
+        } else {
+            self.value("assignment", list(topic.assignment.iter().map(list)));
+        }
+        self.config("[topic.config]", &topic.config);
+    }
+
+    fn client(&mut self, client: &Client, experiment: &Experiment) {
+        self.table("[[client]]");
+        self.text("name", &client.name);
+        let kind = match client.kind {
+            ClientKind::Producer => "producer",
+            ClientKind::Consumer => "consumer",
+            ClientKind::Admin => "admin",
+            ClientKind::Raw => "raw",
+        };
+        self.text("kind", kind);
+        if let Some(program) = experiment.program_of(&client.name) {
+            self.value("program", format_args!("\"\"\"\n{}\n\"\"\"", escaped(&program.lines.join("\n"), true)));
+        }
+        self.config("[client.config]", &client.config);
+    }
+
+    fn fault(&mut self, Fault { begins, what }: &Fault) {
+        self.table("[[fault]]");
+        match what {
+            FaultKind::Down { node, how, restart } => {
+                self.death(how, node);
+                if let Some(restart) = restart {
+                    self.until("start_after", "start_when", &restart.when);
+                    if restart.boot != Duration::ZERO {
+                        self.value("boot_ms", restart.boot.as_ms());
+                    }
+                }
+            }
+            FaultKind::Pause { node, ends } => {
+                self.on_node("pause", node);
+                self.until("lasts", "until", ends);
+            }
+            FaultKind::CutLink { between, one_way, ends } => {
+                self.text("kind", "cut-link");
+                self.value("between", list(between.iter().map(party)));
+                if *one_way {
+                    self.value("one_way", true);
+                }
+                self.until("lasts", "until", ends);
+            }
+            FaultKind::Frame(fault) => self.frame_fault(fault),
+            FaultKind::LogDir { node, log_dir } => {
+                self.on_node("log-dir-fails", node);
+                self.value("log_dir", log_dir);
+            }
+        }
+        match begins {
+            When::At(at) => self.duration("at", *at),
+            When::Once(condition) => self.text("when", &expression(condition)),
+        }
+    }
+
+    fn on_node(&mut self, kind: &str, node: &NodeSelector) {
+        self.text("kind", kind);
+        match node {
+            NodeSelector::Node(id) => self.value("node", id),
+            NodeSelector::Told(expr) => self.text("node", &expression(expr)),
+        }
+    }
+
+    fn death(&mut self, how: &Death, node: &NodeSelector) {
+        match how {
+            Death::Kill { dying } => {
+                self.on_node("kill", node);
+                if *dying != Duration::ZERO {
+                    self.value("dying_ms", dying.as_ms());
+                }
+            }
+            Death::Shutdown => self.on_node("shutdown", node),
+            Death::PowerCut { batches } => {
+                self.on_node("power-cut", node);
+                if let Some(batches) = batches {
+                    self.value("batches", batches);
+                }
+            }
+            Death::TornWrite { bytes } => {
+                self.on_node("power-cut", node);
+                self.value("bytes", bytes);
+            }
+            Death::DiskLost => self.on_node("disk-lost", node),
+        }
+    }
+
+    fn until(&mut self, duration_key: &str, condition_key: &str, until: &Until) {
+        match until {
+            Until::After(after) => self.duration(duration_key, *after),
+            Until::Once(condition) => self.text(condition_key, &expression(condition)),
+        }
+    }
+
+    fn frame_fault(&mut self, fault: &FrameFault) {
+        self.text("kind", "frame");
+        self.text("action", fault.action.name());
+        if fault.action != FrameAction::SendAgain {
+            self.duration("for", fault.action.span());
+        }
+        self.value("client", party(&fault.client));
+        self.value("node", fault.node);
+        self.text("listener", role(fault.listener));
+        self.text("api", ApiKey(fault.api_key).name());
+        self.text("direction", if fault.direction == Direction::Request { "request" } else { "response" });
+        self.value("nth", fault.nth);
+    }
+
+    fn fact(&mut self, fact: &Fact) {
+        self.table("[[fact]]");
+        self.text("name", &fact.name);
+        self.value("text", localized(&fact.text));
+        self.text("is", &expression(&fact.is));
+        self.text("kind", if fact.kind == FactKind::Structural { "structural" } else { "timing" });
+        match &fact.expected {
+            Expected::Value(value) => self.value("expected", literal(value, string)),
+            Expected::Range { min: None, max: None } => {}
+            Expected::Range { min, max } => {
+                let ends = [("min", min), ("max", max)].map(|(key, end)| end.map(|end| format!("{key} = {end}")));
+                self.value("expected", format_args!("{{ {} }}", Vec::from_iter(ends.into_iter().flatten()).join(", ")));
+            }
+        }
+        if !fact.source.file.is_empty() {
+            self.value("source", source(&fact.source));
+        }
+        if let Some(book) = &fact.book {
+            let value = literal(&book.value, string);
+            self.value("book", format_args!("{{ value = {value}, source = {} }}", source(&book.source)));
+        }
+    }
+}
+
+impl Experiment {
+    /// The text of an `experiment.toml` for this experiment.
+    pub fn to_toml(&self) -> String {
+        let mut writer = Writer::default();
+        writer.header(self);
+        writer.cluster(self);
+        self.topics.iter().for_each(|topic| writer.topic(topic));
+        // The reader adds the admin client of the warm-up.
+        self.clients.iter().filter(|client| client.name != ADMIN).for_each(|client| writer.client(client, self));
+        self.faults.iter().for_each(|fault| writer.fault(fault));
+        self.facts.iter().for_each(|fact| writer.fact(fact));
+        writer.0
+    }
+}

@@ -1,0 +1,41 @@
+//! The current branch as an experiment file.
+
+use super::{Session, SessionError};
+use crate::experiment::{Control, Export, Target};
+use crate::node::Duration;
+use crate::view::action::{Entry, UserAction};
+
+impl Session {
+    /// An `experiment.toml` for the current branch up to the position, with its knobs and settings applied.
+    ///
+    /// Instants in programs are approximate, since a call may block. Facts are kept only if there are no actions, and
+    /// otherwise replaced with counts of records.
+    pub fn export_toml(&self) -> Result<String, SessionError> {
+        let (run, journal) = (self.run()?, self.journal());
+        let mut experiment = journal.experiment(&self.lesson).map_err(crate::view::Unplayable::Config)?;
+        experiment.seed = run.lab().seed();
+        let mut entries = run.entries();
+        entries.retain(|entry| entry.position.us <= run.at());
+        let is_judged = |fact: &String| journal.settings.is_empty() && !self.variant().unjudged.contains(fact);
+        experiment.facts.retain(|fact| is_judged(&fact.name));
+        experiment.opening.asks.retain(|ask| is_judged(&ask.fact));
+        let is_lesson = !self.variant().experiment.facts.is_empty();
+        if entries.is_empty() && (is_lesson || run.at() == 0) {
+            return Ok(experiment.to_toml());
+        }
+        let since_start = |us: i64| Duration(us.max(0).unsigned_abs());
+        let (mut export, mut controls) = (Export::new(experiment, run.lab()), 0..);
+        for Entry { position, action } in entries {
+            let at = since_start(position.us);
+            match action {
+                UserAction::Control(control) => export.add(at, controls.next(), &control),
+                UserAction::Reconfigure { client, key, value } => {
+                    export.add(at, None, &Control::Configure { target: Target::Client { name: client }, key, value });
+                }
+                UserAction::FrameFault { frame, fault, .. } => export.omit(at, &format!("{} {frame}", fault.name())),
+                UserAction::Knob { .. } | UserAction::Setting { .. } => {}
+            }
+        }
+        Ok(export.finish(since_start(run.at())))
+    }
+}
