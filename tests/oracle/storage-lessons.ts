@@ -1,0 +1,104 @@
+// Records facts/storage-lessons.json: runs the storage lessons against one Apache Kafka broker, and keeps what Kafka's
+// dump-log prints of the files that they leave. Needs a debug build, and takes about two minutes.
+import { cpSync, readFileSync, readdirSync, statSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+
+import { run } from "../support/experiments.mjs";
+import { root } from "../support/install.mjs";
+import { oracle, oracleHome, startKafka, temporaryDirectory } from "../support/processes.mjs";
+
+const PORT = Number(process.env["ORACLE_PORT"] ?? 21392);
+const SETTINGS = {
+  "log.initial.task.delay.ms": 500,
+  "log.retention.check.interval.ms": 500,
+  "log.cleaner.backoff.ms": 500,
+};
+
+/** Lesson, knob and values. The lessons with faults use recovery.json. */
+const LESSONS: [string, string, string[]][] = [
+  ["segment-roll", "size", ["200", "300", "1073741824"]],
+  ["batch-anatomy", "value", ["6", "100"]],
+  ["read-from-offset", "index.interval.bytes", ["1000", "4096", "100000"]],
+  ["time-index", "timestamps", ["ordered", "unordered"]],
+  ["retention", "limit", ["time", "size"]],
+  ["compaction", "delete.retention.ms", ["1000", "86400000"]],
+];
+
+interface Report {
+  facts: { name: string; value: unknown }[];
+}
+
+const kafka = startKafka({ port: PORT, settings: SETTINGS });
+const logDir = join(oracleHome(), String(PORT), "b1");
+const copies = temporaryDirectory("storage-lessons");
+const runs: { lesson: string; value: string; directory: string; report: Report }[] = [];
+for (const [lesson, knob, values] of LESSONS)
+  for (const value of values) {
+    const before = readdirSync(logDir);
+    const file = join(root, "tests/experiments", lesson, "experiment.toml");
+    const { report, stderr } = await run("debug", file, "--knob", `${knob}=${value}`, "--bootstrap", kafka.address);
+    const partition = readdirSync(logDir).find((name) => !before.includes(name) && name.endsWith("-0"));
+    if (!report || !partition) throw new Error(`${lesson} with ${knob}=${value} did not run: ${stderr}`);
+    // Retention goes on deleting.
+    const directory = join(copies, `${lesson}-${value}`);
+    cpSync(join(logDir, partition), directory, { recursive: true });
+    runs.push({ lesson, value, directory, report: report as Report });
+  }
+kafka.stop();
+
+const filesOf = (directory: string, suffix: string): string[] =>
+  readdirSync(directory)
+    .filter((name) => name.endsWith(suffix))
+    .sort()
+    .map((name) => join(directory, name));
+
+// The tool prints the first of an empty index's preallocated zeros as an entry.
+const hasEntries = (file: string): boolean => readFileSync(file).some((byte) => byte !== 0);
+const dumped = runs.flatMap(({ directory }) =>
+  [".log", ".index", ".timeindex"].flatMap((it) => filesOf(directory, it)),
+);
+const output = oracle(
+  oracleHome(),
+  PORT,
+  "tool",
+  "dump-log",
+  "--deep-iteration",
+  "--files",
+  dumped.filter(hasEntries).join(","),
+);
+const dumps = output.split(/^Dumping /m);
+
+const stable: Record<string, Record<string, object>> = {};
+for (const { lesson, value, directory, report } of runs) {
+  const numbers = (suffix: string, pattern: RegExp): number[] =>
+    filesOf(directory, suffix).flatMap((file) => {
+      const dump = dumps.find((text) => text.startsWith(`${file}\n`)) ?? "";
+      return [...dump.matchAll(pattern)].map(([, digits]) => Number(digits));
+    });
+  const segments = filesOf(directory, ".log");
+  (stable[lesson] ??= {})[value] = {
+    segments: segments.map((file) => Number(/(\d{20})\.log$/.exec(file)?.[1])),
+    segment_sizes: segments.map((file) => statSync(file).size),
+    batch_sizes: numbers(".log", /^baseOffset: .* size: (\d+)/gm),
+    offsets: numbers(".log", /^\| offset: (\d+)/gm),
+    index_offsets: numbers(".index", /^offset: (\d+)/gm),
+    index_positions: numbers(".index", /^offset: \d+ position: (\d+)/gm),
+    // The other lessons' entries depend on the clock.
+    ...(lesson === "time-index" && {
+      time_index_timestamps: numbers(".timeindex", /^timestamp: (\d+)/gm),
+      time_index_offsets: numbers(".timeindex", /^timestamp: \d+ offset: (\d+)/gm),
+    }),
+    facts: Object.fromEntries(report.facts.map(({ name, value }) => [name, value])),
+  };
+}
+const file = {
+  experiment: "storage-lessons",
+  kafka: "4.3.0",
+  setup: { cluster: "1 node, process.roles=broker,controller", settings: SETTINGS, clients: "steplog's" },
+  steps: [
+    "each lesson once for each knob value, by `steplog run --bootstrap`; then dump-log on a copy of its partition",
+  ],
+  observed: [],
+  stable,
+};
+writeFileSync(join(root, "tests/oracle/facts/storage-lessons.json"), `${JSON.stringify(file, null, 1)}\n`);
