@@ -42,6 +42,7 @@ const en = {
   byteCount: (count: string): string => (count === "1" ? "1 byte" : `${count} bytes`),
   byteRange: (first: number, last: number): string => (first === last ? `byte ${first}` : `bytes ${first}–${last}`),
   showMore: "Show more",
+  unflushed: "not flushed",
 };
 
 const zh: typeof en = {
@@ -71,6 +72,7 @@ const zh: typeof en = {
   byteCount: (count) => `${count} 字节`,
   byteRange: (first, last) => (first === last ? `字节 ${first}` : `字节 ${first}–${last}`),
   showMore: "显示更多",
+  unflushed: "未刷盘",
 };
 
 export const frameMessages: Record<Language, typeof en> = { en, zh };

@@ -21,6 +21,14 @@ export class StepBytes extends LitElement {
   @property({ attribute: false }) content!: Bytes;
   @property() heading = "";
   @property() language: Language = "en";
+  /** The position of the first byte in its file. */
+  @property({ attribute: false }) start = 0;
+  /** Bytes from this position on are marked as not flushed. */
+  @property({ attribute: false }) flushed = Infinity;
+  /** The name of the field that is selected at first. */
+  @property() field = "";
+  /** Shown below the bytes. */
+  @property() note = "";
   /** Index of the selected field, or −1. */
   @state() private selected = -1;
   @state() private shownBytes = PAGE_BYTES;
@@ -107,6 +115,23 @@ export class StepBytes extends LitElement {
         font-size: 12px;
         color: var(--_soft);
       }
+      .unflushed {
+        text-decoration: underline dotted var(--_lane);
+        text-underline-offset: 3px;
+      }
+      /* With the attribute "fill", the panes take the element's height. */
+      :host([fill]) {
+        display: flex;
+        flex-direction: column;
+      }
+      :host([fill]) .panes {
+        flex: 1;
+        grid-auto-rows: minmax(0, 1fr);
+        min-height: 0;
+      }
+      :host([fill]) :is(.fields, .bytes) {
+        max-height: none;
+      }
       @container (width < 470px) {
         .panes {
           grid-template-columns: minmax(0, 1fr);
@@ -122,16 +147,21 @@ export class StepBytes extends LitElement {
   ];
 
   protected override willUpdate(changed: PropertyValues<this>): void {
-    if (!changed.has("content")) return;
+    if (!changed.has("content") && !changed.has("field")) return;
     this.selected = -1;
     this.shownBytes = PAGE_BYTES;
+    const index = this.content.fields.findIndex(({ name }) => name === this.field);
+    this.#select(index, ".fields", ".bytes");
+    if (index < 0) for (const pane of this.shadowRoot?.querySelectorAll(".fields, .bytes") ?? []) pane.scrollTop = 0;
   }
 
   override render(): TemplateResult {
     const { bytes, fields } = this.content;
     const text = frameMessages[this.language];
     const field = fields[this.selected];
-    const range = field && field.end > field.start ? ` · ${text.byteRange(field.start, field.end - 1)}` : "";
+    const range =
+      field && field.end > field.start && text.byteRange(this.start + field.start, this.start + field.end - 1);
+    const status = [text.byteCount(grouped(bytes.length)), range, this.note].filter(Boolean).join(" · ");
     return html`
       ${this.heading ? html`<h3>${this.heading}</h3>` : nothing}
       <div class="panes">
@@ -151,13 +181,15 @@ export class StepBytes extends LitElement {
           tabindex="0"
           aria-label=${text.bytes}
           @keydown=${this.#onKey}
-          @pointerover=${this.#onByte}
+          @pointermove=${this.#onByte}
+          @click=${this.#onByte}
         >
           ${this.#rows(bytes.subarray(0, this.shownBytes), field)}
         </div>
       </div>
       <p class="status">
-        <span>${text.byteCount(grouped(bytes.length))}${range}</span>
+        <span>${status}</span>
+        ${this.start + bytes.length > this.flushed ? html`<span class="unflushed">${text.unflushed}</span>` : nothing}
         ${
           bytes.length > this.shownBytes
             ? html`<button class="link" @click=${() => (this.shownBytes *= 2)}>${text.showMore}</button>`
@@ -185,7 +217,8 @@ export class StepBytes extends LitElement {
   #rows(bytes: Uint8Array, field: Field | undefined): TemplateResult[] {
     const cell = (kind: string, at: number, content: string): TemplateResult => {
       const selected = field !== undefined && at >= field.start && at < field.end;
-      return html`<span class="${kind} ${selected ? "selected" : ""}" data-at=${at}>${content}</span>`;
+      const unflushed = kind === "byte" && this.start + at >= this.flushed;
+      return html`<span class=${classMap({ [kind]: true, selected, unflushed })} data-at=${at}>${content}</span>`;
     };
     return Array.from({ length: Math.ceil(bytes.length / ROW_BYTES) }, (_, row) => {
       const start = row * ROW_BYTES;
@@ -193,14 +226,14 @@ export class StepBytes extends LitElement {
       const digits = values.map((byte, index) => cell("byte", start + index, hex(byte, 2)));
       const characters = values.map((byte, index) => cell("character", start + index, printable(byte)));
       return html`<div class="row">
-        <span class="address" aria-hidden="true">${hex(start, 4)}</span>
+        <span class="address" aria-hidden="true">${hex(this.start + start, 4)}</span>
         <span>${digits}</span>
         <span class="characters" aria-hidden="true">${characters}</span>
       </div>`;
     });
   }
 
-  #onByte({ target }: PointerEvent): void {
+  #onByte({ target }: Event): void {
     if (!(target instanceof HTMLElement) || target.dataset["at"] === undefined) return;
     const at = Number(target.dataset["at"]);
     // Parents come before their children, so the last match is the innermost field.

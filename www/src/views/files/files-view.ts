@@ -1,0 +1,280 @@
+// The Files tab: a partition's directory on one broker at the position, or files that the reader has opened.
+
+import { LitElement, html, nothing, type PropertyValues, type TemplateResult } from "lit";
+import { customElement, property, state } from "lit/decorators.js";
+import { live } from "lit/directives/live.js";
+
+import type { Directory, LessonInfo, Position, ReplicaDirectory, Session, StepView } from "../../engine/index.js";
+import { filesMessages, type FilesMessages } from "../../messages/files.js";
+import type { Language } from "../../messages/language.js";
+import { shared } from "../../theme.js";
+import { partitionName } from "../cluster/labels.js";
+import { SEGMENTS, fileSize, modeOf, type Context, type LookupKey, type Mode } from "./context.js";
+import { filesStyles } from "./files.css.js";
+import { inspector, openFile, type OpenFile } from "./inspector.js";
+import { download, readFiles, type LocalFiles } from "./local-files.js";
+import { compactionPicture, lookupPicture, segmentsPicture, type Compaction } from "./pictures.js";
+
+/** The value of the directory menu for the reader's own files. */
+const LOCAL = "local";
+
+const keyOf = ({ node, name }: ReplicaDirectory): string => `${node}/${name}`;
+
+@customElement("step-files")
+export class StepFiles extends LitElement {
+  @property({ attribute: false }) session!: Session;
+  @property({ attribute: false }) lesson!: LessonInfo;
+  @property({ attribute: false }) position!: Position;
+  /** The narration step at the position. */
+  @property({ attribute: false }) step: StepView | undefined;
+  @property() language: Language = "en";
+  /** The directory that the reader chose. */
+  @state() private chosen: string | undefined;
+  @state() private mode = SEGMENTS;
+  @state() private lookupKey: LookupKey = "offset";
+  @state() private local: LocalFiles | undefined;
+  @state() private dragging = false;
+  #replicas: ReplicaDirectory[] = [];
+  #replica: ReplicaDirectory | undefined;
+  #simulated: Directory | undefined;
+  #compaction: Compaction | undefined;
+  #open: OpenFile | undefined;
+  /** Identifies the step whose focus was applied last. */
+  #followed = "";
+
+  static override styles = [shared, filesStyles];
+
+  constructor() {
+    super();
+    this.addEventListener("dragover", (event) => {
+      if (!event.dataTransfer?.types.includes("Files")) return;
+      event.preventDefault();
+      this.dragging = true;
+    });
+    this.addEventListener("dragleave", () => (this.dragging = false));
+    this.addEventListener("drop", (event) => {
+      event.preventDefault();
+      this.dragging = false;
+      void this.#read([...(event.dataTransfer?.files ?? [])]);
+    });
+  }
+
+  override disconnectedCallback(): void {
+    super.disconnectedCallback();
+    this.#simulated?.free();
+    this.local?.directory.free();
+    this.#forgetCompaction();
+    this.#simulated = this.local = undefined;
+  }
+
+  /** The session cannot be read while it replays. Its next position causes another update. */
+  protected override shouldUpdate(): boolean {
+    return this.isConnected && this.session.work(0).ready;
+  }
+
+  protected override willUpdate(changed: PropertyValues): void {
+    const { session, step } = this;
+    const identity = step ? JSON.stringify([step.event, step.files]) : this.#followed;
+    const isNewStep = identity !== this.#followed;
+    this.#followed = identity;
+    if (isNewStep && (step?.files || this.chosen === LOCAL)) this.chosen = undefined;
+    if (isNewStep || !this.#simulated || ["session", "position", "chosen"].some((name) => changed.has(name))) {
+      this.#replicas = session.replicaDirectories();
+      this.#replica = this.#replicas.find((replica) => keyOf(replica) === this.chosen) ?? this.#defaultReplica();
+      this.#simulated?.free();
+      this.#simulated = this.#replica && session.directory(this.#replica.node, this.#replica.name);
+    }
+    if (isNewStep) this.mode = modeOf(step?.files, this.#simulated);
+    if (this.mode.show === "lookup") this.lookupKey = this.mode.by;
+    // Finding a compaction replays part of the run, so it is not repeated while time passes.
+    if (isNewStep || changed.has("mode") || changed.has("chosen")) {
+      this.#forgetCompaction();
+      if (this.mode.show === "compaction" && this.#replica) {
+        const [before, after] = session.lastCompaction(this.#replica.node, this.#replica.name);
+        this.#compaction = before && after && { before, after };
+      }
+    }
+  }
+
+  /** The step's replica, or the leader of the first topic's first partition. */
+  #defaultReplica(): ReplicaDirectory | undefined {
+    const focus = this.step?.files;
+    const wanted = focus ? partitionName(focus.partition) : `${this.lesson.topics[0]?.name}-0`;
+    const rank = ({ name, node, isLeader }: ReplicaDirectory): number =>
+      (name === wanted ? 8 : 0) + (name.startsWith("__") ? 0 : 4) + (node === focus?.broker ? 2 : 0) + Number(isLeader);
+    return this.#replicas.toSorted((one, other) => rank(other) - rank(one))[0];
+  }
+
+  #forgetCompaction(): void {
+    this.#compaction?.before.free();
+    this.#compaction?.after.free();
+    this.#compaction = undefined;
+  }
+
+  async #read(files: File[]): Promise<void> {
+    if (files.length === 0) return;
+    const local = await readFiles(files);
+    if (!this.isConnected) return local.directory.free();
+    this.local?.directory.free();
+    [this.local, this.chosen] = [local, LOCAL];
+    const read = local.directory.files();
+    this.mode = read[0] && !read.some(({ kind }) => kind === "log") ? { show: "file", name: read[0].name } : SEGMENTS;
+  }
+
+  // ---- rendering ----
+
+  get #local(): LocalFiles | undefined {
+    return this.chosen === LOCAL ? this.local : undefined;
+  }
+
+  override render(): TemplateResult {
+    const text = filesMessages[this.language];
+    const directory = this.#local?.directory ?? this.#simulated;
+    if (this.dragging) return html`<p class="drop">${text.drop}</p>`;
+    if (!directory) return html`<p class="sentence">${text.noPartitions}</p>`;
+    const go = (mode: Mode): void => void (this.mode = mode);
+    const context = { directory, files: directory.files(), cells: this.lesson.cells, text, go };
+    const open = (this.#open = openFile(this.mode, context, this.#open));
+    return html`<div class="toolbar">
+        ${
+          open || this.mode.show === "compaction"
+            ? html`<button class="back" @click=${() => go(SEGMENTS)}>← ${text.back}</button>`
+            : this.#directoryMenu(text)
+        }
+        ${this.#fileMenu(context, open)} ${open ? this.#fileActions(context, open) : this.#directoryActions(text)}
+      </div>
+      ${this.#local?.notices.slice(0, 2).map((notice) => html`<p class="notice" role="status">${notice(text)}</p>`)}
+      ${open ? inspector(open, context, this.language) : this.#picture(context)}`;
+  }
+
+  #picture(context: Context): TemplateResult {
+    const { mode } = this;
+    if (mode.show === "lookup") return lookupPicture(mode, context);
+    // A running log shows its newest batches.
+    if (mode.show !== "compaction") return segmentsPicture(context, this.#local ? 0 : Infinity);
+    if (this.#compaction) return compactionPicture(this.#compaction, context);
+    return html`<p class="sentence" role="status">${context.text.notCompacted}</p>`;
+  }
+
+  #directoryMenu(text: FilesMessages): TemplateResult {
+    const current = this.#local ? LOCAL : this.#replica && keyOf(this.#replica);
+    const option = (value: string, label: string): TemplateResult =>
+      html`<option value=${value} .selected=${live(value === current)}>${label}</option>`;
+    const isInternal = ({ name }: ReplicaDirectory): number => Number(name.startsWith("__"));
+    const replicas = this.#replicas.toSorted(
+      (one, other) =>
+        isInternal(one) - isInternal(other) || one.name.localeCompare(other.name, "en", { numeric: true }),
+    );
+    const choose = (event: Event): void => {
+      [this.chosen, this.mode] = [valueOf(event), SEGMENTS];
+    };
+    return html`<select class="directory" aria-label=${text.replica} @change=${choose}>
+      ${this.local ? option(LOCAL, text.ownFiles) : nothing}
+      ${replicas.map((replica) => option(keyOf(replica), text.onNode(replica.name, replica.node)))}
+    </select>`;
+  }
+
+  #fileMenu({ files, text }: Context, open: OpenFile | undefined): TemplateResult {
+    const choose = (event: Event): void => {
+      const name = valueOf(event);
+      this.mode = name ? { show: "file", name } : SEGMENTS;
+    };
+    const inPartition = files.filter(({ name }) => !name.startsWith("../"));
+    return html`<select class="files ${open ? "open" : ""}" aria-label=${text.file} @change=${choose}>
+      <option value="" .selected=${live(!open)}>${text.allFiles(inPartition.length)}</option>
+      ${[...inPartition, ...files.filter((file) => !inPartition.includes(file))].map(
+        ({ name, size }) =>
+          html`<option value=${name} .selected=${live(name === open?.file.name)}>${name} (${fileSize(size)})</option>`,
+      )}
+    </select>`;
+  }
+
+  #directoryActions(text: FilesMessages): TemplateResult {
+    const { mode } = this;
+    const find = (by: LookupKey, value: number | undefined): void => {
+      this.lookupKey = by;
+      this.mode = value !== undefined && Number.isSafeInteger(value) ? { show: "lookup", by, value } : SEGMENTS;
+    };
+    const value = mode.show === "lookup" ? mode.value : undefined;
+    const pick = ({ target }: Event): void => {
+      if (!(target instanceof HTMLInputElement)) return;
+      void this.#read([...(target.files ?? [])]);
+      target.value = "";
+    };
+    const offersCompaction = !this.#local && this.#replica?.isCompacted && mode.show !== "compaction";
+    return html`<span class="find">
+        <select aria-label=${text.findBy} @change=${(event: Event) => find(valueOf(event) as LookupKey, value)}>
+          ${(["offset", "timestamp"] as const).map(
+            (key) => html`<option value=${key} .selected=${live(key === this.lookupKey)}>${text.find[key]}</option>`,
+          )}
+        </select>
+        <input
+          type="number"
+          aria-label=${text.find[this.lookupKey]}
+          .value=${String(value ?? "")}
+          @input=${(event: Event) => find(this.lookupKey, valueOf(event) ? Number(valueOf(event)) : undefined)}
+        />
+      </span>
+      <span class="actions">
+        ${
+          offersCompaction
+            ? html`<button class="link" @click=${() => (this.mode = { show: "compaction" })}>
+                ${text.lastCompaction}
+              </button>`
+            : nothing
+        }
+        <button class="link" title=${text.openHint} @click=${() => this.#picker?.click()}>${text.open}</button>
+        <input type="file" multiple hidden @change=${pick} />
+      </span>`;
+  }
+
+  get #picker(): HTMLInputElement | null {
+    return this.renderRoot.querySelector("input[type=file]");
+  }
+
+  #fileActions({ directory, text }: Context, { file, part }: OpenFile): TemplateResult {
+    const move = (position: number | undefined, label: string, symbol: string): TemplateResult =>
+      html`<button
+        aria-label=${label}
+        aria-disabled=${position === undefined}
+        @click=${() => position !== undefined && (this.mode = { show: "file", name: file.name, position })}
+      >
+        ${symbol}
+      </button>`;
+    return html`<span class="actions">
+      ${(part.previous ?? part.next) === undefined ? nothing : [move(part.previous, text.previous, "‹"), move(part.next, text.next, "›")]}
+      ${
+        this.#local
+          ? nothing
+          : html`<button class="link" @click=${() => download(directory, file)}>${text.download}</button>`
+      }
+    </span>`;
+  }
+
+  /** Keeps the focus in the tab when a click removes its button. */
+  protected override update(changed: PropertyValues): void {
+    const hadFocus = this.shadowRoot?.activeElement;
+    super.update(changed);
+    if (hadFocus && !this.shadowRoot?.activeElement)
+      this.renderRoot.querySelector<HTMLElement>(".toolbar > *")?.focus({ preventScroll: true });
+  }
+
+  /** Scrolls the picture, but not the host page, to what is selected or newest. */
+  protected override updated(changed: PropertyValues): void {
+    if (!["mode", "chosen", "step"].some((name) => changed.has(name))) return;
+    const pane = this.renderRoot.querySelector(".picture:not(.compaction), .strip");
+    const target = [".selected", ".chosen", ".pill.active"]
+      .map((selector) => pane?.querySelector(selector))
+      .find(Boolean);
+    if (!pane || !target) return;
+    const [outer, inner] = [pane.getBoundingClientRect(), target.getBoundingClientRect()];
+    if (inner.top < outer.top || inner.bottom > outer.bottom)
+      pane.scrollTop += inner.top - outer.top - (outer.height - inner.height) / 2;
+    if (inner.left < outer.left || inner.right > outer.right)
+      pane.scrollLeft += inner.left - outer.left - (outer.width - inner.width) / 2;
+  }
+}
+
+function valueOf({ target }: Event): string {
+  return target instanceof HTMLSelectElement || target instanceof HTMLInputElement ? target.value : "";
+}

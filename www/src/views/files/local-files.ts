@@ -1,0 +1,49 @@
+// Files on the reader's computer: opens them without uploading, and saves a simulated one.
+
+import { emptyDirectory, type Directory, type FileInfo } from "../../engine/index.js";
+import type { FilesMessages } from "../../messages/files.js";
+import { fileSize } from "./context.js";
+
+const FILE_BYTES_MAX = 64 * 2 ** 20;
+/** The engine's memory never shrinks. */
+const TOTAL_BYTES_MAX = 4 * FILE_BYTES_MAX;
+/** Long enough for the browser to start the download. */
+const URL_LIFETIME_MS = 60_000;
+
+export interface LocalFiles {
+  directory: Directory;
+  /** What was not read in full. */
+  notices: ((text: FilesMessages) => string)[];
+}
+
+export async function readFiles(files: File[]): Promise<LocalFiles> {
+  const local: LocalFiles = { directory: await emptyDirectory(), notices: [] };
+  let room = TOTAL_BYTES_MAX;
+  for (const file of files.toSorted((one, other) => one.size - other.size)) {
+    const { name, size } = file;
+    const length = Math.min(size, FILE_BYTES_MAX, room);
+    const buffer = await file
+      .slice(0, length)
+      .arrayBuffer()
+      .catch(() => undefined);
+    if (!buffer) {
+      local.notices.push((text) => text.unreadable(name));
+      continue;
+    }
+    local.directory.add(name, new Uint8Array(buffer), size);
+    room -= length;
+    if (length < size) local.notices.push((text) => text.partial(name, fileSize(length), fileSize(size)));
+  }
+  return local;
+}
+
+export function download(directory: Directory, { name, size }: FileInfo): void {
+  // The engine leaves out an index's preallocated zeros.
+  const bytes = new Uint8Array(size);
+  bytes.set(directory.bytes(name) ?? []);
+  const link = document.createElement("a");
+  link.href = URL.createObjectURL(new Blob([bytes], { type: "application/octet-stream" }));
+  link.download = name.replace("../", "");
+  link.click();
+  setTimeout(() => URL.revokeObjectURL(link.href), URL_LIFETIME_MS);
+}
