@@ -34,6 +34,8 @@ use self::metadata_cache::MetadataCache;
 use self::publisher::Unpublished;
 use self::replica::{ReplicaManager, ReplicaRequest};
 
+pub use log_manager::cleanup_suspended_warning;
+
 // Released paths.
 #[doc(hidden)]
 pub use crate::config::{self, ConfigError, Listener, ProcessRoles, ServerConfig};

@@ -51,7 +51,7 @@ impl Broker {
                 Change::TopicRemoved { topic_id, .. } => {
                     changed.extend(self.replicas.partitions_of(topic_id));
                 }
-                Change::Config(resource, name) => self.replicas.reconfigure(&self.metadata.image, resource, &name),
+                Change::Config(resource, name) => self.replicas.reconfigure(cx, &self.metadata.image, resource, &name),
                 Change::Broker(_) | Change::Nothing => {}
             }
         }
@@ -75,10 +75,10 @@ impl Broker {
     pub fn apply_snapshot(&mut self, cx: &mut Context<'_>, end_offset: i64, records: &[Arc<MetadataRecord>]) {
         self.metadata.image = MetadataImage::of_snapshot(end_offset, records);
         self.coordinators.is_metadata_changed = true;
+        self.replicas.reconfigure(cx, &self.metadata.image, BROKER_RESOURCE, "");
         if !self.lifecycle.is_publishing {
             return self.begin_publishing(cx);
         }
-        self.replicas.reconfigure(&self.metadata.image, BROKER_RESOURCE, "");
         let all = self.replicas.partitions().keys().copied().chain(self.all_partitions()).collect();
         self.publish(cx, &all);
     }

@@ -43,6 +43,12 @@ impl Decimal {
         sign(self).cmp(&sign(other)).then(if self.negative { by_size.reverse() } else { by_size })
     }
 
+    /// The first six decimal places of a number from 0 to 1, as an integer.
+    pub fn millionths(&self) -> u32 {
+        let digits = self.digits.iter().chain(std::iter::repeat(&b'0')).take((self.exponent + 6).clamp(0, 7) as usize);
+        digits.fold(0, |number, digit| number * 10 + u32::from(digit - b'0'))
+    }
+
     /// `Double.toString`: with a point always, and with an exponent below 0.001 and from ten million.
     pub fn to_java(&self) -> String {
         let digits = String::from_utf8_lossy(&self.digits);

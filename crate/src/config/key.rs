@@ -119,7 +119,7 @@ const fn unsorted(text: &'static str) -> Table {
     Table { text, is_sorted: false }
 }
 
-/// Every broker and controller key of `kafka.server.KafkaConfig`, sorted by name.
+/// Every broker and controller key of `kafka.server.KafkaConfig` and our own `steplog.*` keys, sorted by name.
 pub const BROKER_KEYS: Table = sorted(include_str!("broker_keys.txt"));
 /// Every topic key of `org.apache.kafka.storage.internals.log.LogConfig`, sorted by name.
 pub const TOPIC_KEYS: Table = sorted(include_str!("topic_keys.txt"));

@@ -5,6 +5,7 @@
 
 use std::marker::PhantomData;
 
+use super::decimal::Decimal;
 use super::key::{Table, Type};
 use super::value::list;
 use crate::node::Duration;
@@ -53,6 +54,17 @@ impl Value for Duration {
 
     fn parse(text: Option<&str>) -> Duration {
         Duration::from_ms(u64::try_from(i64::parse(text)).unwrap_or(u64::MAX / 1000))
+    }
+}
+
+/// A ratio from 0 to 1, without a float.
+pub(crate) struct Millionths(pub u32);
+
+impl Value for Millionths {
+    const TYPES: &'static [Type] = &[Type::Double];
+
+    fn parse(text: Option<&str>) -> Millionths {
+        Millionths(text.and_then(Decimal::parse).map_or(0, |ratio| ratio.millionths()))
     }
 }
 

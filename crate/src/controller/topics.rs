@@ -259,7 +259,7 @@ impl TopicControl<'_> {
     fn random_topic_id(&mut self) -> Uuid {
         loop {
             if let Some(id) = Uuid::from_random(self.rng.bytes16()) {
-                return id;
+                return crate::metadata::with_cleanup_marker(id);
             }
         }
     }

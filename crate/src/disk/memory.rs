@@ -36,6 +36,8 @@ struct OpenFile {
 struct Inode {
     written: Arc<Content>,
     flushed: Arc<Content>,
+    /// Whether its directory entry is on stable storage.
+    is_name_flushed: bool,
 }
 
 /// A file's bytes: chunks in order, by the position at which they start.
@@ -83,8 +85,9 @@ impl MemoryDisk {
         self.forget_unnamed();
     }
 
-    /// The machine loses power: what was not flushed is gone too.
+    /// The machine loses power: unflushed bytes are lost too, and so are files whose names were not flushed.
     pub fn power_cut(&mut self) {
+        self.names.retain(|_, inode| self.inodes.get(inode).is_some_and(|inode| inode.is_name_flushed));
         for inode in self.inodes.values_mut() {
             inode.written = inode.flushed.clone();
         }
@@ -95,7 +98,7 @@ impl MemoryDisk {
     /// whose name ends with `suffix`, `kept` says how many bytes stay. The others lose nothing.
     pub fn lose_tails(&mut self, suffix: &str, kept: impl Fn(Bytes) -> u64) {
         for (_, inode) in self.names.iter().filter(|(path, _)| path.ends_with(suffix)) {
-            let Some(Inode { written, flushed }) = self.inodes.get_mut(inode) else { continue };
+            let Some(Inode { written, flushed, .. }) = self.inodes.get_mut(inode) else { continue };
             let Some(unflushed) = written.len.checked_sub(flushed.len).filter(|len| *len > 0) else { continue };
             let stays = kept(written.read(flushed.len, unflushed)).min(unflushed);
             if stays < unflushed {
@@ -253,6 +256,21 @@ impl Disk for MemoryDisk {
         let inode = self.handle(file)?.inode;
         if let Some(inode) = self.inodes.get_mut(&inode) {
             inode.flushed = inode.written.clone();
+            inode.is_name_flushed = true;
+        }
+        Ok(())
+    }
+
+    fn flush_directory(&mut self, directory: &str) -> Result<(), DiskError> {
+        self.check(directory)?;
+        let prefix = if directory.is_empty() { String::new() } else { format!("{directory}/") };
+        let below = self.names.range(prefix.clone()..);
+        for (name, inode) in below.map_while(|(path, inode)| Some((path.strip_prefix(&prefix)?, inode))) {
+            if !name.contains('/')
+                && let Some(inode) = self.inodes.get_mut(inode)
+            {
+                inode.is_name_flushed = true;
+            }
         }
         Ok(())
     }
@@ -260,7 +278,7 @@ impl Disk for MemoryDisk {
     fn list(&self, directory: &str) -> Result<Vec<String>, DiskError> {
         self.check(directory)?;
         let prefix = if directory.is_empty() { String::new() } else { format!("{directory}/") };
-        let below = self.names.keys().filter_map(|name| name.strip_prefix(&prefix));
+        let below = self.names.range(prefix.clone()..).map_while(|(name, _)| name.strip_prefix(&prefix));
         let children = below.filter_map(|rest| rest.split('/').next());
         // What begins with `/` lies in another directory.
         let children: BTreeSet<&str> = children.filter(|name| !name.is_empty()).collect();
@@ -292,6 +310,9 @@ impl Disk for MemoryDisk {
         for name in names {
             if let Some(inode) = self.names.remove(&name) {
                 self.names.insert(format!("{to}{}", &name[from.len()..]), inode);
+                if let Some(inode) = self.inodes.get_mut(&inode) {
+                    inode.is_name_flushed |= name == from;
+                }
             }
         }
         self.forget_unnamed();
@@ -310,7 +331,7 @@ impl Disk for MemoryDisk {
         let mut content = Content::default();
         content.append(bytes);
         let content = Arc::new(content);
-        self.inodes.insert(inode, Inode { written: content.clone(), flushed: content });
+        self.inodes.insert(inode, Inode { written: content.clone(), flushed: content, is_name_flushed: true });
         // Looks at all files, which a thousand new ones must not each cost.
         if replaced {
             self.forget_unnamed();

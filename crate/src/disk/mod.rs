@@ -118,8 +118,9 @@ impl Slice {
 /// A directory tree of append-mostly files. Paths are relative to its root, with `/`. One that begins with `/` lies in
 /// another directory that the disk holds too, for nodes with several.
 ///
-/// What a call has written survives the death of the process. What survives a power cut is what was flushed since,
-/// and what went through [`Disk::replace`]; names (create, remove, rename) are taken as durable at once.
+/// What a call has written survives the death of the process. A power cut keeps only the bytes that were flushed or
+/// written by [`Disk::replace`]. It also loses a new file altogether, unless the file or its directory was flushed.
+/// Removing and renaming are durable when the call returns.
 pub trait Disk {
     /// Opens a file, creating it and its directories if `create`. At most one open file per path writes.
     fn open(&mut self, path: &str, create: bool) -> Result<FileId, DiskError>;
@@ -135,9 +136,13 @@ pub trait Disk {
     fn slice(&self, file: FileId, position: u64, len: u64) -> Result<Slice, DiskError>;
     /// Cuts, or extends with zeros that take no space until they are overwritten.
     fn set_len(&mut self, file: FileId, len: u64) -> Result<(), DiskError>;
-    /// Blocks until the file is on stable storage. For shells, and for nodes that start or stop: between the two a
+    /// Blocks until the file and its name are on stable storage. For shells, and for nodes that start or stop: between the two a
     /// node asks for a flush by [`crate::node::EffectKind::Flush`] and goes on.
     fn flush(&mut self, file: FileId) -> Result<(), DiskError>;
+    /// Blocks until the names of the files in a directory are on stable storage, but not their contents.
+    fn flush_directory(&mut self, _directory: &str) -> Result<(), DiskError> {
+        Ok(())
+    }
     /// The names in a directory, sorted; empty if it does not exist.
     fn list(&self, directory: &str) -> Result<Vec<String>, DiskError>;
     fn exists(&self, path: &str) -> bool;

@@ -386,11 +386,7 @@ impl Log {
         if first_offset < self.log_end_offset || batch.last_offset_delta() < 0 {
             return Err(AppendError::BaseOffset { topic_partition: self.name().to_owned(), base_offset: first_offset });
         }
-        let summary = BatchSummary {
-            last_offset: batch.last_offset(),
-            max_timestamp: batch.max_timestamp(),
-            size: batch.size_in_bytes(),
-        };
+        let summary = BatchSummary::of(batch);
         self.leader_epochs.assign(disk, batch.partition_leader_epoch(), first_offset)?;
         let rolled = self.maybe_roll(disk, first_offset, summary, now_ms)?.then_some(first_offset);
         self.append_parts(disk, &[batch.bytes()], &[summary])?;

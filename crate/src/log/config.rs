@@ -49,3 +49,49 @@ impl Default for LogConfig {
         }
     }
 }
+
+/// The settings for retention, compaction and other background work on a log. Defaults are Kafka 4.3's.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct CleanupConfig {
+    /// Whether retention applies: `cleanup.policy` includes `delete`.
+    pub delete: bool,
+    /// Whether compaction applies: `cleanup.policy` includes `compact`.
+    pub compact: bool,
+    /// `retention.ms`; `None` for no limit.
+    pub retention_ms: Option<i64>,
+    /// `retention.bytes`; `None` for no limit.
+    pub retention_bytes: Option<u64>,
+    /// `delete.retention.ms`
+    pub delete_retention_ms: i64,
+    /// `min.cleanable.dirty.ratio` in millionths.
+    pub min_cleanable_dirty_millionths: u32,
+    /// `min.compaction.lag.ms`
+    pub min_compaction_lag_ms: i64,
+    /// `max.compaction.lag.ms`. It also limits `segment.ms` of a compacted log.
+    pub max_compaction_lag_ms: i64,
+    /// `file.delete.delay.ms`, which the log's owner applies.
+    pub file_delete_delay_ms: i64,
+    /// `flush.ms`, which the log's owner applies; `None` for never.
+    pub flush_ms: Option<i64>,
+    /// `segment.jitter.ms`
+    pub segment_jitter_ms: i64,
+}
+
+impl Default for CleanupConfig {
+    fn default() -> CleanupConfig {
+        CleanupConfig {
+            delete: true,
+            compact: false,
+            retention_ms: Some(604_800_000),
+            retention_bytes: None,
+            delete_retention_ms: 86_400_000,
+            min_cleanable_dirty_millionths: 500_000,
+            min_compaction_lag_ms: 0,
+            max_compaction_lag_ms: i64::MAX,
+            file_delete_delay_ms: 60_000,
+            flush_ms: None,
+            segment_jitter_ms: 0,
+        }
+    }
+}

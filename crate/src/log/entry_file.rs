@@ -10,13 +10,15 @@ pub(super) struct EntryFile<const ENTRY_BYTES: usize> {
     pub file: Option<FileId>,
     pub entries: u64,
     pub entries_max: u64,
+    /// The last entries, between [`EntryFile::push`] and [`EntryFile::write_pending`]. They cannot be read yet.
+    pending: Vec<u8>,
 }
 
 impl<const ENTRY_BYTES: usize> EntryFile<ENTRY_BYTES> {
     const SIZE: u64 = ENTRY_BYTES as u64;
 
     pub fn new(path: String, bytes_max: u64) -> Self {
-        EntryFile { path, file: None, entries: 0, entries_max: bytes_max / Self::SIZE }
+        EntryFile { path, file: None, entries: 0, entries_max: bytes_max / Self::SIZE, pending: Vec::new() }
     }
 
     /// Opens the file if it exists. Its whole length counts as entries: it was trimmed when it became inactive.
@@ -50,14 +52,26 @@ impl<const ENTRY_BYTES: usize> EntryFile<ENTRY_BYTES> {
         }
     }
 
-    pub fn push(&mut self, disk: &mut dyn Disk, entry: [u8; ENTRY_BYTES]) -> Result<(), DiskError> {
+    pub fn size_in_bytes(&self) -> u64 {
+        self.entries * Self::SIZE
+    }
+
+    /// Adds an entry in memory, so that many entries cost one write.
+    pub fn push(&mut self, entry: [u8; ENTRY_BYTES]) {
+        self.pending.extend_from_slice(&entry);
+        self.entries += 1;
+    }
+
+    pub fn write_pending(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
+        let pending = std::mem::take(&mut self.pending);
+        if pending.is_empty() {
+            return Ok(());
+        }
         let file = match self.file {
             Some(file) => file,
             None => self.preallocate(disk)?,
         };
-        disk.write_at(file, self.entries * Self::SIZE, &entry)?;
-        self.entries += 1;
-        Ok(())
+        disk.write_at(file, self.size_in_bytes() - pending.len() as u64, &pending)
     }
 
     pub fn entry(&self, disk: &dyn Disk, slot: u64) -> Result<[u8; ENTRY_BYTES], DiskError> {
@@ -89,6 +103,15 @@ impl<const ENTRY_BYTES: usize> EntryFile<ENTRY_BYTES> {
             Some(file) => disk.set_len(file, self.entries * Self::SIZE),
             None => Ok(()),
         }
+    }
+
+    /// Completes the file of a segment that is no longer appended to. It is created even if it has no entries.
+    pub fn finish(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
+        self.write_pending(disk)?;
+        if self.file.is_none() {
+            self.file = Some(disk.open(&self.path, true)?);
+        }
+        self.trim(disk)
     }
 
     pub fn close(&mut self, disk: &mut dyn Disk) {

@@ -6,8 +6,12 @@ pub(super) const INDEX_SUFFIX: &str = ".index";
 pub(super) const TIME_INDEX_SUFFIX: &str = ".timeindex";
 pub(super) const TXN_INDEX_SUFFIX: &str = ".txnindex";
 pub(super) const SNAPSHOT_SUFFIX: &str = ".snapshot";
-/// What a compaction leaves while it is under way, and what waits for its removal.
-pub(super) const LEFTOVER_SUFFIXES: [&str; 2] = [".cleaned", ".deleted"];
+/// In the order of renaming and removal. The log comes first, because recovery drops indexes without a log.
+pub(super) const SEGMENT_SUFFIXES: [&str; 4] = [LOG_SUFFIX, INDEX_SUFFIX, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX];
+/// A compacted segment that is being written.
+pub(super) const CLEANED_SUFFIX: &str = ".cleaned";
+/// A file that is removed after `file.delete.delay.ms`.
+pub(super) const DELETED_SUFFIX: &str = ".deleted";
 /// Of a directory whose topic was deleted, and of one that belongs to no topic.
 pub const DELETE_SUFFIX: &str = "-delete";
 pub const STRAY_SUFFIX: &str = "-stray";

@@ -58,7 +58,7 @@ impl OffsetIndex {
     }
 
     /// Appends an entry. Kafka rolls before one could not fit; offsets that do not grow are left out.
-    pub fn append(&mut self, disk: &mut dyn Disk, offset: i64, position: u64) -> Result<(), DiskError> {
+    pub fn append(&mut self, offset: i64, position: u64) {
         let grows = self.file.entries == 0 || offset > self.last.offset;
         if let (Some(relative), Ok(position), true) =
             (relative(self.base_offset, offset), i32::try_from(position), grows)
@@ -66,10 +66,9 @@ impl OffsetIndex {
             let mut entry = [0; 8];
             entry[..4].copy_from_slice(&relative.to_be_bytes());
             entry[4..].copy_from_slice(&position.to_be_bytes());
-            self.file.push(disk, entry)?;
+            self.file.push(entry);
             self.last = self.decode(entry);
         }
-        Ok(())
     }
 
     /// The last entry at or before `offset`, or the segment's start.
@@ -105,8 +104,16 @@ impl OffsetIndex {
         self.file.preallocate(disk).map(|_| ())
     }
 
-    pub fn trim(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
-        self.file.trim(disk)
+    pub fn write_pending(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
+        self.file.write_pending(disk)
+    }
+
+    pub fn finish(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
+        self.file.finish(disk)
+    }
+
+    pub fn size_in_bytes(&self) -> u64 {
+        self.file.size_in_bytes()
     }
 
     /// Forgets all entries, for a rebuild.
@@ -187,7 +194,7 @@ impl TimeIndex {
     }
 
     /// Appends an entry if its timestamp is larger than the last one's.
-    pub fn maybe_append(&mut self, disk: &mut dyn Disk, at: TimestampOffset) -> Result<(), DiskError> {
+    pub fn maybe_append(&mut self, at: TimestampOffset) {
         let fits = self.file.entries < self.file.entries_max;
         if let Some(relative) = relative(self.base_offset, at.offset)
             && fits
@@ -197,10 +204,9 @@ impl TimeIndex {
             let mut entry = [0; 12];
             entry[..8].copy_from_slice(&at.timestamp.to_be_bytes());
             entry[8..].copy_from_slice(&relative.to_be_bytes());
-            self.file.push(disk, entry)?;
+            self.file.push(entry);
             self.last = at;
         }
-        Ok(())
     }
 
     /// The last entry whose timestamp is at most `timestamp`, or (−1, base offset).
@@ -219,8 +225,16 @@ impl TimeIndex {
         self.file.preallocate(disk).map(|_| ())
     }
 
-    pub fn trim(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
-        self.file.trim(disk)
+    pub fn write_pending(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
+        self.file.write_pending(disk)
+    }
+
+    pub fn finish(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
+        self.file.finish(disk)
+    }
+
+    pub fn size_in_bytes(&self) -> u64 {
+        self.file.size_in_bytes()
     }
 
     pub fn reset(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {

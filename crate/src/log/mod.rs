@@ -1,12 +1,14 @@
 //! The log of one partition, in Kafka's own file formats.
 //!
-//! Owns segments with their indexes, the leader epochs, the producers' state, recovery after a crash, and the small
+//! Owns segments with their indexes, the leader epochs, the producers' state, retention, compaction,
+//! recovery after a crash, and the small
 //! files of a log directory. In: batches as they came, offsets to read from, and a [`crate::disk::Disk`]. Out: offsets,
 //! slices of files, typed errors. A [`Log`] is plain data that can be cloned: what it needs of the world (disk, clock)
 //! is an argument of each call.
 
 mod append;
 mod checkpoint;
+mod cleaner;
 mod config;
 mod directory;
 mod entry_file;
@@ -18,6 +20,7 @@ mod producers;
 mod read;
 mod recovery;
 mod replication;
+mod retention;
 mod scan;
 mod segment;
 mod snapshot;
@@ -26,7 +29,8 @@ mod validate;
 
 pub use append::{AppendError, Appended, InvalidRecord};
 pub use checkpoint::{CheckpointError, read_offset_checkpoint, write_offset_checkpoint};
-pub use config::LogConfig;
+pub use cleaner::{CleaningStats, CleaningStep, DirtyRange};
+pub use config::{CleanupConfig, LogConfig};
 pub use directory::{
     DirectoryError, MetaProperties, PartitionMetadata, read_clean_shutdown, remove_clean_shutdown, write_clean_shutdown,
 };
@@ -42,6 +46,7 @@ pub use producers::{BatchMetadata, ProducerState, ProducerStates};
 pub use read::{Read, ReadError, TimestampAndOffset};
 pub use recovery::{Loaded, OpenOptions, Progress, Recovery};
 pub use replication::{Replicated, ReplicationError};
+pub use retention::DeletedSegments;
 #[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
 pub(crate) use snapshot::decode as decode_producer_snapshot;
 pub use txn_index::AbortedTxn;

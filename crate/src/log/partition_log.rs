@@ -1,7 +1,8 @@
 //! The log of a partition as a whole: its segments, its ends, and what changes them besides appends.
 
 use super::checkpoint::CheckpointError;
-use super::config::LogConfig;
+use super::cleaner::Cleaning;
+use super::config::{CleanupConfig, LogConfig};
 use super::epochs::LeaderEpochs;
 use super::file_names::log_name;
 use super::producers::ProducerStates;
@@ -9,6 +10,7 @@ use super::recovery::{OpenOptions, Recovery};
 use super::segment::{BatchSummary, Segment};
 use super::snapshot;
 use crate::disk::{Disk, DiskError, FileId};
+use crate::node::Rng;
 use crate::ordered::BTreeMap;
 use crate::record::BatchError;
 
@@ -27,7 +29,7 @@ pub enum LogError {
         base_offset: i64,
         position: u64,
     },
-    /// Kafka died while it swapped a compacted segment in. Kafka itself must finish that.
+    /// A `.swap` file of an interrupted compaction is damaged, so it cannot replace the old segments.
     UnfinishedSwap {
         path: String,
     },
@@ -39,6 +41,11 @@ impl std::fmt::Display for LogError {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
             LogError::Disk(error) => error.fmt(f),
+            LogError::Corrupt { base_offset, position, error: BatchError::Magic { magic: magic @ (0 | 1) } } => write!(
+                f,
+                "{base_offset:020}.log, at position {position}: message format v{magic} (magic {magic}) of Kafka before \
+                 0.11 is not supported. The file was not truncated. Copy the records to a new topic with Apache Kafka."
+            ),
             LogError::Corrupt { base_offset, position, error } => {
                 write!(f, "{base_offset:020}.log, at position {position}: {error}")
             }
@@ -48,7 +55,10 @@ impl std::fmt::Display for LogError {
                  offset is wrong"
             ),
             LogError::UnfinishedSwap { path } => {
-                write!(f, "{path} is left of an interrupted compaction, start Apache Kafka once to finish it")
+                write!(
+                    f,
+                    "{path}: an interrupted compaction left this file, and it is damaged. Restore the partition from another replica or a backup."
+                )
             }
             LogError::Checkpoint(error) => error.fmt(f),
         }
@@ -93,6 +103,12 @@ pub struct Log {
     pub(super) recovery_point: i64,
     pub(super) leader_epochs: LeaderEpochs,
     pub(super) producers: ProducerStates,
+    pub(super) cleanup: CleanupConfig,
+    /// Where the next cleaning pass starts; `None` before the first.
+    pub(super) first_dirty_offset: Option<i64>,
+    pub(super) cleaning: Option<Box<Cleaning>>,
+    /// Renamed to `.deleted`, and not yet handed to the log's owner.
+    pub(super) deleted_files: Vec<String>,
 }
 
 impl Log {
@@ -128,6 +144,14 @@ impl Log {
     /// Takes effect with the next append.
     pub fn update_config(&mut self, config: LogConfig) {
         self.config = config;
+    }
+
+    pub fn cleanup_config(&self) -> &CleanupConfig {
+        &self.cleanup
+    }
+
+    pub fn update_cleanup_config(&mut self, config: CleanupConfig) {
+        self.cleanup = config;
     }
 
     /// The first offset that may be read.
@@ -205,15 +229,30 @@ impl Log {
         let active = self.segments.last_key_value().map(|(_, segment)| segment);
         let roll = active.is_none_or(|active| {
             // An empty segment at this very offset would be replaced by itself.
-            (active.size > 0 || active.base_offset != first_offset) && active.should_roll(&self.config, batch, now_ms)
+            (active.size > 0 || active.base_offset != first_offset)
+                && active.should_roll(&self.config, self.segment_ms(active), batch, now_ms)
         });
         if roll {
             self.roll(disk, first_offset, now_ms)?;
         }
+        if let Some(mut active) = self.segments.last_entry() {
+            active.get_mut().modified_ms = now_ms;
+        }
         Ok(roll)
     }
 
-    fn roll(&mut self, disk: &mut dyn Disk, base_offset: i64, now_ms: i64) -> Result<(), DiskError> {
+    /// The age at which a segment is rolled. Its jitter is a function of the partition and the segment.
+    fn segment_ms(&self, segment: &Segment) -> i64 {
+        let (segment_ms, cleanup) = (self.config.segment_ms, &self.cleanup);
+        let jitter_ms = match u64::try_from(cleanup.segment_jitter_ms.min(segment_ms)) {
+            Ok(0) | Err(_) => 0,
+            Ok(bound) => Rng::new((segment.created_ms ^ segment.base_offset) as u64).fork(self.name()).below(bound),
+        };
+        let limit_ms = if cleanup.compact { segment_ms.min(cleanup.max_compaction_lag_ms) } else { segment_ms };
+        limit_ms - jitter_ms as i64
+    }
+
+    pub(super) fn roll(&mut self, disk: &mut dyn Disk, base_offset: i64, now_ms: i64) -> Result<(), DiskError> {
         if let Some(mut active) = self.segments.last_entry() {
             active.get_mut().become_inactive(disk)?;
         }
@@ -251,11 +290,17 @@ impl Log {
     }
 
     /// Removes the segments that lie wholly before the log's start, as Kafka's retention does at its next round.
+    /// During a cleaning pass it removes nothing.
     pub fn delete_segments_before_start(&mut self, disk: &mut dyn Disk) -> Result<u32, DiskError> {
         let bases: Vec<i64> = self.segments.keys().copied().collect();
         let mut deleted = 0;
         let start = self.log_start_offset;
-        for pair in bases.windows(2).take_while(|pair| pair[1] <= start) {
+        let is_cleaning = self.cleaning.is_some();
+        for pair in bases.windows(2).take_while(|pair| pair[1] <= start && !is_cleaning) {
+            if deleted == 0 {
+                // If the next segment's name were lost in a power cut, the log would restart at offset 0.
+                disk.flush_directory(&self.directory)?;
+            }
             self.remove_segment(disk, pair[0])?;
             snapshot::remove(disk, &self.directory, pair[0])?;
             deleted += 1;
@@ -266,7 +311,7 @@ impl Log {
     pub(super) fn remove_segment(&mut self, disk: &mut dyn Disk, base_offset: i64) -> Result<(), DiskError> {
         if let Some(mut segment) = self.segments.remove(&base_offset) {
             segment.close(disk);
-            Segment::remove_files(disk, &self.directory, base_offset)?;
+            Segment::remove_files(disk, &self.directory, base_offset, "")?;
         }
         Ok(())
     }
@@ -282,7 +327,10 @@ impl Log {
             return Ok(true);
         }
         let later: Vec<i64> = self.segments.range(offset + 1..).map(|(base, _)| *base).collect();
-        for base in later {
+        self.cancel_cleaning(disk)?;
+        self.first_dirty_offset = self.first_dirty_offset.map(|dirty| dirty.min(offset));
+        // Newest first, so that a crash leaves no hole.
+        for base in later.into_iter().rev() {
             self.remove_segment(disk, base)?;
             snapshot::remove(disk, &self.directory, base)?;
         }
@@ -309,7 +357,9 @@ impl Log {
         now_ms: i64,
     ) -> Result<(), LogError> {
         let bases: Vec<i64> = self.segments.keys().copied().collect();
-        for base in bases {
+        self.cancel_cleaning(disk)?;
+        self.first_dirty_offset = self.first_dirty_offset.map(|dirty| dirty.min(offset));
+        for base in bases.into_iter().rev() {
             self.remove_segment(disk, base)?;
         }
         for snapshot in snapshot::list(disk, &self.directory)? {
@@ -317,6 +367,7 @@ impl Log {
         }
         let mut segment = Segment::create(disk, &self.directory, offset, &self.config, now_ms)?;
         segment.become_active(disk)?;
+        disk.flush_directory(&self.directory)?;
         self.segments.insert(offset, segment);
         self.log_start_offset = offset;
         self.log_end_offset = offset;
@@ -353,6 +404,9 @@ impl Log {
     /// whose batches are deleted.
     pub fn inherit(&mut self, disk: &mut dyn Disk, original: &Log) -> Result<(), DiskError> {
         self.leader_epochs.copy_from(disk, &original.leader_epochs)?;
+        self.cleanup = original.cleanup.clone();
+        // The copy may have been read before the original's last pass.
+        self.first_dirty_offset = original.first_dirty_offset.map(|_| self.log_start_offset);
         self.producers = original.producers.clone();
         self.producers.snapshot_offset = 0;
         self.producers.take_snapshot(disk, &self.directory, true)
@@ -360,6 +414,7 @@ impl Log {
 
     /// A clean stop: flushes everything, trims the indexes, leaves a producer snapshot. The log cannot be used after.
     pub fn close_clean(mut self, disk: &mut dyn Disk) -> Result<i64, DiskError> {
+        self.cancel_cleaning(disk)?;
         self.producers.take_snapshot(disk, &self.directory, true)?;
         let unflushed = self.segments.range(..=self.recovery_point).next_back().map_or(0, |(base, _)| *base);
         for (base, segment) in &mut self.segments {
@@ -377,6 +432,7 @@ impl Log {
     /// Lets go of the files, which are to be removed.
     pub fn close(mut self, disk: &mut dyn Disk) {
         self.segments.values_mut().for_each(|segment| segment.close(disk));
+        self.cleaning.iter_mut().for_each(|cleaning| cleaning.close(disk));
     }
 
     /// Writes batches that lie one after the other, given in any parts.

@@ -3,7 +3,7 @@
 use super::partition_log::{Log, LogError, OffsetMetadata};
 use super::segment::Segment;
 use crate::disk::{Disk, Slice};
-use crate::record::RecordError;
+use crate::record::{NO_TIMESTAMP, RecordError};
 
 /// What a fetch gets.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -114,33 +114,46 @@ impl Log {
         disk: &dyn Disk,
         timestamp: i64,
     ) -> Result<Option<TimestampAndOffset>, ReadError> {
-        let mut candidates = self.segments.values();
-        let Some(segment) = candidates.find(|segment| segment.max_timestamp_so_far.timestamp >= timestamp) else {
-            return Ok(None);
-        };
-        let indexed = segment.time_index.lookup(disk, timestamp)?;
-        let start = segment.offset_index.lookup(disk, indexed.offset.max(self.log_start_offset))?;
-        let at_least = |found: i64, offset: i64| found >= timestamp && offset >= self.log_start_offset;
-        first_record(disk, segment, start.position, timestamp, at_least)
+        // A segment's largest timestamp may be that of a deleted record or an empty batch, so the search goes on.
+        for segment in self.segments.values().filter(|segment| segment.max_timestamp_so_far.timestamp >= timestamp) {
+            let indexed = segment.time_index.lookup(disk, timestamp)?;
+            let start = segment.offset_index.lookup(disk, indexed.offset.max(self.log_start_offset))?;
+            let at_least = |found: i64, offset: i64| found >= timestamp && offset >= self.log_start_offset;
+            if let Some(found) = first_record(disk, segment, start.position, timestamp, at_least)? {
+                return Ok(Some(found));
+            }
+        }
+        Ok(None)
     }
 
     /// The record with the largest timestamp; of several the first.
     pub fn offset_of_max_timestamp(&self, disk: &dyn Disk) -> Result<Option<TimestampAndOffset>, ReadError> {
-        let mut largest: Option<&Segment> = None;
-        for segment in self.segments.values() {
-            let larger =
-                |known: &Segment| segment.max_timestamp_so_far.timestamp > known.max_timestamp_so_far.timestamp;
-            if largest.is_none_or(larger) {
-                largest = Some(segment);
+        let mut largest: Option<TimestampAndOffset> = None;
+        for segment in self.segments.values().rev() {
+            let to_match = largest.map_or(0, |record| record.timestamp);
+            if segment.max_timestamp_so_far.timestamp >= to_match {
+                largest =
+                    max_timestamp_record(disk, segment)?.filter(|record| record.timestamp >= to_match).or(largest);
             }
         }
-        let Some(segment) = largest.filter(|segment| segment.max_timestamp_so_far.timestamp >= 0) else {
-            return Ok(None);
-        };
-        let max = segment.max_timestamp_so_far;
-        let start = segment.offset_index.lookup(disk, max.offset)?;
-        first_record(disk, segment, start.position, max.timestamp, |found, _| found == max.timestamp)
+        Ok(largest)
     }
+}
+
+fn max_timestamp_record(disk: &dyn Disk, segment: &Segment) -> Result<Option<TimestampAndOffset>, ReadError> {
+    let find = |position, timestamp| first_record(disk, segment, position, timestamp, |found, _| found == timestamp);
+    let max = segment.max_timestamp_so_far;
+    if let Some(found) = find(segment.offset_index.lookup(disk, max.offset)?.position, max.timestamp)? {
+        return Ok(Some(found));
+    }
+    // The indexed timestamp is that of a batch which compaction has emptied.
+    let (mut scan, mut position, mut timestamp) = (segment.scan(0), 0, NO_TIMESTAMP);
+    while let Some(found) = scan.next_whole(disk)? {
+        if found.header().has_records() && found.header().max_timestamp() > timestamp {
+            (position, timestamp) = (found.position, found.header().max_timestamp());
+        }
+    }
+    find(position, timestamp)
 }
 
 /// The first record from `position` on for which `wanted(timestamp, offset)`; batches whose largest timestamp is below

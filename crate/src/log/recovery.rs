@@ -3,15 +3,14 @@
 //!
 //! Work goes in steps bounded by a count of batches, so that a node can answer others in between.
 
-use super::config::LogConfig;
+use super::cleaner::complete_swaps;
+use super::config::{CleanupConfig, LogConfig};
 use super::epochs::LeaderEpochs;
-use super::file_names::{
-    INDEX_SUFFIX, LEFTOVER_SUFFIXES, LOG_SUFFIX, SWAP_SUFFIX, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX, offset_of,
-};
+use super::file_names::{INDEX_SUFFIX, LOG_SUFFIX, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX, offset_of};
 use super::partition_log::{Log, LogError};
 use super::producers::ProducerStates;
 use super::scan::{Next, Scan};
-use super::segment::Segment;
+use super::segment::{BatchSummary, Segment};
 use super::snapshot;
 use crate::disk::Disk;
 use crate::ordered::BTreeMap;
@@ -50,6 +49,8 @@ pub struct Recovery {
     log: Log,
     options: OpenOptions,
     loaded: Loaded,
+    /// A segment had a gap between its batches, which only compaction leaves.
+    has_gaps: bool,
     phase: Phase,
 }
 
@@ -92,16 +93,33 @@ impl Recovery {
             recovery_point: options.recovery_point,
             leader_epochs: LeaderEpochs::load(disk, directory)?,
             producers: ProducerStates::default(),
+            cleanup: CleanupConfig::default(),
+            first_dirty_offset: None,
+            cleaning: None,
+            deleted_files: Vec::new(),
         };
         if let Some((first, _)) = log.segments.first_key_value() {
             log.log_start_offset = log.log_start_offset.max(*first);
         }
-        let mut recovery = Recovery { log, options, loaded: Loaded::default(), phase: Phase::Done };
+        let mut recovery = Recovery { log, options, loaded: Loaded::default(), has_gaps: false, phase: Phase::Done };
         match recovery.first_to_recover(disk)? {
-            Some(base_offset) => recovery.reload_producers(disk, base_offset, AfterProducers::RecoverSegment)?,
+            Some(base_offset) => {
+                // A segment in an old message format must be refused before an earlier one can cause its removal.
+                for (_, segment) in recovery.log.segments.range(base_offset..) {
+                    segment.scan(0).next(disk)?;
+                }
+                recovery.reload_producers(disk, base_offset, AfterProducers::RecoverSegment)?;
+            }
             None => recovery.load_ends(disk)?,
         }
         Ok(recovery)
+    }
+
+    /// Sets the log's entry of `cleaner-offset-checkpoint`. A log that has one may have gaps, whatever its policy.
+    #[must_use]
+    pub fn with_first_dirty_offset(mut self, offset: Option<i64>) -> Recovery {
+        self.log.first_dirty_offset = offset;
+        self
     }
 
     /// Does the next piece of work: at most about `batches_max` batches are read.
@@ -111,7 +129,14 @@ impl Recovery {
             match &self.phase {
                 Phase::Producers { .. } => self.step_producers(disk, &mut left)?,
                 Phase::Segment { .. } => self.step_segment(disk, &mut left)?,
-                Phase::Done => return Ok(Progress::Done(Box::new(self.log.clone()), self.loaded)),
+                Phase::Done => {
+                    let mut log = Box::new(self.log.clone());
+                    // A checkpoint beyond the end is not of these records.
+                    if log.first_dirty_offset > Some(log.log_end_offset) {
+                        log.first_dirty_offset = Some(log.log_start_offset);
+                    }
+                    return Ok(Progress::Done(log, self.loaded));
+                }
             }
         }
         Ok(Progress::More)
@@ -222,9 +247,10 @@ impl Recovery {
                 }
                 return self.end_segment(disk, base_offset, position);
             }
+            self.has_gaps |= batch.base_offset() > *next_offset;
             *next_offset = batch.next_offset();
             let Some(segment) = self.log.segments.get_mut(&base_offset) else { break };
-            segment.recover_batch(disk, &self.log.config, position, &batch)?;
+            segment.index(&self.log.config, position, BatchSummary::of(&batch));
             let epoch = batch.partition_leader_epoch();
             if self.log.leader_epochs.latest().is_none_or(|latest| epoch > latest.epoch) {
                 self.log.leader_epochs.assign(disk, epoch, batch.base_offset())?;
@@ -234,39 +260,41 @@ impl Recovery {
             }
             self.loaded.recovered_batches += 1;
         }
+        if let Some(segment) = self.log.segments.get_mut(&base_offset) {
+            segment.write_indexes(disk)?;
+        }
         Ok(())
     }
 
     /// The segment is good up to `valid_bytes`. If anything is behind, it goes, and all later segments with it.
     fn end_segment(&mut self, disk: &mut dyn Disk, base_offset: i64, valid_bytes: u64) -> Result<(), LogError> {
         let log = &mut self.log;
-        let Some(segment) = log.segments.get_mut(&base_offset) else { return Ok(()) };
-        let cut = segment.finish_recovery(disk, valid_bytes)?;
-        self.loaded.truncated_bytes += cut;
-        // With this snapshot the next segment's recovery, and the next start, need not read this one again.
-        log.producers.take_snapshot(disk, &log.directory, false)?;
+        let Some(segment) = log.segments.get(&base_offset) else { return Ok(()) };
+        let is_torn = valid_bytes < segment.size;
         let later: Vec<i64> = log.segments.range(base_offset + 1..).map(|(base, _)| *base).collect();
         // A power cut may take whole batches from the end of a segment that was not flushed, and leave the next one.
-        let may_have_gaps = self.options.clean_shutdown || log.config.compact;
+        let is_compacted = log.config.compact || log.first_dirty_offset.is_some() || self.has_gaps;
+        let may_have_gaps = self.options.clean_shutdown || is_compacted;
         let whole_to = match self.phase {
             Phase::Segment { next_offset, .. } if !may_have_gaps => {
                 next_offset.max(self.options.recovery_point).max(log.log_start_offset)
             }
             _ => i64::MAX,
         };
-        match later.first() {
-            Some(&next) if cut == 0 && next <= whole_to => {
-                log.producers.end_offset = next;
-                self.start_segment(disk, next)
-            }
-            _ => {
-                for base in later {
-                    self.loaded.truncated_bytes += log.segments.get(&base).map_or(0, |segment| segment.size);
-                    log.remove_segment(disk, base)?;
-                }
-                self.load_ends(disk)
-            }
+        let next = later.first().copied().filter(|next| !is_torn && *next <= whole_to);
+        // Later segments go first: after a second crash, only the torn tail would show that they must.
+        for base in later.into_iter().rev().filter(|_| next.is_none()) {
+            self.loaded.truncated_bytes += log.segments.get(&base).map_or(0, |segment| segment.size);
+            log.remove_segment(disk, base)?;
         }
+        if let Some(segment) = log.segments.get_mut(&base_offset) {
+            self.loaded.truncated_bytes += segment.finish_recovery(disk, valid_bytes)?;
+        }
+        // With this snapshot the next segment's recovery, and the next start, need not read this one again.
+        log.producers.take_snapshot(disk, &log.directory, false)?;
+        let Some(next) = next else { return self.load_ends(disk) };
+        log.producers.end_offset = next;
+        self.start_segment(disk, next)
     }
 
     /// All segments are as they should be: finds the log's end, and begins the last reading of producers.
@@ -317,7 +345,7 @@ impl Log {
     }
 }
 
-/// Opens all segments of a directory; leftovers of a compaction and indexes without a log are removed.
+/// Opens all segments of a directory, after completing interrupted swaps. Indexes without a log are removed.
 fn load_segments(
     disk: &mut dyn Disk,
     directory: &str,
@@ -325,13 +353,9 @@ fn load_segments(
     now_ms: i64,
 ) -> Result<BTreeMap<i64, Segment>, LogError> {
     let mut segments = BTreeMap::new();
-    let names = disk.list(directory)?;
+    let names = complete_swaps(disk, directory)?;
     for name in &names {
-        if LEFTOVER_SUFFIXES.iter().any(|suffix| name.ends_with(suffix)) {
-            disk.remove(&format!("{directory}/{name}"))?;
-        } else if name.ends_with(SWAP_SUFFIX) {
-            return Err(LogError::UnfinishedSwap { path: format!("{directory}/{name}") });
-        } else if let Some(base_offset) = offset_of(name, LOG_SUFFIX) {
+        if let Some(base_offset) = offset_of(name, LOG_SUFFIX) {
             segments.insert(base_offset, Segment::load(disk, directory, base_offset, config, now_ms)?);
         }
     }

@@ -70,14 +70,17 @@ impl Log {
         for batch in &batches {
             self.leader_epochs.assign(disk, batch.partition_leader_epoch(), batch.base_offset())?;
         }
-        let summaries: Vec<BatchSummary> = batches.iter().map(summary_of).collect();
+        let summaries: Vec<BatchSummary> = batches.iter().map(BatchSummary::of).collect();
         // Kafka decides about a new segment once for all, so that a follower's segments are not its leader's.
         let all = BatchSummary {
             last_offset,
             max_timestamp: summaries.iter().map(|batch| batch.max_timestamp).max().unwrap_or(NO_TIMESTAMP),
             size: summaries.iter().map(|batch| batch.size).sum(),
         };
-        let rolled = self.maybe_roll(disk, first_offset, all, now_ms)?.then_some(first_offset);
+        // The leader may have gaps from an earlier `cleanup.policy`. Between segments, recovery would take one for damage.
+        let hides_gap = !self.config.compact && last_offset - self.log_end_offset <= i32::MAX.into();
+        let base_offset = if hides_gap { self.log_end_offset } else { first_offset };
+        let rolled = self.maybe_roll(disk, base_offset, all, now_ms)?.then_some(base_offset);
         let bytes = records.get(..usize::try_from(all.size).unwrap_or(usize::MAX)).unwrap_or(records);
         self.append_parts(disk, &[bytes], &summaries)?;
         for batch in &batches {
@@ -103,10 +106,6 @@ fn checked_batches(records: &Bytes, leader_epoch: i32) -> Result<Vec<Batch<Bytes
         batches.push(batch);
     }
     Ok(batches)
-}
-
-fn summary_of(batch: &Batch<Bytes>) -> BatchSummary {
-    BatchSummary { last_offset: batch.last_offset(), max_timestamp: batch.max_timestamp(), size: batch.size_in_bytes() }
 }
 
 #[cfg(test)]

@@ -4,12 +4,12 @@ use bytes::Bytes;
 
 use super::partition_log::LogError;
 use crate::disk::{Disk, FileId};
-use crate::record::{Batch, BatchError, LOG_OVERHEAD, RECORD_BATCH_OVERHEAD};
+use crate::record::{Batch, BatchError, LOG_OVERHEAD, RECORD_BATCH_OVERHEAD, is_legacy_message};
 
 /// How much one read takes when headers are looked for near a position: an index interval and a header.
 pub(super) const HEADERS_WINDOW_BYTES: u64 = 4096 + RECORD_BATCH_OVERHEAD as u64;
 /// How much one read takes when everything will be read anyway.
-pub(super) const RECOVERY_WINDOW_BYTES: u64 = 64 * 1024;
+pub(super) const RECOVERY_WINDOW_BYTES: u64 = 256 * 1024;
 
 /// A position between batches, and the bytes read ahead from there.
 #[derive(Debug, Clone)]
@@ -51,7 +51,13 @@ impl Scan {
         self.position
     }
 
-    /// The next batch; the scan then stands behind it.
+    /// False after [`Next::End`] if the last batch is incomplete.
+    pub fn is_at_end(&self) -> bool {
+        self.position >= self.end
+    }
+
+    /// The next batch; the scan then stands behind it. An intact message with magic 0 or 1 is an error rather than
+    /// [`Next::Bad`], so that nothing truncates it.
     pub fn next(&mut self, disk: &dyn Disk) -> Result<Next, LogError> {
         let left = self.end.saturating_sub(self.position);
         if left < LOG_OVERHEAD as u64 {
@@ -71,7 +77,11 @@ impl Scan {
         if let Some(&magic) = header.get(16)
             && magic as i8 != crate::record::MAGIC_VALUE_V2
         {
-            return Ok(Next::Bad(BatchError::Magic { magic: magic as i8 }));
+            let error = BatchError::Magic { magic: magic as i8 };
+            if magic <= 1 && is_legacy_message(&self.bytes(disk, self.position, size)?) {
+                return Err(LogError::Corrupt { base_offset: self.base_offset, position: self.position, error });
+            }
+            return Ok(Next::Bad(error));
         }
         let Ok(header) = header.as_ref().try_into() else {
             return Ok(Next::Bad(BatchError::TooShort { size }));
@@ -102,7 +112,12 @@ impl Scan {
 
     /// The error for what stands at this scan's position.
     pub fn corrupt(&self, error: BatchError) -> LogError {
-        LogError::Corrupt { base_offset: self.base_offset, position: self.position, error }
+        let (base_offset, position) = (self.base_offset, self.position);
+        match error {
+            // Not the old format, which `next` would have recognised.
+            BatchError::Magic { magic: 0 | 1 } => LogError::Damaged { base_offset, position },
+            error => LogError::Corrupt { base_offset, position, error },
+        }
     }
 
     fn bytes(&mut self, disk: &dyn Disk, position: u64, len: u64) -> Result<Bytes, LogError> {
@@ -146,6 +161,10 @@ impl HeaderView<'_> {
                 .last_offset()
                 .checked_sub(segment_base_offset)
                 .is_some_and(|relative| relative <= i64::from(i32::MAX))
+    }
+
+    pub fn has_records(&self) -> bool {
+        self.0[57..] != [0; 4]
     }
 
     pub fn max_timestamp(&self) -> i64 {

@@ -1,7 +1,9 @@
 //! One segment: a log file and its indexes (LogSegment).
 
 use super::config::LogConfig;
-use super::file_names::{INDEX_SUFFIX, LOG_SUFFIX, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX, segment_file};
+use super::file_names::{
+    CLEANED_SUFFIX, INDEX_SUFFIX, LOG_SUFFIX, SEGMENT_SUFFIXES, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX, segment_file,
+};
 use super::index::{OffsetIndex, TimeIndex, TimestampOffset};
 use super::partition_log::LogError;
 use super::scan::{Found, HEADERS_WINDOW_BYTES, Next, RECOVERY_WINDOW_BYTES, Scan};
@@ -25,8 +27,10 @@ pub(super) struct Segment {
     pub max_timestamp_so_far: TimestampOffset,
     bytes_since_last_index_entry: u64,
     /// The first batch's largest timestamp, from which `segment.ms` counts.
-    first_batch_timestamp: Option<i64>,
-    created_ms: i64,
+    pub first_batch_timestamp: Option<i64>,
+    pub created_ms: i64,
+    /// When it was last appended to, or else opened. Kafka uses the file's modification time.
+    pub modified_ms: i64,
 }
 
 /// What an append tells about its batch.
@@ -35,6 +39,16 @@ pub(super) struct BatchSummary {
     pub last_offset: i64,
     pub max_timestamp: i64,
     pub size: u64,
+}
+
+impl BatchSummary {
+    pub fn of<T: AsRef<[u8]>>(batch: &Batch<T>) -> BatchSummary {
+        BatchSummary {
+            last_offset: batch.last_offset(),
+            max_timestamp: batch.max_timestamp(),
+            size: batch.size_in_bytes(),
+        }
+    }
 }
 
 impl Segment {
@@ -46,9 +60,21 @@ impl Segment {
         config: &LogConfig,
         now_ms: i64,
     ) -> Result<Segment, DiskError> {
-        Segment::remove_files(disk, directory, base_offset)?;
+        Segment::remove_files(disk, directory, base_offset, "")?;
         let log = disk.open(&segment_file(directory, base_offset, LOG_SUFFIX), true)?;
-        Ok(Segment::new(directory, base_offset, config, log, 0, now_ms))
+        Ok(Segment::new(directory, base_offset, "", config, log, now_ms))
+    }
+
+    /// An empty segment whose files end in `.cleaned`.
+    pub fn create_cleaned(
+        disk: &mut dyn Disk,
+        directory: &str,
+        base_offset: i64,
+        config: &LogConfig,
+    ) -> Result<Segment, DiskError> {
+        Segment::remove_files(disk, directory, base_offset, CLEANED_SUFFIX)?;
+        let log = disk.open(&(segment_file(directory, base_offset, LOG_SUFFIX) + CLEANED_SUFFIX), true)?;
+        Ok(Segment::new(directory, base_offset, CLEANED_SUFFIX, config, log, 0))
     }
 
     /// A segment that is on the disk. Indexes are taken as they are; see [`Segment::start_recovery`].
@@ -60,20 +86,20 @@ impl Segment {
         now_ms: i64,
     ) -> Result<Segment, LogError> {
         let log = disk.open(&segment_file(directory, base_offset, LOG_SUFFIX), false)?;
-        let size = disk.len(log)?;
-        let mut segment = Segment::new(directory, base_offset, config, log, size, now_ms);
+        let mut segment = Segment::new(directory, base_offset, "", config, log, now_ms);
+        segment.size = disk.len(log)?;
         segment.offset_index.load(disk)?;
         segment.time_index.load(disk)?;
         segment.txn_index.load(disk)?;
         Ok(segment)
     }
 
-    fn new(directory: &str, base_offset: i64, config: &LogConfig, log: FileId, size: u64, now_ms: i64) -> Segment {
-        let index = |suffix| segment_file(directory, base_offset, suffix);
+    fn new(directory: &str, base_offset: i64, stage: &str, config: &LogConfig, log: FileId, now_ms: i64) -> Segment {
+        let index = |suffix| segment_file(directory, base_offset, suffix) + stage;
         Segment {
             base_offset,
             log,
-            size,
+            size: 0,
             torn_bytes: 0,
             offset_index: OffsetIndex::new(index(INDEX_SUFFIX), base_offset, config.segment_index_bytes),
             time_index: TimeIndex::new(index(TIME_INDEX_SUFFIX), base_offset, config.segment_index_bytes),
@@ -82,6 +108,7 @@ impl Segment {
             bytes_since_last_index_entry: 0,
             first_batch_timestamp: None,
             created_ms: now_ms,
+            modified_ms: now_ms,
         }
     }
 
@@ -151,14 +178,19 @@ impl Segment {
         Scan::new(self.log, self.base_offset, position, self.size, RECOVERY_WINDOW_BYTES)
     }
 
+    /// The time from which retention and `min.compaction.lag.ms` count.
+    pub fn largest_timestamp(&self) -> i64 {
+        Some(self.max_timestamp_so_far.timestamp).filter(|timestamp| *timestamp >= 0).unwrap_or(self.modified_ms)
+    }
+
     /// Whether the next batch belongs into a new segment.
-    pub fn should_roll(&self, config: &LogConfig, batch: BatchSummary, now_ms: i64) -> bool {
+    pub fn should_roll(&self, config: &LogConfig, segment_ms: i64, batch: BatchSummary, now_ms: i64) -> bool {
         let waited_ms = match self.first_batch_timestamp {
             Some(first) if first >= 0 => batch.max_timestamp.saturating_sub(first),
             _ => now_ms.saturating_sub(self.created_ms),
         };
         self.size + batch.size > config.segment_bytes
-            || (self.size > 0 && waited_ms > config.segment_ms)
+            || (self.size > 0 && waited_ms > segment_ms)
             || self.offset_index.is_full()
             || self.time_index.is_full()
             || !self.offset_index.can_append(batch.last_offset)
@@ -181,27 +213,26 @@ impl Segment {
         for batch in batches {
             let position = self.size;
             self.size += batch.size;
-            self.index(disk, config, position, *batch)?;
+            self.index(config, position, *batch);
         }
-        Ok(())
+        self.write_indexes(disk)
     }
 
-    fn index(
-        &mut self,
-        disk: &mut dyn Disk,
-        config: &LogConfig,
-        position: u64,
-        batch: BatchSummary,
-    ) -> Result<(), DiskError> {
+    /// Indexes a batch of the file. [`Segment::write_indexes`] must follow before the next lookup.
+    pub fn index(&mut self, config: &LogConfig, position: u64, batch: BatchSummary) {
         self.first_batch_timestamp.get_or_insert(batch.max_timestamp);
         self.note_timestamp(batch.max_timestamp, batch.last_offset);
         if self.bytes_since_last_index_entry > config.index_interval_bytes {
-            self.offset_index.append(disk, batch.last_offset, position)?;
-            self.time_index.maybe_append(disk, self.max_timestamp_so_far)?;
+            self.offset_index.append(batch.last_offset, position);
+            self.time_index.maybe_append(self.max_timestamp_so_far);
             self.bytes_since_last_index_entry = 0;
         }
         self.bytes_since_last_index_entry += batch.size;
-        Ok(())
+    }
+
+    pub fn write_indexes(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
+        self.offset_index.write_pending(disk)?;
+        self.time_index.write_pending(disk)
     }
 
     fn note_timestamp(&mut self, max_timestamp: i64, last_offset: i64) {
@@ -210,7 +241,7 @@ impl Segment {
         }
     }
 
-    /// Forgets what the indexes say: a recovery tells it anew by [`Segment::recover_batch`].
+    /// Forgets what the indexes say: a recovery tells it anew by [`Segment::index`].
     pub fn start_recovery(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
         self.offset_index.reset(disk)?;
         self.time_index.reset(disk)?;
@@ -219,21 +250,6 @@ impl Segment {
         self.first_batch_timestamp = None;
         self.bytes_since_last_index_entry = 0;
         Ok(())
-    }
-
-    pub fn recover_batch(
-        &mut self,
-        disk: &mut dyn Disk,
-        config: &LogConfig,
-        position: u64,
-        batch: &Batch<bytes::Bytes>,
-    ) -> Result<(), DiskError> {
-        let summary = BatchSummary {
-            last_offset: batch.last_offset(),
-            max_timestamp: batch.max_timestamp(),
-            size: batch.size_in_bytes(),
-        };
-        self.index(disk, config, position, summary)
     }
 
     /// Ends a recovery: cuts what follows `valid_bytes` and gives the number of bytes cut.
@@ -253,9 +269,9 @@ impl Segment {
 
     /// What happens when the segment is rolled or closed: the largest timestamp is entered, the indexes are trimmed.
     pub fn become_inactive(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
-        self.time_index.maybe_append(disk, self.max_timestamp_so_far)?;
-        self.offset_index.trim(disk)?;
-        self.time_index.trim(disk)
+        self.time_index.maybe_append(self.max_timestamp_so_far);
+        self.offset_index.finish(disk)?;
+        self.time_index.finish(disk)
     }
 
     /// Makes room in the indexes, for appends.
@@ -309,10 +325,10 @@ impl Segment {
         disk.close(self.log);
     }
 
-    /// Removes the files of the segment with this base offset.
-    pub fn remove_files(disk: &mut dyn Disk, directory: &str, base_offset: i64) -> Result<(), DiskError> {
-        for suffix in [LOG_SUFFIX, INDEX_SUFFIX, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX] {
-            disk.remove(&segment_file(directory, base_offset, suffix))?;
+    /// Removes the files of the segment with this base offset. `stage` is empty, `.cleaned` or `.swap`.
+    pub fn remove_files(disk: &mut dyn Disk, directory: &str, base_offset: i64, stage: &str) -> Result<(), DiskError> {
+        for suffix in SEGMENT_SUFFIXES {
+            disk.remove(&(segment_file(directory, base_offset, suffix) + stage))?;
         }
         Ok(())
     }

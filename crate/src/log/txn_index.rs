@@ -66,7 +66,8 @@ impl TxnIndex {
     }
 
     pub fn append(&mut self, disk: &mut dyn Disk, txn: AbortedTxn) -> Result<(), DiskError> {
-        self.file.push(disk, txn.encode())?;
+        self.file.push(txn.encode());
+        self.file.write_pending(disk)?;
         self.last_offset = Some(txn.last_offset);
         Ok(())
     }

@@ -3,6 +3,7 @@
 //! The controller writes the records and [`crate::raft`] replicates them. Every node replays them into its own image.
 
 mod acls;
+mod cleanup_marker;
 mod features;
 mod image;
 mod record;
@@ -10,6 +11,7 @@ mod registration;
 mod snapshot;
 
 pub(crate) use acls::AclIds;
+pub(crate) use cleanup_marker::{has_cleanup_marker, with_cleanup_marker};
 pub(crate) use features::{ELIGIBLE_LEADER_REPLICAS_VERSION, METADATA_VERSION};
 pub use features::{FINALIZED_AT_FORMAT, SUPPORTED_FEATURES};
 pub use image::{

@@ -6,6 +6,7 @@ use std::io::{ErrorKind, IoSlice, Seek, SeekFrom, Write};
 use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 
 use bytes::Bytes;
 use rustix::fs::{FlockOperation, fcntl_lock};
@@ -27,6 +28,37 @@ pub struct FileDisk {
     flush_log: Option<Arc<FlushLog>>,
     /// The log directories. Each lock ends with its file.
     held: Vec<(PathBuf, File)>,
+    /// The directories in which a file was opened, until they are removed or renamed.
+    directories: BTreeMap<PathBuf, Arc<Directory>>,
+}
+
+/// Tracks whether the names in a directory are durable, so that flushing several files syncs it only once.
+#[derive(Debug)]
+struct Directory {
+    path: PathBuf,
+    /// Counts the files opened. Any of them may be new, or left unsynced by a process that was killed.
+    opened: AtomicU64,
+    /// The value of `opened` before the latest sync.
+    synced: AtomicU64,
+}
+
+impl Directory {
+    fn sync(&self) -> std::io::Result<()> {
+        let opened = self.opened.load(Ordering::Acquire);
+        if self.synced.load(Ordering::Acquire) < opened {
+            match sync_directory(&self.path) {
+                // The log was deleted or moved while its flush was queued.
+                Err(error) if error.kind() == ErrorKind::NotFound => {}
+                synced => synced?,
+            }
+            self.synced.fetch_max(opened, Ordering::Release);
+        }
+        Ok(())
+    }
+}
+
+fn sync_directory(path: &Path) -> std::io::Result<()> {
+    File::open(path)?.sync_all()
 }
 
 #[derive(Debug)]
@@ -42,6 +74,7 @@ struct OpenFile {
 pub struct SharedFile {
     file: File,
     path: String,
+    directory: Arc<Directory>,
     flush_log: Option<Arc<FlushLog>>,
 }
 
@@ -51,7 +84,7 @@ impl SharedFile {
         &self.file
     }
 
-    /// Blocks until the file's bytes are on stable storage.
+    /// Blocks until the file's bytes and its name are on stable storage.
     pub fn flush(&self) -> Result<(), DiskError> {
         let flush = || {
             let Some(flush_log) = &self.flush_log else { return self.file.sync_data() };
@@ -60,7 +93,7 @@ impl SharedFile {
             self.file.sync_data()?;
             flush_log.note(&self.file, len)
         };
-        flush().map_err(|error| disk_error(&self.path, error))
+        flush().and_then(|()| self.directory.sync()).map_err(|error| disk_error(&self.path, error))
     }
 }
 
@@ -74,7 +107,14 @@ impl FileDisk {
     /// Opens a log directory, creating it if need be, and locks it. [`DiskError::Locked`] if another process has it.
     pub fn open(root: &Path) -> Result<FileDisk, DiskError> {
         let held = vec![(root.to_owned(), lock(root)?)];
-        Ok(FileDisk { root: root.to_owned(), open: BTreeMap::new(), next_file: 0, flush_log: None, held })
+        Ok(FileDisk {
+            root: root.to_owned(),
+            open: BTreeMap::new(),
+            next_file: 0,
+            flush_log: None,
+            held,
+            directories: BTreeMap::new(),
+        })
     }
 
     /// The same for another directory, whose files go by their full paths.
@@ -106,15 +146,28 @@ impl FileDisk {
     /// A name in a directory is durable once the directory is.
     fn sync_parent(&self, path: &str) -> Result<(), DiskError> {
         let full = self.root.join(path);
-        let parent = full.parent().unwrap_or(&self.root);
-        File::open(parent).and_then(|directory| directory.sync_all()).map_err(|error| disk_error(path, error))
+        sync_directory(full.parent().unwrap_or(&self.root)).map_err(|error| disk_error(path, error))
+    }
+
+    /// The directory of a file that was just opened.
+    fn directory_of(&mut self, path: &str) -> Arc<Directory> {
+        let mut path = self.root.join(path);
+        path.pop();
+        let new = |path: &PathBuf| Arc::new(Directory { path: path.clone(), opened: 0.into(), synced: 0.into() });
+        let directory = self.directories.entry(path).or_insert_with_key(new);
+        directory.opened.fetch_add(1, Ordering::Release);
+        Arc::clone(directory)
     }
 
     /// Only a partition's directory: a log directory that is gone must not come back empty.
     fn create_parent(&self, path: &str) -> Result<(), DiskError> {
         let path_there = self.root.join(path);
         let parent = path_there.parent().filter(|parent| !self.held.iter().any(|(log_dir, _)| log_dir == parent));
-        match parent.map(std::fs::create_dir) {
+        let create = |parent: &Path| {
+            std::fs::create_dir(parent)?;
+            sync_directory(parent.parent().unwrap_or(&self.root))
+        };
+        match parent.map(create) {
             Some(Err(error)) if error.kind() != ErrorKind::AlreadyExists => Err(disk_error(path, error)),
             _ => Ok(()),
         }
@@ -187,7 +240,8 @@ impl Disk for FileDisk {
             // It may have the inode of another that is gone.
             flush_log.note(&file, 0).map_err(|error| disk_error(path, error))?;
         }
-        let shared = Arc::new(SharedFile { file, path: path.to_owned(), flush_log: self.flush_log.clone() });
+        let directory = self.directory_of(path);
+        let shared = Arc::new(SharedFile { file, path: path.to_owned(), directory, flush_log: self.flush_log.clone() });
         self.open.insert(id, OpenFile { shared, len, cursor: 0 });
         Ok(id)
     }
@@ -240,6 +294,10 @@ impl Disk for FileDisk {
         self.handle(file)?.shared.flush()
     }
 
+    fn flush_directory(&mut self, directory: &str) -> Result<(), DiskError> {
+        sync_directory(&self.root.join(directory)).map_err(|error| disk_error(directory, error))
+    }
+
     fn list(&self, directory: &str) -> Result<Vec<String>, DiskError> {
         let entries = match std::fs::read_dir(self.root.join(directory)) {
             Ok(entries) => entries,
@@ -262,6 +320,7 @@ impl Disk for FileDisk {
 
     fn remove(&mut self, path: &str) -> Result<(), DiskError> {
         let full = self.root.join(path);
+        self.directories.remove(&full);
         let removed = if full.is_dir() { std::fs::remove_dir_all(&full) } else { std::fs::remove_file(&full) };
         match removed {
             Ok(()) => self.sync_parent(path),
@@ -272,6 +331,7 @@ impl Disk for FileDisk {
 
     fn rename(&mut self, from: &str, to: &str) -> Result<(), DiskError> {
         self.create_parent(to)?;
+        self.directories.remove(&self.root.join(from));
         std::fs::rename(self.root.join(from), self.root.join(to)).map_err(|error| disk_error(from, error))?;
         self.sync_parent(to)
     }

@@ -263,6 +263,53 @@ pub enum Note {
         partition: TopicPartition,
         error: String,
     },
+    // --- retention and compaction ---
+    /// The oldest segments of this node's log were deleted.
+    SegmentsDeleted {
+        partition: TopicPartition,
+        reason: DeletionReason,
+        base_offsets: Vec<i64>,
+        bytes: u64,
+    },
+    /// A compaction pass begins. No segment has changed yet.
+    CleaningStarted {
+        partition: TopicPartition,
+        first_dirty_offset: i64,
+        end_offset: i64,
+        dirty_bytes: u64,
+        /// With the clean segments before the dirty range.
+        total_bytes: u64,
+    },
+    /// A pass has compacted the log below `end_offset`. The counts are of the segments that it rewrote.
+    LogCleaned {
+        partition: TopicPartition,
+        end_offset: i64,
+        records_before: u64,
+        records_after: u64,
+        bytes_before: u64,
+        bytes_after: u64,
+    },
+    /// The log is not compacted again until the broker restarts.
+    CleaningFailed {
+        partition: TopicPartition,
+        error: String,
+    },
+    /// The topic predates retention and compaction, which stay off until `steplog.cleanup.existing.topics` is set.
+    CleanupSuspended {
+        topic: String,
+    },
+}
+
+/// Why segments were deleted.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+#[non_exhaustive]
+pub enum DeletionReason {
+    /// Their newest record was older than `retention.ms`.
+    RetentionTime,
+    /// The log has at least `retention.bytes` without them.
+    RetentionSize,
+    /// They were below the log start offset, which DeleteRecords or the leader had advanced.
+    LogStartOffset,
 }
 
 /// The state of a group, named as in Kafka.

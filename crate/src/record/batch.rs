@@ -4,8 +4,9 @@
 use std::borrow::Cow;
 
 use super::batches::BatchError;
+use super::builder::put_record;
 use super::compression::{Compression, CompressionType, unpack};
-use super::records::{RecordError, Records};
+use super::records::{Record, RecordError, Records};
 
 /// Base offset and batch length: what stands before the bytes that `batchLength` counts (Kafka's `LOG_OVERHEAD`).
 pub const LOG_OVERHEAD: usize = 12;
@@ -231,6 +232,37 @@ impl<T: AsRef<[u8]>> Batch<T> {
             put(&mut header, CRC_OFFSET, crc.to_be_bytes());
         }
         header
+    }
+
+    /// Appends to `out` this batch with only some of its records, as compaction writes it. Offsets, sequence numbers and
+    /// the codec stay the same. A delete horizon takes the place of the base timestamp (KIP-534).
+    pub(crate) fn write_retained(&self, records: &[Record<'_>], delete_horizon_ms: Option<i64>, out: &mut Vec<u8>) {
+        let compression = match self.compression_type() {
+            CompressionType::Packed(codec) if !records.is_empty() => Compression::of(codec),
+            _ => Compression::NONE,
+        };
+        let timestamps = records.iter().map(|record| record.timestamp);
+        let base_timestamp = delete_horizon_ms.or(timestamps.clone().next()).unwrap_or(super::NO_TIMESTAMP);
+        let mut body = Vec::with_capacity(self.packed_records().len());
+        for record in records {
+            let offset_delta = record.offset.wrapping_sub(self.base_offset()) as i32;
+            let timestamp_delta = record.timestamp.wrapping_sub(base_timestamp);
+            put_record(&mut body, offset_delta, timestamp_delta, record.key, record.value, record.headers());
+        }
+        let start = out.len();
+        out.extend_from_slice(&self.0.as_ref()[..RECORD_BATCH_OVERHEAD]);
+        out.extend_from_slice(&compression.pack(&body));
+        let batch = &mut out[start..];
+        let attributes = (self.attributes() & !(COMPRESSION_CODEC_MASK | DELETE_HORIZON_FLAG_MASK))
+            | compression.bits()
+            | delete_horizon_ms.map_or(0, |_| DELETE_HORIZON_FLAG_MASK);
+        let length = (batch.len() - LOG_OVERHEAD) as i32;
+        put(batch, LENGTH_OFFSET, length.to_be_bytes());
+        put(batch, ATTRIBUTES_OFFSET, attributes.to_be_bytes());
+        put(batch, BASE_TIMESTAMP_OFFSET, base_timestamp.to_be_bytes());
+        put(batch, MAX_TIMESTAMP_OFFSET, timestamps.max().unwrap_or(self.max_timestamp()).to_be_bytes());
+        put(batch, RECORDS_COUNT_OFFSET, (records.len() as i32).to_be_bytes());
+        put_crc(batch);
     }
 
     fn has(&self, mask: i16) -> bool {

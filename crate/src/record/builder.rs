@@ -177,19 +177,7 @@ impl BatchBuilder {
             self.base_timestamp = timestamp;
         }
         self.max_timestamp = self.max_timestamp.max(timestamp);
-        let out = &mut self.bytes;
-        let body = body_size(self.record_count, timestamp_delta, data_size(key, value, headers.clone()));
-        put_varlong(out, body as i64);
-        out.push(0); // attributes: a record has none yet
-        put_varlong(out, timestamp_delta);
-        put_varlong(out, i64::from(self.record_count));
-        put_nullable(out, key);
-        put_nullable(out, value);
-        put_varlong(out, headers.clone().count() as i64);
-        for (key, value) in headers {
-            put_nullable(out, Some(key));
-            put_nullable(out, value);
-        }
+        put_record(&mut self.bytes, self.record_count, timestamp_delta, key, value, headers);
         self.record_count += 1;
     }
 
@@ -220,6 +208,28 @@ impl BatchBuilder {
 
     fn timestamp_delta(&self, timestamp: i64) -> i64 {
         if self.record_count == 0 { 0 } else { timestamp.wrapping_sub(self.base_timestamp) }
+    }
+}
+
+pub(super) fn put_record<'a>(
+    out: &mut Vec<u8>,
+    offset_delta: i32,
+    timestamp_delta: i64,
+    key: Option<&[u8]>,
+    value: Option<&[u8]>,
+    headers: impl Iterator<Item = HeaderRef<'a>> + Clone,
+) {
+    let body = body_size(offset_delta, timestamp_delta, data_size(key, value, headers.clone()));
+    put_varlong(out, body as i64);
+    out.push(0); // attributes: a record has none yet
+    put_varlong(out, timestamp_delta);
+    put_varlong(out, i64::from(offset_delta));
+    put_nullable(out, key);
+    put_nullable(out, value);
+    put_varlong(out, headers.clone().count() as i64);
+    for (key, value) in headers {
+        put_nullable(out, Some(key));
+        put_nullable(out, value);
     }
 }
 

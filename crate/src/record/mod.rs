@@ -11,6 +11,7 @@ mod batches;
 mod builder;
 mod compression;
 mod control;
+mod legacy;
 mod records;
 mod varint;
 
@@ -19,6 +20,7 @@ pub use batches::{BatchError, Batches, MIN_RECORD_OVERHEAD, without_last_batches
 pub use builder::{BatchBuilder, HeaderRef, ProducerIdentity, one_record_size_upper_bound, record_size};
 pub use compression::{Codec, Compression, CompressionRatio, CompressionType, Refused, unpacked_bytes_max};
 pub use control::{ControlRecordType, EndTransactionMarker, end_transaction_marker_batch};
+pub(crate) use legacy::is_legacy_message;
 pub use records::{Headers, Record, RecordError, Records};
 pub use varint::{put_uvarint, put_varlong, read_uvarint, read_varint, read_varlong, size_of_varint, size_of_varlong};
 

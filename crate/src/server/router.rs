@@ -8,6 +8,7 @@ use crate::broker::coordinators::LOAD_TURN;
 use crate::broker::lifecycle::BrokerState;
 use crate::broker::log_manager::{StartError, identify};
 use crate::broker::publisher::{PARTITIONS_PER_TURN, PUBLISH_TURN};
+use crate::broker::replica::CLEAN_TURN;
 use crate::config::{ProcessRoles, ServerConfig};
 use crate::controller::{Answer, Controller};
 use crate::network::Context;
@@ -146,7 +147,7 @@ impl Router {
                     result.map_err(|error| ExitReason::StorageFailed(error.to_string()))?;
                     self.quorum.flushed(cx.disk, &mut cx.out, token).map_err(failed)?;
                 } else if let Some(broker) = &mut self.broker {
-                    broker.replicas.partition_flushed(token, result);
+                    broker.replicas.partition_flushed(cx, token, result);
                 }
             }
             Input::Slice(NEXT_TURN) => {
@@ -165,6 +166,11 @@ impl Router {
             Input::Slice(PUBLISH_TURN) => {
                 if let Some(broker) = &mut self.broker {
                     broker.continue_publishing(cx, PARTITIONS_PER_TURN);
+                }
+            }
+            Input::Slice(CLEAN_TURN) => {
+                if let Some(broker) = &mut self.broker {
+                    broker.replicas.continue_cleaning(cx);
                 }
             }
             Input::Slice(LOAD_TURN) => {

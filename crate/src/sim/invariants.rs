@@ -64,8 +64,10 @@ impl Replica {
         self.compared = self.compared.min(log_end);
     }
 
-    fn has(&self, offset: i64, leader_epoch: i32) -> bool {
-        offset < self.log_start || self.at(offset).is_some_and(|batch| batch.leader_epoch == leader_epoch)
+    /// Below `compacted_to`, a gap is a batch that the leader had removed before this replica fetched it.
+    fn has(&self, offset: i64, leader_epoch: i32, compacted_to: i64) -> bool {
+        let is_gap = || offset < compacted_to && self.batches.last().is_some_and(|last| last.base_offset > offset);
+        offset < self.log_start || self.at(offset).map_or_else(is_gap, |batch| batch.leader_epoch == leader_epoch)
     }
 
     fn at(&self, offset: i64) -> Option<&Batch> {
@@ -114,6 +116,8 @@ struct Partition {
     committed: BTreeMap<i64, Batch>,
     /// By offset; what was given out twice counts as it was acknowledged last.
     acknowledged: BTreeMap<i64, Acknowledged>,
+    /// The end of the furthest cleaning pass on any replica.
+    compacted_to: i64,
     /// What [`Invariants::merge`] has moved out of `committed`: one batch for each epoch.
     committed_earlier: Vec<Batch>,
     /// What it has moved out of `acknowledged`, unless it is lost. Each range has the event of its first offset.
@@ -172,8 +176,8 @@ impl Invariants {
 
     /// Whether a node's log has what this epoch's leader wrote there, or has had it and deleted it in order.
     pub fn has(&self, node: ProcessId, partition: &TopicPartition, offset: i64, leader_epoch: i32) -> bool {
-        let replica = self.partitions.get(partition).and_then(|partition| partition.replicas.get(&node));
-        replica.is_some_and(|replica| replica.has(offset, leader_epoch))
+        let Some(Partition { replicas, compacted_to, .. }) = self.partitions.get(partition) else { return false };
+        replicas.get(&node).is_some_and(|replica| replica.has(offset, leader_epoch, *compacted_to))
     }
 
     /// False once a client has requested the deletion of the topic. Notes identify topics by name, so a topic that is
@@ -258,7 +262,15 @@ impl Invariants {
             Note::TopicCreated { topic, .. } if !self.created_topics.insert((topic.clone(), node)) => {
                 self.deleted_topics.insert(topic.clone());
             }
+            // A follower whose log ends before the leader's start begins again there.
+            Note::Truncated { partition, from, log_end } if log_end > from => {
+                self.replica(partition, node).log_start = *log_end;
+            }
             Note::Truncated { partition, log_end, .. } => self.replica(partition, node).truncate(*log_end),
+            Note::CleaningStarted { partition, end_offset, .. } => {
+                let partition = self.partition(partition);
+                partition.compacted_to = partition.compacted_to.max(*end_offset);
+            }
             Note::LogCreated { partition } => *self.replica(partition, node) = Replica::default(),
             Note::LogStart { partition, offset } => self.replica(partition, node).log_start = *offset,
             Note::LogLoaded { partition, log_start, log_end, .. } => {
@@ -318,14 +330,15 @@ impl Invariants {
     }
 
     fn lead(&mut self, event: EventId, node: ProcessId, partition: &TopicPartition, leader_epoch: i32) {
-        let Partition { leaders, replicas, acknowledged, acknowledged_earlier, .. } = self.partition(partition);
+        let Partition { leaders, replicas, acknowledged, acknowledged_earlier, compacted_to, .. } =
+            self.partition(partition);
         let first = *leaders.entry(leader_epoch).or_insert(node);
         let replica = replicas.entry(node).or_default();
         let mut lost: Option<(i64, EventId)> = None;
         let mut records = 0;
         for (range, told) in acknowledged_earlier.iter_mut().filter(|(_, told)| told.leader_epoch <= leader_epoch) {
             // A log loses an epoch's records from the end.
-            let kept = range.clone().rfind(|offset| replica.has(*offset, told.leader_epoch));
+            let kept = range.clone().rfind(|offset| replica.has(*offset, told.leader_epoch, *compacted_to));
             let end = kept.map_or(range.start, |last| last + 1);
             if end < range.end {
                 lost.get_or_insert((end, told.event));
@@ -336,7 +349,7 @@ impl Invariants {
         for (offset, told) in acknowledged.iter_mut() {
             // Who hears late that it led once need not have what was written since.
             let is_due = told.leader_epoch <= leader_epoch;
-            if is_due && !replica.has(*offset, told.leader_epoch) && !told.is_lost {
+            if is_due && !replica.has(*offset, told.leader_epoch, *compacted_to) && !told.is_lost {
                 told.is_lost = true;
                 lost.get_or_insert((*offset, told.event));
                 records += 1;

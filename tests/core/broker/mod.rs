@@ -1,6 +1,7 @@
 //! One broker, driven request by request on a virtual clock.
 
 mod administration;
+mod cleanup;
 mod config_replies;
 mod edge_replies;
 mod group_differences;

@@ -20,15 +20,15 @@ use steplog::wire::{ErrorCode, Message, Uuid, decode_response};
 use crate::support::shell;
 use crate::support::shell::{Shell, config, frame};
 
-const TOPIC: i8 = 2;
-const BROKER: i8 = 4;
+pub(super) const TOPIC: i8 = 2;
+pub(super) const BROKER: i8 = 4;
 
 fn answer<M: Message>(shell: &mut Shell, conn: ConnId, version: i16) -> M {
     let frame = shell.next_frame(conn).expect("an answer");
     decode_response::<M>(&frame, version).expect("a valid answer").1
 }
 
-fn create(shell: &mut Shell, name: &str) -> Uuid {
+pub(super) fn create(shell: &mut Shell, name: &str) -> Uuid {
     let topic =
         CreatableTopic { name: name.to_string(), num_partitions: 1, replication_factor: 1, ..Default::default() };
     let body = CreateTopicsRequest { topics: vec![topic], ..Default::default() };
@@ -44,7 +44,7 @@ fn delete(shell: &mut Shell, name: &str) -> i16 {
     response.responses[0].error_code
 }
 
-fn set(shell: &mut Shell, kind: i8, resource: &str, key: &str, value: &str) {
+pub(super) fn set(shell: &mut Shell, kind: i8, resource: &str, key: &str, value: &str) {
     let change =
         IncrementalAlterableConfig { name: key.to_string(), value: Some(value.to_string()), ..Default::default() };
     let resource = IncrementalAlterConfigsResource {

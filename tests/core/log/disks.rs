@@ -201,3 +201,13 @@ fn clones_of_a_disk_do_not_see_each_other() {
     assert_eq!(disk.read(file, 0, 100).unwrap(), "common trunk");
     assert_eq!(branch.read(file, 0, 100).unwrap(), "common branch");
 }
+
+#[test]
+fn a_power_cut_loses_a_new_file_unless_it_or_its_directory_was_flushed() {
+    let mut disk = MemoryDisk::new();
+    let [flushed, ..] = ["a/flushed", "a/lost", "b/named"].map(|path| disk.open(path, true).unwrap());
+    disk.flush(flushed).unwrap();
+    disk.flush_directory("b").unwrap();
+    disk.power_cut();
+    assert_eq!(disk.files().map(|(path, _)| path).collect::<Vec<_>>(), ["a/flushed", "b/named"]);
+}

@@ -1,8 +1,13 @@
-//! The log layer: disks, segments, compression and recovery.
+//! The log layer: disks, segments, compression, retention, compaction and recovery.
 
 mod behaviour;
+mod compaction;
 mod compression;
 mod disks;
+mod partition;
+mod power_cuts;
+mod recovery_cases;
+mod retention;
 mod segments;
 mod torn_tails;
 mod transactions;

@@ -12,7 +12,7 @@ use crate::ordered::BTreeMap;
 
 use super::LogManager;
 
-/// Directories that were put aside, by when they are to be removed. A log stays open until then: flushes of it may be
+/// Directories that were put aside and `.deleted` files, by when they are to be removed. A log stays open until then: flushes of it may be
 /// under way. There is none for what an earlier life put aside.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Deletions(BTreeMap<(Instant, String), Option<Log>>);
@@ -62,6 +62,14 @@ impl LogManager {
     pub fn delete_later(&mut self, image: &MetadataImage, now: Instant, directory: String, log: Option<Log>) {
         let delay = image.broker_configs(&self.config).get(broker_key!("log.segment.delete.delay.ms" as Duration));
         self.deletions.0.insert((now + delay, directory), log);
+    }
+
+    /// Removes the `.deleted` files of a log after `file.delete.delay.ms`.
+    pub fn delete_files_later(&mut self, now: Instant, log: &mut Log) {
+        let due = now + Duration::from_ms(log.cleanup_config().file_delete_delay_ms.unsigned_abs());
+        for path in log.take_deleted_files() {
+            self.deletions.0.insert((due, path), None);
+        }
     }
 
     pub fn delete_due(&mut self, cx: &mut Context<'_>) {

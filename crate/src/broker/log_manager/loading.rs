@@ -12,6 +12,7 @@ use crate::network::Context;
 use crate::node::{EffectKind, Note, SliceToken, TopicPartition};
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::raft::METADATA_TOPIC;
+use crate::record::BatchError;
 
 use super::identity::StartError;
 use super::{LogManager, is_replica};
@@ -47,6 +48,9 @@ struct Opening {
 fn of_log(directory: &str, error: LogError) -> StartError {
     match error {
         LogError::Disk(error) => StartError::Disk(error),
+        LogError::Corrupt { error: BatchError::Magic { magic: 0 | 1 }, .. } => {
+            StartError::BadDirectory(format!("{directory}/{error}"))
+        }
         error @ (LogError::Corrupt { .. } | LogError::Damaged { .. }) => StartError::BadDirectory(format!(
             "{directory}/{error}. The last stop was clean, so this is damage, and nothing was cut; started once more, \
              this node takes it for a crash and cuts the log there."
@@ -194,7 +198,8 @@ impl LogManager {
             log_start_offset: log_dir.log_starts.get(&key).copied().unwrap_or(0),
             now_ms: cx.wall_ms(),
         };
-        let recovery = Log::open(cx.disk, directory, log_config, options)?;
+        let recovery = Log::open(cx.disk, directory, log_config, options)?
+            .with_first_dirty_offset(log_dir.first_dirty_offsets.get(&key).copied());
         Ok(Some(Opening { key: (topic_id.unwrap_or_default(), partition), directory: directory.to_owned(), recovery }))
     }
 

@@ -12,6 +12,7 @@ use crate::wire::{ErrorCode, Uuid};
 const HIGH_WATERMARK_CHECKPOINT: &str = "replication-offset-checkpoint";
 const RECOVERY_POINT_CHECKPOINT: &str = "recovery-point-offset-checkpoint";
 const LOG_START_CHECKPOINT: &str = "log-start-offset-checkpoint";
+const CLEANER_CHECKPOINT: &str = "cleaner-offset-checkpoint";
 
 /// Offsets by topic and partition, as checkpoints hold them.
 pub(crate) type Checkpoint = BTreeMap<(String, i32), i64>;
@@ -37,6 +38,7 @@ pub(crate) struct LogDir {
     pub high_watermarks: Checkpoint,
     pub recovery_points: Checkpoint,
     pub log_starts: Checkpoint,
+    pub first_dirty_offsets: Checkpoint,
 }
 
 impl LogDir {
@@ -49,6 +51,7 @@ impl LogDir {
         self.high_watermarks = read(HIGH_WATERMARK_CHECKPOINT)?;
         self.recovery_points = read(RECOVERY_POINT_CHECKPOINT)?;
         self.log_starts = read(LOG_START_CHECKPOINT)?;
+        self.first_dirty_offsets = read(CLEANER_CHECKPOINT)?;
         Ok(())
     }
 
@@ -68,6 +71,11 @@ impl LogDir {
         keep(disk, &self.prefix, LOG_START_CHECKPOINT, &mut self.log_starts, log_starts)
     }
 
+    /// The same for `cleaner-offset-checkpoint`.
+    pub fn write_first_dirty_offsets(&mut self, disk: &mut dyn Disk, offsets: Checkpoint) -> Result<(), DiskError> {
+        keep(disk, &self.prefix, CLEANER_CHECKPOINT, &mut self.first_dirty_offsets, offsets)
+    }
+
     /// Takes all logs out of the checkpoints but those with these directories.
     pub fn retain_checkpoints(&mut self, disk: &mut dyn Disk, kept: &BTreeSet<&str>) -> Result<(), DiskError> {
         let left = |checkpoint: &Checkpoint| {
@@ -77,6 +85,8 @@ impl LogDir {
         };
         let (high_watermarks, points, starts) =
             (left(&self.high_watermarks), left(&self.recovery_points), left(&self.log_starts));
+        let first_dirty_offsets = left(&self.first_dirty_offsets);
+        self.write_first_dirty_offsets(disk, first_dirty_offsets)?;
         self.write_high_watermarks(disk, high_watermarks)?;
         self.write_log_checkpoints(disk, points, starts)
     }

@@ -1,6 +1,7 @@
 //! Log directories and the logs in them: identity, loading at start-up, creation, deletion and disk failures
 //! (`LogManager`). A log that is in use belongs to its partition in [`super::replica`].
 
+mod cleanup_config;
 mod deletion;
 #[cfg(feature = "administration")]
 mod foreign_log_dirs;
@@ -23,6 +24,7 @@ use self::deletion::Deletions;
 use self::loading::Loading;
 use super::replica::PartitionKey;
 
+pub use cleanup_config::cleanup_suspended_warning;
 pub(crate) use identity::{Identity, StartError, identify, random_uuid};
 pub(crate) use log_dirs::{Checkpoint, LogDir, LogDirs};
 

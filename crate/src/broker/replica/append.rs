@@ -84,7 +84,9 @@ impl ReplicaManager {
             }
             self.update_high_watermark(cx, image, key);
             self.purgatory.touch(key);
-            self.schedule_checkpoints(cx.now());
+        }
+        if !appended.duplicate || appended.rolled.is_some() {
+            self.schedule_storage_tasks(cx, key);
         }
         if let Some(base_offset) = appended.rolled {
             self.flush_up_to(cx, key, base_offset);
@@ -133,7 +135,7 @@ impl ReplicaManager {
             return Err(ErrorCode::OFFSET_OUT_OF_RANGE);
         }
         let moved = partition.log.increment_log_start_offset(cx.disk, offset).and_then(|moved| {
-            partition.log.delete_segments_before_start(cx.disk)?;
+            partition.delete_segments_before_start(cx)?;
             Ok(moved)
         });
         let moved = moved.map_err(|error| {
@@ -143,7 +145,7 @@ impl ReplicaManager {
         if moved {
             cx.out.note(Note::LogStart { partition: partition.name(), offset });
             self.purgatory.touch(key);
-            self.schedule_checkpoints(cx.now());
+            self.schedule_storage_tasks(cx, key);
         }
         Ok(())
     }

@@ -252,13 +252,13 @@ impl ReplicaManager {
             self.purgatory.touch(key);
         }
         if partition.log.increment_log_start_offset(cx.disk, data.log_start_offset)? {
-            partition.log.delete_segments_before_start(cx.disk)?;
+            partition.delete_segments_before_start(cx)?;
             cx.out.note(Note::LogStart { partition: partition.name(), offset: data.log_start_offset });
         }
         if let Some(base_offset) = rolled {
             self.flush_up_to(cx, key, base_offset);
         }
-        self.schedule_checkpoints(cx.now());
+        self.schedule_storage_tasks(cx, key);
         Ok(())
     }
 

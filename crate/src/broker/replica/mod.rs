@@ -4,6 +4,7 @@
 //! requests to leaders and the controller. A partition with one replica needs no replication timer or request.
 
 mod append;
+mod cleanup;
 mod directories;
 mod fetcher;
 mod follow;
@@ -33,6 +34,7 @@ use crate::wire::messages::alter_partition::AlterPartitionRequest;
 use crate::wire::messages::assign_replicas_to_dirs::AssignReplicasToDirsRequest;
 use crate::wire::{ErrorCode, Uuid};
 
+use self::cleanup::CleanupTasks;
 use self::directories::Assignments;
 use self::fetcher::Fetcher;
 use self::followers::Cluster;
@@ -44,6 +46,7 @@ use super::api::delayed::Delayed;
 use super::log_manager::LogManager;
 
 pub(crate) use append::{AppendFailure, AppendOrigin};
+pub(crate) use cleanup::CLEAN_TURN;
 pub(crate) use followers::FollowerFetch;
 #[cfg(feature = "administration")]
 pub(crate) use log_dir_moves::MOVE_TURN;
@@ -124,6 +127,7 @@ pub(crate) struct ReplicaManager {
     #[cfg(feature = "administration")]
     pub future_logs: BTreeMap<PartitionKey, crate::log::Log>,
     storage: StorageTasks,
+    cleanup: CleanupTasks,
     next_verification_guard: u64,
     producer_expiry_due: Instant,
     isr_changes: IsrChanges,
@@ -141,13 +145,14 @@ impl ReplicaManager {
             purgatory: Purgatory::new(),
             broker_epoch: -1,
             settings: Settings::new(&config),
+            storage: StorageTasks::new(&config, now),
+            cleanup: CleanupTasks::new(&config, now),
             next_verification_guard: 0,
             producer_expiry_due: now + config.get(PRODUCER_EXPIRY_INTERVAL),
             config,
             partitions: BTreeMap::new(),
             #[cfg(feature = "administration")]
             future_logs: BTreeMap::new(),
-            storage: StorageTasks::default(),
             isr_changes: IsrChanges::new(now),
             assignments: Assignments::default(),
             fetchers: BTreeMap::new(),
@@ -202,6 +207,7 @@ impl ReplicaManager {
             self.assignments.retry,
             self.logs.next_timeout(),
             self.storage.next_timeout(),
+            self.cleanup.next_timeout(),
             Some(self.producer_expiry_due),
         ];
         timers.into_iter().chain(self.fetchers.values().map(Fetcher::next_timeout)).flatten().min()
@@ -214,6 +220,8 @@ impl ReplicaManager {
         }
         self.expire_producers(cx);
         self.logs.delete_due(cx);
+        self.tick_cleanup(cx);
+        self.flush_due(cx);
         self.write_due_checkpoints(cx);
     }
 
@@ -225,6 +233,7 @@ impl ReplicaManager {
         {
             let offset = partition.high_watermark();
             cx.out.note(Note::HighWatermark { partition: partition.name(), offset });
+            self.cleanup.schedule(cx.out.at().now, partition);
             self.purgatory.touch(key);
             self.events.push_back(ReplicaEvent::HighWatermark { key, offset });
         }

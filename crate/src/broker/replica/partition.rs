@@ -27,6 +27,10 @@ pub(crate) struct Partition {
     pub isr_change: Option<IsrChange>,
     /// While this broker leads: everyone else who has a replica.
     pub followers: BTreeMap<i32, Follower>,
+    /// A cleaning pass failed, so the cleaner skips this log.
+    pub(super) is_uncleanable: bool,
+    /// A flush for `flush.ms` is scheduled.
+    pub(super) is_flush_scheduled: bool,
     /// The leader epoch in which this replica has last taken a role.
     role_epoch: Option<i32>,
     /// While this broker leads: where its log ended when it took the lead.
@@ -65,6 +69,8 @@ impl Partition {
             registration,
             isr_change: None,
             followers: BTreeMap::new(),
+            is_uncleanable: false,
+            is_flush_scheduled: false,
             role_epoch: None,
             epoch_start_offset: 0,
             node_id: server.node_id,

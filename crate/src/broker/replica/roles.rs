@@ -41,6 +41,7 @@ impl ReplicaManager {
                 return Ok(());
             };
             self.partitions.insert(key, partition);
+            self.configure_cleanup(cx, image, key);
         }
         let cluster = self.cluster(image, cx.now());
         let Some(partition) = self.partitions.get_mut(&key) else { return Ok(()) };
@@ -103,7 +104,8 @@ impl ReplicaManager {
         Ok(Some(Partition::new(topic.to_string(), key.1, log, config, registration, &self.config, high_watermark)))
     }
 
-    pub fn reconfigure(&mut self, image: &MetadataImage, resource: i8, name: &str) {
+    pub fn reconfigure(&mut self, cx: &mut Context<'_>, image: &MetadataImage, resource: i8, name: &str) {
+        self.cleanup.configure(image.broker_configs(&self.config));
         let concerned: Vec<PartitionKey> = match resource {
             TOPIC_RESOURCE => {
                 let id = image.topic_ids.get(name).copied().unwrap_or_default();
@@ -119,6 +121,7 @@ impl ReplicaManager {
                 partition.config = config;
                 partition.log.update_config(log_config);
             }
+            self.configure_cleanup(cx, image, key);
         }
     }
 

@@ -5,6 +5,7 @@ use std::collections::HashMap;
 use tracing::{debug, error, info, trace, warn};
 
 use super::{CONTROLLER, GROUP, REPLICATION, SERVER, STORAGE, TRANSACTION};
+use crate::broker::cleanup_suspended_warning;
 use crate::metadata::{MetadataImage, NO_LEADER};
 use crate::node::{GroupState, Note, RemovalReason, TopicPartition};
 
@@ -79,6 +80,18 @@ impl NoteLog {
             Note::LogStart { partition, offset } => {
                 debug!(target: STORAGE, partition = name(partition), offset, "Log start offset advanced");
             }
+            Note::SegmentsDeleted { partition, reason, base_offsets, bytes } => info!(
+                target: STORAGE, partition = name(partition), ?reason, ?base_offsets, bytes, "Deleted segments"
+            ),
+            Note::LogCleaned { partition, records_before, records_after, bytes_before, bytes_after, .. } => info_if!(
+                !is_internal(&partition.topic),
+                target: STORAGE, partition = name(partition), records_before, records_after, bytes_before, bytes_after,
+                "Compacted a log"
+            ),
+            Note::CleaningFailed { partition, error } => error!(
+                target: STORAGE, partition = name(partition), error, "Cannot compact a log; skipping it until a restart"
+            ),
+            Note::CleanupSuspended { topic } => warn!(target: STORAGE, "{}", cleanup_suspended_warning(topic)),
             Note::LogDirFailed { log_dir, error } => error!(target: STORAGE, log_dir, error, "Log directory failed"),
             Note::StrayLog { directory } => {
                 warn!(target: STORAGE, directory, "Renamed a stray log that is not assigned to this broker");

@@ -1,0 +1,49 @@
+//! Resolves a topic's retention and compaction settings, and suspends both for topics that predate them.
+
+use crate::broker::coordinators::InternalTopic;
+use crate::config::typed::Millionths;
+use crate::config::{broker_key, topic_key};
+use crate::log::CleanupConfig;
+use crate::metadata::{MetadataImage, TopicImage, has_cleanup_marker};
+
+use super::LogManager;
+
+/// The text of [`crate::node::Note::CleanupSuspended`].
+pub fn cleanup_suspended_warning(topic: &str) -> String {
+    format!(
+        "Retention and compaction are suspended for topic {topic}, which was created by steplog 0.1.0 or by Apache \
+         Kafka. Check its retention.ms (default: 7 days) and cleanup.policy, then set the broker key \
+         steplog.cleanup.existing.topics=true."
+    )
+}
+
+impl LogManager {
+    /// Also returns whether the topic's settings would remove records, but are suspended.
+    pub fn cleanup_config(&self, image: &MetadataImage, topic: &TopicImage) -> (CleanupConfig, bool) {
+        let configs = image.topic_configs(&topic.name, &self.config);
+        let policy = configs.get(topic_key!("cleanup.policy" as Vec<String>));
+        let has_policy = |name: &str| policy.iter().any(|policy| policy == name);
+        let mut config = CleanupConfig {
+            delete: has_policy("delete"),
+            compact: has_policy("compact"),
+            retention_ms: Some(configs.get(topic_key!("retention.ms" as i64))).filter(|ms| *ms >= 0),
+            retention_bytes: configs.get(topic_key!("retention.bytes" as i64)).try_into().ok(),
+            delete_retention_ms: configs.get(topic_key!("delete.retention.ms" as i64)),
+            min_cleanable_dirty_millionths: configs.get(topic_key!("min.cleanable.dirty.ratio" as Millionths)).0,
+            min_compaction_lag_ms: configs.get(topic_key!("min.compaction.lag.ms" as i64)),
+            max_compaction_lag_ms: configs.get(topic_key!("max.compaction.lag.ms" as i64)),
+            file_delete_delay_ms: configs.get(topic_key!("file.delete.delay.ms" as i64)),
+            flush_ms: Some(configs.get(topic_key!("flush.ms" as i64))).filter(|ms| *ms < i64::MAX),
+            segment_jitter_ms: configs.get(topic_key!("segment.jitter.ms" as i64)),
+        };
+        let has_limit = config.retention_ms.is_some() || config.retention_bytes.is_some();
+        let is_suspended = (config.compact || (config.delete && has_limit))
+            && !has_cleanup_marker(topic.id)
+            && InternalTopic::named(&topic.name).is_none()
+            && !configs.broker.get(broker_key!("steplog.cleanup.existing.topics" as bool));
+        if is_suspended {
+            (config.delete, config.compact) = (false, false);
+        }
+        (config, is_suspended)
+    }
+}

@@ -1,0 +1,259 @@
+//! Schedules retention and compaction for the replicas of this broker (`LogManager.cleanupLogs`, `LogCleaner`).
+//!
+//! Kafka checks every log at fixed intervals. The checks here happen at the same instants, but a timer is set only for
+//! the first one that can find work, so an idle broker is not woken.
+
+use crate::config::{BrokerConfigs, ServerConfig, broker_key};
+use crate::disk::DiskError;
+use crate::log::{CleaningStats, CleaningStep, DirtyRange, LogError};
+use crate::metadata::MetadataImage;
+use crate::network::Context;
+use crate::node::{DeletionReason, Duration, EffectKind, Instant, Note, Now, SliceToken};
+use crate::ordered::BTreeSet;
+use crate::wire::Uuid;
+
+use super::ReplicaManager;
+use super::partition::{Partition, PartitionKey};
+use super::storage::FlushPurpose;
+
+/// For the next slice of a cleaning pass.
+pub(crate) const CLEAN_TURN: SliceToken = SliceToken(6);
+const RECORDS_PER_TURN: u32 = 10_000;
+/// Deleting a segment takes a few fsyncs.
+const SEGMENTS_PER_TURN: usize = 16;
+/// Deadlines are wall-clock times and timers are monotonic, so timers are recomputed in case the wall clock jumped.
+const RESCHEDULE_INTERVAL: Duration = Duration::from_ms(60_000);
+
+/// A task that may run at `first + k * interval`.
+#[derive(Debug, Clone)]
+pub(super) struct Periodic {
+    first: Instant,
+    interval: Duration,
+    due: Option<Instant>,
+}
+
+impl Periodic {
+    pub fn new(first: Instant, interval: Duration) -> Periodic {
+        Periodic { first, interval, due: None }
+    }
+
+    /// The first run at or after an instant.
+    pub fn run_at(&self, earliest: Instant) -> Instant {
+        let interval = self.interval.0.max(1);
+        self.first + Duration(earliest.since(self.first).0.div_ceil(interval).saturating_mul(interval))
+    }
+
+    /// Requests the first future run at or after a wall-clock time, which is not computed if the next run is requested.
+    fn request(&mut self, now: Now, due_ms: impl FnOnce() -> Option<i64>) {
+        if self.due.is_some_and(|due| due.since(now.mono) <= self.interval) {
+            return;
+        }
+        let Some(due_ms) = due_ms() else { return };
+        let wait = Duration::from_ms(due_ms.saturating_sub(now.wall_ms).try_into().unwrap_or(0));
+        let run = self.run_at(now.mono + wait.max(Duration(1)));
+        self.due = Some(self.due.map_or(run, |due| due.min(run)));
+    }
+
+    fn take_due(&mut self, now: Instant) -> bool {
+        self.due.take_if(|due| *due <= now).is_some()
+    }
+}
+
+#[derive(Debug, Clone)]
+pub(super) struct CleanupTasks {
+    retention: Periodic,
+    cleaner: Periodic,
+    is_cleaner_enabled: bool,
+    offset_map_bytes: u64,
+    /// One log is cleaned at a time. Its pass always has either a slice or flushes pending.
+    cleaning: Option<PartitionKey>,
+    /// Topics that the operator has been warned about.
+    suspended: BTreeSet<Uuid>,
+    reschedule_at: Instant,
+}
+
+impl CleanupTasks {
+    pub fn new(config: &ServerConfig, now: Instant) -> CleanupTasks {
+        let first_check = now + config.get(broker_key!("log.initial.task.delay.ms" as Duration));
+        let mut tasks = CleanupTasks {
+            retention: Periodic::new(
+                first_check,
+                config.get(broker_key!("log.retention.check.interval.ms" as Duration)),
+            ),
+            cleaner: Periodic::new(now, Duration::ZERO),
+            is_cleaner_enabled: false,
+            offset_map_bytes: 0,
+            cleaning: None,
+            suspended: BTreeSet::new(),
+            reschedule_at: now + RESCHEDULE_INTERVAL,
+        };
+        tasks.configure(BrokerConfigs { node: None, cluster: None, server: config });
+        tasks
+    }
+
+    pub fn configure(&mut self, configs: BrokerConfigs<'_>) {
+        self.cleaner.interval = configs.get(broker_key!("log.cleaner.backoff.ms" as Duration));
+        self.is_cleaner_enabled = configs.get(broker_key!("log.cleaner.enable" as bool))
+            && configs.get(broker_key!("log.cleaner.threads" as i32)) > 0;
+        self.offset_map_bytes =
+            configs.get(broker_key!("log.cleaner.dedupe.buffer.size" as i64)).try_into().unwrap_or(0);
+    }
+
+    pub fn next_timeout(&self) -> Option<Instant> {
+        self.retention.due.into_iter().chain(self.cleaner.due).min()
+    }
+
+    /// Called when a partition's log, high watermark or configuration has changed.
+    pub fn schedule(&mut self, now: Now, partition: &Partition) {
+        self.retention.request(now, || partition.log.retention_due_ms(partition.high_watermark()));
+        if self.is_cleaner_enabled && self.cleaning.is_none() && !partition.is_uncleanable {
+            self.cleaner.request(now, || partition.log.cleaning_due_ms(partition.last_stable_offset(), now.wall_ms));
+        }
+    }
+}
+
+impl ReplicaManager {
+    /// Applies the topic's current retention, compaction and flush settings to a partition.
+    pub(super) fn configure_cleanup(&mut self, cx: &mut Context<'_>, image: &MetadataImage, key: PartitionKey) {
+        let (Some(topic), Some(partition)) = (image.topic_by_id(key.0), self.partitions.get_mut(&key)) else { return };
+        let (config, is_suspended) = self.logs.cleanup_config(image, topic);
+        if !is_suspended {
+            self.cleanup.suspended.remove(&topic.id);
+        } else if self.cleanup.suspended.insert(topic.id) {
+            cx.out.note(Note::CleanupSuspended { topic: topic.name.clone() });
+        }
+        if !config.compact
+            && let Err(error) = partition.log.cancel_cleaning(cx.disk)
+        {
+            self.logs.dirs.failed(error);
+        }
+        if config.flush_ms != partition.log.cleanup_config().flush_ms {
+            partition.is_flush_scheduled = false;
+        }
+        partition.log.update_cleanup_config(config);
+        self.cleanup.schedule(cx.out.at().now, partition);
+        self.schedule_flush(cx.now(), key);
+    }
+
+    pub(super) fn tick_cleanup(&mut self, cx: &mut Context<'_>) {
+        let now = cx.now();
+        let mut reschedule = self.cleanup.reschedule_at <= now;
+        if self.cleanup.retention.take_due(now) {
+            self.apply_retention(cx);
+            reschedule = true;
+        }
+        if self.cleanup.cleaner.take_due(now) && self.cleanup.cleaning.is_none() {
+            self.clean_dirtiest_log(cx);
+        } else if reschedule {
+            self.reschedule_cleanup(cx);
+        }
+    }
+
+    fn reschedule_cleanup(&mut self, cx: &Context<'_>) {
+        self.cleanup.reschedule_at = cx.now() + RESCHEDULE_INTERVAL;
+        self.partitions.values().for_each(|partition| self.cleanup.schedule(cx.out.at().now, partition));
+    }
+
+    fn apply_retention(&mut self, cx: &mut Context<'_>) {
+        let (mut left, now_ms) = (SEGMENTS_PER_TURN, cx.wall_ms());
+        for (key, partition) in &mut self.partitions {
+            while left > 0 {
+                let high_watermark = partition.high_watermark();
+                let deleted = partition.log.apply_retention(cx.disk, high_watermark, now_ms, left);
+                let Ok(Some(deleted)) = deleted.map_err(|error| self.logs.dirs.failed(error)) else { break };
+                left -= deleted.base_offsets.len();
+                if let Some(base_offset) = deleted.rolled {
+                    cx.out.note(Note::SegmentRolled { partition: partition.name(), base_offset });
+                }
+                cx.out.note(Note::SegmentsDeleted {
+                    partition: partition.name(),
+                    reason: deleted.reason,
+                    base_offsets: deleted.base_offsets,
+                    bytes: deleted.bytes,
+                });
+                cx.out.note(Note::LogStart { partition: partition.name(), offset: partition.log.log_start_offset() });
+                self.logs.delete_files_later(cx.now(), &mut partition.log);
+                self.purgatory.touch(*key);
+            }
+        }
+        if left == 0 {
+            self.cleanup.retention.due = Some(cx.now());
+        }
+    }
+
+    fn clean_dirtiest_log(&mut self, cx: &mut Context<'_>) {
+        let now_ms = cx.wall_ms();
+        let candidates = self.partitions.iter_mut().filter(|(_, partition)| !partition.is_uncleanable);
+        let dirtiest = candidates
+            .filter_map(|(key, partition)| {
+                Some((partition.log.dirty_range(partition.last_stable_offset(), now_ms)?, *key, partition))
+            })
+            .max_by_key(|(range, ..)| range.ratio_millionths());
+        self.cleanup.cleaning = dirtiest.as_ref().map(|(_, key, _)| *key);
+        if let Some((range, _, partition)) = dirtiest {
+            let DirtyRange { first_dirty_offset, end_offset, dirty_bytes, total_bytes } = range;
+            let is_first_pass = partition.log.first_dirty_offset().is_none();
+            partition.log.start_cleaning(range, self.cleanup.offset_map_bytes, now_ms);
+            let partition = partition.name();
+            cx.out.note(Note::CleaningStarted { partition, first_dirty_offset, end_offset, dirty_bytes, total_bytes });
+            cx.out.emit(EffectKind::Slice(CLEAN_TURN));
+            // The entry tells recovery that gaps in this log are not damage, even if `cleanup.policy` changes.
+            if is_first_pass {
+                self.checkpoint_cleaner(cx);
+            }
+        }
+        self.reschedule_cleanup(cx);
+    }
+
+    pub fn continue_cleaning(&mut self, cx: &mut Context<'_>) {
+        let Some(key) = self.cleanup.cleaning else { return };
+        let Some(partition) = self.partitions.get_mut(&key) else { return self.clean_dirtiest_log(cx) };
+        let step = partition.log.continue_cleaning(cx.disk, RECORDS_PER_TURN);
+        self.logs.delete_files_later(cx.now(), &mut partition.log);
+        match step {
+            Ok(CleaningStep::Flush(files)) if !files.is_empty() => {
+                return self.flush_files(cx, key, files, FlushPurpose::Cleaning);
+            }
+            Ok(CleaningStep::More | CleaningStep::Flush(_)) => return cx.out.emit(EffectKind::Slice(CLEAN_TURN)),
+            Ok(CleaningStep::Done(stats)) => {
+                let CleaningStats { end_offset, records_before, records_after, bytes_before, bytes_after } = stats;
+                cx.out.note(Note::LogCleaned {
+                    partition: partition.name(),
+                    end_offset,
+                    records_before,
+                    records_after,
+                    bytes_before,
+                    bytes_after,
+                });
+                if let Err(error) = partition.delete_segments_before_start(cx) {
+                    self.logs.dirs.failed(error);
+                }
+                self.checkpoint_cleaner(cx);
+            }
+            Ok(CleaningStep::Idle) => {}
+            Err(error) => {
+                partition.is_uncleanable = true;
+                cx.out.note(Note::CleaningFailed { partition: partition.name(), error: error.to_string() });
+                if let LogError::Disk(error) = error {
+                    self.logs.dirs.failed(error);
+                }
+            }
+        }
+        self.purgatory.touch(key);
+        self.clean_dirtiest_log(cx);
+    }
+}
+
+impl Partition {
+    /// Removes the segments before the log start offset.
+    pub(super) fn delete_segments_before_start(&mut self, cx: &mut Context<'_>) -> Result<(), DiskError> {
+        let (mut base_offsets, size): (Vec<i64>, _) =
+            (self.log.segment_base_offsets().collect(), self.log.size_in_bytes());
+        base_offsets.truncate(self.log.delete_segments_before_start(cx.disk)? as usize);
+        if !base_offsets.is_empty() {
+            let (reason, bytes) = (DeletionReason::LogStartOffset, size - self.log.size_in_bytes());
+            cx.out.note(Note::SegmentsDeleted { partition: self.name(), reason, base_offsets, bytes });
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,101 @@
+//! Decides which batches and records a cleaning pass retains (`Cleaner.cleanInto`, `MemoryRecords.filterTo`).
+
+use bytes::Bytes;
+
+use super::offset_map::OffsetMap;
+use crate::log::{AbortedTxn, ProducerStates};
+use crate::ordered::{BTreeMap, BTreeSet};
+use crate::record::{Batch, Record};
+
+/// The transactions at a reader's position (`CleanedTransactionMetadata`).
+#[derive(Debug, Clone, Default)]
+pub(super) struct Transactions {
+    /// Those that overlap the current segment, by producer id and marker offset.
+    aborted: BTreeMap<(i64, i64), AbortedTxn>,
+    /// Producers of which a transactional batch was read since their last marker.
+    with_batches: BTreeSet<i64>,
+}
+
+impl Transactions {
+    pub fn set_aborted(&mut self, aborted: Vec<AbortedTxn>) {
+        self.aborted = aborted.into_iter().map(|txn| ((txn.producer_id, txn.last_offset), txn)).collect();
+    }
+
+    pub fn is_aborted(&self, batch: &Batch<Bytes>) -> bool {
+        let next = || self.aborted.range((batch.producer_id(), batch.base_offset())..).next();
+        batch.is_transactional()
+            && next().is_some_and(|(_, txn)| {
+                txn.producer_id == batch.producer_id() && txn.first_offset <= batch.last_offset()
+            })
+    }
+
+    /// The transaction that a marker aborts.
+    pub fn aborted_by(&self, marker: &Batch<Bytes>) -> Option<AbortedTxn> {
+        self.aborted.get(&(marker.producer_id(), marker.last_offset())).copied()
+    }
+
+    /// Advances over a batch. Returns true if it is obsolete: aborted data, or the marker of a transaction whose
+    /// batches an earlier pass has all removed.
+    pub fn read(&mut self, batch: &Batch<Bytes>) -> bool {
+        if !batch.is_transactional() {
+            return false;
+        }
+        if batch.is_control_batch() {
+            return batch.record_count() == 0 || !self.with_batches.remove(&batch.producer_id());
+        }
+        self.with_batches.insert(batch.producer_id());
+        self.is_aborted(batch)
+    }
+}
+
+pub(super) struct BatchFilter<'a> {
+    pub map: &'a OffsetMap,
+    /// Records from this offset on are not in the map, and are retained.
+    pub map_end_offset: i64,
+    pub range_end_offset: i64,
+    pub producers: &'a ProducerStates,
+    pub now_ms: i64,
+    pub delete_retention_ms: i64,
+}
+
+impl BatchFilter<'_> {
+    /// Appends what remains of a batch to `out`. `is_obsolete` is from [`Transactions::read`].
+    pub fn apply(&self, batch: &Batch<Bytes>, is_obsolete: bool, mut records: Vec<Record<'_>>, out: &mut Vec<u8>) {
+        let (count, horizon) = (records.len(), batch.delete_horizon_ms());
+        let is_past_horizon = horizon.is_some_and(|horizon| horizon <= self.now_ms);
+        records.retain(|record| match batch.is_control_batch() {
+            true => !(is_obsolete && is_past_horizon),
+            false => !is_obsolete && self.retains(record, is_past_horizon),
+        });
+        if records.is_empty() {
+            // The last batch of the range lets consumers and followers advance to the end of the range.
+            if batch.next_offset() == self.range_end_offset || self.is_last_of_producer(batch) {
+                batch.write_retained(&[], None, out);
+            }
+            return;
+        }
+        // KIP-534: the first pass that retains a tombstone or an obsolete marker records when it may be removed.
+        let needs_horizon = horizon.is_none() && (is_obsolete || records.iter().any(|record| record.value.is_none()));
+        if needs_horizon {
+            batch.write_retained(&records, Some(self.now_ms.saturating_add(self.delete_retention_ms)), out);
+        } else if records.len() < count {
+            batch.write_retained(&records, horizon, out);
+        } else {
+            out.extend_from_slice(batch.bytes());
+        }
+    }
+
+    fn retains(&self, record: &Record<'_>, is_past_horizon: bool) -> bool {
+        let is_latest = |key| self.map.get(key).is_none_or(|latest| record.offset >= latest);
+        record.offset >= self.map_end_offset
+            || (record.key.is_some_and(is_latest) && (record.value.is_some() || !is_past_horizon))
+    }
+
+    /// A replica rebuilds an active producer's sequence number and epoch from this batch.
+    fn is_last_of_producer(&self, batch: &Batch<Bytes>) -> bool {
+        self.producers.get(batch.producer_id()).is_some_and(|producer| match producer.batches.back() {
+            Some(last) => batch.last_offset() == last.last_offset,
+            None => batch.is_control_batch() && batch.producer_epoch() == producer.producer_epoch,
+        })
+    }
+}

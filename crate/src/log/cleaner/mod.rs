@@ -1,0 +1,275 @@
+//! Compaction (`Cleaner`). A pass first maps each key of the dirty range to its latest offset. It then copies the log
+//! from its start without the superseded records, one group of segments at a time, and swaps each copy in.
+//!
+//! A pass runs in slices, between which the log is appended to and read. It holds the offset map, one slice of output
+//! and the aborted transactions of one segment in memory.
+
+mod filter;
+mod offset_map;
+mod selection;
+mod swap;
+
+use bytes::Bytes;
+
+use self::filter::{BatchFilter, Transactions};
+use self::offset_map::OffsetMap;
+use super::file_names::CLEANED_SUFFIX;
+use super::partition_log::{Log, LogError};
+use super::scan::{Next, Scan};
+use super::segment::{BatchSummary, Segment};
+use crate::disk::{Disk, DiskError, FileId};
+use crate::record::{Batch, Batches, Record};
+
+pub use selection::DirtyRange;
+pub(super) use swap::complete_swaps;
+
+/// Reading this many bytes counts as one record against the size of a slice.
+const BYTES_PER_RECORD: u64 = 128;
+
+/// What to do after a slice of a cleaning pass.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum CleaningStep {
+    /// Call again.
+    More,
+    /// Flush these files, then call again.
+    Flush(Vec<FileId>),
+    Done(CleaningStats),
+    /// No pass is in progress. Truncating the log cancels one.
+    Idle,
+}
+
+/// The segments that a pass rewrote, before and after. Transaction markers count as records.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct CleaningStats {
+    /// Below this offset the log has at most one record per key.
+    pub end_offset: i64,
+    pub records_before: u64,
+    pub records_after: u64,
+    pub bytes_before: u64,
+    pub bytes_after: u64,
+}
+
+/// A pass in progress.
+#[derive(Debug, Clone)]
+pub(super) struct Cleaning {
+    range: DirtyRange,
+    started_ms: i64,
+    phase: Phase,
+    reader: Reader,
+    map: OffsetMap,
+    /// The `.cleaned` segment that is being written.
+    output: Option<Segment>,
+    stats: CleaningStats,
+}
+
+#[derive(Debug, Clone, Copy)]
+enum Phase {
+    FlushDirtyRange,
+    BuildMap,
+    StartGroup,
+    Copy,
+    Swap,
+}
+
+/// Reads the batches of the segments whose base offsets are in `next_base..end`.
+#[derive(Debug, Clone, Default)]
+struct Reader {
+    next_base: i64,
+    end: i64,
+    /// With the segment's base offset.
+    scan: Option<(i64, Scan)>,
+    transactions: Transactions,
+}
+
+impl Reader {
+    /// The next batch, with a valid CRC. Its cost is subtracted from `budget`.
+    fn next(&mut self, disk: &dyn Disk, log: &Log, budget: &mut u64) -> Result<Option<Batch<Bytes>>, LogError> {
+        loop {
+            if let Some((base_offset, scan)) = &mut self.scan {
+                let damaged = LogError::Damaged { base_offset: *base_offset, position: scan.position() };
+                match scan.next(disk)? {
+                    Next::Batch(found) => {
+                        let batch = scan.whole(disk, &found)?;
+                        *budget = budget.saturating_sub(1 + record_count(&batch) + found.size / BYTES_PER_RECORD);
+                        return if batch.is_crc_valid() { Ok(Some(batch)) } else { Err(damaged) };
+                    }
+                    Next::End if scan.is_at_end() => self.scan = None,
+                    Next::End | Next::Bad(_) => return Err(damaged),
+                }
+            }
+            let mut segments = log.segments.range(self.next_base..);
+            let Some((base, segment)) = segments.next().filter(|(base, _)| **base < self.end) else { return Ok(None) };
+            self.next_base = segments.next().map_or(self.end, |(base, _)| *base);
+            self.transactions.set_aborted(log.aborted_transactions(disk, *base, self.next_base)?);
+            self.scan = Some((*base, segment.scan_all(0)));
+        }
+    }
+
+    /// Calls `visit` with the records of the batch that was read last.
+    fn with_records<T>(&self, batch: &Batch<Bytes>, visit: impl FnOnce(Vec<Record<'_>>) -> T) -> Result<T, LogError> {
+        let damaged = |_| {
+            let (base_offset, end) = self.scan.as_ref().map_or((0, 0), |(base, scan)| (*base, scan.position()));
+            LogError::Damaged { base_offset, position: end.saturating_sub(batch.size_in_bytes()) }
+        };
+        // A leader has already limited the decompressed size.
+        let bytes = batch.unpacked_records(i32::MAX as usize).map_err(damaged)?;
+        Ok(visit(batch.records_in(&bytes).collect::<Result<_, _>>().map_err(damaged)?))
+    }
+}
+
+fn record_count<T: AsRef<[u8]>>(batch: &Batch<T>) -> u64 {
+    u64::try_from(batch.record_count()).unwrap_or(0)
+}
+
+impl Log {
+    /// Starts a pass over a range from [`Log::dirty_range`]. If its keys need more than `map_bytes_max`, the pass ends
+    /// early and the rest of the range stays dirty.
+    pub fn start_cleaning(&mut self, range: DirtyRange, map_bytes_max: u64, now_ms: i64) {
+        let holding = self.segments.range(..=range.first_dirty_offset).next_back();
+        let reader =
+            Reader { next_base: holding.map_or(0, |(base, _)| *base), end: range.end_offset, ..Reader::default() };
+        self.first_dirty_offset = Some(range.first_dirty_offset);
+        self.cleaning.get_or_insert(Box::new(Cleaning {
+            range,
+            started_ms: now_ms,
+            phase: Phase::FlushDirtyRange,
+            reader,
+            map: OffsetMap::new(map_bytes_max),
+            output: None,
+            stats: CleaningStats { end_offset: range.first_dirty_offset, ..CleaningStats::default() },
+        }));
+    }
+
+    /// Runs one slice, which reads about `records_max` records. An error cancels the pass.
+    pub fn continue_cleaning(&mut self, disk: &mut dyn Disk, records_max: u32) -> Result<CleaningStep, LogError> {
+        let Some(mut cleaning) = self.cleaning.take() else { return Ok(CleaningStep::Idle) };
+        let step = cleaning.step(disk, self, records_max.max(1).into());
+        match &step {
+            Ok(CleaningStep::Done(stats)) => self.first_dirty_offset = Some(stats.end_offset),
+            Ok(_) => self.cleaning = Some(cleaning),
+            Err(_) => cleaning.discard(disk, &self.directory)?,
+        }
+        step
+    }
+
+    /// Ends the pass in progress, if any. Groups that were already swapped in stay compacted.
+    pub(crate) fn cancel_cleaning(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
+        self.cleaning.take().map_or(Ok(()), |mut cleaning| cleaning.discard(disk, &self.directory))
+    }
+}
+
+impl Cleaning {
+    fn step(&mut self, disk: &mut dyn Disk, log: &mut Log, budget: u64) -> Result<CleaningStep, LogError> {
+        match self.phase {
+            // A record may be removed only once the record that supersedes it would survive a power cut.
+            Phase::FlushDirtyRange => {
+                self.phase = Phase::BuildMap;
+                if log.recovery_point < self.range.end_offset {
+                    return Ok(CleaningStep::Flush(log.files_to_flush(self.range.end_offset)));
+                }
+            }
+            Phase::BuildMap => {
+                log.mark_flushed(self.range.end_offset);
+                if self.build_map(disk, log, budget)? {
+                    self.reader = Reader::default();
+                    self.phase = Phase::StartGroup;
+                }
+            }
+            Phase::StartGroup => {
+                let Some((base, end)) = log.next_group(self.reader.end, self.stats.end_offset) else {
+                    return Ok(CleaningStep::Done(self.stats));
+                };
+                (self.reader.next_base, self.reader.end) = (base, end);
+                self.output = Some(Segment::create_cleaned(disk, &log.directory, base, &log.config)?);
+                self.phase = Phase::Copy;
+            }
+            Phase::Copy => {
+                if self.copy(disk, log, budget)?
+                    && let Some(output) = &mut self.output
+                {
+                    output.become_inactive(disk)?;
+                    self.phase = Phase::Swap;
+                    return Ok(CleaningStep::Flush(output.files().collect()));
+                }
+            }
+            Phase::Swap => {
+                if let Some(output) = self.output.take() {
+                    log.swap_in(disk, output, self.reader.end)?;
+                }
+                self.phase = Phase::StartGroup;
+            }
+        }
+        Ok(CleaningStep::More)
+    }
+
+    /// Returns true once the map covers the dirty range or is full. `stats.end_offset` is where it ends.
+    fn build_map(&mut self, disk: &dyn Disk, log: &Log, mut budget: u64) -> Result<bool, LogError> {
+        while budget > 0 {
+            let Some(batch) = self.reader.next(disk, log, &mut budget)? else {
+                self.stats.end_offset = self.range.end_offset;
+                return Ok(true);
+            };
+            let start = self.range.first_dirty_offset;
+            if batch.last_offset() < start || batch.is_control_batch() || self.reader.transactions.is_aborted(&batch) {
+                continue;
+            }
+            let first_unmapped = self.reader.with_records(&batch, |records| {
+                let mut dirty = records.iter().filter(|record| record.offset >= start);
+                let unmapped = dirty.find(|record| record.key.is_some_and(|key| !self.map.put(key, record.offset)));
+                unmapped.map(|record| record.offset)
+            })?;
+            if let Some(offset) = first_unmapped {
+                self.stats.end_offset = offset;
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
+    /// Returns true once the whole group is copied.
+    fn copy(&mut self, disk: &mut dyn Disk, log: &Log, mut budget: u64) -> Result<bool, LogError> {
+        let Some(output) = &mut self.output else { return Ok(true) };
+        let filter = BatchFilter {
+            map: &self.map,
+            map_end_offset: self.stats.end_offset,
+            range_end_offset: self.range.end_offset,
+            producers: &log.producers,
+            now_ms: self.started_ms,
+            delete_retention_ms: log.cleanup.delete_retention_ms,
+        };
+        let mut retained = Vec::new();
+        while budget > 0
+            && let Some(batch) = self.reader.next(disk, log, &mut budget)?
+        {
+            self.stats.records_before += record_count(&batch);
+            self.stats.bytes_before += batch.size_in_bytes();
+            let is_obsolete = self.reader.transactions.read(&batch);
+            if !is_obsolete && let Some(aborted) = self.reader.transactions.aborted_by(&batch) {
+                output.txn_index.append(disk, aborted)?;
+            }
+            self.reader.with_records(&batch, |records| filter.apply(&batch, is_obsolete, records, &mut retained))?;
+        }
+        let retained = Bytes::from(retained);
+        let mut summaries = Vec::new();
+        for batch in Batches::new(retained.clone()).flatten() {
+            self.stats.records_after += record_count(&batch);
+            self.stats.bytes_after += batch.size_in_bytes();
+            summaries.push(BatchSummary::of(&batch));
+        }
+        output.append(disk, &log.config, &[&retained], &summaries)?;
+        Ok(budget > 0)
+    }
+
+    fn discard(&mut self, disk: &mut dyn Disk, directory: &str) -> Result<(), DiskError> {
+        let Some(mut output) = self.output.take() else { return Ok(()) };
+        output.close(disk);
+        Segment::remove_files(disk, directory, output.base_offset, CLEANED_SUFFIX)
+    }
+
+    /// Closes the output without removing it, for a log whose directory is deleted or has failed.
+    pub(super) fn close(&mut self, disk: &mut dyn Disk) {
+        self.output.iter_mut().for_each(|output| output.close(disk));
+    }
+}

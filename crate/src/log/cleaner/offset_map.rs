@@ -1,0 +1,77 @@
+//! Maps keys to their latest offsets in bounded memory (`SkimpyOffsetMap`). As in Kafka, an entry is a 128-bit hash of
+//! the key and an offset, so its size does not depend on the key's.
+
+use xxhash_rust::xxh3::xxh3_128;
+
+const SLOTS_MIN: usize = 64;
+
+#[derive(Debug, Clone, Copy)]
+struct Slot {
+    hash: [u64; 2],
+    /// Negative in a free slot.
+    offset: i64,
+}
+
+const FREE: Slot = Slot { hash: [0; 2], offset: -1 };
+
+/// A hash table with linear probing that doubles up to a limit.
+#[derive(Debug, Clone)]
+pub(super) struct OffsetMap {
+    slots: Vec<Slot>,
+    slots_max: usize,
+    len: usize,
+}
+
+impl OffsetMap {
+    pub fn new(bytes_max: u64) -> OffsetMap {
+        let slots_max = (bytes_max.min(i32::MAX as u64) as usize / size_of::<Slot>()).max(2);
+        OffsetMap { slots: vec![FREE; SLOTS_MIN.min(slots_max)], slots_max, len: 0 }
+    }
+
+    pub fn get(&self, key: &[u8]) -> Option<i64> {
+        Some(self.slots[self.position(hash(key))].offset).filter(|offset| *offset >= 0)
+    }
+
+    /// Returns false if the key is new and the map is full. Kafka's default load factor is 0.9.
+    pub fn put(&mut self, key: &[u8], offset: i64) -> bool {
+        if self.len * 2 >= self.slots.len() && self.slots.len() < self.slots_max {
+            self.grow();
+        }
+        let hash = hash(key);
+        let position = self.position(hash);
+        if self.slots[position].offset < 0 {
+            if self.len >= self.slots_max * 9 / 10 {
+                return false;
+            }
+            self.len += 1;
+        }
+        self.slots[position] = Slot { hash, offset };
+        true
+    }
+
+    fn grow(&mut self) {
+        let doubled = self.slots.len() * 2;
+        // Both tables exist while entries move, so the last step starts from at most half the limit.
+        let slots = if doubled * 2 > self.slots_max { self.slots_max } else { doubled };
+        for slot in std::mem::replace(&mut self.slots, vec![FREE; slots]) {
+            if slot.offset >= 0 {
+                let position = self.position(slot.hash);
+                self.slots[position] = slot;
+            }
+        }
+    }
+
+    /// The slot with this hash, or the free one where it belongs. There is always a free slot.
+    fn position(&self, hash: [u64; 2]) -> usize {
+        let mut position = (((hash[0] >> 32) * self.slots.len() as u64) >> 32) as usize;
+        while self.slots[position].offset >= 0 && self.slots[position].hash != hash {
+            position = if position + 1 == self.slots.len() { 0 } else { position + 1 };
+        }
+        position
+    }
+}
+
+fn hash(key: &[u8]) -> [u64; 2] {
+    let hash = xxh3_128(key);
+    [(hash >> 64) as u64, hash as u64]
+}

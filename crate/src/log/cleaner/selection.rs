@@ -1,0 +1,100 @@
+//! Decides whether a log is due for compaction, and which segments a pass covers (`LogCleanerManager`, `LogToClean`).
+
+use crate::log::partition_log::Log;
+use crate::log::segment::Segment;
+
+/// The part of a log that is not compacted yet and may be.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct DirtyRange {
+    pub first_dirty_offset: i64,
+    /// The base offset of the first segment that may not be compacted.
+    pub end_offset: i64,
+    pub dirty_bytes: u64,
+    /// With the clean segments before the range.
+    pub total_bytes: u64,
+}
+
+impl DirtyRange {
+    /// The dirty ratio in millionths, rounded up.
+    pub fn ratio_millionths(&self) -> u64 {
+        self.dirty_bytes.saturating_mul(1_000_000).div_ceil(self.total_bytes.max(1))
+    }
+}
+
+impl Log {
+    /// The entry of `cleaner-offset-checkpoint`; `None` if the log was never compacted.
+    pub fn first_dirty_offset(&self) -> Option<i64> {
+        self.first_dirty_offset
+    }
+
+    /// What a pass would clean now. `None` unless it exceeds `min.cleanable.dirty.ratio` or `max.compaction.lag.ms`.
+    pub fn dirty_range(&self, last_stable_offset: i64, now_ms: i64) -> Option<DirtyRange> {
+        let first_dirty_offset = self.dirty_start()?;
+        let too_young = self.dirty_segments().find(|segment| self.cleanable_from_ms(segment) > now_ms);
+        let limit = too_young.map_or(last_stable_offset, |segment| segment.base_offset.min(last_stable_offset));
+        let end_offset = *self.segments.range(..=limit).next_back().filter(|(base, _)| **base > first_dirty_offset)?.0;
+        let cleanable = self.dirty_segments().take_while(|segment| segment.base_offset < end_offset);
+        let dirty_bytes: u64 = cleanable.map(|segment| segment.size).sum();
+        let clean_bytes: u64 = self.segments.range(..first_dirty_offset).map(|(_, segment)| segment.size).sum();
+        let range = DirtyRange { first_dirty_offset, end_offset, dirty_bytes, total_bytes: clean_bytes + dirty_bytes };
+        let is_overdue = self.dirty_segments().any(|segment| self.overdue_from_ms(segment) <= now_ms);
+        let exceeds_ratio = range.ratio_millionths() > self.cleanup.min_cleanable_dirty_millionths.into();
+        (dirty_bytes > 0 && (is_overdue || exceeds_ratio)).then_some(range)
+    }
+
+    /// The earliest wall-clock time at which [`Log::dirty_range`] can return a range, if the log does not change.
+    pub(crate) fn cleaning_due_ms(&self, last_stable_offset: i64, now_ms: i64) -> Option<i64> {
+        if self.dirty_range(last_stable_offset, now_ms).is_some() {
+            return Some(now_ms);
+        }
+        let bounds = |segment| [self.cleanable_from_ms(segment), self.overdue_from_ms(segment)];
+        self.dirty_segments().flat_map(bounds).filter(|at| now_ms < *at && *at < i64::MAX).min()
+    }
+
+    /// `None` if the log may not be compacted now.
+    fn dirty_start(&self) -> Option<i64> {
+        let is_enabled = self.cleanup.compact && self.cleaning.is_none();
+        is_enabled.then(|| self.first_dirty_offset.unwrap_or(0).max(self.log_start_offset))
+    }
+
+    /// Without the active segment.
+    fn dirty_segments(&self) -> impl Iterator<Item = &Segment> {
+        let active = self.segment_base_offsets().next_back().unwrap_or(0);
+        let first = self.segments.range(..=self.dirty_start().unwrap_or(active)).next_back();
+        self.segments.range(first.map_or(active, |(base, _)| *base)..active).map(|(_, segment)| segment)
+    }
+
+    fn cleanable_from_ms(&self, segment: &Segment) -> i64 {
+        match self.cleanup.min_compaction_lag_ms {
+            0 => i64::MIN,
+            lag_ms => segment.largest_timestamp().saturating_add(lag_ms),
+        }
+    }
+
+    fn overdue_from_ms(&self, segment: &Segment) -> i64 {
+        let first = segment.first_batch_timestamp.filter(|timestamp| *timestamp > 0).unwrap_or(i64::MAX);
+        first.saturating_add(self.cleanup.max_compaction_lag_ms).saturating_add(1)
+    }
+
+    /// The next segments with base offsets in `from..to` that fit into one segment even if nothing is removed: their
+    /// first base offset, and that of the segment after them (`Cleaner.groupSegmentsBySize`).
+    pub(super) fn next_group(&self, from: i64, to: i64) -> Option<(i64, i64)> {
+        let segments = self.segments.range(from..).map(|(_, segment)| segment);
+        let mut group: Option<(i64, i64)> = None;
+        let (mut bytes, mut index_bytes) = (0, 0);
+        for (segment, next) in segments.clone().zip(segments.skip(1)) {
+            bytes += segment.size;
+            index_bytes += segment.offset_index.size_in_bytes().max(segment.time_index.size_in_bytes());
+            let base = group.map_or(segment.base_offset, |(base, _)| base);
+            let fits = bytes <= self.config.segment_bytes
+                && index_bytes <= self.config.segment_index_bytes
+                && (segment.size == 0 || next.base_offset - 1 - base <= i32::MAX.into());
+            if segment.base_offset >= to || (group.is_some() && !fits) {
+                break;
+            }
+            group = Some((base, next.base_offset));
+        }
+        group
+    }
+}

@@ -1,0 +1,103 @@
+//! Replaces segments with their compacted copy, so that a crash at any point leaves one or the other
+//! (`LocalLog.replaceSegments`, `LogLoader`). The steps are Kafka's, so either broker can complete the other's swap:
+//!
+//! 1. The copy is written and flushed as `.cleaned`. After a crash it is removed.
+//! 2. It is renamed to `.swap`. Once no `.cleaned` file is left, the swap is completed after a crash.
+//! 3. The old segments are renamed to `.deleted`.
+//! 4. The copy loses its suffix.
+
+use crate::disk::{Disk, DiskError};
+use crate::log::file_names::{
+    CLEANED_SUFFIX, DELETED_SUFFIX, LOG_SUFFIX, SEGMENT_SUFFIXES, SNAPSHOT_SUFFIX, SWAP_SUFFIX, offset_of, segment_file,
+};
+use crate::log::partition_log::{Log, LogError};
+use crate::log::scan::{HEADERS_WINDOW_BYTES, Scan};
+use crate::log::segment::Segment;
+
+impl Log {
+    /// Replaces the segments from the copy's base offset up to `end`.
+    pub(super) fn swap_in(&mut self, disk: &mut dyn Disk, mut cleaned: Segment, end: i64) -> Result<(), LogError> {
+        let base_offset = cleaned.base_offset;
+        cleaned.close(disk);
+        change_suffix(disk, &self.directory, base_offset, CLEANED_SUFFIX, SWAP_SUFFIX)?;
+        let old: Vec<_> = self.segments.range(base_offset..end).map(|(base, old)| (*base, old.modified_ms)).collect();
+        for (base, modified_ms) in old {
+            cleaned.modified_ms = modified_ms;
+            self.retire_segment(disk, base)?;
+            if base != base_offset {
+                self.retire_file(disk, base, SNAPSHOT_SUFFIX)?;
+            }
+        }
+        change_suffix(disk, &self.directory, base_offset, SWAP_SUFFIX, "")?;
+        let mut segment = Segment::load(disk, &self.directory, base_offset, &self.config, cleaned.modified_ms)?;
+        segment.max_timestamp_so_far = cleaned.max_timestamp_so_far;
+        segment.first_batch_timestamp = cleaned.first_batch_timestamp;
+        self.segments.insert(base_offset, segment);
+        Ok(())
+    }
+}
+
+/// The `.log` file is renamed first: while `.log.swap` exists, every other file at its offset is an old one.
+fn change_suffix(disk: &mut dyn Disk, directory: &str, base: i64, from: &str, to: &str) -> Result<(), DiskError> {
+    for suffix in SEGMENT_SUFFIXES {
+        let path = segment_file(directory, base, suffix);
+        let source = format!("{path}{from}");
+        if disk.exists(&source) {
+            disk.rename(&source, &format!("{path}{to}"))?;
+        }
+    }
+    Ok(())
+}
+
+/// Completes or rolls back the swaps that a crash interrupted, and removes `.deleted` files. Returns the names that are
+/// left in the directory.
+pub(in crate::log) fn complete_swaps(disk: &mut dyn Disk, directory: &str) -> Result<Vec<String>, LogError> {
+    let names = disk.list(directory)?;
+    let is_leftover = |name: &String| [CLEANED_SUFFIX, SWAP_SUFFIX, DELETED_SUFFIX].iter().any(|s| name.ends_with(s));
+    if !names.iter().any(is_leftover) {
+        return Ok(names);
+    }
+    let bases = |stage: &'static str| {
+        names.iter().filter_map(move |name| {
+            let name = name.strip_suffix(stage)?;
+            SEGMENT_SUFFIXES.iter().find_map(|suffix| offset_of(name, suffix))
+        })
+    };
+    let first_incomplete = bases(CLEANED_SUFFIX).min().unwrap_or(i64::MAX);
+    for base in bases(SWAP_SUFFIX) {
+        if base >= first_incomplete {
+            Segment::remove_files(disk, directory, base, SWAP_SUFFIX)?;
+            continue;
+        }
+        let log = format!("{}{SWAP_SUFFIX}", segment_file(directory, base, LOG_SUFFIX));
+        if disk.exists(&log) {
+            // An old segment after the copy's last batch stays. It holds only records that the next pass removes again.
+            let end = next_offset(disk, log, base)?;
+            for old in bases("").filter(|old| *old == base || (base..end).contains(old)) {
+                Segment::remove_files(disk, directory, old, "")?;
+            }
+        }
+        change_suffix(disk, directory, base, SWAP_SUFFIX, "")?;
+    }
+    for name in names.iter().filter(|name| name.ends_with(CLEANED_SUFFIX) || name.ends_with(DELETED_SUFFIX)) {
+        disk.remove(&format!("{directory}/{name}"))?;
+    }
+    Ok(disk.list(directory)?)
+}
+
+/// The offset after the last batch of a `.log.swap` file.
+fn next_offset(disk: &mut dyn Disk, path: String, base_offset: i64) -> Result<i64, LogError> {
+    let file = disk.open(&path, false)?;
+    let mut scan = Scan::new(file, base_offset, 0, disk.len(file)?, HEADERS_WINDOW_BYTES);
+    let mut next = base_offset;
+    let end = loop {
+        match scan.next_whole(disk) {
+            Ok(Some(found)) if found.header().follows(next, base_offset) => next = found.header().last_offset() + 1,
+            Ok(None) if scan.is_at_end() => break Ok(next),
+            Err(error @ LogError::Disk(_)) => break Err(error),
+            _ => break Err(LogError::UnfinishedSwap { path }),
+        }
+    };
+    disk.close(file);
+    end
+}

@@ -1,0 +1,115 @@
+//! Retention: deletes whole segments from the start of a log, by age or by size (`UnifiedLog.deleteOldSegments`).
+
+use super::file_names::{DELETED_SUFFIX, SEGMENT_SUFFIXES, SNAPSHOT_SUFFIX, segment_file};
+use super::partition_log::Log;
+use super::segment::Segment;
+use crate::disk::{Disk, DiskError};
+use crate::node::DeletionReason;
+
+/// Consecutive segments that retention deleted for one reason.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct DeletedSegments {
+    pub reason: DeletionReason,
+    pub base_offsets: Vec<i64>,
+    pub bytes: u64,
+    /// The base offset of the new, empty segment, if the active segment was deleted too.
+    pub rolled: Option<i64>,
+}
+
+impl Log {
+    /// Deletes up to `segments_max` of the oldest segments that exceed `retention.bytes` or, if none does,
+    /// `retention.ms`. Call it until it returns `None`. The files are only renamed: see [`Log::take_deleted_files`].
+    pub fn apply_retention(
+        &mut self,
+        disk: &mut dyn Disk,
+        high_watermark: i64,
+        now_ms: i64,
+        segments_max: usize,
+    ) -> Result<Option<DeletedSegments>, DiskError> {
+        let Some(mut deleted) = self.expired_segments(high_watermark, now_ms, segments_max) else { return Ok(None) };
+        if deleted.base_offsets.len() == self.segments.len() {
+            self.roll(disk, self.log_end_offset, now_ms)?;
+            deleted.rolled = Some(self.log_end_offset);
+        }
+        // If the next segment's name were lost in a power cut, the log would restart at offset 0.
+        disk.flush_directory(&self.directory)?;
+        for base_offset in &deleted.base_offsets {
+            self.retire_segment(disk, *base_offset)?;
+            self.retire_file(disk, *base_offset, SNAPSHOT_SUFFIX)?;
+        }
+        let start = self.segment_base_offsets().next().unwrap_or(self.log_end_offset);
+        self.increment_log_start_offset(disk, start)?;
+        Ok(Some(deleted))
+    }
+
+    /// The wall-clock time from which [`Log::apply_retention`] deletes something, if the log does not change.
+    pub(crate) fn retention_due_ms(&self, high_watermark: i64) -> Option<i64> {
+        let oldest = self.deletable_segments(high_watermark).next()?;
+        if self.excess_bytes().is_some_and(|excess| oldest.size <= excess) {
+            return Some(0);
+        }
+        self.expiry_ms(oldest)
+    }
+
+    /// The `.deleted` files that retention and compaction have left since the last call. The caller removes them after
+    /// `file.delete.delay.ms`; opening the log removes them too.
+    pub fn take_deleted_files(&mut self) -> Vec<String> {
+        std::mem::take(&mut self.deleted_files)
+    }
+
+    fn expired_segments(&self, high_watermark: i64, now_ms: i64, segments_max: usize) -> Option<DeletedSegments> {
+        let select = |reason, is_expired: &dyn Fn(&Segment, u64) -> bool| {
+            let mut deleted = DeletedSegments { reason, base_offsets: Vec::new(), bytes: 0, rolled: None };
+            for segment in self.deletable_segments(high_watermark).take(segments_max) {
+                if !is_expired(segment, deleted.bytes + segment.size) {
+                    break;
+                }
+                deleted.base_offsets.push(segment.base_offset);
+                deleted.bytes += segment.size;
+            }
+            (!deleted.base_offsets.is_empty()).then_some(deleted)
+        };
+        let excess = self.excess_bytes();
+        select(DeletionReason::RetentionSize, &|_, bytes| excess.is_some_and(|excess| bytes <= excess)).or_else(|| {
+            select(DeletionReason::RetentionTime, &|segment, _| self.expiry_ms(segment).is_some_and(|at| at <= now_ms))
+        })
+    }
+
+    /// The oldest segments, as far as they end at or below the high watermark. An empty active segment is not among them.
+    fn deletable_segments(&self, high_watermark: i64) -> impl Iterator<Item = &Segment> {
+        let is_enabled = self.cleanup.delete && self.cleaning.is_none();
+        let ends = self.segment_base_offsets().skip(1).chain([self.log_end_offset]);
+        let segments = self.segments.values().zip(ends);
+        segments
+            .take_while(move |(segment, end)| is_enabled && segment.base_offset < *end && *end <= high_watermark)
+            .map(|(segment, _)| segment)
+    }
+
+    fn excess_bytes(&self) -> Option<u64> {
+        let limit = self.cleanup.retention_bytes?;
+        self.size_in_bytes().checked_sub(limit)
+    }
+
+    fn expiry_ms(&self, segment: &Segment) -> Option<i64> {
+        segment.largest_timestamp().checked_add(self.cleanup.retention_ms?)?.checked_add(1)
+    }
+
+    /// Takes a segment out of the log and renames its files to `.deleted`.
+    pub(super) fn retire_segment(&mut self, disk: &mut dyn Disk, base_offset: i64) -> Result<(), DiskError> {
+        if let Some(mut segment) = self.segments.remove(&base_offset) {
+            segment.close(disk);
+        }
+        SEGMENT_SUFFIXES.into_iter().try_for_each(|suffix| self.retire_file(disk, base_offset, suffix))
+    }
+
+    pub(super) fn retire_file(&mut self, disk: &mut dyn Disk, base_offset: i64, suffix: &str) -> Result<(), DiskError> {
+        let path = segment_file(&self.directory, base_offset, suffix);
+        if disk.exists(&path) {
+            let deleted = format!("{path}{DELETED_SUFFIX}");
+            disk.rename(&path, &deleted)?;
+            self.deleted_files.push(deleted);
+        }
+        Ok(())
+    }
+}
