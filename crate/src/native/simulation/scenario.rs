@@ -2,6 +2,7 @@
 //! write, so that whatever is found can be opened in the page, run with real processes, and cut down by hand.
 
 mod administration;
+mod cleanup;
 mod groups;
 mod pipeline;
 mod request_faults;
@@ -34,6 +35,8 @@ struct Scenario {
     is_exact: bool,
     /// Whether an admin client changes configs, and deletes and recreates a topic.
     has_scratch_topic: bool,
+    /// Broker keys for retention and compaction, in the seeds that test them.
+    cleanup_config: Option<String>,
     text: String,
 }
 
@@ -91,6 +94,12 @@ pub(super) const QUICK_TOPIC: &str = "quick";
 pub(super) const OUTPUT_TOPIC: &str = "pipeline_output";
 /// The read_committed consumer that reads every transactional topic after the last transaction has ended.
 pub(super) const AUDITOR: &str = "final_auditor";
+/// A compacted topic, its only writer, and the consumer that reads it at the end.
+pub(super) const TABLE_TOPIC: &str = "table";
+pub(super) const TABLE_WRITER: &str = "table_writer";
+pub(super) const TABLE_READER: &str = "table_reader";
+/// Retention deletes the records of this topic during the run.
+pub(super) const EXPIRING_TOPIC: &str = "expiring";
 
 /// Producers are called a, b, c: their values must differ.
 fn producer_name(producer: u64) -> char {
@@ -128,6 +137,7 @@ impl Scenario {
             quiet_at_ms: PEACE_AT_MS,
             is_exact: false,
             has_scratch_topic: false,
+            cleanup_config: (seed % 3 == 1).then(|| cleanup::broker_config(seed)),
             text: String::new(),
         };
         scenario.head(seed, off);
@@ -238,11 +248,15 @@ rules_off = [{rules_off}]
         // Groups and transactions have faults of their own, and need some healthy time to make progress.
         let fewest = if workload == Workload::ProducersOnly { 3 } else { 1 };
         self.faults(&kinds, fewest);
+        if self.cleanup_config.is_some() {
+            self.cleanup(workload);
+        }
         producers
     }
 
     fn cluster(&mut self, workload: Workload) {
         let coordinators = if workload == Workload::ProducersOnly { String::new() } else { self.coordinator_config() };
+        let cleanup = self.cleanup_config.clone().unwrap_or_default();
         let combined = self.rng.below(2) == 0;
         self.nodes(combined);
         // The pillar must never fall behind so far that the others go on without it.
@@ -260,7 +274,7 @@ rules_off = [{rules_off}]
 "log.dirs" = "/one,/two"
 "metadata.log.dir" = "/metadata"
 "auto.create.topics.enable" = false
-{coordinators}
+{coordinators}{cleanup}
 [links]
 delay = "{delay}"
 jitter = "{jitter}"
@@ -328,12 +342,16 @@ jitter = "{jitter}"
     }
 
     fn topic(&mut self, name: &str, partitions: u64, min_isr: u64) {
+        self.topic_with(name, partitions, &format!("\"min.insync.replicas\" = {min_isr}"));
+    }
+
+    fn topic_with(&mut self, name: &str, partitions: u64, config: &str) {
         self.add(format_args!(
             r#"[[topic]]
 name = "{name}"
 partitions = {partitions}
 replication_factor = 3
-config = {{ "min.insync.replicas" = {min_isr} }}
+config = {{ {config} }}
 
 "#
         ));

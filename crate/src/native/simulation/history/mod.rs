@@ -3,6 +3,7 @@
 //! In: each event, and the cluster after it. Out: [`Violation`]s. This file pairs replies with their commands; each
 //! checker is a plain model that knows nothing of the simulator.
 
+mod cleanup;
 mod commits;
 mod exactly_once;
 mod ownership;
@@ -11,7 +12,7 @@ mod polls;
 mod tests;
 mod transactions;
 
-use super::scenario::{AUDITOR, OUTPUT_TOPIC};
+use super::scenario::{AUDITOR, EXPIRING_TOPIC, OUTPUT_TOPIC};
 use crate::config::broker_key;
 use crate::coordinator::partition_for;
 use crate::disk::MemoryDisk;
@@ -21,7 +22,7 @@ use crate::node::{
 };
 use crate::ordered::BTreeMap;
 use crate::server::Server;
-use crate::sim::{Event, EventKind, Invariants, ProcessId, Replayable};
+use crate::sim::{EPOCH_MS, Event, EventKind, Invariants, ProcessId, Replayable};
 
 /// A guarantee to clients that does not hold.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -62,6 +63,8 @@ type Scope<'a> = &'a dyn Fn(&TopicPartition) -> bool;
 #[derive(Default)]
 struct Checkers {
     commits: commits::Commits,
+    expiry: Option<cleanup::Expiry>,
+    table: cleanup::Table,
     exactly_once: Option<exactly_once::ExactlyOnce>,
     ownership: ownership::Ownership,
     polls: polls::Polls,
@@ -75,6 +78,8 @@ impl Checkers {
     }
 
     fn on_call(&mut self, call: Call<'_>, scope: Scope<'_>) -> impl Iterator<Item = Violation> + use<> {
+        self.table.on_call(call);
+        self.expiry.iter_mut().for_each(|expiry| expiry.on_call(call));
         let results = [
             self.polls.on_call(call, scope),
             self.ownership.on_call(call, scope),
@@ -105,7 +110,10 @@ impl History {
         let experiment = lab.experiment();
         let has_auditor = experiment.clients.iter().any(|client| client.name == AUDITOR);
         let has_pipeline = has_auditor && experiment.topics.iter().any(|topic| topic.name == OUTPUT_TOPIC);
-        let checkers = Checkers { exactly_once: has_pipeline.then(Default::default), ..Checkers::default() };
+        let expiring = experiment.topics.iter().find(|topic| topic.name == EXPIRING_TOPIC);
+        let expiry =
+            expiring.and_then(|topic| topic.config.get("retention.ms")?.parse().ok()).map(cleanup::Expiry::new);
+        let checkers = Checkers { expiry, exactly_once: has_pipeline.then(Default::default), ..Checkers::default() };
         History { checkers, has_auditor, ..History::default() }
     }
 
@@ -130,7 +138,12 @@ impl History {
         let mut found = Vec::new();
         for process in lab.servers().values() {
             found.extend(self.check_groups(*process, lab, logs).err());
+            if let Some(server) = server(*process, lab).filter(|server| server.config().process_roles.broker) {
+                let config = server.config();
+                found.extend(self.checkers.table.check_replica(config.node_id, server.disk(), &config.log_dirs).err());
+            }
         }
+        found.extend(self.checkers.table.check_reader().err());
         if self.has_auditor {
             found.extend(self.checkers.audit(&|partition| logs.covers(partition)));
         }
@@ -190,6 +203,10 @@ impl History {
                     self.checkers.ownership.on_empty(group);
                 }
                 return self.check_groups(process, lab, logs);
+            }
+            Note::LogStart { partition, offset } if partition.topic == EXPIRING_TOPIC => {
+                let now_ms = EPOCH_MS + event.at.since(Instant::ZERO).as_ms() as i64;
+                return self.checkers.expiry.as_mut().map_or(Ok(()), |expiry| expiry.on_log_start(*offset, now_ms));
             }
             Note::MemberAssigned { .. } => return self.check_groups(process, lab, logs),
             _ => {}

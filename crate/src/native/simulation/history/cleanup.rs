@@ -1,0 +1,135 @@
+//! Compaction keeps the latest committed value of every key, and retention deletes a record only once it has expired.
+//! Aborted records that reappear are found by [`super::transactions`].
+
+use bytes::Bytes;
+
+use super::{Call, Check, violation};
+use crate::disk::MemoryDisk;
+use crate::log::LOG_SUFFIX;
+use crate::native::simulation::scenario::{EXPIRING_TOPIC, TABLE_READER, TABLE_TOPIC, TABLE_WRITER};
+use crate::node::{Command, Invariant, Reply, TopicPartition, TransactionCommand};
+use crate::ordered::BTreeMap;
+use crate::record::Batches;
+
+#[derive(Clone)]
+struct Write {
+    key: Bytes,
+    offset: i64,
+    is_tombstone: bool,
+}
+
+/// The compacted topic, which has one writer.
+#[derive(Default)]
+pub(super) struct Table {
+    /// The acknowledged writes of the writer's transaction, if it uses transactions.
+    pending: Option<Vec<Write>>,
+    latest: BTreeMap<Bytes, Write>,
+    /// By key, the latest tombstone whose transaction may have committed.
+    possibly_deleted: BTreeMap<Bytes, i64>,
+    /// By key, the last offset that the final reader saw.
+    read: BTreeMap<Bytes, i64>,
+}
+
+impl Table {
+    pub fn on_call(&mut self, call: Call<'_>) {
+        if let Some(Reply::Polled { records, .. }) = call.reply.filter(|_| call.client.name == TABLE_READER) {
+            self.read.extend(records.iter().filter_map(|record| Some((record.key.clone()?, record.offset))));
+        }
+        if call.client.name != TABLE_WRITER {
+            return;
+        }
+        match (call.command, call.reply) {
+            (Command::Transaction(TransactionCommand::Begin), None) => self.pending = Some(Vec::new()),
+            (Command::Send(record), Some(Reply::Acked(metadata))) => {
+                let key = record.key.clone().unwrap_or_default();
+                let write = Write { key, offset: metadata.offset, is_tombstone: record.value.is_none() };
+                match &mut self.pending {
+                    Some(pending) => pending.push(write),
+                    None => self.commit(write),
+                }
+            }
+            (Command::Transaction(TransactionCommand::Commit), None) => {
+                let tombstones = self.pending.iter().flatten().filter(|write| write.is_tombstone);
+                self.possibly_deleted.extend(tombstones.map(|write| (write.key.clone(), write.offset)));
+            }
+            (Command::Transaction(TransactionCommand::Commit), Some(Reply::Done)) => {
+                self.pending.replace(Vec::new()).into_iter().flatten().for_each(|write| self.commit(write));
+            }
+            _ => {}
+        }
+    }
+
+    fn commit(&mut self, write: Write) {
+        if self.latest.get(&write.key).is_none_or(|latest| latest.offset < write.offset) {
+            self.latest.insert(write.key.clone(), write);
+        }
+    }
+
+    pub fn check_reader(&self) -> Check {
+        self.check(TABLE_READER, &self.read)
+    }
+
+    pub fn check_replica(&self, node_id: i32, disk: &MemoryDisk, log_dirs: &[String]) -> Check {
+        let files = log_dirs.iter().flat_map(|dir| disk.lengths_in(&format!("{dir}/{TABLE_TOPIC}-0"), LOG_SUFFIX));
+        let mut stored = BTreeMap::new();
+        for batch in files.flat_map(|(path, len)| Batches::new(disk.peek(path, 0, len)).flatten()) {
+            for record in batch.records().into_iter().flatten().flatten() {
+                stored.insert(Bytes::copy_from_slice(record.key.unwrap_or_default()), record.offset);
+            }
+        }
+        self.check(&format!("broker {node_id}"), &stored)
+    }
+
+    /// `seen` has the last offset of each key.
+    fn check(&self, observer: &str, seen: &BTreeMap<Bytes, i64>) -> Check {
+        for Write { key, offset, is_tombstone } in self.latest.values() {
+            let may_be_absent = *is_tombstone || self.possibly_deleted.get(key).is_some_and(|at| at > offset);
+            if !seen.get(key).map_or(may_be_absent, |seen| seen >= offset) {
+                let (name, seen) = (key.escape_ascii(), seen.get(key));
+                let description =
+                    format!("the latest write of key {name} is at offset {offset}, but {observer} has {seen:?}");
+                return violation(Invariant::AcknowledgedIsKept, &partition(TABLE_TOPIC), description);
+            }
+        }
+        Ok(())
+    }
+}
+
+/// The topic with a retention time.
+pub(super) struct Expiry {
+    retention_ms: i64,
+    /// The timestamps of the acknowledged records that no replica has deleted, by offset.
+    retained: BTreeMap<i64, i64>,
+    log_start_offset: i64,
+}
+
+impl Expiry {
+    pub fn new(retention_ms: i64) -> Expiry {
+        Expiry { retention_ms, retained: BTreeMap::new(), log_start_offset: 0 }
+    }
+
+    pub fn on_call(&mut self, call: Call<'_>) {
+        if let Some(Reply::Acked(record)) = call.reply
+            && record.partition.topic == EXPIRING_TOPIC
+            && record.offset >= self.log_start_offset
+        {
+            self.retained.insert(record.offset, record.timestamp);
+        }
+    }
+
+    pub fn on_log_start(&mut self, offset: i64, now_ms: i64) -> Check {
+        self.log_start_offset = self.log_start_offset.max(offset);
+        while let Some(record) = self.retained.first_entry().filter(|record| *record.key() < offset) {
+            let (offset, timestamp) = record.remove_entry();
+            if now_ms - timestamp <= self.retention_ms {
+                let description = format!("offset {offset} was deleted after only {} ms", now_ms - timestamp);
+                return violation(Invariant::AcknowledgedIsKept, &partition(EXPIRING_TOPIC), description);
+            }
+        }
+        Ok(())
+    }
+}
+
+fn partition(topic: &str) -> TopicPartition {
+    TopicPartition { topic: topic.to_owned(), partition: 0 }
+}
