@@ -11,6 +11,7 @@ mod decode;
 mod documentation;
 mod dump_log;
 mod errors;
+mod experiment_inputs;
 mod explain;
 mod frame_faults;
 mod hostile;

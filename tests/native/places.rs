@@ -69,7 +69,7 @@ fn hello_runs_against_any_cluster_with_topics_of_its_own() {
 fn a_fault_without_its_hook_exits_3_and_names_it() {
     let output = steplog(&["run", "acks-0", "--bootstrap", "127.0.0.1:9", "--on", "kill=true"]);
     assert_eq!(output.status.code(), Some(3));
-    let expected = "steplog: this place cannot do `stop` to a node: say how with --on 'stop=COMMAND {node}'\n";
+    let expected = "steplog: the experiment's faults need a `stop` command: add --on 'stop=COMMAND {node}'\n";
     assert_eq!(stderr(&output), expected);
 }
 
@@ -78,8 +78,7 @@ fn a_cluster_of_other_nodes_exits_3_and_says_which() {
     let broker = Broker::start(&["--memory", "--set", "node.id=7"]);
     let output = steplog(&["run", "hello", "--bootstrap", &broker.address]);
     assert_eq!(output.status.code(), Some(3));
-    let expected =
-        "steplog: the experiment's brokers are 1, the cluster's are 7: this place cannot stand for that cluster\n";
+    let expected = "steplog: the experiment needs the broker ids 1, but the cluster has 7\n";
     assert_eq!(stderr(&output), expected);
 }
 
@@ -94,8 +93,7 @@ fn a_cluster_that_is_configured_otherwise_exits_3_and_names_the_key() {
     let broker = Broker::start(&["--memory"]);
     let output = steplog(&["run", experiment, "--bootstrap", &broker.address]);
     assert_eq!(output.status.code(), Some(3), "{}", stderr(&output));
-    let expected = "steplog: broker 1: log.segment.bytes is 2000000 in the experiment, and on the cluster it is \
-                    1073741824: this place cannot stand for that cluster\n";
+    let expected = "steplog: the experiment needs log.segment.bytes=2000000, but on broker 1 it is 1073741824\n";
     assert_eq!(stderr(&output), expected);
     let broker = Broker::start(&["--memory", "--set", "log.segment.bytes=2000000"]);
     let output = steplog(&["run", experiment, "--bootstrap", &broker.address]);
@@ -107,7 +105,8 @@ fn no_cluster_at_the_address_exits_1() {
     let free = std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().port();
     let output = steplog(&["run", "hello", "--bootstrap", &format!("127.0.0.1:{free}")]);
     assert_eq!(output.status.code(), Some(1));
-    let expected = format!("steplog: 127.0.0.1:{free}: no cluster: Connection refused (os error 111)\n");
+    let expected =
+        format!("steplog: cannot reach a Kafka cluster at 127.0.0.1:{free}: Connection refused (os error 111)\n");
     assert_eq!(stderr(&output), expected);
 }
 
@@ -201,16 +200,16 @@ fn what_a_foreign_cluster_cannot_do_is_named_before_anything_is_done() {
     let cases = [
         (
             "kind = \"cut-link\"\nbetween = [1, 2]\nat = \"1 s\"\nlasts = \"1 s\"",
-            "this place cannot do anything to the links between its nodes: only --real can",
+            "--bootstrap cannot inject faults between nodes: use --real",
         ),
         (
             "kind = \"power-cut\"\nnode = 2\nbatches = 2\nat = \"1 s\"",
-            "this power cut takes a certain number of batches of each log: say how with --on 'power-cut=COMMAND {node} \
+            "this power cut removes a given number of batches from each log: add --on 'power-cut=COMMAND {node} \
              {batches}'",
         ),
         (
             "kind = \"shutdown\"\nnode = 2\nat = \"1 s\"",
-            "this place cannot do `term` to a node: say how with --on 'term=COMMAND {node}'",
+            "the experiment's faults need a `term` command: add --on 'term=COMMAND {node}'",
         ),
     ];
     for (fault, wanted) in cases {

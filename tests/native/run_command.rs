@@ -36,7 +36,21 @@ fn the_json_report_has_the_promised_keys_and_nothing_else() {
     assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
     let report = json(&output);
     let keys: Vec<&str> = report.as_object().unwrap().keys().map(String::as_str).collect();
-    assert_eq!(keys, ["experiment", "knobs", "seed", "place", "ok", "trace_hash", "elapsed_virtual_ms", "facts"]);
+    assert_eq!(
+        keys,
+        [
+            "experiment",
+            "knobs",
+            "seed",
+            "place",
+            "ok",
+            "trace_hash",
+            "elapsed_virtual_ms",
+            "facts",
+            "errors",
+            "warnings"
+        ]
+    );
     assert_eq!((&report["experiment"], &report["place"]), (&Json::from("acks-0"), &Json::from("run")));
     assert_eq!(report["ok"], true);
     assert_eq!(report["trace_hash"].as_str().unwrap().len(), 16);

@@ -1,5 +1,5 @@
 // A proxy between Kafka's client and Kafka's broker that knows frames, for recording what an experiment's frame faults do to
-// Kafka itself: hold, cut before, cut after, send again, as tests/experiments/README.md says.
+// Kafka itself: hold, cut before, cut after, send again, as docs/experiments.md says.
 import { connect, createServer } from "node:net";
 import { setTimeout as wait } from "node:timers/promises";
 

@@ -100,13 +100,13 @@ fn mistakes_in_what_several_nodes_need_are_named_with_what_would_be_right() {
         (
             "[cluster]\nrules_off = [\"truncation-by-leader-epochs\"]",
             "",
-            "there is no `truncation-by-leader-epochs` here (did you mean `truncation-by-leader-epoch`?)",
+            "invalid value `truncation-by-leader-epochs` (did you mean `truncation-by-leader-epoch`?)",
         ),
         ("", "[[topic]]\nname = \"u\"\nassignment = [[1, 2]]", "there is no broker 2"),
         (
             "",
             "[[topic]]\nname = \"u\"\nassignment = [[1], []]",
-            "`assignment` lists for each partition equally many replicas, e.g. [[1, 2], [2, 3]]",
+            "`assignment` needs the same number of different brokers for each partition, e.g. [[1, 2], [2, 3]]",
         ),
         (
             "",
@@ -131,7 +131,7 @@ fn mistakes_in_what_several_nodes_need_are_named_with_what_would_be_right() {
         (
             "",
             "[[fault]]\nkind = \"kill\"\nnode = \"count(okk)\"\nat = \"1 s\"",
-            "`okk` is neither measured nor counted by a program (did you mean `ok`?)",
+            "there is no measure or counter `okk` (did you mean `ok`?)",
         ),
         (
             "",
@@ -141,12 +141,12 @@ fn mistakes_in_what_several_nodes_need_are_named_with_what_would_be_right() {
         (
             "",
             "[[fault]]\nkind = \"kill\"\nnode = 1\nat = \"1 s\"\nstart_at = \"2 s\"\nstart_after = \"2 s\"",
-            "a fault starts its node once: by `start_at`, `start_after` or `start_when`",
+            "give only one of `start_at`, `start_after` and `start_when`",
         ),
         (
             "[cluster.config]\n\"log.dirs\" = \"/one,/two\"",
             "[[fault]]\nkind = \"log-dir-fails\"\nnode = 1\nlog_dir = 2\nat = \"1 s\"",
-            "`log_dir` counts from 0, and `log.dirs` of node 1 names 2",
+            "`log_dir` counts from 0, and node 1 has 2 in `log.dirs`",
         ),
     ];
     for (cluster, rest, wanted) in cases {

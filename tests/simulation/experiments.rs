@@ -366,48 +366,55 @@ fn a_mistake_in_a_file_is_named_with_its_place_and_what_would_be_right() {
         (
             "id = 1",
             "id = 1\nweight = 7",
-            "hello.toml:34:1: [[cluster.node]] has no key `weight`: it has id, roles, config",
+            "hello.toml:34:1: [[cluster.node]] has no key `weight`: its keys are id, roles, config",
         ),
         ("send(hello, k{i}", "send(helo, k{i}", "hello.toml:46:14: there is no topic `helo` (did you mean `hello`?)"),
-        ("repeat 3:", "repeat three:", "hello.toml:45:8: expected how often: a number from 1 to 1000000"),
+        ("repeat 3:", "repeat three:", "hello.toml:45:8: expected a count from 1 to 1000000, or `until`"),
         (
             "'offsets(ok)'",
             "'offsets(okay)'",
-            "hello.toml:68:15: `okay` is neither measured nor counted by a program (did you mean `ok`?)",
+            "hello.toml:68:15: there is no measure or counter `okay` (did you mean `ok`?)",
         ),
         (
             "kind = \"producer\"",
             "kind = \"produser\"",
-            "hello.toml:43:8: there is no `produser` here (did you mean `producer`?)",
+            "hello.toml:43:8: invalid value `produser` (did you mean `producer`?)",
         ),
         (
             "\"linger.ms\" = 0",
             "\"linger.sm\" = 0",
-            "hello.toml:41:1: Hello: unknown configuration key `linger.sm`; the nearest known one is `linger.ms`",
+            "hello.toml:51:1: Hello: unknown configuration key `linger.sm`; the nearest known one is `linger.ms`",
         ),
         (
             "\"linger.ms\" = 0",
-            "linger.ms = 0",
-            "hello.toml:51:1: write \"linger.…\" in quotes: Kafka's keys contain dots",
+            "linger.ms = -1",
+            "hello.toml:51:1: Hello: ConfigException: Invalid value -1 for configuration linger.ms: Value must be at least 0",
         ),
         (
             "fact = \"batch_bytes\"",
             "fact = \"batch_byte\"",
             "hello.toml:29:8: there is no fact `batch_byte` (did you mean `batch_bytes`?)",
         ),
-        ("\"controller\"]", "\"leader\"]", "hello.toml:34:20: there is no `leader` here: there are broker, controller"),
-        ("at = \"0 ms\"", "at = \"0\"", "hello.toml:22:6: `at` must be a duration, e.g. \"20 ms\" or \"6.5 s\""),
-        ("\"real\", ", "", "hello.toml:1:1: `real` must stand either in `places` or, with its reason, in [[left_out]]"),
+        (
+            "\"controller\"]",
+            "\"leader\"]",
+            "hello.toml:34:20: invalid value `leader`: expected one of broker, controller",
+        ),
+        (
+            "at = \"0 ms\"",
+            "at = \"0\"",
+            "hello.toml:22:6: `at` must be a string with a duration such as `20 ms`, `6.5 s` or `2 min` (units: us, ms, s, min, h)",
+        ),
         ("seed = 1", "seed = ", "hello.toml:1:8: string values must be quoted, expected literal string"),
         (
             "apis = [\"Produce\"",
             "apis = [\"Prodcue\"",
-            "hello.toml:19:9: there is no `Prodcue` here (did you mean `Produce`?)",
+            "hello.toml:19:9: invalid value `Prodcue` (did you mean `Produce`?)",
         ),
         (
             "[[cluster.node]]\nid = 1",
             "[[cluster.node]]\nid = 1\nconfig = { \"num.partitons\" = 3 }",
-            "hello.toml:32:1: node 1: Unknown configuration num.partitons. The nearest valid key is num.partitions.",
+            "hello.toml:34:12: node 1: Unknown configuration num.partitons. The nearest valid key is num.partitions.",
         ),
         (
             "seed = 1",
@@ -417,7 +424,7 @@ fn a_mistake_in_a_file_is_named_with_its_place_and_what_would_be_right() {
         (
             "seed = 1",
             "seed = 1\n[[fault]]\nkind = \"kill\"\nnode = 1\nat = \"1 s\"\ndying_ms = 100\nstart_at = \"1100 ms\"",
-            "hello.toml:7:12: `start_at` must come after the death",
+            "hello.toml:7:12: `start_at` must be later than the crash, including `dying_ms`",
         ),
         (
             "#/stable/one-by-one.batch 0.size",
@@ -432,18 +439,32 @@ fn a_mistake_in_a_file_is_named_with_its_place_and_what_would_be_right() {
 }
 
 #[test]
-fn an_unknown_name_is_answered_with_the_nearest_and_all() {
-    let error = experiment::find("acks-2").expect_err("there is none").to_string();
-    let all: Vec<String> = experiment::all().unwrap().into_iter().map(|experiment| experiment.name).collect();
-    let all = all.join(", ");
-    assert!(all.contains("acks-0, "), "{all}");
+fn an_unknown_name_gets_a_suggestion() {
     assert_eq!(
-        error,
-        format!(
-            "there is no experiment `acks-2` (did you mean `acks-0`?): there are {all}, or give the path of an \
-             experiment.toml"
-        )
+        experiment::find("acks-2").expect_err("there is none").to_string(),
+        "there is no experiment `acks-2` (did you mean `acks-0`?): see `steplog list`, or give the path of an \
+         experiment.toml"
     );
+}
+
+/// A user's file may leave all of this out.
+#[test]
+fn built_in_experiments_have_their_texts_and_sources() {
+    for experiment in experiment::all().unwrap() {
+        let name = &experiment.name;
+        assert!(experiment.title.en != *name && !experiment.about.en.is_empty(), "{name} needs `title` and `about`");
+        assert!(
+            experiment.left_out.iter().all(|left| !left.reason.en.contains("`places`")),
+            "{name} needs [[left_out]]"
+        );
+        for fact in &experiment.facts {
+            assert!(
+                fact.text.zh != fact.name && !fact.source.file.is_empty(),
+                "{name}: {} needs `text` and `source`",
+                fact.name
+            );
+        }
+    }
 }
 
 #[test]

@@ -132,14 +132,17 @@ fn a_wrong_fault_is_told_with_its_line_and_what_would_be_right() {
     };
     let hold = "action = \"hold\"\ndirection = \"request\"\n";
     for (fault, message) in [
-        ("kind = \"frames\"\nat = \"1 s\"".to_owned(), "there is no `frames` here (did you mean `frame`?)"),
-        (frame(hold), "[[fault]] needs `for`: a duration, e.g. \"20 ms\" or \"6.5 s\""),
-        (frame(hold).replace("Produce", "Prodice"), "there is no `Prodice` here (did you mean `Produce`?)"),
+        ("kind = \"frames\"\nat = \"1 s\"".to_owned(), "invalid value `frames` (did you mean `frame`?)"),
+        (
+            frame(hold),
+            "[[fault]] needs `for`: a string with a duration such as `20 ms`, `6.5 s` or `2 min` (units: us, ms, s, min, h)",
+        ),
+        (frame(hold).replace("Produce", "Prodice"), "invalid value `Prodice` (did you mean `Produce`?)"),
         (frame(hold).replace("nth = 5", "nth = 0"), "`nth` counts from 1"),
         (frame(hold).replace("\"producer\"", "\"producr\""), "there is no client `producr` (did you mean `producer`?)"),
         (
             frame("action = \"send-again\"\ndirection = \"response\""),
-            "only a request can be sent again: a client that gets one answer twice is lost",
+            "`send-again` needs `direction = \"request\"`: a client cannot handle a duplicate response",
         ),
         (
             "kind = \"kill\"\nwhen = \"acked(producr, 1)\"".to_owned(),

@@ -136,7 +136,7 @@ fn a_mistake_in_a_knob_or_a_switch_is_reported_with_its_position_and_its_fix() {
         (
             switch,
             "{ knob = 'acks', 1 = 1, all = §[] }",
-            "`acks` must be a text, a whole number, true or false (with acks=all)",
+            "`acks` must be a string, a 64-bit number, true or false (with acks=all)",
         ),
         (only, "{ acks = ['all', §2] }", no_two),
         (only, "§'all'", r#"`only` must be a table of knobs and their values, e.g. { acks = ["0", "1"] }"#),
@@ -186,7 +186,7 @@ fn a_mistake_in_the_presentation_is_reported_with_its_position_and_its_fix() {
             "alarm = true\nis = §'ok'",
             "this is a list, but a counter with `alarm` must be a number: use count(…)",
         ),
-        ("[0, 3]", "[0, §'three']", "this choice is a text, but `answer` is a number: they must be comparable"),
+        ("[0, 3]", "[0, §'three']", "this choice is a string, but `answer` is a number: they must be comparable"),
         (answer, "question.answer = 'count(ok)'\n§veiw = 'code'", "[[step]] has no key `veiw` (did you mean `view`?)"),
         (
             "[cluster]",
@@ -196,7 +196,7 @@ fn a_mistake_in_the_presentation_is_reported_with_its_position_and_its_fix() {
         (
             "[cluster]",
             "[lesson]\nclients = [§'Prodcer']\n[cluster]",
-            "there is no `Prodcer` here (did you mean `Producer`?)",
+            "invalid value `Prodcer` (did you mean `Producer`?)",
         ),
         (
             "[cluster]",

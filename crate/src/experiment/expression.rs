@@ -1,35 +1,11 @@
-//! The typed expressions of facts, over what was measured.
+//! Typed expressions over the measures of a run: facts, conditions and narration.
 //!
-//! ```text
-//! count(failed) >= (serving_at(1) - dead_at(1) - 500 ms) // 5100 ms
-//! lost == tail(before(ok, first(failed)), count(lost))
-//! ```
-//!
-//! | | |
-//! |---|---|
-//! | numbers | `17`, `-1`, `500 ms`, `5 s`: a time is whole milliseconds since t = 0 |
-//! | lists | `[0, 1, 2]`; ids of sends, counted from 0: `sent`, `ok`, `failed` (told an exception), `thrown` (of those, by send() itself), `offset_minus_one` (ok at offset −1), `landed` (in log order), `log` (the same, and again for each further copy), `lost` (ok, not in the log), `failed_but_landed`, `landed_twice`, `polled` |
-//! | fetched batches | one number each, of all or with `batch.size("topic")` of one topic's: `batch.partition`, `batch.size`, `batch.base_offset`, `batch.last_offset`, `batch.count`, `batch.base_sequence`, `batch.last_sequence`, `batch.producer_id`, `batch.producer_epoch`, `batch.leader_epoch`, `batch.attributes`, `batch.magic`, `batch.digest` (CRC-32C of its bytes with times, producer id and CRC zeroed); and a text each, `batch.codec` (`"none"`, `"gzip"`, …) |
-//! | texts | `"sent 0"`, and lists of them `["a", "b"]`: `printed` (what programs and interceptors printed, in order), `landed_keys`, `landed_values` (what was drained; a null reads `null`) |
-//! | counters | the names that a program counts in |
-//! | of lists | `count(L)`, `first(L)`, `last(L)`, `at(L, n)` (from 0), `min(L)`, `max(L)`, `before(L, id)`, `tail(L, n)`, `all_but_last(L)`, `minus(L, L)`, `common(L, L)` (those of the first that are in the second too), `agree(L, L)` (in how many places both hold the same), `changed(L, L)` (the indexes at which they differ), `sum(L)`, `distinct(L)` (each once, ascending), `sorted(L)`, `runs(L)` (how long each run of equal neighbours is), `descents(L)` (how often a number is less than the one before it); `count`, `first`, `last` and `at` of texts too |
-//! | of sends | what their callbacks told: `offsets(L)`, `partitions(L)`, `timestamps(L)`, `in_partition(L, n)`, `classes(L)` and `messages(L)` of exceptions; `blocked(L)` (ms that `send()` took), `waited(L)` (ms from `send()` to the callback), `sent_at(L)` and `told_at(L)` (the instants of both); `by(L, Client)` |
-//! | of texts | `starting_with(T, "A: ")`: the rest of each text that has this prefix; `matching(T, "ok {n}")`: those that read so; `{n}` is any number, and in `said(L, "Exception: text")` too, the ids whose exception reads so |
-//! | raw requests | by the name that keeps their answers, one number for each: `gap.error_code`, `gap.base_offset`, `gap.record_errors` of those that were answered, `gap.closed` (1: the connection was closed instead) |
-//! | tables | of the toy database: `rows(table)`, `keys(table)` |
-//! | kept answers | by the name under which an admin client keeps them: `before.leader`, `held.log_end`; also query results and handled records, such as `handled.offsets`; see [`super::Asks::fields`] |
-//! | instants | `dead_at(node)`, `serving_at(node)`, `fault_at(n)` (the file's n-th `[[fault]]`, from 1: when it began, or met its frame), `reached_at(label)`, `ended(Client)` |
-//! | what has come about | `sent(Client, n)`, `acked(Client, n)`, `failed(Client, n)`: the client's own n-th send, from 0; `reached(label)` |
-//! | the cluster now | only in `wait until` of an admin client: the fields of [`Field::ALL`] by themselves, such as `leader(t-0)`, `isr(t-0)`, `log_end(t-0)`, `controller()` |
-//! | operators | `*` `//` (rounds down), `+` `-`, `==` `!=` `<` `<=` `>` `>=`, `not`, `and`, `or` |
-//!
-//! A lesson's narration has further functions, which read the simulator: see [`observation()`] and `docs/narration.md`.
-//!
-//! What has not been measured has no value, and neither has what is computed from it.
+//! `docs/experiments.md` has the grammar, and `docs/narration.md` the further functions of [`observation()`].
+//! Something that was not measured has no value, and neither has anything computed from it.
 
 use serde::{Deserialize, Serialize};
 
-use super::measures::{Measures, batch_fields, codecs};
+use super::measures::{Measures, Sent, batch_fields, codecs};
 use super::question::{Field, Question};
 use crate::node::FetchedBatch;
 
@@ -45,8 +21,10 @@ pub use observation::{
     TransactionObservation,
 };
 pub use parse::{condition, condition_in, is_measured, node, observation, parse};
+#[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
+pub(crate) use parse::{typed, vocabulary};
 
-/// What an expression is worth.
+/// The value of an expression.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Value {
     /// Times are whole milliseconds since t = 0.
@@ -230,6 +208,16 @@ pub(crate) trait Context {
     fn texts(&self, texts: Texts) -> Option<Vec<String>>;
     fn batches(&self) -> Option<&[FetchedBatch]>;
     fn observe(&self, observation: Observation, arguments: &[Argument]) -> Option<Value>;
+
+    /// The length of a list, if it is known without building the list. Conditions are evaluated after every event.
+    fn known_length(&self, list: &Expr) -> Option<usize> {
+        self.measures().known_length(list)
+    }
+
+    /// A client's own n-th send.
+    fn nth_send(&self, client: &str, n: usize) -> Option<&Sent> {
+        self.measures().sends.iter().filter(|sent| *sent.client == *client).nth(n)
+    }
 }
 
 impl Context for Measures {
@@ -276,7 +264,10 @@ impl Expr {
             Expr::Counter(name) => measures.counters.get(name).map(|n| Value::Int(*n)),
             Expr::Kept(name, field) => field_of(measures.kept.get(name)?, *field),
             Expr::Asked(question, field) => field_of(measures.asked.get(question)?, *field),
-            Expr::Fate(fate, client, n) => Some(Value::Bool(measures.has_come_to(*fate, client, *n))),
+            Expr::Fate(fate, client, n) => {
+                let sent = usize::try_from(*n).ok().and_then(|n| context.nth_send(client, n));
+                Some(Value::Bool(sent.is_some_and(|sent| sent.has(*fate))))
+            }
             Expr::Reached(label) => Some(Value::Bool(measures.reached.contains_key(label))),
             Expr::ReachedAt(label) => measures.reached.get(label).map(|at| ms(*at)),
             Expr::DeadAt(node) => measures.dead_at.get(&node.node_id(context)?).map(|at| ms(*at)),
@@ -315,6 +306,24 @@ impl Expr {
         match self.evaluate(context)? {
             Value::Int(int) => i32::try_from(int).ok(),
             _ => None,
+        }
+    }
+
+    /// Whether it uses a list of sends that only `drain` measures.
+    #[cfg(not(target_arch = "wasm32"))]
+    pub(crate) fn needs_drain(&self) -> bool {
+        self.uses(&[Ids::Log, Ids::Landed, Ids::LandedTwice, Ids::Lost, Ids::FailedButLanded])
+    }
+
+    /// Whether it uses one of these lists of sends.
+    #[cfg(not(target_arch = "wasm32"))]
+    pub(crate) fn uses(&self, lists: &[Ids]) -> bool {
+        match self {
+            Expr::Ids(ids) => lists.contains(ids),
+            Expr::Said(inner, _) | Expr::By(inner, _) | Expr::Not(inner) => inner.uses(lists),
+            Expr::Call(_, arguments) => arguments.iter().any(|argument| argument.uses(lists)),
+            Expr::Binary(_, a, b) => a.uses(lists) || b.uses(lists),
+            _ => false,
         }
     }
 
@@ -413,7 +422,7 @@ fn reads(text: &str, pattern: &str) -> bool {
 const WRITTEN_OUT_MAX: usize = 5;
 
 impl std::fmt::Display for Value {
-    /// A long list as ranges of consecutive numbers, `0-141, 145-399`, as in the recorded facts.
+    /// A long ascending list as ranges of consecutive numbers, `0-141, 145-399`, as in the recorded facts.
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         let list = match self {
             Value::Int(int) => return write!(f, "{int}"),
@@ -423,11 +432,12 @@ impl std::fmt::Display for Value {
             Value::List(list) => list,
         };
         f.write_str("[")?;
+        let has_ranges = list.len() > WRITTEN_OUT_MAX && list.is_sorted_by(|a, b| 0 <= *a && a < b);
         let mut rest = list.as_slice();
         while let Some(first) = rest.first() {
-            let run = match list.len() {
-                0..=WRITTEN_OUT_MAX => 1,
-                _ => (1..rest.len()).find(|n| rest[*n].checked_sub(*n as i64) != Some(*first)).unwrap_or(rest.len()),
+            let run = match has_ranges {
+                false => 1,
+                true => (1..rest.len()).find(|n| rest[*n].checked_sub(*n as i64) != Some(*first)).unwrap_or(rest.len()),
             };
             if rest.len() < list.len() {
                 f.write_str(", ")?;
@@ -503,6 +513,7 @@ mod tests {
     fn long_lists_read_as_ranges_and_sets_of_replicas_as_kafka_writes_them() {
         assert_eq!(Value::List(vec![1, 2, 3]).to_string(), "[1, 2, 3]");
         assert_eq!(Value::List(vec![0, 1, 2, 5, 7, 8]).to_string(), "[0-2, 5, 7-8]");
+        assert_eq!(Value::List(vec![0, 0, 0, 1, 1, 1]).to_string(), "[0, 0, 0, 1, 1, 1]");
         assert_eq!(Value::List(vec![]).to_string(), "[]");
         assert_eq!(Value::List(vec![72, 72, 72]).to_string(), "[72, 72, 72]");
     }

@@ -1,13 +1,14 @@
-//! What a run measured, in every place alike: each send and its fate, what was drained, when nodes died and served.
+//! What a run measured, in any run mode: each send and its outcome, the drained records, and when nodes were down.
 //!
 //! Filled by [`super::Programs`]; read by fact expressions. Instants are spans since t = 0.
 
 use std::sync::Arc;
 
-use super::expression::{AnswerField, BatchField, Fate, Ids, Texts};
+use super::expression::{AnswerField, BatchField, Expr, Fate, Ids, Texts, Value};
 use super::question::{Answer, Question};
+use super::runner::identity;
 use crate::node::{Duration, FetchedBatch, RawAnswer};
-use crate::ordered::BTreeMap;
+use crate::ordered::{BTreeMap, BTreeSet};
 use crate::record::{Batch, Record};
 
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -66,6 +67,26 @@ impl Sent {
         self.outcome.as_ref()?.result.as_ref().err()
     }
 
+    /// Whether it is in a list that depends only on its outcome.
+    pub(super) fn is_in(&self, ids: Ids) -> bool {
+        match ids {
+            Ids::Sent => true,
+            Ids::Ok => self.told().is_some(),
+            Ids::Failed => self.thrown().is_some(),
+            Ids::Thrown => self.threw,
+            Ids::OffsetMinusOne => self.told().is_some_and(|acked| acked.offset == -1),
+            _ => false,
+        }
+    }
+
+    pub(super) fn has(&self, fate: Fate) -> bool {
+        self.is_in(match fate {
+            Fate::Sent => Ids::Sent,
+            Fate::Acked => Ids::Ok,
+            Fate::Failed => Ids::Failed,
+        })
+    }
+
     /// How long `send()` kept its caller.
     pub(super) fn blocked(&self) -> Option<Duration> {
         Some(Duration(self.returned_at?.0.saturating_sub(self.sent_at.0)))
@@ -103,7 +124,8 @@ pub struct Thrown {
 
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Drained {
-    /// Ids of the sends whose records were read.
+    /// For each record that was read, the id of the first send with its topic and value. The lists of expressions, such
+    /// as `log`, also tell sends with equal values apart.
     pub ids: Vec<i64>,
     /// Records that no program sent.
     pub strangers: u64,
@@ -122,20 +144,18 @@ pub struct Failure {
 impl Measures {
     pub(super) fn ids(&self, ids: Ids) -> Option<Vec<i64>> {
         Some(match ids {
-            Ids::Sent => self.sends_where(|_| true),
-            Ids::Ok => self.sends_where(|sent| sent.told().is_some()),
-            Ids::Failed => self.sends_where(|sent| sent.thrown().is_some()),
-            Ids::Thrown => self.sends_where(|sent| sent.threw),
-            Ids::OffsetMinusOne => self.sends_where(|sent| sent.told().is_some_and(|told| told.offset == -1)),
-            Ids::Polled => self.polled.clone(),
-            Ids::Log => self.drained.as_ref()?.ids.clone(),
+            Ids::Sent | Ids::Ok | Ids::Failed | Ids::Thrown | Ids::OffsetMinusOne => {
+                self.sends_where(|sent| sent.is_in(ids))
+            }
+            Ids::Polled => identity::polled(self).ok()?,
+            Ids::Log => self.drained_ids()?.sends,
             Ids::Landed => {
-                let mut seen = crate::ordered::BTreeSet::new();
-                self.drained.as_ref()?.ids.iter().copied().filter(|id| seen.insert(*id)).collect()
+                let mut seen = BTreeSet::new();
+                self.drained_ids()?.sends.into_iter().filter(|id| seen.insert(*id)).collect()
             }
             Ids::LandedTwice => {
-                let mut seen = crate::ordered::BTreeSet::new();
-                self.drained.as_ref()?.ids.iter().copied().filter(|id| !seen.insert(*id)).collect()
+                let mut seen = BTreeSet::new();
+                self.drained_ids()?.originals.into_iter().filter(|id| !seen.insert(*id)).collect()
             }
             Ids::Lost => {
                 let landed = self.landed_set()?;
@@ -148,8 +168,37 @@ impl Measures {
         })
     }
 
-    fn landed_set(&self) -> Option<crate::ordered::BTreeSet<i64>> {
-        Some(self.drained.as_ref()?.ids.iter().copied().collect())
+    fn drained_ids(&self) -> Option<identity::DrainedIds> {
+        identity::drained(&self.sends, self.drained.as_ref()?).ok()
+    }
+
+    fn landed_set(&self) -> Option<BTreeSet<i64>> {
+        Some(self.drained_ids()?.sends.into_iter().collect())
+    }
+
+    /// If `expr` uses a list that has no value because equal sends cannot be told apart: the first of those sends.
+    #[cfg(not(target_arch = "wasm32"))]
+    pub(crate) fn ambiguous_send(&self, expr: &Expr) -> Option<&Sent> {
+        let drained = self.drained.as_ref().filter(|_| expr.needs_drain());
+        let ambiguous = drained.and_then(|drained| identity::drained(&self.sends, drained).err());
+        let ambiguous = ambiguous.or_else(|| identity::polled(self).err().filter(|_| expr.uses(&[Ids::Polled])))?;
+        self.sends.get(ambiguous.first_send)
+    }
+
+    /// The length of a list that is stored as it is.
+    pub(super) fn known_length(&self, list: &Expr) -> Option<usize> {
+        match list {
+            Expr::Ids(Ids::Sent) => Some(self.sends.len()),
+            Expr::Ids(Ids::Polled) => Some(self.polled.len()),
+            Expr::Texts(Texts::Printed) => Some(self.printed.len()),
+            Expr::Keys(table) => Some(self.tables.get(table)?.len()),
+            Expr::Kept(name, field) => match self.kept.get(name)?.iter().find(|(known, _)| known == field)? {
+                (_, Value::List(list)) => Some(list.len()),
+                (_, Value::Texts(texts)) => Some(texts.len()),
+                _ => None,
+            },
+            _ => None,
+        }
     }
 
     fn sends_where(&self, fits: impl Fn(&Sent) -> bool) -> Vec<i64> {
@@ -191,17 +240,6 @@ impl Measures {
 
     pub(super) fn is_by(&self, id: i64, client: &str) -> bool {
         usize::try_from(id).ok().and_then(|id| self.sends.get(id)).is_some_and(|sent| sent.client.as_ref() == client)
-    }
-
-    /// Whether a client's own n-th send has come so far.
-    pub(super) fn has_come_to(&self, fate: Fate, client: &str, n: u64) -> bool {
-        let mut sends = self.sends.iter().filter(|sent| *sent.client == *client);
-        let sent = usize::try_from(n).ok().and_then(|n| sends.nth(n));
-        sent.is_some_and(|sent| match fate {
-            Fate::Sent => true,
-            Fate::Acked => sent.told().is_some(),
-            Fate::Failed => sent.thrown().is_some(),
-        })
     }
 
     /// One field of each answer that is kept under this name.

@@ -43,6 +43,8 @@ pub use member::{BadConfig, ClientConfig, Member};
 pub use names::Names;
 pub use question::{Answer, Asks, Field, Question};
 pub use report::{Judged, Ran, Report};
+#[cfg(not(target_arch = "wasm32"))]
+pub(crate) use runner::unfinished::Unfinished;
 pub use runner::{DatabaseWrite, Order, ProcessedRecord, Programs, Turn};
 pub use schema::*;
 

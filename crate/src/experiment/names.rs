@@ -1,7 +1,7 @@
 //! The names of an experiment that its programs and expressions may use, and how each is read.
 
 use super::question::Asks;
-use super::syntax::{Cursor, SyntaxError, did_you_mean, is_name, is_word};
+use super::syntax::{Cursor, SyntaxError, did_you_mean, excerpt, is_bare, is_identifier, is_word};
 use crate::node::TopicPartition;
 
 #[derive(Debug, Clone, Default)]
@@ -12,37 +12,37 @@ pub struct Names<'a> {
     pub nodes: Vec<i32>,
     /// How many `[[fault]]`s there are.
     pub faults: usize,
-    /// What programs reach.
+    /// The labels of `reach` statements.
     pub labels: Vec<&'a str>,
     pub counters: Vec<&'a str>,
-    /// Under which answers to raw requests are kept.
+    /// The names that store responses to raw requests.
     pub answers: Vec<&'a str>,
-    /// Under which admin clients keep what they are told.
+    /// The names that store query results.
     pub kept: Vec<(&'a str, Asks)>,
     pub tables: Vec<&'a str>,
-    /// Whether the cluster can be asked where this is read.
+    /// Whether an expression may query the cluster.
     pub asks: bool,
 }
 
 impl<'a> Names<'a> {
     pub fn client(&self, cursor: &mut Cursor<'_>) -> Result<&'a str, SyntaxError> {
         let place = cursor.place();
-        let name = cursor.run(is_name);
-        let found = self.clients.iter().find(|client| **client == name).copied();
+        let name = &cursor.string_or_run(is_bare)?;
+        let found = self.clients.iter().find(|client| **client == name.as_str()).copied();
         found.ok_or_else(|| unknown(cursor, place, "client", name, self.clients.iter().copied()))
     }
 
     pub fn topic(&self, cursor: &mut Cursor<'_>) -> Result<&'a str, SyntaxError> {
         let place = cursor.place();
-        let name = cursor.run(is_name);
+        let name = &cursor.string_or_run(is_bare)?;
         let topics = || self.topics.iter().map(|(topic, _)| *topic);
-        topics().find(|topic| *topic == name).ok_or_else(|| unknown(cursor, place, "topic", name, topics()))
+        topics().find(|topic| *topic == name.as_str()).ok_or_else(|| unknown(cursor, place, "topic", name, topics()))
     }
 
     /// `topic-0`.
     pub fn partition(&self, cursor: &mut Cursor<'_>) -> Result<TopicPartition, SyntaxError> {
         let place = cursor.place();
-        let name = cursor.run(is_name);
+        let name = &cursor.string_or_run(is_bare)?;
         let found = name.rsplit_once('-').and_then(|(topic, partition)| {
             let partition: i32 = partition.parse().ok()?;
             let known = self.topics.iter().any(|(name, n)| *name == topic && (0..*n).contains(&partition));
@@ -56,11 +56,11 @@ impl<'a> Names<'a> {
 
     pub fn label(&self, cursor: &mut Cursor<'_>) -> Result<&'a str, SyntaxError> {
         let place = cursor.place();
-        let name = cursor.run(is_word);
+        let name = cursor.run(is_identifier);
         let found = self.labels.iter().find(|label| **label == name).copied();
         found.ok_or_else(|| {
             let near = did_you_mean(name, self.labels.iter().copied());
-            cursor.error_at(place, format!("no program says `reach {name}`{near}"))
+            cursor.error_at(place, format!("no program has the statement `reach {name}`{near}"))
         })
     }
 
@@ -80,5 +80,8 @@ fn unknown<'n>(
     name: &str,
     all: impl IntoIterator<Item = &'n str>,
 ) -> SyntaxError {
-    cursor.error_at(place, format!("there is no {what} `{name}`{}", did_you_mean(name, all)))
+    if name.is_empty() {
+        return cursor.error_at(place, format!("expected the name of a {what}"));
+    }
+    cursor.error_at(place, format!("there is no {what} `{}`{}", excerpt(name), did_you_mean(name, all)))
 }

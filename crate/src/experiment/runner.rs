@@ -26,14 +26,18 @@ mod control;
 mod database;
 mod direct;
 mod drain;
+pub(super) mod identity;
 mod lifecycle;
 mod listener;
 mod query;
 mod records;
 mod running;
+mod tally;
 #[cfg(test)]
 mod tests;
 mod told;
+#[cfg(not(target_arch = "wasm32"))]
+pub(super) mod unfinished;
 
 pub use database::DatabaseWrite;
 pub use records::ProcessedRecord;
@@ -67,6 +71,7 @@ pub struct Programs {
     /// Parallel to [`Measures::printed`].
     printed_at: Vec<Duration>,
     sent_as: Arc<SentAs>,
+    tally: tally::Tally,
     lines_run: u64,
     /// Faults by their index that wait for a condition, to begin or to end.
     waiting_faults: Vec<(usize, Turn)>,
@@ -109,6 +114,7 @@ impl Programs {
             warming: None,
             printed_at: Vec::new(),
             sent_as: Arc::default(),
+            tally: tally::Tally::default(),
             lines_run: 0,
             waiting_faults: Vec::new(),
             struck: BTreeMap::new(),
@@ -325,7 +331,7 @@ impl Programs {
                 Turn::Ends => fault
                     .and_then(|fault| if let Some(Until::Once(once)) = fault.what.ends() { Some(once) } else { None }),
             };
-            condition.is_some_and(|condition| condition.holds(measures))
+            condition.is_some_and(|condition| self.tally.holds(condition, measures))
         };
         let (due, waiting) = self.waiting_faults.iter().copied().partition(due);
         self.waiting_faults = waiting;

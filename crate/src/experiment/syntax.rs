@@ -1,13 +1,13 @@
-//! What the two grammars share: places in a text, words, durations, and the error that says what would be right.
+//! The tokens that programs and expressions share: words, strings, durations, and errors with positions.
 
 use crate::node::Duration;
 
-/// Something in a program or an expression that is not in its grammar. Lines and columns count from 1.
+/// An error in a program or an expression. Lines and columns count from 1.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SyntaxError {
     pub line: u32,
     pub column: u32,
-    /// What is wrong, and what would be right.
+    /// What is wrong, and how to fix it.
     pub message: String,
 }
 
@@ -23,6 +23,8 @@ impl std::error::Error for SyntaxError {}
 pub fn nearest<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
     candidates
         .into_iter()
+        // Skips the quadratic comparison for a word that is far too long.
+        .filter(|candidate| word.len() <= 4 * candidate.len() + 4)
         .map(|candidate| (strsim::levenshtein(word, candidate), candidate))
         // More than a third of the word changed is another word.
         .filter(|(edits, candidate)| *edits <= 1 + word.len().max(candidate.len()) / 3)
@@ -35,24 +37,117 @@ pub fn did_you_mean<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str
     nearest(word, candidates).map_or_else(String::new, |near| format!(" (did you mean `{near}`?)"))
 }
 
-/// `20 ms`, `3 s`, `6.5 s`, `150 us`.
-pub fn duration(text: &str) -> Option<Duration> {
-    let text = text.trim();
-    let digits = text.find(|c: char| !c.is_ascii_digit() && c != '.').unwrap_or(text.len());
-    let (number, unit) = text.split_at(digits);
-    let (unit, places): (u64, usize) = match unit.trim_start() {
-        "us" => (1, 0),
-        "ms" => (1_000, 3),
-        "s" => (1_000_000, 6),
-        _ => return None,
-    };
-    let (whole, fraction) = number.split_once('.').unwrap_or((number, ""));
-    if fraction.len() > places || (number.contains('.') && fraction.is_empty()) {
-        return None;
+/// The beginning of a text that may be too long for a message.
+pub(crate) fn excerpt(text: &str) -> String {
+    match text.char_indices().nth(40) {
+        Some((end, _)) => format!("{}…", &text[..end]),
+        None => text.to_string(),
     }
-    let whole: u64 = whole.parse().ok()?;
-    let fraction: u64 = if fraction.is_empty() { 0 } else { format!("{fraction:0<places$}").parse().ok()? };
-    Some(Duration(whole.checked_mul(unit)?.checked_add(fraction)?))
+}
+
+/// Each unit of a duration, in microseconds.
+const UNITS: [(&str, u128); 5] =
+    [("us", 1), ("ms", 1_000), ("s", 1_000_000), ("min", 60_000_000), ("h", 3_600_000_000)];
+
+/// How errors describe a duration.
+pub(crate) const DURATION: &str = "a duration such as `20 ms`, `6.5 s` or `2 min` (units: us, ms, s, min, h)";
+
+/// `20 ms`, `6.5s`, `2 min`. It must be a whole number of microseconds.
+pub fn duration(text: &str) -> Option<Duration> {
+    let mut cursor = Cursor::new(1, text);
+    cursor.duration().filter(|_| cursor.is_at_end())
+}
+
+/// The ASCII character that a Chinese input method replaces with `c`, or `c` itself.
+pub(crate) fn half_width(c: char) -> char {
+    match c {
+        '\u{ff01}'..='\u{ff5e}' => char::from_u32(c as u32 - 0xfee0).unwrap_or(c),
+        '“' | '”' => '"',
+        '‘' | '’' => '\'',
+        '【' => '[',
+        '】' => ']',
+        '、' => ',',
+        _ => c,
+    }
+}
+
+/// The text between two quotes, as written.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Quoted<'a> {
+    pub text: &'a str,
+    /// Double quotes have escapes, single quotes do not.
+    pub has_escapes: bool,
+}
+
+impl Quoted<'_> {
+    fn unescaped(self) -> String {
+        let mut value = String::new();
+        let mut rest = self.text;
+        while let Some((c, after)) = self.next_character(rest) {
+            value.push(c);
+            rest = after;
+        }
+        value
+    }
+
+    /// The first character of `rest`, a part of this string, and what follows it. A backslash that does not start an
+    /// escape is an ordinary character.
+    pub fn next_character(self, rest: &str) -> Option<(char, &str)> {
+        let mut characters = rest.chars();
+        let first = characters.next()?;
+        let after = characters.as_str();
+        if first != '\\' || !self.has_escapes {
+            return Some((first, after));
+        }
+        let escaped = match characters.next() {
+            Some(c @ ('"' | '\\' | '{' | '}' | '”')) => Some((c, characters.as_str())),
+            Some('n') => Some(('\n', characters.as_str())),
+            Some('r') => Some(('\r', characters.as_str())),
+            Some('t') => Some(('\t', characters.as_str())),
+            Some('u') => characters
+                .as_str()
+                .split_at_checked(4)
+                .and_then(|(digits, after)| Some((char::from_u32(u32::from_str_radix(digits, 16).ok()?)?, after))),
+            _ => None,
+        };
+        escaped.or(Some((first, after)))
+    }
+}
+
+/// The string that `text` starts with and the text after it. `None` if there is no opening or no closing quote.
+pub(crate) fn split_string(text: &str) -> Option<(Quoted<'_>, &str)> {
+    let opening = text.chars().next().filter(|c| is_quote(*c))?;
+    let inside = &text[opening.len_utf8()..];
+    let has_escapes = half_width(opening) == '"';
+    // Full-width quotes are ordinary characters between ASCII quotes.
+    let closes = |c: char| if opening.is_ascii() { c == opening } else { half_width(c) == half_width(opening) };
+    let mut characters = inside.char_indices();
+    while let Some((at, c)) = characters.next() {
+        if closes(c) {
+            return Some((Quoted { text: &inside[..at], has_escapes }, &inside[at + c.len_utf8()..]));
+        }
+        if c == '\\' && has_escapes {
+            characters.next();
+        }
+    }
+    None
+}
+
+fn is_quote(c: char) -> bool {
+    matches!(half_width(c), '"' | '\'')
+}
+
+/// The characters of `text` that are outside strings, with their byte offsets.
+pub(crate) fn outside_strings(text: &str) -> impl Iterator<Item = (usize, char)> {
+    let mut rest = text;
+    std::iter::from_fn(move || {
+        while rest.starts_with(is_quote) {
+            (_, rest) = split_string(rest)?;
+        }
+        let (at, c) = (text.len() - rest.len(), rest.chars().next()?);
+        rest = &rest[c.len_utf8()..];
+        Some((at, c))
+    })
 }
 
 /// One line (or one expression), read word by word.
@@ -76,12 +171,13 @@ impl<'a> Cursor<'a> {
         self.at += self.rest().len() - self.rest().trim_start().len();
     }
 
-    /// Takes `token` if it comes next.
+    /// Takes `token` if it comes next, in ASCII or full-width characters.
     pub fn take(&mut self, token: &str) -> bool {
         self.skip_spaces();
-        let found = self.rest().starts_with(token);
+        let mut rest = self.rest().chars();
+        let found = token.chars().all(|wanted| rest.next().is_some_and(|c| c == wanted || half_width(c) == wanted));
         if found {
-            self.at += token.len();
+            self.at = self.text.len() - rest.as_str().len();
         }
         found
     }
@@ -89,7 +185,7 @@ impl<'a> Cursor<'a> {
     /// Takes `word` if the whole next word is it.
     pub fn take_word(&mut self, word: &str) -> bool {
         let mut ahead = self.clone();
-        let found = ahead.run(is_word) == word;
+        let found = ahead.run(is_identifier) == word;
         if found {
             *self = ahead;
         }
@@ -113,13 +209,72 @@ impl<'a> Cursor<'a> {
         Some(&rest[..end])
     }
 
+    /// Takes a string if a quote comes next, without resolving its escapes.
+    pub(crate) fn raw_string(&mut self) -> Result<Option<Quoted<'a>>, SyntaxError> {
+        self.skip_spaces();
+        if !self.rest().starts_with(is_quote) {
+            return Ok(None);
+        }
+        let Some((quoted, after)) = split_string(self.rest()) else {
+            return Err(self.error_at(self.at, "this string has no closing quote"));
+        };
+        if quoted.text.ends_with(['{', '[']) && after.starts_with(is_identifier) {
+            let message = "this quote ends the string: write JSON without the outer quotes, or in single quotes";
+            return Err(self.error_at(self.text.len() - after.len() - 1, message));
+        }
+        self.at = self.text.len() - after.len();
+        Ok(Some(quoted))
+    }
+
+    /// Takes a string if a quote comes next.
+    pub(crate) fn string(&mut self) -> Result<Option<String>, SyntaxError> {
+        Ok(self.raw_string()?.map(Quoted::unescaped))
+    }
+
+    /// Takes a string, or else a run of such characters.
+    pub(crate) fn string_or_run(&mut self, fits: fn(char) -> bool) -> Result<String, SyntaxError> {
+        Ok(self.string()?.unwrap_or_else(|| self.run(fits).to_string()))
+    }
+
+    /// Takes a JSON object or array if one comes next. `{i}` is not one.
+    pub(crate) fn json(&mut self) -> Result<Option<&'a str>, SyntaxError> {
+        self.skip_spaces();
+        let rest = self.rest();
+        let is_object = rest.strip_prefix('{').is_some_and(|inside| inside.trim_start().starts_with(['"', '}']));
+        if !is_object && !rest.starts_with('[') {
+            return Ok(None);
+        }
+        let mut depth = 0;
+        for (at, c) in outside_strings(rest) {
+            depth += i32::from(matches!(c, '{' | '[')) - i32::from(matches!(c, '}' | ']'));
+            if depth == 0 {
+                self.at += at + 1;
+                return Ok(Some(&rest[..=at]));
+            }
+        }
+        Err(self.error_at(self.at, "this JSON value has no closing bracket"))
+    }
+
+    /// Takes a duration if one comes next.
+    pub(crate) fn duration(&mut self) -> Option<Duration> {
+        let mut ahead = self.clone();
+        let number = ahead.run(|c| c.is_ascii_digit() || c == '.');
+        let unit = ahead.run(is_word);
+        let (_, unit) = UNITS.iter().find(|(name, _)| *name == unit)?;
+        let (whole, fraction) = number.split_once('.').unwrap_or((number, "0"));
+        let scale = 10_u128.checked_pow(u32::try_from(fraction.len()).ok()?)?;
+        let scaled = whole.parse::<u128>().ok()?.checked_mul(scale)?.checked_add(fraction.parse().ok()?)?;
+        let scaled = scaled.checked_mul(*unit).filter(|scaled| scaled.is_multiple_of(scale))?;
+        let duration = Duration(u64::try_from(scaled / scale).ok()?);
+        *self = ahead;
+        Some(duration)
+    }
+
     /// Removes `last` from the end of the line, if it is there.
     pub(super) fn strip_suffix(&mut self, last: char) -> bool {
-        let found = self.rest().ends_with(last);
-        if found {
-            self.text = &self.text[..self.text.len() - last.len_utf8()];
-        }
-        found
+        let Some(before) = self.rest().strip_suffix(|c| half_width(c) == last) else { return false };
+        self.text = &self.text[..self.at + before.len()];
+        true
     }
 
     pub fn is_at_end(&mut self) -> bool {
@@ -127,12 +282,17 @@ impl<'a> Cursor<'a> {
         self.rest().is_empty()
     }
 
+    /// An error at the next token. It names punctuation that looks like ASCII but is not.
     pub fn error(&mut self, message: impl Into<String>) -> SyntaxError {
         self.skip_spaces();
+        let mut message = message.into();
+        if let Some(c) = self.rest().chars().next().filter(|c| !c.is_ascii() && !is_identifier(*c)) {
+            message += &format!(" (found `{c}`, U+{:04X})", c as u32);
+        }
         self.error_at(self.at, message)
     }
 
-    /// An error at an earlier place, from [`Cursor::place`].
+    /// An error at an earlier position, from [`Cursor::place`].
     pub fn error_at(&self, place: usize, message: impl Into<String>) -> SyntaxError {
         let before = self.text.get(..place).unwrap_or(self.text);
         SyntaxError { line: self.line, column: before.chars().count() as u32 + 1, message: message.into() }
@@ -153,6 +313,18 @@ pub fn is_name(c: char) -> bool {
     is_word(c) || c == '.' || c == '-'
 }
 
+/// Characters of labels, counters and tables: those of a word, and anything outside ASCII but spaces and punctuation.
+pub(crate) fn is_identifier(c: char) -> bool {
+    let is_punctuation = matches!(c, '\u{80}'..='\u{bf}' | '\u{2000}'..='\u{206f}' | '\u{3000}'..='\u{3003}'
+        | '\u{3008}'..='\u{301f}' | '\u{feff}'..='\u{ff65}');
+    is_word(c) || !(c.is_ascii() || is_punctuation)
+}
+
+/// Characters of a key, value or client name that needs no quotes.
+pub(crate) fn is_bare(c: char) -> bool {
+    is_identifier(c) || is_name(c)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -162,7 +334,8 @@ mod tests {
         assert_eq!(duration("20 ms"), Some(Duration::from_ms(20)));
         assert_eq!(duration("6.5 s"), Some(Duration::from_ms(6500)));
         assert_eq!(duration("150us"), Some(Duration(150)));
-        for wrong in ["20", "ms", "1.5 us", "1. s", "-1 s", "1 min", "99999999999999999999 s"] {
+        assert_eq!(duration("1.5 min"), Some(Duration::from_ms(90_000)));
+        for wrong in ["20", "ms", "1.5 us", "1. s", "-1 s", "1 mins", "99999999999999999999 s"] {
             assert_eq!(duration(wrong), None, "{wrong}");
         }
     }

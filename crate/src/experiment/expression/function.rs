@@ -1,4 +1,4 @@
-//! The functions of expressions: what they take, what they give, and what they are worth.
+//! The functions of expressions: their signatures and their evaluation.
 
 use serde::{Deserialize, Serialize};
 
@@ -6,7 +6,7 @@ use super::{Context, Expr, Value, reads, whole_ms};
 use crate::experiment::measures::{Acked, Measures, Sent};
 use crate::ordered::BTreeSet;
 
-/// What an expression is worth one of.
+/// The type of an expression.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Type {
     Number,
@@ -22,8 +22,8 @@ impl std::fmt::Display for Type {
             Type::Number => "a number",
             Type::Truth => "true or false",
             Type::List => "a list",
-            Type::Text => "a text",
-            Type::Texts => "a list of texts",
+            Type::Text => "a string",
+            Type::Texts => "a list of strings",
         })
     }
 }
@@ -109,6 +109,11 @@ pub(in crate::experiment) const FUNCTIONS: [Signature; 34] = {
 
 /// `None` if what it needs was not measured.
 pub(super) fn call(function: Function, arguments: &[Expr], context: &dyn Context) -> Option<Value> {
+    if function == Function::Count
+        && let Some(length) = context.known_length(arguments.first()?)
+    {
+        return i64::try_from(length).ok().map(Value::Int);
+    }
     let argument = |n: usize| arguments.get(n).and_then(|argument| argument.evaluate(context));
     match argument(0)? {
         Value::List(list) => of_list(function, list, argument(1), context.measures()),
@@ -149,13 +154,11 @@ fn of_list(function: Function, list: Vec<i64>, second: Option<Value>, measures: 
             Value::List(list.get(list.len().saturating_sub(n)..)?.to_vec())
         }
         Function::AllButLast => Value::List(list.split_last().map_or_else(Vec::new, |(_, rest)| rest.to_vec())),
-        Function::Minus => {
-            let Some(Value::List(second)) = second else { return None };
-            Value::List(list.into_iter().filter(|id| !second.contains(id)).collect())
-        }
-        Function::Common => {
-            let Some(Value::List(second)) = second else { return None };
-            Value::List(list.into_iter().filter(|id| second.contains(id)).collect())
+        Function::Minus | Function::Common => {
+            let Some(Value::List(mut second)) = second else { return None };
+            second.sort_unstable();
+            let is_kept = |id: &i64| second.binary_search(id).is_ok() == (function == Function::Common);
+            Value::List(list.into_iter().filter(is_kept).collect())
         }
         Function::Agree => {
             let Some(Value::List(second)) = second else { return None };

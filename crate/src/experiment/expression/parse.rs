@@ -5,7 +5,7 @@ use super::observation::signatures;
 use super::{AnswerField, BatchField, Expr, Fate, Ids, Operator, Texts, Value};
 use crate::experiment::Names;
 use crate::experiment::question::{Asks, Field, Question};
-use crate::experiment::syntax::{Cursor, SyntaxError, did_you_mean, is_word};
+use crate::experiment::syntax::{Cursor, SyntaxError, did_you_mean, excerpt, is_identifier, is_word};
 
 mod observation;
 
@@ -13,6 +13,21 @@ type Typed = (Expr, Type);
 
 /// How deep brackets, `not` and calls may nest: far more than any fact needs, far less than a stack holds.
 const NESTING_MAX: u32 = 64;
+
+/// Each operator makes the tree deeper, and evaluating it is recursive.
+const OPERATORS_MAX: u32 = 256;
+
+/// The functions that are not in [`FUNCTIONS`], because an argument is a name.
+const SPECIAL_FUNCTIONS: [&str; 10] =
+    ["said", "by", "ended", "dead_at", "serving_at", "fault_at", "reached", "reached_at", "rows", "keys"];
+
+/// Operators of other languages, and what to write instead.
+const FOREIGN_OPERATORS: [(&str, &str); 4] = [
+    ("=", "use `==` to compare"),
+    ("&&", "use `and`"),
+    ("||", "use `or`"),
+    ("/", "use `//`, which divides and rounds down"),
+];
 
 /// Operators from loosest to tightest; of one level, longer spellings first.
 const LEVELS: [&[(&str, Operator)]; 5] = [
@@ -30,6 +45,9 @@ const LEVELS: [&[(&str, Operator)]; 5] = [
     &[("*", Operator::Multiply), ("//", Operator::DivideDown)],
 ];
 
+/// The one field of a batch that is a string.
+const CODEC: &str = "codec";
+
 /// The level of `==` and `<` in [`LEVELS`].
 const COMPARISON: usize = 2;
 
@@ -42,7 +60,26 @@ fn measures<'a>() -> impl Iterator<Item = &'a str> {
     Ids::ALL.iter().map(|(name, _)| *name).chain(Texts::ALL.iter().map(|(name, _)| *name))
 }
 
-/// Reads one expression. Errors say where in `text` and what would be right.
+/// The names of all functions and measures.
+#[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
+pub(crate) fn vocabulary() -> Vec<String> {
+    let functions =
+        FUNCTIONS.iter().map(|(name, ..)| *name).chain(SPECIAL_FUNCTIONS).chain(Fate::ALL.map(|fate| fate.0));
+    let functions = functions.chain(Field::ALL.map(|field| field.0)).chain(signatures().map(|(name, ..)| name));
+    let batch_fields = BatchField::ALL.iter().map(|(name, _)| *name).chain([CODEC]).map(|name| format!("batch.{name}"));
+    let mut names: Vec<String> = functions.chain(measures()).map(str::to_string).chain(batch_fields).collect();
+    names.sort();
+    names.dedup();
+    names
+}
+
+/// As [`parse`], with the expression's type.
+#[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
+pub(crate) fn typed(text: &str, names: &Names<'_>) -> Result<(Expr, Type), SyntaxError> {
+    Parser::new(Cursor::new(1, text), names, false).until_end()
+}
+
+/// Parses the expression of a fact.
 pub fn parse(text: &str, names: &Names<'_>) -> Result<Expr, SyntaxError> {
     let mut cursor = Cursor::new(1, text);
     whole(&mut cursor, names, None)
@@ -65,11 +102,11 @@ pub fn condition_in(cursor: &mut Cursor<'_>, names: &Names<'_>) -> Result<Expr, 
 
 /// Reads an expression of a lesson's narration, counters or bars, which may also read the simulator directly.
 pub fn observation(text: &str, names: &Names<'_>) -> Result<(Expr, Type), SyntaxError> {
-    Parser { cursor: Cursor::new(1, text), names, depth: 0, observes: true }.until_end()
+    Parser::new(Cursor::new(1, text), names, true).until_end()
 }
 
 fn whole(cursor: &mut Cursor<'_>, names: &Names<'_>, wanted: Option<(Type, &str)>) -> Result<Expr, SyntaxError> {
-    let mut parser = Parser { cursor: cursor.clone(), names, depth: 0, observes: false };
+    let mut parser = Parser::new(cursor.clone(), names, false);
     let start = parser.cursor.place();
     let (expr, found) = parser.until_end()?;
     if let Some((wanted, what)) = wanted {
@@ -83,16 +120,21 @@ struct Parser<'t, 'n> {
     cursor: Cursor<'t>,
     names: &'n Names<'n>,
     depth: u32,
+    operators: u32,
     /// Whether the functions of narration are allowed.
     observes: bool,
 }
 
-impl Parser<'_, '_> {
+impl<'t, 'n> Parser<'t, 'n> {
+    fn new(cursor: Cursor<'t>, names: &'n Names<'n>, observes: bool) -> Self {
+        Parser { cursor, names, depth: 0, operators: 0, observes }
+    }
+
     fn until_end(&mut self) -> Result<Typed, SyntaxError> {
         let typed = self.level(0)?;
         if !self.cursor.is_at_end() {
-            let rest = self.cursor.rest().to_string();
-            return Err(self.cursor.error(format!("`{rest}` is too much: expected an operator or the end")));
+            let (place, rest) = (self.cursor.place(), excerpt(self.cursor.rest()));
+            return Err(self.cursor.error_at(place, format!("unexpected `{rest}`: expected an operator or the end")));
         }
         Ok(typed)
     }
@@ -107,6 +149,10 @@ impl Parser<'_, '_> {
         let mut left = self.level(level + 1)?;
         while let Some((spelt, operator)) = self.operator(operators) {
             let place = self.cursor.place();
+            self.operators += 1;
+            if self.operators > OPERATORS_MAX {
+                return Err(self.cursor.error(format!("an expression can have at most {OPERATORS_MAX} operators")));
+            }
             let right = self.level(level + 1)?;
             let (operands, result) = match operator {
                 Operator::And | Operator::Or => (Type::Truth, Type::Truth),
@@ -119,6 +165,11 @@ impl Parser<'_, '_> {
             self.expect(start, left.1, operands, &format!("left of `{spelt}`"))?;
             self.expect(place, right.1, operands, &format!("right of `{spelt}`"))?;
             left = (Expr::Binary(operator, Box::new(left.0), Box::new(right.0)), result);
+        }
+        if level == COMPARISON
+            && let Some((found, fix)) = FOREIGN_OPERATORS.iter().find(|(found, _)| self.cursor.clone().take(found))
+        {
+            return Err(self.cursor.error(format!("`{found}` is not an operator: {fix}")));
         }
         Ok(left)
     }
@@ -134,7 +185,7 @@ impl Parser<'_, '_> {
 
     fn deeper(&mut self, read: impl FnOnce(&mut Self) -> Result<Typed, SyntaxError>) -> Result<Typed, SyntaxError> {
         if self.depth == NESTING_MAX {
-            return Err(self.cursor.error(format!("nested more than {NESTING_MAX} deep")));
+            return Err(self.cursor.error(format!("an expression can be nested at most {NESTING_MAX} levels deep")));
         }
         self.depth += 1;
         let typed = read(self)?;
@@ -179,16 +230,14 @@ impl Parser<'_, '_> {
         if self.cursor.take("[") {
             return self.list();
         }
-        if self.cursor.take("\"") {
-            return Ok((Expr::Value(Value::Text(self.quoted()?)), Type::Text));
+        if let Some(text) = self.cursor.string()? {
+            return Ok((Expr::Value(Value::Text(text)), Type::Text));
         }
-        let word = self.cursor.run(|c| is_word(c) || c == '.');
-        if word.starts_with(|c: char| c.is_ascii_digit()) {
-            let number = self.number(place, word)?;
-            return Ok((Expr::Value(Value::Int(number)), Type::Number));
+        if self.cursor.rest().starts_with(|c: char| c.is_ascii_digit()) {
+            return Ok((Expr::Value(Value::Int(self.number()?)), Type::Number));
         }
-        match word {
-            "" => Err(self.cursor.error_at(place, "expected a number, a list, a measure or a function")),
+        match self.cursor.run(|c| is_identifier(c) || c == '.') {
+            "" => Err(self.cursor.error("expected a number, a list, a measure or a function")),
             "true" => Ok((Expr::Value(Value::Bool(true)), Type::Truth)),
             "false" => Ok((Expr::Value(Value::Bool(false)), Type::Truth)),
             name if name.starts_with("batch.") => self.batches(place, name),
@@ -197,19 +246,17 @@ impl Parser<'_, '_> {
         }
     }
 
-    /// A number in milliseconds if a unit follows.
-    fn number(&mut self, place: usize, digits: &str) -> Result<i64, SyntaxError> {
-        let unit = if self.cursor.take_word("ms") {
-            1
-        } else if self.cursor.take_word("s") {
-            1000
-        } else {
-            1
-        };
-        let number = digits.parse::<i64>().ok().and_then(|number| number.checked_mul(unit));
-        number.ok_or_else(|| {
-            self.cursor.error_at(place, format!("`{digits}` is not a whole number: write 6500 ms rather than 6.5 s"))
-        })
+    /// A whole number, or a duration in milliseconds.
+    fn number(&mut self) -> Result<i64, SyntaxError> {
+        let place = self.cursor.place();
+        if let Some(duration) = self.cursor.duration() {
+            let ms = i64::try_from(duration.as_ms()).ok().filter(|_| duration.0.is_multiple_of(1000));
+            return ms.ok_or_else(|| self.cursor.error_at(place, "times in expressions are whole milliseconds"));
+        }
+        let digits = self.cursor.run(|c| is_word(c) || c == '.');
+        digits
+            .parse()
+            .map_err(|_| self.cursor.error_at(place, "expected a whole number, or a duration such as `6.5 s`"))
     }
 
     /// Numbers or texts; without any, a list of numbers.
@@ -220,28 +267,16 @@ impl Parser<'_, '_> {
                 return Err(self.cursor.error("expected `,` or `]`"));
             }
             let place = self.cursor.place();
-            if list.is_empty() && self.cursor.take("\"") {
-                texts.push(self.quoted()?);
-                continue;
+            match self.cursor.string()? {
+                Some(text) if list.is_empty() => texts.push(text),
+                None if texts.is_empty() => list.push(if self.cursor.take("-") { -1 } else { 1 } * self.number()?),
+                _ => return Err(self.cursor.error_at(place, "a list has either numbers or strings in quotes")),
             }
-            let minus = if self.cursor.take("-") { -1 } else { 1 };
-            let digits = self.cursor.run(is_word);
-            if !texts.is_empty() {
-                let message = format!("`{digits}` is not a text: write it in double quotes");
-                return Err(self.cursor.error_at(place, message));
-            }
-            list.push(minus * self.number(place, digits)?);
         }
         Ok(match texts.is_empty() {
             true => (Expr::Value(Value::List(list)), Type::List),
             false => (Expr::Value(Value::Texts(texts)), Type::Texts),
         })
-    }
-
-    /// The rest of a text whose first quote has been taken.
-    fn quoted(&mut self) -> Result<String, SyntaxError> {
-        let text = self.cursor.quoted().map(str::to_string);
-        text.ok_or_else(|| self.cursor.error("this text has no end: expected `\"`"))
     }
 
     fn close(&mut self, bracket: &str) -> Result<(), SyntaxError> {
@@ -298,18 +333,7 @@ impl Parser<'_, '_> {
             name => {
                 let mut named = FUNCTIONS.iter().filter(|(spelt, ..)| *spelt == name).peekable();
                 let Some(mut function) = named.peek().copied() else {
-                    let all = FUNCTIONS.iter().map(|f| f.0).chain([
-                        "said",
-                        "by",
-                        "ended",
-                        "dead_at",
-                        "serving_at",
-                        "fault_at",
-                        "reached",
-                        "reached_at",
-                        "rows",
-                        "keys",
-                    ]);
+                    let all = FUNCTIONS.iter().map(|f| f.0).chain(SPECIAL_FUNCTIONS);
                     let observations = signatures().filter(|_| self.observes).map(|(spelt, ..)| spelt);
                     let near = did_you_mean(name, all.chain(observations));
                     return Err(self.cursor.error_at(place, format!("there is no function `{name}`{near}")));
@@ -356,7 +380,7 @@ impl Parser<'_, '_> {
 
     fn table(&mut self) -> Result<String, SyntaxError> {
         let place = self.cursor.place();
-        let table = self.cursor.run(is_word);
+        let table = self.cursor.run(is_identifier);
         if !self.names.tables.contains(&table) {
             let near = did_you_mean(table, self.names.tables.iter().copied());
             return Err(self.cursor.error_at(place, format!("no program writes to a table `{table}`{near}")));
@@ -383,8 +407,8 @@ impl Parser<'_, '_> {
     fn asked(&mut self, place: usize, name: &str, field: Field, asks: Asks) -> Result<Expr, SyntaxError> {
         if !self.names.asks {
             let message = format!(
-                "only `wait until` of an admin client asks the cluster for `{name}`: let one keep it, e.g. `x = describe(t-0)`, \
-                 and read `x.{name}`"
+                "`{name}(…)` queries the cluster, so only `wait until` in an admin client can use it: store a result, e.g. \
+                 `x = describe(t-0)`, and read `x.{name}`"
             );
             return Err(self.cursor.error_at(place, message));
         }
@@ -394,16 +418,11 @@ impl Parser<'_, '_> {
 
     /// A text in quotes.
     fn text(&mut self) -> Result<String, SyntaxError> {
-        match self.cursor.take("\"") {
-            true => self.quoted(),
-            false => Err(self.cursor.error("expected a text in double quotes")),
-        }
+        self.cursor.string()?.ok_or_else(|| self.cursor.error("expected a string in quotes"))
     }
 
     /// A field of all fetched batches, or of one topic's.
     fn batches(&mut self, place: usize, name: &str) -> Result<Typed, SyntaxError> {
-        /// The one field that is a text.
-        const CODEC: &str = "codec";
         let spelt = name.trim_start_matches("batch.");
         let field = BatchField::ALL.iter().find(|(field, _)| *field == spelt).map(|(_, field)| *field);
         if field.is_none() && spelt != CODEC {
@@ -419,12 +438,7 @@ impl Parser<'_, '_> {
 
     /// One of the experiment's, and the bracket behind it.
     fn topic(&mut self) -> Result<String, SyntaxError> {
-        let place = self.cursor.place();
-        let topic = self.text()?;
-        if !self.names.topics.iter().any(|(name, _)| *name == topic) {
-            let near = did_you_mean(&topic, self.names.topics.iter().map(|(name, _)| *name));
-            return Err(self.cursor.error_at(place, format!("there is no topic `{topic}`{near}")));
-        }
+        let topic = self.names.topic(&mut self.cursor)?.to_string();
         self.close(")")?;
         Ok(topic)
     }
@@ -443,7 +457,7 @@ impl Parser<'_, '_> {
                 return Ok((Expr::Answers(answer.to_string(), *field), Type::List));
             }
             let near = did_you_mean(field, AnswerField::ALL.map(|(spelt, _)| spelt));
-            return Err(self.cursor.error_at(place, format!("an answer has no field `{field}`{near}")));
+            return Err(self.cursor.error_at(place, format!("a response has no field `{field}`{near}")));
         }
         if let Some((kept, field)) = name.split_once('.')
             && let Some((_, asks)) = self.names.kept.iter().find(|(known, _)| *known == kept)
@@ -460,7 +474,7 @@ impl Parser<'_, '_> {
         }
         let all = measures().chain(self.names.counters.iter().copied());
         let near = did_you_mean(name, all);
-        Err(self.cursor.error_at(place, format!("`{name}` is neither measured nor counted by a program{near}")))
+        Err(self.cursor.error_at(place, format!("there is no measure or counter `{}`{near}", excerpt(name))))
     }
 }
 
@@ -485,9 +499,9 @@ mod tests {
     }
 
     #[test]
-    fn what_is_wrong_is_said_with_its_place_and_what_would_be_right() {
+    fn errors_have_a_position_and_a_fix() {
         let cases = [
-            ("count(okk)", "line 1, column 7: `okk` is neither measured nor counted by a program (did you mean `ok`?)"),
+            ("count(okk)", "line 1, column 7: there is no measure or counter `okk` (did you mean `ok`?)"),
             ("cuont(ok)", "line 1, column 1: there is no function `cuont` (did you mean `count`?)"),
             ("count(ok) + failed", "line 1, column 13: this is a list, but right of `+` must be a number"),
             ("ok == 3", "line 1, column 7: this is a number, but right of `==` must be a list"),
@@ -499,35 +513,36 @@ mod tests {
             ("batch.size(\"a2.acks1\")", "line 1, column 12: there is no topic `a2.acks1` (did you mean `a2.acks0`?)"),
             ("by(ok, AckLab)", "line 1, column 8: there is no client `AckLab` (did you mean `AcksLab`?)"),
             ("batch.siez", "line 1, column 1: a batch has no field `siez` (did you mean `size`?)"),
-            ("gap.eror_code", "line 1, column 1: an answer has no field `eror_code` (did you mean `error_code`?)"),
+            ("gap.eror_code", "line 1, column 1: a response has no field `eror_code` (did you mean `error_code`?)"),
             (
                 "held.log_ends",
                 "line 1, column 1: `held` has no field `log_ends` (did you mean `log_end`?): it has log_start, log_end, \
                  high_watermark, digest, epochs",
             ),
-            ("reached(alnoe)", "line 1, column 9: no program says `reach alnoe` (did you mean `alone`?)"),
+            ("reached(alnoe)", "line 1, column 9: no program has the statement `reach alnoe` (did you mean `alone`?)"),
             ("acked(AcksLab, x)", "line 1, column 16: `x` is not the number of a send: they count from 0"),
             (
                 "leader(a2.acks0-0) == 1",
-                "line 1, column 1: only `wait until` of an admin client asks the cluster for `leader`: let one keep it, \
-                 e.g. `x = describe(t-0)`, and read `x.leader`",
+                "line 1, column 1: `leader(…)` queries the cluster, so only `wait until` in an admin client can use it: \
+                 store a result, e.g. `x = describe(t-0)`, and read `x.leader`",
             ),
             ("rows(order)", "line 1, column 6: no program writes to a table `order` (did you mean `orders`?)"),
-            ("6.5 s", "line 1, column 1: `6.5` is not a whole number: write 6500 ms rather than 6.5 s"),
+            ("6.5", "line 1, column 1: expected a whole number, or a duration such as `6.5 s`"),
+            ("count(ok) = 1", "line 1, column 11: `=` is not an operator: use `==` to compare"),
             (
                 "count(ok) count(failed)",
-                "line 1, column 11: `count(failed)` is too much: expected an operator or the end",
+                "line 1, column 11: unexpected `count(failed)`: expected an operator or the end",
             ),
-            ("first(printed) == 3", "line 1, column 19: this is a number, but right of `==` must be a text"),
+            ("first(printed) == 3", "line 1, column 19: this is a number, but right of `==` must be a string"),
             ("at(printed, ok)", "line 1, column 13: this is a list, but argument 2 of `at` must be a number"),
-            ("printed == [\"a\", 3]", "line 1, column 18: `3` is not a text: write it in double quotes"),
-            ("said(ok, \"x)", "line 1, column 11: this text has no end: expected `\"`"),
+            ("printed == [\"a\", 3]", "line 1, column 18: a list has either numbers or strings in quotes"),
+            ("said(ok, \"x)", "line 1, column 10: this string has no closing quote"),
             ("", "line 1, column 1: expected a number, a list, a measure or a function"),
         ];
         for (text, wanted) in cases {
             assert_eq!(error(text), wanted, "{text}");
         }
-        assert!(error(&"(".repeat(9_000)).contains("nested more than 64 deep"));
+        assert!(error(&"(".repeat(9_000)).contains("at most 64 levels deep"));
     }
 
     #[test]

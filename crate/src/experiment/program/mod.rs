@@ -1,76 +1,6 @@
-//! Client programs: a small closed grammar of lines, shown to the reader as code.
+//! Client programs: their compiled form, their parser, and their translation to Java.
 //!
-//! ```text
-//! # a comment
-//! repeat 400 every 20 ms:                   the lines below, indented, 400 times; {i} counts them from 0. The next
-//!   send(a2.acks0, v{i})                    turn starts 20 ms after the last line of this one returned
-//!     on ok: told_ok += 1                   the callback: counts in a name of your own
-//!     on error: told_failed += 1
-//! repeat 3:                                 without a pause
-//!   send(hello, k{i}, v{i})                 topic, key, value
-//!   print "sent {i}"                        a line of output, measured as `printed`
-//!   await                                   waits for the callback of the last send, as its future's get() does
-//! await send(hello, v3)                     both in one line
-//! send(t, k, "two words", partition 2, timestamp 1700000000000, header trace=a-1, header empty=null)
-//! send(t, null, v{i} of 1000 bytes)         no key; a value filled up with dots to so many bytes
-//! send(t, "k{i % 10}", v{i}, timestamp 1700000000000 + {i})   what is left of {i} divided by 10; a millisecond more each turn
-//!   on ok: print "{metadata} is in partition {partition} at offset {offset}, {timestamp}"
-//!   on error: print "{class}: {message}"
-//!   on throw: print "{class}"               send() itself threw: there is no callback
-//! construct producer(acks=1, enable.idempotence=true)   makes a client and closes it; `bootstrap.servers=null` unsets
-//!   on ok: print "constructed"
-//!   on error: print "{class}: {message} {cause}"
-//! print config linger.ms                    `linger.ms = 5`: this client's own setting, given or by default
-//! flush                                     waits until every record has had its callback
-//! close                                     closes the client
-//! wait 500 ms                               does nothing for a while
-//! wait for AcksLab                          until that client's program has ended
-//! reach alone                               tells all others that this line has been reached
-//! wait until reached(alone) and count(ok) >= 20   until an expression of the facts is true
-//! assign(a2.acks0-0, earliest)              a consumer's partitions: earliest, latest or an offset
-//! seek(a2.acks0-0, 17)                      to an offset, beginning or end
-//! poll 500 ms                               returns records, or none after that time
-//! drain(a2.acks0)                           reads the topic from its beginning to its end offset: what has landed
-//! for each record:                          the lines below, for each record that the last poll or drain returned
-//!   db.insert(orders, {key}, {value})         a row more in a toy database's table: its key and what it says
-//!   db.insert_once(orders, {key}, {value})    the same, unless there is a row of this key
-//!   db.upsert(orders, {key}, {value})         the row of this key, made or replaced
-//! gap = produce_raw(t-0, {pid: 7, sequence: 2})   a raw client's request, once and as it stands; its answer is kept as `gap`
-//! wait until isr(t-0) == [1, 2]             an admin client asks the cluster until it is so
-//! before = describe(t-0)                    what an admin client is told, kept for the facts: also offsets(t-0), logs(t-0), quorum()
-//! create_topic(u, partitions 2, replication_factor 3, min.insync.replicas=2)
-//! create_topic(u, assignment [[1, 2], [2, 3]])   each partition's replicas, the preferred leader first
-//! alter_config(t, retention.ms=1000, cleanup.policy=null)   null deletes; of a broker: alter_config(node 2, …)
-//! elect(t-0, preferred)                     or unclean
-//! delete_records(t-0, 5)                    offset 5 is the first that is kept
-//! reassign(t-0, [2, 3, 4])                  begins to give the partition other replicas
-//!   on error: print "{class}: {message}"
-//! ```
-//!
-//! `tests/experiments/README.md` describes the statements for consumer groups, transactions, control flow, restarts and
-//! queries. The enums here gain variants as the grammar grows.
-//!
-//! Durations are a whole number and `us`, `ms` or `s`. A line does one thing; nesting is two spaces, and what stands
-//! below a send or a `construct` may be as many `on` lines as it needs. A key, value or header is `null`, one word of
-//! letters, digits and `. _ - { }`, or a text in double quotes. A value is how a drained record is recognised (a null
-//! one by its key), so it should differ from send to send. What an exception would end in Java ends the program here:
-//! an awaited send that fails without `on error`, a send() that throws without `on throw`, a `construct` or a call of an
-//! admin client without `on error`. A partitioner and interceptors of the client stand above its first statement: [`plugins`]. For each record `{key}`,
-//! `{value}` and `{offset}` are the record's.
-//!
-//! What `produce_raw` does not mention is as a producer without idempotence writes it: one record, acks=all, Produce
-//! version 11. A number is a number, or `{i}`:
-//!
-//! | field | what |
-//! |---|---|
-//! | `version`, `acks` | of the request; from version 13 on topics go by id, and this client knows none |
-//! | `topic`, `partition` | another than the one in front, which may not exist |
-//! | `pid`, `epoch`, `sequence` | the producer's; with a `pid` the others begin at 0 |
-//! | `count`, `key: none`, `size` | so many records; without keys; one value so long that the batch has so many bytes |
-//! | `timestamp`, `ahead_ms` | of the records; so far ahead of the clock |
-//! | `base_offset`, `leader_epoch`, `magic`, `attributes`, `last_offset_delta`, `max_timestamp`, `records_count` | the batch's header; attributes are codec 0–7, 8 LogAppendTime, 16 transactional, 32 control |
-//! | `length_plus`, `crc: wrong` | a length that is not the batch's, a checksum that is not its |
-//! | `records` | instead of the batch `null`, `none` (no bytes), the batch `twice`, `cut` by a byte, or with `rubbish_behind` |
+//! `docs/experiments.md` has the grammar. The enums here gain variants as it grows.
 
 use serde::{Deserialize, Serialize};
 
@@ -89,6 +19,8 @@ mod statement;
 
 pub use java::{JavaLine, JavaListing};
 pub use parse::{Announced, parse};
+#[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
+pub(crate) use parse::{STATEMENTS, parse_all};
 use plugins::{Interceptor, PartitionerRules};
 pub use statement::{ConsumerCall, DatabaseCall, Offsets, PollGoal, Query, TransactionCall};
 pub(crate) use statement::{POLL_UNTIL_TIMEOUT, QUERY_INTERVAL};
@@ -368,10 +300,13 @@ pub enum Insert {
     Upsert,
 }
 
-/// Text in which `{i}` stands for the turn of the innermost block, from 0, `{i % 10}` for what is left of it divided by
-/// 10, and other words for those of the record that it is run for, or for what a callback is told.
+/// A string with placeholders: `{i}` is the iteration of the innermost loop, from 0, `{i % 10}` its remainder, and other
+/// words are fields of the current record or callback. A literal `{` is stored as `{{}`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Template(pub String);
+
+/// The placeholder that stands for a literal `{`.
+const BRACE: &str = "{";
 
 /// What a record's fields are called.
 pub(super) const RECORD: [&str; 5] = ["key", "value", "offset", "partition", "topic"];
@@ -394,6 +329,7 @@ impl Template {
             filled += before;
             match words.iter().find(|(name, _)| *name == word) {
                 Some((_, told)) => filled += told,
+                None if word == BRACE => filled += BRACE,
                 None => filled += &modulus(word).map_or(turn, |modulus| turn % modulus).to_string(),
             }
             rest = after;

@@ -1,7 +1,9 @@
-//! Reads a program's text. Every error says line, column and what would be right.
+//! Parses a program, line by line. An error in one line does not hide the errors in the others.
 
 use super::{ConsumerCall, On, Program, StatementKind, Step};
-use crate::experiment::syntax::{Cursor, SyntaxError, did_you_mean, duration, is_name, is_word};
+use crate::experiment::syntax::{
+    Cursor, DURATION, SyntaxError, did_you_mean, excerpt, half_width, is_identifier, is_name, is_word, outside_strings,
+};
 use crate::experiment::{ClientKind, Names};
 use crate::node::Duration;
 
@@ -15,12 +17,13 @@ mod query;
 mod raw;
 mod record;
 mod rows;
+mod template;
 
 pub use announced::Announced;
 use plugins::Plugin;
 
 /// What a line can begin with.
-const WORDS: &[&str] = &[
+pub(crate) const STATEMENTS: &[&str] = &[
     "repeat",
     "send",
     "await",
@@ -64,12 +67,27 @@ const WORDS: &[&str] = &[
     "on ok",
     "on error",
     "on throw",
-    "partitioner:",
+    "on assigned",
+    "on revoked",
+    "on lost",
+    "partitioner",
     "interceptor",
 ];
 
-/// Reads the program of `client`.
+/// Parsing stops after this many errors: the text is probably not a program.
+const ERRORS_MAX: usize = 20;
+
+/// How deep blocks may nest.
+const DEPTH_MAX: usize = 32;
+
+/// Parses the program of `client`, and returns its first error.
 pub fn parse(client: &str, kind: ClientKind, text: &str, names: &Names<'_>) -> Result<Program, SyntaxError> {
+    let (program, errors) = parse_all(client, kind, text, names);
+    errors.into_iter().next().map_or(Ok(program), Err)
+}
+
+/// As [`parse`], with all errors. If there are any, the program must not be run, but it still declares its names.
+pub(crate) fn parse_all(client: &str, kind: ClientKind, text: &str, names: &Names<'_>) -> (Program, Vec<SyntaxError>) {
     let mut parser = Parser {
         names,
         kind,
@@ -87,18 +105,29 @@ pub fn parse(client: &str, kind: ClientKind, text: &str, names: &Names<'_>) -> R
         },
         open: Vec::new(),
         last: None,
+        indents: Vec::new(),
+        invalid_at: None,
+        errors: Vec::new(),
     };
     for (number, line) in (1..).zip(text.lines()) {
-        parser.line(number, line.trim_end())?;
+        if let Err(error) = parser.line(number, line.trim_end()) {
+            parser.errors.push(error);
+        }
+        if parser.errors.len() >= ERRORS_MAX {
+            return (parser.program, parser.errors);
+        }
     }
-    let lines = parser.program.lines.len() as u32;
-    parser.close_blocks(lines.max(1), 0)?;
-    parser.check_partitioner()?;
-    parser.check_try_blocks()?;
-    if parser.program.steps.is_empty() {
-        return Err(SyntaxError { line: 1, column: 1, message: "a program needs at least one line".to_string() });
+    // An invalid line may be the one that these checks miss.
+    if parser.errors.is_empty() {
+        parser.close_blocks(0);
+        let errors = [parser.check_partitioner(), parser.check_try_blocks()];
+        parser.errors.extend(errors.into_iter().filter_map(Result::err));
     }
-    Ok(parser.program)
+    if parser.program.steps.is_empty() && parser.errors.is_empty() {
+        let message = "a program needs at least one statement".to_string();
+        parser.errors.push(SyntaxError { line: 1, column: 1, message });
+    }
+    (parser.program, parser.errors)
 }
 
 struct Parser<'a> {
@@ -112,6 +141,11 @@ struct Parser<'a> {
     open: Vec<u32>,
     /// Depth and step of the line before, for `on ok`, which belongs to a send.
     last: Option<(usize, u32)>,
+    /// The leading whitespace of each level of indentation, up to that of the previous line.
+    indents: Vec<String>,
+    /// The depth of the previous statement, if it was invalid. Its `on` lines are skipped.
+    invalid_at: Option<usize>,
+    errors: Vec<SyntaxError>,
 }
 
 impl Parser<'_> {
@@ -123,60 +157,69 @@ impl Parser<'_> {
         if cursor.is_at_end() {
             return Ok(());
         }
-        let indent = code.len() - code.trim_start().len();
-        if indent % 2 == 1 || code[..indent].contains('\t') {
-            return Err(cursor.error("indent by two spaces for each level"));
-        }
-        let depth = indent / 2;
+        let Some(depth) = self.depth_of(&code[..cursor.place()]) else {
+            return Err(cursor.error("this indentation matches no enclosing line: use the same spaces or tabs"));
+        };
         if self.plugin(&mut cursor, index, depth)? {
-            return match cursor.is_at_end() {
-                true => Ok(()),
-                false => Err(cursor.error("expected the end of the line")),
-            };
+            return expect_end(&mut cursor);
         }
-        if cursor.rest().starts_with("on ") {
-            return self.callback(&mut cursor, index, depth);
+        if cursor.clone().take_word("on") && cursor.rest()[2..].starts_with(char::is_whitespace) {
+            let is_skipped = self.invalid_at.is_some_and(|statement| depth > statement);
+            return if is_skipped { Ok(()) } else { self.callback(&mut cursor, index, depth) };
         }
         if depth > self.open.len() {
-            return Err(
-                cursor.error("only the lines of a block are indented; a block starts with a line that ends in `:`")
-            );
+            return Err(cursor.error("unexpected indentation: a block starts with a line that ends in `:`"));
         }
-        self.close_blocks(number, depth)?;
+        self.close_blocks(depth);
         let step = self.program.steps.len() as u32;
-        let what = self.statement(&mut cursor)?;
-        if !cursor.is_at_end() {
-            let rest = cursor.rest().to_string();
-            return Err(cursor.error(format!("`{rest}` is too much: expected the end of the line")));
-        }
+        let parsed = match depth > DEPTH_MAX {
+            true => Err(cursor.error(format!("blocks can be nested at most {DEPTH_MAX} levels deep"))),
+            false => self.statement(&mut cursor).and_then(|what| expect_end(&mut cursor).map(|()| what)),
+        };
+        self.invalid_at = parsed.is_err().then_some(depth);
+        let (what, result) = match parsed {
+            Ok(what) => (what, Ok(())),
+            Err(error) => (placeholder_for(code), Err(error)),
+        };
         if what.block_end().is_some() {
             self.open.push(step);
         }
         self.program.steps.push(Step { line: index, what, callbacks: Vec::new() });
         self.last = Some((depth, step));
-        Ok(())
+        result
+    }
+
+    /// The level of a line with this leading whitespace. The first line is at level 0, however it is indented.
+    fn depth_of(&mut self, indent: &str) -> Option<usize> {
+        match self.indents.iter().position(|known| known == indent) {
+            Some(depth) => self.indents.truncate(depth + 1),
+            None if self.indents.last().is_none_or(|outer| indent.starts_with(outer.as_str())) => {
+                self.indents.push(indent.to_string());
+            }
+            None => return None,
+        }
+        Some(self.indents.len() - 1)
     }
 
     /// Ends the blocks that a line at this depth is no longer in.
-    fn close_blocks(&mut self, number: u32, depth: usize) -> Result<(), SyntaxError> {
+    fn close_blocks(&mut self, depth: usize) {
         while self.open.len() > depth {
             let Some(head) = self.open.pop() else { break };
             let end = self.program.steps.len() as u32;
             let Some(Step { line, what, .. }) = self.program.steps.get_mut(head as usize) else { continue };
-            if head + 1 == end {
+            if head + 1 == end && self.invalid_at.is_none() {
                 let message = "this block needs at least one indented line below it".to_string();
-                return Err(SyntaxError { line: (*line + 1).min(number), column: 1, message });
+                self.errors.push(SyntaxError { line: *line + 1, column: 1, message });
             }
             what.set_block_end(end);
             let line = *line;
             self.program.steps.push(Step { line, what: StatementKind::End { head }, callbacks: Vec::new() });
         }
-        Ok(())
     }
 
     fn statement(&mut self, cursor: &mut Cursor<'_>) -> Result<StatementKind, SyntaxError> {
         let place = cursor.place();
-        let word = cursor.run(is_word);
+        let word = cursor.run(is_identifier);
         if !word.is_empty() && cursor.take("=") {
             return self.assignment(cursor, place, word);
         }
@@ -196,7 +239,7 @@ impl Parser<'_> {
             "await" if cursor.take_word("send") => self.send(cursor, true),
             "await" if cursor.is_at_end() => match self.has_sent() {
                 true => Ok(StatementKind::Await),
-                false => Err(cursor.error_at(place, "there is no send before this that could be awaited")),
+                false => Err(cursor.error_at(place, "`await` needs an earlier `send`")),
             },
             "await" => Err(cursor.error("only a send can be awaited: expected `send(` or the end of the line")),
             "print" => self.print(cursor),
@@ -223,10 +266,13 @@ impl Parser<'_> {
             }
             "create_topic" | "delete_topic" | "create_partitions" | "alter_config" | "elect" | "delete_records"
             | "reassign" => self.admin(cursor, place, word).map(StatementKind::Admin),
+            "" => Err(cursor.error("expected a statement")),
             other => {
-                let near = did_you_mean(other, WORDS.iter().copied());
-                let message = format!("`{other}` is no statement{near}: expected one of {}", WORDS.join(", "));
-                Err(cursor.error_at(place, message))
+                let mut fix = did_you_mean(other, STATEMENTS.iter().copied());
+                if fix.is_empty() {
+                    fix = format!(": expected one of {}", STATEMENTS.join(", "));
+                }
+                Err(cursor.error_at(place, format!("unknown statement `{}`{fix}", excerpt(other))))
             }
         }
     }
@@ -261,11 +307,11 @@ impl Parser<'_> {
             return Ok(());
         }
         let kind = format!("{kind:?}").to_ascii_lowercase();
-        Err(cursor.error_at(place, format!("`{word}` is for a client of `kind = \"{kind}\"`")))
+        Err(cursor.error_at(place, format!("`{word}` needs a client with `kind = \"{kind}\"`")))
     }
 
     fn has_sent(&self) -> bool {
-        self.program.steps.iter().any(|step| matches!(step.what, StatementKind::Send(_)))
+        self.program.steps.iter().any(|step| matches!(step.what, StatementKind::Send(_) | StatementKind::Await))
     }
 
     /// `construct producer(acks=1, client.id="a b")`.
@@ -275,12 +321,12 @@ impl Parser<'_> {
             "producer" => ClientKind::Producer,
             "consumer" => ClientKind::Consumer,
             "admin" => ClientKind::Admin,
-            _ => return Err(cursor.error_at(place, "expected what to construct: producer, consumer or admin")),
+            _ => return Err(cursor.error_at(place, "expected `producer`, `consumer` or `admin`")),
         };
         Ok(StatementKind::Construct { kind, config: control::client_config(cursor)? })
     }
 
-    /// The statement right above an `on` line, if one can be answered so.
+    /// The statement right above an `on` line, if it accepts that kind of callback.
     fn answered(&mut self, on: On, depth: usize) -> Option<&mut Step> {
         let (of, step) = self.last?;
         let step = self.program.steps.get_mut(step as usize)?;
@@ -303,16 +349,29 @@ impl Parser<'_> {
     }
 }
 
-/// A text in quotes that goes to the end of its line.
-const NO_END: &str = "this text has no end: expected `\"`";
+#[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
+impl Program {
+    /// An error at the first character of a statement.
+    pub(crate) fn error_at(&self, step: &Step, message: String) -> SyntaxError {
+        Cursor::new(step.line + 1, self.lines.get(step.line as usize).map_or("", String::as_str)).error(message)
+    }
+}
+
+/// What takes the place of an invalid line, so that the lines after it are checked in the right context.
+fn placeholder_for(code: &str) -> StatementKind {
+    match Cursor::new(1, code).run(is_word) {
+        "for" => StatementKind::ForEachRecord { end: 0 },
+        "catch" => StatementKind::Catch { end: 0 },
+        word if ["repeat", "if", "try"].contains(&word) || code.ends_with(|c| half_width(c) == ':') => {
+            StatementKind::Repeat { times: 1, every: Duration::ZERO, end: 0 }
+        }
+        _ => StatementKind::Await,
+    }
+}
 
 /// A comment goes from a `#` outside quotes to the end of its line.
 pub(super) fn without_comment(text: &str) -> &str {
-    let mut quoted = false;
-    let comment = text.char_indices().find(|(_, c)| {
-        quoted ^= *c == '"';
-        *c == '#' && !quoted
-    });
+    let comment = outside_strings(text).find(|(_, c)| half_width(*c) == '#');
     text[..comment.map_or(text.len(), |(at, _)| at)].trim_end()
 }
 
@@ -329,12 +388,16 @@ fn expect(cursor: &mut Cursor<'_>, token: &str) -> Result<(), SyntaxError> {
     if cursor.take(token) { Ok(()) } else { Err(cursor.error(format!("expected `{token}`"))) }
 }
 
-fn span(cursor: &mut Cursor<'_>) -> Result<Duration, SyntaxError> {
+fn expect_end(cursor: &mut Cursor<'_>) -> Result<(), SyntaxError> {
+    if cursor.is_at_end() {
+        return Ok(());
+    }
     let place = cursor.place();
-    let number = cursor.run(|c| c.is_ascii_digit() || c == '.');
-    let unit = cursor.run(|c| c.is_ascii_alphabetic());
-    duration(&format!("{number} {unit}"))
-        .ok_or_else(|| cursor.error_at(place, "expected a duration, e.g. `20 ms` or `3 s`"))
+    Err(cursor.error_at(place, format!("unexpected `{}`: expected the end of the line", excerpt(cursor.rest()))))
+}
+
+fn span(cursor: &mut Cursor<'_>) -> Result<Duration, SyntaxError> {
+    cursor.duration().ok_or_else(|| cursor.error(format!("expected {DURATION}")))
 }
 
 #[cfg(test)]

@@ -1,24 +1,4 @@
 //! What a program adds to its client: the rules of a partitioner, and interceptors.
-//!
-//! ```text
-//! partitioner:                              above the first statement; the rule that fits first counts
-//!   key vip: 0
-//!   key eu-*: 1                             keys that begin so
-//!   key null: 2
-//!   others: hash 1, 2                       the key's hash over these; or one partition, which may not exist
-//! interceptor Prefix:                       as many as wanted, in the order of interceptor.classes
-//!   on configure: print "configure"
-//!   on send: print "{key} {value}"          what is sent
-//!   on send: prefix "x-"                    of the value from here on
-//!   on send: header trace=a-1               one more
-//!   on send: throw "no"                     Kafka logs it and goes on with the record as it came
-//!   on ack: print "{metadata}"              before the callback
-//!   on error: print "{class}"               an acknowledgement with an exception
-//!   on close: print "{sends} {acks} {errors}"   how often it was called
-//! ```
-//!
-//! A consumer's interceptor knows configure, `on consume: print "{count}"` (how many records `poll()` will return) and
-//! close.
 
 use serde::{Deserialize, Serialize};
 

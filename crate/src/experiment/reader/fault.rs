@@ -1,7 +1,8 @@
 //! `[[fault]]` → [`Fault`].
 
 use super::scenario::Reader;
-use super::section::{Read, Section};
+use super::section::Section;
+use super::source::Read;
 use crate::broker::config::list;
 use crate::experiment::expression::{self, Expr};
 use crate::experiment::syntax::did_you_mean;
@@ -48,17 +49,17 @@ impl<'a> Reader<'a> {
                 (begins, FaultKind::CutLink { between, one_way, ends: self.ends(&mut section, names)? })
             }
             Kind::Pause => {
-                let node = self.whom(&mut section, names)?;
+                let node = self.node_selector(&mut section, names)?;
                 let begins = self.when(&mut section, None, names)?;
                 (begins, FaultKind::Pause { node, ends: self.ends(&mut section, names)? })
             }
             Kind::LogDir => {
-                let node = self.whom(&mut section, names)?;
+                let node = self.node_selector(&mut section, names)?;
                 let log_dir = self.log_dir(&mut section, &node, nodes)?;
                 (self.when(&mut section, None, names)?, FaultKind::LogDir { node, log_dir })
             }
             Kind::Kill | Kind::Shutdown | Kind::PowerCut | Kind::DiskLost => {
-                let node = self.whom(&mut section, names)?;
+                let node = self.node_selector(&mut section, names)?;
                 let begins = self.when(&mut section, None, names)?;
                 let how = match kind {
                     Kind::Shutdown => Death::Shutdown,
@@ -73,18 +74,18 @@ impl<'a> Reader<'a> {
                         Some(_) => Death::PowerCut { batches: Some(section.int("batches", None)?.value) },
                         None => Death::PowerCut { batches: None },
                     },
-                    _ => Death::Kill { dying: Duration::from_ms(section.int("dying_ms", Some(0))?.value) },
+                    _ => Death::Kill { dying: section.milliseconds("dying_ms")?.value },
                 };
                 let restart = self.restart(&mut section, &begins, &how, names)?;
                 (begins, FaultKind::Down { node, how, restart })
             }
         };
-        section.finish()?;
+        section.finish();
         Ok(Fault { begins, what })
     }
 
-    /// A node's id, or an expression that tells one.
-    fn whom(&self, section: &mut Section<'a>, names: &Names<'_>) -> Read<NodeSelector> {
+    /// A node's id, or an expression that gives one.
+    fn node_selector(&self, section: &mut Section<'a>, names: &Names<'_>) -> Read<NodeSelector> {
         if !section.is_text("node") {
             return self.node(section, names).map(NodeSelector::Node);
         }
@@ -102,17 +103,17 @@ impl<'a> Reader<'a> {
     }
 
     /// The number of a directory that the node has; every broker must, if the run decides who it is.
-    fn log_dir(&self, section: &mut Section<'a>, whom: &NodeSelector, nodes: &[ServerNode]) -> Read<u32> {
+    fn log_dir(&self, section: &mut Section<'a>, selector: &NodeSelector, nodes: &[ServerNode]) -> Read<u32> {
         let log_dir = section.int::<u32>("log_dir", None)?;
-        let may_befall = |node: &&ServerNode| match whom {
+        let may_affect = |node: &&ServerNode| match selector {
             NodeSelector::Node(id) => node.id == *id,
             NodeSelector::Told(_) => node.roles.contains(&Role::Broker),
         };
-        for node in nodes.iter().filter(may_befall) {
+        for node in nodes.iter().filter(may_affect) {
             let log_dirs = node.config.get("log.dirs").or(node.config.get("log.dir"));
             let count = log_dirs.map_or(1, |log_dirs| list(log_dirs).len());
             if log_dir.value as usize >= count {
-                let message = format!("`log_dir` counts from 0, and `log.dirs` of node {} names {count}", node.id);
+                let message = format!("`log_dir` counts from 0, and node {} has {count} in `log.dirs`", node.id);
                 return Err(self.source.error_at(log_dir.byte, message));
             }
         }
@@ -163,10 +164,9 @@ impl<'a> Reader<'a> {
         how: &Death,
         names: &Names<'_>,
     ) -> Read<Option<Restart>> {
-        let boot = section.int("boot_ms", Some(0))?;
+        let boot = section.milliseconds("boot_ms")?;
         let dying = if let Death::Kill { dying } = how { *dying } else { Duration::ZERO };
         let mut after = |key, from: Duration| {
-            // Known, so that a misspelt one is told from it.
             if section.value(key).is_none() {
                 return Ok(None);
             }
@@ -174,7 +174,9 @@ impl<'a> Reader<'a> {
             let after = Duration(start.value.0.saturating_sub(from.0));
             match after > dying {
                 true => Ok(Some(Until::After(after))),
-                false => Err(self.source.error_at(start.byte, format!("`{key}` must come after the death"))),
+                false => Err(self
+                    .source
+                    .error_at(start.byte, format!("`{key}` must be later than the crash, including `dying_ms`"))),
             }
         };
         // Only what begins at an instant can end at one.
@@ -186,10 +188,8 @@ impl<'a> Reader<'a> {
         };
         let mut starts = [at, later, once].into_iter().flatten();
         match (starts.next(), starts.next()) {
-            (Some(when), None) => Ok(Some(Restart { when, boot: Duration::from_ms(boot.value) })),
-            (Some(_), Some(_)) => {
-                Err(section.error("a fault starts its node once: by `start_at`, `start_after` or `start_when`"))
-            }
+            (Some(when), None) => Ok(Some(Restart { when, boot: boot.value })),
+            (Some(_), Some(_)) => Err(section.error("give only one of `start_at`, `start_after` and `start_when`")),
             (None, _) if section.has("boot_ms") => {
                 let message = "`boot_ms` needs a `start_at`, `start_after` or `start_when`";
                 Err(self.source.error_at(boot.byte, message))
@@ -217,8 +217,9 @@ impl<'a> Reader<'a> {
             }
         };
         let directions = [("request", Direction::Request), ("response", Direction::Response)];
-        let direction = section.word("direction", &directions)?;
-        let nth = section.int::<u64>("nth", None)?;
+        let direction = section.optional("direction", |section, key| section.word(key, &directions))?;
+        let direction = direction.unwrap_or(Direction::Request);
+        let nth = section.int::<u64>("nth", Some(1))?;
         if nth.value == 0 {
             return Err(self.source.error_at(nth.byte, "`nth` counts from 1"));
         }
@@ -236,7 +237,8 @@ impl<'a> Reader<'a> {
             1 => FrameAction::CutBefore(section.duration("for", Some(Duration::ZERO))?.value),
             2 => FrameAction::CutAfter(section.duration("for", Some(Duration::ZERO))?.value),
             _ if direction == Direction::Response => {
-                let message = "only a request can be sent again: a client that gets one answer twice is lost";
+                let message =
+                    "`send-again` needs `direction = \"request\"`: a client cannot handle a duplicate response";
                 return Err(self.source.error_at(word.byte, message));
             }
             _ => FrameAction::SendAgain,
@@ -249,7 +251,7 @@ impl<'a> Reader<'a> {
         if section.has("when") {
             return self.condition(section, "when", names).map(When::Once);
         }
-        // Known, so that a misspelt one is told from it.
+        // Makes the key known, for the suggestion after a misspelling.
         section.value("when");
         section.duration("at", default).map(|at| When::At(at.value))
     }

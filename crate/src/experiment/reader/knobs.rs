@@ -2,7 +2,8 @@
 
 use toml::de::{DeTable, DeValue};
 
-use super::section::{At, Node, Read, Section, Source, scalar_text};
+use super::section::{Node, Section, scalar_text};
+use super::source::{At, Read, Source};
 use crate::experiment::lesson::check_choice;
 use crate::experiment::syntax::is_name;
 use crate::experiment::{Knob, KnobValue, UnknownChoice, Variant};
@@ -47,7 +48,7 @@ pub(super) type Condition = BTreeMap<String, Vec<String>>;
 impl Knobs {
     pub fn read(root: &mut Section<'_>) -> Read<Knobs> {
         let mut knobs = Knobs::default();
-        for mut section in root.sections("knob", "[[knob]]")? {
+        for mut section in root.sections("knob", "[[knob]]") {
             if knobs.all.len() == KNOBS_MAX {
                 return Err(section.error(format!("a lesson has at most {KNOBS_MAX} knobs: remove one")));
             }
@@ -63,7 +64,7 @@ impl Knobs {
                     "the knobs have {combinations} combinations, but at most {COMBINATIONS_MAX} are allowed: remove some values"
                 )));
             }
-            section.finish()?;
+            section.finish();
         }
         Ok(knobs)
     }
@@ -222,7 +223,7 @@ pub(super) fn check_value(source: Source<'_>, knob: &Knob, value: &str, byte: us
 
 fn read_value(source: Source<'_>, node: &Node<'_>) -> Read<String> {
     scalar_text(node)
-        .ok_or_else(|| source.error_at(node.span().start, "a knob's value is a text, a whole number, true or false"))
+        .ok_or_else(|| source.error_at(node.span().start, "a knob's value is a string, a whole number, true or false"))
 }
 
 fn read_values(section: &mut Section<'_>) -> Read<Vec<KnobValue>> {

@@ -1,28 +1,35 @@
-//! Reads an `experiment.toml`. Every mistake in a file is found here and reported with its line and column, so that
-//! what is run is sound.
+//! Reads an `experiment.toml`. Every error in a file is found here and reported with its line and column, so that
+//! a compiled experiment is valid.
 //!
 //! The file is parsed once. For each combination of knob values, [`switch`] resolves the TOML tree, then [`scenario`]
-//! reads the [`Experiment`] from it and [`presentation`] the rest. The page's engine is built without this module.
+//! reads the [`Experiment`] from it and [`presentation`] the rest. An error is recorded in the [`Source`], and reading
+//! continues with the next key or table. The page's engine is built without this module.
 
+mod cluster;
+pub(crate) mod editor;
+mod fact;
 mod fault;
 mod knobs;
+mod limits;
 mod narration;
 mod presentation;
 mod references;
 mod scenario;
 mod section;
+mod source;
 mod switch;
 
 use std::borrow::Cow;
+use std::cell::RefCell;
 
 use toml::de::DeTable;
 
 use self::knobs::{Choices, Knobs, describe};
 use self::scenario::Reader;
-#[cfg(not(target_arch = "wasm32"))]
-pub use self::section::FileError;
-use self::section::{At, Read, Section, Source};
-use super::syntax::did_you_mean;
+use self::section::Section;
+pub use self::source::FileError;
+use self::source::{At, Read, Source};
+use super::syntax::{did_you_mean, half_width};
 use super::{Experiment, Lesson, Names, Presentation, Variant};
 
 /// The top-level keys that describe the lesson. All others describe the scenario, which a twin replaces.
@@ -50,22 +57,52 @@ impl<'a> Catalog<'a> {
     }
 }
 
-/// Reads every variant. `file` is what errors call the text. Without a catalog, twins are an error and `full_size` is
-/// not checked.
+/// Reads every variant, and returns the first error that is found. `file` is what errors call the text. Without a
+/// catalog, twins are an error and `full_size` is not checked.
 pub(crate) fn read_lesson(name: &str, file: &str, text: &str, catalog: Option<Catalog<'_>>) -> Read<Lesson> {
-    let text = normalize(text);
-    Document::parse(name, Source { file, text: &text }, catalog)?.lesson()
+    read_with(name, file, text, catalog, |document| document.lesson()).map_err(|mut errors| errors.swap_remove(0))
 }
 
-/// Reads only the default variant, which is cheaper. A mistake that affects only other variants is not reported.
+/// As [`read_lesson`], with all errors in the order of the file.
+pub(crate) fn check_lesson(
+    name: &str,
+    file: &str,
+    text: &str,
+    catalog: Option<Catalog<'_>>,
+) -> Result<Lesson, Vec<FileError>> {
+    read_with(name, file, text, catalog, |document| document.lesson()).map_err(|mut errors| {
+        errors.sort_by_key(|error| (error.file != file, error.line, error.column));
+        errors
+    })
+}
+
+/// Reads only the default variant, which is cheaper. An error that affects only other variants is not reported.
 #[cfg(not(target_arch = "wasm32"))]
 pub(crate) fn read_default(name: &str, file: &str, text: &str, catalog: Option<Catalog<'_>>) -> Read<Experiment> {
-    let text = normalize(text);
-    let document = Document::parse(name, Source { file, text: &text }, catalog)?;
-    match document.variant(&document.knobs.defaults()) {
-        Ok((variant, _)) => Ok(variant.experiment),
-        // Reading all variants shows whether the mistake depends on a knob.
-        Err(error) => Err(document.lesson().err().unwrap_or(error)),
+    let default = read_with(name, file, text, catalog, |document| {
+        document.source.recover(document.variant(&document.knobs.defaults()))
+    });
+    default.map(|(variant, _)| variant.experiment).map_err(|mut errors| {
+        // Reading all variants shows whether the error depends on a knob.
+        read_lesson(name, file, text, catalog).err().unwrap_or_else(|| errors.swap_remove(0))
+    })
+}
+
+/// The result of `read`, or at least one error.
+fn read_with<T>(
+    name: &str,
+    file: &str,
+    text: &str,
+    catalog: Option<Catalog<'_>>,
+    read: impl FnOnce(&Document<'_>) -> Option<T>,
+) -> Result<T, Vec<FileError>> {
+    let (text, errors) = (normalize(text), RefCell::default());
+    let source = Source { file, text: &text, errors: &errors };
+    let value = Document::parse(name, source, catalog).and_then(|document| read(&document));
+    match (value, errors.take()) {
+        (_, errors) if !errors.is_empty() => Err(errors),
+        (Some(value), _) => Ok(value),
+        (None, _) => Err(vec![source.error_at(0, "this is not a valid experiment")]),
     }
 }
 
@@ -73,6 +110,17 @@ pub(crate) fn read_default(name: &str, file: &str, text: &str, catalog: Option<C
 fn normalize(text: &str) -> Cow<'_, str> {
     let text = text.strip_prefix('\u{feff}').unwrap_or(text);
     if text.contains('\r') { text.replace("\r\n", "\n").into() } else { text.into() }
+}
+
+/// A remark for a line that is not valid TOML, if it has full-width punctuation outside strings.
+fn full_width_hint(line: &str) -> String {
+    let outside_strings = line.split(['"', '\'']).step_by(2).flat_map(str::chars);
+    let found = outside_strings.take_while(|c| *c != '#').find(|c| half_width(*c) != *c || *c == '\u{3000}');
+    match found {
+        Some('\u{3000}') => " (this line has a full-width space: TOML needs an ASCII one)".to_string(),
+        Some(c) => format!(" (this line has `{c}`: TOML needs `{}`)", half_width(c)),
+        None => String::new(),
+    }
 }
 
 /// A parsed file whose switches are not resolved yet.
@@ -88,40 +136,65 @@ struct Document<'a> {
 type FullSize = Option<At<String>>;
 
 impl<'a> Document<'a> {
-    fn parse(name: &'a str, source: Source<'a>, catalog: Option<Catalog<'a>>) -> Read<Document<'a>> {
-        let table = DeTable::parse(source.text)
-            .map_err(|error| source.error_at(error.span().map_or(0, |span| span.start), error.message().to_string()))?
-            .into_inner();
-        let knobs = Knobs::read(&mut Section::root(source, &table))?;
-        Ok(Document { name, source, catalog, table, knobs })
+    fn parse(name: &'a str, source: Source<'a>, catalog: Option<Catalog<'a>>) -> Option<Document<'a>> {
+        let (table, errors) = DeTable::parse_recoverable(source.text);
+        let mut lines = Vec::new();
+        for error in &errors {
+            let mut error = source.error_at(error.span().map_or(0, |span| span.start), error.message());
+            // Further errors in a line usually follow from the first.
+            if !lines.contains(&error.line) {
+                lines.push(error.line);
+                error.message += &full_width_hint(source.text.lines().nth(error.line as usize - 1).unwrap_or(""));
+                source.report(error);
+            }
+        }
+        if !errors.is_empty() {
+            return None;
+        }
+        let table = table.into_inner();
+        if table.is_empty() {
+            source.report_at(0, "this file is empty: an experiment starts with a [[topic]] and a [[client]]");
+        }
+        let knobs = source.recover(Knobs::read(&mut Section::root(source, &table)))?;
+        Some(Document { name, source, catalog, table, knobs })
     }
 
-    fn lesson(&self) -> Read<Lesson> {
-        let combinations = self.knobs.combinations();
-        let results: Vec<_> = combinations.iter().map(|choices| self.variant(choices)).collect();
-        let first_error =
-            combinations.iter().zip(&results).find_map(|(choices, result)| Some((choices, result.as_ref().err()?)));
-        if let Some((choices, error)) = first_error {
-            let mut error = error.clone();
-            if results.iter().any(|result| result.as_ref().err() != Some(&error)) {
-                error.message += &format!(" (with {})", describe(choices));
-            }
-            return Err(error);
-        }
-        let (variants, full_sizes): (Vec<Variant>, Vec<FullSize>) = results.into_iter().flatten().unzip();
-        self.knobs.check_effects(self.source, &variants)?;
+    fn lesson(&self) -> Option<Lesson> {
+        let (variants, full_sizes): (Vec<Variant>, Vec<FullSize>) = self.variants()?.into_iter().unzip();
+        self.source.recover(self.knobs.check_effects(self.source, &variants));
         let defaults = self.knobs.defaults();
-        let Some(Variant { experiment, .. }) = variants.iter().find(|variant| variant.choices == defaults) else {
-            return Err(self.source.error_at(0, "the knobs have no default combination"));
-        };
-        Ok(Lesson {
+        let Variant { experiment, .. } = variants.iter().find(|variant| variant.choices == defaults)?;
+        Some(Lesson {
             name: self.name.to_string(),
             title: experiment.title.clone(),
             about: experiment.about.clone(),
-            full_size: self.full_size(&full_sizes)?,
+            full_size: self.source.recover(self.full_size(&full_sizes))?,
             knobs: self.knobs.all.clone(),
             variants,
         })
+    }
+
+    /// Every variant, if none has an error. An error that only some variants have names the first of them.
+    fn variants(&self) -> Option<Vec<(Variant, FullSize)>> {
+        let earlier = self.source.errors.take();
+        let combinations = self.knobs.combinations();
+        let read = |choices| (self.source.recover(self.variant(choices)), self.source.errors.take());
+        let (variants, errors): (Vec<_>, Vec<_>) = combinations.iter().map(read).unzip();
+        self.source.errors.replace(earlier);
+        let mut seen = Vec::new();
+        for (choices, of_variant) in combinations.iter().zip(&errors) {
+            for error in of_variant {
+                if !seen.contains(&error) {
+                    seen.push(error);
+                    let mut error = error.clone();
+                    if errors.iter().any(|other| !other.contains(&error)) {
+                        error.message += &format!(" (with {})", describe(choices));
+                    }
+                    self.source.report(error);
+                }
+            }
+        }
+        variants.into_iter().map(|variant| variant.filter(|_| seen.is_empty())).collect()
     }
 
     /// The `full_size` on which all variants agree.
@@ -145,9 +218,9 @@ impl<'a> Document<'a> {
         })?;
         let mut full_size = None;
         let present = |experiment: &Experiment, names: &Names<'_>| {
-            let (presentation, name) = presentation::read(Section::root(self.source, &table), experiment, names)?;
+            let (presentation, name) = presentation::read(Section::root(self.source, &table), experiment, names);
             full_size = name;
-            Ok(presentation)
+            presentation
         };
         let variant = match self.knobs.twin(choices) {
             Some(twin) => self.twin(twin, choices, present)?,
@@ -160,12 +233,12 @@ impl<'a> Document<'a> {
     fn scenario(
         &self,
         choices: &Choices,
-        present: impl FnOnce(&Experiment, &Names<'_>) -> Read<Presentation>,
+        present: impl FnOnce(&Experiment, &Names<'_>) -> Presentation,
     ) -> Read<Variant> {
         let table = switch::resolve(self.source, &self.knobs, choices, &self.table, |key| !LESSON_KEYS.contains(&key))?;
         let mut root = Section::root(self.source, &table);
         root.allow(&LESSON_KEYS);
-        Reader::new(self.source, &self.knobs, choices).variant(self.name, root, present)
+        Ok(Reader { source: self.source, knobs: &self.knobs, choices }.variant(self.name, root, present))
     }
 
     /// The scenario of a built-in experiment, which is given the values of this file's other knobs.
@@ -173,7 +246,7 @@ impl<'a> Document<'a> {
         &self,
         name: At<&str>,
         choices: &Choices,
-        present: impl FnOnce(&Experiment, &Names<'_>) -> Read<Presentation>,
+        present: impl FnOnce(&Experiment, &Names<'_>) -> Presentation,
     ) -> Read<Variant> {
         let error = |message: String| self.source.error_at(name.byte, message);
         let Some(catalog) = self.catalog else {
@@ -184,7 +257,8 @@ impl<'a> Document<'a> {
             ));
         };
         let (file, text) = (Catalog::file_of(name.value), normalize(catalog.text_of(self.source, name)?));
-        let twin = Document::parse(name.value, Source { file: &file, text: &text }, None)?;
+        let twin = Document::parse(name.value, Source { file: &file, text: &text, ..self.source }, None);
+        let twin = twin.ok_or_else(|| error(format!("the twin `{}` has errors", name.value)))?;
         let mut twin_choices = twin.knobs.defaults();
         for (knob, value) in choices.iter().filter(|(knob, _)| !self.knobs.selects_twins(knob)) {
             if twin.knobs.check(knob, value).is_err() || twin.knobs.selects_twins(knob) {

@@ -1,6 +1,6 @@
 //! Splits the text of a step into literal text and `{expression}`s, and checks that its markup is balanced.
 
-use crate::experiment::syntax::SyntaxError;
+use crate::experiment::syntax::{SyntaxError, outside_strings};
 use crate::experiment::{Fragment, Names, expression};
 
 pub(super) fn parse(text: &str, names: &Names<'_>) -> Result<Vec<Fragment>, SyntaxError> {
@@ -8,7 +8,7 @@ pub(super) fn parse(text: &str, names: &Names<'_>) -> Result<Vec<Fragment>, Synt
     let error = |byte: usize, message: &str| error_at(text, byte, message);
     let mut rest = text.trim_start();
     if rest.is_empty() {
-        return Err(error(0, "this text is empty: say what happens at this step"));
+        return Err(error(0, "this text is empty: describe what happens at this step"));
     }
     let mut fragments = Vec::new();
     let mut literal = String::new();
@@ -55,19 +55,11 @@ pub(super) fn parse(text: &str, names: &Names<'_>) -> Result<Vec<Fragment>, Synt
 
 /// The offset of the `}` that ends an expression. Braces in a quoted text belong to the expression.
 fn closing_brace(text: &str) -> Option<usize> {
-    let mut quoted = false;
-    for (byte, character) in text.char_indices() {
-        match character {
-            '"' => quoted = !quoted,
-            '}' if !quoted => return Some(byte),
-            '{' if !quoted => return None,
-            _ => {}
-        }
-    }
-    None
+    let (byte, brace) = outside_strings(text).find(|(_, character)| matches!(character, '{' | '}'))?;
+    (brace == '}').then_some(byte)
 }
 
 fn error_at(text: &str, byte: usize, message: &str) -> SyntaxError {
-    let (line, column) = super::section::line_and_column(text, byte);
+    let (line, column) = super::source::line_and_column(text, byte);
     SyntaxError { line, column, message: message.to_string() }
 }

@@ -3,7 +3,8 @@
 use std::ops::RangeInclusive;
 
 use super::narration;
-use super::section::{At, Node, Read, Section, Source, literal};
+use super::section::{Node, Section, literal};
+use super::source::{At, Read, Source};
 use crate::experiment::expression::{self, Expr, Type, Value};
 use crate::experiment::syntax::Cursor;
 use crate::experiment::{
@@ -33,25 +34,27 @@ pub(super) fn read(
     mut root: Section<'_>,
     experiment: &Experiment,
     names: &Names<'_>,
-) -> Read<(Presentation, Option<At<String>>)> {
-    let reader = Reader { source: root.source, names, has_bars: !root.sections("bar", "[[bar]]")?.is_empty() };
+) -> (Presentation, Option<At<String>>) {
+    let reader = Reader { source: root.source, names, has_bars: !root.sections("bar", "[[bar]]").is_empty() };
     let mut presentation = Presentation::default_for(experiment);
     let mut full_size = None;
-    if let Some(mut section) = root.optional("lesson", |root, key| root.section(key, "[lesson]"))? {
-        presentation.view = reader.view(&mut section)?.unwrap_or_default();
-        presentation.cells = section.optional("cells", |section, key| section.word(key, &CELLS))?.unwrap_or_default();
+    let source = root.source;
+    if let Some(mut section) = root.given("lesson", |root, key| root.section(key, "[lesson]")) {
+        presentation.view = source.recover(reader.view(&mut section)).flatten().unwrap_or_default();
+        presentation.cells = section.given("cells", |section, key| section.word(key, &CELLS)).unwrap_or_default();
         let clients = experiment.clients.iter().map(|client| client.name.as_str());
-        presentation.clients = section.names("clients", clients)?.unwrap_or(presentation.clients);
-        presentation.topics = reader.topics(&mut section)?.unwrap_or(presentation.topics);
-        full_size = section
-            .optional("full_size", Section::text)?
-            .map(|name| At { value: name.value.to_string(), byte: name.byte });
-        section.finish()?;
+        presentation.clients =
+            source.recover(section.names("clients", clients)).flatten().unwrap_or(presentation.clients);
+        presentation.topics = source.recover(reader.topics(&mut section)).flatten().unwrap_or(presentation.topics);
+        full_size =
+            section.given("full_size", Section::text).map(|name| At { value: name.value.to_string(), byte: name.byte });
+        section.finish();
     }
-    presentation.counters = reader.counters(root.sections("counter", "[[counter]]")?)?;
-    presentation.bars = root.sections("bar", "[[bar]]")?.into_iter().map(|bar| reader.bar(bar)).collect::<Read<_>>()?;
-    presentation.steps = reader.steps(root.sections("step", "[[step]]")?)?;
-    Ok((presentation, full_size))
+    presentation.counters = reader.counters(root.sections("counter", "[[counter]]"));
+    let bars = root.sections("bar", "[[bar]]").into_iter();
+    presentation.bars = bars.filter_map(|bar| source.recover(reader.bar(bar))).collect();
+    presentation.steps = reader.steps(root.sections("step", "[[step]]"));
+    (presentation, full_size)
 }
 
 struct Reader<'a> {
@@ -93,14 +96,14 @@ impl Reader<'_> {
         Ok(expr)
     }
 
-    fn counters(&self, sections: Vec<Section<'_>>) -> Read<Vec<Counter>> {
+    fn counters(&self, sections: Vec<Section<'_>>) -> Vec<Counter> {
         if let Some(extra) = sections.get(COUNTERS_MAX) {
-            return Err(extra.error(format!(
+            self.source.report(extra.error(format!(
                 "there are {} counters, but at most {COUNTERS_MAX} are shown: remove one, or limit it with `only`",
                 sections.len()
             )));
         }
-        sections.into_iter().map(|section| self.counter(section)).collect()
+        sections.into_iter().filter_map(|section| self.source.recover(self.counter(section))).collect()
     }
 
     fn counter(&self, mut section: Section<'_>) -> Read<Counter> {
@@ -110,7 +113,7 @@ impl Reader<'_> {
             true => self.typed(&mut section, "is", Type::Number, "a counter with `alarm`")?,
             false => self.expression(section.text("is")?)?.0,
         };
-        section.finish()?;
+        section.finish();
         Ok(Counter { label, is, alarm })
     }
 
@@ -118,21 +121,23 @@ impl Reader<'_> {
         let label = section.localized("label")?;
         let is = self.typed(&mut section, "is", Type::Number, "a bar")?;
         let unit = section.optional("unit", Section::text)?.map_or("", |unit| unit.value).to_string();
-        section.finish()?;
+        section.finish();
         Ok(Bar { label, is, unit })
     }
 
-    fn steps(&self, sections: Vec<Section<'_>>) -> Read<Vec<NarrationStep>> {
+    fn steps(&self, sections: Vec<Section<'_>>) -> Vec<NarrationStep> {
         let count = sections.len();
         if let Some(section) = sections.get(*STEPS.end()).or(sections.last()).filter(|_| !STEPS.contains(&count)) {
             let fix = if count < *STEPS.start() { "add a [[step]]" } else { "remove one, or limit it with `only`" };
             let (min, max) = STEPS.into_inner();
-            return Err(section.error(format!("a narration has {min} to {max} steps, but this one has {count}: {fix}")));
+            self.source.report(
+                section.error(format!("a narration has {min} to {max} steps, but this one has {count}: {fix}")),
+            );
         }
         let mut steps: Vec<NarrationStep> = Vec::new();
         for (index, section) in sections.into_iter().enumerate() {
             let (byte, is_last) = (section.byte, index + 1 == count);
-            let step = self.step(section)?;
+            let Some(step) = self.source.recover(self.step(section)) else { continue };
             let asked = steps.iter().any(|step| step.question.is_some());
             let problem = match (&step.when, &step.question) {
                 (Anchor::Start, _) if index > 0 => "only the first step can have `when = \"start\"`: use a condition",
@@ -144,9 +149,9 @@ impl Reader<'_> {
                     continue;
                 }
             };
-            return Err(self.source.error_at(byte, problem));
+            self.source.report_at(byte, problem);
         }
-        Ok(steps)
+        steps
     }
 
     fn step(&self, mut section: Section<'_>) -> Read<NarrationStep> {
@@ -166,7 +171,7 @@ impl Reader<'_> {
             question: section
                 .optional("question", |section, key| self.question(section.section(key, "`question`")?))?,
         };
-        section.finish()?;
+        section.finish();
         Ok(step)
     }
 
@@ -196,7 +201,8 @@ impl Reader<'_> {
         } else if focus.broker.is_some_and(|broker| !self.names.nodes.contains(&broker)) {
             "`broker` must be the id of a node"
         } else {
-            return section.finish().map(|()| focus);
+            section.finish();
+            return Ok(focus);
         };
         Err(section.error(problem))
     }
@@ -229,7 +235,7 @@ impl Reader<'_> {
         if choices.len() < 2 {
             return Err(self.source.error_at(byte, "`choices` must be a list of at least two choices"));
         }
-        section.finish()?;
+        section.finish();
         Ok(Prediction { text, choices, answer })
     }
 
@@ -241,12 +247,12 @@ impl Reader<'_> {
         let mut section = Section::element(self.source, "a choice", node)?;
         let value = literal(self.source, section.needed("value", "what `answer` is compared with")?)?;
         let label = section.optional("label", Section::localized)?;
-        section.finish()?;
+        section.finish();
         Ok(Choice { value, label })
     }
 }
 
-fn type_of(value: &Value) -> Type {
+pub(super) fn type_of(value: &Value) -> Type {
     match value {
         Value::Int(_) => Type::Number,
         Value::Bool(_) => Type::Truth,

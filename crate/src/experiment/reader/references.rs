@@ -5,7 +5,8 @@ use crate::experiment::program::{Program, Query, StatementKind};
 use crate::experiment::syntax::{SyntaxError, did_you_mean};
 use crate::experiment::{ClientKind, Experiment, Member};
 
-pub(super) fn check(experiment: &Experiment, program: &Program) -> Result<(), SyntaxError> {
+pub(super) fn check(experiment: &Experiment, program: &Program) -> Vec<SyntaxError> {
+    let mut errors = Vec::new();
     for step in &program.steps {
         let problem = match &step.what {
             StatementKind::Use { client } => check_producer(experiment, client),
@@ -19,11 +20,9 @@ pub(super) fn check(experiment: &Experiment, program: &Program) -> Result<(), Sy
                 .map(|error| error.why),
             _ => None,
         };
-        if let Some(message) = problem {
-            return Err(SyntaxError { line: step.line + 1, column: 1, message });
-        }
+        errors.extend(problem.map(|message| program.error_at(step, message)));
     }
-    Ok(())
+    errors
 }
 
 fn check_producer(experiment: &Experiment, name: &str) -> Option<String> {

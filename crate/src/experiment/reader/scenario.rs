@@ -2,23 +2,30 @@
 
 use std::collections::BTreeMap;
 
-use toml::de::DeValue;
-
-use super::knobs::{Choices, Condition, Knobs};
-use super::section::{At, ONLY_KEY, Read, Section, Source, literal};
-use crate::controller::SUPPORTED_FEATURES;
-use crate::experiment::expression;
-use crate::experiment::program;
+use super::cluster::Settings;
+use super::knobs::{Choices, Knobs};
+use super::limits::{self, CLIENTS_MAX};
+use super::references;
+use super::section::{Section, without_positions};
+use super::source::{At, Read, Source};
+use crate::experiment::program::{self, Program};
 use crate::experiment::syntax::did_you_mean;
 use crate::experiment::{
-    ADMIN, Ask, Book, Client, ClientKind, Cluster, Expected, Experiment, Fact, FactKind, Fault, Focus, LeftOut, Links,
-    Names, Opening, Presentation, Role, RunMode, ServerNode, Source as Recorded, Text, Topic, Variant,
+    ADMIN, Ask, Client, ClientKind, Experiment, Fact, Focus, LeftOut, Links, Names, Opening, Presentation, RunMode,
+    Text, Topic, Variant,
 };
-use crate::node::{Duration, Rule};
+use crate::node::Duration;
 use crate::sim::LinkSpec;
 use crate::wire::api;
 
-const PLACES: [(&str, RunMode); 4] = [
+const KINDS: [(&str, ClientKind); 4] = [
+    ("producer", ClientKind::Producer),
+    ("consumer", ClientKind::Consumer),
+    ("admin", ClientKind::Admin),
+    ("raw", ClientKind::Raw),
+];
+
+const RUN_MODES: [(&str, RunMode); 4] = [
     (RunMode::Page.name(), RunMode::Page),
     (RunMode::Run.name(), RunMode::Run),
     (RunMode::Real.name(), RunMode::Real),
@@ -42,378 +49,239 @@ const DEFAULT_APIS: [&str; 10] = [
 ];
 
 pub(super) struct Reader<'a> {
-    pub(super) source: Source<'a>,
-    knobs: &'a Knobs,
-    choices: &'a Choices,
-    clients: Vec<(Client, usize)>,
-    /// Whose, and its text.
-    programs: Vec<(usize, At<&'a str>)>,
+    pub source: Source<'a>,
+    pub knobs: &'a Knobs,
+    pub choices: &'a Choices,
+}
+
+/// The clients of a file.
+#[derive(Default)]
+struct Clients<'a> {
+    /// Those with a valid name and kind.
+    valid: Vec<Client>,
+    /// Of all, so that an error in a client does not make every use of its name an error.
+    names: Vec<&'a str>,
+    /// The text of each program, with its client if that is valid.
+    programs: Vec<(Option<(&'a str, ClientKind)>, At<&'a str>)>,
+}
+
+/// The same text in both languages.
+pub(super) fn both(text: &str) -> Text {
+    Text { en: text.to_string(), zh: text.to_string() }
 }
 
 impl<'a> Reader<'a> {
-    pub fn new(source: Source<'a>, knobs: &'a Knobs, choices: &'a Choices) -> Reader<'a> {
-        Reader { source, knobs, choices, clients: Vec::new(), programs: Vec::new() }
-    }
-
-    /// `present` reads the presentation, whose expressions use the scenario's names.
+    /// `present` reads the presentation, whose expressions use the scenario's names. If errors are reported, the result
+    /// is incomplete.
     pub fn variant(
-        mut self,
+        self,
         name: &str,
         mut root: Section<'a>,
-        present: impl FnOnce(&Experiment, &Names<'_>) -> Read<Presentation>,
-    ) -> Read<Variant> {
-        let title = root.localized("title")?;
-        let about = root.localized("about")?;
-        let seed = root.int("seed", Some(DEFAULT_SEED))?.value;
-        let mut cluster = root.section("cluster", "[cluster]")?;
-        let nodes = self.nodes(&mut cluster)?;
-        let features = self.features(&mut cluster)?;
-        let rules_off = self.rules_off(&mut cluster)?;
-        cluster.finish()?;
-        let topics = self.topics(&mut root, &nodes)?;
-        for client in root.sections("client", "[[client]]")? {
-            self.client(client)?;
-        }
-        let faults = root.sections("fault", "[[fault]]")?;
+        present: impl FnOnce(&Experiment, &Names<'_>) -> Presentation,
+    ) -> Variant {
+        let title = root.given("title", Section::localized).unwrap_or_else(|| both(name));
+        let about = root.given("about", Section::localized).unwrap_or_else(|| both(""));
+        let seed = root.given("seed", |root, key| root.int(key, None)).map_or(DEFAULT_SEED, |seed| seed.value);
+        let mut settings = Settings::default();
+        let cluster = self.cluster(&mut root, &mut settings);
+        let topics = self.topics(&mut root, &cluster.nodes, &mut settings);
+        let clients = self.clients(&mut root, &mut settings);
+        let faults = root.sections("fault", "[[fault]]");
         let mut announced = program::Announced {
-            topics: topics.iter().map(|(topic, _)| (topic.name.as_str(), topic.partitions)).collect(),
+            topics: topics.iter().map(|topic| (topic.name.as_str(), topic.partitions)).collect(),
             ..program::Announced::default()
         };
-        self.programs.iter().for_each(|(_, text)| announced.read(text.value));
+        clients.programs.iter().for_each(|(_, text)| announced.read(text.value));
         let mut names = Names {
-            clients: self.clients.iter().map(|(client, _)| client.name.as_str()).collect(),
+            clients: clients.names.clone(),
             topics: announced.topics,
-            nodes: nodes.iter().map(|(node, _)| node.id).collect(),
+            nodes: cluster.nodes.iter().map(|node| node.id).collect(),
             faults: faults.len(),
             labels: announced.labels,
             ..Names::default()
         };
-        self.programs.iter().for_each(|(_, text)| names.declare(text.value));
-        let programs = self.programs(&names)?;
-        let of_all =
-            |of: fn(&program::Program) -> &Vec<String>| programs.iter().flat_map(of).map(String::as_str).collect();
-        names.counters = of_all(|program| &program.counters);
-        names.answers = of_all(|program| &program.answers);
-        names.tables = of_all(|program| &program.tables);
-        names.kept =
-            programs.iter().flat_map(|program| &program.kept).map(|(name, asks)| (name.as_str(), *asks)).collect();
-        let servers: Vec<ServerNode> = nodes.iter().map(|(node, _)| node.clone()).collect();
-        let faults =
-            faults.into_iter().map(|fault| self.fault(fault, &names, &servers)).collect::<Read<Vec<Fault>>>()?;
-        let (facts, unjudged) = self.facts(&mut root, &names)?;
-        let focus = self.focus(&mut root, &names, &topics)?;
-        let opening = self.opening(&mut root, &facts)?;
-        let links = self.links(&mut root)?;
-        let (places, left_out) = self.places(&mut root)?;
-        if !rules_off.is_empty() && places.iter().any(|place| !matches!(place, RunMode::Page | RunMode::Run)) {
-            return Err(
-                root.error("with `rules_off` an experiment runs in `page` and `run` only: real nodes keep every rule")
-            );
-        }
-        root.finish()?;
+        clients.programs.iter().for_each(|(_, text)| names.declare(text.value));
+        let (programs, texts) = self.programs(&clients, &names);
+        names.answers = programs.iter().flat_map(|program| &program.answers).map(String::as_str).collect();
+        names.tables.extend(programs.iter().flat_map(|program| &program.tables).map(String::as_str));
+        let faults = faults.into_iter().map(|fault| self.fault(fault, &names, &cluster.nodes));
+        let faults = faults.filter_map(|fault| self.source.recover(fault)).collect();
+        let (facts, unjudged) = self.facts(&mut root, &names);
+        let (places, left_out) = self.run_modes(&mut root, !cluster.rules_off.is_empty());
         let mut experiment = Experiment {
             name: name.to_string(),
             title,
             about,
             seed,
-            focus,
-            opening,
-            cluster: Cluster { nodes: servers, features, rules_off },
-            topics: topics.iter().map(|(topic, _)| topic.clone()).collect(),
-            links,
-            clients: self.clients.iter().map(|(client, _)| client.clone()).collect(),
+            focus: self.focus(&mut root, &names, &topics),
+            opening: self.opening(&mut root, &facts),
+            cluster,
+            topics: topics.clone(),
+            links: links(&mut root),
+            clients: clients.valid,
             programs: programs.clone(),
             faults,
             facts,
             places,
             left_out,
         };
-        if !experiment.topics.is_empty() {
+        root.finish();
+        if !topics.is_empty() {
             let config = BTreeMap::new();
             experiment.clients.push(Client { name: ADMIN.to_string(), kind: ClientKind::Admin, config });
         }
-        experiment.check_configs().map_err(|bad| {
-            let node = nodes.iter().find(|(node, _)| format!("node {}", node.id) == bad.of).map(|(_, byte)| *byte);
-            let client = self.clients.iter().find(|(client, _)| client.name == bad.of).map(|(_, byte)| *byte);
-            self.source.error_at(node.or(client).unwrap_or(0), bad.to_string())
-        })?;
-        for (program, (_, text)) in experiment.programs.iter().zip(&self.programs) {
-            super::references::check(&experiment, program).map_err(|error| self.source.inside(*text, &error))?;
-        }
-        let presentation = present(&experiment, &names)?;
-        Ok(Variant { choices: self.choices.clone(), experiment, unjudged, presentation })
+        self.check_settings(&experiment, &settings);
+        self.check_programs(&experiment, &texts);
+        let presentation = present(&experiment, &names);
+        Variant { choices: self.choices.clone(), experiment, unjudged, presentation }
     }
 
-    /// Each with its place in the file.
-    fn nodes(&self, cluster: &mut Section<'a>) -> Read<Vec<(ServerNode, usize)>> {
-        let shared = cluster.config("config")?;
-        let roles = [("broker", Role::Broker), ("controller", Role::Controller)];
-        let mut nodes: Vec<(ServerNode, usize)> = Vec::new();
-        for mut section in cluster.sections("node", "[[cluster.node]]")? {
-            let mut config = shared.clone();
-            let id = section.int::<i32>("id", None)?;
-            let roles = section.words("roles", &roles)?;
-            config.extend(section.config("config")?);
-            let byte = section.byte;
-            section.finish()?;
-            if id.value < 0 || nodes.iter().any(|(node, _)| node.id == id.value) {
-                return Err(self.source.error_at(id.byte, "each node needs an `id` of its own, not below 0"));
-            }
-            if roles.is_empty() {
-                return Err(self.source.error_at(byte, "a node is a broker, a controller or both"));
-            }
-            nodes.push((ServerNode { id: id.value, roles, config }, byte));
+    fn clients(&self, root: &mut Section<'a>, settings: &mut Settings) -> Clients<'a> {
+        let mut clients = Clients::default();
+        let sections = root.sections("client", "[[client]]");
+        if let Some(extra) = sections.get(CLIENTS_MAX) {
+            self.source
+                .report(extra.error(format!("there are {} clients, but the limit is {CLIENTS_MAX}", sections.len())));
         }
-        if !nodes.iter().any(|(node, _)| node.roles.contains(&Role::Controller)) {
-            return Err(cluster.error("a cluster needs at least one [[cluster.node]] with the role controller"));
-        }
-        Ok(nodes)
-    }
-
-    fn rules_off(&self, cluster: &mut Section<'a>) -> Read<Vec<Rule>> {
-        if cluster.value("rules_off").is_none() {
-            return Ok(Vec::new());
-        }
-        let names: Vec<(&str, Rule)> = Rule::ALL.iter().map(|text| (text.name, text.rule)).collect();
-        cluster.words("rules_off", &names)
-    }
-
-    /// `{ "eligible.leader.replicas.version" = 0 }`.
-    fn features(&self, cluster: &mut Section<'a>) -> Read<BTreeMap<String, i16>> {
-        let mut features = BTreeMap::new();
-        for (name, level) in cluster.config("features")? {
-            let Some(feature) = SUPPORTED_FEATURES.iter().find(|feature| feature.name == name) else {
-                let near = did_you_mean(&name, SUPPORTED_FEATURES.iter().map(|feature| feature.name));
-                return Err(cluster.error(format!("there is no feature `{name}`{near}")));
+        for mut section in sections.into_iter().take(CLIENTS_MAX) {
+            let name = section.checked("name", Section::text);
+            let problem = match name.map(|name| name.value) {
+                Some("") => Some("a client's name cannot be empty".to_string()),
+                Some(ADMIN) => Some(format!("the name `{ADMIN}` is reserved for the client that creates the topics")),
+                Some(name) if clients.names.contains(&name) => Some(format!("there is already a client `{name}`")),
+                _ => None,
             };
-            let level = level.parse().ok().filter(|level| (feature.min..=feature.max).contains(level));
-            let wrong = || cluster.error(format!("`{name}` has a level from {} to {}", feature.min, feature.max));
-            features.insert(name.clone(), level.ok_or_else(wrong)?);
+            if let Some(problem) = problem {
+                self.source.report_at(section.byte_of("name"), problem);
+            }
+            let kind = section.checked("kind", |section, key| section.word(key, &KINDS));
+            let config = section.config("config");
+            if let Some(setting) = config.get("bootstrap.servers") {
+                let message = "`bootstrap.servers` is set by the run mode: remove it, and use --bootstrap";
+                self.source.report_at(setting.byte, message);
+            }
+            let client = name.map(|name| name.value).zip(kind);
+            clients.names.extend(name.map(|name| name.value));
+            clients.programs.extend(section.given("program", Section::text).map(|text| (client, text)));
+            if let Some((name, kind)) = client {
+                clients.valid.push(Client { name: name.to_string(), kind, config: without_positions(&config) });
+                settings.clients.push(At { value: config, byte: section.byte });
+            }
+            section.finish();
         }
-        Ok(features)
+        clients
     }
 
-    fn topics(&self, root: &mut Section<'a>, nodes: &[(ServerNode, usize)]) -> Read<Vec<(Topic, usize)>> {
-        let read = |mut section: Section<'a>| {
-            let name = section.text("name")?.value.to_string();
-            let assignment = match section.value("assignment") {
-                Some(_) => self.assignment(&mut section, nodes)?,
-                None => Vec::new(),
-            };
-            let (partitions, replication_factor) = match assignment.first() {
-                Some(replicas) => (assignment.len() as i32, replicas.len() as i16),
-                None => (section.int("partitions", None)?.value, section.int("replication_factor", None)?.value),
-            };
-            let config = section.config("config")?;
-            let topic = Topic { name, partitions, replication_factor, assignment, config };
-            if topic.partitions < 1 || topic.replication_factor < 1 {
-                return Err(section.error("a topic has at least one partition and one replica"));
-            }
-            let byte = section.byte;
-            section.finish().map(|()| (topic, byte))
+    /// The programs of the valid clients, and the text of each.
+    fn programs(&self, clients: &Clients<'a>, names: &Names<'_>) -> (Vec<Program>, Vec<At<&'a str>>) {
+        let read = |&(client, text): &(Option<(&str, ClientKind)>, At<&'a str>)| {
+            let (client, kind) = client?;
+            let (program, errors) = program::parse_all(client, kind, text.value.trim_end(), names);
+            errors.iter().for_each(|error| self.source.report(self.source.inside(text, error)));
+            Some((program, text))
         };
-        root.sections("topic", "[[topic]]")?.into_iter().map(read).collect()
+        clients.programs.iter().filter_map(read).unzip()
     }
 
-    /// Each partition's replicas.
-    fn assignment(&self, section: &mut Section<'a>, nodes: &[(ServerNode, usize)]) -> Read<Vec<Vec<i32>>> {
-        let At { value: assignment, byte } = section.int_lists("assignment")?;
-        let is_broker = |id: &i32| nodes.iter().any(|(node, _)| node.id == *id && node.roles.contains(&Role::Broker));
-        if let Some(stranger) = assignment.iter().flatten().find(|id| !is_broker(id)) {
-            return Err(self.source.error_at(byte, format!("there is no broker {stranger}")));
-        }
-        let replicas = assignment.first().map_or(0, Vec::len);
-        if replicas == 0 || assignment.iter().any(|list| list.len() != replicas) {
-            let message = "`assignment` lists for each partition equally many replicas, e.g. [[1, 2], [2, 3]]";
-            return Err(self.source.error_at(byte, message));
-        }
-        Ok(assignment)
-    }
-
-    fn client(&mut self, mut section: Section<'a>) -> Read<()> {
-        let name = section.text("name")?;
-        let kinds = [
-            ("producer", ClientKind::Producer),
-            ("consumer", ClientKind::Consumer),
-            ("admin", ClientKind::Admin),
-            ("raw", ClientKind::Raw),
-        ];
-        let kind = section.word("kind", &kinds)?;
-        let config = section.config("config")?;
-        let program = section.optional("program", Section::text)?;
-        let taken = self.clients.iter().any(|(client, _)| client.name == name.value);
-        if taken || name.value == ADMIN || name.value.is_empty() {
-            let message = format!("each client needs a name of its own, and `{ADMIN}` is the one that creates topics");
-            return Err(self.source.error_at(name.byte, message));
-        }
-        if config.contains_key("bootstrap.servers") {
-            return Err(section.error("`bootstrap.servers` is given by the place where the experiment runs"));
-        }
-        if let Some(text) = program {
-            self.programs.push((self.clients.len(), text));
-        }
-        self.clients.push((Client { name: name.value.to_string(), kind, config }, section.byte));
-        section.finish()
-    }
-
-    fn programs(&self, names: &Names<'_>) -> Read<Vec<program::Program>> {
-        let read = |(client, text): &(usize, At<&'a str>)| {
-            let client = self.clients.get(*client).map(|(client, _)| (client.name.as_str(), client.kind));
-            let (client, kind) = client.unwrap_or(("", ClientKind::Producer));
-            let trimmed = text.value.trim_end();
-            program::parse(client, kind, trimmed, names).map_err(|error| self.source.inside(*text, &error))
-        };
-        self.programs.iter().map(read).collect()
-    }
-
-    /// All facts, and the names of those that are not judged for the chosen knob values.
-    fn facts(&self, root: &mut Section<'a>, names: &Names<'_>) -> Read<(Vec<Fact>, Vec<String>)> {
-        let (mut facts, mut unjudged) = (Vec::<Fact>::new(), Vec::new());
-        for mut section in root.sections("fact", "[[fact]]")? {
-            // `only` also declares knob values. Otherwise a fact that exists only for other values than the defaults
-            // would never be judged.
-            let mut condition = Condition::new();
-            for key in [ONLY_KEY, "knobs"] {
-                if let Some(node) = section.value(key) {
-                    condition.extend(self.knobs.condition(self.source, key, node)?);
-                }
-            }
-            let byte = section.byte;
-            let fact = self.fact(section, names)?;
-            if facts.iter().any(|other| other.name == fact.name) {
-                return Err(self.source.error_at(byte, format!("there is a fact `{}` already", fact.name)));
-            }
-            if !self.knobs.judges(&condition, self.choices) {
-                unjudged.push(fact.name.clone());
-            }
-            facts.push(fact);
-        }
-        Ok((facts, unjudged))
-    }
-
-    fn fact(&self, mut section: Section<'a>, names: &Names<'_>) -> Read<Fact> {
-        let name = section.text("name")?.value.to_string();
-        let text = section.localized("text")?;
-        let is = section.text("is")?;
-        let expr = expression::parse(is.value, names).map_err(|error| self.source.inside(is, &error))?;
-        let kinds = [("structural", FactKind::Structural), ("timing", FactKind::Timing)];
-        let kind = section.word("kind", &kinds)?;
-        let expected = self.expected(&mut section)?;
-        let recorded = section.text("source")?;
-        let book = section.optional("book", |section, key| self.book(section.section(key, "`book`")?))?;
-        section.finish()?;
-        Ok(Fact { name, text, is: expr, kind, expected, source: self.recorded(recorded)?, book })
-    }
-
-    fn expected(&self, section: &mut Section<'a>) -> Read<Expected> {
-        let Some(value) = section.value("expected") else {
-            return Err(section.error("a fact needs `expected`: a value, or a range { min = …, max = … }"));
-        };
-        let DeValue::Table(table) = value.get_ref() else { return Ok(Expected::Value(literal(self.source, value)?)) };
-        let mut range = Section::new(self.source, "a range", table, value.span().start);
-        let mut end = |key| range.optional(key, |range, key| Ok(range.int(key, None)?.value));
-        let (min, max) = (end("min")?, end("max")?);
-        range.finish()?;
-        Ok(Expected::Range { min, max })
-    }
-
-    fn book(&self, mut section: Section<'a>) -> Read<Book> {
-        let Some(value) = section.value("value") else { return Err(section.error("`book` needs a `value`")) };
-        let value = literal(self.source, value)?;
-        let recorded = section.text("source")?;
-        section.finish()?;
-        Ok(Book { value, source: self.recorded(recorded)? })
-    }
-
-    /// `tests/oracle/facts/acks0.json#/stable/sent`.
-    fn recorded(&self, text: At<&str>) -> Read<Recorded> {
-        match text.value.split_once('#') {
-            Some((file, pointer)) if pointer.starts_with('/') => {
-                Ok(Recorded { file: file.to_string(), pointer: pointer.to_string() })
-            }
-            _ => {
-                let message =
-                    "`source` must be a file and a pointer into it, e.g. tests/oracle/facts/acks0.json#/stable/sent";
-                Err(self.source.error_at(text.byte, message))
+    /// The checks that need the whole experiment.
+    fn check_programs(&self, experiment: &Experiment, texts: &[At<&str>]) {
+        let programs = || experiment.programs.iter().zip(texts);
+        for (program, text) in programs() {
+            for error in references::check(experiment, program) {
+                self.source.report(self.source.inside(*text, &error));
             }
         }
+        let mut bytes = 0;
+        self.source.recover(programs().try_for_each(|(program, text)| {
+            limits::add_data(experiment, program, &mut bytes).map_err(|error| self.source.inside(*text, &error))
+        }));
     }
 
-    fn focus(&self, root: &mut Section<'a>, names: &Names<'_>, topics: &[(Topic, usize)]) -> Read<Focus> {
+    fn focus(&self, root: &mut Section<'a>, names: &Names<'_>, topics: &[Topic]) -> Focus {
         let mut focus = Focus { apis: DEFAULT_APIS.map(str::to_string).into(), ..Focus::default() };
-        let Some(mut section) = root.optional("focus", |root, key| root.section(key, "[focus]"))? else {
-            return Ok(focus);
-        };
-        for at in section.optional("nodes", Section::ints)?.unwrap_or_default() {
-            let known = names.nodes.iter().find(|node| i64::from(**node) == at.value);
-            focus
-                .nodes
-                .push(*known.ok_or_else(|| self.source.error_at(at.byte, format!("there is no node {}", at.value)))?);
-        }
-        focus.topics =
-            section.names("topics", topics.iter().map(|(topic, _)| topic.name.as_str()))?.unwrap_or_default();
-        focus.apis = section.names("apis", api::all().iter().map(|api| api.name))?.unwrap_or(focus.apis);
-        section.finish()?;
-        Ok(focus)
-    }
-
-    fn opening(&self, root: &mut Section<'a>, facts: &[Fact]) -> Read<Opening> {
-        let Some(mut section) = root.optional("opening", |root, key| root.section(key, "[opening]"))? else {
-            let question = Text { en: String::new(), zh: String::new() };
-            return Ok(Opening { at: Duration::ZERO, question, asks: Vec::new() });
-        };
-        let at = section.duration("at", None)?.value;
-        let question = section.localized("question")?;
-        let mut asks = Vec::new();
-        for mut ask in section.sections("ask", "[[opening.ask]]")? {
-            let fact = ask.text("fact")?;
-            if !facts.iter().any(|known| known.name == fact.value) {
-                let near = did_you_mean(fact.value, facts.iter().map(|fact| fact.name.as_str()));
-                let message = format!("there is no fact `{}`{near}", fact.value);
-                return Err(self.source.error_at(fact.byte, message));
-            }
-            asks.push(Ask { label: ask.localized("label")?, fact: fact.value.to_string() });
-            ask.finish()?;
-        }
-        section.finish()?;
-        Ok(Opening { at, question, asks })
-    }
-
-    /// A rack, unless the file says otherwise.
-    fn links(&self, root: &mut Section<'a>) -> Read<Links> {
-        let usual = LinkSpec::default();
-        if !root.has("links") {
-            root.value("links");
-            let LinkSpec { delay, jitter, bytes_per_second, .. } = usual;
-            return Ok(Links { delay, jitter, bytes_per_second });
-        }
-        let mut section = root.section("links", "[links]")?;
-        let links = Links {
-            delay: section.duration("delay", Some(usual.delay))?.value,
-            jitter: section.duration("jitter", Some(usual.jitter))?.value,
-            bytes_per_second: section.int("bytes_per_second", Some(usual.bytes_per_second))?.value,
-        };
-        section.finish()?;
-        Ok(links)
-    }
-
-    /// Every run mode is either in `places` or left out with a reason.
-    fn places(&self, root: &mut Section<'a>) -> Read<(Vec<RunMode>, Vec<LeftOut>)> {
-        let places = root.optional("places", |root, key| root.words(key, &PLACES))?;
-        let mut left_out = Vec::new();
-        for mut section in root.sections("left_out", "[[left_out]]")? {
-            left_out.push(LeftOut { place: section.word("place", &PLACES)?, reason: section.localized("reason")? });
-            section.finish()?;
-        }
-        let is_left_out = |place: &RunMode| left_out.iter().any(|left| left.place == *place);
-        let places = places.unwrap_or_else(|| RunMode::ALL.into_iter().filter(|place| !is_left_out(place)).collect());
-        for (name, place) in PLACES {
-            let reasons = left_out.iter().filter(|left| left.place == place).count();
-            if usize::from(places.contains(&place)) + reasons != 1 {
-                let message = format!("`{name}` must stand either in `places` or, with its reason, in [[left_out]]");
-                return Err(root.error(message));
+        let Some(mut section) = root.given("focus", |root, key| root.section(key, "[focus]")) else { return focus };
+        for at in section.given("nodes", Section::ints).unwrap_or_default() {
+            match names.nodes.iter().find(|node| i64::from(**node) == at.value) {
+                Some(node) => focus.nodes.push(*node),
+                None => self.source.report_at(at.byte, format!("there is no node {}", at.value)),
             }
         }
-        Ok((places, left_out))
+        let topics = section.names("topics", topics.iter().map(|topic| topic.name.as_str()));
+        focus.topics = self.source.recover(topics).flatten().unwrap_or_default();
+        let apis = section.names("apis", api::all().iter().map(|api| api.name));
+        focus.apis = self.source.recover(apis).flatten().unwrap_or(focus.apis);
+        section.finish();
+        focus
     }
+
+    fn opening(&self, root: &mut Section<'a>, facts: &[Fact]) -> Opening {
+        let mut opening = Opening { at: Duration::ZERO, question: both(""), asks: Vec::new() };
+        let Some(mut section) = root.given("opening", |root, key| root.section(key, "[opening]")) else {
+            return opening;
+        };
+        opening.at = section.given("at", |section, key| section.duration(key, None)).map_or(opening.at, |at| at.value);
+        opening.question = section.given("question", Section::localized).unwrap_or(opening.question);
+        let asks = section.sections("ask", "[[opening.ask]]").into_iter();
+        opening.asks = asks.filter_map(|ask| self.source.recover(self.ask(ask, facts))).collect();
+        section.finish();
+        opening
+    }
+
+    fn ask(&self, mut section: Section<'a>, facts: &[Fact]) -> Read<Ask> {
+        let At { value: name, byte } = section.text("fact")?;
+        let Some(fact) = facts.iter().find(|fact| fact.name == name) else {
+            let near = did_you_mean(name, facts.iter().map(|fact| fact.name.as_str()));
+            return Err(self.source.error_at(byte, format!("there is no fact `{name}`{near}")));
+        };
+        let label = section.given("label", Section::localized).unwrap_or_else(|| fact.text.clone());
+        section.finish();
+        Ok(Ask { label, fact: name.to_string() })
+    }
+
+    /// The run modes of the experiment, and the reason for each other one.
+    fn run_modes(&self, root: &mut Section<'a>, disables_rules: bool) -> (Vec<RunMode>, Vec<LeftOut>) {
+        let listed = root.given("places", |root, key| root.words(key, &RUN_MODES));
+        let mut left_out: Vec<LeftOut> = Vec::new();
+        for mut section in root.sections("left_out", "[[left_out]]") {
+            let mode = section.checked("place", |section, key| section.word(key, &RUN_MODES));
+            if let Some((place, reason)) = mode.zip(section.checked("reason", Section::localized)) {
+                if listed.iter().flatten().chain(left_out.iter().map(|left| &left.place)).any(|other| *other == place) {
+                    let message = format!("`{}` is already in `places` or in another [[left_out]]", place.name());
+                    self.source.report_at(section.byte_of("place"), message);
+                }
+                left_out.push(LeftOut { place, reason });
+            }
+            section.finish();
+        }
+        let is_possible = |mode: &RunMode| !disables_rules || matches!(mode, RunMode::Page | RunMode::Run);
+        if !listed.iter().flatten().all(is_possible) {
+            let message = "`rules_off` works only in the run modes `page` and `run`: real nodes keep every rule";
+            self.source.report_at(root.byte_of("places"), message);
+        }
+        let others: Vec<RunMode> =
+            RunMode::ALL.into_iter().filter(|mode| left_out.iter().all(|left| left.place != *mode)).collect();
+        let modes = listed.unwrap_or_else(|| others.iter().copied().filter(is_possible).collect());
+        for place in others.into_iter().filter(|mode| !modes.contains(mode)) {
+            let (en, zh) = match is_possible(&place) {
+                true => ("it is not listed in `places`", "未在 `places` 中列出"),
+                false => ("only the simulator can disable protocol rules", "只有模拟器能关闭协议规则"),
+            };
+            left_out.push(LeftOut { place, reason: Text { en: en.to_string(), zh: zh.to_string() } });
+        }
+        (modes, left_out)
+    }
+}
+
+/// The network of one rack, unless the file says otherwise.
+fn links(root: &mut Section<'_>) -> Links {
+    let LinkSpec { delay, jitter, bytes_per_second, .. } = LinkSpec::default();
+    let mut links = Links { delay, jitter, bytes_per_second };
+    let Some(mut section) = root.given("links", |root, key| root.section(key, "[links]")) else { return links };
+    let mut duration = |key| section.given(key, |section, key| section.duration(key, None)).map(|at| at.value);
+    links.delay = duration("delay").unwrap_or(delay);
+    links.jitter = duration("jitter").unwrap_or(jitter);
+    let bandwidth = section.given("bytes_per_second", |section, key| section.int(key, None));
+    links.bytes_per_second = bandwidth.map_or(bytes_per_second, |at| at.value);
+    section.finish();
+    links
 }

@@ -1,13 +1,13 @@
-//! A TOML table that is read key by key: what is asked for is known, and what is left over is an error that names the
-//! nearest known key.
+//! A TOML table that is read key by key. A key that nothing reads is an error that names the nearest valid key.
 
 use std::collections::BTreeMap;
 
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
+use super::source::{At, FileError, Read, Source};
 use crate::experiment::expression::Value;
-use crate::experiment::syntax::{self, SyntaxError, did_you_mean};
+use crate::experiment::syntax::{self, DURATION, did_you_mean, excerpt};
 use crate::experiment::{Party, Text};
 use crate::node::Duration;
 
@@ -17,68 +17,11 @@ pub const ONLY_KEY: &str = "only";
 /// A TOML value with its position in the file.
 pub type Node<'a> = Spanned<DeValue<'a>>;
 
-/// What is wrong in a file, and where. Lines and columns count from 1.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct FileError {
-    pub file: String,
-    pub line: u32,
-    pub column: u32,
-    pub message: String,
-}
+/// Kafka settings, each with the position of its key.
+pub type Config = BTreeMap<String, At<String>>;
 
-impl std::fmt::Display for FileError {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let FileError { file, line, column, message } = self;
-        write!(f, "{file}:{line}:{column}: {message}")
-    }
-}
-
-impl std::error::Error for FileError {}
-
-/// The file's name and text, which errors point into.
-#[derive(Debug, Clone, Copy)]
-pub struct Source<'a> {
-    pub file: &'a str,
-    pub text: &'a str,
-}
-
-impl Source<'_> {
-    pub fn error_at(&self, byte: usize, message: impl Into<String>) -> FileError {
-        let (line, column) = line_and_column(self.text, byte);
-        FileError { file: self.file.to_string(), line, column, message: message.into() }
-    }
-
-    /// Where in the file an error inside a quoted text is. A text in three quotes begins on the line below them.
-    pub fn inside(&self, text: At<&str>, error: &SyntaxError) -> FileError {
-        let mut found = self.error_at(text.byte, error.message.clone());
-        let after = self.text.get(text.byte..).unwrap_or("");
-        let quotes = if after.starts_with("\"\"\"") || after.starts_with("'''") { 3 } else { 1 };
-        let begins_below = quotes == 3 && after[3..].starts_with('\n');
-        let below = error.line - 1 + u32::from(begins_below);
-        found.column = if below > 0 { error.column } else { found.column + quotes + error.column - 1 };
-        found.line += below;
-        found
-    }
-}
-
-/// Both count from 1.
-pub fn line_and_column(text: &str, byte: usize) -> (u32, u32) {
-    let before = text.get(..byte).unwrap_or(text);
-    let line = before.matches('\n').count() as u32 + 1;
-    (line, before.rsplit('\n').next().unwrap_or("").chars().count() as u32 + 1)
-}
-
-/// A value with the place where it stands.
-#[derive(Debug, Clone, Copy)]
-pub struct At<T> {
-    pub value: T,
-    pub byte: usize,
-}
-
-impl At<String> {
-    pub fn as_deref(&self) -> At<&str> {
-        At { value: &self.value, byte: self.byte }
-    }
+pub fn without_positions(config: &Config) -> BTreeMap<String, String> {
+    config.iter().map(|(key, value)| (key.clone(), value.value.clone())).collect()
 }
 
 pub struct Section<'a> {
@@ -88,15 +31,23 @@ pub struct Section<'a> {
     table: &'a DeTable<'a>,
     pub byte: usize,
     known: Vec<&'static str>,
+    /// The positions of the keys that were reported as misspellings of a required key.
+    misspelt: Vec<usize>,
     /// Whether it is in a list, where it may have `only`.
     is_element: bool,
 }
 
-pub type Read<T> = Result<T, FileError>;
-
 impl<'a> Section<'a> {
     pub fn new(source: Source<'a>, name: &str, table: &'a DeTable<'a>, byte: usize) -> Section<'a> {
-        Section { source, name: name.to_string(), table, byte, known: Vec::new(), is_element: false }
+        Section {
+            source,
+            name: name.to_string(),
+            table,
+            byte,
+            known: Vec::new(),
+            misspelt: Vec::new(),
+            is_element: false,
+        }
     }
 
     pub fn root(source: Source<'a>, table: &'a DeTable<'a>) -> Section<'a> {
@@ -121,15 +72,37 @@ impl<'a> Section<'a> {
         self.known.extend(keys);
     }
 
-    /// Every key that nobody asked for is one too many.
-    pub fn finish(self) -> Read<()> {
+    /// Reports every key that was not read.
+    pub fn finish(self) {
         let valid = || self.known.iter().copied().chain(self.is_element.then_some(ONLY_KEY));
-        let unknown = self.table.keys().find(|key| !valid().any(|known| known == key.get_ref()));
-        let Some(key) = unknown else { return Ok(()) };
-        let near = did_you_mean(key.get_ref(), valid());
-        let known = if near.is_empty() { format!(": it has {}", self.known.join(", ")) } else { near };
-        let message = format!("{} has no key `{}`{known}", self.name, key.get_ref());
-        Err(self.source.error_at(key.span().start, message))
+        let unknown = self.table.keys().filter(|key| !valid().any(|known| known == key.get_ref()));
+        for key in unknown.filter(|key| !self.misspelt.contains(&key.span().start)) {
+            let near = did_you_mean(key.get_ref(), valid());
+            let known = if near.is_empty() { format!(": its keys are {}", self.known.join(", ")) } else { near };
+            let message = format!("{} has no key `{}`{known}", self.name, excerpt(key.get_ref()));
+            self.source.report_at(key.span().start, message);
+        }
+    }
+
+    /// What `read` makes of `key`. If that is an error, it is reported and reading continues.
+    pub fn checked<T>(
+        &mut self,
+        key: &'static str,
+        read: impl FnOnce(&mut Self, &'static str) -> Read<T>,
+    ) -> Option<T> {
+        let result = read(self, key);
+        self.source.recover(result)
+    }
+
+    /// As [`Section::checked`], for a key that may be absent.
+    pub fn given<T>(&mut self, key: &'static str, read: impl FnOnce(&mut Self, &'static str) -> Read<T>) -> Option<T> {
+        self.value(key)?;
+        self.checked(key, read)
+    }
+
+    /// The position of a key's value, or of this table if it lacks the key.
+    pub fn byte_of(&self, key: &str) -> usize {
+        self.table.get(key).map_or(self.byte, |value| value.span().start)
     }
 
     pub fn error(&self, message: impl Into<String>) -> FileError {
@@ -167,6 +140,7 @@ impl<'a> Section<'a> {
         });
         Err(match misspelt {
             Some(found) => {
+                self.misspelt.push(found.span().start);
                 let message = format!("{} has no key `{}` (did you mean `{key}`?)", self.name, found.get_ref());
                 self.source.error_at(found.span().start, message)
             }
@@ -179,10 +153,10 @@ impl<'a> Section<'a> {
     }
 
     pub fn text(&mut self, key: &'static str) -> Read<At<&'a str>> {
-        let value = self.needed(key, "a text")?;
+        let value = self.needed(key, "a string")?;
         match value.get_ref() {
             DeValue::String(text) => Ok(At { value: text.as_ref(), byte: value.span().start }),
-            _ => Err(self.wrong(key, value, "a text")),
+            _ => Err(self.wrong(key, value, "a string")),
         }
     }
 
@@ -202,14 +176,14 @@ impl<'a> Section<'a> {
 
     /// A node by its id or a client by its name.
     pub fn party(&mut self, key: &'static str) -> Read<At<Party>> {
-        let what = "a node's id or a client's name";
+        let what = "a node id or a client name";
         let value = self.needed(key, what)?;
         party_of(value).ok_or_else(|| self.wrong(key, value, what))
     }
 
     /// Several of them, and where their list begins.
     pub fn parties(&mut self, key: &'static str) -> Read<(Vec<At<Party>>, usize)> {
-        let what = "a list of nodes' ids and clients' names";
+        let what = "a list of node ids and client names";
         let value = self.needed(key, what)?;
         let parties = value.get_ref().as_array().and_then(|array| array.iter().map(party_of).collect());
         parties.map(|parties| (parties, value.span().start)).ok_or_else(|| self.wrong(key, value, what))
@@ -251,11 +225,11 @@ impl<'a> Section<'a> {
     }
 
     fn texts(&mut self, key: &'static str) -> Read<Vec<At<&'a str>>> {
-        let value = self.needed(key, "a list of texts")?;
-        let DeValue::Array(array) = value.get_ref() else { return Err(self.wrong(key, value, "a list of texts")) };
+        let value = self.needed(key, "a list of strings")?;
+        let DeValue::Array(array) = value.get_ref() else { return Err(self.wrong(key, value, "a list of strings")) };
         let text = |item: &'a Node<'a>| match item.get_ref() {
             DeValue::String(text) => Ok(At { value: text.as_ref(), byte: item.span().start }),
-            _ => Err(self.wrong(key, item, "a list of texts")),
+            _ => Err(self.wrong(key, item, "a list of strings")),
         };
         array.iter().map(text).collect()
     }
@@ -286,18 +260,22 @@ impl<'a> Section<'a> {
 
     /// `"20 ms"`, `"6.5 s"`.
     pub fn duration(&mut self, key: &'static str, default: Option<Duration>) -> Read<At<Duration>> {
-        if let (false, Some(value)) = (self.has(key), default) {
-            self.known.push(key);
+        if let (None, Some(value)) = (self.value(key), default) {
             return Ok(At { value, byte: self.byte });
         }
-        let what = "a duration, e.g. \"20 ms\" or \"6.5 s\"";
-        let value = self.needed(key, what)?;
-        let duration = match value.get_ref() {
-            DeValue::String(text) => syntax::duration(text),
-            _ => None,
-        };
+        let what = format!("a string with {DURATION}");
+        let value = self.needed(key, &what)?;
+        let duration = value.get_ref().as_str().and_then(syntax::duration);
         let byte = value.span().start;
-        duration.map(|value| At { value, byte }).ok_or_else(|| self.wrong(key, value, what))
+        duration.map(|value| At { value, byte }).ok_or_else(|| self.wrong(key, value, &what))
+    }
+
+    /// A number of milliseconds or a duration; zero if absent.
+    pub fn milliseconds(&mut self, key: &'static str) -> Read<At<Duration>> {
+        if self.is_text(key) {
+            return self.duration(key, None);
+        }
+        self.int::<u64>(key, Some(0)).map(|ms| At { value: Duration(ms.value.saturating_mul(1000)), byte: ms.byte })
     }
 
     pub fn section(&mut self, key: &'static str, name: &str) -> Read<Section<'a>> {
@@ -310,15 +288,15 @@ impl<'a> Section<'a> {
         value.get_ref().as_table().ok_or_else(|| self.wrong(key, value, "a table"))
     }
 
-    /// `[[key]]`, none of them being fine.
-    pub fn sections(&mut self, key: &'static str, name: &str) -> Read<Vec<Section<'a>>> {
-        let Some(value) = self.value(key) else { return Ok(Vec::new()) };
-        let DeValue::Array(array) = value.get_ref() else { return Err(self.wrong(key, value, "a list of tables")) };
-        let table = |item: &'a Node<'a>| match item.get_ref() {
-            DeValue::Table(_) => Section::element(self.source, name, item),
-            _ => Err(self.wrong(key, item, "a list of tables")),
+    /// Every `[[key]]`; there may be none.
+    pub fn sections(&mut self, key: &'static str, name: &str) -> Vec<Section<'a>> {
+        let Some(value) = self.value(key) else { return Vec::new() };
+        let DeValue::Array(array) = value.get_ref() else {
+            self.source.report(self.wrong(key, value, &format!("a list of tables: write {name}")));
+            // So that its names are still declared.
+            return Section::element(self.source, name, value).into_iter().collect();
         };
-        array.iter().map(table).collect()
+        array.iter().filter_map(|item| self.source.recover(Section::element(self.source, name, item))).collect()
     }
 
     /// `{ en = …, zh = … }`.
@@ -335,7 +313,10 @@ impl<'a> Section<'a> {
         if self.is_text(key) {
             return self.text(key).map(|text| [text; 2]);
         }
-        self.section(key, &format!("`{key}`"))?.into_translations()
+        let what = "a string, or { en = \"…\", zh = \"…\" }";
+        let value = self.needed(key, what)?;
+        let section = Section::of(self.source, &format!("`{key}`"), value);
+        section.map_err(|_| self.wrong(key, value, what))?.into_translations()
     }
 
     fn into_translations(mut self) -> Read<[At<&'a str>; 2]> {
@@ -344,28 +325,44 @@ impl<'a> Section<'a> {
             Some(zh) => self.optional("en", Section::text)?.unwrap_or(zh),
             None => self.text("en")?,
         };
-        self.finish()?;
+        self.finish();
         Ok([en, zh.unwrap_or(en)])
     }
 
-    /// Kafka's own keys: any name, a text, number or truth each.
-    pub fn config(&mut self, key: &'static str) -> Read<BTreeMap<String, String>> {
-        let Some(value) = self.value(key) else { return Ok(BTreeMap::new()) };
-        let DeValue::Table(table) = value.get_ref() else { return Err(self.wrong(key, value, "a table")) };
-        let mut config = BTreeMap::new();
-        for (name, value) in table {
-            let text = match (scalar_text(value), value.get_ref()) {
-                (Some(text), _) => text,
-                (_, DeValue::Integer(_)) => return Err(self.wrong(name.get_ref(), value, "a number of 64 bits")),
-                (_, DeValue::Table(_)) => {
-                    let message = format!("write \"{}.…\" in quotes: Kafka's keys contain dots", name.get_ref());
-                    return Err(self.source.error_at(name.span().start, message));
-                }
-                _ => return Err(self.wrong(name.get_ref(), value, "a text, a whole number, true or false")),
-            };
-            config.insert(name.get_ref().to_string(), text);
+    /// Kafka settings. `linger.ms = 0`, which TOML reads as nested tables, is the same as `"linger.ms" = 0`.
+    pub fn config(&mut self, key: &'static str) -> Config {
+        let mut config = Config::new();
+        if let Some(table) = self.given(key, Section::table) {
+            self.add_settings("", table, &mut config);
         }
-        Ok(config)
+        config
+    }
+
+    fn add_settings(&self, prefix: &str, table: &DeTable<'a>, config: &mut Config) {
+        for (part, value) in table {
+            let name = format!("{prefix}{}", part.get_ref());
+            // Keys that share their first part share its position, so only the last part's position is their own.
+            let byte = part.span().start;
+            let written_at =
+                byte.checked_sub(prefix.len()).filter(|at| self.source.text.get(*at..byte) == Some(prefix));
+            let byte = written_at.unwrap_or(byte);
+            let text = match value.get_ref() {
+                DeValue::Table(inner) if !inner.is_empty() => {
+                    self.add_settings(&format!("{name}."), inner, config);
+                    continue;
+                }
+                DeValue::Float(float) => Some(float.as_str().to_string()),
+                DeValue::Array(items) if !items.is_empty() => {
+                    items.iter().map(scalar_text).collect::<Option<Vec<_>>>().map(|items| items.join(","))
+                }
+                _ => scalar_text(value),
+            };
+            match text {
+                Some(_) if config.contains_key(&name) => self.source.report_at(byte, format!("`{name}` is set twice")),
+                Some(value) => drop(config.insert(name, At { value, byte })),
+                None => self.source.report(self.wrong(&name, value, "a string, a 64-bit number, true or false")),
+            }
+        }
     }
 }
 
@@ -393,7 +390,7 @@ pub fn scalar_text(node: &Node<'_>) -> Option<String> {
 /// A value that an expression can be compared with.
 pub fn literal(source: Source<'_>, node: &Node<'_>) -> Read<Value> {
     let wrong = || {
-        let wanted = "expected a whole number, true, false, a text, or a list of numbers or of texts";
+        let wanted = "expected a whole number, true, false, a string, or a list of numbers or of strings";
         source.error_at(node.span().start, wanted)
     };
     match node.get_ref() {
@@ -408,7 +405,7 @@ pub fn literal(source: Source<'_>, node: &Node<'_>) -> Read<Value> {
     }
 }
 
-fn int_of(value: &Node<'_>) -> Option<i64> {
+pub fn int_of(value: &Node<'_>) -> Option<i64> {
     match value.get_ref() {
         DeValue::Integer(int) => i64::from_str_radix(int.as_str(), int.radix()).ok(),
         _ => None,
@@ -420,7 +417,7 @@ fn one_of<T: Copy>(source: Source<'_>, word: &str, byte: usize, words: &[(&str, 
     found.map(|(_, value)| *value).ok_or_else(|| {
         let near = did_you_mean(word, words.iter().map(|(spelt, _)| *spelt));
         let all: Vec<&str> = words.iter().map(|(spelt, _)| *spelt).collect();
-        let right = if near.is_empty() { format!(": there are {}", all.join(", ")) } else { near };
-        source.error_at(byte, format!("there is no `{word}` here{right}"))
+        let right = if near.is_empty() { format!(": expected one of {}", all.join(", ")) } else { near };
+        source.error_at(byte, format!("invalid value `{}`{right}", excerpt(word)))
     })
 }

@@ -5,7 +5,8 @@ use toml::Spanned;
 use toml::de::{DeArray, DeTable, DeValue};
 
 use super::knobs::{Choices, ELSE_KEY, Knobs, SWITCH_KEY, check_value, matches};
-use super::section::{Node, ONLY_KEY, Read, Source};
+use super::section::{Node, ONLY_KEY};
+use super::source::{Read, Source};
 
 /// Far more than a file needs, and far less than the stack holds. The TOML parser allows thousands of levels.
 const DEPTH_MAX: u32 = 32;

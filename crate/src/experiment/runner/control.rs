@@ -22,8 +22,8 @@ impl Programs {
         let Some(running) = self.clients.get_mut(client) else { return State::Ended };
         let enters = match head {
             StatementKind::ForEachRecord { .. } => !running.records.is_empty(),
-            StatementKind::RepeatUntil { condition, .. } => !condition.holds(&self.measures),
-            StatementKind::If { condition, .. } => condition.holds(&self.measures),
+            StatementKind::RepeatUntil { condition, .. } => !self.tally.holds(condition, &self.measures),
+            StatementKind::If { condition, .. } => self.tally.holds(condition, &self.measures),
             // Only an exception enters it.
             StatementKind::Catch { .. } => false,
             _ => true,
@@ -48,7 +48,9 @@ impl Programs {
         let Some(iteration) = running.turns.last_mut() else { return State::Ready };
         let (repeats, pause) = match program.steps.get(head).map(|step| &step.what) {
             Some(StatementKind::Repeat { times, every, .. }) => (*iteration + 1 < *times, *every),
-            Some(StatementKind::RepeatUntil { condition, every, .. }) => (!condition.holds(&self.measures), *every),
+            Some(StatementKind::RepeatUntil { condition, every, .. }) => {
+                (!self.tally.holds(condition, &self.measures), *every)
+            }
             Some(StatementKind::ForEachRecord { .. }) => {
                 (*iteration + 1 < running.records.len() as u64, Duration::ZERO)
             }

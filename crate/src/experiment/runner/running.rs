@@ -381,6 +381,7 @@ impl Programs {
         let sent_to = Arc::make_mut(&mut self.sent_as).entry(topic.clone()).or_default();
         sent_to.entry(value.clone()).or_insert(id);
         let name = self.experiment.clients.get(self.producer_of(client)).map_or("", |client| &client.name);
+        self.tally.sent(name, id);
         self.measures.sends.push(Sent {
             client: name.into(),
             topic,

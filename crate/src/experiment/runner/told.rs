@@ -42,6 +42,7 @@ impl Programs {
         if let Some(sent) = self.measures.sends.get_mut(sent.id) {
             sent.threw = on == On::Throw;
             sent.outcome = Some(Outcome { at, result });
+            self.tally.completed(sent);
         }
         self.act(client, sent.step, sent.turn, on, &words);
     }

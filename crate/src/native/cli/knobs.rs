@@ -7,7 +7,7 @@ use crate::native::experiment;
 
 #[derive(Debug, clap::Args)]
 pub struct Knobs {
-    /// Sets one of the experiment's knobs (see `steplog list`), e.g. `acks=all`. Can be repeated.
+    /// Set one of the experiment's knobs (see `steplog list`), e.g. `acks=all`. Can be repeated.
     #[arg(long = "knob", value_name = "NAME=VALUE", value_parser = parse_choice)]
     choices: Vec<(String, String)>,
 }
@@ -20,7 +20,7 @@ fn parse_choice(text: &str) -> Result<(String, String), String> {
 impl Knobs {
     /// The chosen variant of the experiment with this name or path.
     pub fn variant_of(&self, name: &str) -> Result<Variant, String> {
-        let lesson = experiment::find_lesson(name).map_err(|error| error.to_string())?;
+        let lesson = experiment::load(name)?;
         let mut choices = BTreeMap::new();
         for (knob, value) in &self.choices {
             if choices.insert(knob.clone(), value.clone()).is_some() {

@@ -1,41 +1,77 @@
-//! `steplog run`: an experiment and its facts, in one of three places.
+//! `steplog run`: runs an experiment in one of three run modes, and checks its facts.
 
 use std::sync::Arc;
 
 use super::knobs::Knobs;
-use super::{Outcome, print, report};
+use super::report::{self, Ending, Run};
+use super::{Outcome, print};
 use crate::experiment::syntax::duration;
-use crate::experiment::{FaultKind, Lab, Measures, Ran, Report, RunMode, Variant};
+use crate::experiment::{Lab, Measures, Ran, Report, RunMode, Unfinished, Variant};
 use crate::native::place::{self, Hooks, PlaceError};
 use crate::node::Duration;
 use crate::sim::NoTrace;
 
+const AFTER_HELP: &str = "\
+Examples:
+  steplog run acks-0                            in the simulator
+  steplog run my.toml --real                    with broker processes on this machine
+  steplog run hello --bootstrap localhost:9092  against a Kafka cluster
+
+Exit status:
+  0  every structural fact holds
+  1  a fact does not hold, or a program failed or reached the time limit
+  2  the command line or the file is invalid
+  3  the run mode cannot run this experiment
+
+The file format is described in docs/experiments.md.";
+
 /// Run an experiment and check its facts.
 #[derive(Debug, clap::Args)]
+#[command(after_help = AFTER_HELP)]
 pub struct Arguments {
-    /// An experiment's name (see `steplog list`), or a path to an experiment.toml.
+    /// A built-in experiment (see `steplog list`), or the path of an experiment file.
     pub name: String,
     #[command(flatten)]
     pub knobs: Knobs,
-    /// Replaces the experiment's seed.
+    /// Use this random seed instead of the experiment's.
     #[arg(long)]
     pub seed: Option<u64>,
-    /// Stop at this instant of cluster time, e.g. `3.2s` or `900ms`. Before the end nothing is judged.
-    #[arg(long, value_name = "T", value_parser = parse_instant)]
+    /// Stop at this cluster time, e.g. `3.2s`. If the programs have not finished, no fact is checked.
+    #[arg(long, value_name = "DURATION", value_parser = parse_instant)]
     pub until: Option<Duration>,
-    /// Run with real processes, ports, files, clocks and signals.
+    /// Fail if the programs have not finished after this much cluster time.
+    #[arg(long, value_name = "DURATION", value_parser = parse_instant, default_value = "10min", conflicts_with = "until")]
+    pub time_limit: Duration,
+    /// Run the nodes as processes, with real sockets, files and time.
     #[arg(long, conflicts_with = "bootstrap")]
     pub real: bool,
-    /// Run against the Kafka cluster that answers there.
+    /// Run the clients against an existing Kafka cluster.
     #[arg(long, value_name = "HOST:PORT", value_parser = parse_bootstrap)]
     pub bootstrap: Option<String>,
-    /// With --bootstrap: what carries out a fault, as `EVENT=command {node}`. Events: kill, stop, cont, term, start,
-    /// power-cut, disk-lost.
+    /// With --bootstrap: the shell command that injects a fault, e.g. 'kill=docker kill kafka-{node}'. Events: kill,
+    /// stop, cont, term, start, power-cut, disk-lost.
     #[arg(long = "on", value_name = "EVENT=COMMAND", requires = "bootstrap", conflicts_with = "real")]
     pub on: Vec<String>,
-    /// Print one JSON document instead of tables.
+    /// Do not shorten long values and lists.
+    #[arg(long)]
+    pub full: bool,
+    /// Print the report as one JSON document.
     #[arg(long)]
     pub json: bool,
+}
+
+impl Arguments {
+    fn limit(&self) -> Duration {
+        self.until.unwrap_or(self.time_limit)
+    }
+
+    fn ending(&self, ended: bool) -> Ending {
+        match (ended, self.until) {
+            (true, _) => Ending::Ended,
+            (false, Some(_)) => Ending::Stopped,
+            (false, None) => Ending::TimedOut(self.time_limit),
+        }
+    }
 }
 
 pub(super) fn parse_instant(text: &str) -> Result<Duration, String> {
@@ -58,27 +94,23 @@ pub fn execute(arguments: Arguments) -> Outcome {
         Err(error) => return Outcome::Wrong(error),
     };
     let experiment = &variant.experiment;
-    let place = match (arguments.real, &arguments.bootstrap) {
+    let mode = match (arguments.real, &arguments.bootstrap) {
         (true, _) => RunMode::Real,
         (_, Some(_)) => RunMode::Bootstrap,
         _ => RunMode::Run,
     };
-    if let Some(left) = experiment.left_out.iter().find(|left| left.place == place) {
-        return Outcome::CannotDo(format!(
-            "{} does not run in place `{}`: {}",
-            experiment.name,
-            place.name(),
-            left.reason.en
-        ));
+    if let Some(left) = experiment.left_out.iter().find(|left| left.place == mode) {
+        let (name, mode, reason) = (&experiment.name, mode.name(), &left.reason.en);
+        return Outcome::CannotDo(format!("{name} does not support the run mode `{mode}`: {reason}"));
     }
-    match place {
-        RunMode::Real | RunMode::Bootstrap => run_on_real_time(&arguments, &variant, place),
-        RunMode::Page | RunMode::Run => run_virtually(&arguments, &variant),
+    match mode {
+        RunMode::Real | RunMode::Bootstrap => run_in_real_time(&arguments, &variant, mode),
+        RunMode::Page | RunMode::Run => simulate(&arguments, &variant),
     }
 }
 
 /// The simulator: the same trace as in the page.
-fn run_virtually(arguments: &Arguments, variant: &Variant) -> Outcome {
+fn simulate(arguments: &Arguments, variant: &Variant) -> Outcome {
     let mut lab = match Lab::new(Arc::new(variant.experiment.clone()), arguments.seed) {
         Ok(lab) => lab,
         Err(error) => return Outcome::Wrong(error.to_string()),
@@ -86,65 +118,57 @@ fn run_virtually(arguments: &Arguments, variant: &Variant) -> Outcome {
     if let Err(error) = lab.warm_up(&mut NoTrace) {
         return Outcome::Failed(error.to_string());
     }
-    lab.run(arguments.until, &mut NoTrace);
-    let stopped = arguments.until.is_some() && !lab.programs().ended();
-    let report = lab.report(RunMode::Run, !stopped);
-    finish(arguments.json, variant, report, lab.programs().measures(), stopped)
+    lab.run(Some(arguments.limit()), &mut NoTrace);
+    let programs = lab.programs();
+    let report = lab.report(RunMode::Run, programs.ended());
+    finish(arguments, variant, report, programs.measures(), programs.ended(), &programs.unfinished(), &[])
 }
 
-/// Our nodes as processes, or a foreign cluster.
-fn run_on_real_time(arguments: &Arguments, variant: &Variant, place: RunMode) -> Outcome {
+/// Our nodes as processes, or an existing cluster.
+fn run_in_real_time(arguments: &Arguments, variant: &Variant, mode: RunMode) -> Outcome {
     let experiment = Arc::new(variant.experiment.clone());
     let seed = arguments.seed.unwrap_or(experiment.seed);
-    let until = arguments.until;
+    let limit = Some(arguments.limit());
     let ran = match &arguments.bootstrap {
         Some(address) => match Hooks::parse(&arguments.on) {
-            Ok(hooks) => place::bootstrap(Arc::clone(&experiment), seed, until, address, hooks),
+            Ok(hooks) => place::run_on_cluster(Arc::clone(&experiment), seed, limit, address, hooks),
             Err(error) => return Outcome::Wrong(error.to_string()),
         },
         None => match std::env::current_exe() {
-            Ok(steplog) => place::real(Arc::clone(&experiment), seed, until, &steplog),
-            Err(error) => return Outcome::Failed(format!("cannot find this program's own file: {error}")),
+            Ok(steplog) => place::run_processes(Arc::clone(&experiment), seed, limit, &steplog),
+            Err(error) => return Outcome::Failed(format!("cannot find the steplog executable: {error}")),
         },
     };
     match ran {
-        Ok(ran) => {
-            let head = Ran { seed, place, trace_hash: 0, elapsed: ran.elapsed, judged: ran.ended || until.is_none() };
+        Ok((ran, unfinished)) => {
+            let head = Ran { seed, place: mode, trace_hash: 0, elapsed: ran.elapsed, judged: ran.ended };
             let report = Report::of(&experiment, &ran.measures, head);
-            let outcome = finish(arguments.json, variant, report, &ran.measures, !head.judged);
-            for remark in ran.remarks {
-                eprintln!("{remark}");
-            }
-            outcome
+            finish(arguments, variant, report, &ran.measures, ran.ended, &unfinished, &ran.remarks)
         }
         Err(PlaceError::CannotDo(text)) => Outcome::CannotDo(text),
         Err(error) => Outcome::Failed(error.to_string()),
     }
 }
 
-/// Prints a report and turns it into how the command ends. `stopped`: `--until` ended the run early.
-fn finish(json: bool, variant: &Variant, report: Report, measures: &Measures, stopped: bool) -> Outcome {
-    let experiment = &variant.experiment;
-    let report = variant.report(report, measures);
-    match json {
-        true => print(&format!("{}\n", report::json(variant, &report))),
-        false => print(&report::text(variant, &report, measures, stopped)),
+/// Prints the report on stdout, and remarks, warnings and errors on stderr.
+fn finish(
+    arguments: &Arguments,
+    variant: &Variant,
+    report: Report,
+    measures: &Measures,
+    ended: bool,
+    unfinished: &[Unfinished],
+    remarks: &[String],
+) -> Outcome {
+    let run = Run::new(variant, report, measures, arguments.ending(ended), unfinished);
+    match arguments.json {
+        true => print(&format!("{}\n", report::json(&run))),
+        false => print(&report::text(&run, arguments.full)),
     }
-    for failure in &measures.failures {
-        let line = failure.line.map(|line| format!(", line {}", line + 1)).unwrap_or_default();
-        eprintln!("steplog: the program of {}{line}: {}", failure.client, failure.what);
+    let warnings = run.warnings.iter().map(|warning| format!("steplog: warning: {warning}"));
+    let errors = run.errors.iter().map(|error| format!("steplog: {error}"));
+    for lines in [remarks.to_vec(), warnings.collect(), errors.collect()] {
+        eprint!("{}", report::lines(lines, arguments.full));
     }
-    // Without a judged fact, nothing else would show that a program is stuck.
-    let is_unchecked = !stopped && report.facts.iter().all(|fact| fact.holds.is_none());
-    if (!report.ok || is_unchecked) && measures.failures.is_empty() {
-        for program in experiment.programs.iter().filter(|program| !measures.ended.contains_key(&program.client)) {
-            eprintln!("steplog: the program of {} did not finish; check what it waits for", program.client);
-        }
-    }
-    for (index, fault) in experiment.faults.iter().enumerate() {
-        if matches!(fault.what, FaultKind::Frame(_)) && !measures.fault_at.contains_key(&index) {
-            eprintln!("steplog: fault {} met no frame", index + 1);
-        }
-    }
-    if report.ok { Outcome::Success } else { Outcome::Failed(String::new()) }
+    if run.report.ok { Outcome::Success } else { Outcome::Failed(String::new()) }
 }

@@ -4,15 +4,16 @@
 //! The project's own are part of the binary, so `steplog run NAME` works anywhere.
 
 mod catalog;
+mod file;
 mod sources;
 
-use std::path::Path;
-
+use self::file::File;
 use crate::experiment::reader::{self, Catalog};
 use crate::experiment::syntax::did_you_mean;
 use crate::experiment::{Experiment, Lesson};
 
 pub use crate::experiment::reader::FileError;
+pub use crate::experiment::reader::editor::{Diagnostic, Vocabulary, vocabulary};
 
 /// [`read`] or [`read_lesson`].
 type ReadFile<T> = fn(&str, &str, &str) -> Result<T, FileError>;
@@ -25,6 +26,11 @@ pub fn read(name: &str, file: &str, text: &str) -> Result<Experiment, FileError>
 /// As [`read`], with every variant.
 pub fn read_lesson(name: &str, file: &str, text: &str) -> Result<Lesson, FileError> {
     reader::read_lesson(name, file, text, Some(Catalog { experiments: &catalog::EXPERIMENTS }))
+}
+
+/// All errors in the text of an experiment; none if it is valid.
+pub fn diagnose(text: &str) -> Vec<Diagnostic> {
+    reader::editor::diagnose(text, Some(Catalog { experiments: &catalog::EXPERIMENTS }))
 }
 
 /// The names of the experiments that are part of this binary.
@@ -62,11 +68,10 @@ impl std::fmt::Display for FindError {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
             FindError::Unknown(name) => {
-                let all = names().collect::<Vec<_>>().join(", ");
                 let near = did_you_mean(name, names());
                 write!(
                     f,
-                    "there is no experiment `{name}`{near}: there are {all}, or give the path of an experiment.toml"
+                    "there is no experiment `{name}`{near}: see `steplog list`, or give the path of an experiment.toml"
                 )
             }
             FindError::Unreadable { path, why } => write!(f, "cannot read {path}: {why}"),
@@ -87,19 +92,14 @@ pub fn find_lesson(name: &str) -> Result<Lesson, FindError> {
     find_with(name, read_lesson)
 }
 
+/// As [`find_lesson`]. The error is for a terminal: it has all errors of the file, each with its source line.
+pub(crate) fn load(name: &str) -> Result<Lesson, String> {
+    let file = File::find(name).map_err(|error| error.to_string())?;
+    let catalog = Some(Catalog { experiments: &catalog::EXPERIMENTS });
+    reader::check_lesson(&file.name, &file.path, &file.text, catalog).map_err(|errors| file.render(&errors))
+}
+
 fn find_with<T>(name: &str, read: ReadFile<T>) -> Result<T, FindError> {
-    if let Some((name, text)) = catalog::EXPERIMENTS.iter().find(|(known, _)| known == name) {
-        return read(name, &Catalog::file_of(name), text).map_err(FindError::Wrong);
-    }
-    let path = Path::new(name);
-    let file = if path.is_dir() { path.join("experiment.toml") } else { path.to_path_buf() };
-    if !name.contains(['/', '.']) && !file.exists() {
-        return Err(FindError::Unknown(name.to_string()));
-    }
-    let shown = file.display().to_string();
-    let text = std::fs::read_to_string(&file).map_err(|why| FindError::Unreadable { path: shown.clone(), why })?;
-    // An experiment is called like its folder; a file of another name like itself.
-    let stem = if file.ends_with("experiment.toml") { file.parent() } else { Some(file.as_path()) };
-    let name = stem.and_then(Path::file_stem).map_or_else(|| shown.clone(), |stem| stem.to_string_lossy().into_owned());
-    read(&name, &shown, &text).map_err(FindError::Wrong)
+    let file = File::find(name)?;
+    read(&file.name, &file.path, &file.text).map_err(FindError::Wrong)
 }

@@ -31,13 +31,13 @@ pub async fn compare_features(experiment: &Experiment, bootstrap: &str) -> Resul
         return Ok(());
     }
     let found = probe::features(bootstrap).await;
-    let found = found.map_err(|error| PlaceError::failed(&format!("{bootstrap}: its features are unknown"), error))?;
+    let found =
+        found.map_err(|error| PlaceError::failed(&format!("cannot read the features of {bootstrap}"), error))?;
     for (feature, wanted) in wanted {
         let has = found.get(feature).copied().unwrap_or(0);
         if has != *wanted {
             return Err(PlaceError::CannotDo(format!(
-                "{feature} is {wanted} in the experiment, and on the cluster it is {has}: this place cannot stand for \
-                 that cluster"
+                "the experiment needs the feature {feature}={wanted}, but on the cluster it is {has}"
             )));
         }
     }
@@ -56,15 +56,12 @@ fn compare(node: i32, key: &str, wanted: &str, found: &[ConfigEntry]) -> Result<
         Some(ConfigEntry { value: Some(value), .. }) => format!("is {value}"),
         Some(ConfigEntry { value: None, .. }) => "is not set".to_owned(),
     };
-    Err(PlaceError::CannotDo(format!(
-        "broker {node}: {key} is {wanted} in the experiment, and on the cluster it {has}: this place cannot stand for \
-         that cluster"
-    )))
+    Err(PlaceError::CannotDo(format!("the experiment needs {key}={wanted}, but on broker {node} it {has}")))
 }
 
 /// What is in force on a broker.
 async fn configs_of(node: i32, bootstrap: &str) -> Result<Vec<ConfigEntry>, PlaceError> {
-    let failed = |why: &str| PlaceError::failed(&format!("cannot ask broker {node} for its configuration"), why);
+    let failed = |why: &str| PlaceError::failed(&format!("cannot read the configuration of broker {node}"), why);
     let keys = BTreeMap::from([("bootstrap.servers".to_owned(), bootstrap.to_owned())]);
     let config = AdminConfig::parse(&keys).map_err(|error| failed(&error.to_string()))?;
     let ask = move || {
@@ -75,7 +72,7 @@ async fn configs_of(node: i32, bootstrap: &str) -> Result<Vec<ConfigEntry>, Plac
     match tokio::task::spawn_blocking(ask).await {
         Ok(Ok(Some(Reply::Configs(entries)))) => Ok(entries),
         Ok(Ok(Some(Reply::Failed(exception)))) => Err(failed(&exception.to_string())),
-        Ok(Ok(_)) => Err(failed("no answer within 10 s")),
+        Ok(Ok(_)) => Err(failed("no response within 10 s")),
         Ok(Err(error)) => Err(failed(&error.to_string())),
         Err(error) => Err(failed(&error.to_string())),
     }

@@ -6,8 +6,9 @@ use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::mpsc;
 
 use super::clients::{Answer, Clients};
+use super::progress::Progress;
 use super::{Action, Cluster, NodeEvent, PlaceError, Ran, Seen};
-use crate::experiment::{Death, Fault, FaultKind, Order, Programs, Turn, Until, When};
+use crate::experiment::{Death, Fault, FaultKind, Order, Programs, Turn, Unfinished, Until, When};
 use crate::native::proxy::{Met, Proxies};
 use crate::native::shell::Clock;
 use crate::node::{Duration, Instant};
@@ -15,10 +16,10 @@ use crate::node::{Duration, Instant};
 /// A cluster that has not warmed up by then never will.
 const WARM_UP_MAX: Duration = Duration::from_ms(60_000);
 
-/// A run that has not ended by then never will.
+/// The time limit of a run without `until`.
 const RUN_MAX: Duration = Duration::from_ms(600_000);
 
-/// How a place understands a fault's instants.
+/// How a run mode interprets a fault's instants.
 #[derive(Debug, Clone, Copy)]
 pub struct Timing {
     /// Whether a start is given after the node's `boot` has passed, or at once because the node boots by itself.
@@ -28,7 +29,7 @@ pub struct Timing {
 /// One thing that a fault asks for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Step {
-    /// To the node that the fault befalls.
+    /// To the node that the fault affects.
     Act(Action),
     /// From now on frames are counted.
     Count,
@@ -87,28 +88,32 @@ impl Director {
         mut proxies: Proxies,
         events: &mut mpsc::UnboundedReceiver<NodeEvent>,
         until: Option<Duration>,
-    ) -> Result<Ran, PlaceError> {
+        progress: &Progress,
+    ) -> Result<(Ran, Vec<Unfinished>), PlaceError> {
         let mut clients = Clients::start(&self.programs, cluster.bootstrap_servers(), &proxies, self.seed, self.clock)?;
         self.programs.warm_up(&mut self.orders);
         let warm_up_limit = self.clock.now().mono + WARM_UP_MAX;
         while !self.programs.is_warm() {
+            progress.update(&self.programs, self.clock.now().mono);
             self.step(&mut clients, &mut proxies, cluster, events, warm_up_limit).await?;
             if let Some(failure) = self.programs.measures().failures.first() {
                 return Err(PlaceError::Failed(format!("{}: {}", failure.client, failure.what)));
             }
             if self.clock.now().mono >= warm_up_limit {
-                return Err(PlaceError::Failed("the cluster did not warm up within 60 s".to_owned()));
+                return Err(PlaceError::Failed("the topics were not ready within 60 s".to_owned()));
             }
         }
         let begun = self.clock.now().mono;
         self.programs.begin(begun, &mut self.orders);
-        let limit = begun + until.unwrap_or(RUN_MAX).min(RUN_MAX);
+        let limit = begun + until.unwrap_or(RUN_MAX);
         while !self.programs.ended() && self.clock.now().mono < limit {
-            self.step(&mut clients, &mut proxies, cluster, events, limit).await?;
+            let refresh = progress.update(&self.programs, self.clock.now().mono).unwrap_or(limit);
+            self.step(&mut clients, &mut proxies, cluster, events, limit.min(refresh)).await?;
         }
         let elapsed = self.clock.now().mono.since(begun);
         let remarks = cluster.remarks(self.programs.measures())?;
-        Ok(Ran { measures: self.programs.measures().clone(), elapsed, ended: self.programs.ended(), remarks })
+        let ran = Ran { measures: self.programs.measures().clone(), elapsed, ended: self.programs.ended(), remarks };
+        Ok((ran, self.programs.unfinished()))
     }
 
     /// Gives what is ordered and due, then waits for one thing to happen.
@@ -138,7 +143,7 @@ impl Director {
         tokio::select! {
             answer = clients.answers.recv() => {
                 let Some(Answer { at, client, call, reply }) = answer else {
-                    return Err(PlaceError::Failed("every client has ended".to_owned()));
+                    return Err(PlaceError::Failed("all client threads have exited".to_owned()));
                 };
                 self.programs.reply(at, client, call, &reply, &mut self.orders);
             }
@@ -189,7 +194,7 @@ impl Director {
     }
 }
 
-/// What a fault asks of a place, each so long after it began.
+/// What a fault requires of a run mode, each so long after it began.
 fn steps_of(fault: &Fault) -> Vec<(Duration, Step)> {
     let at_once = |action| vec![(Duration::ZERO, Step::Act(action))];
     match &fault.what {
@@ -205,7 +210,7 @@ fn steps_of(fault: &Fault) -> Vec<(Duration, Step)> {
         FaultKind::Pause { .. } => at_once(Action::Stop),
         FaultKind::CutLink { .. } => vec![(Duration::ZERO, Step::CutLink)],
         FaultKind::Frame(_) => vec![(Duration::ZERO, Step::Count)],
-        // The places refuse it.
+        // Both run modes reject it.
         FaultKind::LogDir { .. } => Vec::new(),
     }
 }

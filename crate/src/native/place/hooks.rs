@@ -68,10 +68,10 @@ impl Hooks {
         let name = action.name();
         match (self.0.get(name), action) {
             (None, _) => {
-                Some(format!("this place cannot do `{name}` to a node: say how with --on '{name}=COMMAND {{node}}'"))
+                Some(format!("the experiment's faults need a `{name}` command: add --on '{name}=COMMAND {{node}}'"))
             }
             (Some(command), Action::PowerCut { batches: Some(_) }) if !command.contains(BATCHES) => Some(format!(
-                "this power cut takes a certain number of batches of each log: say how with --on '{name}=COMMAND {{node}} \
+                "this power cut removes a given number of batches from each log: add --on '{name}=COMMAND {{node}} \
                  {BATCHES}'"
             )),
             _ => None,
@@ -114,12 +114,12 @@ impl Foreign {
             }
         }
         if experiment.faults.iter().any(|fault| is_between_nodes(&fault.what)) {
-            let message = "this place cannot do anything to the links between its nodes: only --real can";
+            let message = "--bootstrap cannot inject faults between nodes: use --real";
             return Err(PlaceError::CannotDo(message.to_owned()));
         }
         let brokers = probe::brokers(bootstrap)
             .await
-            .map_err(|error| PlaceError::failed(&format!("{bootstrap}: no cluster"), error))?;
+            .map_err(|error| PlaceError::failed(&format!("cannot reach a Kafka cluster at {bootstrap}"), error))?;
         let addresses: BTreeMap<i32, Address> =
             brokers.into_iter().map(|broker| (broker.node, broker.address)).collect();
         compare_nodes(experiment, &addresses)?;
@@ -165,7 +165,7 @@ fn compare_nodes(experiment: &Experiment, found: &BTreeMap<i32, Address>) -> Res
     }
     let list = |ids: &BTreeSet<i32>| ids.iter().map(i32::to_string).collect::<Vec<_>>().join(", ");
     Err(PlaceError::CannotDo(format!(
-        "the experiment's brokers are {}, the cluster's are {}: this place cannot stand for that cluster",
+        "the experiment needs the broker ids {}, but the cluster has {}",
         list(&wanted),
         list(&found)
     )))
@@ -215,7 +215,7 @@ impl Cluster for Foreign {
             .map(|run| {
                 let took = match run.end {
                     Some(end) => format!("took {} ms", end.since(run.begin).as_ms()),
-                    None => "has not ended".to_owned(),
+                    None => "is still running".to_owned(),
                 };
                 format!("hook `{}` {took}", run.name)
             })

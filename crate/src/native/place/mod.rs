@@ -1,8 +1,8 @@
-//! Experiments on real time: with our own nodes as processes (`--real`), or against any Kafka cluster (`--bootstrap`).
+//! The run modes in real time: our nodes as processes (`--real`), or any Kafka cluster (`--bootstrap`).
 //!
-//! In: an [`Experiment`]. Out: what its programs measured. Both places share the `director`, which drives the programs
-//! and the clients and gives the faults at their instants; they differ in what a fault is done with: signals
-//! (`processes`) or the user's commands (`hooks`). What befalls single frames is done by a proxy between them.
+//! In: an [`Experiment`]. Out: what its programs measured. Both modes share the `director`, which drives the programs
+//! and clients and injects the faults: with signals (`processes`) or with the user's commands (`hooks`). A proxy applies
+//! the faults that affect frames and links.
 
 mod clients;
 mod comparison;
@@ -10,18 +10,20 @@ mod director;
 mod hooks;
 mod probe;
 mod processes;
+mod progress;
 
 use std::path::Path;
 use std::sync::Arc;
 
-use crate::experiment::{Death, Experiment, FaultKind, Measures, Programs, Role};
+use crate::experiment::{Death, Experiment, FaultKind, Measures, Programs, Role, Unfinished};
 use crate::native::proxy::Proxies;
 use crate::native::shell::Clock;
 use crate::node::{Address, Duration, Instant};
 
+use self::progress::Progress;
 pub use hooks::{BadHook, Hooks};
 
-/// What a run in real time left behind.
+/// The result of a run in real time.
 #[derive(Debug)]
 pub struct Ran {
     pub measures: Measures,
@@ -36,7 +38,7 @@ pub struct Ran {
 /// Why there is no run to judge.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum PlaceError {
-    /// The place cannot do a step of the experiment: which, and what would help.
+    /// The run mode cannot do something that the experiment needs: what, and how to fix it.
     CannotDo(String),
     /// Something that should have worked did not.
     Failed(String),
@@ -93,7 +95,7 @@ impl Action {
     }
 }
 
-/// What a place saw happen to a node.
+/// What happened to a node.
 #[derive(Debug, Clone, PartialEq, Eq)]
 enum Seen {
     Died,
@@ -128,7 +130,18 @@ pub fn real(
     until: Option<Duration>,
     steplog: &Path,
 ) -> Result<Ran, PlaceError> {
+    run_processes(experiment, seed, until, steplog).map(|(ran, _)| ran)
+}
+
+/// As [`real`], with the programs that did not finish.
+pub(crate) fn run_processes(
+    experiment: Arc<Experiment>,
+    seed: u64,
+    until: Option<Duration>,
+    steplog: &Path,
+) -> Result<(Ran, Vec<Unfinished>), PlaceError> {
     refuse_simulated_disk_faults(&experiment)?;
+    let progress = Progress::start("starting the nodes");
     let programs = Programs::new(Arc::clone(&experiment));
     block_on(async {
         let clock = Clock::starting_now();
@@ -138,7 +151,7 @@ pub fn real(
         let ran = async {
             cluster.wait_until_all_serve(&mut events).await?;
             director::Director::new(programs, seed, clock, processes::timing())
-                .run(&mut cluster, proxies, &mut events, until)
+                .run(&mut cluster, proxies, &mut events, until, &progress)
                 .await
         };
         let ran = director::unless_interrupted(ran).await;
@@ -155,7 +168,19 @@ pub fn bootstrap(
     address: &str,
     hooks: Hooks,
 ) -> Result<Ran, PlaceError> {
+    run_on_cluster(experiment, seed, until, address, hooks).map(|(ran, _)| ran)
+}
+
+/// As [`bootstrap`], with the programs that did not finish.
+pub(crate) fn run_on_cluster(
+    experiment: Arc<Experiment>,
+    seed: u64,
+    until: Option<Duration>,
+    address: &str,
+    hooks: Hooks,
+) -> Result<(Ran, Vec<Unfinished>), PlaceError> {
     refuse_simulated_disk_faults(&experiment)?;
+    let progress = Progress::start("connecting to the cluster");
     let suffix = run_suffix();
     let programs = Programs::new(Arc::clone(&experiment)).with_topic_suffix(&suffix);
     block_on(async {
@@ -164,7 +189,7 @@ pub fn bootstrap(
             let (mut cluster, mut events) = hooks::Foreign::meet(&experiment, clock, address, hooks, &suffix).await?;
             let proxies = proxies(&experiment, |node, _| cluster.address(node), clock).await?;
             director::Director::new(programs, seed, clock, hooks::timing())
-                .run(&mut cluster, proxies, &mut events, until)
+                .run(&mut cluster, proxies, &mut events, until, &progress)
                 .await
         };
         director::unless_interrupted(ran).await
@@ -176,7 +201,7 @@ async fn proxies(
     address: impl Fn(i32, Role) -> Option<Address>,
     clock: Clock,
 ) -> Result<Proxies, PlaceError> {
-    let cannot = |error| PlaceError::failed("cannot listen between two processes", error);
+    let cannot = |error| PlaceError::failed("cannot start the proxy for network faults", error);
     Proxies::for_faults(experiment, address, clock).await.map_err(cannot)
 }
 
@@ -189,7 +214,7 @@ fn refuse_simulated_disk_faults(experiment: &Experiment) -> Result<(), PlaceErro
     }
     match experiment.faults.iter().any(|fault| matches!(fault.what, FaultKind::LogDir { .. })) {
         true => Err(PlaceError::CannotDo(
-            "log directories fail only in the simulator: run it without --real or --bootstrap".to_owned(),
+            "a `log-dir-fails` fault needs the simulator: run without --real or --bootstrap".to_owned(),
         )),
         false => Ok(()),
     }
@@ -199,7 +224,7 @@ fn block_on<T>(run: impl Future<Output = Result<T, PlaceError>>) -> Result<T, Pl
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build()
-        .map_err(|error| PlaceError::failed("cannot start", error))?;
+        .map_err(|error| PlaceError::failed("cannot start the async runtime", error))?;
     tokio::task::LocalSet::new().block_on(&runtime, run)
 }
 

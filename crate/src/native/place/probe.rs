@@ -59,7 +59,7 @@ async fn ask<Q: Message, R: Message>(bootstrap: &str, version: i16, request: &Q)
         stream.write_all(&frame(version, request)?).await?;
         let size = stream.read_u32().await?;
         if size > RESPONSE_BYTES_MAX {
-            return Err(not_kafka("its answer has no sane size"));
+            return Err(not_kafka("the size of its response is invalid"));
         }
         let mut frame = vec![0; size as usize];
         stream.read_exact(&mut frame).await?;
@@ -68,7 +68,7 @@ async fn ask<Q: Message, R: Message>(bootstrap: &str, version: i16, request: &Q)
     };
     match tokio::time::timeout(ANSWER_WITHIN, answer).await {
         Ok(answer) => answer,
-        Err(_) => Err(io::Error::new(io::ErrorKind::TimedOut, "no answer within 5 s")),
+        Err(_) => Err(io::Error::new(io::ErrorKind::TimedOut, "no response within 5 s")),
     }
 }
 

@@ -108,7 +108,7 @@ impl Processes {
         };
         match tokio::time::timeout(READY_WITHIN, all_serve).await {
             Ok(result) => result,
-            Err(_) => Err(PlaceError::Failed(format!("node {missing:?} did not serve within 30 s"))),
+            Err(_) => Err(PlaceError::Failed(format!("these nodes did not start within 30 s: {missing:?}"))),
         }
     }
 
@@ -135,7 +135,7 @@ fn teller(node: i32, clock: Clock, events: mpsc::UnboundedSender<NodeEvent>) -> 
             Life::Serves(_) => vec![Seen::Serves],
             Life::Ended { by_order: true, .. } => vec![Seen::Died],
             Life::Ended { by_order: false, how } => {
-                vec![Seen::Died, Seen::Broken(PlaceError::Failed(format!("node {node} ended by itself: {how}")))]
+                vec![Seen::Died, Seen::Broken(PlaceError::Failed(format!("node {node} exited unexpectedly: {how}")))]
             }
         };
         for seen in seen {
@@ -162,7 +162,7 @@ impl Cluster for Processes {
             Action::Terminate => node.process.signal(Signal::TERM),
             Action::PowerCut { batches } => {
                 node.die_and_lose(Loss::Unflushed { batches });
-                let how = "killed, and its files cut to what had been flushed";
+                let how = "killed, and its files were truncated to the flushed data";
                 self.emulated.push(format!("the power cut of node {id} is emulated: it was {how}"));
             }
             Action::LoseDisk => node.die_and_lose(Loss::Everything),
@@ -231,7 +231,7 @@ impl Processes {
         let sizes: Vec<String> = batches.iter().map(|batch| batch.len().to_string()).collect();
         let fetched = format!("{name}: fetched {} batches of {} bytes", batches.len(), listed(&sizes));
         match same.as_slice() {
-            [] => Err(PlaceError::Failed(format!("{fetched}, and NO node has the same bytes in its files"))),
+            [] => Err(PlaceError::Failed(format!("{fetched}, but no node has these bytes in its log files"))),
             [one] => Ok(format!("{fetched}; the same bytes are in the files of node {one}")),
             _ => Ok(format!("{fetched}; the same bytes are in the files of nodes {}", same.join(", "))),
         }

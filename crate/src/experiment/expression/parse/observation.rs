@@ -4,12 +4,12 @@ use super::{Parser, Typed};
 use crate::experiment::Party;
 use crate::experiment::expression::observation::{MARK_KINDS, Parameter, signatures};
 use crate::experiment::expression::{Argument, Expr, Type};
-use crate::experiment::syntax::{SyntaxError, did_you_mean, is_name, is_word};
+use crate::experiment::syntax::{SyntaxError, did_you_mean, is_bare, is_identifier, is_name};
 use crate::wire::api;
 
 impl Parser<'_, '_> {
     pub(super) fn is_observation(&self, function: &str) -> bool {
-        let is_of_table = function == "keys" && self.names.tables.contains(&self.cursor.clone().run(is_word));
+        let is_of_table = function == "keys" && self.names.tables.contains(&self.cursor.clone().run(is_identifier));
         self.observes && !is_of_table && signatures().any(|(name, ..)| name == function)
     }
 
@@ -39,8 +39,7 @@ impl Parser<'_, '_> {
             }
             Parameter::Client | Parameter::ClientOrNode => Argument::Party(Party::Client(self.client()?)),
             Parameter::Node => Argument::Value(self.node()?),
-            Parameter::Name if self.cursor.take("\"") => Argument::Name(self.quoted()?),
-            Parameter::Name => match self.cursor.run(is_name) {
+            Parameter::Name => match self.cursor.string_or_run(is_bare)?.as_str() {
                 "" => return Err(self.cursor.error("expected a group id or a transactional id")),
                 name => Argument::Name(name.to_string()),
             },

@@ -37,7 +37,7 @@ impl<'a> Writer<'a> {
     }
 
     fn condition_source(&self) -> &'a str {
-        let source = self.source().trim_end_matches(':');
+        let source = self.source().trim_end_matches([':', '：']);
         source.strip_prefix("if ").or_else(|| Some(source.split_once(" until ")?.1)).unwrap_or(source)
     }
 

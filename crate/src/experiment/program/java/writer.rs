@@ -2,7 +2,7 @@
 
 use super::JavaLine;
 use super::source::{Line, comment, layout, nested, number, partition, string};
-use crate::experiment::program::{Action, On, Program, StatementKind, Step, Template, modulus, next_word};
+use crate::experiment::program::{Action, BRACE, On, Program, StatementKind, Step, Template, modulus, next_word};
 use crate::experiment::{Client, ClientKind, Experiment};
 use crate::node::Duration;
 
@@ -252,10 +252,18 @@ pub(super) fn text(template: &Template, scope: &Scope) -> String {
     let Scope { iteration, subject, exception } = scope;
     let mut parts = Vec::new();
     let mut rest = template.0.as_str();
+    let mut literal = String::new();
     while let Some((before, word, after)) = next_word(rest) {
+        literal += before;
+        rest = after;
+        if word == BRACE {
+            literal += BRACE;
+            continue;
+        }
+        let before = std::mem::take(&mut literal);
         let is_string = ["key", "value", "topic", "class", "message", "cause"].contains(&word);
         if !before.is_empty() || (parts.is_empty() && !is_string) {
-            parts.push(string(before));
+            parts.push(string(&before));
         }
         parts.push(match (word, modulus(word)) {
             (_, Some(modulus)) => format!("{iteration} % {}", number(modulus.min(i64::MAX as u64) as i64)),
@@ -268,10 +276,10 @@ pub(super) fn text(template: &Template, scope: &Scope) -> String {
             ("cause", _) => format!("causeOf({exception})"),
             _ => format!("{subject}.{word}()"),
         });
-        rest = after;
     }
-    if !rest.is_empty() || parts.is_empty() {
-        parts.push(string(rest));
+    literal += rest;
+    if !literal.is_empty() || parts.is_empty() {
+        parts.push(string(&literal));
     }
     parts.join(" + ")
 }

@@ -1,8 +1,8 @@
 //! Parses the statements with which an admin client changes the cluster, such as `elect(t-0, unclean)`.
 
-use super::{NO_END, Parser, expect};
+use super::{Parser, expect};
 use crate::experiment::ClientKind;
-use crate::experiment::syntax::{Cursor, SyntaxError, is_name, is_word};
+use crate::experiment::syntax::{Cursor, SyntaxError, is_bare, is_name, is_word};
 use crate::node::{AdminCommand, ConfigResource, NewTopic};
 
 type Read<T> = Result<T, SyntaxError>;
@@ -65,7 +65,7 @@ impl Parser<'_> {
 /// `t, partitions 2, replication_factor 3, min.insync.replicas=2`.
 fn new_topic(cursor: &mut Cursor<'_>) -> Read<NewTopic> {
     let place = cursor.place();
-    let name = cursor.run(is_name).to_string();
+    let name = cursor.string_or_run(is_bare)?;
     if name.is_empty() {
         return Err(cursor.error_at(place, "expected the new topic's name"));
     }
@@ -85,7 +85,7 @@ fn new_topic(cursor: &mut Cursor<'_>) -> Read<NewTopic> {
         } else {
             let place = cursor.place();
             let (key, value) = change(cursor)?;
-            let value = value.ok_or_else(|| cursor.error_at(place, "a new topic has no key that could be deleted"))?;
+            let value = value.ok_or_else(|| cursor.error_at(place, "a setting of a new topic cannot be null"))?;
             topic.configs.push((key, value));
         }
     }
@@ -115,9 +115,8 @@ pub(super) fn change(cursor: &mut Cursor<'_>) -> Read<Change> {
     if key.is_empty() || !cursor.take("=") {
         return Err(cursor.error_at(place, "expected a key and its value, e.g. `acks=1`"));
     }
-    let value = match cursor.take("\"") {
-        true => Some(cursor.quoted().ok_or_else(|| cursor.error(NO_END))?.to_string()),
-        false => Some(cursor.run(|c| is_name(c) || c == ':').to_string()).filter(|value| value != "null"),
-    };
+    let value = cursor
+        .string()?
+        .or_else(|| Some(cursor.run(|c| is_bare(c) || c == ':').to_string()).filter(|value| value != "null"));
     Ok((key, value))
 }

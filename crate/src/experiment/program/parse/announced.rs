@@ -3,7 +3,7 @@
 
 use super::consumer::handle_arguments;
 use super::query::result_type;
-use crate::experiment::syntax::{Cursor, is_name, is_word};
+use crate::experiment::syntax::{Cursor, is_bare, is_identifier, is_name, is_word};
 use crate::experiment::{Asks, Names};
 
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -19,13 +19,13 @@ impl<'a> Announced<'a> {
         for line in program.lines() {
             let mut cursor = Cursor::new(1, line);
             match cursor.run(is_word) {
-                "reach" => self.labels.extend(Some(cursor.run(is_word)).filter(|label| !label.is_empty())),
+                "reach" => self.labels.extend(Some(cursor.run(is_identifier)).filter(|label| !label.is_empty())),
                 "create_topic" if cursor.take("(") => {
-                    let name = cursor.run(is_name);
+                    let name = topic(&mut cursor);
                     self.topics.push((name, partitions(cursor.rest())));
                 }
                 "create_partitions" if cursor.take("(") => {
-                    let name = cursor.run(is_name);
+                    let name = topic(&mut cursor);
                     cursor.take(",");
                     if self.topics.iter().any(|(known, _)| *known == name) {
                         self.topics.extend(cursor.run(is_word).parse().ok().map(|total| (name, total)));
@@ -35,6 +35,11 @@ impl<'a> Announced<'a> {
             }
         }
     }
+}
+
+/// A topic's name, with or without quotes.
+fn topic<'a>(cursor: &mut Cursor<'a>) -> &'a str {
+    cursor.raw_string().ok().flatten().map_or_else(|| cursor.run(is_bare), |quoted| quoted.text)
 }
 
 /// How many partitions the rest of a `create_topic` asks for.
@@ -55,9 +60,11 @@ impl<'a> Names<'a> {
             match cursor.run(is_word) {
                 name if cursor.take("=") => self.kept.extend(result_type(cursor.run(is_word)).map(|asks| (name, asks))),
                 "handle" => self.kept.push((handle_arguments(&mut cursor).1, Asks::Records)),
-                "db" if !cursor.run(is_name).is_empty() && cursor.take("(") => self.tables.push(cursor.run(is_word)),
+                "db" if !cursor.run(is_name).is_empty() && cursor.take("(") => {
+                    self.tables.push(cursor.run(is_identifier))
+                }
                 "on" if !cursor.run(is_word).is_empty() && cursor.take(":") => {
-                    let name = cursor.run(is_word);
+                    let name = cursor.run(is_identifier);
                     self.counters.extend(cursor.take("+=").then_some(name));
                 }
                 _ => {}

@@ -1,10 +1,10 @@
 //! Parses the `on` lines below a statement: its callbacks, exception handlers and rebalance listener.
 
-use super::{Parser, expect, index_of};
+use super::{Parser, expect, expect_end, index_of};
 use crate::experiment::program::{Action, Callback, On, StatementKind};
-use crate::experiment::syntax::{Cursor, SyntaxError, is_word};
+use crate::experiment::syntax::{Cursor, SyntaxError, is_identifier, is_word};
 
-/// What a callback is told, by what it is told of.
+/// The placeholders of a successful send, and of an exception.
 const METADATA: [&str; 5] = ["topic", "partition", "offset", "timestamp", "metadata"];
 pub(super) const EXCEPTION: [&str; 3] = ["class", "message", "cause"];
 
@@ -32,7 +32,7 @@ impl Parser<'_> {
                 On::Ok | On::Error => "a client call that can fail",
                 On::Assigned | On::Revoked | On::Lost => "`subscribe`",
             };
-            return Err(cursor.error_at(place, format!("this belongs right below {of}, two spaces further in")));
+            return Err(cursor.error_at(place, format!("this line must be indented directly below {of}")));
         };
         let words: &[&str] = match (on, &step.what) {
             (On::Ok, StatementKind::Send(_)) => &METADATA,
@@ -50,9 +50,7 @@ impl Parser<'_> {
             }
             false => Action::Count(self.counter(cursor)?),
         };
-        if !cursor.is_at_end() {
-            return Err(cursor.error("expected the end of the line"));
-        }
+        expect_end(cursor)?;
         if let Some(step) = self.answered(on, depth) {
             step.callbacks.push(Callback { on, action, line });
         }
@@ -62,12 +60,12 @@ impl Parser<'_> {
     /// `name += 1`.
     fn counter(&mut self, cursor: &mut Cursor<'_>) -> Result<u32, SyntaxError> {
         let place = cursor.place();
-        let name = cursor.run(is_word);
+        let name = cursor.run(is_identifier);
         if name.is_empty() {
-            return Err(cursor.error_at(place, "expected `told_ok += 1` with a name of yours, or `print \"…\"`"));
+            return Err(cursor.error_at(place, "expected a counter such as `successes += 1`, or `print \"…\"`"));
         }
         if crate::experiment::expression::is_measured(name) {
-            let message = format!("`{name}` is measured already: count in another name, e.g. `told_{name}`");
+            let message = format!("`{name}` is a built-in measure: give the counter another name, e.g. `{name}_count`");
             return Err(cursor.error_at(place, message));
         }
         expect(cursor, "+=")?;

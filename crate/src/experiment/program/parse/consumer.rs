@@ -1,6 +1,6 @@
 //! Parses the statements of consumers and transactional producers.
 
-use super::{NO_END, Parser, admin, expect};
+use super::{Parser, admin, expect};
 use crate::experiment::program::{ConsumerCall, Offsets, PollGoal, StartAt, StatementKind, TransactionCall};
 use crate::experiment::syntax::{Cursor, SyntaxError, is_name, is_word};
 use crate::experiment::{Asks, ClientKind};
@@ -24,9 +24,12 @@ impl Parser<'_> {
     fn subscription(&self, cursor: &mut Cursor<'_>) -> Read<ConsumerCall> {
         expect(cursor, "(")?;
         let mut ahead = cursor.clone();
-        let call = if ahead.take_word("pattern") && ahead.take("\"") {
+        let call = if ahead.take_word("pattern")
+            && let Some(pattern) = ahead.raw_string()?
+        {
             *cursor = ahead;
-            ConsumerCall::SubscribePattern(cursor.quoted().ok_or_else(|| cursor.error(NO_END))?.to_string())
+            // A regular expression has its own escapes.
+            ConsumerCall::SubscribePattern(pattern.text.to_string())
         } else {
             let mut topics = vec![self.names.topic(cursor)?.to_string()];
             while cursor.take(",") {

@@ -8,7 +8,7 @@ use crate::experiment::{ClientKind, Names};
 use crate::node::Duration;
 use crate::ordered::BTreeMap;
 
-/// The most iterations of a counted `repeat`.
+/// The most iterations of a counted `repeat`, multiplied by those of the repeats around it.
 const TIMES_MAX: u64 = 1_000_000;
 
 /// Without a pause, a loop whose body never waits would stop the virtual clock.
@@ -28,8 +28,17 @@ impl Parser<'_> {
         }
         let place = cursor.place();
         let Some(times) = cursor.run(is_word).parse().ok().filter(|times| (1..=TIMES_MAX).contains(times)) else {
-            return Err(cursor.error_at(place, format!("expected how often: a number from 1 to {TIMES_MAX}")));
+            return Err(cursor.error_at(place, format!("expected a count from 1 to {TIMES_MAX}, or `until`")));
         };
+        let outer = self.open.iter().filter_map(|head| match self.program.steps.get(*head as usize)?.what {
+            StatementKind::Repeat { times, .. } => Some(times),
+            _ => None,
+        });
+        let total = outer.fold(times, u64::saturating_mul);
+        if total > TIMES_MAX {
+            let message = format!("these nested repeats make {total} iterations, but the limit is {TIMES_MAX}");
+            return Err(cursor.error_at(place, message));
+        }
         let every = interval(cursor)?;
         expect(cursor, ":")?;
         Ok(StatementKind::Repeat { times, every, end: 0 })
@@ -93,7 +102,7 @@ fn interval(cursor: &mut Cursor<'_>) -> Result<Duration, SyntaxError> {
 /// What follows `restart`: `(group.id=b) after 2 s`, both optional.
 pub(super) fn restart(cursor: &mut Cursor<'_>) -> Result<StatementKind, SyntaxError> {
     let place = cursor.place();
-    let config = if cursor.rest().starts_with('(') { client_config(cursor)? } else { BTreeMap::new() };
+    let config = if cursor.clone().take("(") { client_config(cursor)? } else { BTreeMap::new() };
     if config.contains_key("bootstrap.servers") {
         return Err(cursor.error_at(place, "`bootstrap.servers` is set by the run mode"));
     }
@@ -112,7 +121,7 @@ pub(super) fn client_config(cursor: &mut Cursor<'_>) -> Result<BTreeMap<String, 
         let place = cursor.place();
         let (key, value) = admin::change(cursor)?;
         if config.insert(key, value).is_some() {
-            return Err(cursor.error_at(place, "this key stands here already"));
+            return Err(cursor.error_at(place, "this key is given twice"));
         }
     }
     Ok(config)

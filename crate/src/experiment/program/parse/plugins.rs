@@ -3,7 +3,7 @@
 use super::{Parser, expect};
 use crate::experiment::ClientKind;
 use crate::experiment::program::plugins::{Calls, Does, Hook, Interceptor, Key, PartitionerRules, To, When};
-use crate::experiment::syntax::{Cursor, SyntaxError, did_you_mean, is_name, is_word};
+use crate::experiment::syntax::{Cursor, SyntaxError, did_you_mean, is_bare, is_word};
 
 const PRODUCERS: [(&str, When, &[&str]); 5] = [
     ("configure", When::Configure, &[]),
@@ -37,7 +37,7 @@ impl Parser<'_> {
         let place = cursor.place();
         let is_new = if cursor.take_word("partitioner") {
             if self.program.partitioner.is_some() || self.kind != ClientKind::Producer {
-                return Err(cursor.error_at(place, "a producer has one `partitioner:`, and other clients have none"));
+                return Err(cursor.error_at(place, "only a producer can have a `partitioner:`, and only one"));
             }
             self.program.partitioner = Some(PartitionerRules { rules: Vec::new(), line });
             Plugin::Partitioner
@@ -45,7 +45,7 @@ impl Parser<'_> {
             let name_at = cursor.place();
             let name = cursor.run(is_word).to_string();
             if name.is_empty() || self.program.interceptors.iter().any(|other| other.name == name) {
-                return Err(cursor.error_at(name_at, "an interceptor needs a name of its own, e.g. `Prefix`"));
+                return Err(cursor.error_at(name_at, "an interceptor needs a unique name, e.g. `Prefix`"));
             }
             let (hooks, calls) = (Vec::new(), Calls::default());
             self.program.interceptors.push(Interceptor { name, line, hooks, calls });
@@ -55,7 +55,7 @@ impl Parser<'_> {
             return Ok(false);
         };
         if !self.program.steps.is_empty() {
-            return Err(cursor.error_at(place, "this belongs above the first statement"));
+            return Err(cursor.error_at(place, "this block must come before the first statement"));
         }
         self.plugin = Some(is_new);
         expect(cursor, ":").map(|()| true)
@@ -70,7 +70,7 @@ impl Parser<'_> {
         }
         let key = match cursor.run(is_word) {
             "others" => Key::Any,
-            "key" => match cursor.run(is_name) {
+            "key" => match cursor.run(is_bare) {
                 "null" => Key::Null,
                 start if cursor.take("*") => Key::BeginsWith(start.to_string()),
                 key => Key::Is(key.to_string()),
@@ -107,20 +107,20 @@ impl Parser<'_> {
         let Some((_, when, words)) = known.iter().find(|(name, ..)| *name == word) else {
             let near = did_you_mean(word, all());
             let all = all().collect::<Vec<_>>().join(", ");
-            return Err(cursor.error_at(place, format!("expected `on` one of {all}{near}")));
+            return Err(cursor.error_at(place, format!("expected `on` and one of {all}{near}")));
         };
         expect(cursor, ":")?;
         let place = cursor.place();
         let does = match (cursor.run(is_word), when) {
             ("print", _) => Does::Print(self.text_with(cursor, words)?),
             ("throw", When::Send | When::Ack | When::Error | When::Consume) => {
-                Does::Throw(self.text_with(cursor, &[])?.0)
+                Does::Throw(self.text_with(cursor, &[])?.fill(0, &[]))
             }
-            ("prefix", When::Send) => Does::Prefix(self.text_with(cursor, &[])?.0),
+            ("prefix", When::Send) => Does::Prefix(self.text_with(cursor, &[])?.fill(0, &[])),
             ("header", When::Send) => {
-                let name = cursor.run(is_name).to_string();
+                let name = cursor.run(is_bare).to_string();
                 expect(cursor, "=")?;
-                Does::Header(name, cursor.run(is_name).to_string())
+                Does::Header(name, cursor.string_or_run(is_bare)?)
             }
             _ => {
                 let message = "expected `print \"…\"`, `throw \"…\"`, or on send `prefix \"…\"` or `header name=value`";
@@ -139,7 +139,7 @@ impl Parser<'_> {
         if partitioner.rules.last().is_some_and(|(key, _)| *key == Key::Any) {
             return Ok(());
         }
-        let message = "the last rule of a partitioner is for all other keys, e.g. `others: hash 0, 1`".to_string();
+        let message = "a partitioner must end with a rule for all other keys, e.g. `others: hash 0, 1`".to_string();
         Err(SyntaxError { line: partitioner.line + 1, column: 1, message })
     }
 }
@@ -147,5 +147,5 @@ impl Parser<'_> {
 fn partition(cursor: &mut Cursor<'_>) -> Result<i32, SyntaxError> {
     let place = cursor.place();
     let number = cursor.run(|c| c == '-' || c.is_ascii_digit()).parse();
-    number.map_err(|_| cursor.error_at(place, "expected a partition's number"))
+    number.map_err(|_| cursor.error_at(place, "expected a partition number"))
 }

@@ -1,10 +1,10 @@
 //! Parses statements that store a result under a name, such as `g = group(billing)`.
 
-use super::{NO_END, Parser, expect};
+use super::{Parser, expect};
 use crate::experiment::program::statement::QUERIES;
 use crate::experiment::program::{Query, StatementKind};
 use crate::experiment::suffix::INTERNAL_TOPICS;
-use crate::experiment::syntax::{Cursor, SyntaxError, did_you_mean, is_name, is_word};
+use crate::experiment::syntax::{Cursor, SyntaxError, did_you_mean, is_bare, is_name, is_word};
 use crate::experiment::{Asks, ClientKind, Question};
 
 type Read<T> = Result<T, SyntaxError>;
@@ -67,7 +67,7 @@ impl Parser<'_> {
         let overwritten =
             asks == Asks::Records && self.names.kept.iter().any(|other| other.0 == name && other.1 != asks);
         if overwritten || results.iter().any(|other| other.0 == name && other.1 != asks) {
-            return Err(cursor.error_at(place, format!("`{name}` keeps another kind of answer already")));
+            return Err(cursor.error_at(place, format!("`{name}` already stores another kind of result")));
         }
         let index = results.iter().position(|(known, _)| known == name).unwrap_or_else(|| {
             results.push((name.to_string(), asks));
@@ -78,14 +78,17 @@ impl Parser<'_> {
 }
 
 fn check_result_name(cursor: &Cursor<'_>, place: usize, name: &str) -> Read<()> {
-    if name.starts_with(|c: char| c.is_ascii_digit()) || name == "batch" {
-        return Err(cursor.error_at(place, format!("`{name}` cannot name an answer: choose another name")));
+    if name.starts_with(|c: char| c.is_ascii_digit()) || name == "batch" || !name.is_ascii() {
+        return Err(cursor.error_at(
+            place,
+            format!("`{name}` cannot name a result: use ASCII letters, digits and `_`, and not `batch`"),
+        ));
     }
     Ok(())
 }
 
 /// A group id or transactional id, with or without quotes.
 fn id(cursor: &mut Cursor<'_>) -> Read<String> {
-    let id = if cursor.take("\"") { cursor.quoted().ok_or_else(|| cursor.error(NO_END))? } else { cursor.run(is_name) };
-    if id.is_empty() { Err(cursor.error("expected a group id or transactional id")) } else { Ok(id.to_string()) }
+    let id = cursor.string_or_run(is_bare)?;
+    if id.is_empty() { Err(cursor.error("expected a group id or transactional id")) } else { Ok(id) }
 }

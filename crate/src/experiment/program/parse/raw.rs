@@ -1,5 +1,6 @@
 //! `produce_raw(topic-0, {pid: 7, sequence: {i}})`.
 
+use super::template::OUTSIDE_LOOP;
 use super::{Parser, expect, index_of};
 use crate::experiment::program::{Number, RawSend, StatementKind};
 use crate::experiment::syntax::{Cursor, SyntaxError, did_you_mean, is_name, is_word};
@@ -56,7 +57,7 @@ impl Parser<'_> {
         };
         if cursor.take("{i}") {
             if !self.is_inside(StatementKind::is_loop) {
-                return Err(cursor.error_at(place, "`{i}` is the turn of a repeat, and this line is in none"));
+                return Err(cursor.error_at(place, OUTSIDE_LOOP));
             }
             return Ok(Number::Turn);
         }

@@ -1,14 +1,13 @@
-//! `send(topic, key, value, …)`: the record, with what else it may say.
+//! `send(topic, key, value, …)`: the record and its options.
 
-use super::callback::EXCEPTION;
-use super::{NO_END, Parser, expect};
-use crate::experiment::program::{Datum, RECORD, SendRecord, StatementKind, Template, modulus, next_word};
-use crate::experiment::syntax::{Cursor, SyntaxError, did_you_mean, is_name, is_word};
+use super::{Parser, expect};
+use crate::experiment::program::{Datum, SendRecord, StatementKind};
+use crate::experiment::syntax::{Cursor, SyntaxError, did_you_mean, is_bare, is_word};
 
-/// What may follow key and value, each with how it goes on.
+/// The options after the key and the value.
 const EXTRAS: [&str; 3] = ["partition", "timestamp", "header"];
 
-/// As large as a record of Kafka's can be told to be in a book: eight times the default max.request.size.
+/// The largest padded value: eight times the default max.request.size.
 const SIZE_MAX: u32 = 8 << 20;
 
 impl Parser<'_> {
@@ -37,7 +36,7 @@ impl Parser<'_> {
                     if cursor.take("+") {
                         let place = cursor.place();
                         if !cursor.take("{i}") || !self.is_inside(StatementKind::is_loop) {
-                            let wanted = "expected `{i}`, the turn of the repeat that this line is in";
+                            let wanted = "expected `{i}`, inside a loop";
                             return Err(cursor.error_at(place, wanted));
                         }
                         record.timestamp_counts = true;
@@ -45,7 +44,7 @@ impl Parser<'_> {
                 }
                 "header" if ahead.rest().starts_with(' ') => {
                     *cursor = ahead;
-                    let name = cursor.run(is_name).to_string();
+                    let name = cursor.run(is_bare).to_string();
                     if name.is_empty() || !cursor.take("=") {
                         return Err(cursor.error("expected a header's name and value, e.g. `trace=a-1`"));
                     }
@@ -63,13 +62,15 @@ impl Parser<'_> {
                 }
             }
         }
-        expect(cursor, ")")?;
+        if !cursor.take(")") {
+            return Err(cursor.error("expected `,` or `)`; a value with spaces or punctuation needs quotes"));
+        }
         Ok(StatementKind::Send(record))
     }
 
     /// A key, value or header; `null` is none.
     fn datum(&self, cursor: &mut Cursor<'_>) -> Result<Option<Datum>, SyntaxError> {
-        if cursor.take_word("null") {
+        if cursor.clone().run(|c| is_bare(c) || c == '{') == "null" && cursor.take_word("null") {
             return Ok(None);
         }
         let text = self.template(cursor)?;
@@ -83,77 +84,6 @@ impl Parser<'_> {
         }
         Ok(Some(Datum { text, size }))
     }
-
-    /// A word or a text in quotes.
-    pub(super) fn template(&self, cursor: &mut Cursor<'_>) -> Result<Template, SyntaxError> {
-        let place = cursor.place();
-        if cursor.take("\"") {
-            let text = cursor.quoted().ok_or_else(|| cursor.error_at(place, NO_END))?;
-            return self.checked(cursor, place, text, &self.words());
-        }
-        let word = cursor.run(|c| is_name(c) || c == '{' || c == '}');
-        if word.is_empty() {
-            return Err(cursor.error_at(place, "expected what to send, e.g. `v{i}`, `\"two words\"` or `null`"));
-        }
-        self.checked(cursor, place, word, &self.words())
-    }
-
-    /// What may stand in braces in what is sent or printed.
-    fn words(&self) -> Vec<&'static str> {
-        let record: &[&str] = if self.is_for_each_record() { &RECORD } else { &[] };
-        let exception: &[&str] =
-            if self.is_inside(|head| matches!(head, StatementKind::Catch { .. })) { &EXCEPTION } else { &[] };
-        [record, exception].concat()
-    }
-
-    /// A text in quotes.
-    pub(super) fn text(&self, cursor: &mut Cursor<'_>) -> Result<Template, SyntaxError> {
-        self.text_with(cursor, &self.words())
-    }
-
-    /// A text in quotes, in which these words may stand in braces.
-    pub(super) fn text_with(&self, cursor: &mut Cursor<'_>, words: &[&str]) -> Result<Template, SyntaxError> {
-        let place = cursor.place();
-        if !cursor.take("\"") {
-            return Err(cursor.error_at(place, "expected a text in double quotes"));
-        }
-        let text = cursor.quoted().ok_or_else(|| cursor.error_at(place, NO_END))?;
-        self.checked(cursor, place, text, words)
-    }
-
-    fn checked(&self, cursor: &Cursor<'_>, place: usize, text: &str, words: &[&str]) -> Result<Template, SyntaxError> {
-        let wrong = || {
-            let all: String = words.iter().map(|word| format!(", `{{{word}}}`")).collect();
-            format!("`{text}`: the only braces here are `{{i}}`, the turn of the repeat{all}")
-        };
-        let mut rest = text;
-        while let Some((before, word, after)) = next_word(rest) {
-            let message = match word {
-                _ if before.contains('}') => wrong(),
-                word if is_turn(word) && !self.is_inside(StatementKind::is_loop) => {
-                    "`{i}` is the turn of a repeat, and this line is in none".to_string()
-                }
-                word if is_turn(word) => String::new(),
-                word if words.contains(&word) => String::new(),
-                word if RECORD.contains(&word) && words.is_empty() => {
-                    "a record's fields are known only below `for each record:`".to_string()
-                }
-                _ => wrong(),
-            };
-            if !message.is_empty() {
-                return Err(cursor.error_at(place, message));
-            }
-            rest = after;
-        }
-        if rest.contains(['{', '}']) {
-            return Err(cursor.error_at(place, wrong()));
-        }
-        Ok(Template(text.to_string()))
-    }
-}
-
-fn is_turn(word: &str) -> bool {
-    word == "i" || modulus(word).is_some()
 }
 
 fn is_number(cursor: &Cursor<'_>) -> bool {
@@ -162,7 +92,7 @@ fn is_number(cursor: &Cursor<'_>) -> bool {
 
 fn number<N: std::str::FromStr>(cursor: &mut Cursor<'_>, is_second: bool, word_at: usize) -> Result<N, SyntaxError> {
     if is_second {
-        return Err(cursor.error_at(word_at, "this stands here already"));
+        return Err(cursor.error_at(word_at, "this option is given twice"));
     }
     let place = cursor.place();
     let number = cursor.run(|c| c == '-' || c.is_ascii_digit()).parse();

@@ -2,7 +2,7 @@
 
 use super::{Parser, expect, index_of};
 use crate::experiment::program::{DatabaseCall, Insert, Row, StatementKind, Template};
-use crate::experiment::syntax::{Cursor, SyntaxError, did_you_mean, is_word};
+use crate::experiment::syntax::{Cursor, SyntaxError, did_you_mean, is_identifier, is_word};
 
 const INSERTS: [(&str, Insert); 3] =
     [("insert", Insert::Always), ("insert_once", Insert::Once), ("upsert", Insert::Upsert)];
@@ -49,7 +49,7 @@ impl Parser<'_> {
             word => {
                 let Some(&(_, how)) = INSERTS.iter().find(|(name, _)| *name == word) else {
                     let near = did_you_mean(word, INSERTS.iter().map(|(name, _)| *name).chain(OTHER_METHODS));
-                    return Err(cursor.error_at(place, format!("`db` has no `{word}`{near}")));
+                    return Err(cursor.error_at(place, format!("unknown method `db.{word}`{near}")));
                 };
                 StatementKind::Row(Row {
                     how,
@@ -66,7 +66,7 @@ impl Parser<'_> {
     /// `(` and a table's name.
     pub(super) fn table(&mut self, cursor: &mut Cursor<'_>) -> Result<u32, SyntaxError> {
         expect(cursor, "(")?;
-        match cursor.run(is_word) {
+        match cursor.run(is_identifier) {
             "" => Err(cursor.error("expected a table's name, e.g. `orders`")),
             table => Ok(index_of(&mut self.program.tables, table)),
         }

@@ -49,78 +49,76 @@ fn what_a_callback_is_told_is_filled_in_once() {
 }
 
 #[test]
-fn what_is_wrong_is_said_with_its_place_and_what_would_be_right() {
-    let all = format!("expected one of {}", WORDS.join(", "));
+fn errors_have_a_position_and_a_fix() {
     let cases = [
-        ("sned(a2.acks0, v)", format!("line 1, column 1: `sned` is no statement (did you mean `send`?): {all}")),
+        ("sned(a2.acks0, v)", "line 1, column 1: unknown statement `sned` (did you mean `send`?)".to_string()),
         ("send(a2.acks, v)", "line 1, column 6: there is no topic `a2.acks` (did you mean `a2.acks0`?)".into()),
         ("send(a2.acks0 v)", "line 1, column 15: expected `,`".into()),
         (
             "send(a2.acks0, )",
-            "line 1, column 16: expected what to send, e.g. `v{i}`, `\"two words\"` or `null`".into(),
+            "line 1, column 16: expected a value, e.g. `v{i}`, `\"two words\"` or `null`".into(),
         ),
         (
             "send(a2.acks0, v{i})",
-            "line 1, column 16: `{i}` is the turn of a repeat, and this line is in none".into(),
+            "line 1, column 16: `{i}` can only be used inside a loop".into(),
         ),
-        ("repeat 0:", "line 1, column 8: expected how often: a number from 1 to 1000000".into()),
-        ("repeat 4 every 20:\n  flush", "line 1, column 16: expected a duration, e.g. `20 ms` or `3 s`".into()),
+        ("repeat 0:", "line 1, column 8: expected a count from 1 to 1000000, or `until`".into()),
+        ("repeat 4 every 20:\n  flush", "line 1, column 16: expected a duration such as `20 ms`, `6.5 s` or `2 min` (units: us, ms, s, min, h)".into()),
         ("repeat 4:\nflush", "line 1, column 1: this block needs at least one indented line below it".into()),
-        ("flush\n flush", "line 2, column 2: indent by two spaces for each level".into()),
+        ("repeat 2:\n    flush\n  flush", "line 3, column 3: this indentation matches no enclosing line: use the same spaces or tabs".into()),
         (
             "flush\n  flush",
-            "line 2, column 3: only the lines of a block are indented; a block starts with a line that ends in `:`".into(),
+            "line 2, column 3: unexpected indentation: a block starts with a line that ends in `:`".into(),
         ),
-        ("flush now", "line 1, column 7: `now` is too much: expected the end of the line".into()),
+        ("flush now", "line 1, column 7: unexpected `now`: expected the end of the line".into()),
         ("wait for AcksLab", "line 1, column 10: a program cannot wait for itself".into()),
         ("wait for raeder", "line 1, column 10: there is no client `raeder` (did you mean `reader`?)".into()),
         (
             "await flush",
             "line 1, column 7: only a send can be awaited: expected `send(` or the end of the line".into(),
         ),
-        ("await", "line 1, column 1: there is no send before this that could be awaited".into()),
+        ("await", "line 1, column 1: `await` needs an earlier `send`".into()),
         (
             "send(a2.acks0, k, v, partitoin 3)",
             "line 1, column 22: expected `partition 3`, `timestamp 1700000000000` or `header name=value` (did you \
              mean `partition`?)"
                 .into(),
         ),
-        ("send(a2.acks0, v, partition 3, partition 4)", "line 1, column 32: this stands here already".into()),
+        ("send(a2.acks0, v, partition 3, partition 4)", "line 1, column 32: this option is given twice".into()),
         ("send(a2.acks0, v, partition 99999999999)", "line 1, column 29: expected a whole number".into()),
         (
             "send(a2.acks0, v of 0 bytes)",
             "line 1, column 21: expected a size from 1 to 8388608, e.g. `1000 bytes`".into(),
         ),
-        ("send(a2.acks0, \"v)", "line 1, column 16: this text has no end: expected `\"`".into()),
+        ("send(a2.acks0, \"v)", "line 1, column 16: this string has no closing quote".into()),
         (
             "print \"{class}\"",
-            "line 1, column 7: `{class}`: the only braces here are `{i}`, the turn of the repeat".into(),
+            "line 1, column 7: unknown placeholder `{class}`: use `{i}`, or `\\{` for a literal brace".into(),
         ),
         (
             "construct produser(acks=1)",
-            "line 1, column 11: expected what to construct: producer, consumer or admin".into(),
+            "line 1, column 11: expected `producer`, `consumer` or `admin`".into(),
         ),
         ("construct producer(acks 1)", "line 1, column 20: expected a key and its value, e.g. `acks=1`".into()),
         (
             "construct producer(acks=1)\n  on throw: told += 1",
-            "line 2, column 3: this belongs right below a send, two spaces further in".into(),
+            "line 2, column 3: this line must be indented directly below a send".into(),
         ),
         (
             "flush\n  on ok: told += 1",
-            "line 2, column 3: this belongs right below a client call that can fail, two spaces \
-             further in"
+            "line 2, column 3: this line must be indented directly below a client call that can fail"
                 .into(),
         ),
         (
             "send(a2.acks0, v)\n  on ok: ok += 1",
-            "line 2, column 10: `ok` is measured already: count in another name, e.g. `told_ok`".into(),
+            "line 2, column 10: `ok` is a built-in measure: give the counter another name, e.g. `ok_count`".into(),
         ),
         (
             "assign(a2.acks0-1, earliest)",
             "line 1, column 8: there is no partition `a2.acks0-1` (did you mean `a2.acks0-0`?)".into(),
         ),
         ("seek(a2.acks0-0, start)", "line 1, column 18: expected beginning, end or an offset".into()),
-        ("", "line 1, column 1: a program needs at least one line".into()),
+        ("", "line 1, column 1: a program needs at least one statement".into()),
         (
             "gap = produce_raw(a2.acks0-0, {pdi: 7})",
             "line 1, column 32: a raw request has no field `pdi` (did you mean `pid`?)".into(),
@@ -136,22 +134,22 @@ fn what_is_wrong_is_said_with_its_place_and_what_would_be_right() {
              transaction, transaction_log, markers, position, end_offsets, group_metadata, produce_raw"
                 .into(),
         ),
-        ("x = describe(a2.acks0-0)", "line 1, column 5: `describe` is for a client of `kind = \"admin\"`".into()),
-        ("wait until reached(alnoe)", "line 1, column 20: no program says `reach alnoe` (did you mean `alone`?)".into()),
+        ("x = describe(a2.acks0-0)", "line 1, column 5: `describe` needs a client with `kind = \"admin\"`".into()),
+        ("wait until reached(alnoe)", "line 1, column 20: no program has the statement `reach alnoe` (did you mean `alone`?)".into()),
         (
             "wait until count(ok)",
             "line 1, column 12: this is a number, but a condition must be true or false".into(),
         ),
         (
             "db.insert(orders, {key}, v)",
-            "line 1, column 19: a record's fields are known only below `for each record:`".into(),
+            "line 1, column 19: `{key}` can only be used below `for each record:`".into(),
         ),
-        ("db.inset(orders, k, v)", "line 1, column 4: `db` has no `inset` (did you mean `insert`?)".into()),
-        ("partitioner:\n  key vip: 0\nflush", "line 1, column 1: the last rule of a partitioner is for all other keys, e.g. `others: hash 0, 1`".into()),
+        ("db.inset(orders, k, v)", "line 1, column 4: unknown method `db.inset` (did you mean `insert`?)".into()),
+        ("partitioner:\n  key vip: 0\nflush", "line 1, column 1: a partitioner must end with a rule for all other keys, e.g. `others: hash 0, 1`".into()),
         ("partitioner:\n  others: 0\n  key vip: 1", "line 3, column 3: no rule can follow `others`".into()),
-        ("partitioner:\n  others: none", "line 2, column 11: expected a partition's number".into()),
-        ("flush\npartitioner:", "line 2, column 1: this belongs above the first statement".into()),
-        ("interceptor I:\n  on sned: print \"x\"", "line 2, column 3: expected `on` one of configure, send, ack, error, close (did you mean `send`?)".into()),
+        ("partitioner:\n  others: none", "line 2, column 11: expected a partition number".into()),
+        ("flush\npartitioner:", "line 2, column 1: this block must come before the first statement".into()),
+        ("interceptor I:\n  on sned: print \"x\"", "line 2, column 3: expected `on` and one of configure, send, ack, error, close (did you mean `send`?)".into()),
         ("interceptor I:\n  on ack: prefix \"x\"", "line 2, column 11: expected `print \"…\"`, `throw \"…\"`, or on send `prefix \"…\"` or `header name=value`".into()),
         ("for every record:", "line 1, column 5: expected `for each record:`".into()),
     ];
@@ -201,7 +199,7 @@ fn an_admin_asks_by_name_and_changes_what_it_names() {
 #[test]
 fn what_an_admin_cannot_say_is_answered_with_what_would_be_right() {
     let cases = [
-        ("x = describe(t-0)\nx = quorum()", "line 2, column 1: `x` keeps another kind of answer already"),
+        ("x = describe(t-0)\nx = quorum()", "line 2, column 1: `x` already stores another kind of result"),
         ("x = describe(t-2)", "line 1, column 14: there is no partition `t-2` (did you mean `t-0`?)"),
         ("elect(t-0, clean)", "line 1, column 12: expected `preferred` or `unclean`"),
         ("alter_config(node 3, a=b)", "line 1, column 19: there is no node `3`"),

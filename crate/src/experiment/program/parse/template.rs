@@ -1,0 +1,105 @@
+//! Parses keys, values and printed strings, and checks their placeholders.
+
+use super::Parser;
+use super::callback::EXCEPTION;
+use crate::experiment::program::{BRACE, RECORD, StatementKind, Template, modulus};
+use crate::experiment::syntax::{Cursor, Quoted, SyntaxError, excerpt, is_bare, is_word};
+
+impl Parser<'_> {
+    /// A word, a string or a JSON value.
+    pub(super) fn template(&self, cursor: &mut Cursor<'_>) -> Result<Template, SyntaxError> {
+        let place = cursor.place();
+        let quoted = match cursor.json()? {
+            Some(text) => Some(Quoted { text, has_escapes: false }),
+            None => cursor.raw_string()?,
+        };
+        if let Some(quoted) = quoted {
+            return self.checked(quoted, &self.words()).map_err(|message| cursor.error_at(place, message));
+        }
+        let text = cursor.run(|c| is_bare(c) || c == '{' || c == '}');
+        if text.is_empty() {
+            return Err(cursor.error("expected a value, e.g. `v{i}`, `\"two words\"` or `null`"));
+        }
+        let template = self.checked(Quoted { text, has_escapes: false }, &self.words());
+        let template = template.map_err(|message| cursor.error_at(place, message))?;
+        if template.0.contains("{{}") || text.matches('{').count() != text.matches('}').count() {
+            return Err(cursor.error_at(place, "a value with literal braces needs quotes"));
+        }
+        Ok(template)
+    }
+
+    /// The placeholders of the current line, other than `{i}`.
+    fn words(&self) -> Vec<&'static str> {
+        let record: &[&str] = if self.is_for_each_record() { &RECORD } else { &[] };
+        let exception: &[&str] =
+            if self.is_inside(|head| matches!(head, StatementKind::Catch { .. })) { &EXCEPTION } else { &[] };
+        [record, exception].concat()
+    }
+
+    /// A string in quotes.
+    pub(super) fn text(&self, cursor: &mut Cursor<'_>) -> Result<Template, SyntaxError> {
+        self.text_with(cursor, &self.words())
+    }
+
+    /// A string in quotes that may use these placeholders.
+    pub(super) fn text_with(&self, cursor: &mut Cursor<'_>, words: &[&str]) -> Result<Template, SyntaxError> {
+        let place = cursor.place();
+        let quoted = cursor.raw_string()?.ok_or_else(|| cursor.error("expected a string in quotes"))?;
+        self.checked(quoted, words).map_err(|message| cursor.error_at(place, message))
+    }
+
+    fn checked(&self, quoted: Quoted<'_>, words: &[&str]) -> Result<Template, String> {
+        let mut template = String::new();
+        let mut rest = quoted.text;
+        while let Some((c, after)) = quoted.next_character(rest) {
+            rest = match (placeholder(rest), c) {
+                (Some((word, after)), _) => {
+                    let after = after.ok_or_else(|| format!("the placeholder `{{{}` has no `}}`", excerpt(word)))?;
+                    template += &format!("{{{}}}", self.known_placeholder(word, words)?);
+                    after
+                }
+                (None, '{') => {
+                    template += &format!("{{{BRACE}}}");
+                    after
+                }
+                (None, _) => {
+                    template.push(c);
+                    after
+                }
+            };
+        }
+        Ok(Template(template))
+    }
+
+    /// A placeholder in its stored spelling, if it has a value on this line.
+    fn known_placeholder(&self, word: &str, words: &[&str]) -> Result<String, String> {
+        let spelling = match word.split_once('%') {
+            Some((left, right)) => format!("{} % {}", left.trim_end(), right.trim()),
+            None => word.to_string(),
+        };
+        if spelling == "i" || modulus(&spelling).is_some() {
+            return if self.is_inside(StatementKind::is_loop) { Ok(spelling) } else { Err(OUTSIDE_LOOP.to_string()) };
+        }
+        if words.contains(&word) {
+            return Ok(spelling);
+        }
+        if RECORD.contains(&word) && words.is_empty() {
+            return Err(format!("`{{{word}}}` can only be used below `for each record:`"));
+        }
+        let others: String = words.iter().map(|word| format!(", `{{{word}}}`")).collect();
+        let word = excerpt(word);
+        Err(format!("unknown placeholder `{{{word}}}`: use `{{i}}`{others}, or `\\{{` for a literal brace"))
+    }
+}
+
+pub(super) const OUTSIDE_LOOP: &str = "`{i}` can only be used inside a loop";
+
+/// If `text` starts like a placeholder: its name, and the text after its `}` if it has one. Any other brace, as in
+/// `{"id": 1}` or `{}`, is literal.
+fn placeholder(text: &str) -> Option<(&str, Option<&str>)> {
+    let inside = text.strip_prefix('{')?;
+    let after = inside.trim_start_matches(|c| is_word(c) || " %+-*".contains(c));
+    let word = &inside[..inside.len() - after.len()];
+    let is_name = word.trim_start().starts_with(|c: char| c.is_ascii_alphabetic());
+    (is_name && (after.is_empty() || after.starts_with('}'))).then(|| (word, after.strip_prefix('}')))
+}

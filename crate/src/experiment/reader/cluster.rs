@@ -1,0 +1,244 @@
+//! `[cluster]` and `[[topic]]`, and the check of all Kafka settings in a file.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::limits::{NODES_MAX, PARTITIONS_MAX};
+use super::scenario::Reader;
+use super::section::{Config, Section, without_positions};
+use super::source::{At, Read};
+use crate::config::{BrokerConfigs, TOPIC_KEYS, check_topic_configs};
+use crate::controller::check_topic_name;
+use crate::experiment::syntax::did_you_mean;
+use crate::experiment::{Client, Cluster, Experiment, Member, Role, ServerNode, Topic};
+use crate::metadata::SUPPORTED_FEATURES;
+use crate::node::Rule;
+use crate::raft::METADATA_TOPIC;
+
+const ROLES: [(&str, Role); 2] = [("broker", Role::Broker), ("controller", Role::Controller)];
+
+/// The settings of each node, topic and client, and where its table is. Parallel to their lists in the experiment.
+#[derive(Default)]
+pub(super) struct Settings {
+    pub nodes: Vec<At<Config>>,
+    pub topics: Vec<At<Config>>,
+    pub clients: Vec<At<Config>>,
+}
+
+impl<'a> Reader<'a> {
+    /// Without any `[[cluster.node]]`, one node that is broker and controller.
+    pub(super) fn cluster(&self, root: &mut Section<'a>, settings: &mut Settings) -> Cluster {
+        let mut cluster = Cluster { nodes: Vec::new(), features: BTreeMap::new(), rules_off: Vec::new() };
+        let mut shared = At { value: Config::new(), byte: 0 };
+        if let Some(mut section) = root.given("cluster", |root, key| root.section(key, "[cluster]")) {
+            shared = At { value: section.config("config"), byte: section.byte };
+            let nodes = section.sections("node", "[[cluster.node]]");
+            if let Some(extra) = nodes.get(NODES_MAX) {
+                let message = format!("this cluster has {} nodes, but the limit is {NODES_MAX}", nodes.len());
+                self.source.report(extra.error(message));
+            }
+            for node in nodes.into_iter().take(NODES_MAX) {
+                self.add_node(node, &shared.value, &mut cluster.nodes, settings);
+            }
+            cluster.features = self.features(&section.config("features"));
+            let rules: Vec<(&str, Rule)> = Rule::ALL.iter().map(|text| (text.name, text.rule)).collect();
+            cluster.rules_off =
+                section.given("rules_off", |section, key| section.words(key, &rules)).unwrap_or_default();
+            section.finish();
+        }
+        if cluster.nodes.is_empty() {
+            let (roles, config) = (ROLES.map(|(_, role)| role).into(), without_positions(&shared.value));
+            cluster.nodes.push(ServerNode { id: 1, roles, config });
+            settings.nodes.push(shared);
+        } else if !cluster.nodes.iter().any(|node| node.roles.contains(&Role::Controller)) {
+            self.source.report_at(shared.byte, "a cluster needs at least one node with the role `controller`");
+        }
+        cluster
+    }
+
+    fn add_node(
+        &self,
+        mut section: Section<'a>,
+        shared: &Config,
+        nodes: &mut Vec<ServerNode>,
+        settings: &mut Settings,
+    ) {
+        let next = nodes.iter().map(|node| node.id.saturating_add(1)).max().unwrap_or(1);
+        let mut id = section.given("id", |section, key| section.int(key, None)).map_or(next, |id| id.value);
+        if id < 0 || nodes.iter().any(|node| node.id == id) {
+            self.source.report_at(section.byte_of("id"), "a node's `id` must be unique and not negative");
+            id = next;
+        }
+        let mut roles = section.given("roles", |section, key| section.words(key, &ROLES));
+        if roles.take_if(|roles| roles.is_empty()).is_some() {
+            self.source.report_at(section.byte_of("roles"), "`roles` needs \"broker\", \"controller\" or both");
+        }
+        let roles = roles.unwrap_or_else(|| ROLES.map(|(_, role)| role).into());
+        let mut config = shared.clone();
+        config.extend(section.config("config"));
+        nodes.push(ServerNode { id, roles, config: without_positions(&config) });
+        settings.nodes.push(At { value: config, byte: section.byte });
+        section.finish();
+    }
+
+    /// `{ "eligible.leader.replicas.version" = 0 }`.
+    fn features(&self, given: &Config) -> BTreeMap<String, i16> {
+        let read = |(name, level): (&String, &At<String>)| {
+            let error = |message| self.source.error_at(level.byte, message);
+            let Some(feature) = SUPPORTED_FEATURES.iter().find(|feature| feature.name == name) else {
+                let near = did_you_mean(name, SUPPORTED_FEATURES.iter().map(|feature| feature.name));
+                return Err(error(format!("there is no feature `{name}`{near}")));
+            };
+            match level.value.parse().ok().filter(|level| (feature.min..=feature.max).contains(level)) {
+                Some(level) => Ok((name.clone(), level)),
+                None => Err(error(format!("`{name}` has a level from {} to {}", feature.min, feature.max))),
+            }
+        };
+        given.iter().filter_map(|feature| self.source.recover(read(feature))).collect()
+    }
+
+    /// Reports whatever would keep the cluster from creating a topic, except its settings.
+    pub(super) fn topics(&self, root: &mut Section<'a>, nodes: &[ServerNode], settings: &mut Settings) -> Vec<Topic> {
+        let brokers: Vec<i32> =
+            nodes.iter().filter(|node| node.roles.contains(&Role::Broker)).map(|node| node.id).collect();
+        let (mut topics, mut names, mut total) = (Vec::new(), BTreeSet::new(), 0);
+        for mut section in root.sections("topic", "[[topic]]") {
+            let name = section.checked("name", Section::text);
+            let assignment = section.given("assignment", |section, _| self.assignment(section, &brokers));
+            let replicas = assignment.as_ref().and_then(|assignment| assignment.first());
+            let implied =
+                assignment.as_ref().zip(replicas).map(|(assignment, replicas)| (assignment.len(), replicas.len()));
+            let partitions = self.count(&mut section, "partitions", implied.map(|(partitions, _)| partitions));
+            let replication_factor =
+                self.count(&mut section, "replication_factor", implied.map(|(_, replicas)| replicas));
+            if replication_factor as usize > brokers.len() {
+                let message = format!(
+                    "replication factor {replication_factor} needs as many brokers, but the cluster has {}: add a \
+                     [[cluster.node]] for each",
+                    brokers.len()
+                );
+                self.source.report_at(section.byte_of("replication_factor"), message);
+            }
+            total += i64::from(partitions);
+            if total > PARTITIONS_MAX {
+                let message = format!("the topics have {total} partitions, but the limit is {PARTITIONS_MAX}");
+                self.source.report_at(section.byte_of("partitions"), message);
+                total = 0;
+            }
+            let config = At { value: section.config("config"), byte: section.byte };
+            section.finish();
+            let Some(At { value: name, byte }) = name else { continue };
+            if let Err(message) = check_new_topic_name(name, &mut names) {
+                self.source.report_at(byte, message);
+            }
+            topics.push(Topic {
+                name: name.to_string(),
+                partitions,
+                replication_factor: i16::try_from(replication_factor).unwrap_or(1),
+                assignment: assignment.unwrap_or_default(),
+                config: without_positions(&config.value),
+            });
+            settings.topics.push(config);
+        }
+        topics
+    }
+
+    /// A number of partitions or replicas: as given, as the assignment implies, or 1.
+    fn count(&self, section: &mut Section<'a>, key: &'static str, implied: Option<usize>) -> i32 {
+        let implied = implied.and_then(|implied| i32::try_from(implied).ok());
+        let Some(given) = section.given(key, |section, key| section.int::<i32>(key, None)) else {
+            return implied.unwrap_or(1);
+        };
+        match implied {
+            Some(implied) if implied != given.value => {
+                self.source.report_at(given.byte, format!("`assignment` makes this {implied}: remove `{key}`"));
+            }
+            _ if given.value < 1 => self.source.report_at(given.byte, format!("`{key}` must be at least 1")),
+            _ => {}
+        }
+        implied.unwrap_or(given.value.max(1))
+    }
+
+    /// Each partition's replicas.
+    fn assignment(&self, section: &mut Section<'a>, brokers: &[i32]) -> Read<Vec<Vec<i32>>> {
+        let At { value: assignment, byte } = section.int_lists("assignment")?;
+        if let Some(unknown) = assignment.iter().flatten().find(|id| !brokers.contains(id)) {
+            return Err(self.source.error_at(byte, format!("there is no broker {unknown}")));
+        }
+        let replicas = assignment.first().map_or(0, Vec::len);
+        let is_valid = |list: &Vec<i32>| list.len() == replicas && BTreeSet::from_iter(list).len() == replicas;
+        if replicas == 0 || !assignment.iter().all(is_valid) {
+            let message =
+                "`assignment` needs the same number of different brokers for each partition, e.g. [[1, 2], [2, 3]]";
+            return Err(self.source.error_at(byte, message));
+        }
+        Ok(assignment)
+    }
+
+    /// Reads every setting as the processes will.
+    pub(super) fn check_settings(&self, experiment: &Experiment, settings: &Settings) {
+        // Nodes share the keys of `[cluster]`; an error in one of those is reported once.
+        let mut reported = BTreeSet::new();
+        let mut controller = None;
+        let has_controller = experiment.cluster.nodes.iter().any(|node| node.roles.contains(&Role::Controller));
+        for (node, config) in experiment.cluster.nodes.iter().zip(&settings.nodes).filter(|_| has_controller) {
+            let start = |config| Member::server(experiment, &ServerNode { config, ..node.clone() });
+            let server =
+                self.check_config(config, &mut reported, |config| start(config).map_err(|bad| bad.to_string()));
+            controller = controller.or(server.filter(|_| node.roles.contains(&Role::Controller)));
+        }
+        if let Some(server) = controller.as_ref().and_then(Member::as_server) {
+            let broker = BrokerConfigs { node: None, cluster: None, server: server.config() };
+            for config in &settings.topics {
+                self.check_config(config, &mut reported, |config| check_topic_config(&config, broker));
+            }
+        }
+        for (client, config) in experiment.clients.iter().zip(&settings.clients) {
+            let start = |config| Member::client(experiment, &Client { config, ..client.clone() });
+            self.check_config(config, &mut reported, |config| start(config).map_err(|bad| bad.to_string()));
+        }
+    }
+
+    /// Reports each error of `check` at the key that it names first, and checks again without that key.
+    fn check_config<T>(
+        &self,
+        config: &At<Config>,
+        reported: &mut BTreeSet<usize>,
+        check: impl Fn(BTreeMap<String, String>) -> Result<T, String>,
+    ) -> Option<T> {
+        let mut remaining = config.value.clone();
+        while !self.source.is_full() {
+            let message = match check(without_positions(&remaining)) {
+                Ok(value) => return Some(value),
+                Err(message) => message,
+            };
+            let mut words = message.split(|c: char| c.is_whitespace() || "`'\",:;()=".contains(c));
+            let setting = words.find_map(|word| remaining.remove(word.trim_end_matches('.')));
+            let byte = setting.as_ref().map_or(config.byte, |setting| setting.byte);
+            if reported.insert(byte) {
+                self.source.report_at(byte, message);
+            }
+            setting?;
+        }
+        None
+    }
+}
+
+/// `taken` has the earlier names with `.` for `_`: Kafka rejects names that differ only in those.
+fn check_new_topic_name(name: &str, taken: &mut BTreeSet<String>) -> Result<(), String> {
+    check_topic_name(name)?;
+    if name == METADATA_TOPIC {
+        return Err(format!("`{name}` is Kafka's internal metadata topic: choose another name"));
+    }
+    if !taken.insert(name.replace('_', ".")) {
+        return Err(format!("there is already a topic `{name}`, or one that differs only in `.` and `_`"));
+    }
+    Ok(())
+}
+
+fn check_topic_config(config: &BTreeMap<String, String>, broker: BrokerConfigs<'_>) -> Result<(), String> {
+    if let Some(key) = config.keys().find(|key| TOPIC_KEYS.find(key).is_none()) {
+        let near = did_you_mean(key, TOPIC_KEYS.keys().map(|key| key.name));
+        return Err(format!("`{key}` is not a topic setting{near}"));
+    }
+    check_topic_configs(config, broker).map_err(|error| error.to_string())
+}

@@ -1,0 +1,108 @@
+//! What an editor needs: the errors of a text with their ranges, and the words that it can complete.
+
+use std::ops::Range;
+
+use serde::Serialize;
+
+use super::{Catalog, FileError, check_lesson};
+use crate::experiment::syntax::{is_bare, split_string};
+use crate::experiment::{expression, program};
+use crate::ordered::BTreeMap;
+
+/// An error in an experiment file. Offsets count UTF-16 code units, as JavaScript's strings do.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[non_exhaustive]
+pub struct Diagnostic {
+    pub from: u32,
+    pub to: u32,
+    pub message: String,
+}
+
+/// The words of the experiment format.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[non_exhaustive]
+pub struct Vocabulary {
+    /// The keys of each table, by its dotted path. The top level is `""`.
+    #[cfg_attr(target_arch = "wasm32", tsify(type = "Record<string, string[]>"))]
+    pub tables: BTreeMap<String, Vec<String>>,
+    /// What a line of a program can start with.
+    pub statements: Vec<String>,
+    /// The functions and measures of expressions.
+    pub functions: Vec<String>,
+}
+
+const TABLES: [(&str, &str); 20] = [
+    (
+        "",
+        "title about seed cluster topic client fault fact focus opening links places left_out lesson knob counter bar step",
+    ),
+    ("cluster", "config node features rules_off"),
+    ("cluster.node", "id roles config only"),
+    ("topic", "name partitions replication_factor assignment config only"),
+    ("client", "name kind config program only"),
+    (
+        "fault",
+        "kind node at when dying_ms batches bytes start_at start_after start_when boot_ms lasts until between one_way log_dir \
+         client api listener direction nth action for only",
+    ),
+    ("fact", "is expected name text kind source book knobs only"),
+    ("fact.book", "value source"),
+    ("links", "delay jitter bytes_per_second"),
+    ("left_out", "place reason only"),
+    ("focus", "nodes topics apis"),
+    ("opening", "at question ask"),
+    ("opening.ask", "label fact only"),
+    ("lesson", "view cells clients topics full_size"),
+    ("knob", "name label values default labels experiments"),
+    ("counter", "label is alarm only"),
+    ("bar", "label is unit only"),
+    ("step", "when check text topics view files question only"),
+    ("step.files", "partition broker file batch field offset timestamp steps compaction"),
+    ("step.question", "text answer choices"),
+];
+
+/// The keys, statements and functions of the experiment format.
+pub fn vocabulary() -> Vocabulary {
+    let table = |(path, keys): (&str, &str)| (path.to_string(), keys.split(' ').map(str::to_string).collect());
+    Vocabulary {
+        tables: TABLES.into_iter().map(table).collect(),
+        statements: program::STATEMENTS.iter().map(|word| word.to_string()).collect(),
+        functions: expression::vocabulary(),
+    }
+}
+
+/// All errors of `text`, in its order.
+pub(crate) fn diagnose(text: &str, catalog: Option<Catalog<'_>>) -> Vec<Diagnostic> {
+    const FILE: &str = "experiment.toml";
+    let offset = |byte: usize| text[..byte].encode_utf16().count() as u32;
+    let diagnostic = |error: FileError| match error.file == FILE {
+        true => {
+            let Range { start, end } = span(text, &error);
+            Diagnostic { from: offset(start), to: offset(end), message: error.message }
+        }
+        false => Diagnostic { from: 0, to: 0, message: error.to_string() },
+    };
+    check_lesson("", FILE, text, catalog).err().into_iter().flatten().map(diagnostic).collect()
+}
+
+/// The bytes of the token that an error points at. It is empty at the end of a line.
+pub(crate) fn span(text: &str, error: &FileError) -> Range<usize> {
+    let mut rest = text.strip_prefix('\u{feff}').unwrap_or(text);
+    for _ in 1..error.line {
+        rest = rest.split_once('\n').map_or("", |(_, after)| after);
+    }
+    let line = rest.lines().next().unwrap_or("");
+    let column = line.char_indices().nth((error.column as usize).saturating_sub(1)).map_or(line.len(), |(at, _)| at);
+    let token = &line[column..];
+    let after = match split_string(token) {
+        Some((_, after)) => after,
+        None if token.starts_with(is_bare) => token.trim_start_matches(is_bare),
+        // The header of a table.
+        None if token.starts_with('[') && column == 0 => "",
+        None => token.strip_prefix(|_| true).unwrap_or(""),
+    };
+    let start = text.len() - rest.len() + column;
+    start..start + token.len() - after.len()
+}

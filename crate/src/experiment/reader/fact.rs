@@ -1,0 +1,135 @@
+//! `[[fact]]` → [`Fact`].
+
+use super::knobs::Condition;
+use super::presentation::type_of;
+use super::scenario::{Reader, both};
+use super::section::{Node, ONLY_KEY, Section, int_of, literal};
+use super::source::{At, Read};
+use crate::experiment::expression::{self, Expr, Type, Value};
+use crate::experiment::syntax::duration;
+use crate::experiment::{Book, Expected, Fact, FactKind, Names, Source as Recorded};
+
+const KINDS: [(&str, FactKind); 2] = [("structural", FactKind::Structural), ("timing", FactKind::Timing)];
+
+impl<'a> Reader<'a> {
+    /// All facts, and the names of those that are not judged for the chosen knob values.
+    pub(super) fn facts(&self, root: &mut Section<'a>, names: &Names<'_>) -> (Vec<Fact>, Vec<String>) {
+        let (mut facts, mut unjudged) = (Vec::<Fact>::new(), Vec::new());
+        for mut section in root.sections("fact", "[[fact]]") {
+            // `only` also declares knob values. Otherwise a fact that exists only for other values than the defaults
+            // would never be judged.
+            let mut condition = Condition::new();
+            for key in [ONLY_KEY, "knobs"] {
+                let given = section.value(key).map(|node| self.knobs.condition(self.source, key, node));
+                condition.extend(given.and_then(|given| self.source.recover(given)).unwrap_or_default());
+            }
+            let byte = section.byte_of("name");
+            let fact = self.fact(section, names);
+            if !fact.name.is_empty() && facts.iter().any(|other| other.name == fact.name) {
+                self.source
+                    .report_at(byte, format!("there is already a fact `{}`: give each a unique `name`", fact.name));
+            }
+            if !self.knobs.judges(&condition, self.choices) {
+                unjudged.push(fact.name.clone());
+            }
+            facts.push(fact);
+        }
+        (facts, unjudged)
+    }
+
+    /// A key with an error gets a placeholder, so that the fact's name stays known.
+    fn fact(&self, mut section: Section<'a>, names: &Names<'_>) -> Fact {
+        let name = section.given("name", Section::text);
+        let text = section.given("text", Section::localized);
+        let is = section.checked("is", Section::text);
+        let parse = |is: At<&str>| expression::typed(is.value, names).map_err(|error| self.source.inside(is, &error));
+        let (expr, found) = is.and_then(|is| self.source.recover(parse(is))).unzip();
+        let kind = section.given("kind", |section, key| section.word(key, &KINDS)).unwrap_or(FactKind::Structural);
+        let expected = match (section.value("expected"), found) {
+            (Some(node), Some(found)) => self.source.recover(self.expected(node, found)),
+            (None, Some(Type::Truth)) => Some(Expected::Value(Value::Bool(true))),
+            (None, Some(_)) if kind == FactKind::Structural => {
+                let what = "a value, or a range { min = …, max = … }";
+                section.checked("expected", |section, key| section.needed(key, what)).and(None)
+            }
+            _ => None,
+        };
+        let source = section.given("source", |section, key| self.recorded(section.text(key)?));
+        let book = section.given("book", |section, key| self.book(section.section(key, "`book`")?));
+        section.finish();
+        let name = name.or(is).map_or("", |name| name.value.trim());
+        Fact {
+            name: name.to_string(),
+            text: text.unwrap_or_else(|| both(name)),
+            is: expr.unwrap_or(Expr::Value(Value::Bool(false))),
+            kind,
+            expected: expected.unwrap_or(Expected::Range { min: None, max: None }),
+            source: source.unwrap_or(Recorded { file: String::new(), pointer: String::new() }),
+            book,
+        }
+    }
+
+    /// What an expression of type `found` is compared with.
+    fn expected(&self, node: &'a Node<'a>, found: Type) -> Read<Expected> {
+        let mismatch = |given: &str, fix: &str| {
+            self.source.error_at(node.span().start, format!("`expected` is {given}, but `is` gives {found}{fix}"))
+        };
+        let use_count = if matches!(found, Type::List | Type::Texts) { ": use count(…)" } else { "" };
+        if node.get_ref().is_table() {
+            let range = self.range(Section::of(self.source, "a range", node)?)?;
+            return if found == Type::Number { Ok(range) } else { Err(mismatch("a range", use_count)) };
+        }
+        Ok(Expected::Value(match (literal(self.source, node)?, found) {
+            (value, _) if type_of(&value) == found => value,
+            (Value::List(list), Type::Texts) if list.is_empty() => Value::Texts(Vec::new()),
+            (Value::Text(_), Type::Number) if let Some(ms) = number(node) => Value::Int(ms),
+            (Value::Text(_), Type::Number | Type::Truth) => return Err(mismatch("a string", ": remove the quotes")),
+            (Value::Int(_), _) => return Err(mismatch("a number", use_count)),
+            (value, _) => return Err(mismatch(&type_of(&value).to_string(), "")),
+        }))
+    }
+
+    fn range(&self, mut section: Section<'a>) -> Read<Expected> {
+        let mut end = |key| {
+            let wrong = |node: &Node<'_>| {
+                self.source.error_at(node.span().start, format!("`{key}` must be a whole number or a duration"))
+            };
+            section.value(key).map(|node| number(node).ok_or_else(|| wrong(node))).transpose()
+        };
+        let (min, max) = (end("min")?, end("max")?);
+        if min.zip(max).is_some_and(|(min, max)| min > max) {
+            return Err(section.error("`min` is greater than `max`"));
+        }
+        section.finish();
+        Ok(Expected::Range { min, max })
+    }
+
+    fn book(&self, mut section: Section<'a>) -> Read<Book> {
+        let value = literal(self.source, section.needed("value", "the figure in the book")?)?;
+        let source = self.recorded(section.text("source")?)?;
+        section.finish();
+        Ok(Book { value, source })
+    }
+
+    /// `tests/oracle/facts/acks0.json#/stable/sent`.
+    fn recorded(&self, text: At<&str>) -> Read<Recorded> {
+        match text.value.split_once('#') {
+            Some((file, pointer)) if pointer.starts_with('/') => {
+                Ok(Recorded { file: file.to_string(), pointer: pointer.to_string() })
+            }
+            _ => {
+                let message =
+                    "`source` must be a file and a pointer into it, e.g. tests/oracle/facts/acks0.json#/stable/sent";
+                Err(self.source.error_at(text.byte, message))
+            }
+        }
+    }
+}
+
+/// A whole number, or a duration in whole milliseconds.
+fn number(node: &Node<'_>) -> Option<i64> {
+    match node.get_ref().as_str() {
+        Some(text) => i64::try_from(duration(text).filter(|span| span.0.is_multiple_of(1000))?.as_ms()).ok(),
+        None => int_of(node),
+    }
+}

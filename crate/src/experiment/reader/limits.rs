@@ -1,0 +1,57 @@
+//! Limits on the size of an experiment, so that a typo gets an error instead of exhausting memory.
+
+use crate::experiment::program::{Action, Datum, Program, StatementKind, Step};
+use crate::experiment::syntax::SyntaxError;
+use crate::experiment::{Experiment, Topic};
+
+pub(super) const NODES_MAX: usize = 50;
+pub(super) const CLIENTS_MAX: usize = 500;
+
+/// The topics are created in one request, and this is Kafka's limit for it.
+pub(super) const PARTITIONS_MAX: i64 = 10_000;
+
+/// The simulator keeps every replica of every record in memory.
+const DATA_MAX_MIB: u64 = 512;
+
+/// Adds the bytes that a program sends, prints and stores to `total`. A loop without a count is taken to run once.
+pub(super) fn add_data(experiment: &Experiment, program: &Program, total: &mut u64) -> Result<(), SyntaxError> {
+    // The end of each open `repeat`, and how often its body runs.
+    let mut repeats: Vec<(usize, u64)> = Vec::new();
+    for (index, step) in program.steps.iter().enumerate() {
+        repeats.retain(|(end, _)| index < *end);
+        let iterations = repeats.last().map_or(1, |(_, iterations)| *iterations);
+        if let StatementKind::Repeat { times, end, .. } = step.what {
+            repeats.push((end as usize, iterations.saturating_mul(times)));
+        }
+        *total = total.saturating_add(bytes_of(step, &experiment.topics).saturating_mul(iterations));
+        if *total > DATA_MAX_MIB << 20 {
+            let message = format!(
+                "with this line the programs write {} MiB, counting replicas, but the limit is {DATA_MAX_MIB} MiB: \
+                 use fewer or smaller records",
+                total.div_ceil(1 << 20)
+            );
+            return Err(program.error_at(step, message));
+        }
+    }
+    Ok(())
+}
+
+fn bytes_of(step: &Step, topics: &[Topic]) -> u64 {
+    let size = |datum: &Datum| u64::from(datum.size.unwrap_or(0)).max(datum.text.0.len() as u64);
+    let printed = step.callbacks.iter().map(|callback| match &callback.action {
+        Action::Print(text) => text.0.len() as u64,
+        _ => 0,
+    });
+    let own = match &step.what {
+        StatementKind::Send(send) => {
+            let headers = send.headers.iter().map(|(_, value)| value);
+            let record: u64 = [&send.key, &send.value].into_iter().chain(headers).flatten().map(size).sum();
+            let topic = topics.iter().find(|topic| topic.name == send.topic);
+            record * topic.map_or(1, |topic| u64::from(topic.replication_factor.unsigned_abs()))
+        }
+        StatementKind::Print(text) => text.0.len() as u64,
+        StatementKind::Row(row) => (row.key.0.len() + row.value.0.len()) as u64,
+        _ => 0,
+    };
+    own + printed.sum::<u64>()
+}

@@ -1,0 +1,119 @@
+//! The text of a file, positions in it, and the errors found so far.
+
+use std::cell::RefCell;
+
+use crate::experiment::syntax::SyntaxError;
+
+/// No more errors are recorded: nobody reads that many.
+const ERRORS_MAX: usize = 50;
+
+/// What is wrong in a file, and where. Lines and columns count from 1.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct FileError {
+    pub file: String,
+    pub line: u32,
+    pub column: u32,
+    pub message: String,
+}
+
+impl std::fmt::Display for FileError {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let FileError { file, line, column, message } = self;
+        write!(f, "{file}:{line}:{column}: {message}")
+    }
+}
+
+impl std::error::Error for FileError {}
+
+pub type Read<T> = Result<T, FileError>;
+
+/// A value with its position in the file.
+#[derive(Debug, Clone, Copy)]
+pub struct At<T> {
+    pub value: T,
+    pub byte: usize,
+}
+
+impl At<String> {
+    pub fn as_deref(&self) -> At<&str> {
+        At { value: &self.value, byte: self.byte }
+    }
+}
+
+/// The file's name and text, which errors point into.
+#[derive(Debug, Clone, Copy)]
+pub struct Source<'a> {
+    pub file: &'a str,
+    pub text: &'a str,
+    pub errors: &'a RefCell<Vec<FileError>>,
+}
+
+impl Source<'_> {
+    pub fn is_full(&self) -> bool {
+        self.errors.borrow().len() >= ERRORS_MAX
+    }
+
+    pub fn error_at(&self, byte: usize, message: impl Into<String>) -> FileError {
+        // Finding the line scans the file, which is wasted on an error that will be dropped.
+        let (line, column) = line_and_column(self.text, if self.is_full() { 0 } else { byte });
+        FileError { file: self.file.to_string(), line, column, message: message.into() }
+    }
+
+    pub fn report(&self, error: FileError) {
+        if !self.is_full() && !self.errors.borrow().contains(&error) {
+            self.errors.borrow_mut().push(error);
+        }
+    }
+
+    pub fn report_at(&self, byte: usize, message: impl Into<String>) {
+        self.report(self.error_at(byte, message));
+    }
+
+    /// Reports an error, so that reading can continue.
+    pub fn recover<T>(&self, result: Read<T>) -> Option<T> {
+        result.map_err(|error| self.report(error)).ok()
+    }
+
+    /// An error inside a TOML string, at its position in the file.
+    pub fn inside(&self, string: At<&str>, error: &SyntaxError) -> FileError {
+        let lines_before = string.value.split_inclusive('\n').take((error.line as usize).saturating_sub(1));
+        let before =
+            lines_before.map(|line| line.chars().count()).sum::<usize>() + (error.column as usize).saturating_sub(1);
+        let offset = offset_in_string(self.text.get(string.byte..).unwrap_or(""), before);
+        self.error_at(string.byte + offset.unwrap_or(0), error.message.clone())
+    }
+}
+
+/// The byte offset in `written`, which starts with a TOML string, that follows so many characters of its value.
+fn offset_in_string(written: &str, characters: usize) -> Option<usize> {
+    let quotes = ["\"\"\"", "'''", "\"", "'"].into_iter().find(|quotes| written.starts_with(quotes))?;
+    let has_escapes = quotes.starts_with('"');
+    let mut rest = &written[quotes.len()..];
+    rest = rest.strip_prefix('\n').unwrap_or(rest);
+    let mut missing = characters;
+    loop {
+        let escape = rest.strip_prefix('\\').filter(|_| has_escapes);
+        let length = match escape.and_then(|escape| escape.chars().next()) {
+            // A backslash at the end of a line removes the whitespace after it.
+            Some(c) if c.is_whitespace() => {
+                rest = rest[1..].trim_start();
+                continue;
+            }
+            _ if missing == 0 => return Some(written.len() - rest.len()),
+            Some('U') => 10,
+            Some('u') => 6,
+            Some('x') => 4,
+            Some(_) => 2,
+            None => rest.chars().next()?.len_utf8(),
+        };
+        rest = rest.get(length..)?;
+        missing -= 1;
+    }
+}
+
+/// Both count from 1.
+pub fn line_and_column(text: &str, byte: usize) -> (u32, u32) {
+    let before = text.get(..byte).unwrap_or(text);
+    let line = before.matches('\n').count() as u32 + 1;
+    (line, before.rsplit('\n').next().unwrap_or("").chars().count() as u32 + 1)
+}

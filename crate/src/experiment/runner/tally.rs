@@ -1,0 +1,92 @@
+//! Running totals of sends, so that a condition such as `count(ok) >= 1000` takes constant time after each event.
+
+use std::sync::Arc;
+
+use crate::experiment::expression::{Argument, Context, Expr, Ids, Observation, Texts, Value};
+use crate::experiment::{Measures, Sent};
+use crate::node::FetchedBatch;
+use crate::ordered::BTreeMap;
+
+/// The lists that a send joins when it completes.
+const OUTCOMES: [Ids; 4] = [Ids::Ok, Ids::Failed, Ids::Thrown, Ids::OffsetMinusOne];
+
+#[derive(Debug, Clone, Default)]
+pub(super) struct Tally {
+    by_client: BTreeMap<Arc<str>, ClientTally>,
+}
+
+#[derive(Debug, Clone, Default)]
+struct ClientTally {
+    /// The ids of its sends.
+    sends: Vec<usize>,
+    /// Parallel to [`OUTCOMES`].
+    outcomes: [usize; OUTCOMES.len()],
+}
+
+impl ClientTally {
+    fn count(&self, ids: Ids) -> Option<usize> {
+        match ids {
+            Ids::Sent => Some(self.sends.len()),
+            _ => OUTCOMES.iter().zip(self.outcomes).find(|(list, _)| **list == ids).map(|(_, count)| count),
+        }
+    }
+}
+
+impl Tally {
+    pub fn sent(&mut self, client: &str, id: usize) {
+        self.by_client.entry(client.into()).or_default().sends.push(id);
+    }
+
+    pub fn completed(&mut self, sent: &Sent) {
+        let tally = self.by_client.entry(sent.client.clone()).or_default();
+        for (list, count) in OUTCOMES.iter().zip(&mut tally.outcomes) {
+            *count += usize::from(sent.is_in(*list));
+        }
+    }
+
+    /// The same as [`Expr::holds`].
+    pub fn holds(&self, condition: &Expr, measures: &Measures) -> bool {
+        condition.evaluate(&Tallied { tally: self, measures }) == Some(Value::Bool(true))
+    }
+}
+
+struct Tallied<'a> {
+    tally: &'a Tally,
+    measures: &'a Measures,
+}
+
+impl Context for Tallied<'_> {
+    fn measures(&self) -> &Measures {
+        self.measures
+    }
+
+    fn ids(&self, ids: Ids) -> Option<Vec<i64>> {
+        self.measures.ids(ids)
+    }
+
+    fn texts(&self, texts: Texts) -> Option<Vec<String>> {
+        self.measures.texts(texts)
+    }
+
+    fn batches(&self) -> Option<&[FetchedBatch]> {
+        self.measures.batches()
+    }
+
+    fn observe(&self, _: Observation, _: &[Argument]) -> Option<Value> {
+        None
+    }
+
+    fn known_length(&self, list: &Expr) -> Option<usize> {
+        match list {
+            Expr::Ids(ids) if OUTCOMES.contains(ids) => self.tally.by_client.values().map(|one| one.count(*ids)).sum(),
+            Expr::By(inner, client) if let Expr::Ids(ids) = **inner => {
+                self.tally.by_client.get(client.as_str()).unwrap_or(&ClientTally::default()).count(ids)
+            }
+            _ => self.measures.known_length(list),
+        }
+    }
+
+    fn nth_send(&self, client: &str, n: usize) -> Option<&Sent> {
+        self.measures.sends.get(*self.tally.by_client.get(client)?.sends.get(n)?)
+    }
+}

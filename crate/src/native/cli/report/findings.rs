@@ -1,0 +1,121 @@
+//! What a run must report besides its facts: programs that failed or did not finish, faults that never began, and facts
+//! without a value.
+
+use crate::experiment::syntax::excerpt;
+use crate::experiment::{Experiment, Fault, FaultKind, Measures, Report, Unfinished, Variant, When};
+use crate::node::Duration;
+
+/// Why a run stopped.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Ending {
+    /// The programs finished, or one of them failed.
+    Ended,
+    /// `--until` stopped it.
+    Stopped,
+    /// It reached this time limit.
+    TimedOut(Duration),
+}
+
+pub struct Run<'a> {
+    pub variant: &'a Variant,
+    pub report: Report,
+    pub measures: &'a Measures,
+    pub ending: Ending,
+    /// Why the run failed, other than by a fact.
+    pub errors: Vec<String>,
+    /// They do not change the exit status.
+    pub warnings: Vec<String>,
+}
+
+impl<'a> Run<'a> {
+    pub fn new(
+        variant: &'a Variant,
+        report: Report,
+        measures: &'a Measures,
+        ending: Ending,
+        unfinished: &[Unfinished],
+    ) -> Run<'a> {
+        let experiment = &variant.experiment;
+        let mut report = variant.report(report, measures);
+        let failures = measures.failures.iter().map(|failure| {
+            format!(
+                "client {} failed{}: {}",
+                failure.client,
+                at_line(experiment, &failure.client, failure.line),
+                failure.what
+            )
+        });
+        let (mut errors, mut warnings): (Vec<String>, Vec<String>) = (failures.collect(), Vec::new());
+        let unfinished = unfinished.iter().map(|Unfinished { client, line }| {
+            format!("client {client} did not finish: it is still{}", at_line(experiment, client, Some(*line)))
+        });
+        match ending {
+            Ending::Ended => {}
+            Ending::Stopped => warnings.extend(unfinished),
+            Ending::TimedOut(limit) => {
+                errors.push(format!(
+                    "the run was cut off at the time limit of {}; if it needs longer, raise the limit, e.g. --time-limit {}s",
+                    seconds(limit),
+                    limit.as_ms().div_ceil(1000).max(1).saturating_mul(6)
+                ));
+                errors.extend(unfinished);
+            }
+        }
+        if ending != Ending::Stopped {
+            let missed =
+                experiment.faults.iter().enumerate().filter(|(index, _)| !measures.fault_at.contains_key(index));
+            let why = |fault| why_not_begun(fault, report.elapsed);
+            warnings.extend(missed.map(|(index, fault)| format!("fault {} never began: {}", index + 1, why(fault))));
+        }
+        if ending == Ending::Ended && errors.is_empty() {
+            let facts = experiment.facts.iter().zip(&report.facts).filter(|(_, judged)| judged.value.is_none());
+            for (fact, _) in facts.filter(|(fact, _)| !variant.unjudged.contains(&fact.name)) {
+                let why = match measures.ambiguous_send(&fact.is) {
+                    Some(sent) => format!(
+                        "several sends to {} have the value {:?}, and their records cannot be told apart; use distinct \
+                         values, e.g. v{{i}}",
+                        sent.topic,
+                        excerpt(&sent.value)
+                    ),
+                    None if measures.drained.is_none() && fact.is.needs_drain() => {
+                        "it needs the log's records; add a consumer whose program calls drain(TOPIC)".to_string()
+                    }
+                    None => "it uses something that did not happen, such as the first of an empty list".to_string(),
+                };
+                warnings.push(format!("fact `{}` has no value: {why}", fact.name));
+            }
+        }
+        report.ok &= errors.is_empty();
+        Run { variant, report, measures, ending, errors, warnings }
+    }
+}
+
+/// ` at line 2 of its program (`wait 5 s`)`, or nothing.
+fn at_line(experiment: &Experiment, client: &str, line: Option<u32>) -> String {
+    let text = |line: u32| experiment.program_of(client)?.lines.get(line as usize);
+    match line.and_then(|line| Some((line, text(line)?))) {
+        Some((line, text)) => format!(" at line {} of its program (`{}`)", line + 1, excerpt(text.trim())),
+        None => String::new(),
+    }
+}
+
+fn why_not_begun(fault: &Fault, elapsed: Duration) -> String {
+    match (&fault.begins, &fault.what) {
+        (When::At(at), _) if *at >= elapsed => {
+            format!(
+                "it is due at {}, but the run ended at {}; add a `wait` to a program",
+                seconds(*at),
+                seconds(elapsed)
+            )
+        }
+        (_, FaultKind::Frame(_)) => "no frame matched it".to_string(),
+        (When::At(_), _) => "its `node` did not name a node of the cluster".to_string(),
+        (When::Once(_), _) => {
+            "its `when` was not true before the programs finished, or its `node` had no value".to_string()
+        }
+    }
+}
+
+pub(super) fn seconds(span: Duration) -> String {
+    format!("{}.{:03} s", span.as_ms() / 1000, span.as_ms() % 1000)
+}

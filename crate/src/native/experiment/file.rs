@@ -1,0 +1,80 @@
+//! An experiment's file: finding it, decoding it, and showing its errors with source excerpts.
+
+use std::io::{self, Read};
+use std::path::Path;
+
+use annotate_snippets::{AnnotationKind, Group, Level, Renderer, Snippet};
+
+use super::{FileError, FindError, catalog};
+use crate::experiment::reader::{Catalog, editor};
+
+/// Far above any real experiment; it stops a data file or a device from being read into memory.
+const SIZE_MAX_MIB: usize = 4;
+
+pub(super) struct File {
+    /// The experiment's name.
+    pub name: String,
+    pub path: String,
+    pub text: String,
+}
+
+impl File {
+    /// A built-in experiment by its name, or any other by the path of its file or directory.
+    pub fn find(name: &str) -> Result<File, FindError> {
+        if let Some((name, text)) = catalog::EXPERIMENTS.iter().find(|(known, _)| known == name) {
+            return Ok(File { name: name.clone(), path: Catalog::file_of(name), text: text.clone() });
+        }
+        let given = Path::new(name);
+        let file = if given.is_dir() { given.join("experiment.toml") } else { given.to_path_buf() };
+        if !name.contains(['/', '.']) && !file.exists() {
+            return Err(FindError::Unknown(name.to_string()));
+        }
+        let path = file.display().to_string();
+        let text = read_text(&file).map_err(|why| FindError::Unreadable { path: path.clone(), why })?;
+        // An experiment.toml is named after its directory, any other file after itself.
+        let absolute = std::path::absolute(&file).unwrap_or_else(|_| file.clone());
+        let directory = absolute.parent().filter(|_| file.ends_with("experiment.toml")).and_then(Path::file_stem);
+        let name =
+            directory.or(file.file_stem()).map_or_else(|| path.clone(), |stem| stem.to_string_lossy().into_owned());
+        Ok(File { name, path, text })
+    }
+
+    /// Each error as `file:line:column: message`, above its source line.
+    pub fn render(&self, errors: &[FileError]) -> String {
+        let render = |error: &FileError| {
+            let mut group = Group::with_title(Level::ERROR.no_name().primary_title(error.to_string()));
+            if error.file == self.path {
+                let annotation = AnnotationKind::Primary.span(editor::span(&self.text, error));
+                group = group.element(Snippet::source(&self.text).annotation(annotation));
+            }
+            Renderer::plain().render(&[group])
+        };
+        let rendered: Vec<String> = errors.iter().map(render).collect();
+        match rendered.len() {
+            1 => rendered.concat(),
+            count => format!("{count} errors in {}\n\n{}", self.path, rendered.join("\n\n")),
+        }
+    }
+}
+
+/// UTF-8, or UTF-16 with a byte order mark, which Windows tools write.
+fn read_text(path: &Path) -> io::Result<String> {
+    let invalid = |message: String| io::Error::new(io::ErrorKind::InvalidData, message);
+    let mut bytes = Vec::new();
+    std::fs::File::open(path)?.take((SIZE_MAX_MIB << 20) as u64 + 1).read_to_end(&mut bytes)?;
+    if bytes.len() > SIZE_MAX_MIB << 20 {
+        return Err(invalid(format!("an experiment file can have at most {SIZE_MAX_MIB} MiB")));
+    }
+    let utf16 = |bytes: &[u8], unit: fn([u8; 2]) -> u16| {
+        let units: Vec<u16> = bytes.as_chunks().0.iter().copied().map(unit).collect();
+        String::from_utf16(&units).map_err(|_| invalid("it is not valid UTF-16: save it as UTF-8".to_string()))
+    };
+    match bytes.as_slice() {
+        [0xff, 0xfe, rest @ ..] => utf16(rest, u16::from_le_bytes),
+        [0xfe, 0xff, rest @ ..] => utf16(rest, u16::from_be_bytes),
+        _ => str::from_utf8(&bytes).map(str::to_string).map_err(|error| {
+            let line = bytes[..error.valid_up_to()].split(|byte| *byte == b'\n').count();
+            invalid(format!("line {line} is not valid UTF-8: save the file as UTF-8"))
+        }),
+    }
+}
