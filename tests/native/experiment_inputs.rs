@@ -139,8 +139,8 @@ fn the_report_is_short_unless_it_is_asked_to_be_full() {
     let text = input("smallest").replace("await send(t, v)", "repeat 100:\\n await send(t, v{i})\\n print 'sent {i}'");
     let text = text.replace("\"count(ok)\"\nexpected = 1", "'offsets(ok)'\nexpected = [0, 1, 5]");
     let (code, short) = run_bytes(text.as_bytes(), "");
-    assert!(code == 1 && short.lines().count() < 30, "{short}");
-    for expected in ["[0, 1, 2, …, 98, 99] (100 items)", "at index 2, found 2, expected 5", "88 more lines (--full"] {
+    assert!(code == 1 && short.lines().count() < 40, "{short}");
+    for expected in ["[0, 1, 2, …, 98, 99] (100 items)", "at index 2, found 2, expected 5", "80 more lines (--full"] {
         assert!(short.contains(expected), "{expected:?} is not in:\n{short}");
     }
     let (_, full) = run_bytes(text.as_bytes(), "--full");

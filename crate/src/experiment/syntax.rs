@@ -25,7 +25,7 @@ pub fn nearest<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str>) ->
         .into_iter()
         // Skips the quadratic comparison for a word that is far too long.
         .filter(|candidate| word.len() <= 4 * candidate.len() + 4)
-        .map(|candidate| (strsim::levenshtein(word, candidate), candidate))
+        .map(|candidate| (strsim::levenshtein(&word.to_ascii_lowercase(), &candidate.to_ascii_lowercase()), candidate))
         // More than a third of the word changed is another word.
         .filter(|(edits, candidate)| *edits <= 1 + word.len().max(candidate.len()) / 3)
         .min_by_key(|(edits, _)| *edits)
@@ -343,6 +343,7 @@ mod tests {
     #[test]
     fn the_nearest_word_is_named_only_when_it_is_near() {
         assert_eq!(nearest("partitons", ["partitions", "topics"]), Some("partitions"));
+        assert_eq!(nearest("TOPICS", ["partitions", "topics"]), Some("topics"));
         assert_eq!(nearest("frobnicate", ["partitions", "topics"]), None);
     }
 }

@@ -39,7 +39,7 @@ impl<'a> Reader<'a> {
 
     /// A key with an error gets a placeholder, so that the fact's name stays known.
     fn fact(&self, mut section: Section<'a>, names: &Names<'_>) -> Fact {
-        let name = section.given("name", Section::text);
+        let name = section.given("name", Section::text).filter(|name| !name.value.trim().is_empty());
         let text = section.given("text", Section::localized);
         let is = section.checked("is", Section::text);
         let parse = |is: At<&str>| expression::typed(is.value, names).map_err(|error| self.source.inside(is, &error));

@@ -112,12 +112,15 @@ fn normalize(text: &str) -> Cow<'_, str> {
     if text.contains('\r') { text.replace("\r\n", "\n").into() } else { text.into() }
 }
 
-/// A remark for a line that is not valid TOML, if it has full-width punctuation outside strings.
+/// A remark for a line that is not valid TOML, if it has full-width punctuation or an unusual space outside strings.
 fn full_width_hint(line: &str) -> String {
+    let is_unusual_space = |c: char| c.is_whitespace() && !c.is_ascii();
     let outside_strings = line.split(['"', '\'']).step_by(2).flat_map(str::chars);
-    let found = outside_strings.take_while(|c| *c != '#').find(|c| half_width(*c) != *c || *c == '\u{3000}');
+    let found = outside_strings.take_while(|c| *c != '#').find(|c| half_width(*c) != *c || is_unusual_space(*c));
     match found {
-        Some('\u{3000}') => " (this line has a full-width space: TOML needs an ASCII one)".to_string(),
+        Some(c) if is_unusual_space(c) => {
+            format!(" (this line has the space U+{:04X}: TOML needs an ASCII one)", c as u32)
+        }
         Some(c) => format!(" (this line has `{c}`: TOML needs `{}`)", half_width(c)),
         None => String::new(),
     }

@@ -12,7 +12,7 @@ use crate::view::file_text;
 /// A longer value continues in the next line of its cell.
 const CELL_WIDTH: u16 = 48;
 
-const LINES_MAX: usize = 12;
+const LINES_MAX: usize = 20;
 const ITEMS_MAX: usize = 12;
 const CHARACTERS_MAX: usize = 200;
 
