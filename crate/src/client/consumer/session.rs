@@ -21,6 +21,7 @@ pub(super) struct FetchSession {
     id: i32,
     epoch: i32,
     partitions: BTreeMap<TopicPartition, Wanted>,
+    topic_names: BTreeMap<Uuid, String>,
 }
 
 /// What goes into the next request.
@@ -44,11 +45,15 @@ impl FetchSession {
         let by_name = wanted.iter().any(|(_, wanted)| wanted.topic_id.is_zero());
         let mut forgotten = Vec::new();
         let mut send = wanted.clone();
+        self.topic_names.clear();
+        for (partition, wanted) in &wanted {
+            self.topic_names.entry(wanted.topic_id).or_insert_with(|| partition.topic.clone());
+        }
+        let wanted: BTreeMap<TopicPartition, Wanted> = wanted.into_iter().collect();
         if !self.is_full() {
             for (partition, old) in &self.partitions {
-                let new = wanted.iter().find(|(other, _)| other == partition).map(|(_, wanted)| wanted);
                 // A topic that was made again is another topic.
-                if new.is_none_or(|new| new.topic_id != old.topic_id) {
+                if wanted.get(partition).is_none_or(|new| new.topic_id != old.topic_id) {
                     forgotten.push(ForgottenTopic {
                         topic: partition.topic.clone(),
                         topic_id: old.topic_id,
@@ -59,17 +64,15 @@ impl FetchSession {
             }
             send.retain(|(partition, wanted)| self.partitions.get(partition) != Some(wanted));
         }
-        self.partitions = wanted.into_iter().collect();
+        self.partitions = wanted;
         NextFetch { session_id: self.id, session_epoch: self.epoch, topics: by_topic(send), forgotten, by_name }
     }
 
     /// The partition that an answer means.
     pub fn partition(&self, topic: &str, topic_id: Uuid, index: i32) -> Option<TopicPartition> {
-        let is_it = |(partition, wanted): &(&TopicPartition, &Wanted)| {
-            let same_topic = if topic_id.is_zero() { partition.topic == topic } else { wanted.topic_id == topic_id };
-            partition.partition == index && same_topic
-        };
-        self.partitions.iter().find(is_it).map(|(partition, _)| partition.clone())
+        let topic = if topic_id.is_zero() { topic } else { self.topic_names.get(&topic_id)? };
+        let partition = TopicPartition { topic: topic.to_owned(), partition: index };
+        self.partitions.contains_key(&partition).then_some(partition)
     }
 
     pub fn fetch_offset(&self, partition: &TopicPartition) -> Option<i64> {
