@@ -1,8 +1,10 @@
 //! A node starts on directories that Apache Kafka wrote, and leaves what Kafka needs in them.
 
 use steplog::broker::ServerConfig;
-use steplog::disk::{Disk, MemoryDisk};
+use steplog::disk::{Disk, MemoryDisk, read_file};
+use steplog::metadata::MetadataRecord;
 use steplog::node::{Duration, ExitReason};
+use steplog::record::Batches;
 
 use crate::support::kafka_directories::{RECORDING, copy, disk, dump_log};
 use crate::support::shell::Shell;
@@ -148,6 +150,26 @@ fn a_cluster_with_acls_is_refused_untouched_until_they_are_removed() {
     let why = refusal(with_metadata_of("acls/"), &[]);
     assert!(why.contains("this cluster has ACLs (2), and steplog does not enforce ACLs"), "{why}");
     assert!(!our_snapshot(with_metadata_of("acls-removed/")).contains("ACCESS_CONTROL_ENTRY"));
+}
+
+#[test]
+fn a_node_stops_when_an_acl_is_committed() {
+    // In a real cluster the record comes from a Kafka controller. Here it is among the bootstrap records.
+    let log = read_file(&mut disk("acls/"), &format!("{METADATA}/00000000000000000000.log")).unwrap();
+    let acls = Batches::new(log).map(Result::unwrap).find(|batch| {
+        let value = batch.records().unwrap().next().unwrap().unwrap().value.unwrap();
+        matches!(MetadataRecord::decode(&batch.bytes().slice_ref(value)), Ok(MetadataRecord::AccessControlEntry(_)))
+    });
+    let mut disk = disk("formatted/");
+    let bootstrap = read_file(&mut disk, "bootstrap.checkpoint").unwrap();
+    disk.replace("bootstrap.checkpoint", &[acls.unwrap().into_bytes(), bootstrap].concat()).unwrap();
+    let shell = Shell::start_on(quickstart(&[]), disk, 1);
+    assert!(!shell.listening);
+    assert!(
+        matches!(&shell.exit, Some((1, ExitReason::BadDirectory(why))) if why.contains("has ACLs")),
+        "{:?}",
+        shell.exit
+    );
 }
 
 #[test]
