@@ -100,7 +100,7 @@ fn an_index_that_points_outside_its_segment_is_reported() {
 #[test]
 fn wrong_arguments_are_named() {
     for (line, message) in [
-        ("--share-group-state-decoder a.log", "--share-group-state-decoder is not supported"),
+        ("--share-group-state-decoder a.log", "--share-group-state-decoder is an option of Kafka"),
         ("--value-decoder-class my.Decoder a.log", "my.Decoder is not supported"),
         ("--print-everything a.log", "print-everything is not a recognized option"),
         ("--max-bytes many a.log", "'many'"),

@@ -21,8 +21,7 @@ use crate::wire::{Message, WireError, decode, record_type};
 /// The size of the version in front of a coordinator record's value and of the consumer protocol's messages.
 const VERSION_BYTES: usize = 2;
 
-/// If several are given, Kafka uses the last in this order.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Decoder {
     String,
     ClusterMetadata,

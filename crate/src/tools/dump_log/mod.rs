@@ -55,15 +55,19 @@ pub fn run(arguments: &[String], files: &mut dyn Files, sink: &mut Sink<'_>) -> 
 }
 
 fn dump_all(arguments: &[String], files: &mut dyn Files, out: &mut Output<'_, '_>) -> Result<(), Failure> {
-    match Options::parse(arguments) {
-        Ok(Some(options)) => {
-            for path in &options.files {
-                let dumped = dump_file(path, &options, files, out);
-                out.report(dumped)?;
+    let given = options::parse(arguments);
+    match &given {
+        Ok(given) if given.has("help") => out.text += &options::USAGE.help(),
+        Ok(given) if given.has("version") => out.line(format_args!("4.3.0 (steplog {})", env!("CARGO_PKG_VERSION")))?,
+        _ => match given.and_then(|given| Options::of(&given)) {
+            Ok(options) => {
+                for path in &options.files {
+                    let dumped = dump_file(path, &options, files, out);
+                    out.report(dumped)?;
+                }
             }
-        }
-        Ok(None) => out.text += &options::help(),
-        Err(message) => out.report(Err(Failure::Error(message)))?,
+            Err(message) => out.report(Err(Failure::Error(message)))?,
+        },
     }
     out.print_findings()?;
     out.flush()

@@ -1,41 +1,61 @@
 //! The flags of `kafka-dump-log.sh`.
 
 use super::decoders::Decoder;
+use crate::tools::options::{self, Flag, Usage};
 
 const STRING_DECODER: &str = "org.apache.kafka.tools.api.StringDecoder";
 
-/// Name, the placeholder of its value if it takes one, and description.
-const FLAGS: [(&str, &str, &str); 14] = [
-    ("--cluster-metadata-decoder", "", "Print the records of __cluster_metadata as JSON."),
-    ("--deep-iteration", "", "Print a line for each record."),
-    ("--files", "FILE,...", "The .log, .index, .timeindex, .txnindex, .snapshot or .checkpoint files."),
-    ("--help", "", "Print this text."),
-    ("--index-sanity-check", "", "Only check an index as a starting broker does."),
-    ("--key-decoder-class", "CLASS", "Only Kafka's StringDecoder."),
-    ("--max-bytes", "SIZE", "Read at most this many bytes of each segment."),
-    ("--max-message-size", "SIZE", "Accepted and ignored: there is no limit."),
-    ("--offsets-decoder", "", "Print the records of __consumer_offsets as JSON."),
-    ("--print-data-log", "", "Print keys and values as text."),
-    ("--skip-record-metadata", "", "Print only keys and values in a record's line."),
-    ("--transaction-log-decoder", "", "Print the records of __transaction_state as JSON."),
-    ("--value-decoder-class", "CLASS", "Only Kafka's StringDecoder."),
-    ("--verify-index-only", "", "Check an index against its segment without printing it."),
+pub(super) const USAGE: Usage = Usage {
+    name: "dump-log",
+    about: "Print segments, indexes and snapshots. Files may also be given as plain arguments.",
+    subcommands: &[],
+    flags: &[
+        Flag("files", "FILE,...", "The .log, .index, .timeindex, .txnindex, .snapshot or .checkpoint files."),
+        Flag("deep-iteration", "", "Print a line for each record."),
+        Flag("print-data-log", "", "Print keys and values as text."),
+        Flag("offsets-decoder", "", "Print the records of __consumer_offsets as JSON."),
+        Flag("transaction-log-decoder", "", "Print the records of __transaction_state as JSON."),
+        Flag("cluster-metadata-decoder", "", "Print the records of __cluster_metadata as JSON."),
+        Flag("skip-record-metadata", "", "Print only keys and values in a record's line."),
+        Flag("max-bytes", "SIZE", "Read at most this many bytes of each segment."),
+        Flag("verify-index-only", "", "Check an index against its segment without printing it."),
+        Flag("index-sanity-check", "", "Only check an index as a starting broker does."),
+        Flag("key-decoder-class", "CLASS", "Only Kafka's StringDecoder."),
+        Flag("value-decoder-class", "CLASS", "Only Kafka's StringDecoder."),
+        Flag("max-message-size", "SIZE", "Ignored: there is no limit."),
+    ],
+    unsupported: &["remote-log-metadata-decoder", "share-group-state-decoder"],
+};
+
+/// Of several, Kafka uses the first in this order.
+const DECODERS: [(&str, Decoder); 6] = [
+    ("offsets-decoder", Decoder::Offsets),
+    ("transaction-log-decoder", Decoder::TransactionLog),
+    ("cluster-metadata-decoder", Decoder::ClusterMetadata),
+    ("print-data-log", Decoder::String),
+    ("key-decoder-class", Decoder::String),
+    ("value-decoder-class", Decoder::String),
 ];
 
 /// The supported flags, for completion.
 pub fn flags() -> Vec<String> {
-    FLAGS.iter().map(|(name, ..)| (*name).to_owned()).collect()
+    USAGE.words()
 }
 
-pub(super) fn help() -> String {
-    let rows = FLAGS.map(|(name, value, description)| format!("  {:<30}{description}\n", format!("{name} {value}")));
-    format!(
-        "Print segments, indexes and snapshots, like kafka-dump-log.sh.\n\nUsage: dump-log [OPTIONS] [FILE]...\n\n{}",
-        rows.concat()
-    )
+/// Parses the arguments, with each plain path as one more `--files`.
+pub(super) fn parse(arguments: &[String]) -> Result<options::Options, String> {
+    let mut is_value = false;
+    let arguments = arguments.iter().map(|argument| {
+        let name = argument.trim_start_matches('-');
+        let is_flag = name != argument;
+        let takes_value = is_flag && USAGE.flags.iter().any(|flag| flag.0.starts_with(name) && !flag.1.is_empty());
+        let follows_flag = std::mem::replace(&mut is_value, takes_value);
+        if is_flag || follows_flag { argument.clone() } else { format!("--files={argument}") }
+    });
+    options::Options::parse(&USAGE, &arguments.collect::<Vec<_>>())
 }
 
-#[derive(Debug, Default)]
+#[derive(Debug)]
 pub(super) struct Options {
     pub files: Vec<String>,
     pub deep_iteration: bool,
@@ -48,56 +68,23 @@ pub(super) struct Options {
 }
 
 impl Options {
-    /// `None` if the user asked for help.
-    pub fn parse(arguments: &[String]) -> Result<Option<Options>, String> {
-        let mut options = Options::default();
-        let mut arguments = arguments.iter().map(String::as_str);
-        while let Some(argument) = arguments.next() {
-            if !argument.starts_with('-') {
-                options.files.push(argument.to_owned());
-                continue;
-            }
-            let (flag, attached) =
-                argument.split_once('=').map_or((argument, None), |(flag, value)| (flag, Some(value)));
-            let mut value = || attached.or_else(|| arguments.next()).ok_or(format!("{flag} requires an argument"));
-            let size = |text: &str| {
-                text.parse::<u64>().map_err(|_| format!("{flag} requires a number of bytes, not '{text}'"))
-            };
-            match flag {
-                "--help" | "-h" => return Ok(None),
-                "--files" => {
-                    options.files.extend(value()?.split(',').filter(|path| !path.is_empty()).map(str::to_owned))
-                }
-                "--deep-iteration" => options.deep_iteration = true,
-                "--skip-record-metadata" => options.skip_record_metadata = true,
-                "--verify-index-only" => options.verify_index_only = true,
-                "--index-sanity-check" => options.index_sanity_check = true,
-                "--max-bytes" => options.max_bytes = Some(size(value()?)?),
-                "--max-message-size" => _ = size(value()?)?,
-                "--print-data-log" => options.decode(Decoder::String),
-                "--cluster-metadata-decoder" => options.decode(Decoder::ClusterMetadata),
-                "--transaction-log-decoder" => options.decode(Decoder::TransactionLog),
-                "--offsets-decoder" => options.decode(Decoder::Offsets),
-                "--key-decoder-class" | "--value-decoder-class" => match value()? {
-                    STRING_DECODER => options.decode(Decoder::String),
-                    class => {
-                        return Err(format!("{flag} {class} is not supported: the only class is {STRING_DECODER}"));
-                    }
-                },
-                "--remote-log-metadata-decoder" | "--share-group-state-decoder" => {
-                    return Err(format!("{flag} is not supported by steplog"));
-                }
-                _ => return Err(format!("{flag} is not a recognized option; --help lists them")),
+    pub fn of(given: &options::Options) -> Result<Options, String> {
+        for flag in ["key-decoder-class", "value-decoder-class"] {
+            if let Some(class) = given.value(flag).filter(|class| *class != STRING_DECODER) {
+                return Err(format!("--{flag} {class} is not supported: the only class is {STRING_DECODER}"));
             }
         }
-        if options.files.is_empty() {
-            return Err("Missing required argument \"[files]\"".to_owned());
-        }
-        Ok(Some(options))
-    }
-
-    fn decode(&mut self, decoder: Decoder) {
-        self.deep_iteration = true;
-        self.decoder = self.decoder.max(Some(decoder));
+        given.required("files")?;
+        let files = given.values("files").into_iter().flat_map(|list| list.split(','));
+        let decoder = DECODERS.into_iter().find(|(flag, _)| given.has(flag)).map(|(_, decoder)| decoder);
+        Ok(Options {
+            files: files.filter(|path| !path.is_empty()).map(str::to_owned).collect(),
+            deep_iteration: given.has("deep-iteration") || decoder.is_some(),
+            decoder,
+            skip_record_metadata: given.has("skip-record-metadata"),
+            verify_index_only: given.has("verify-index-only"),
+            index_sanity_check: given.has("index-sanity-check"),
+            max_bytes: given.number("max-bytes")?,
+        })
     }
 }
