@@ -1,11 +1,19 @@
 // The only module that imports the wasm modules. Their types are generated from Rust.
 
-import init, { Session, namesCodec, setCodecs, textNamesCodec } from "../../pkg/steplog.js";
+import type { Directory, Session } from "../../pkg/playground.js";
+import init, {
+  Directory as LessonDirectory,
+  Session as LessonSession,
+  namesCodec,
+  setCodecs,
+  textNamesCodec,
+} from "../../pkg/steplog.js";
 import codecsUrl from "../../pkg/codecs_bg.wasm?url";
 import playgroundUrl from "../../pkg/playground_bg.wasm?url";
 import engineUrl from "../../pkg/steplog_bg.wasm?url";
 
-export type * from "../../pkg/steplog.js";
+// The playground build exports everything that the other does.
+export type * from "../../pkg/playground.js";
 export { settingKeys } from "../../pkg/steplog.js";
 
 /** Shares one load among all callers. After a failure, the next call tries again. */
@@ -20,11 +28,16 @@ function once<T>(load: () => Promise<T>): () => Promise<T> {
 
 export const loadEngine = once(() => init({ module_or_path: engineUrl }));
 
-const loadCodecs = once(async () => {
+const fetchCodecs = once(async () => {
   const codecs = await import("../../pkg/codecs.js");
   await codecs.default({ module_or_path: codecsUrl });
-  setCodecs(codecs.compress, codecs.decompress);
+  return codecs;
 });
+
+async function loadCodecs(): Promise<void> {
+  const { compress, decompress } = await fetchCodecs();
+  setCodecs(compress, decompress);
+}
 
 const loadPlayground = once(async () => {
   const playground = await import("../../pkg/playground.js");
@@ -32,9 +45,25 @@ const loadPlayground = once(async () => {
   return playground;
 });
 
+export type PlaygroundEngine = Awaited<ReturnType<typeof loadPlayground>>;
+
+/** The engine with the TOML reader and the console's tools. It has the codecs, since a command may need one at any time. */
+export const loadPlaygroundEngine = once(async () => {
+  const [engine, { compress, decompress }] = await Promise.all([loadPlayground(), fetchCodecs()]);
+  engine.setCodecs(compress, decompress);
+  return engine;
+});
+
 /** Loads the codecs if one of these setting values or link actions names one. The engine calls them synchronously. */
 export async function loadCodecsFor(texts: string[]): Promise<void> {
   if (texts.some((text) => textNamesCodec(text))) await loadCodecs();
+}
+
+/** For the reader's own files, whose batches may use any codec. */
+export async function emptyDirectory(): Promise<Directory> {
+  await loadEngine();
+  await loadCodecs();
+  return new LessonDirectory();
 }
 
 /** Compiles the text of an experiment file. Throws `file:line:column: message`. */
@@ -49,5 +78,6 @@ export async function openSession(
 ): Promise<Session> {
   const [bytes] = await Promise.all([compiled, loadEngine()]);
   if (namesCodec(bytes)) await loadCodecs();
-  return new Session(bytes, seed, knobs);
+  // It lacks the playground's methods, which only code in playground/ calls.
+  return new LessonSession(bytes, seed, knobs) as Session;
 }

@@ -9,7 +9,7 @@ import { opens, raises } from "./commands.js";
 import { counter, countersOf } from "./counters.js";
 import type { RunState } from "./run.js";
 
-function actionText(action: UserAction, language: Language): string {
+export function actionText(action: UserAction, language: Language): string {
   const text = labMessages[language];
   switch (action.kind) {
     case "knob":
@@ -26,6 +26,8 @@ function actionText(action: UserAction, language: Language): string {
           action.frame.endsWith(".response"),
         ),
       );
+    default:
+      return action.kind;
   }
 }
 

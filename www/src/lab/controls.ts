@@ -4,7 +4,7 @@ import { html, nothing, type TemplateResult } from "lit";
 import { live } from "lit/directives/live.js";
 
 import { siteUrl } from "../engine/assets.js";
-import type { KnobInfo, LessonInfo, StepKind, Tab } from "../engine/index.js";
+import type { KnobInfo, LessonInfo, StepKind } from "../engine/index.js";
 import { elapsed } from "../format.js";
 import { labMessages, type LabMessages } from "../messages/lab.js";
 import type { Language } from "../messages/language.js";
@@ -16,7 +16,12 @@ import { beatAt } from "./playback.js";
 import type { Player } from "./player.js";
 import type { RunState } from "./run.js";
 
-export function tabs(views: Tab[], selected: Tab, text: LabMessages): TemplateResult {
+export function tabs<View extends string>(
+  views: View[],
+  selected: View,
+  text: { views: string; tabs: Record<View, string> },
+  select: (view: View) => (event: Event) => void,
+): TemplateResult {
   return html`<div class="tabs" role="tablist" aria-label=${text.views} @keydown=${selectNeighbour}>
     ${views.map(
       (view) =>
@@ -25,7 +30,7 @@ export function tabs(views: Tab[], selected: Tab, text: LabMessages): TemplateRe
           aria-selected=${view === selected}
           aria-controls="view"
           tabindex=${view === selected ? 0 : -1}
-          @click=${raises({ do: "view", view })}
+          @click=${select(view)}
         >
           ${text.tabs[view]}
         </button>`,
@@ -157,6 +162,7 @@ export function footer(player: Player, language: Language): TemplateResult {
         : nothing
     }
     ${fullSizeLink(lesson, language)}
+    <button class="link" @click=${raises({ do: "open-playground" })}>${text.playground}</button>
     <button class="link checks" @click=${opens({ show: "checks" })}>${text.checks}</button>
     <button class="link" @click=${opens({ show: "share" })}>${text.share}</button>
   </div>`;

@@ -35,7 +35,7 @@ export interface Surroundings {
   notice?: string;
   /** The id of the frame whose details are open. */
   frame?: number;
-  popover?: TemplateResult;
+  popover?: unknown;
 }
 
 export function labTemplate(player: Player, surroundings: Surroundings): TemplateResult {
@@ -53,7 +53,7 @@ export function labTemplate(player: Player, surroundings: Surroundings): Templat
   >
     <div class="heading">
       <h2 id="title">${state.lesson.title[language]}</h2>
-      ${tabs(views, selected, text)}
+      ${tabs(views, selected, text, (view) => raises({ do: "view", view }))}
       <button
         class="expand"
         aria-label=${fullScreen ? text.exitFullScreen : text.fullScreen}
@@ -98,6 +98,14 @@ function view(tab: Tab, player: Player, { language, space, frame }: Surroundings
         .selected=${frame ?? -1}
         .playing=${player.playback.playing}
       ></step-sequence>`;
+    case "files":
+      return html`<step-files
+        .language=${language}
+        .session=${session}
+        .lesson=${lesson}
+        .position=${position}
+        .step=${player.step}
+      ></step-files>`;
     case "code":
       return html`<step-code
         .language=${language}

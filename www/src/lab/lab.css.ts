@@ -485,6 +485,11 @@ export const frameStyles = css`
   .history p {
     margin: 0;
   }
+  .more-control {
+    margin: 10px 0 0;
+    padding-top: 8px;
+    border-top: 1px solid var(--_line);
+  }
   .share-link {
     display: grid;
     grid-template-columns: minmax(0, 1fr) auto;

@@ -3,8 +3,7 @@
 
 import { version1LinkTable } from "../engine/assets.js";
 import { loadCodecsFor, type Session, type Tab } from "../engine/index.js";
-import type { Player } from "./player.js";
-import type { Destination } from "./run.js";
+import type { Destination, OpenRun } from "./run.js";
 import { tabNamed } from "./source.js";
 
 export interface Link {
@@ -17,8 +16,15 @@ export interface Link {
   view: Tab | undefined;
   actions: string[];
   destination: Destination | undefined;
+  /** Whether it opens in the playground. */
+  playground: boolean;
+  /** In the playground, what replaces the lab's own experiment: a built-in one, or a compressed file. */
+  preset: string;
+  file: string;
   /** Whether its end is missing. The parameter that was cut is left out. */
   truncated: boolean;
+  /** Its parameters, as they were given. */
+  text: string;
 }
 
 const VERSION = "3";
@@ -27,16 +33,24 @@ const END = "end";
 /** The query parameter that carries a link on a page whose fragment is not ours. */
 const QUERY = "steplog";
 
-export function linkParameters(name: string, { run, chosenView }: Player): string {
+/** `extra` holds further parameters; empty ones are left out. */
+export function linkParameters(name: string, run: OpenRun, extra: Record<string, string | undefined>): string {
   const { lesson, position, step } = run.state;
   const parameters = new URLSearchParams({ lab: name, v: VERSION, seed: lesson.seed });
   if (lesson.knobs.length > 0) parameters.set("knobs", lesson.knobs.map((k) => `${k.name}=${k.value}`).join(","));
   if (step === undefined) parameters.set("at", position.atEnd ? "end" : String(position.us));
   else parameters.set("step", String(step + 1));
-  if (chosenView) parameters.set("view", chosenView);
+  for (const [key, value] of Object.entries(extra)) if (value) parameters.set(key, value);
   for (const action of run.session.linkActions()) parameters.append("act", action);
   parameters.set(END, "1");
   return parameters.toString();
+}
+
+/** A link that continues a run in the playground, at its position. */
+export function playgroundParameters(name: string, run: OpenRun, base: Partial<Pick<Link, "preset" | "file">>): string {
+  const { position } = run.state;
+  const state = { ...run.state, step: undefined, position: { ...position, atEnd: false } };
+  return linkParameters(name, { session: run.session, state }, { mode: "playground", ...base });
 }
 
 /** The host page's URL with the link added. A fragment that the page uses for itself is kept. */
@@ -50,10 +64,14 @@ export function shareUrl(parameters: string): string {
 
 /** The link to this experiment in the page's URL, if there is one. */
 export function linkTo(name: string): Link | undefined {
-  const found = [location.hash.slice(1), new URLSearchParams(location.search).get(QUERY) ?? ""]
-    .map((text) => new URLSearchParams(text))
-    .find((parameters) => parameters.get("lab") === name);
-  if (!found) return undefined;
+  const found = [location.hash.slice(1), new URLSearchParams(location.search).get(QUERY) ?? ""].find(
+    (text) => new URLSearchParams(text).get("lab") === name,
+  );
+  return found === undefined ? undefined : parseLink(found);
+}
+
+export function parseLink(text: string): Link {
+  const found = new URLSearchParams(text);
   const version = found.get("v") ?? "1";
   const truncated = !found.has(version === VERSION ? END : "at");
   const parameters = truncated ? new URLSearchParams([...found].slice(0, -1)) : found;
@@ -65,7 +83,11 @@ export function linkTo(name: string): Link | undefined {
     view: tabNamed(parameters.get("view") ?? ""),
     actions: parameters.getAll("act"),
     destination: destinationOf(parameters),
+    playground: parameters.get("mode") === "playground",
+    preset: parameters.get("preset") ?? "",
+    file: parameters.get("file") ?? "",
     truncated,
+    text,
   };
 }
 
@@ -77,8 +99,10 @@ function destinationOf(parameters: URLSearchParams): Destination | undefined {
 }
 
 /** Queues a link's actions on a new session. Returns those that this version cannot read. */
-export async function applyLink(session: Session, name: string, { version, hash, actions }: Link): Promise<string[]> {
-  await loadCodecsFor(actions);
+export async function applyLink(session: Session, name: string, link: Link): Promise<string[]> {
+  const { version, hash, actions } = link;
+  // The playground's engine always has the codecs.
+  if (!link.playground) await loadCodecsFor(actions);
   if (version === "1") session.openVersion1Link(await version1LinkTable(name), hash, actions);
   else if (version === "2" || version === VERSION) session.openLink(actions);
   else return actions;

@@ -1,20 +1,11 @@
 // What a reader has chosen in an open lab, and what each command does. It touches no DOM, so it also runs at build time.
 
-import type { CodeView, Scene, SceneOptions, StepKind, StepView, Tab, TimelineInfo } from "../engine/index.js";
-import { application } from "../views/cluster/excerpt.js";
-import { chipsPerList, layoutOf, longestLabel, type Layout, type Space } from "../views/cluster/layout.js";
+import type { StepKind, StepView, Tab, TimelineInfo } from "../engine/index.js";
+import type { Space } from "../views/cluster/layout.js";
 import type { Command } from "./commands.js";
+import { Drawer, type Drawing } from "./drawer.js";
 import { Playback } from "./playback.js";
-import { START, type Run, type RunState } from "./run.js";
-
-/** Columns in the first request for a scene, before the labels' width is known. */
-const FIRST_COLUMNS = 12;
-
-interface Drawing {
-  scene: Scene;
-  layout: Layout;
-  code: CodeView | undefined;
-}
+import { START, type Run } from "./run.js";
 
 export class Player {
   readonly run: Run;
@@ -26,9 +17,7 @@ export class Player {
   prediction: number | undefined;
   /** The tab that the reader or the host page chose; otherwise the lesson decides. */
   chosenView: Tab | undefined;
-  #around: SceneOptions["around"];
-  #labelColumns = 1;
-  #drawn: { state: RunState; space: Space; drawing: Drawing } | undefined;
+  readonly #drawer = new Drawer();
   #beats: { timeline: TimelineInfo; fold: boolean; instants: Float64Array } | undefined;
 
   constructor(run: Run, changed: () => void) {
@@ -45,7 +34,7 @@ export class Player {
   get tabs(): Tab[] {
     const { hasOutput, hasChart } = this.run.state.lesson;
     const optional: Tab[] = [...(hasOutput ? (["output"] as const) : []), ...(hasChart ? (["chart"] as const) : [])];
-    return ["cluster", ...optional, "sequence", "code"];
+    return ["cluster", ...optional, "sequence", "files", "code"];
   }
 
   get view(): Tab {
@@ -65,30 +54,9 @@ export class Player {
 
   /** The scene at the position, laid out for this much room. */
   drawing(space: Space): Drawing {
-    const { state, session } = this.run;
-    if (this.#drawn?.state === state && this.#drawn.space === space) return this.#drawn.drawing;
-    const { lesson, timeline, position } = state;
-    const reached = timeline.steps.filter(({ event }, index) =>
-      state.step === undefined ? event <= position.event : index <= state.step,
-    );
-    const drawn = lesson.clients.filter((client) => client.drawn);
-    const consumers = drawn.filter(({ kind }) => kind === "consumer").length;
-    const crowd = Math.max(consumers, drawn.length - consumers);
-    const options: SceneOptions = {
-      columns: this.#drawn?.drawing.layout.columns ?? FIRST_COLUMNS,
-      chips: chipsPerList(crowd, this.#labelColumns),
-      topics: reached.findLast(({ topics }) => topics.length > 0)?.topics ?? [],
-      ...(this.#around && { around: this.#around }),
-    };
-    let scene = session.scene(options);
-    // Cells only grow, so that they do not jump back and forth between steps.
-    this.#labelColumns = Math.max(this.#labelColumns, longestLabel(scene, lesson.cells));
-    const layout = layoutOf(scene, space, this.#labelColumns);
-    const [columns, chips] = [layout.columns, chipsPerList(crowd, this.#labelColumns)];
-    if (columns !== options.columns || chips !== options.chips) scene = session.scene({ ...options, columns, chips });
-    const client = application(scene);
-    this.#drawn = { state, space, drawing: { scene, layout, code: client && session.code(client.name) } };
-    return this.#drawn.drawing;
+    const { timeline, position, step } = this.run.state;
+    const reached = step === undefined ? timeline.steps.findLast(({ event }) => event <= position.event) : this.step;
+    return this.#drawer.draw(this.run, space, reached?.topics ?? []);
   }
 
   /** Rejects if Kafka refuses a setting. */
@@ -112,12 +80,10 @@ export class Player {
         this.prediction = command.choice;
         return this.playback.pause();
       case "open-gap":
-        this.#around = { partition: command.partition, offset: command.offset };
-        this.#drawn = undefined;
-        return;
+        return this.#drawer.openGap(command);
       default:
         this.playback.pause();
-        this.#around = undefined;
+        this.#drawer.closeGap();
         await this.#navigate(command);
     }
   }

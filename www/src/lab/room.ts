@@ -16,7 +16,7 @@ export class Room implements ReactiveController {
   space: Space = DEFAULT_SPACE;
   readonly #host: ReactiveElement;
   #observer: ResizeObserver | undefined;
-  #measured: object | undefined;
+  #measured: unknown;
 
   constructor(host: ReactiveElement) {
     this.#host = host;
@@ -53,7 +53,7 @@ export class Room implements ReactiveController {
    * Call after each render. `state` changes with the position. For one state the height only shrinks, so that cards
    * which wrap cannot make the layout oscillate.
    */
-  measure(state: object): void {
+  measure(state: unknown): void {
     const cluster = this.#host.renderRoot.querySelector(".cluster");
     const brokers = cluster?.querySelector(".brokers");
     if (!cluster || !brokers || brokers.clientWidth === 0) return;

@@ -30,12 +30,18 @@ export interface RunState {
   opening: boolean;
 }
 
+/** A session, and what is drawn at its position. */
+export interface OpenRun {
+  readonly session: Session;
+  readonly state: RunState;
+}
+
 interface RunListener {
   changed(): void;
   failed(error: unknown): void;
 }
 
-export class Run {
+export class Run implements OpenRun {
   readonly session: Session;
   /** Actions of a link that have no counterpart in this run. */
   unapplied: string[] = [];
@@ -114,7 +120,7 @@ export class Run {
 
   /** Starts a new branch. Rejects, and changes nothing, if Kafka refuses the setting. */
   async apply(action: UserAction): Promise<void> {
-    if ("value" in action) await loadCodecsFor([action.value]);
+    if ("value" in action && action.value) await loadCodecsFor([action.value]);
     if (this.#closed) return;
     const here = this.#counterpart();
     this.session.apply(action);

@@ -1,12 +1,16 @@
 // Turns the attributes of <step-lab> into a compiled experiment and its options. Errors name the attribute and the fix.
 
+import { closest, distance } from "fastest-levenshtein";
+
 import { compiledExperiment, experimentNames, fetchFile, siteUrl } from "../engine/assets.js";
 import { compile, type Tab } from "../engine/index.js";
 import type { LabMessages } from "../messages/lab.js";
 
-const FILE_CHARACTERS_MAX = 1_000_000;
+export const FILE_CHARACTERS_MAX = 1_000_000;
+export const DEFAULT_PLAYGROUND = "playground";
+const NAME_CHARACTERS_MAX = 100;
 const SEED_MAX = 2n ** 64n - 1n;
-const TABS: readonly Tab[] = ["cluster", "sequence", "code", "output", "chart"];
+const TABS: readonly Tab[] = ["cluster", "sequence", "files", "code", "output", "chart"];
 
 export interface Source {
   /** What links call it. */
@@ -17,11 +21,14 @@ export interface Source {
 interface SourceAttributes extends Element {
   experiment: string;
   src: string;
+  mode: string;
 }
 
 export function sourceOf(lab: SourceAttributes, text: LabMessages): Source {
-  const { experiment, src } = lab;
+  const { src, mode } = lab;
   const inline = lab.querySelector(':scope > script[type$="/toml"]')?.textContent;
+  if (!["", "lesson", "playground"].includes(mode)) throw new Error(text.errors.mode(mode));
+  const experiment = lab.experiment || (mode === "playground" && !src && !inline ? DEFAULT_PLAYGROUND : "");
   if ([experiment, src, inline].filter(Boolean).length !== 1) throw new Error(text.errors.source);
   const compiled = (name: string, file: string, toml: string): Promise<Uint8Array> => {
     if (toml.length > FILE_CHARACTERS_MAX) throw new Error(text.errors.tooLarge(file, FILE_CHARACTERS_MAX));
@@ -37,8 +44,15 @@ export function sourceOf(lab: SourceAttributes, text: LabMessages): Source {
     const name = /([^/]+?)(\/experiment)?(\.toml)?$/.exec(url.pathname)?.[1] ?? "experiment";
     return { name, load: async () => compiled(name, src, await (await fetchFile(url)).text()) };
   }
-  if (!experimentNames.includes(experiment)) throw new Error(text.errors.experiment(experiment, siteUrl("./").href));
-  return { name: experiment, load: () => compiledExperiment(experiment) };
+  return builtIn(experiment, text);
+}
+
+export function builtIn(name: string, text: LabMessages): Source {
+  if (experimentNames.includes(name)) return { name, load: () => compiledExperiment(name) };
+  const typed = name.slice(0, NAME_CHARACTERS_MAX);
+  const nearest = closest(typed, experimentNames);
+  const near = distance(typed, nearest) <= 1 + typed.length / 3 ? nearest : undefined;
+  throw new Error(text.errors.experiment(typed, near, siteUrl("./").href));
 }
 
 /** Removes the indentation that an inline file has from the HTML around it. */

@@ -8,15 +8,18 @@ import { openSession, type Tab } from "../engine/index.js";
 import { nextTask } from "../engine/scheduler.js";
 import { labMessages } from "../messages/lab.js";
 import { languageOf, type Language } from "../messages/language.js";
+import type { Opening } from "../playground/scenario.js";
 import { Motion } from "../views/cluster/motion.js";
 import { COMMAND, type Command, type Details } from "./commands.js";
+import type { DetailsView } from "./details.js";
 import { shortcut } from "./keyboard.js";
 import { labStyles, labTemplate } from "./lab-template.js";
-import { applyLink, linkParameters, linkTo, shareUrl } from "./link.js";
+import { applyLink, linkParameters, linkTo, parseLink, playgroundParameters, shareUrl, type Link } from "./link.js";
 import { Player } from "./player.js";
-import type { Popover } from "./popover.js";
+import { Popover } from "./popover.js";
 import { Room } from "./room.js";
 import { Run, type Destination, type RunState } from "./run.js";
+import { SavedWork } from "./saved-work.js";
 import { parseKnobs, parseSeed, parseStep, parseView, sourceOf } from "./source.js";
 
 /** A lab starts to load this far before it scrolls into view. */
@@ -24,12 +27,14 @@ const PRELOAD_MARGIN = "200px";
 
 const VIEW_MODULES: Partial<Record<Tab, () => Promise<unknown>>> = {
   sequence: () => import("../views/sequence/sequence-view.js"),
+  files: () => import("../views/files/files-view.js"),
   code: () => import("../views/code/code-view.js"),
 };
 
 /** The `detail` of `step-ready` and `step-change`. */
 export interface LabStatus {
   experiment: string;
+  mode: "lesson" | "playground";
   /** From 1; undefined between steps and in an experiment that has none. */
   step: number | undefined;
   stepCount: number;
@@ -50,15 +55,18 @@ export class StepLab extends LitElement {
   @property() knobs = "";
   @property() step = "";
   @property() view = "";
+  @property() mode = "";
   @property({ reflect: true, useDefault: true }) theme = "";
   /** Only triggers a render. The built-in `lang` property sets the attribute, which `languageOf` reads. */
   @property({ attribute: "lang" }) protected ownLanguage = "";
   @property({ type: Boolean }) autoplay = false;
   @state() private player: Player | undefined;
   @state() private failure = "";
-  @state() private details: Popover | undefined;
+  /** While the playground is shown. A lesson that it was opened from stays loaded. */
+  @state() private playground: Opening | undefined;
   @state() private seen = false;
   readonly #room = new Room(this);
+  readonly #popover = new Popover<DetailsView>(this);
   readonly #motion = new Motion();
   #name = "";
   #linkProblem: { truncated: boolean; unread: string[] } | undefined;
@@ -91,7 +99,6 @@ export class StepLab extends LitElement {
     visibility.observe(this);
     signal.addEventListener("abort", () => visibility.disconnect());
     addEventListener("hashchange", () => linkTo(this.#name) && void this.#load(), { signal });
-    addEventListener("pointerdown", this.#pointerdown, { signal });
   }
 
   override disconnectedCallback(): void {
@@ -104,7 +111,7 @@ export class StepLab extends LitElement {
   // ---- loading ----
 
   protected override shouldUpdate(changed: PropertyValues): boolean {
-    const reloads = ["seen", "experiment", "src", "seed", "knobs"].some((name) => changed.has(name));
+    const reloads = ["seen", "experiment", "src", "seed", "knobs", "mode"].some((name) => changed.has(name));
     if (reloads && this.seen) void this.#load();
     else if (this.player) this.#followAttributes(this.player, changed).catch(this.#fail);
     // The previous picture stays until the new branch can be drawn.
@@ -121,14 +128,17 @@ export class StepLab extends LitElement {
     return typeof step === "number" ? { step } : step;
   }
 
-  async #load(): Promise<void> {
+  async #load(asLesson = false): Promise<void> {
     this.#unload();
     const { signal } = (this.#loading = new AbortController());
     const text = labMessages[this.#language];
     try {
       const source = sourceOf(this, text);
       this.#name = source.name;
-      const link = linkTo(source.name);
+      const link = asLesson ? undefined : linkTo(source.name);
+      const saved = new SavedWork(source.name, link);
+      if (!asLesson && (this.mode === "playground" || link?.playground || saved.link))
+        return await this.#openPlayground(saved, saved.link ?? link, signal);
       const [start, view] = [link?.destination ?? this.#start(), link?.view ?? parseView(this.view, text)];
       const [seed, knobs] = [parseSeed(link?.seed || this.seed, text), parseKnobs(link?.knobs || this.knobs, text)];
       const session = await openSession(source.load(), seed, knobs);
@@ -153,10 +163,25 @@ export class StepLab extends LitElement {
     }
   }
 
+  async #openPlayground(saved: SavedWork, link: Link | undefined, signal: AbortSignal): Promise<void> {
+    const source = sourceOf(this, labMessages[this.#language]);
+    await import("../playground/playground.js");
+    if (signal.aborted) return;
+    this.playground = { source, seed: this.seed, knobs: this.knobs, link, saved, isLesson: this.mode !== "playground" };
+  }
+
+  async #leavePlayground(): Promise<void> {
+    this.playground?.saved.clear();
+    this.playground = undefined;
+    if (this.player) this.#emit("step-change", this.#status(this.player));
+    else await this.#load(true);
+  }
+
   #unload(): void {
     this.player?.playback.pause();
     this.#loading.abort();
-    this.player = this.details = this.#shown = undefined;
+    this.#popover.close();
+    this.player = this.playground = this.#shown = undefined;
     this.failure = "";
   }
 
@@ -170,15 +195,17 @@ export class StepLab extends LitElement {
 
   async #handle(command: Command): Promise<void> {
     const { player } = this;
+    if (command.do === "leave-playground") return this.#leavePlayground();
     if (!player) return;
     if (command.do === "open") await this.#open(player, command.details, command.anchor);
     else if (command.do === "inspect-frame")
       await this.#open(player, { show: "frame", frame: command.frame }, command.anchor);
-    else if (command.do === "close") this.#close();
+    else if (command.do === "close") this.#popover.close();
+    else if (command.do === "open-playground") await this.#continueInPlayground(player);
     else if (command.do === "toggle-full-screen") this.#room.toggleFullScreen();
     else if (command.do === "apply") await this.#apply(player, command);
     else {
-      if (command.do !== "seek-event") this.#close();
+      if (command.do !== "seek-event") this.#popover.close();
       await player.handle(command);
       if (command.do === "predict") this.#emit("step-answer", { choice: command.choice });
     }
@@ -186,58 +213,39 @@ export class StepLab extends LitElement {
   }
 
   async #apply(player: Player, command: Command): Promise<void> {
-    const { details } = this;
+    const details = this.#popover.content;
     try {
       await player.handle(command);
-      this.#close();
+      this.#popover.close();
     } catch (error) {
       if (details?.details.show !== "settings" || !(error instanceof Error)) throw error;
       details.error = error.message;
     }
   }
 
-  async #open(player: Player, details: Details, anchor = this.details?.anchor): Promise<void> {
+  async #open(player: Player, details: Details, anchor?: Element): Promise<void> {
     player.playback.pause();
-    const { Popover } = await import("./popover.js");
-    const lab = this.renderRoot.querySelector(".lab");
-    if (!anchor || !lab || this.player !== player || player.run.replaying) return;
-    const link = shareUrl(linkParameters(this.#name, player));
-    const popover = (this.details = new Popover(details, anchor, lab, player.run, link, this.details));
-    await this.updateComplete;
-    const element = lab.querySelector<HTMLElement>(".popover");
-    if (!element) return;
-    // Its content renders in later microtasks and may change size afterwards.
-    const observer = new ResizeObserver(() => {
-      if (this.details === popover) requestAnimationFrame(() => void popover.place(element, lab));
-      else observer.disconnect();
-    });
-    observer.observe(element);
-    await popover.place(element, lab);
-    if (!element.matches(":focus-within")) element.focus({ preventScroll: true });
+    const { DetailsView } = await import("./details.js");
+    if (this.player !== player || player.run.replaying) return;
+    await this.#popover.open(new DetailsView(details, player.run, shareUrl(this.#link(player))), anchor);
   }
 
-  /** Returns the focus to where the popover was opened from. */
-  #close(): void {
-    const anchor = this.details?.anchor;
-    const hadFocus = this.renderRoot.querySelector(".popover:focus-within");
-    this.details = undefined;
-    if (!hadFocus) return;
-    this.#focusLab();
-    if (anchor instanceof HTMLElement || anchor instanceof SVGElement) anchor.focus({ preventScroll: true });
+  async #continueInPlayground(player: Player): Promise<void> {
+    if (player.run.replaying) return;
+    player.playback.pause();
+    this.#popover.close();
+    if (this.#room.fullScreen) this.#room.toggleFullScreen();
+    const link = parseLink(playgroundParameters(this.#name, player.run, {}));
+    await this.#openPlayground(new SavedWork(this.#name, linkTo(this.#name)), link, this.#loading.signal);
   }
-
-  readonly #pointerdown = (event: Event): void => {
-    const popover = this.renderRoot.querySelector(".popover");
-    if (popover && !event.composedPath().includes(popover)) this.details = undefined;
-  };
 
   readonly #keydown = (event: KeyboardEvent): void => {
-    if (!this.player || event.ctrlKey || event.metaKey || event.altKey || event.key === "Tab") return;
-    const inPopover = this.renderRoot.querySelector(".popover:focus-within");
-    let command = inPopover ? undefined : shortcut(event, this.player.fold);
+    if (!this.player || this.playground || event.ctrlKey || event.metaKey || event.altKey || event.key === "Tab")
+      return;
+    let command = this.#popover.hasFocus ? undefined : shortcut(event, this.player.fold);
     if (event.key === "Escape") {
-      if (!this.details && !this.#room.fullScreen) return;
-      command = { do: this.details ? "close" : "toggle-full-screen" };
+      if (!this.#popover.content && !this.#room.fullScreen) return;
+      command = { do: this.#popover.content ? "close" : "toggle-full-screen" };
     }
     // A host such as mdBook turns pages and opens its search on plain keys, also those typed into our fields.
     event.stopPropagation();
@@ -255,13 +263,15 @@ export class StepLab extends LitElement {
   override render(): TemplateResult {
     const language = this.#language;
     const text = labMessages[language];
-    const { player, details } = this;
+    const { player, playground } = this;
+    const details = this.#popover.content;
     if (this.failure)
       return html`<div class="failure" lang=${language} role="alert">
         <b>${text.failed}</b>
         <pre>${this.failure}</pre>
         <button @click=${() => void this.#load()}>${text.retry}</button>
       </div>`;
+    if (playground) return html`<step-playground .opening=${playground} .language=${language}></step-playground>`;
     if (!player) return html`<div class="waiting" lang=${language} aria-busy="true"><slot>${text.loading}</slot></div>`;
     const { space, fullScreen, split } = this.#room;
     for (const tab of split ? player.tabs : [player.view]) VIEW_MODULES[tab]?.().catch(this.#fail);
@@ -271,7 +281,10 @@ export class StepLab extends LitElement {
       fullScreen,
       split,
       notice: this.#notice(player.run),
-      ...(details && { popover: details.render(player.drawing(space).scene, language) }),
+      popover: this.#popover.render(text, (view) => [
+        view.details.show,
+        view.render(player.drawing(space).scene, language),
+      ]),
       ...(details?.details.show === "frame" && { frame: details.details.frame.id }),
     });
   }
@@ -297,7 +310,7 @@ export class StepLab extends LitElement {
   }
 
   protected override updated(): void {
-    if (!this.player) return;
+    if (!this.player || this.playground) return;
     const { run } = this.player;
     const [before, now] = [this.#shown, run.state];
     this.#room.measure(now);
@@ -314,14 +327,19 @@ export class StepLab extends LitElement {
     const { lesson, position, step, branches } = player.run.state;
     return {
       experiment: this.#name,
+      mode: "lesson",
       step: step === undefined ? undefined : step + 1,
       stepCount: lesson.stepCount,
       us: position.us,
       atEnd: position.atEnd,
       knobs: Object.fromEntries(lesson.knobs.map(({ name, value }) => [name, value])),
       changed: branches.length > 1,
-      link: linkParameters(this.#name, player),
+      link: this.#link(player),
     };
+  }
+
+  #link({ run, chosenView }: Player): string {
+    return linkParameters(this.#name, run, { view: chosenView });
   }
 
   #emit(type: string, detail: object): void {

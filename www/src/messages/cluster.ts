@@ -9,6 +9,7 @@ const en = {
   controller: (id: number): string => `Controller ${id}`,
   activeController: "active controller",
   settingsOf: (name: string): string => `Settings of ${name}`,
+  actionsOf: (name: string): string => `Actions for ${name}`,
   status: {
     idle: "not started",
     running: "running",
@@ -42,6 +43,8 @@ const en = {
   committedOffset: "committed offset",
   pendingOffset: "pending offset",
   log: (partition: string, broker: number): string => `${partition} on broker ${broker}`,
+  tile: (partition: string, role: string | undefined, end: number): string =>
+    `${partition}${role ? `, ${role}` : ""}, log end offset ${end}`,
   cell: (offset: number, label: string): string => `Offset ${offset}: ${label}`,
   gap: (first: number, last: number): string => `Show offsets ${first} to ${last}`,
   more: (count: number): string => `${count} more`,
@@ -56,6 +59,7 @@ const en = {
     "abort-marker": "abort marker",
     written: "reported as failed, but written",
     skipped: "never processed",
+    compacted: "removed by compaction",
     unreplicated: "above the high watermark",
     missing: "not copied yet",
   } satisfies Record<RecordMark | "unreplicated" | "missing", string>,
@@ -103,6 +107,7 @@ const zh: ClusterMessages = {
   broker: (id) => `Broker ${id}`,
   controller: (id) => `Controller ${id}`,
   activeController: "当前 controller",
+  actionsOf: (name) => `操作 ${name}`,
   settingsOf: (name) => `${name} 的配置`,
   status: {
     idle: "未启动",
@@ -136,6 +141,7 @@ const zh: ClusterMessages = {
   committedOffset: "已提交位移",
   pendingOffset: "待提交位移",
   log: (partition, broker) => `broker ${broker} 上的 ${partition}`,
+  tile: (partition, role, end) => `${partition}${role ? `，${role}` : ""}，日志末端位移 ${end}`,
   cell: (offset, label) => `位移 ${offset}：${label}`,
   gap: (first, last) => `展开位移 ${first} 到 ${last}`,
   more: (count) => `另有 ${count} 条`,
@@ -150,6 +156,7 @@ const zh: ClusterMessages = {
     "abort-marker": "中止标记",
     written: "报告失败，实际已写入",
     skipped: "从未处理",
+    compacted: "已被日志压实清除",
     unreplicated: "在高水位之上",
     missing: "尚未复制",
   },

@@ -10,7 +10,9 @@ const en = {
   errors: {
     source:
       'Give <step-lab> exactly one of: experiment="NAME", src="FILE.toml", or a <script type="application/toml"> child.',
-    experiment: (name: string, list: string): string => `There is no experiment called “${name}”. ${list} lists them.`,
+    experiment: (name: string, near: string | undefined, list: string): string =>
+      `There is no experiment called “${name}”. ${near ? `Did you mean “${near}”? ` : ""}${list} lists them.`,
+    mode: (mode: string): string => `mode="${mode}" is not valid. Use "lesson" or "playground".`,
     seed: (seed: string): string => `seed="${seed}" is not valid. Use a whole number, such as seed="7".`,
     knobs: (knobs: string): string => `knobs="${knobs}" is not valid. Use NAME=VALUE pairs, such as knobs="acks=all".`,
     step: (step: string): string => `step="${step}" is not valid. Use a number from 1, or "last".`,
@@ -27,6 +29,7 @@ const en = {
   tabs: {
     cluster: "Cluster",
     sequence: "Sequence",
+    files: "Files",
     code: "Code",
     output: "Output",
     chart: "Chart",
@@ -55,6 +58,8 @@ const en = {
   lessonMode: "Back to the lesson",
   checks: "How this is checked",
   fullSize: "Full-size run",
+  playground: "Playground",
+  takeControl: "Kill a broker or send a record: continue in the playground",
   share: "Share",
   shareHint: "This link opens the experiment with your changes, at this position.",
   copy: "Copy link",
@@ -107,7 +112,8 @@ const zh: LabMessages = {
   errors: {
     source:
       '<step-lab> 需要且只能指定以下一项：experiment="名称"、src="文件.toml"，或一个 <script type="application/toml"> 子元素。',
-    experiment: (name, list) => `没有名为“${name}”的实验。全部实验见 ${list}`,
+    experiment: (name, near, list) => `没有名为“${name}”的实验。${near ? `是不是“${near}”？` : ""}全部实验见 ${list}`,
+    mode: (mode) => `mode="${mode}" 无效，可选值：lesson、playground。`,
     seed: (seed) => `seed="${seed}" 无效，请填整数，例如 seed="7"。`,
     knobs: (knobs) => `knobs="${knobs}" 无效，请写成“名称=值”，例如 knobs="acks=all"。`,
     step: (step) => `step="${step}" 无效，请填从 1 开始的整数，或 "last"。`,
@@ -120,7 +126,7 @@ const zh: LabMessages = {
   narrationProblems: (problems) => `讲解与本次运行不符：${problems.join("；")}`,
   colon: "：",
   views: "视图",
-  tabs: { cluster: "集群", sequence: "时序", code: "代码", output: "输出", chart: "图表" },
+  tabs: { cluster: "集群", sequence: "时序", files: "文件", code: "代码", output: "输出", chart: "图表" },
   fullScreen: "全屏",
   exitFullScreen: "退出全屏",
   settings: "修改配置",
@@ -140,6 +146,8 @@ const zh: LabMessages = {
   lessonMode: "回到讲解",
   checks: "如何验证",
   fullSize: "完整实验",
+  playground: "自由实验",
+  takeControl: "想让 broker 宕机或自己发消息？从这里开始自由实验",
   share: "分享",
   shareHint: "打开这个链接，会带着你的修改回到当前位置。",
   copy: "复制链接",

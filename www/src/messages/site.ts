@@ -5,6 +5,7 @@ import type { Language } from "./language.js";
 const en = {
   pageTitle: "steplog: Kafka, step by step",
   start: "Start with lesson 1",
+  playground: "Open the playground",
   browse: "All lessons",
   lessons: "Lessons",
   more: "More experiments",
@@ -28,6 +29,7 @@ const en = {
 const zh: typeof en = {
   pageTitle: "steplog：一步一步看懂 Kafka",
   start: "从第 1 课开始",
+  playground: "自由实验",
   browse: "全部课程",
   lessons: "课程",
   more: "更多实验",

@@ -1,12 +1,17 @@
 // embed.html: one lab, configured by the query, whose events go to the parent window.
 
+import { keepLabToken } from "../lab/lab-token.js";
+import type { LabStatus } from "../lab/step-lab.js";
 import "../lab/step-lab.js";
 
-const ATTRIBUTES = ["experiment", "src", "seed", "knobs", "step", "view", "theme", "autoplay"];
+const ATTRIBUTES = ["experiment", "src", "seed", "knobs", "step", "view", "mode", "theme", "autoplay"];
 const EVENTS = ["step-ready", "step-change", "step-answer", "step-error"];
 /** An error can quote the file, which the parent's origin may have no right to read. */
 const FILE_ERROR = { message: "The file in src cannot be shown. The frame says why." };
 
+const WATCH_INTERVAL_MS = 500;
+
+keepLabToken();
 const query = new URLSearchParams(location.search);
 const lab = document.createElement("step-lab");
 for (const name of ATTRIBUTES) {
@@ -20,3 +25,26 @@ for (const type of EVENTS)
   });
 document.documentElement.lang = query.get("lang") || "en";
 document.body.append(lab);
+
+/** Reloads the lab, at the same step, whenever its file changes. */
+async function watch(src: string): Promise<void> {
+  const url = new URL(src, location.href);
+  let step: number | undefined;
+  lab.addEventListener("step-change", (event) => (step = (event as CustomEvent<LabStatus>).detail.step));
+  for (let known: string | undefined, version = 1; ;) {
+    const text = await fetch(url, { cache: "no-store" }).then(
+      (response) => response.text(),
+      () => known,
+    );
+    if (known !== undefined && text !== known) {
+      url.searchParams.set("version", String(version++));
+      lab.setAttribute("step", String(step ?? ""));
+      lab.setAttribute("src", url.href);
+    }
+    known = text;
+    await new Promise((resolve) => setTimeout(resolve, WATCH_INTERVAL_MS));
+  }
+}
+
+const src = query.get("src");
+if (src && query.has("watch")) void watch(src);

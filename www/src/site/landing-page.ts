@@ -1,14 +1,18 @@
 // index.html: the language switch, the title and the URL. An element must not change these in a host page.
 
+import { keepLabToken } from "../lab/lab-token.js";
+import { DEFAULT_PLAYGROUND } from "../lab/source.js";
 import type { LabStatus } from "../lab/step-lab.js";
 import { languageOf } from "../messages/language.js";
 import { siteMessages } from "../messages/site.js";
 import { loadCatalog } from "./catalog.js";
-import { linkedExperiment, requestedExperiment } from "./location.js";
+import { experimentUrl, linkedExperiment, requestedExperiment } from "./location.js";
 import "./step-index.js";
 
 /** Safari throws after 100 history changes in 30 s, and playback moves more often than that. */
 const MIRROR_INTERVAL_MS = 400;
+
+keepLabToken();
 
 const page = document.documentElement;
 
@@ -23,6 +27,7 @@ async function showLanguage(tag: string): Promise<void> {
   const language = (page.lang = languageOf(page));
   document.querySelector("step-index")?.setAttribute("lang", language);
   document.querySelector("h1 a")?.setAttribute("href", `?lang=${language}`);
+  document.querySelector("#playground")?.setAttribute("href", experimentUrl(DEFAULT_PLAYGROUND, language));
   document.title = siteMessages[language].pageTitle;
   // <step-index> reports a catalog that fails to load.
   const catalog = await loadCatalog().catch(() => undefined);
@@ -51,8 +56,9 @@ function mirror(): void {
 }
 
 document.addEventListener("step-change", (event) => {
-  const { changed, link } = (event as CustomEvent<LabStatus>).detail;
-  if (!changed && !linkedExperiment()) return;
+  const { changed, link, mode } = (event as CustomEvent<LabStatus>).detail;
+  // The playground saves its work in the browser, and its links can be too long for the address bar.
+  if (mode === "playground" || (!changed && !linkedExperiment())) return;
   if (pendingLink === undefined) setTimeout(mirror, MIRROR_INTERVAL_MS);
   pendingLink = link;
 });

@@ -95,8 +95,8 @@ export async function staticLab(
 }
 
 function pictures(player: Player): Record<Language, string> {
-  // These two views need script.
-  if (player.view === "sequence" || player.view === "code") player.chosenView = "cluster";
+  // These views need script.
+  if (["sequence", "files", "code"].includes(player.view)) player.chosenView = "cluster";
   const { scene } = player.drawing(DEFAULT_SPACE);
   const hasLeft = scene.clients.some(({ role }) => role !== "consumer");
   const hasRight = scene.clients.some(({ role }) => role === "consumer") || scene.database.length > 0;

@@ -3,7 +3,8 @@
 import { LitElement, css, html, type PropertyValues, type TemplateResult } from "lit";
 import { customElement, property, state } from "lit/decorators.js";
 
-import { compiledExperiment, experimentNames, siteUrl } from "../engine/assets.js";
+import { compiledExperiment } from "../engine/assets.js";
+import { builtIn } from "../lab/source.js";
 import { labMessages } from "../messages/lab.js";
 import { languageOf, type Language } from "../messages/language.js";
 import { siteMessages } from "../messages/site.js";
@@ -14,10 +15,9 @@ const PRELOAD_MARGIN = "200px";
 let facts: Facts | undefined;
 
 async function figureOf(experiment: string, name: string, language: Language): Promise<Record<Language, string>> {
-  if (!experimentNames.includes(experiment))
-    throw new Error(labMessages[language].errors.experiment(experiment, siteUrl("./").href));
+  const { name: known } = builtIn(experiment, labMessages[language]);
   const { Facts } = await import("./facts.js");
-  return (facts ??= new Facts(compiledExperiment)).figure(experiment, name, language);
+  return (facts ??= new Facts(compiledExperiment)).figure(known, name, language);
 }
 
 @customElement("step-fact")

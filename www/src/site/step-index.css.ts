@@ -61,6 +61,17 @@ export const indexStyles = css`
     color: var(--_on-accent);
   }
 
+  /* The playground uses the window's width, beyond the page's column. */
+  .wide {
+    --width: max(100%, min(100vw - 48px, 1440px));
+    width: var(--width);
+    margin-left: calc((100% - var(--width)) / 2);
+  }
+  @media (min-width: 1010px) {
+    .wide {
+      --step-height: clamp(620px, 100vh - 96px, 900px);
+    }
+  }
   .opened {
     max-width: 880px;
     margin-inline: auto;

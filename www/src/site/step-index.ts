@@ -5,6 +5,7 @@ import { LitElement, html, nothing, type TemplateResult } from "lit";
 import { customElement, property, state } from "lit/decorators.js";
 
 import { experimentNames } from "../engine/assets.js";
+import { DEFAULT_PLAYGROUND } from "../lab/source.js";
 import "../lab/step-lab.js";
 import { labMessages } from "../messages/lab.js";
 import { languageOf, type Language } from "../messages/language.js";
@@ -76,6 +77,7 @@ export class StepIndex extends LitElement {
         <slot></slot>
         <p class="actions">
           <a class="start" href=${first ? experimentUrl(first.name, language) : nothing}>${text.start}</a>
+          <a href=${experimentUrl(DEFAULT_PLAYGROUND, language)}>${text.playground}</a>
           <button @click=${this.#browse}>${text.browse}</button>
         </p>
       </div>
@@ -94,6 +96,8 @@ export class StepIndex extends LitElement {
           </a>`
         : nothing;
     const small = this.catalog?.experiments.find((other) => other.name === entry?.lesson);
+    if (isPlayground(name))
+      return html`<step-lab class="wide" mode="playground" experiment=${name} lang=${language}></step-lab>`;
     return html`<div class="opened">
       <p class="position">
         <span>
@@ -115,6 +119,10 @@ export class StepIndex extends LitElement {
     this.renderRoot.querySelector<HTMLElement>(".catalog a")?.focus({ preventScroll: true });
     this.renderRoot.querySelector(".catalog")?.scrollIntoView();
   };
+}
+
+function isPlayground(name: string): boolean {
+  return name.startsWith(DEFAULT_PLAYGROUND) || name.startsWith("challenge-");
 }
 
 function lab(name: string, language: Language, autoplay: boolean): TemplateResult {

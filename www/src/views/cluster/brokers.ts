@@ -24,7 +24,7 @@ export function brokers(picture: Picture): TemplateResult {
   // A healthy dedicated controller is no part of most lessons.
   const controllers = nodes.filter(({ broker, status }) => !broker && (hasQuorum || status !== "running"));
   return html`
-    ${partitions.filter(({ replicas }) => replicas.length > 1).map((partition) => summary(partition, picture))}
+    ${partitions.filter(({ replicas }) => replicas.length > 1 && !picture.layout.tiles).map((partition) => summary(partition, picture))}
     ${nodes.filter(({ broker }) => broker).map((node) => nodeCard(node, hasQuorum, picture))}
     ${controllers.map((node) => nodeCard(node, hasQuorum, picture))}
     ${transactions.map((transaction) => transactionCard(transaction, picture))}
@@ -70,11 +70,33 @@ function nodeCard(node: NodeView, hasQuorum: boolean, picture: Picture): Templat
     ${cutPill(String(node.id), picture)}
   `;
   return html`<div class="card broker ${troubleOf(node.status)} ${only?.role === "leader" ? "leads" : ""}">
-    ${cardHeader(name, pills, { kind: "brokers" }, picture)}
-    ${logs.map(({ partition, replica, role }) =>
-      only ? logStrip(partition, replica, picture) : namedLog(partition, replica, role, picture),
-    )}
+    ${cardHeader(name, pills, { node: node.id }, picture)}
+    ${
+      layout.tiles
+        ? html`<div class="tiles">
+            ${logs.map(({ partition, replica, role }) => tile(partition, replica, role, picture))}
+          </div>`
+        : logs.map(({ partition, replica, role }) =>
+            only ? logStrip(partition, replica, picture) : namedLog(partition, replica, role, picture),
+          )
+    }
   </div>`;
+}
+
+/** A replica as its name and its log end offset. */
+function tile(
+  partition: PartitionView,
+  { logEnd }: ReplicaView,
+  role: Role | undefined,
+  { text }: Picture,
+): TemplateResult {
+  const name = partitionName(partition);
+  return html`<span
+    class="tile ${role ? ROLE_TONES[role] : ""}"
+    title=${text.tile(name, role && text.roles[role], logEnd)}
+  >
+    <span>${role === "leader" ? "★" : ""}${name}</span> <b>${logEnd}</b>
+  </span>`;
 }
 
 /** Below the name stands the replica's role or, without replication, the group members that own the partition. */
@@ -92,7 +114,8 @@ function namedLog(
   const note = role ? text.roles[role] : owner && `→ ${owners.map((member) => member.name).join(", ")}`;
   const tone = role ? ROLE_TONES[role] : owner && memberTone(owner, picture);
   // Where no record is sent, the assignment is all there is to see.
-  const isTinted = owner && scene.totals.sent === 0 && scene.clients.every((client) => client.role === "consumer");
+  const isTinted =
+    owner && !picture.live && scene.totals.sent === 0 && scene.clients.every((client) => client.role === "consumer");
   return html`<div class="log ${tone ?? ""} ${isTinted ? "tinted" : ""}">
     <div class="log-name ${note ? "with-note" : ""}" title=${name}>
       <span>${name}</span>

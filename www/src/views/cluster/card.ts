@@ -43,15 +43,19 @@ export function cutPill(name: string, picture: Picture): TemplateResult | typeof
   return peers.length > 0 ? pill(picture.text.cutOff(peers.join(", ")), "bad") : nothing;
 }
 
-export function cardHeader(name: string, pills: TemplateResult, target: Target, { text }: Picture): TemplateResult {
+/** Whose card it is. */
+export type Card = { node: number } | { client: string };
+
+export function cardHeader(name: string, pills: TemplateResult, card: Card, { text, live }: Picture): TemplateResult {
+  const target: Target = "node" in card ? { kind: "brokers" } : { kind: "client", name: card.client };
   return html`<header>
     <h3 title=${name}>${name}</h3>
     ${pills}
     <button
       class="more"
-      tabindex="-1"
-      aria-label=${text.settingsOf(name)}
-      @click=${opens({ show: "settings", target })}
+      tabindex=${live ? 0 : -1}
+      aria-label=${live ? text.actionsOf(name) : text.settingsOf(name)}
+      @click=${live ? live.openMenu(card) : opens({ show: "settings", target })}
     >
       ${icon("more")}
     </button>

@@ -79,7 +79,8 @@ function clientCard(client: ClientView, picture: Picture): TemplateResult {
   const { text } = picture;
   const { name, status, network, error, group, assignment } = client;
   const isBroken = network?.fault === "lost" || cutPeers(name, picture).length > 0;
-  const hasRecords = picture.scene.totals.sent > 0 || picture.scene.clients.some(({ role }) => role !== "consumer");
+  const hasRecords =
+    picture.live || picture.scene.totals.sent > 0 || picture.scene.clients.some(({ role }) => role !== "consumer");
   const lists = hasRecords ? listsOf(client) : [];
   const isOff = status !== "running";
   const pills = html`
@@ -90,7 +91,7 @@ function clientCard(client: ClientView, picture: Picture): TemplateResult {
     <span class="wire ${isBroken ? "broken" : network ? "held" : isOff ? "off" : ""}">
       ${icon(isBroken ? "close" : "arrow")}
     </span>
-    ${cardHeader(name, pills, { kind: "client", name }, picture)}
+    ${cardHeader(name, pills, { client: name }, picture)}
     ${client.readCommitted ? html`<p class="note mono">read_committed</p>` : nothing}
     ${
       group !== undefined && status === "running"
@@ -102,6 +103,7 @@ function clientCard(client: ClientView, picture: Picture): TemplateResult {
     ${lists.map(([list, records]) => recordList(client, list, records, picture))}
     ${network ? html`<p class="problem">${text.network(network.api, network.response, network.fault)}</p>` : nothing}
     ${error ? html`<p class="problem mono" title=${error}>${breakable(error.replace(/:.*/s, ""))}</p>` : nothing}
+    ${picture.live?.clientControls(client)}
   </div>`;
 }
 

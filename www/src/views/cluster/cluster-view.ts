@@ -3,10 +3,11 @@
 
 import { html, nothing, type TemplateResult } from "lit";
 
-import type { CellText, CodeView, Scene } from "../../engine/index.js";
+import type { CellText, ClientView, CodeView, Scene } from "../../engine/index.js";
 import type { ClusterMessages } from "../../messages/cluster.js";
 import { boundariesOf } from "./boundaries.js";
 import { brokers } from "./brokers.js";
+import type { Card } from "./card.js";
 import { consumers, listsOf, producers } from "./clients.js";
 import { excerpt } from "./excerpt.js";
 import { moveFocus } from "./focus.js";
@@ -20,6 +21,11 @@ export interface Picture {
   text: ClusterMessages;
   /** The program of the scene's one application, if it has one. */
   code: CodeView | undefined;
+  /** The controls that the playground adds to the cards. */
+  live?: {
+    openMenu(card: Card): (event: Event) => void;
+    clientControls(client: ClientView): unknown;
+  };
 }
 
 export function clusterView(picture: Picture): TemplateResult {
@@ -28,7 +34,7 @@ export function clusterView(picture: Picture): TemplateResult {
   const right = scene.clients.filter(({ role }) => role === "consumer");
   const hasRight = right.length > 0 || scene.database.length > 0;
   return html`<div
-    class="cluster ${layout.density}"
+    class="cluster ${layout.density} ${layout.tiles ? "tiled" : ""}"
     role="group"
     tabindex="0"
     aria-label=${text.label}
@@ -55,7 +61,7 @@ function legend({ scene, layout, text }: Picture): TemplateResult {
   const isBehind = logs.some(({ partition, replica }) => replica.logEnd < leaderLogEnd(partition));
   const missing = isBehind ? (["missing"] as const) : [];
   const states = new Set([...inLogs, ...inClients, ...missing].filter((state) => state !== undefined));
-  const unlabelled = layout.labelLines > 0 ? [] : logs;
+  const unlabelled = layout.labelLines > 0 || layout.tiles ? [] : logs;
   const bars = unlabelled.flatMap(({ partition, replica }) => boundariesOf(partition, replica, scene.groups, text));
   return html`<p class="legend">
     ${[...states].map(

@@ -203,6 +203,26 @@ export const clusterStyles = css`
     color: var(--tone);
     font: 600 10.5px/13px var(--_sans);
   }
+  .tiles {
+    display: grid;
+    grid-template-columns: repeat(auto-fill, minmax(104px, 1fr));
+    gap: 2px;
+    padding-bottom: 3px;
+  }
+  .tile {
+    display: flex;
+    justify-content: space-between;
+    gap: 4px;
+    padding-inline: 4px;
+    border-radius: 4px;
+    background: var(--tone-fill, var(--_panel));
+    font: 10.5px/17px var(--_mono);
+    white-space: nowrap;
+  }
+  .tile span {
+    overflow: hidden;
+    text-overflow: ellipsis;
+  }
   .strip {
     display: block;
     flex: none;
@@ -224,6 +244,11 @@ export const clusterStyles = css`
     fill: var(--tone-fill);
     stroke: var(--tone);
     opacity: 0.6;
+  }
+  .slot.compacted {
+    fill: var(--_panel);
+    stroke: var(--_lane);
+    stroke-dasharray: 1 3;
   }
   .slot.missing {
     stroke: var(--_soft);
@@ -253,6 +278,11 @@ export const clusterStyles = css`
     --fill: transparent;
     --edge: var(--_soft);
     --edge-style: dashed;
+  }
+  .chip.compacted {
+    --fill: var(--_panel);
+    --edge: var(--_lane);
+    --edge-style: dotted;
   }
   .inFlight .chip {
     --edge: var(--_accent);

@@ -23,6 +23,8 @@ export interface Layout {
   nameWidth: number;
   stripWidth: number;
   columns: number;
+  /** Whether there are too many replicas to draw their records. */
+  tiles: boolean;
   /** Height that the brokers leave unused. */
   spare: number;
 }
@@ -60,6 +62,8 @@ const CHIP_LINE = 128;
 const CHIP_MARGIN = 14;
 const CHIPS_MIN = 4;
 const CHIPS_MAX = 12;
+/** More replicas are drawn as tiles. */
+const LOGS_MAX = 24;
 /** On one side. */
 const CLIENTS_WITH_ROOM = 3;
 
@@ -73,7 +77,9 @@ export function chipsPerList(clients: number, labelColumns: number): number {
 /** The width of the longest cell label, in monospace columns. */
 export function longestLabel(scene: Scene, cells: CellText): number {
   const records = scene.partitions.flatMap(({ replicas }) => replicas.flatMap((replica) => replica.cells));
-  const widths = records.map((record) => (record && !isMarker(record) ? columnsOf(shortLabel(record, cells)) : 0));
+  const widths = records.map((record) =>
+    record && !isMarker(record) && record.mark !== "compacted" ? columnsOf(shortLabel(record, cells)) : 0,
+  );
   return Math.max(1, ...widths);
 }
 
@@ -115,7 +121,8 @@ export function layoutOf(scene: Scene, space: Space, labelColumns: number): Layo
     labelLines: density.labels && hasLabels ? 1 : 0,
     nameWidth,
     stripWidth,
-    columns: Math.max(COLUMNS_MIN, columnsOfSize(size)),
+    columns: rows > LOGS_MAX ? COLUMNS_MIN : Math.max(COLUMNS_MIN, columnsOfSize(size)),
+    tiles: rows > LOGS_MAX,
     spare: spare(density),
   };
 }

@@ -51,7 +51,9 @@ export function logStrip(partition: PartitionView, replica: ReplicaView, picture
     const record = replica.cells[index];
     const held = from < replica.logEnd && to > replica.logStart;
     let content = svg`<rect class="slot ${from < leaderLogEnd(partition) ? "missing" : ""}" width=${cellWidth} height=${cellHeight} rx="5" />`;
-    if (record) content = cell(record, partition, replica, picture);
+    if (record?.mark === "compacted")
+      content = svg`<rect class="slot compacted" width=${cellWidth} height=${cellHeight} rx="5" />`;
+    else if (record) content = cell(record, partition, replica, picture);
     else if (held && to - from > 1) content = gap(partition, from, to, replica.gapMarks[index], picture);
     return svg`<g transform="translate(${CELL_GAP + index * pitch} ${rulerHeight})">
       ${to - from === 1 ? svg`<text class="ruler" x=${cellWidth / 2} y="-3.5" aria-hidden="true">${from}</text>` : nothing}

@@ -26,6 +26,11 @@ export class Motion {
   /** Call after each change of position. `forward` is false after a rewind or on another branch. */
   update(root: ParentNode, forward: boolean): void {
     for (const flight of this.#flights) flight.cancel();
+    this.follow(root, forward);
+  }
+
+  /** As `update`, while time runs: records that are under way fly on. */
+  follow(root: ParentNode, forward: boolean): void {
     const records = [...root.querySelectorAll<Drawn>("[data-record]")];
     const arrived = records.filter((record) => hopOf(record) > Hop.Producer && !this.#drawn.has(keyOf(record)));
     this.#drawn = new Set(records.map(keyOf));

@@ -24,10 +24,16 @@ const MAX_MARGIN_PX = 170;
 const HEADING_GAP_PX = 6;
 
 /** From left to right: the first client, the nodes, then the other clients. */
-export function placeColumns(lanes: TimelineInfo["lanes"], fold: boolean, left: number, right: number): Column[] {
+export function placeColumns(
+  lanes: TimelineInfo["lanes"],
+  nowUs: number,
+  fold: boolean,
+  left: number,
+  right: number,
+): Column[] {
   const shown = lanes
-    .map(({ kind, drawn, spans }, lane) => ({ lane, kind, drawn, span: spans[fold ? 1 : 0] }))
-    .filter(({ drawn }) => drawn || !fold);
+    .map(({ kind, drawn, addedUs, spans }, lane) => ({ lane, kind, drawn, addedUs, span: spans[fold ? 1 : 0] }))
+    .filter(({ drawn, addedUs }) => addedUs <= Math.max(0, nowUs) && (drawn || !fold));
   const nodes = shown.filter(({ kind }) => kind !== "client").map(({ lane }) => [lane]);
   const clients = shown.flatMap(({ lane, kind, span }) => (kind === "client" && span ? [{ lane, span }] : []));
   const width = right - left;

@@ -128,7 +128,7 @@ export class StepSequence extends LitElement {
     const partitions = new Set(view.marks.flatMap(({ partition }) => partition ?? []));
     this.#hasSeveralPartitions ||= partitions.size > 1 || [...partitions].some((name) => !name.endsWith("-0"));
 
-    this.#columns = placeColumns(timeline.lanes, fold, this.#axisWidth, this.width);
+    this.#columns = placeColumns(timeline.lanes, view.us, fold, this.#axisWidth, this.width);
     const shown = new Set(this.#columns.flatMap(({ lanes }) => lanes));
     this.#layout = layOut(
       entriesOf(view, (lane) => shown.has(lane)),

@@ -4,8 +4,9 @@ import { LitElement, css, html, nothing, type PropertyValues, type TemplateResul
 import { customElement, property, query, state } from "lit/decorators.js";
 import { live } from "lit/directives/live.js";
 
-import { settingKeys, type LessonInfo, type SettingKey, type Target } from "../../engine/index.js";
+import type { LessonInfo, SettingKey, SettingKind, Target } from "../../engine/index.js";
 import { command } from "../../lab/commands.js";
+import { clusterMessages } from "../../messages/cluster.js";
 import type { Language } from "../../messages/language.js";
 import { settingsMessages } from "../../messages/settings.js";
 import { shared } from "../../theme.js";
@@ -15,7 +16,7 @@ interface Choice {
   target: Target;
   label: string;
   /** Selects the keys to complete. */
-  kind: Parameters<typeof settingKeys>[0];
+  kind: SettingKind;
   config: [string, string][];
 }
 
@@ -24,6 +25,10 @@ export class StepSettings extends LitElement {
   @property({ attribute: false }) lesson!: LessonInfo;
   /** Selected when the form opens. */
   @property({ attribute: false }) target: Target | undefined;
+  /** From the engine that runs the session. */
+  @property({ attribute: false }) keysOf!: (kind: SettingKind) => SettingKey[];
+  /** In the playground: the ids of the nodes. A setting then applies from now on. */
+  @property({ attribute: false }) liveNodes: number[] | undefined;
   @property() error = "";
   @property() language: Language = "en";
   /** The `idOf` the selected target. */
@@ -127,11 +132,17 @@ export class StepSettings extends LitElement {
         config,
       })),
       { target: { kind: "brokers" }, label: text.brokers, kind: "broker", config: brokerConfig },
+      ...(this.liveNodes ?? []).map((id): Choice => ({
+        target: { kind: "node", id },
+        label: clusterMessages[this.language].broker(id),
+        kind: "broker",
+        config: brokerConfig,
+      })),
     ];
   }
 
   #keysOf({ kind }: Choice): SettingKey[] {
-    const keys = this.#keys.get(kind) ?? settingKeys(kind);
+    const keys = this.#keys.get(kind) ?? this.keysOf(kind);
     this.#keys.set(kind, keys);
     return keys;
   }
@@ -147,8 +158,8 @@ export class StepSettings extends LitElement {
         ${this.#targets(choices, choice)} ${this.#current(choice)} ${this.#fields(choice)}
         ${this.error ? html`<p role="alert">${this.error}</p>` : nothing}
         <div class="actions">
-          <button class="primary">${text.rerun}</button>
-          ${choice.target.kind === "client" ? html`<button name="from-here">${text.fromHere}</button>` : nothing}
+          <button class="primary">${this.liveNodes ? text.fromHere : text.rerun}</button>
+          ${choice.target.kind === "client" && !this.liveNodes ? html`<button name="from-here">${text.fromHere}</button>` : nothing}
         </div>
       </form>
     `;
@@ -156,16 +167,16 @@ export class StepSettings extends LitElement {
 
   #targets(choices: Choice[], chosen: Choice): TemplateResult {
     const text = settingsMessages[this.language];
-    const group = (label: string, kind: Target["kind"]): TemplateResult | typeof nothing => {
+    const group = (label: string, ...kinds: Target["kind"][]): TemplateResult | typeof nothing => {
       const options = choices
-        .filter(({ target }) => target.kind === kind)
+        .filter(({ target }) => kinds.includes(target.kind))
         .map((one) => html`<option value=${idOf(one.target)} .selected=${one === chosen}>${one.label}</option>`);
       return options.length > 0 ? html`<optgroup label=${label}>${options}</optgroup>` : nothing;
     };
     return html`<label>
       <span>${text.target}</span>
       <select @change=${(event: Event) => this.#select(valueOf(event))}>
-        ${group(text.clients, "client")} ${group(text.topics, "topic")} ${group(text.cluster, "brokers")}
+        ${group(text.clients, "client")} ${group(text.topics, "topic")} ${group(text.cluster, "brokers", "node")}
       </select>
     </label>`;
   }
@@ -251,14 +262,15 @@ export class StepSettings extends LitElement {
   #submit(event: SubmitEvent, target: Target): void {
     event.preventDefault();
     const [key, value] = [this.key.trim(), this.value.trim()];
-    if (target.kind === "client" && event.submitter?.matches("[name=from-here]"))
+    if (this.liveNodes) command(this, { do: "apply", action: { kind: "configure", target, key, value } });
+    else if (target.kind === "client" && event.submitter?.matches("[name=from-here]"))
       command(this, { do: "apply", action: { kind: "reconfigure", client: target.name, key, value } });
     else command(this, { do: "apply", action: { kind: "setting", target, key, value } });
   }
 }
 
 function idOf(target: Target): string {
-  return target.kind === "brokers" ? target.kind : `${target.kind}:${target.name}`;
+  return target.kind === "brokers" ? target.kind : `${target.kind}:${"id" in target ? target.id : target.name}`;
 }
 
 function valueOf({ target }: Event): string {

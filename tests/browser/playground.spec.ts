@@ -1,0 +1,167 @@
+// The playground as a reader uses it. Expected console output is that of Apache Kafka 4.3.0's tools.
+import { readFile } from "node:fs/promises";
+import type { Locator } from "@playwright/test";
+
+import { PHONE, axeViolations, expect, test, type Lab } from "./lab.js";
+
+const PLAYGROUND = 'mode="playground"';
+
+const card = (lab: Lab, name: string): Locator =>
+  lab.element.locator(".card").filter({ has: lab.page.getByRole("heading", { name, exact: true }) });
+const output = (lab: Lab): Locator => lab.element.getByRole("log");
+const entry = (lab: Lab): Locator => lab.element.locator("step-console textarea");
+
+async function choose(lab: Lab, name: string, item: string): Promise<void> {
+  await lab.button(`Actions for ${name}`).click();
+  await lab.popover.getByRole("button", { name: item }).first().click();
+}
+
+async function send(lab: Lab, record: string): Promise<void> {
+  const field = lab.element.getByPlaceholder("key: value");
+  await field.fill(record);
+  await field.press("Enter");
+}
+
+async function type(lab: Lab, line: string): Promise<void> {
+  await entry(lab).fill(line);
+  await entry(lab).press("Enter");
+}
+
+async function downloaded(lab: Lab, button: string): Promise<string> {
+  const [file] = await Promise.all([
+    lab.page.waitForEvent("download"),
+    lab.popover.getByRole("button", { name: button }).click(),
+  ]);
+  return readFile(await file.path(), "utf8");
+}
+
+test("Kafka's quickstart works as typed", async ({ lab }) => {
+  await lab.open("playground-single", PLAYGROUND);
+  await type(lab, "$ bin/kafka-topics.sh --create --topic quickstart-events --bootstrap-server localhost:9092");
+  await expect(output(lab)).toContainText("Created topic quickstart-events.");
+  await type(lab, "$ bin/kafka-topics.sh --describe --topic quickstart-events \\\n  --bootstrap-server localhost:9092");
+  await expect(output(lab)).toContainText(/PartitionCount: 1\s+ReplicationFactor: 1/);
+
+  await type(lab, "$ bin/kafka-console-producer.sh --topic quickstart-events --bootstrap-server localhost:9092");
+  await type(lab, "This is my first event\n这是第二条 <b>消息</b>");
+  await expect(output(lab).locator(".input")).toHaveCount(2);
+  await entry(lab).press("Control+c");
+
+  await lab.button("New terminal").click();
+  await type(
+    lab,
+    "$ bin/kafka-console-consumer.sh --topic quickstart-events --from-beginning --bootstrap-server localhost:9092",
+  );
+  await expect(output(lab).locator(".stdout").last()).toHaveText("这是第二条 <b>消息</b>");
+  await expect(output(lab)).toContainText("This is my first event");
+  await expect(card(lab, "Broker 1").locator(".cell")).toHaveCount(2);
+  await lab.button("Ctrl-C").click();
+  await expect(output(lab)).toContainText("Processed a total of 2 messages");
+
+  await entry(lab).fill("kafka-topics.sh --topic quick");
+  await entry(lab).press("Tab");
+  await expect(entry(lab)).toHaveValue("kafka-topics.sh --topic quickstart-events ");
+  await entry(lab).press("ArrowUp");
+  await expect(entry(lab)).toHaveValue(/kafka-console-consumer/);
+});
+
+test("a killed leader is replaced, and the work survives a reload, a link and undo", async ({ lab, page }) => {
+  await lab.open("playground", PLAYGROUND);
+  await send(lab, "alice: 茶");
+  await expect(card(lab, "Broker 3")).toContainText("茶");
+  await choose(lab, "Broker 1", "Kill");
+  await expect(card(lab, "Broker 1")).toContainText("crashed");
+  await lab.button("+60 s").click();
+  await expect(lab.element.locator(".summary").first()).toContainText("ISR [2, 3]");
+
+  await page.reload();
+  await expect(card(lab, "Broker 1")).toContainText("crashed");
+  await lab.button("Share").click();
+  expect(await downloaded(lab, "Download the picture as SVG")).toMatch(/^<svg .*Broker 1.*crashed.*茶/s);
+  expect(await downloaded(lab, "Download experiment.toml")).toMatch(/茶.*kind = "kill"/s);
+  const link = new URL(await lab.popover.getByRole("textbox").inputValue()).hash.slice(1);
+  const time = await lab.element.locator(".clock time").innerText();
+
+  await page.evaluate(() => addEventListener("pagehide", () => localStorage.clear()));
+  await lab.open("playground", PLAYGROUND, link);
+  await expect(card(lab, "Broker 1")).toContainText("crashed");
+  await expect(lab.element.locator(".clock time")).toHaveText(time);
+  await lab.button("Undo").click();
+  await expect(card(lab, "Broker 1")).not.toContainText("crashed");
+  await expect(card(lab, "Broker 1")).toContainText("茶");
+});
+
+test("added topics and clients work, and a refused action says why", async ({ lab }) => {
+  await lab.open("playground-single", PLAYGROUND);
+  await lab.button("+ Topic").click();
+  await lab.popover.getByLabel("Name").fill("two words");
+  await lab.button("Add").click();
+  await expect(lab.popover.getByRole("alert")).toContainText("two words");
+  await lab.popover.getByLabel("Name").fill("orders");
+  await lab.button("Add").click();
+  await expect(card(lab, "Broker 1")).toContainText("orders-0");
+  for (const kind of ["+ Producer", "+ Consumer"]) {
+    await lab.button(kind).click();
+    await lab.button("Add").click();
+    await expect(lab.popover).toBeHidden();
+  }
+  await choose(lab, "c1", "Slow down");
+  await lab.button("Apply").click();
+  await choose(lab, "p1", "Send a steady stream");
+  await lab.button("Apply").click();
+  await expect(lab.popover).toBeHidden();
+  await lab.button("+60 s").click();
+  await expect.poll(() => lab.count("acknowledged")).toBeGreaterThanOrEqual(60);
+  expect(await lab.count("lag")).toBeGreaterThan(20);
+  await lab.tab("Charts").click();
+  await expect(lab.element.locator("figure").last()).toContainText("readers");
+  await lab.tab("History").click();
+  await expect(lab.element.locator(".journal li")).toHaveCount(5);
+});
+
+test("a lesson continues in the playground from its instant, and comes back", async ({ lab }) => {
+  await lab.open("acks-and-failover", 'step="2"');
+  const [narration, { us }] = [await lab.narration.innerText(), await lab.status()];
+  await lab.button("Playground").click();
+  await lab.expectStatus({ mode: "playground", us });
+  await choose(lab, "Broker 3", "Cut power");
+  await expect(card(lab, "Broker 3")).toContainText("lost power");
+  await lab.button("Back to the lesson").click();
+  await expect(lab.narration).toHaveText(narration);
+});
+
+test("the editor marks errors and runs a file, which a link then carries", async ({ lab }) => {
+  const file =
+    'title = "Mine"\n[[topic]]\nname = "mine"\n[[client]]\nname = "P"\nkind = "producer"\nprogram = "sned(mine, a)"';
+  await lab.open("playground-single", PLAYGROUND);
+  await lab.button("Edit as file").click();
+  const editor = lab.element.getByRole("textbox", { name: "experiment.toml" });
+  await editor.fill(file);
+  await expect(lab.element.getByRole("list", { name: "Errors" })).toContainText(/Line 7.*`send`/);
+  await editor.fill(file.replace("sned", "send"));
+  await lab.button("Run this file").click();
+  await expect(lab.element.getByRole("heading", { name: "Mine" })).toBeVisible();
+  await lab.expectStatus({ link: expect.stringContaining("file=") as unknown as string });
+  const { link } = await lab.status();
+
+  await lab.open("playground-single", PLAYGROUND, link);
+  await expect(lab.element.getByRole("heading", { name: "Mine" })).toBeVisible();
+  await lab.button("Run for real").click();
+  await expect(lab.popover).toContainText("steplog run experiment.toml --real");
+  await lab.page.goto(lab.page.url().replace(/file=.{8}/, "file=damaged"));
+  await expect(lab.element.getByRole("alert")).toContainText("damaged");
+});
+
+test("it fits a phone, works by keyboard and passes axe", async ({ lab, page }) => {
+  await page.setViewportSize(PHONE);
+  await page.emulateMedia({ reducedMotion: "reduce", colorScheme: "dark" });
+  await lab.open("playground", `${PLAYGROUND} theme="dark"`);
+  await lab.button("Actions for Broker 2").press("Enter");
+  await expect(lab.popover).toBeVisible();
+  expect(await axeViolations(page, "step-lab")).toEqual([]);
+  await lab.popover.getByRole("button", { name: "Kill" }).press("ArrowDown");
+  await page.keyboard.press("Enter");
+  await expect(card(lab, "Broker 2")).toContainText("shut down");
+  await expect(lab.button("Actions for Broker 2")).toBeFocused();
+  expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(PHONE.width);
+});

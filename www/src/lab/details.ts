@@ -1,0 +1,105 @@
+// What the popover shows about a record, a frame or the run. This module and the views that it shows load on first use.
+
+import { html, type TemplateResult } from "lit";
+
+import { copyText } from "../clipboard.js";
+import { settingKeys, type Bytes, type Scene, type WhyStep } from "../engine/index.js";
+import { clusterMessages } from "../messages/cluster.js";
+import { labMessages, type LabMessages } from "../messages/lab.js";
+import type { Language } from "../messages/language.js";
+import "../views/checks/checks-view.js";
+import "../views/frame/bytes.js";
+import "../views/frame/frame-details.js";
+import { recordDetails } from "../views/record/record-details.js";
+import "../views/settings/settings-form.js";
+import { history } from "./branches.js";
+import { raises, type Details } from "./commands.js";
+import { fullSizeLink } from "./controls.js";
+import type { OpenRun } from "./run.js";
+
+export class DetailsView {
+  readonly details: Details;
+  /** Why Kafka refused the setting that was entered. */
+  error = "";
+  readonly #run: OpenRun;
+  readonly #link: string;
+  /** Read once: following a link of the chain moves back in time, and must not shorten the chain. */
+  readonly #why: WhyStep[];
+  readonly #segment: Bytes | undefined;
+
+  constructor(details: Details, run: OpenRun, link: string) {
+    this.details = details;
+    this.#run = run;
+    this.#link = link;
+    const record = details.show === "record" ? details.record.record : undefined;
+    this.#why = record === undefined ? [] : run.session.why(record);
+    this.#segment = details.show === "segment" ? run.session.segment(details.partition) : undefined;
+  }
+
+  render(scene: Scene, language: Language): TemplateResult {
+    const { details } = this;
+    const { session, state } = this.#run;
+    const { lesson, timeline, position } = state;
+    switch (details.show) {
+      case "record":
+        return recordDetails(details.record, this.#why, scene, state, language);
+      case "frame":
+        return html`<step-frame
+          .language=${language}
+          .session=${session}
+          .timeline=${timeline}
+          .frame=${details.frame}
+          .us=${position.us}
+        ></step-frame>`;
+      case "segment":
+        return html`<step-bytes
+          .language=${language}
+          .content=${this.#segment}
+          .heading=${clusterMessages[language].details.segmentOf(details.name)}
+        ></step-bytes>`;
+      case "settings":
+        return html`<step-settings
+            .language=${language}
+            .lesson=${lesson}
+            .target=${details.target}
+            .keysOf=${settingKeys}
+            .error=${this.error}
+          ></step-settings>
+          <p class="more-control">
+            <button class="link" @click=${raises({ do: "open-playground" })}>
+              ${labMessages[language].takeControl}
+            </button>
+          </p>`;
+      case "checks":
+        return html`<step-checks
+          .language=${language}
+          .checks=${session.checks()}
+          .lesson=${lesson}
+          .seed=${lesson.seed}
+          .hash=${session.hash()}
+          .knobs=${Object.fromEntries(lesson.knobs.map(({ name, value }) => [name, value]))}
+          >${fullSizeLink(lesson, language)}</step-checks
+        >`;
+      case "history":
+        return history(state, language);
+      case "share":
+        return shareForm(this.#link, labMessages[language]);
+    }
+  }
+}
+
+export function shareForm(link: string, text: LabMessages): TemplateResult {
+  const copy = async ({ currentTarget: button }: Event): Promise<void> => {
+    if (!(button instanceof HTMLElement)) return;
+    const form = button.parentElement;
+    if (form && (await copyText(link, form))) form.querySelector("output")?.replaceChildren(text.copied);
+    button.focus();
+  };
+  return html`<h3>${text.share}</h3>
+    <p>${text.shareHint}</p>
+    <div class="share-link">
+      <input readonly aria-label=${text.share} .value=${link} />
+      <button class="primary" @click=${copy}>${text.copy}</button>
+      <output></output>
+    </div>`;
+}

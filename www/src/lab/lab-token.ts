@@ -1,0 +1,21 @@
+// The token with which `steplog lab` lets its own pages start a run. It arrives in the URL that the command prints.
+
+const KEY = "steplog:lab-token";
+
+/** For the site's own pages. It removes the token from the URL, so that no share link has it. */
+export function keepLabToken(): void {
+  const url = new URL(location.href);
+  const token = url.searchParams.get("token");
+  if (!token) return;
+  url.searchParams.delete("token");
+  history.replaceState(null, "", url);
+  localStorage.setItem(KEY, token);
+}
+
+export function labToken(): string | null {
+  try {
+    return localStorage.getItem(KEY);
+  } catch {
+    return null;
+  }
+}

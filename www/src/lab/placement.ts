@@ -1,0 +1,27 @@
+// Positions the popover. It loads on first use.
+
+import { computePosition, flip, offset, shift, size } from "@floating-ui/dom";
+
+const MARGIN = 8;
+const HEIGHT = { min: 260, max: 440 };
+
+/** Puts an element above or below `anchor`, which is relative to the lab, and keeps it inside the lab. */
+export async function place(element: HTMLElement, anchor: DOMRect, lab: Element): Promise<void> {
+  const origin = lab.getBoundingClientRect();
+  const bounds = new DOMRect(anchor.x + origin.x, anchor.y + origin.y, anchor.width, anchor.height);
+  const inside = { boundary: lab, rootBoundary: "document", padding: MARGIN } as const;
+  const position = await computePosition({ getBoundingClientRect: () => bounds }, element, {
+    middleware: [
+      offset(6),
+      flip({ ...inside, crossAxis: false }),
+      size({
+        ...inside,
+        apply: ({ availableHeight }) => {
+          element.style.maxHeight = `${Math.max(HEIGHT.min, Math.min(HEIGHT.max, availableHeight))}px`;
+        },
+      }),
+      shift({ ...inside, crossAxis: true }),
+    ],
+  });
+  Object.assign(element.style, { left: `${position.x}px`, top: `${position.y}px` });
+}

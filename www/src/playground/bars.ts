@@ -1,0 +1,94 @@
+// The playground's rows of controls: the toolbar above the picture, and the clock below it.
+
+import { html, nothing, svg, type TemplateResult } from "lit";
+import { live } from "lit/directives/live.js";
+
+import { elapsed } from "../format.js";
+import { command, raises } from "../lab/commands.js";
+import { icon } from "../lab/icons.js";
+import { labMessages } from "../messages/lab.js";
+import type { Language } from "../messages/language.js";
+import { playgroundMessages } from "../messages/playground.js";
+import { opensMenu, request, requests } from "./commands.js";
+import { SPEEDS, type LiveRun } from "./live-run.js";
+
+const SKIPS_S = [10, 60];
+/** One step of the slider. */
+const SLIDER_STEP_US = 100_000;
+const MARKERS_MAX = 100;
+
+export function toolbar({ controls }: LiveRun, shownTopic: string, language: Language): TemplateResult {
+  const text = playgroundMessages[language];
+  const { topics } = controls;
+  const forms = ["topic", ...(topics.length > 0 ? (["partitions"] as const) : []), "producer", "consumer"] as const;
+  const choose = ({ currentTarget }: Event): void => {
+    if (currentTarget instanceof HTMLSelectElement)
+      request(currentTarget, { do: "show-topic", topic: currentTarget.value });
+  };
+  return html`<div class="toolbar">
+    <button @click=${raises({ do: "apply", action: { kind: "add-broker" } })}>+ ${text.toolbar.broker}</button>
+    ${forms.map((form) => html`<button @click=${opensMenu({ menu: "form", form })}>+ ${text.toolbar[form]}</button>`)}
+    ${
+      topics.length > 1
+        ? html`<select aria-label=${text.shownTopics} @change=${choose}>
+            <option value="" .selected=${shownTopic === ""}>${text.allTopics}</option>
+            ${topics.map(({ name }) => html`<option .selected=${name === shownTopic}>${name}</option>`)}
+          </select>`
+        : nothing
+    }
+    <span class="others">
+      <button @click=${opensMenu({ menu: "presets" })}>${text.presets}</button>
+      <button @click=${requests({ do: "panel", panel: "editor" })}>${text.edit}</button>
+      <button @click=${opensMenu({ menu: "share" })}>${labMessages[language].share}</button>
+      <button @click=${opensMenu({ menu: "real" })}>${text.runForReal}</button>
+    </span>
+  </div>`;
+}
+
+export function clockBar(run: LiveRun, language: Language): TemplateResult {
+  const text = playgroundMessages[language];
+  const lab = labMessages[language];
+  const { position, timeline } = run.state;
+  const [fromUs, toUs] = [timeline.rewindFromUs, Math.max(timeline.endUs, position.us, timeline.rewindFromUs + 1)];
+  const [min, max] = [Math.floor(fromUs / SLIDER_STEP_US), Math.ceil(toUs / SLIDER_STEP_US)];
+  const seek = ({ currentTarget: slider }: Event): void => {
+    if (slider instanceof HTMLInputElement)
+      command(slider, { do: "seek", us: Math.max(fromUs, Math.min(toUs, slider.valueAsNumber * SLIDER_STEP_US)) });
+  };
+  const chooseSpeed = ({ currentTarget: select }: Event): void => {
+    if (select instanceof HTMLSelectElement) request(select, { do: "speed", speed: Number(select.value) });
+  };
+  const markers = run.journal.filter(({ us }) => us >= fromUs && us <= toUs).slice(-MARKERS_MAX);
+  return html`<div class="transport clock">
+    <button aria-disabled=${!run.journal.some(({ us }) => us <= position.us)} @click=${requests({ do: "undo" })}>
+      ${text.undo}
+    </button>
+    <button class="primary toggle" @click=${raises({ do: "play-or-pause" })}>
+      ${icon(run.playing ? "pause" : "play")} ${run.playing ? lab.pause : lab.play}
+    </button>
+    <select aria-label=${text.speed} @change=${chooseSpeed}>
+      ${SPEEDS.map((speed) => html`<option value=${speed} .selected=${speed === run.speed}>${speed}×</option>`)}
+    </select>
+    <div class="slider">
+      <svg aria-hidden="true">
+        ${markers.map(({ us }) => svg`<circle cx="${(100 * (us - fromUs)) / (toUs - fromUs)}%" cy="3" r="2.5" />`)}
+      </svg>
+      <input
+        type="range"
+        aria-label=${lab.position}
+        aria-valuetext=${elapsed(position.us)}
+        min=${min}
+        max=${max}
+        .value=${live(String(position.us >= toUs ? max : Math.round(position.us / SLIDER_STEP_US)))}
+        @input=${seek}
+      />
+    </div>
+    <time>${elapsed(position.us)}</time>
+    ${SKIPS_S.map(
+      (seconds) =>
+        html`<button class="skip" title=${text.skipAhead} @click=${requests({ do: "skip", us: seconds * 1e6 })}>
+          +${seconds} s
+        </button>`,
+    )}
+  </div>`;
+}

@@ -1,0 +1,134 @@
+import { css } from "lit";
+
+/** A terminal is dark in both themes. */
+export const consoleStyles = css`
+  :host {
+    display: flex;
+    flex-direction: column;
+    height: 100%;
+    background: #131923;
+    color: #dfe5ee;
+    color-scheme: dark;
+  }
+  :focus-visible {
+    outline-color: #8ab6ff;
+  }
+  .terminals {
+    display: flex;
+    gap: 2px;
+    padding: 4px 8px;
+    border-bottom: 1px solid #283142;
+    font-size: 12px;
+  }
+  button {
+    min-height: 24px;
+    border-color: transparent;
+    background: none;
+    color: #a8b3c4;
+  }
+  button:hover {
+    border-color: #46536b;
+  }
+  .terminals button {
+    padding: 1px 8px;
+    white-space: nowrap;
+  }
+  .terminals [aria-pressed="true"] {
+    background: #283142;
+    color: #fff;
+  }
+  .terminals i {
+    display: inline-block;
+    width: 6px;
+    height: 6px;
+    margin: 0 0 1px 6px;
+    border-radius: 50%;
+    background: #6ad6a8;
+  }
+  .interrupt {
+    margin-left: auto;
+    border-color: #46536b;
+  }
+  .screen {
+    flex: 1;
+    padding: 8px 12px;
+    overflow: auto;
+    overscroll-behavior: contain;
+    scrollbar-width: thin;
+    font: 12px/1.55 var(--_mono);
+    cursor: text;
+  }
+  pre,
+  p {
+    margin: 0;
+    font: inherit;
+  }
+  /* Tables keep their columns and scroll sideways. */
+  pre {
+    min-height: 1.55em;
+    tab-size: 8;
+  }
+  .command,
+  .input,
+  .stderr,
+  .candidates {
+    white-space: pre-wrap;
+    overflow-wrap: anywhere;
+  }
+  .command,
+  .entry {
+    color: #8fd0ff;
+  }
+  .command::before {
+    content: "$ ";
+  }
+  .input::before {
+    content: ">";
+  }
+  .stderr {
+    color: #ffb0a8;
+  }
+  .entry {
+    display: flex;
+    gap: 1ch;
+  }
+  textarea {
+    flex: 1;
+    min-width: 0;
+    padding: 0;
+    overflow: hidden;
+    border: 0;
+    background: none;
+    color: inherit;
+    font: inherit;
+    resize: none;
+  }
+  textarea:focus-visible {
+    outline: none;
+  }
+  .candidates,
+  .welcome p {
+    color: #a8b3c4;
+  }
+  .welcome {
+    display: grid;
+    gap: 2px;
+    margin-bottom: 8px;
+  }
+  .welcome p {
+    margin-bottom: 2px;
+    font: 13px/1.45 var(--_sans);
+  }
+  .welcome button {
+    padding: 3px 8px;
+    background: #1c2432;
+    color: #dfe5ee;
+    text-align: start;
+  }
+  /* A smaller font makes iOS zoom in on the field. */
+  @media (pointer: coarse) {
+    .entry {
+      font-size: 16px;
+    }
+  }
+`;

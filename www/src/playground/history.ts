@@ -1,0 +1,99 @@
+// The journal of the current branch, and the other branches.
+
+import { html, nothing, type TemplateResult } from "lit";
+
+import type { BranchInfo, UserAction } from "../engine/index.js";
+import { elapsed } from "../format.js";
+import { actionText as lessonActionText } from "../lab/branches.js";
+import { raises } from "../lab/commands.js";
+import { clusterMessages } from "../messages/cluster.js";
+import { labMessages } from "../messages/lab.js";
+import type { Language } from "../messages/language.js";
+import { playgroundMessages } from "../messages/playground.js";
+import type { LiveRun } from "./live-run.js";
+
+/** Older actions are not listed. */
+const ROWS_MAX = 200;
+
+export function actionText(action: UserAction, language: Language): string {
+  const text = playgroundMessages[language];
+  const { broker } = clusterMessages[language];
+  const of = labMessages[language].choice;
+  switch (action.kind) {
+    case "add-broker":
+      return text.actions.addBroker;
+    case "create-topic":
+      return text.actions.createTopic(action.name);
+    case "add-partitions":
+      return text.actions.addPartitions(action.topic, action.total);
+    case "add-producer":
+      return text.actions.addProducer(action.name);
+    case "add-consumer":
+      return text.actions.addConsumer(action.name, action.group);
+    case "client":
+      return of(action.name, text.client[action.command]);
+    case "send":
+      return of(
+        action.client,
+        `${text.send} ${action.key === undefined ? "" : `${action.key}:`}${action.value ?? "null"}`,
+      );
+    case "stream":
+      return of(action.client, action.perSecond > 0 ? text.streaming(action.perSecond) : text.stopStream);
+    case "processing-time":
+      return of(action.client, text.perRecord(action.ms));
+    case "transaction":
+      return of(action.client, text.actions.transaction(text.transaction[action.command]));
+    case "node":
+      return of(broker(action.node), text.node[action.command]);
+    case "configure": {
+      const { target } = action;
+      const owner =
+        "id" in target ? broker(target.id) : "name" in target ? target.name : labMessages[language].allBrokers;
+      return of(owner, `${action.key}=${action.value}`);
+    }
+    case "console":
+      return `$ ${action.line}`;
+    case "signal":
+      return action.signal === "interrupt" ? "Ctrl-C" : "Ctrl-D";
+    default:
+      return lessonActionText(action, language);
+  }
+}
+
+export function historyPanel({ journal, state }: LiveRun, language: Language): TemplateResult {
+  const text = playgroundMessages[language];
+  const { position, timeline, branches } = state;
+  const branch = ({ id, current, actions }: BranchInfo, index: number): TemplateResult => {
+    const last = actions.at(-1);
+    return html`<li aria-current=${current}>
+      <button @click=${raises({ do: "switch", branch: id })}>
+        <b>${index + 1}</b>
+        <span
+          >${last ? text.branch(actions.length, actionText(last, language)) : labMessages[language].originalRun}</span
+        >
+      </button>
+    </li>`;
+  };
+  return html`<div class="journal" tabindex="0">
+    <p class="note">${journal.length > 0 ? text.historyHint : text.noHistory}</p>
+    <ol>
+      ${journal.slice(-ROWS_MAX).map(
+        ({ us, action, error }) =>
+          html`<li class=${us > position.us ? "future" : ""}>
+            <button ?disabled=${us < timeline.rewindFromUs} @click=${raises({ do: "seek", us })}>
+              <time>${elapsed(us)}</time>
+              <span>${actionText(action, language)} ${error ? html`<em>${error}</em>` : nothing}</span>
+            </button>
+          </li>`,
+      )}
+    </ol>
+    ${
+      branches.length > 1
+        ? html`<h3>${text.branches}</h3>
+            <ol>
+              ${branches.map(branch)}
+            </ol>`
+        : nothing
+    }
+  </div>`;
+}

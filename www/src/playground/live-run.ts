@@ -1,0 +1,231 @@
+// A run without an end: its clock, the reader's actions, and what is drawn at its position.
+// Moves are queued, so an action never meets a session that is still replaying.
+
+import type { Controls, JournalEntry, MarkView, Session, UserAction } from "../engine/index.js";
+import { nextTask } from "../engine/scheduler.js";
+import type { OpenRun, RunState } from "../lab/run.js";
+
+export const SPEEDS = [0.01, 0.1, 1, 10, 60];
+/** The picture is drawn this often while time runs. */
+const REFRESH_MS = 80;
+/** After a hidden tab or a slow frame, time continues instead of jumping ahead. */
+const ELAPSED_MS_MAX = 250;
+/** A run that needs more than this for one refresh falls behind the chosen speed. */
+const TICK_WORK_MS = 40;
+const SLICE_MS = 20;
+/** Time moves on by this much after an action, so that its first effect shows even while paused. */
+const SETTLE_US = 1000;
+/** How far back the caption looks for an event after a jump. */
+const CAPTION_US = 5_000_000;
+
+/** Routine events would replace the caption faster than anyone can read. */
+const ROUTINE: ReadonlySet<MarkView["kind"]> = new Set([
+  "send-called",
+  "ok",
+  "appended",
+  "high-watermark",
+  "polled",
+  "offset-committed",
+  "disconnected",
+  "connection-failed",
+  "connection-refused",
+  "batch-retried",
+  "log-loaded",
+  "flushed",
+  "closed",
+] as const);
+
+interface Listener {
+  /** `continuous` is false after a jump. */
+  moved(continuous: boolean): void;
+  /** The journal has changed. */
+  acted(): void;
+  /** How far a long move is, from 0 to 1; `undefined` at its end. */
+  progressed(fraction: number | undefined): void;
+}
+
+export class LiveRun implements OpenRun {
+  readonly session: Session;
+  /** These three are valid once the first `seek` has resolved. */
+  state!: RunState;
+  controls!: Controls;
+  journal: JournalEntry[] = [];
+  /** The latest notable event. */
+  marks: MarkView[] = [];
+  /** Actions of a link that have no counterpart in this run. */
+  unapplied: string[] = [];
+  /** While a long move is being computed: how far it is, from 0 to 1. The session cannot be read meanwhile. */
+  progress: number | undefined;
+  /** Why time has stopped, such as a limit that was reached. */
+  problem = "";
+  /** How many actions have been applied, including those undone since. */
+  actionCount = 0;
+  speed = 1;
+  playing = false;
+  readonly #listener: Listener;
+  #queue: Promise<unknown> = Promise.resolve();
+  #wantedUs: number | undefined;
+  #frame = 0;
+  #closed = false;
+
+  constructor(session: Session, listener: Listener) {
+    this.session = session;
+    this.#listener = listener;
+  }
+
+  get #us(): number {
+    return this.state.position.us;
+  }
+
+  close(): void {
+    this.pause();
+    this.#closed = true;
+    this.session.free();
+  }
+
+  play(): void {
+    if (this.playing || this.#closed) return;
+    [this.playing, this.problem] = [true, ""];
+    let last = performance.now();
+    const frame = (now: number): void => {
+      this.#frame = requestAnimationFrame(frame);
+      if (now - last < REFRESH_MS || this.progress !== undefined) return;
+      const elapsedMs = Math.min(now - last, ELAPSED_MS_MAX);
+      last = now;
+      this.#tick(Math.round(elapsedMs * 1000 * this.speed));
+    };
+    this.#frame = requestAnimationFrame(frame);
+  }
+
+  pause(): void {
+    this.playing = false;
+    cancelAnimationFrame(this.#frame);
+  }
+
+  /** Of several seeks that wait, only the last is made. */
+  seek(us: number): Promise<void> {
+    this.#wantedUs = us;
+    return this.#enqueue(async () => {
+      const wanted = this.#wantedUs;
+      this.#wantedUs = undefined;
+      if (wanted !== undefined) await this.#reach(wanted, false);
+    });
+  }
+
+  seekEvent(event: number): Promise<void> {
+    return this.#enqueue(() => {
+      this.session.seekEvent(event);
+      this.#refresh(false);
+    });
+  }
+
+  skip(spanUs: number): Promise<void> {
+    return this.#enqueue(() => this.#reach(this.#us + spanUs, false));
+  }
+
+  /** Rejects, and changes nothing, if the engine refuses the action. */
+  apply(action: UserAction): Promise<void> {
+    return this.#enqueue(async () => {
+      const us = this.#us;
+      this.session.apply(action);
+      this.actionCount++;
+      this.problem = "";
+      await this.#reach(us + SETTLE_US, true);
+      if (!this.#closed) this.#listener.acted();
+    });
+  }
+
+  /** Removes the last action, and returns to when it was taken. */
+  undo(): Promise<void> {
+    return this.#enqueue(async () => {
+      const last = this.journal.findLast(({ us }) => us <= this.#us);
+      if (!last || !this.session.undo()) return;
+      this.problem = "";
+      await this.#reach(last.us, false);
+      if (!this.#closed) this.#listener.acted();
+    });
+  }
+
+  switchTo(branch: number): Promise<void> {
+    return this.#enqueue(async () => {
+      const us = this.#us;
+      this.session.switchTo(branch);
+      await this.#reach(us, false);
+      if (!this.#closed) this.#listener.acted();
+    });
+  }
+
+  #enqueue(move: () => Promise<void> | void): Promise<void> {
+    const done = this.#queue.then(() => (this.#closed ? undefined : move()));
+    this.#queue = done.catch(() => undefined);
+    return done;
+  }
+
+  #tick(spanUs: number): void {
+    const target = this.#us + spanUs;
+    try {
+      this.session.runUntil(target);
+      const { done, computedUs, stopped } = this.session.work(TICK_WORK_MS);
+      if (stopped) this.#stop(stopped);
+      this.session.seek(done ? target : Math.max(this.#us, Math.min(target, computedUs)));
+    } catch (error) {
+      this.#stop(error);
+    }
+    this.#refresh(true);
+  }
+
+  async #reach(us: number, continuous: boolean): Promise<void> {
+    const { session } = this;
+    let from: number | undefined;
+    try {
+      session.runUntil(us);
+      for (;;) {
+        const { ready, done, computedUs, unapplied, stopped } = session.work(SLICE_MS);
+        if (stopped) this.#stop(stopped);
+        this.unapplied = unapplied;
+        if (ready && done) break;
+        from ??= computedUs;
+        this.progress = Math.min(1, (computedUs - from) / Math.max(1, us - from));
+        this.#listener.progressed(this.progress);
+        await nextTask();
+        if (this.#closed) return;
+      }
+    } catch (error) {
+      this.#stop(error);
+      if (!isReadable(session)) throw error;
+    } finally {
+      this.progress = undefined;
+      this.#listener.progressed(undefined);
+    }
+    session.seek(us);
+    this.#refresh(continuous);
+  }
+
+  #stop(error: unknown): void {
+    this.pause();
+    this.problem = error instanceof Error ? error.message : String(error);
+  }
+
+  #refresh(continuous: boolean): void {
+    const { session } = this;
+    const position = session.position();
+    const fromUs = Math.max(0, continuous ? this.#us : position.us - CAPTION_US);
+    const [lesson, timeline, branches] = [session.lesson(), session.timeline(), session.branches()];
+    this.state = { lesson, timeline, branches, position, step: undefined, opening: false };
+    [this.controls, this.journal] = [session.controls(), session.journal()];
+    const notable = session
+      .sequence(fromUs, true)
+      .marks.filter(({ kind, us, background }) => us >= fromUs && !background && !ROUTINE.has(kind));
+    if (notable.length > 0 || !continuous) this.marks = notable.filter(({ event }) => event === notable.at(-1)?.event);
+    this.#listener.moved(continuous);
+  }
+}
+
+function isReadable(session: Session): boolean {
+  try {
+    session.position();
+    return true;
+  } catch {
+    return false;
+  }
+}

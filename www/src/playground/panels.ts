@@ -1,0 +1,98 @@
+// The panel beside the cluster. The modules of the larger ones load on first use.
+
+import { html, nothing, type TemplateResult } from "lit";
+
+import { tabs } from "../lab/controls.js";
+import { icon } from "../lab/icons.js";
+import type { SavedWork } from "../lab/saved-work.js";
+import { labMessages } from "../messages/lab.js";
+import type { Language } from "../messages/language.js";
+import { playgroundMessages } from "../messages/playground.js";
+import { chartsPanel } from "./charts.js";
+import { requests, type Panel } from "./commands.js";
+import { historyPanel } from "./history.js";
+import type { LiveRun } from "./live-run.js";
+import type { Scenario } from "./scenario.js";
+
+const PANELS: Panel[] = ["console", "charts", "sequence", "files", "history", "editor"];
+
+export const PANEL_MODULES: Partial<Record<Panel, () => Promise<unknown>>> = {
+  console: () => import("./console.js"),
+  editor: () => import("./editor.js"),
+  files: () => import("../views/files/files-view.js"),
+  sequence: () => import("../views/sequence/sequence-view.js"),
+};
+
+interface Context {
+  run: LiveRun;
+  scenario: Scenario;
+  saved: SavedWork;
+  language: Language;
+  currentFile: () => Promise<string>;
+}
+
+export function panelPane(panel: Panel, enlarged: boolean, context: Context): TemplateResult {
+  const { run, language } = context;
+  const text = { views: labMessages[language].views, tabs: playgroundMessages[language].panels };
+  const { enlarge } = playgroundMessages[language];
+  // The console stays in the page, so that its history and a half-typed line survive a look at another tab.
+  return html`<div class="pane">
+    <div class="pane-heading">
+      ${tabs(PANELS, panel, text, (chosen) => requests({ do: "panel", panel: chosen }))}
+      <button
+        class="expand"
+        aria-label=${enlarge}
+        title=${enlarge}
+        aria-pressed=${enlarged}
+        @click=${requests({ do: "enlarge" })}
+      >
+        ${icon(enlarged ? "collapse" : "expand")}
+      </button>
+    </div>
+    <div class="view" id="view" role="tabpanel" aria-label=${text.tabs[panel]}>
+      <step-console
+        ?hidden=${panel !== "console"}
+        .session=${run.session}
+        .position=${run.state.position}
+        .actions=${run.actionCount}
+        .topic=${run.controls.topics[0]?.name ?? ""}
+        .language=${language}
+      ></step-console>
+      ${panelBody(panel, context)}
+    </div>
+  </div>`;
+}
+
+function panelBody(panel: Panel, { run, scenario, saved, language, currentFile }: Context): unknown {
+  const { session, state } = run;
+  switch (panel) {
+    case "console":
+      return nothing;
+    case "charts":
+      return chartsPanel(run, playgroundMessages[language]);
+    case "history":
+      return historyPanel(run, language);
+    case "files":
+      return html`<step-files
+        .language=${language}
+        .session=${session}
+        .lesson=${state.lesson}
+        .position=${state.position}
+      ></step-files>`;
+    case "sequence":
+      return html`<step-sequence
+        .language=${language}
+        .session=${session}
+        .timeline=${state.timeline}
+        .position=${state.position}
+        .playing=${run.playing}
+      ></step-sequence>`;
+    case "editor":
+      return html`<step-editor
+        .engine=${scenario.engine}
+        .currentFile=${currentFile}
+        .saved=${saved}
+        .language=${language}
+      ></step-editor>`;
+  }
+}

@@ -1,0 +1,367 @@
+import { css } from "lit";
+
+export const playgroundStyles = css`
+  .lab,
+  .waiting {
+    height: var(--step-height, 720px);
+  }
+  .waiting {
+    display: grid;
+    place-content: center;
+    gap: 8px;
+    border: 1px solid var(--_line);
+    border-radius: 12px;
+    background: var(--_bg);
+  }
+  .lab > progress {
+    position: absolute;
+    bottom: 46px;
+    width: 100%;
+    height: 6px;
+  }
+  .heading .link {
+    font-size: 13px;
+    white-space: nowrap;
+  }
+
+  .toolbar,
+  .toolbar .others {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 5px;
+    font-size: 13px;
+    white-space: nowrap;
+  }
+  .toolbar {
+    padding: 6px 14px;
+    border-bottom: 1px solid var(--_line);
+    background: var(--_panel);
+  }
+  .toolbar .others {
+    margin-left: auto;
+  }
+  .toolbar select {
+    max-width: 150px;
+  }
+
+  .pane {
+    display: flex;
+    flex: 1;
+    flex-direction: column;
+    min-width: 0;
+    min-height: 0;
+  }
+  .pane.picture {
+    flex: 1.4;
+    border-right: 1px solid var(--_line);
+  }
+  .stage.enlarged .pane.picture {
+    display: none;
+  }
+  .pane-heading {
+    display: flex;
+    justify-content: space-between;
+    padding-inline: 6px 2px;
+    overflow-x: auto;
+    scrollbar-width: none;
+    border-bottom: 1px solid var(--_line);
+  }
+  .pane .tabs {
+    flex: 0 0 auto;
+    order: 0;
+    height: 33px;
+    margin: 0 0 1px;
+  }
+  .pane .counters {
+    min-height: 30px;
+    padding-bottom: 0;
+  }
+  .activity {
+    height: 44px;
+    margin: 0;
+    padding: 0 14px;
+    overflow: hidden;
+    font-size: 13.5px;
+    line-height: 19px;
+  }
+  .notice {
+    max-height: 90px;
+    overflow: auto;
+    white-space: pre-line;
+  }
+  .card .more {
+    color: var(--_accent);
+  }
+  .card .more .icon {
+    stroke-width: 2.4;
+  }
+  .quick-send,
+  .transaction-commands {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 4px;
+    margin-top: 6px;
+    font-size: 12px;
+  }
+  .quick-send input {
+    flex: 1 1 100px;
+    width: 80px;
+    min-height: 26px;
+  }
+  .quick-send button,
+  .transaction-commands button {
+    flex: auto;
+    padding-inline: 6px;
+  }
+  .quick-send input,
+  .fields :is(input, select, textarea) {
+    min-width: 0;
+    padding: 3px 6px;
+    border: 1px solid var(--_lane);
+    border-radius: 6px;
+    background: var(--_bg);
+    color: inherit;
+    font: 12.5px var(--_mono);
+  }
+
+  .clock {
+    padding-bottom: 8px;
+    border-top: 1px solid var(--_line);
+    border-radius: 0 0 11px 11px;
+    font-size: 13px;
+  }
+  .clock .toggle {
+    display: flex;
+    align-items: center;
+    gap: 4px;
+    min-width: 84px;
+  }
+  .clock select {
+    height: 32px;
+    padding-inline: 4px;
+  }
+  .clock time {
+    display: block;
+  }
+  .slider {
+    position: relative;
+    display: flex;
+    flex: 1;
+    min-width: 0;
+  }
+  .slider input {
+    flex: 1;
+    min-width: 0;
+    height: 32px;
+    margin-block: 0;
+    accent-color: var(--_accent);
+  }
+  .slider svg {
+    position: absolute;
+    left: 10px;
+    width: calc(100% - 20px);
+    height: 6px;
+    overflow: visible;
+    fill: var(--_ack);
+  }
+
+  .popover:is(.menu-card, .menu-presets) {
+    width: min(290px, 100% - 16px);
+  }
+  .popover:is(.menu-form, .menu-send, .menu-stream, .menu-processing) {
+    width: min(340px, 100% - 16px);
+  }
+  .popover.menu-real {
+    width: min(560px, 100% - 16px);
+  }
+  .popover :is(.alarm, .note) {
+    margin: 6px 0 0;
+    overflow-wrap: anywhere;
+  }
+  .items {
+    display: grid;
+    margin: 4px -8px;
+  }
+  .items button,
+  .journal button {
+    min-height: 28px;
+    padding: 4px 8px;
+    border: 0;
+    background: none;
+    text-align: start;
+  }
+  .items button:hover,
+  .journal button:hover:enabled {
+    background: var(--_accent-fill);
+  }
+  .items small {
+    display: block;
+    color: var(--_soft);
+    font-size: 11.5px;
+    line-height: 1.25;
+  }
+  .fields {
+    display: grid;
+    grid-template-columns: repeat(2, minmax(0, 1fr));
+    gap: 8px;
+  }
+  .fields > :is(h3, .wide, button) {
+    grid-column: 1 / -1;
+  }
+  .fields label:not(.check) {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    align-content: end;
+    gap: 2px;
+  }
+  .fields label span {
+    color: var(--_soft);
+    font-size: 12px;
+  }
+  .fields :is(input:not([type="checkbox"]), select, button) {
+    min-height: 30px;
+  }
+  .fields textarea {
+    resize: vertical;
+  }
+
+  .journal,
+  .charts {
+    height: 100%;
+    padding: 8px 12px;
+    overflow: auto;
+    scrollbar-width: thin;
+    outline-offset: -2px;
+    font-size: 13px;
+  }
+  .journal :is(p, ol) {
+    margin: 0 0 8px;
+    padding: 0;
+    list-style: none;
+  }
+  .journal button {
+    display: flex;
+    gap: 10px;
+    width: 100%;
+    overflow-wrap: anywhere;
+  }
+  .journal time {
+    flex: 0 0 7ch;
+    color: var(--_soft);
+    font: 12px/19px var(--_mono);
+    text-align: end;
+  }
+  .journal .future {
+    color: var(--_soft);
+    font-style: italic;
+  }
+  .journal em {
+    color: var(--_lost);
+  }
+  .journal [aria-current="true"] button {
+    background: var(--_accent-fill);
+  }
+
+  .charts {
+    display: grid;
+    grid-auto-rows: minmax(110px, 1fr);
+    gap: 10px;
+  }
+  figure {
+    display: grid;
+    grid-template: auto minmax(0, 1fr) auto / 34px minmax(0, 1fr);
+    gap: 3px 6px;
+    margin: 0;
+  }
+  figcaption {
+    display: flex;
+    flex-wrap: wrap;
+    grid-column: 1 / -1;
+    gap: 0 12px;
+  }
+  figcaption .key::before {
+    content: "";
+    display: inline-block;
+    width: 14px;
+    margin: 0 5px 3px 0;
+    border-top: 2px solid var(--tone);
+  }
+  figcaption .dashed::before {
+    border-top-style: dashed;
+  }
+  figure svg {
+    width: 100%;
+    height: 100%;
+    overflow: visible;
+    border-bottom: 1px solid var(--_lane);
+    border-left: 1px solid var(--_lane);
+  }
+  polyline {
+    fill: none;
+    stroke: var(--tone);
+    stroke-width: 2;
+    stroke-linejoin: round;
+    vector-effect: non-scaling-stroke;
+  }
+  polyline.dashed {
+    stroke-dasharray: 5 3;
+  }
+  .axis {
+    display: flex;
+    justify-content: space-between;
+    color: var(--_soft);
+    font: 10.5px var(--_mono);
+  }
+  .axis.y {
+    flex-direction: column;
+    text-align: end;
+  }
+  .axis.x {
+    grid-column: 2;
+  }
+
+  @container lab (max-width: 940px) {
+    .lab:not(.full-screen),
+    .waiting {
+      height: var(--step-height, 960px);
+    }
+    .stage {
+      flex-direction: column;
+    }
+    .pane.picture {
+      flex: 1.9;
+      border-right: 0;
+      border-bottom: 1px solid var(--_line);
+    }
+  }
+  @container lab (max-width: 560px) {
+    .lab:not(.full-screen),
+    .waiting {
+      height: var(--step-height, 1080px);
+    }
+    .toolbar,
+    .activity {
+      padding-inline: 10px;
+    }
+    .toolbar button {
+      padding-inline: 7px;
+      font-size: 12px;
+    }
+    .toolbar .others {
+      margin-left: 0;
+    }
+    .clock {
+      flex-wrap: wrap;
+    }
+    .clock time {
+      margin-left: auto;
+    }
+    .slider {
+      flex-basis: 55%;
+      order: 1;
+    }
+    .skip {
+      order: 2;
+    }
+  }
+`;

@@ -1,0 +1,137 @@
+// Runs the scenario on real processes through `steplog lab`, and shows the result beside the simulator's.
+// On a static site it shows the command instead.
+
+import { LitElement, css, html, nothing, type TemplateResult } from "lit";
+import { customElement, property, state } from "lit/decorators.js";
+
+import { siteUrl } from "../engine/assets.js";
+import { labToken } from "../lab/lab-token.js";
+import type { Language } from "../messages/language.js";
+import { playgroundMessages } from "../messages/playground.js";
+import { shared } from "../theme.js";
+import { download } from "./downloads.js";
+import { FILE_NAME } from "./scenario.js";
+
+/** `report` is what `steplog run --json` prints. */
+interface Result {
+  report?: { ok: boolean; facts: { name: string; value: unknown }[] } | null;
+  messages: string;
+}
+
+@customElement("step-run-for-real")
+export class StepRunForReal extends LitElement {
+  @property({ attribute: false }) currentFile!: () => Promise<string>;
+  @property() language: Language = "en";
+  @state() private results: { simulated: Result; real: Result } | undefined;
+  @state() private running = false;
+  @state() private error = "";
+
+  static override styles = [
+    shared,
+    css`
+      :host {
+        font-size: 13px;
+      }
+      p,
+      pre,
+      table {
+        margin: 8px 0;
+      }
+      pre {
+        padding: 6px 10px;
+        border-radius: 7px;
+        background: var(--_panel);
+        font: 12px/1.5 var(--_mono);
+        white-space: pre-wrap;
+        overflow-wrap: anywhere;
+      }
+      table {
+        width: 100%;
+        border-collapse: collapse;
+      }
+      th,
+      td {
+        padding: 3px 6px;
+        border-bottom: 1px solid var(--_line);
+        text-align: start;
+        overflow-wrap: anywhere;
+      }
+      tbody th {
+        font-weight: 400;
+      }
+      .differs {
+        background: var(--_warn-fill);
+      }
+      [role="alert"] {
+        color: var(--_lost);
+      }
+    `,
+  ];
+
+  override render(): TemplateResult {
+    const { runForReal, downloadFile, real: text } = playgroundMessages[this.language];
+    const token = labToken();
+    const save = async (): Promise<void> => download(FILE_NAME, "application/toml", await this.currentFile());
+    return html`<h3>${runForReal}</h3>
+      ${
+        token
+          ? html`<p>${text.explanation}</p>
+              <button class="primary" ?disabled=${this.running} @click=${() => void this.#run(token)}>
+                ${this.running ? text.running : text.start}
+              </button>`
+          : nothing
+      }
+      ${this.error ? html`<pre role="alert">${this.error}</pre>` : nothing}
+      ${this.results ? this.#table(this.results) : nothing}
+      ${
+        token && !this.error
+          ? nothing
+          : html`<p>${text.byCommand}</p>
+              <pre>steplog run ${FILE_NAME} --real</pre>
+              <button @click=${save}>${downloadFile}</button>
+              <p>${text.byLab} <code>steplog lab</code></p>`
+      }`;
+  }
+
+  #table({ simulated, real }: { simulated: Result; real: Result }): TemplateResult {
+    const text = playgroundMessages[this.language].real;
+    const valueOf = ({ report }: Result, fact: string): string =>
+      JSON.stringify(report?.facts.find(({ name }) => name === fact)?.value ?? undefined) ?? "–";
+    const row = (label: string, left: string, right: string): TemplateResult =>
+      html`<tr class=${left === right ? "" : "differs"}>
+        <th scope="row">${label}</th>
+        <td>${left}</td>
+        <td>${right}</td>
+      </tr>`;
+    const outcome = ({ report }: Result): string => (report?.ok ? text.completed : text.failed);
+    const facts = (simulated.report ?? real.report)?.facts ?? [];
+    return html`<table>
+        <thead>
+          <tr>
+            <td></td>
+            <th scope="col">${text.simulated}</th>
+            <th scope="col">${text.real}</th>
+          </tr>
+        </thead>
+        <tbody>
+          ${row(text.outcome, outcome(simulated), outcome(real))}
+          ${facts.map(({ name }) => row(name, valueOf(simulated, name), valueOf(real, name)))}
+        </tbody>
+      </table>
+      ${[...new Set([simulated.messages, real.messages])].map((messages) => (messages ? html`<pre>${messages}</pre>` : nothing))}`;
+  }
+
+  async #run(token: string): Promise<void> {
+    [this.running, this.error, this.results] = [true, "", undefined];
+    try {
+      const headers = { Authorization: `Bearer ${token}` };
+      const response = await fetch(siteUrl("api/run"), { method: "POST", headers, body: await this.currentFile() });
+      const isLab = response.headers.get("Content-Type")?.startsWith("text/plain") && response.status !== 404;
+      if (response.ok) this.results = (await response.json()) as typeof this.results;
+      else this.error = isLab ? await response.text() : playgroundMessages[this.language].real.noLab;
+    } catch (error) {
+      this.error = error instanceof Error ? error.message : String(error);
+    }
+    this.running = false;
+  }
+}

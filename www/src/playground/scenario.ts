@@ -1,0 +1,79 @@
+// Opens a playground's session from a lab's attributes, a link or saved work.
+
+import { loadPlaygroundEngine, type PlaygroundEngine, type Session } from "../engine/index.js";
+import { applyLink, type Link } from "../lab/link.js";
+import type { SavedWork } from "../lab/saved-work.js";
+import { FILE_CHARACTERS_MAX, builtIn, parseKnobs, parseSeed, type Source } from "../lab/source.js";
+import { labMessages } from "../messages/lab.js";
+import type { Language } from "../messages/language.js";
+import { playgroundMessages } from "../messages/playground.js";
+
+/** What <step-lab> hands to its playground. */
+export interface Opening {
+  source: Source;
+  seed: string;
+  knobs: string;
+  link: Link | undefined;
+  saved: SavedWork;
+  /** Whether there is a lesson to return to. */
+  isLesson: boolean;
+}
+
+/** What replaces the lab's own experiment, as a link states it. */
+export type Base = Partial<Pick<Link, "preset" | "file">>;
+
+export interface Scenario {
+  engine: PlaygroundEngine;
+  session: Session;
+  base: Base;
+  /** Actions of a link that this version cannot read. */
+  unread: string[];
+}
+
+/** Opens `base` from its start, or else what the opening's link says. */
+export async function openScenario(opening: Opening, language: Language, base?: Base): Promise<Scenario> {
+  const text = labMessages[language];
+  const { source } = opening;
+  const link = base ? undefined : opening.link;
+  const { preset = "", file = "" } = base ?? link ?? {};
+  const loading = loadPlaygroundEngine();
+  const compiled = file
+    ? decompressFile(file, language).then(async (toml) => (await loading).compile(source.name, FILE_NAME, toml))
+    : (preset ? builtIn(preset, text) : source).load();
+  const [engine, bytes] = await Promise.all([loading, compiled]);
+  const own = preset || file ? undefined : opening;
+  const seed = parseSeed(link?.seed || own?.seed || "", text);
+  const session = new engine.Session(bytes, seed, parseKnobs(link?.knobs || own?.knobs || "", text));
+  // From now on the run is computed only as far as it is shown.
+  session.runUntil(0);
+  const unread = link ? await applyLink(session, source.name, { ...link, playground: true }) : [];
+  return { engine, session, base: { preset, file }, unread };
+}
+
+export const FILE_NAME = "experiment.toml";
+
+/** Deflate, then URL-safe base64. */
+export async function compressFile(toml: string): Promise<string> {
+  const stream = new Blob([toml]).stream().pipeThrough(new CompressionStream("deflate-raw"));
+  const bytes = new Uint8Array(await new Response(stream).arrayBuffer());
+  const binary = Array.from(bytes, (byte) => String.fromCharCode(byte)).join("");
+  return btoa(binary).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
+}
+
+export async function decompressFile(file: string, language: Language): Promise<string> {
+  let toml = "";
+  try {
+    const bytes = Uint8Array.from(atob(file.replaceAll("-", "+").replaceAll("_", "/")), (c) => c.charCodeAt(0));
+    const stream = new Blob([bytes]).stream().pipeThrough(new DecompressionStream("deflate-raw"));
+    const reader = stream.pipeThrough(new TextDecoderStream()).getReader();
+    for (let part = await reader.read(); !part.done; part = await reader.read()) {
+      toml += part.value;
+      if (toml.length > FILE_CHARACTERS_MAX) await reader.cancel();
+    }
+  } catch (error) {
+    throw new Error(playgroundMessages[language].damagedFile, { cause: error });
+  }
+  if (toml.length > FILE_CHARACTERS_MAX)
+    throw new Error(labMessages[language].errors.tooLarge(FILE_NAME, FILE_CHARACTERS_MAX));
+  return toml;
+}
