@@ -4,7 +4,8 @@
 //! shells: the simulator ([`sim`]), which the web page runs, or [`native`], which serves real sockets and files.
 //!
 //! A module imports only from those before it: `disk`, `record`, `wire`, `node`, `config`, `log`, `metadata`, `raft`,
-//! `controller`, `coordinator`, `network`, `broker`, `server`, `client`, `tools`, `sim`, `experiment`, `view`, `web`, `native`.
+//! `controller`, `coordinator`, `network`, `broker`, `server`, `client`, `tools`, `sim`, `experiment`, `view`,
+//! `web`, `native`.
 
 #![forbid(unsafe_code)]
 #![warn(clippy::iter_over_hash_type)]

@@ -26,4 +26,5 @@ mod server_files;
 mod startup_checks;
 #[path = "../support/mod.rs"]
 mod support;
+mod tools;
 mod trace_command;

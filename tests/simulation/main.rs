@@ -16,4 +16,5 @@ mod runs;
 mod sim;
 #[path = "../support/mod.rs"]
 mod support;
+mod tools;
 mod view;

@@ -103,9 +103,10 @@ pub fn parse(line: &str) -> Result<CommandLine, String> {
     match stages.as_slice() {
         [words] => command(words),
         [source, words] => {
-            let mut line = command(words)?;
+            let only_producer = "Only kafka-console-producer can read from a pipe in this console.";
+            let mut line = command(words).map_err(|error| format!("{error}\n{only_producer}"))?;
             let Program::Tool { kind: ToolKind::ConsoleProducer, input, .. } = &mut line.program else {
-                return Err("Only kafka-console-producer can read from a pipe in this console.".to_owned());
+                return Err(only_producer.to_owned());
             };
             *input = Some(piped_text(source)?.lines().map(str::to_owned).collect());
             Ok(line)

@@ -2,7 +2,7 @@
 
 use super::admin::{Admin, REQUEST_TIMEOUT_MS};
 use super::console::{Invocation, Step, Stop};
-use super::java::{self, hash_order};
+use super::java;
 use super::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, JSON, Usage};
 use super::partitions_json;
 use crate::client::topics::{by_topic, display};
@@ -58,7 +58,7 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
         })
     })?;
     admin.console.println("Records delete operation completed:");
-    for (partition, result) in hash_order(results, |(partition, _)| partition) {
+    for (partition, result) in results {
         let result = result.map_or_else(
             |exception| format!("error: {}", java::to_string(&exception)),
             |offset| format!("low_watermark: {offset}"),

@@ -25,6 +25,9 @@ pub const REQUEST_TIMEOUT_MS: i32 = 30_000;
 
 pub type Main = fn(&Invocation, &mut Admin<'_>) -> Step<()>;
 
+/// The result of a call of any type.
+type Value = Arc<dyn Any + Send + Sync>;
+
 /// The call in progress.
 #[derive(Debug, Clone)]
 struct Call {
@@ -37,7 +40,7 @@ struct Call {
 #[derive(Debug, Clone, Default)]
 struct Progress {
     client: Option<(Requester, AdminConfig)>,
-    results: Vec<Result<Arc<dyn Any + Send + Sync>, Exception>>,
+    results: Vec<Result<Value, Exception>>,
     call: Option<Call>,
 }
 
@@ -69,11 +72,7 @@ impl Admin<'_> {
         self.call("currentTimeMillis", |_| Ok(wall_ms))
     }
 
-    fn call_erased(
-        &mut self,
-        name: &str,
-        attempt: &dyn Fn(&mut Attempt<'_>) -> Attempted<Arc<dyn Any + Send + Sync>>,
-    ) -> Step<Arc<dyn Any + Send + Sync>> {
+    fn call_erased(&mut self, name: &str, attempt: &dyn Fn(&mut Attempt<'_>) -> Attempted<Value>) -> Step<Value> {
         if self.next_result == self.progress.results.len() {
             let (timeout, backoff) = self.connect()?;
             let new = || Call { deadline: self.now + timeout, responses: Vec::new(), retry_at: None, to_send: None };

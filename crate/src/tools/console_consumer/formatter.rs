@@ -103,7 +103,7 @@ impl Deserializer {
             Deserializer::Integer { size, .. } if bytes.len() == size => {
                 let sign = if bytes[0] < 0x80 { 0 } else { -1 };
                 out.extend(
-                    bytes.iter().fold(sign, |number: i64, byte| number << 8 | i64::from(*byte)).to_string().bytes(),
+                    bytes.iter().fold(sign, |number: i64, byte| (number << 8) | i64::from(*byte)).to_string().bytes(),
                 );
             }
             Deserializer::Integer { class, size } => {

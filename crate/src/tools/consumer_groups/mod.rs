@@ -11,6 +11,7 @@ use super::java::{self, hash_order};
 use super::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, CSV, Flag, Options, Usage};
 use super::table::{Width, join, row, spaced};
 use crate::node::Exception;
+use crate::ordered::BTreeSet;
 use crate::wire::messages::list_groups::ListedGroup;
 
 pub const USAGE: Usage = Usage {
@@ -145,7 +146,7 @@ fn selected_groups(options: &Options, admin: &mut Admin<'_>) -> Step<Vec<String>
     if options.has("all-groups") {
         return Ok(consumer_groups(admin)?.into_iter().map(|group| group.group_id).collect());
     }
-    let groups: crate::ordered::BTreeSet<&str> = options.values("group").into_iter().collect();
+    let groups: BTreeSet<&str> = options.values("group").into_iter().collect();
     Ok(groups.into_iter().map(str::to_owned).collect())
 }
 

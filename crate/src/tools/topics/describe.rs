@@ -21,6 +21,10 @@ use crate::wire::{ErrorCode, Uuid};
 pub const FILTERS: [&str; 4] =
     ["under-replicated-partitions", "unavailable-partitions", "under-min-isr-partitions", "at-min-isr-partitions"];
 
+/// Keys that share a HashMap bucket with a key that Kafka's LogConfig defines later.
+const FIRST_IN_BUCKET: [&str; 5] =
+    ["segment.bytes", "flush.messages", "retention.bytes", "retention.ms", "max.compaction.lag.ms"];
+
 pub fn describe(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
     let topic_id = options.number::<Uuid>("topic-id")?.filter(|id| !id.is_zero());
     let topics = match topic_id {
@@ -41,7 +45,9 @@ pub fn describe(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
     for topic in presized_hash_order(topics, |topic| &topic.name) {
         let name = &topic.name;
         let partitions = described.remove(name).unwrap_or_else(|| from_metadata(&topic));
-        let config = hash_order(configs.remove(name).unwrap_or_default(), |entry| &entry.name);
+        let mut config = configs.remove(name).unwrap_or_default();
+        config.sort_by_key(|entry| FIRST_IN_BUCKET.iter().position(|name| *name == entry.name).unwrap_or(usize::MAX));
+        let config = hash_order(config, |entry| &entry.name);
         let reassignment = |partition: &Partition| reassignments.get(&(name.clone(), partition.partition_index));
         let replication_factor = |partition: &Partition| {
             partition

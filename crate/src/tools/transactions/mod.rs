@@ -3,7 +3,7 @@
 #[cfg(feature = "administration")]
 mod producers;
 
-use super::admin::{Admin, check};
+use super::admin::{Admin, REQUEST_TIMEOUT_MS, check};
 use super::console::{Invocation, Step, Stop, rethrow};
 use super::java::hash_order;
 use super::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, Options, Usage};
@@ -64,7 +64,7 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
         Some(subcommand) => producers::run(subcommand, options, admin),
         #[cfg(not(feature = "administration"))]
         Some(subcommand) => {
-            Err(Stop::Error(format!("'{subcommand}' needs DescribeProducers, which the page's brokers lack.")))
+            Err(Stop::Error(format!("'{subcommand}' needs DescribeProducers, which this build leaves out.")))
         }
         None => Err(format!("Missing command: {}", join(USAGE.subcommands.iter().map(|(name, ..)| name), ", ")).into()),
     }
@@ -172,7 +172,7 @@ fn terminate(id: &str, admin: &mut Admin<'_>) -> Step<()> {
         let coordinator = attempt.transaction_coordinator(id)?;
         let request = InitProducerIdRequest {
             transactional_id: Some(id.to_owned()),
-            transaction_timeout_ms: super::admin::REQUEST_TIMEOUT_MS,
+            transaction_timeout_ms: REQUEST_TIMEOUT_MS,
             ..Default::default()
         };
         check(attempt.send::<InitProducerIdResponse>(Some(&coordinator), request)?.error_code, None)

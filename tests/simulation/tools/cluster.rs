@@ -1,0 +1,203 @@
+//! A simulated cluster on 127.0.0.1 that runs command lines. Node `i` listens where tests/oracle/kafka puts it.
+
+use std::collections::BTreeMap;
+
+use steplog::broker::{Server, ServerConfig};
+use steplog::client::{Client, ProducerSettings};
+use steplog::disk::{DiskError, FileId, MemoryDisk};
+use steplog::experiment::Member;
+use steplog::node::*;
+use steplog::sim::{DiskLoss, Fault, Machine, NoTrace, ProcessId, ProcessSpec, World, WorldSetup};
+use steplog::tools::command_line::{Program, parse};
+use steplog::tools::{Environment, Tool};
+
+pub const BOOTSTRAP: &str = "127.0.0.1:28092";
+
+#[derive(Clone)]
+enum Process {
+    Server(Member),
+    Client(Client),
+    Tool(Tool),
+}
+
+impl Node for Process {
+    fn handle(&mut self, at: At, input: Input, out: &mut Vec<Effect>) {
+        match self {
+            Process::Server(server) => server.handle(at, input, out),
+            Process::Client(client) => client.handle(at, input, out),
+            Process::Tool(tool) => tool.handle(at, input, out),
+        }
+    }
+
+    fn next_timeout(&self) -> Option<Instant> {
+        match self {
+            Process::Server(server) => server.next_timeout(),
+            Process::Client(client) => client.next_timeout(),
+            Process::Tool(tool) => tool.next_timeout(),
+        }
+    }
+}
+
+impl Machine for Process {
+    fn boot(&mut self, seed: u64) {
+        if let Process::Server(server) = self {
+            server.boot(seed);
+        }
+    }
+
+    fn flush(&mut self, file: FileId) -> Result<(), DiskError> {
+        if let Process::Server(server) = self { server.flush(file) } else { Ok(()) }
+    }
+
+    fn lose(&mut self, _: DiskLoss) {
+        unreachable!("these tests lose no disk");
+    }
+}
+
+#[derive(Debug, Clone, Default, PartialEq, serde::Deserialize)]
+pub struct Output {
+    pub stdout: String,
+    pub stderr: String,
+    pub exit: Option<i32>,
+}
+
+#[derive(Clone)]
+pub struct Cluster {
+    world: World<Process>,
+    pub brokers: Vec<ProcessId>,
+    pub environment: Environment,
+    outputs: BTreeMap<ProcessId, Output>,
+}
+
+impl Cluster {
+    pub fn new(nodes: u16) -> Cluster {
+        let world = World::new(WorldSetup::seeded(1));
+        let mut cluster =
+            Cluster { world, brokers: Vec::new(), environment: Environment::new(0), outputs: BTreeMap::new() };
+        let controller = |id| format!("127.0.0.1:{}", 28592 + 10 * id);
+        let voters: Vec<String> = (1..=nodes).map(|id| format!("{id}@{}", controller(id))).collect();
+        for id in 1..=nodes {
+            let properties = keys(&[
+                ("node.id", &id.to_string()),
+                ("process.roles", "broker,controller"),
+                ("listeners", &format!("PLAINTEXT://127.0.0.1:{},CONTROLLER://{}", 28082 + 10 * id, controller(id))),
+                ("controller.listener.names", "CONTROLLER"),
+                ("controller.quorum.voters", &voters.join(",")),
+                ("group.initial.rebalance.delay.ms", "0"),
+                ("offsets.topic.num.partitions", "1"),
+                ("offsets.topic.replication.factor", &nodes.to_string()),
+                ("transaction.state.log.num.partitions", "1"),
+                ("transaction.state.log.replication.factor", &nodes.to_string()),
+                ("transaction.state.log.min.isr", "1"),
+            ]);
+            let server = Server::new(ServerConfig::from_properties(&properties).unwrap(), MemoryDisk::new(), 0);
+            let broker = cluster.spawn(Process::Server(Member::Server(Box::new(server))));
+            cluster.brokers.push(broker);
+        }
+        cluster.sleep(if nodes > 1 { 8000 } else { 1000 });
+        cluster
+    }
+
+    fn spawn(&mut self, process: Process) -> ProcessId {
+        let name = format!("process-{}", self.world.process_ids().count());
+        let process = self.world.add(ProcessSpec { host: "127.0.0.1".into(), ..ProcessSpec::named(&name) }, process);
+        self.fault(Fault::Start { process, boot: Duration::ZERO });
+        process
+    }
+
+    pub fn fault(&mut self, fault: Fault) {
+        self.world.fault(self.world.now(), fault, None);
+        self.sleep(1);
+    }
+
+    fn step(&mut self, limit: Instant) -> bool {
+        assert!(self.world.next_ordinal() < 200_000, "a process is spinning");
+        let Some(stepped) = self.world.step_until(limit, &mut NoTrace) else { return false };
+        for (process, _, reply) in stepped.replies {
+            let output = self.outputs.entry(process).or_default();
+            assert_eq!(output.exit, None, "{reply:?} after the exit");
+            match reply {
+                Reply::Console(ConsoleOutput::Stdout(bytes)) => output.stdout += std::str::from_utf8(&bytes).unwrap(),
+                Reply::Console(ConsoleOutput::Stderr(bytes)) => output.stderr += std::str::from_utf8(&bytes).unwrap(),
+                Reply::Console(ConsoleOutput::Exit(code)) => output.exit = Some(code),
+                Reply::Failed(exception) | Reply::Threw(exception) => panic!("{exception}"),
+                _ => {}
+            }
+        }
+        true
+    }
+
+    pub fn sleep(&mut self, ms: u64) {
+        let limit = self.world.now() + Duration::from_ms(ms);
+        self.world.wake(limit, 0, None);
+        while self.step(limit) {}
+    }
+
+    /// `localhost:9092` stands for node 1.
+    pub fn start(&mut self, line: &str) -> ProcessId {
+        let parsed = parse(&line.replace("localhost:9092", BOOTSTRAP)).unwrap();
+        let Program::Tool { kind, args, input } = parsed.program else { panic!("not a tool: {line}") };
+        self.environment.seed += 1;
+        let tool = self.spawn(Process::Tool(Tool::new(kind, &args, self.environment.clone())));
+        if let Some(lines) = input {
+            lines.into_iter().for_each(|line| self.input(tool, ConsoleInput::Line(line.into())));
+            self.input(tool, ConsoleInput::EndOfInput);
+        }
+        tool
+    }
+
+    pub fn input(&mut self, tool: ProcessId, input: ConsoleInput) {
+        self.world.command(self.world.now(), tool, CallId(0), Command::Console(input), None);
+    }
+
+    /// The output so far.
+    pub fn output(&self, tool: ProcessId) -> Output {
+        self.outputs.get(&tool).cloned().unwrap_or_default()
+    }
+
+    pub fn wait(&mut self, tool: ProcessId) -> Output {
+        let limit = self.world.now() + Duration::from_ms(130_000);
+        while self.outputs.get(&tool).is_none_or(|output| output.exit.is_none()) {
+            assert!(self.step(limit), "the tool did not exit: {:?}", self.output(tool));
+        }
+        // Starting a real process takes longer than this.
+        self.sleep(20);
+        self.output(tool)
+    }
+
+    pub fn interrupt(&mut self, tool: ProcessId) -> Output {
+        self.input(tool, ConsoleInput::Interrupt);
+        self.wait(tool)
+    }
+
+    pub fn run(&mut self, line: &str) -> Output {
+        let tool = self.start(line);
+        self.wait(tool)
+    }
+
+    /// Sends the id as a value to partition 0. `end` is `commit`, `abort` or `open`.
+    pub fn transaction(&mut self, id: &str, topic: &str, end: &str) {
+        let config =
+            keys(&[("bootstrap.servers", BOOTSTRAP), ("transactional.id", id), ("transaction.timeout.ms", "600000")]);
+        let producer = Client::producer_from(id, ProducerSettings::parse(&config).unwrap(), Default::default(), 1);
+        let producer = self.spawn(Process::Client(producer));
+        let record = ProducerRecord {
+            topic: topic.into(),
+            partition: Some(0),
+            value: Some(id.to_owned().into()),
+            ..Default::default()
+        };
+        let mut commands = Vec::from([TransactionCommand::Init, TransactionCommand::Begin].map(Command::Transaction));
+        commands.push(Command::Send(record));
+        commands.extend((end == "commit").then_some(Command::Transaction(TransactionCommand::Commit)));
+        commands.extend((end == "abort").then_some(Command::Transaction(TransactionCommand::Abort)));
+        for (call, command) in (0..).zip(commands) {
+            self.world.command(self.world.now(), producer, CallId(call), command, None);
+            self.sleep(1000);
+        }
+    }
+}
+
+fn keys(pairs: &[(&str, &str)]) -> BTreeMap<String, String> {
+    pairs.iter().map(|(key, value)| (key.to_string(), value.to_string())).collect()
+}

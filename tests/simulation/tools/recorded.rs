@@ -1,0 +1,88 @@
+//! Replays the session in tests/fixtures/tools and compares each command's output with that of Apache Kafka 4.3.0.
+
+use regex_lite::Regex;
+
+use super::cluster::{Cluster, Output};
+
+/// Ids, times and positions in the metadata log, which differ from run to run.
+const VARYING: [(&str, &str); 11] = [
+    (r"(?m)^\[\d{4}-[^\]]*\]", "[TIME]"),
+    (r"\b\d{13}\b", "TIMESTAMP"),
+    (r"(?m)^(.*\tTIMESTAMP +\t)\d+ *(\t\S+-\d+ *\t)$", "${1}DURATION$2"),
+    (r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}", "UUID"),
+    (r#"(TopicId: |"topicId":"|ClusterId: +)[\w-]{22}"#, "${1}ID"),
+    (r"[\w-]{22} /127", "ID /127"),
+    (r"(HighWatermark: +)\d+", "${1}OFFSET"),
+    (r"(\tA{22}\t)\d+ *", "${1}OFFSET"),
+    (r"\t\d {9}\t", "\tPRODUCER\t"),
+    (r#"(roducerId":)\d+"#, "${1}PRODUCER"),
+    (r#""console-consumer-\d+""#, "GROUP"),
+];
+
+/// Lines of stderr that only one side prints: log lines of the client library, causes in stack traces, and the pointer to
+/// `--help` that replaces Kafka's table of options.
+const ONE_SIDED: &str = r"^(\[TIME\] \w+ \[.*|Caused by: .*|Use --help to list the options\.|)$";
+
+fn path(name: &str) -> String {
+    format!("{}/{name}", env!("CARGO_MANIFEST_DIR"))
+}
+
+fn transcript(name: &str) -> Vec<(String, Output)> {
+    let text = std::fs::read_to_string(path(name)).unwrap();
+    let entries = text.lines().map(|line| serde_json::from_str::<serde_json::Value>(line).unwrap());
+    entries.map(|entry| (entry["line"].as_str().unwrap().to_owned(), serde_json::from_value(entry).unwrap())).collect()
+}
+
+fn assert_matches_kafka(actual: &[(String, Output)]) {
+    let masks = VARYING.map(|(pattern, replacement)| (Regex::new(pattern).unwrap(), replacement));
+    let mask = |text: &str| {
+        masks.iter().fold(text.to_owned(), |text, (regex, with)| regex.replace_all(&text, *with).into_owned())
+    };
+    let one_sided = Regex::new(ONE_SIDED).unwrap();
+    let normalize = |output: &Output| {
+        let stderr = mask(&output.stderr);
+        let mut lines: Vec<&str> = stderr.lines().filter(|line| !one_sided.is_match(line)).collect();
+        // Kafka follows some messages with a stack trace whose first line repeats them.
+        lines.dedup_by(|line, previous| line.ends_with(&format!("Exception: {previous}")));
+        Output { stdout: mask(&output.stdout), stderr: lines.join("\n"), exit: output.exit }
+    };
+    let expected = transcript("tests/fixtures/tools/kafka-4.3.0.jsonl");
+    assert!(expected.iter().map(|(line, _)| line).eq(actual.iter().map(|(line, _)| line)), "record the session again");
+    let mut differences = String::new();
+    for ((line, expected), (_, actual)) in expected.iter().zip(actual) {
+        let (mut expected, actual) = (normalize(expected), normalize(actual));
+        if line.starts_with("kafka-delete-records") {
+            // Kafka prints the partitions in an order that changes with every JVM.
+            let mut lines: Vec<&str> = expected.stdout.split_inclusive('\n').collect();
+            lines.sort_unstable();
+            expected.stdout = lines.concat();
+        }
+        if expected != actual {
+            differences += &format!("$ {line}\n  Kafka:   {expected:?}\n  steplog: {actual:?}\n");
+        }
+    }
+    assert!(differences.is_empty(), "{differences}");
+}
+
+#[test]
+fn the_recorded_session_gives_kafkas_output_and_exit_codes() {
+    let mut cluster = Cluster::new(1);
+    let (mut outputs, mut background) = (Vec::new(), Vec::new());
+    for line in std::fs::read_to_string(path("tests/fixtures/tools/session.txt")).unwrap().lines() {
+        match line.split_whitespace().collect::<Vec<_>>()[..] {
+            [] | ["#", ..] => {}
+            ["@sleep", ms] => cluster.sleep(ms.parse().unwrap()),
+            ["@transaction", id, topic, end] => cluster.transaction(id, topic, end),
+            ["@background", ..] => background.push(cluster.start(line.trim_start_matches("@background"))),
+            ["@interrupt"] => background.drain(..).for_each(|tool| assert_eq!(cluster.interrupt(tool).exit, Some(130))),
+            _ => outputs.push((line.to_owned(), cluster.run(line))),
+        }
+    }
+    assert_matches_kafka(&outputs);
+}
+
+#[test]
+#[ignore = "needs a run against Apache Kafka; see tests/fixtures/tools/README.md"]
+fn our_tools_give_the_same_output_against_apache_kafka() {
+    assert_matches_kafka(&transcript("target/tools-on-kafka.jsonl"));
+}
