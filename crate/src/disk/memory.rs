@@ -106,6 +106,10 @@ impl MemoryDisk {
                 Arc::make_mut(written).set_len(len);
             }
         }
+        // What has survived is on stable storage.
+        for inode in self.inodes.values_mut() {
+            (inode.flushed, inode.is_name_flushed) = (inode.written.clone(), true);
+        }
         self.process_kill();
     }
 
