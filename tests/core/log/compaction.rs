@@ -213,3 +213,16 @@ fn a_damaged_batch_fails_the_pass_instead_of_getting_a_new_crc() {
     let error = (0..10).find_map(|_| log.continue_cleaning(&mut disk, 100).err());
     assert_eq!(error, Some(LogError::Damaged { base_offset: 0, position: 0 }));
 }
+
+#[test]
+fn a_log_in_real_files_is_compacted_and_reopens() {
+    let (directory, config) = (tempfile::tempdir().unwrap(), LogConfig { compact: true, ..LogConfig::default() });
+    let mut disk = steplog::native::file_disk::FileDisk::open(directory.path()).unwrap();
+    let mut log = create(&mut disk, &config, compacting());
+    ["a=1 b=1", "a=2", "z=1"].iter().for_each(|records| roll(&mut log, &mut disk, records));
+    clean(&mut log, &mut disk, MAP_BYTES, NOW_MS);
+    assert_eq!(contents(&log, &disk), "1:b=1 2:a=2 3:z=1");
+    log.close(&mut disk);
+    let log = open(&mut disk, &config, false).unwrap();
+    assert_eq!(contents(&log, &disk), "1:b=1 2:a=2 3:z=1");
+}
