@@ -43,6 +43,7 @@ const en = {
   committedOffset: "committed offset",
   pendingOffset: "pending offset",
   log: (partition: string, broker: number): string => `${partition} on broker ${broker}`,
+  tileLegend: "Each tile is a replica with its log end offset. ★ marks the leader.",
   tile: (partition: string, role: string | undefined, end: number): string =>
     `${partition}${role ? `, ${role}` : ""}, log end offset ${end}`,
   cell: (offset: number, label: string): string => `Offset ${offset}: ${label}`,
@@ -141,6 +142,7 @@ const zh: ClusterMessages = {
   committedOffset: "已提交位移",
   pendingOffset: "待提交位移",
   log: (partition, broker) => `broker ${broker} 上的 ${partition}`,
+  tileLegend: "每格是一个副本及其日志末端位移，★ 表示 leader。",
   tile: (partition, role, end) => `${partition}${role ? `，${role}` : ""}，日志末端位移 ${end}`,
   cell: (offset, label) => `位移 ${offset}：${label}`,
   gap: (first, last) => `展开位移 ${first} 到 ${last}`,

@@ -110,7 +110,7 @@ const en = {
     produced: "produced",
     consumed: "consumed",
     lag: "Lag in records",
-    noGroups: "Add a consumer to see its group’s lag.",
+    noGroups: "Lag appears once a group has committed offsets.",
   },
   console: {
     welcome: "Kafka’s command-line tools work here. Type a command, paste one from a tutorial, or try:",
@@ -247,7 +247,7 @@ const zh: PlaygroundMessages = {
     produced: "生产",
     consumed: "消费",
     lag: "Lag（条）",
-    noGroups: "添加消费者后可以看到消费组的 lag。",
+    noGroups: "消费组提交位移后，这里会显示 lag。",
   },
   console: {
     welcome: "这里可以使用 Kafka 的命令行工具。输入命令、粘贴教程里的命令，或试试：",

@@ -89,6 +89,28 @@ export const playgroundStyles = css`
     overflow: auto;
     white-space: pre-line;
   }
+  /* Cards grow and shrink while time runs. Their controls stay in place only if nothing is centred. */
+  .flow {
+    margin-top: 0;
+  }
+  @container view (min-width: 561px) {
+    .flow {
+      align-items: flex-start;
+    }
+    .side {
+      padding-top: 42px;
+    }
+  }
+  @container view (max-width: 560px) {
+    .card .quick-send {
+      flex: 1;
+      flex-wrap: nowrap;
+      margin-block: 3px;
+    }
+    .card .quick-send button {
+      flex: none;
+    }
+  }
   .card .more {
     color: var(--_accent);
   }
@@ -100,7 +122,7 @@ export const playgroundStyles = css`
     display: flex;
     flex-wrap: wrap;
     gap: 4px;
-    margin-top: 6px;
+    margin-block: 4px 6px;
     font-size: 12px;
   }
   .quick-send input {
@@ -337,7 +359,10 @@ export const playgroundStyles = css`
   @container lab (max-width: 560px) {
     .lab:not(.full-screen),
     .waiting {
-      height: var(--step-height, 1080px);
+      height: var(--step-height, 1160px);
+    }
+    .pane.picture {
+      flex: 2.3;
     }
     .toolbar,
     .activity {

@@ -62,6 +62,7 @@ function nodeCard(node: NodeView, hasQuorum: boolean, picture: Picture): Templat
   const only = layout.nameWidth === 0 ? logs[0] : undefined;
   const name = node.broker ? text.broker(node.id) : text.controller(node.id);
   const pills = html`
+    ${layout.tiles ? html`<span class="note">${onlyTopic(picture)}</span>` : nothing}
     ${only?.partition.replicas.length === 1 ? html`<span class="note">${partitionName(only.partition)}</span>` : nothing}
     ${scene.partitions.length === 0 ? html`<span class="note">${text.noTopics}</span>` : nothing}
     ${only?.role ? pill(text.roles[only.role], ROLE_TONES[only.role]) : nothing} ${statusPill(node.status, picture)}
@@ -73,7 +74,7 @@ function nodeCard(node: NodeView, hasQuorum: boolean, picture: Picture): Templat
     ${cardHeader(name, pills, { node: node.id }, picture)}
     ${
       layout.tiles
-        ? html`<div class="tiles">
+        ? html`<div class="tiles ${onlyTopic(picture) ? "short" : ""}">
             ${logs.map(({ partition, replica, role }) => tile(partition, replica, role, picture))}
           </div>`
         : logs.map(({ partition, replica, role }) =>
@@ -83,19 +84,26 @@ function nodeCard(node: NodeView, hasQuorum: boolean, picture: Picture): Templat
   </div>`;
 }
 
+function onlyTopic({ scene: { partitions } }: Picture): string | undefined {
+  const topic = partitions[0]?.topic;
+  return partitions.every((partition) => partition.topic === topic) ? topic : undefined;
+}
+
 /** A replica as its name and its log end offset. */
 function tile(
   partition: PartitionView,
   { logEnd }: ReplicaView,
   role: Role | undefined,
-  { text }: Picture,
+  picture: Picture,
 ): TemplateResult {
+  const { text } = picture;
   const name = partitionName(partition);
   return html`<span
     class="tile ${role ? ROLE_TONES[role] : ""}"
     title=${text.tile(name, role && text.roles[role], logEnd)}
   >
-    <span>${role === "leader" ? "★" : ""}${name}</span> <b>${logEnd}</b>
+    <span>${role === "leader" ? "★" : ""}${onlyTopic(picture) ? `p${partition.partition}` : name}</span>
+    <b>${logEnd}</b>
   </span>`;
 }
 

@@ -100,10 +100,10 @@ function clientCard(client: ClientView, picture: Picture): TemplateResult {
           </p>`
         : nothing
     }
+    ${picture.live?.clientControls(client)}
     ${lists.map(([list, records]) => recordList(client, list, records, picture))}
     ${network ? html`<p class="problem">${text.network(network.api, network.response, network.fault)}</p>` : nothing}
     ${error ? html`<p class="problem mono" title=${error}>${breakable(error.replace(/:.*/s, ""))}</p>` : nothing}
-    ${picture.live?.clientControls(client)}
   </div>`;
 }
 

@@ -34,7 +34,7 @@ export function clusterView(picture: Picture): TemplateResult {
   const right = scene.clients.filter(({ role }) => role === "consumer");
   const hasRight = right.length > 0 || scene.database.length > 0;
   return html`<div
-    class="cluster ${layout.density} ${layout.tiles ? "tiled" : ""}"
+    class="cluster ${layout.density}"
     role="group"
     tabindex="0"
     aria-label=${text.label}
@@ -51,7 +51,8 @@ export function clusterView(picture: Picture): TemplateResult {
 
 /** Explains only what is in the picture now. */
 function legend({ scene, layout, text }: Picture): TemplateResult {
-  const logs = scene.partitions.flatMap((partition) => partition.replicas.map((replica) => ({ partition, replica })));
+  const drawn = layout.tiles ? [] : scene.partitions;
+  const logs = drawn.flatMap((partition) => partition.replicas.map((replica) => ({ partition, replica })));
   const inLogs = logs.flatMap(({ partition, replica }) =>
     replica.cells.map((record) => record && cellState(record, partition, replica)),
   );
@@ -61,9 +62,10 @@ function legend({ scene, layout, text }: Picture): TemplateResult {
   const isBehind = logs.some(({ partition, replica }) => replica.logEnd < leaderLogEnd(partition));
   const missing = isBehind ? (["missing"] as const) : [];
   const states = new Set([...inLogs, ...inClients, ...missing].filter((state) => state !== undefined));
-  const unlabelled = layout.labelLines > 0 || layout.tiles ? [] : logs;
+  const unlabelled = layout.labelLines > 0 ? [] : logs;
   const bars = unlabelled.flatMap(({ partition, replica }) => boundariesOf(partition, replica, scene.groups, text));
   return html`<p class="legend">
+    ${layout.tiles ? html`<span>${text.tileLegend}</span>` : nothing}
     ${[...states].map(
       (state) =>
         html`<span

@@ -209,6 +209,9 @@ export const clusterStyles = css`
     gap: 2px;
     padding-bottom: 3px;
   }
+  .tiles.short {
+    grid-template-columns: repeat(auto-fill, minmax(66px, 1fr));
+  }
   .tile {
     display: flex;
     justify-content: space-between;
