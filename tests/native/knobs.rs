@@ -31,7 +31,7 @@ fn facts_that_do_not_declare_the_chosen_values_are_marked() {
     let (code, stdout, stderr) = steplog(&["run", "acks-1-loss", "--knob", "acks=0"]);
     assert_eq!(code, 0, "{stderr}");
     assert!(stdout.contains("\nknobs acks=0\n"), "{stdout}");
-    assert!(stdout.lines().any(|line| line.starts_with(" lost ") && line.ends_with("not checked")), "{stdout}");
+    assert!(stdout.lines().any(|line| line.starts_with(" lost ") && line.ends_with("not judged")), "{stdout}");
     assert!(stdout.contains("no structural fact is declared for these knob values"), "{stdout}");
 }
 

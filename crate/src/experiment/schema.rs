@@ -132,7 +132,7 @@ pub struct Client {
     /// Also its `client.id`, unless the config says otherwise.
     pub name: String,
     pub kind: ClientKind,
-    /// Kafka's own keys; `bootstrap.servers` is the place's to give.
+    /// Kafka's own keys; the run mode sets `bootstrap.servers`.
     pub config: BTreeMap<String, String>,
 }
 
@@ -178,7 +178,7 @@ pub enum FaultKind {
     /// Nothing passes from the first to the second, nor back unless it is `one_way`. What was sent meanwhile arrives
     /// afterwards.
     CutLink { between: [Party; 2], one_way: bool, ends: Until },
-    /// Something befalls one frame.
+    /// Affects one request or response.
     Frame(FrameFault),
     /// One of a node's log directories fails, counted from 0. It is mended before the node starts again.
     LogDir { node: NodeSelector, log_dir: u32 },
@@ -200,7 +200,7 @@ pub enum Death {
     TornWrite { bytes: u32 },
 }
 
-/// Which node a fault befalls.
+/// Which node a fault affects.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum NodeSelector {
     Node(i32),
@@ -270,7 +270,7 @@ pub struct Restart {
 }
 
 impl FaultKind {
-    /// Whether it is certain before it begins whom it befalls. Frames are counted from when it does.
+    /// Whether its target is known before it begins. A frame fault starts counting frames when it begins.
     pub fn is_known_before(&self) -> bool {
         match self {
             FaultKind::Down { node, .. } | FaultKind::Pause { node, .. } | FaultKind::LogDir { node, .. } => {
@@ -307,7 +307,7 @@ pub struct Fact {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum FactKind {
-    /// Must hold in every place.
+    /// Must hold in every run mode.
     Structural,
     /// Depends on how fast machine and network were: printed with its range, never judged.
     Timing,
@@ -323,7 +323,7 @@ pub enum Expected {
     },
 }
 
-/// A place in a recorded file: a JSON pointer, in which `*` stands for every element.
+/// A position in a recorded file: a JSON pointer, in which `*` stands for every element.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Source {
     /// Relative to the repository.

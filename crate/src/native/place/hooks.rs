@@ -81,7 +81,7 @@ impl Hooks {
 
 const BATCHES: &str = "{batches}";
 
-/// A hook's run: both ends on the place's clock.
+/// One execution of a hook, with its start and end.
 #[derive(Debug, Clone)]
 struct HookRun {
     name: String,

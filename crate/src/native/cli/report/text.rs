@@ -82,7 +82,7 @@ fn facts(run: &Run<'_>, full: bool) -> String {
         // The expected value and the book's figure of such a fact belong to other knob values.
         let applies = !run.variant.unjudged.contains(&fact.name);
         let holds = match fact.holds {
-            _ if !applies => "not checked",
+            _ if !applies => "not judged",
             Some(true) => "yes",
             Some(false) => "NO",
             None => "",
@@ -185,7 +185,7 @@ fn summary(run: &Run<'_>) -> String {
         (_, 0, 0) => "this experiment has only timing facts, which are not checked".to_string(),
         (_, 0, _) => "no structural fact is declared for these knob values".to_string(),
         (_, _, 0) => format!("{held} of {checked} structural facts hold"),
-        _ => format!("{held} of {checked} structural facts hold, {skipped} not checked for these knob values"),
+        _ => format!("{held} of {checked} structural facts hold, {skipped} not judged for these knob values"),
     };
     let mut parts = Vec::from_iter((!measures.failures.is_empty()).then(|| "FAILED: a program failed".to_string()));
     parts.push(facts);
