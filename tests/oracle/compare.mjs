@@ -1,5 +1,6 @@
 // `npm run test:oracle [-- NAME…]`: our clients and our experiments against Apache Kafka 4.3.0. The experiment's cluster
 // section becomes the settings of `tests/oracle/kafka up`, and what befalls its nodes `--on` hooks.
+// The name `directories` moves a data directory between the two brokers (directories.ts); `--binary` picks ours.
 // `npm run test:oracle -- --record NAME…` makes files of recorded facts again (record.mjs).
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
@@ -7,19 +8,28 @@ import { setTimeout as wait } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { broken, experiments, judgedIn, listed, run } from "../support/experiments.mjs";
 import * as install from "../support/install.mjs";
-import { oracle, oracleHome } from "../support/processes.mjs";
+import { oracle, oracleHome, steplog } from "../support/processes.mjs";
 import { cluster, unflushed } from "./kafka-client.mjs";
 import { record, recordable } from "./record.mjs";
 
 const PORT = Number(process.env.ORACLE_PORT ?? 22092);
+const DIRECTORIES = "directories";
 const SERVE_MS_MAX = 60_000;
 
-const { values, positionals } = parseArgs({ options: { record: { type: "string" } }, allowPositionals: true });
-const known = values.record === undefined ? experiments : recordable();
+const { values, positionals } = parseArgs({
+  options: { record: { type: "string" }, binary: { type: "string" } },
+  allowPositionals: true,
+});
+const known = values.record === undefined ? [...experiments, DIRECTORIES] : recordable();
 const wanted = values.record === undefined ? positionals : [values.record, ...positionals];
 const unknown = wanted.filter((name) => !known.includes(name));
 if (unknown.length > 0) {
   console.error(`there is no ${unknown.join(", ")} here: there are ${known.join(", ")}`);
+  process.exit(2);
+}
+
+if (values.binary !== undefined && wanted.join() !== DIRECTORIES) {
+  console.error(`--binary works only with the name ${DIRECTORIES}`);
   process.exit(2);
 }
 
@@ -32,8 +42,9 @@ process.on("exit", () => oracle(oracleHome(), PORT, "down"));
 
 // Recording only reads the experiments from our binary.
 const profile = values.record === undefined ? ["--release"] : [];
-const build = spawnSync("cargo", ["build", ...profile, "--bin", "steplog"], { cwd: install.root, stdio: "inherit" });
-if (build.status !== 0) process.exit(1);
+const build = () =>
+  spawnSync("cargo", ["build", ...profile, "--bin", "steplog"], { cwd: install.root, stdio: "inherit" });
+if (values.binary === undefined && build().status !== 0) process.exit(1);
 
 if (values.record !== undefined) process.exit((await record(wanted, PORT)) ? 0 : 1);
 const kafka = join(install.root, "tests/oracle/kafka");
@@ -63,9 +74,15 @@ async function untilAllServe(address) {
   }
 }
 
-const names = wanted.length > 0 ? wanted : judgedIn("bootstrap");
+const names = wanted.length > 0 ? wanted : [...judgedIn("bootstrap"), DIRECTORIES];
 let failed = 0;
 for (const name of names) {
+  if (name === DIRECTORIES) {
+    // Imported here, because it reads ORACLE_PORT.
+    const { moveDirectories } = await import("./directories.ts");
+    if (!(await moveDirectories(values.binary ?? steplog))) failed += 1;
+    continue;
+  }
   const experiment = listed(name);
   const address = oracle(oracleHome(), PORT, "up", ...cluster(experiment));
   await untilAllServe(address);
