@@ -103,11 +103,12 @@ pub fn parse(line: &str) -> Result<CommandLine, String> {
     match stages.as_slice() {
         [words] => command(words),
         [source, words] => {
-            let only_producer = "Only kafka-console-producer can read from a pipe in this console.";
+            let only_producer = "Only kafka-console-producer and the file /dev/stdin can read a pipe in this console.";
             let mut line = command(words).map_err(|error| format!("{error}\n{only_producer}"))?;
-            let Program::Tool { kind: ToolKind::ConsoleProducer, input, .. } = &mut line.program else {
+            let Program::Tool { kind, args, input } = &mut line.program else { return Err(only_producer.to_owned()) };
+            if *kind != ToolKind::ConsoleProducer && !args.iter().any(|arg| arg.ends_with("/dev/stdin")) {
                 return Err(only_producer.to_owned());
-            };
+            }
             *input = Some(piped_text(source)?.lines().map(str::to_owned).collect());
             Ok(line)
         }

@@ -38,7 +38,9 @@ fn an_unfinished_line_asks_for_another() {
 }
 
 #[test]
-fn a_pipe_feeds_the_producer() {
+fn a_pipe_feeds_the_producer_or_a_file_option() {
+    let json = program("echo '{}' | kafka-delete-records --offset-json-file /dev/stdin");
+    assert!(matches!(json, Program::Tool { input: Some(_), .. }));
     let producer = |lines: &[&str]| Program::Tool {
         kind: ToolKind::ConsoleProducer,
         args: words("--topic t"),
@@ -71,7 +73,7 @@ fn the_chapters_other_commands_are_recognised() {
 fn what_the_console_cannot_do_is_explained() {
     for (line, message) in [
         ("kafka-topic --list", "Did you mean kafka-topics?"),
-        ("kafka-topics --list | grep a", "Only kafka-console-producer can read from a pipe"),
+        ("kafka-topics --list | grep a", "can read a pipe"),
         ("kafka-console-producer --topic t < file", "does not support '<'"),
         ("docker kill -s HUP k1", "-s is not supported"),
         ("bin/kafka-server-start.sh config/server.properties", "already running"),
