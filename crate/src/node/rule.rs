@@ -12,7 +12,7 @@ macro_rules! rules {
         }
 
         impl Rule {
-            /// Every rule with its name, where it comes from, what it says, and which promise breaks without it.
+            /// Every rule with its name, where it comes from, its description, and the guarantee that depends on it.
             pub const ALL: &'static [RuleText] = &[$(RuleText {
                 rule: Rule::$rule,
                 name: $name,
@@ -71,23 +71,23 @@ impl std::fmt::Display for Invariant {
 }
 
 rules! {
-    /// A follower cuts its log where the leader's epochs say that the two part, not at its own high watermark.
+    /// A follower truncates its log where its leader epochs diverge from the leader's, not at its own high watermark.
     TruncationByLeaderEpoch = "truncation-by-leader-epoch", "KIP-101", breaks AcknowledgedIsKept;
-    /// A request that was made in another leader epoch is refused.
+    /// A request with another leader epoch is rejected.
     FencingByLeaderEpoch = "fencing-by-leader-epoch", "KIP-320", breaks InSyncHasCommitted;
-    /// A fetch of an earlier life of a broker tells nothing of its log, and does not bring it into the ISR.
+    /// A fetch with an old broker epoch does not update the replica's state or add it to the ISR.
     FencingByBrokerEpoch = "fencing-by-broker-epoch", "KIP-903", breaks InSyncHasCommitted;
-    /// A replica enters the ISR once it has all that its leader had when the epoch began, not only what the high watermark covers.
+    /// A replica joins the ISR only once it has reached the start of the leader's epoch, as well as the high watermark.
     InSyncWithLeaderEpoch = "in-sync-with-leader-epoch", "KAFKA-7128", breaks InSyncHasCommitted;
-    /// The high watermark stands still while the ISR is smaller than min.insync.replicas.
+    /// The high watermark does not advance while the ISR is smaller than min.insync.replicas.
     HighWatermarkNeedsMinIsr = "high-watermark-needs-min-isr", "KIP-966", breaks InSyncHasCommitted;
-    /// acks=all is refused while the ISR is smaller than min.insync.replicas.
+    /// A write with acks=all is rejected while the ISR is smaller than min.insync.replicas.
     ProduceNeedsMinIsr = "produce-needs-min-isr", "KAFKA-1555", breaks NothingTakenInVain;
-    /// Only a replica that is in sync, or eligible since it was, is elected while data may not be lost.
+    /// Only an in-sync or eligible leader replica is elected, unless unclean election is enabled.
     CleanElections = "clean-elections", "KIP-106", breaks AcknowledgedIsKept;
-    /// A broker that did not stop in order loses its place among the in-sync and the eligible replicas.
+    /// After an unclean shutdown, a broker is removed from the ISR and the eligible leader replicas.
     UncleanStopCostsEligibility = "unclean-stop-costs-eligibility", "KIP-966", breaks AcknowledgedIsKept;
-    /// A leader's change of the ISR counts only if it knows the last change of the partition.
+    /// The controller accepts an ISR change only if it has the current partition epoch.
     PartitionEpochs = "partition-epochs", "KIP-497", breaks AcknowledgedIsKept;
     /// A transactional producer with an old epoch cannot write or end transactions.
     ProducerFencing = "producer-fencing", "KIP-98", breaks ExactlyOnce;

@@ -1,9 +1,7 @@
-//! A network that can do something to one frame, or carry nothing for a while: what stands between two processes when
-//! somebody wants to come between them, in real time.
+//! TCP proxies that apply frame faults and cut links between real processes.
 //!
-//! In: who may connect to whom, the faults of frames, and where the nodes are. Out: for each client and node the way to
-//! the others ([`Routes`]), and which faults have met their frame. Every pair has a listener of its own, so whose
-//! connection it is needs no guess. Frames are cut from the stream and passed on whole.
+//! In: the pairs to proxy, the frame faults and the nodes' addresses. Out: the [`Routes`] of each client and node, and which
+//! faults have fired. Every pair has its own listener, which identifies the connecting side. Frames are forwarded whole.
 
 mod silence;
 
@@ -26,7 +24,7 @@ use crate::native::shell::{Clock, Routes};
 use crate::node::{Address, Instant};
 use crate::sim::FrameAction;
 
-/// Nobody's frame is larger (Kafka's `socket.request.max.bytes`); a peer that says so does not speak Kafka.
+/// Kafka's default `socket.request.max.bytes`. A larger size means that the peer does not speak Kafka's protocol.
 const FRAME_BYTES_MAX: usize = 100 * 1024 * 1024;
 
 /// How long the ends of a cut connection may take to notice.
@@ -35,7 +33,7 @@ const LINGER: Duration = Duration::from_secs(5);
 /// How long to wait when accepting fails, as it does while the process has no file descriptor left.
 const ACCEPT_RETRY: Duration = Duration::from_millis(100);
 
-/// A frame fault, by its index in the experiment, has met its frame.
+/// A frame fault, by its index in the experiment, has matched a frame.
 #[derive(Debug, Clone, Copy)]
 pub struct Met {
     pub at: Instant,
@@ -68,7 +66,7 @@ struct Trap {
 type Way = (Party, i32, Role);
 
 impl Proxies {
-    /// Comes between every pair that a fault of the experiment names. `address` tells where a node listens in one of its
+    /// Proxies every pair that a fault of the experiment names. `address` returns where a node listens in one of its
     /// roles.
     pub async fn for_faults(
         experiment: &Experiment,
@@ -82,7 +80,7 @@ impl Proxies {
         Proxies::listen(named(experiment), faults.collect(), address, clock).await
     }
 
-    /// Comes between each node and every other.
+    /// Proxies all traffic between nodes.
     pub async fn between_nodes(
         nodes: &BTreeMap<i32, Vec<Role>>,
         address: impl Fn(i32, Role) -> Address,
@@ -117,15 +115,15 @@ impl Proxies {
         Ok(Proxies { traps, silences, met, routes })
     }
 
-    /// The ways that somebody must take.
+    /// The proxy addresses that a client or node must connect to.
     pub fn routes(&self, who: &Party) -> Routes {
         self.routes.get(who).cloned().unwrap_or_default()
     }
 
-    /// What tells a node's process its ways.
+    /// The same routes as arguments of `steplog broker`.
     pub fn arguments(&self, node: i32) -> impl Iterator<Item = OsString> {
         let routes = self.routes.get(&Party::Node(node)).into_iter().flatten();
-        routes.map(|(to, way)| format!("--route={}:{}={}:{}", to.host, to.port, way.host, way.port).into())
+        routes.map(|(to, way)| format!("--route={to}={way}").into())
     }
 
     /// From now on the fault, by its index, counts frames.
@@ -306,7 +304,7 @@ impl Pair {
         }
     }
 
-    /// Notes who asked what, and finds the fault that waits for this frame.
+    /// Records the request, and finds the fault that waits for this frame.
     fn action_on(&self, direction: Direction, frame: &[u8], shared: &Shared) -> Option<FrameAction> {
         let (key, correlation_id) = match direction {
             Direction::Request => {
@@ -340,7 +338,7 @@ impl Traps {
             trap.seen += 1;
             if trap.seen == trap.fault.nth {
                 action = Some(trap.fault.action);
-                // It fails only when the director is gone, and then nobody wants to know.
+                // It fails only after the run has ended.
                 let _ = self.met.send(Met { at: self.clock.now().mono, index: trap.index });
             }
         }
@@ -348,7 +346,7 @@ impl Traps {
     }
 }
 
-/// Does to one frame what a fault asks for, if one does.
+/// Forwards one frame, applying its fault if it has one.
 async fn pass_one(
     frame: &[u8],
     action: Option<FrameAction>,

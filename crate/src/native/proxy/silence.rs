@@ -1,4 +1,4 @@
-//! Which links carry nothing at the moment: what a proxy asks before it passes something on.
+//! The links that are currently cut. A proxy checks them before it forwards anything.
 
 use std::cell::RefCell;
 use std::collections::BTreeSet;
