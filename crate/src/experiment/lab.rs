@@ -367,7 +367,10 @@ impl Lab {
         }
         if let Phase::Servers(missing) = self.phase {
             self.phase = Phase::Servers(missing - 1);
-            if missing == 1 {
+            if missing == 1 && self.clients.is_empty() {
+                self.phase = Phase::WarmUp;
+                self.programs.warm_up(&mut Vec::new());
+            } else if missing == 1 {
                 self.phase = Phase::Clients(self.clients.len());
                 for process in &self.clients {
                     let start = sim::Fault::Start { process: *process, boot: Duration::ZERO };

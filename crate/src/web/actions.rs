@@ -14,6 +14,12 @@ impl Session {
         Ok(self.0.undo()?)
     }
 
+    /// Why the first of `Progress.unapplied` could not be applied.
+    #[wasm_bindgen(js_name = linkError)]
+    pub fn link_error(&self) -> Option<String> {
+        self.0.link_error().map(str::to_owned)
+    }
+
     pub fn journal(&self) -> Result<Vec<Ts<JournalEntry>>> {
         list_to_js(self.0.actions())
     }

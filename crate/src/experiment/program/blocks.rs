@@ -3,6 +3,9 @@
 use super::{ConsumerCall, Program, StatementKind};
 use crate::experiment::expression::{Expr, Value};
 
+/// The condition of `repeat forever`. It is not a boolean, so no written condition equals it, and it never holds.
+pub(super) const NEVER: Expr = Expr::Value(Value::Int(0));
+
 impl StatementKind {
     /// For the first step of a block, the index of its [`StatementKind::End`].
     pub(crate) fn block_end(&self) -> Option<usize> {
@@ -31,7 +34,7 @@ impl StatementKind {
 
     /// Whether it is `repeat forever`.
     pub(crate) fn is_endless(&self) -> bool {
-        matches!(self, StatementKind::RepeatUntil { condition: Expr::Value(Value::Bool(false)), .. })
+        matches!(self, StatementKind::RepeatUntil { condition, .. } if *condition == NEVER)
     }
 
     pub(crate) fn is_loop(&self) -> bool {

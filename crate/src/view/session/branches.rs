@@ -1,4 +1,4 @@
-//! A session's branches, and the actions and links that start them.
+//! A session's branches, and the actions that extend and start them.
 
 use serde::Serialize;
 
@@ -8,7 +8,6 @@ use super::{Session, SessionError};
 use crate::experiment::{ControlError, DIRECT_CONTROL, Setting};
 use crate::ordered::BTreeMap;
 use crate::view::action::{ACTION_US_MAX, Entry, JOURNAL_MAX, UserAction};
-use crate::view::link::Translation;
 use crate::view::run::{Intervention, Placement};
 use crate::view::{Outcome, Unplayable};
 
@@ -39,6 +38,18 @@ pub struct BranchInfo {
     pub outcome: Option<Outcome>,
 }
 
+/// Whether one more action can be taken at `us`.
+pub(super) fn check_limits(earlier_actions: usize, us: i64) -> Result<(), ControlError> {
+    if earlier_actions >= JOURNAL_MAX {
+        return Err(format!("a scenario is limited to {JOURNAL_MAX} actions: undo some, or start again").into());
+    }
+    if us > ACTION_US_MAX {
+        let hours = ACTION_US_MAX / 3_600_000_000;
+        return Err(format!("actions are limited to the first {hours} hours of a run: rewind, or start again").into());
+    }
+    Ok(())
+}
+
 impl Session {
     /// Replaces the journal's timed actions with those that the replay could take.
     pub(super) fn settle_journal(&mut self, taken: Vec<Entry>) -> Result<(), SessionError> {
@@ -46,6 +57,10 @@ impl Session {
         let journal = &mut self.branches[self.current].journal;
         let was_scripted = journal.is_scripted();
         journal.timed = taken.into_iter().map(Placement::Named).collect();
+        if self.link_error.is_none() {
+            self.link_error = self.unapplied.first().map(|text| self.refusal(text));
+        }
+        let journal = self.journal();
         if journal.is_scripted() && !was_scripted {
             // No action applied, so the run is replayed with its narration.
             let (journal, unapplied) = (journal.clone(), std::mem::take(&mut self.unapplied));
@@ -70,10 +85,11 @@ impl Session {
     /// one that has the same journal. If the action is refused, nothing changes.
     ///
     /// A knob or a setting reruns the experiment without the actions taken during the run, and moves to t = 0. The other
-    /// actions discard those taken after the position, and move to just after their own event.
+    /// actions discard those taken after the position, and move to just after their own event, or in a live run past the
+    /// events of their instant.
     pub fn apply(&mut self, action: UserAction) -> Result<(), SessionError> {
         if !matches!(action, UserAction::Knob { .. } | UserAction::Setting { .. }) {
-            self.check_limits(self.journal().timed.len(), self.run()?.at())?;
+            check_limits(self.journal().timed.len(), self.run()?.at())?;
         }
         let intervention = match action {
             UserAction::Knob { name, value } => {
@@ -105,27 +121,28 @@ impl Session {
             UserAction::Control(_) => return Err(ControlError::from("this build has no playground".to_owned()).into()),
         };
         let run = self.run()?;
-        let is_newest = run.ordinal() >= run.story().next_ordinal() && matches!(intervention, Intervention::Control(_));
+        let is_live = run.is_live() || matches!(intervention, Intervention::Control(_));
+        let (us, is_newest) = (run.at(), is_live && run.ordinal() >= run.story().next_ordinal());
         let timed: Vec<Placement> = self.replay.act(intervention).into_iter().map(Placement::Named).collect();
         if is_newest && timed.len() > self.journal().timed.len() && !self.is_narrated() {
             self.rewrite(timed);
         } else {
             self.enter(Journal { timed, ..self.journal().without_timed() });
         }
+        if is_live {
+            self.finish_instant(us)?;
+        }
         Ok(())
     }
 
-    fn check_limits(&self, earlier_actions: usize, us: i64) -> Result<(), ControlError> {
-        if earlier_actions >= JOURNAL_MAX {
-            return Err(format!("a scenario is limited to {JOURNAL_MAX} actions: undo some, or start again").into());
+    /// Moves past the events that an action causes at its own instant, so that its effect shows while time is paused and
+    /// the next action is checked against it.
+    fn finish_instant(&mut self, us: i64) -> Result<(), SessionError> {
+        self.replay.run_until(us);
+        while !self.replay.is_done() {
+            self.replay.advance()?;
         }
-        if us > ACTION_US_MAX {
-            let hours = ACTION_US_MAX / 3_600_000_000;
-            return Err(
-                format!("actions are limited to the first {hours} hours of a run: rewind, or start again").into()
-            );
-        }
-        Ok(())
+        self.seek(us)
     }
 
     /// Whether the current branch is a lesson with its narration, which the reader can always return to.
@@ -140,18 +157,32 @@ impl Session {
         self.unapplied.clear();
     }
 
-    /// Removes the last action at or before the position. If later actions depend on it, their branch is kept. False if
-    /// there is none.
+    /// Removes the last action at or before the position, and moves to where it was taken. If later actions depend on it,
+    /// their branch is kept. False if there is none.
     pub fn undo(&mut self) -> Result<bool, SessionError> {
-        let us = self.run()?.at();
         let mut journal = self.journal().clone();
-        let taken =
-            journal.timed.partition_point(|one| matches!(one, Placement::Named(entry) if entry.position.us <= us));
-        journal.timed.truncate(taken.saturating_sub(1));
-        if taken == 0 && journal.settings.pop().is_none() {
-            return Ok(false);
+        let Some(index) = self.run()?.actions_taken().min(journal.timed.len()).checked_sub(1) else {
+            journal.timed.clear();
+            return if journal.settings.pop().is_some() { self.show(journal).map(|()| true) } else { Ok(false) };
+        };
+        let is_last = index + 1 == journal.timed.len();
+        journal.timed.truncate(index);
+        let is_known = self.branches.iter().any(|branch| branch.journal == journal);
+        // A narration starts again only with a replay.
+        let needs_replay = journal.is_scripted() && !self.variant().presentation.steps.is_empty();
+        if needs_replay || self.replay.remove_action(index)?.is_none() {
+            self.replay = Replay::new(&self.lesson, &journal, self.seed)?;
         }
-        self.show(journal)?;
+        let undone = self.current;
+        if is_last && !is_known {
+            self.rewrite(journal.timed);
+            return Ok(true);
+        }
+        self.enter(journal);
+        if is_last && undone > 0 {
+            self.branches.remove(undone);
+            (self.current, self.previous) = (self.current - usize::from(self.current > undone), None);
+        }
         Ok(true)
     }
 
@@ -204,32 +235,5 @@ impl Session {
         self.replay = Replay::new(&self.lesson, &self.branches[index].journal, self.seed)?;
         (self.current, self.translation, self.unapplied) = (index, None, Vec::new());
         Ok(())
-    }
-
-    /// The current branch as a share link holds it. Knobs that have their initial value are left out.
-    pub fn link_actions(&self) -> Vec<String> {
-        let initial = &self.branches[0].journal.knobs;
-        let knobs = self.journal().knobs.iter().filter(|(name, value)| initial.get(*name) != Some(value));
-        let knobs = knobs.map(|(name, value)| UserAction::Knob { name: name.clone(), value: value.clone() });
-        knobs.map(Entry::from_start).chain(self.journal().entries()).map(|entry| entry.to_string()).collect()
-    }
-
-    /// Starts to replay a share link's actions on the initial knobs. The first action that does not apply and those after
-    /// it are reported in [`Progress::unapplied`].
-    pub fn open_link(&mut self, actions: &[String]) -> Result<(), SessionError> {
-        let (journal, count) = self.branches[0].journal.without_timed().with_link(&self.lesson, actions);
-        let applied = count - journal.timed.len();
-        self.show(journal)?;
-        self.unapplied = actions[applied..].to_vec();
-        Ok(())
-    }
-
-    /// As [`Session::open_link`], for a link of release 0.1.0. `hash` is the link's experiment hash, and `table` the
-    /// experiment's translation table, or empty if it has none.
-    pub fn open_version_1_link(&mut self, table: &str, hash: &str, actions: &[String]) {
-        let experiment = &self.branches[0].journal.variant(&self.lesson).experiment;
-        let seed = self.seed.unwrap_or(experiment.seed);
-        self.translation = Some(Translation::new(table, hash, actions, experiment, seed));
-        self.unapplied = actions.to_vec();
     }
 }

@@ -12,6 +12,7 @@ mod export;
 mod files;
 mod journal;
 mod lesson_info;
+mod links;
 mod replay;
 mod sequence;
 mod series;
@@ -56,6 +57,8 @@ pub struct Session {
     translation: Option<Translation>,
     /// The link's actions, from the first that is not known to apply.
     unapplied: Vec<String>,
+    /// Why the first of them does not.
+    link_error: Option<String>,
     /// Whether every run of the session is live.
     is_live: bool,
 }
@@ -103,6 +106,7 @@ impl Session {
             next_id: 1,
             translation: None,
             unapplied: Vec::new(),
+            link_error: None,
             is_live: false,
         })
     }

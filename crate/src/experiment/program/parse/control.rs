@@ -1,8 +1,9 @@
 //! Parses control flow and the client's life cycle: `repeat`, `if`, `try`, `catch`, `use` and `restart`.
 
 use super::{Parser, admin, expect, span};
-use crate::experiment::expression::{self, Expr, Value};
+use crate::experiment::expression::{self, Expr};
 use crate::experiment::program::StatementKind;
+use crate::experiment::program::blocks::NEVER;
 use crate::experiment::syntax::{Cursor, SyntaxError, is_word};
 use crate::experiment::{ClientKind, Names};
 use crate::node::Duration;
@@ -19,7 +20,7 @@ impl Parser<'_> {
         if cursor.take_word("forever") {
             let every = interval(cursor)?.max(INTERVAL_MIN);
             expect(cursor, ":")?;
-            return Ok(StatementKind::RepeatUntil { condition: Expr::Value(Value::Bool(false)), every, end: 0 });
+            return Ok(StatementKind::RepeatUntil { condition: NEVER, every, end: 0 });
         }
         if ["until", "every"].contains(&cursor.clone().run(is_word)) {
             let every = interval(cursor)?.max(INTERVAL_MIN);

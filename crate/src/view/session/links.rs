@@ -1,0 +1,63 @@
+//! Writes the current branch as a share link's actions, and opens such actions.
+
+use super::branches::check_limits;
+use super::{Session, SessionError};
+use crate::experiment::DIRECT_CONTROL;
+use crate::view::Unplayable;
+use crate::view::action::{Entry, UserAction};
+use crate::view::link::Translation;
+
+impl Session {
+    /// The current branch as a share link holds it. Knobs that have their initial value are left out.
+    pub fn link_actions(&self) -> Vec<String> {
+        let initial = &self.branches[0].journal.knobs;
+        let knobs = self.journal().knobs.iter().filter(|(name, value)| initial.get(*name) != Some(value));
+        let knobs = knobs.map(|(name, value)| UserAction::Knob { name: name.clone(), value: value.clone() });
+        knobs.map(Entry::from_start).chain(self.journal().entries()).map(|entry| entry.to_string()).collect()
+    }
+
+    /// Starts to replay a share link's actions on the initial knobs. The first action that does not apply and those after
+    /// it are reported in [`super::Progress::unapplied`].
+    pub fn open_link(&mut self, actions: &[String]) -> Result<(), SessionError> {
+        let (journal, count) = self.branches[0].journal.without_timed().with_link(&self.lesson, actions);
+        let applied = count - journal.timed.len();
+        self.show(journal)?;
+        (self.unapplied, self.link_error) = (actions[applied..].to_vec(), None);
+        Ok(())
+    }
+
+    /// Why the first of [`super::Progress::unapplied`] could not be applied, once the run is ready.
+    pub fn link_error(&self) -> Option<&str> {
+        self.link_error.as_deref().filter(|_| !self.unapplied.is_empty())
+    }
+
+    /// Why a link's action does not apply where its replay has stopped.
+    pub(super) fn refusal(&self, text: &str) -> String {
+        let journal = self.journal();
+        let Some(Entry { position, action }) = Entry::parse(text, &self.variant().experiment) else {
+            return "it is not an action that this version knows for this experiment".to_owned();
+        };
+        let checked = check_limits(journal.timed.len(), position.us).map_err(SessionError::from).and_then(|()| {
+            match action {
+                UserAction::Knob { name, value } => drop(journal.with_knob(&self.lesson, name, value)?),
+                UserAction::Setting { target, key, value } => {
+                    let experiment = journal.with_setting(target, key, value).experiment(&self.lesson);
+                    experiment.and_then(|experiment| experiment.check_configs()).map_err(Unplayable::Config)?;
+                }
+                UserAction::Control(control) if DIRECT_CONTROL => self.run()?.lab().check_control(&control)?,
+                _ => {}
+            }
+            Ok(())
+        });
+        checked.err().map_or_else(|| "it has no counterpart in this run".to_owned(), |error| error.to_string())
+    }
+
+    /// As [`Session::open_link`], for a link of release 0.1.0. `hash` is the link's experiment hash, and `table` the
+    /// experiment's translation table, or empty if it has none.
+    pub fn open_version_1_link(&mut self, table: &str, hash: &str, actions: &[String]) {
+        let experiment = &self.branches[0].journal.variant(&self.lesson).experiment;
+        let seed = self.seed.unwrap_or(experiment.seed);
+        self.translation = Some(Translation::new(table, hash, actions, experiment, seed));
+        (self.unapplied, self.link_error) = (actions.to_vec(), None);
+    }
+}
