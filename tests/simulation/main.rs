@@ -11,6 +11,7 @@ mod java;
 mod late_requests;
 mod lesson_files;
 mod matrix;
+mod playground;
 mod replication;
 mod runs;
 mod sim;
