@@ -68,4 +68,10 @@ impl Session {
     pub fn directory(&self, node: i32, name: &str) -> Result<Directory> {
         Ok(Directory(self.0.directory(node, name)?))
     }
+
+    /// The directory before and after its last compaction, or an empty list.
+    #[wasm_bindgen(js_name = lastCompaction)]
+    pub fn last_compaction(&mut self, node: i32, name: &str) -> Result<Vec<Directory>> {
+        Ok(self.0.last_compaction(node, name)?.into_iter().flatten().map(Directory).collect())
+    }
 }

@@ -3,7 +3,12 @@
 use std::num::NonZeroUsize;
 use std::path::Path;
 
+use serde_json::{Value as Json, json};
+use steplog::experiment::{Lesson, Variant};
+use steplog::native::experiment;
 use steplog::view::files::{DamageKind, Directory, FileKind};
+use steplog::view::session::Session;
+use steplog::view::{Explanation, SceneOptions};
 
 const LOG: &str = "00000000000000000000.log";
 const INDEX: &str = "00000000000000000000.index";
@@ -122,4 +127,66 @@ fn fields_stay_inside_the_bytes_of_any_damaged_file() {
             }
         }
     }
+}
+
+fn session(lesson: &Lesson, variant: &Variant) -> Session {
+    let mut session = Session::new(lesson.clone(), None, &variant.choices).unwrap();
+    assert!(session.work(&mut || false).unwrap().done);
+    session
+}
+
+#[test]
+fn the_storage_lessons_leave_the_same_files_as_on_apache_kafka() {
+    let recorded: Json = serde_json::from_str(include_str!("../../oracle/facts/storage-lessons.json")).unwrap();
+    for (name, by_knob) in recorded["stable"].as_object().unwrap() {
+        let lesson = experiment::find_lesson(name).unwrap();
+        for variant in &lesson.variants {
+            let mut session = session(&lesson, variant);
+            session.seek_event(u64::MAX).unwrap();
+            let directory = session.directory(1, &format!("{}-0", variant.experiment.topics[0].name)).unwrap();
+            let files = directory.files();
+            let of_kind = |kind| files.iter().filter(move |file| file.kind == kind && !file.is_temporary);
+            let batches =
+                || of_kind(FileKind::Log).flat_map(|file| directory.page(&file.name, 0, ALL).unwrap().batches);
+            let links = |kind| of_kind(kind).flat_map(|file| directory.part(&file.name, 0).unwrap().links);
+            let ours = json!({
+                "segments": Json::from_iter(of_kind(FileKind::Log).map(|file| file.base_offset)),
+                "segment_sizes": Json::from_iter(of_kind(FileKind::Log).map(|file| file.size)),
+                "batch_sizes": Json::from_iter(batches().map(|batch| batch.size)),
+                "offsets": Json::from_iter(batches().flat_map(|batch| batch.records).map(|record| record.offset)),
+                "index_offsets": Json::from_iter(links(FileKind::Index).map(|link| link.offset)),
+                "index_positions": Json::from_iter(links(FileKind::Index).map(|link| link.position)),
+                "time_index_timestamps": Json::from_iter(links(FileKind::TimeIndex).map(|link| link.timestamp)),
+                "time_index_offsets": Json::from_iter(links(FileKind::TimeIndex).map(|link| link.offset)),
+            });
+            let kafkas = by_knob[variant.choices.values().next().unwrap()].as_object().unwrap();
+            for (key, expected) in kafkas.iter().filter(|(key, _)| *key != "facts") {
+                assert_eq!(&ours[key], expected, "{key} of {name} with {:?}", variant.choices);
+            }
+        }
+    }
+}
+
+#[test]
+fn the_last_compaction_is_found_without_moving_the_position() {
+    let lesson = experiment::find_lesson("compaction").unwrap();
+    let mut session = session(&lesson, lesson.variant(&Default::default()).unwrap());
+    session.seek_step(1).unwrap();
+    assert!(session.last_compaction(1, "prices-0").unwrap().is_none());
+    session.seek_step(2).unwrap();
+    let position = (session.position().unwrap(), session.hash().unwrap());
+    let states = session.last_compaction(1, "prices-0").unwrap().unwrap();
+    assert_eq!(states.map(|directory| directory.find_offset(0).unwrap().found.offset), [0, 3]);
+    assert_eq!((session.position().unwrap(), session.hash().unwrap()), position);
+}
+
+#[test]
+fn a_step_that_names_a_missing_field_or_two_things_is_reported() {
+    let text = include_str!("../../experiments/batch-anatomy/experiment.toml");
+    let read = |from, to| experiment::read_lesson("anatomy", "anatomy.toml", &text.replace(from, to));
+    let error = read("batch = 0, field = \"batch_length\"", "batch = 0, offset = 0").unwrap_err();
+    assert!(error.to_string().contains("`files` shows one thing"), "{error}");
+    let lesson = read("field = \"batch_length\"", "field = \"length_of_batch\"").unwrap();
+    let problems = Explanation::of(&lesson.variants[0], &SceneOptions::new(12, 8)).unwrap().problems;
+    assert_eq!(problems, ["step 2: `files`: there is no field `length_of_batch`"]);
 }

@@ -78,7 +78,9 @@ fn cell(replica: &ReplicaView, index: usize, column: &Column, cells: CellText) -
 fn record(view: &RecordView, cells: CellText) -> String {
     let [key, value] = [&view.key, &view.value].map(|text| text.as_deref().unwrap_or("null"));
     let text = match cells {
-        _ if matches!(view.mark, Some(RecordMark::CommitMarker | RecordMark::AbortMarker)) => String::new(),
+        _ if matches!(view.mark, Some(RecordMark::CommitMarker | RecordMark::AbortMarker | RecordMark::Compacted)) => {
+            String::new()
+        }
         CellText::Value => value.to_string(),
         CellText::Key => key.to_string(),
         CellText::Both => format!("{key}={value}"),
