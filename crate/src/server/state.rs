@@ -163,6 +163,8 @@ fn segments(disk: &dyn Disk, log: &Log) -> Vec<SegmentState> {
     let segment = |base_offset: i64| {
         let from = base_offset.max(log.log_start_offset());
         let read = log.read(disk, from, u64::MAX, log.log_end_offset(), true).ok();
+        // A read at a segment that compaction has emptied returns the next segment.
+        let read = read.filter(|read| read.fetch_offset.segment_base_offset == base_offset);
         let size = read.as_ref().map_or(0, |read| read.size);
         let records = read.and_then(|read| read.records?.to_bytes().ok()).unwrap_or_default();
         let mut position = 0;

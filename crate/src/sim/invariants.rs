@@ -296,8 +296,10 @@ impl Invariants {
     /// Everything below a high watermark is what whoever had it first had there.
     fn compare(&mut self, event: EventId, node: ProcessId, partition: &TopicPartition, high_watermark: i64) {
         let Partition { replicas, committed, committed_earlier, .. } = self.partition(partition);
+        // A follower need not truncate diverging batches that are below the leader's log start: it deletes them.
+        let deleted_to = replicas.values().map(|replica| replica.log_start).max().unwrap_or(0);
         let Some(replica) = replicas.get_mut(&node) else { return };
-        let from = replica.batches.partition_point(|batch| batch.base_offset < replica.compared);
+        let from = replica.batches.partition_point(|batch| batch.base_offset < replica.compared.max(deleted_to));
         let mut differs = None;
         for batch in replica.batches.iter().skip(from).take_while(|batch| batch.last_offset < high_watermark) {
             match committed.get(&batch.base_offset) {
