@@ -17,16 +17,20 @@ interface Module {
   name: string;
   crate: string;
   features: string;
-  /** A Cargo profile that replaces the site's. */
-  profile?: string;
+  profile: Profile;
 }
 
-const MODULES: Module[] = [
-  { name: "steplog", crate: "steplog", features: "" },
-  { name: "codecs", crate: "steplog-codecs", features: "web" },
-  // The engine with the TOML reader and the console's tools. It loads on demand, so it goes without the slow LTO.
-  { name: "playground", crate: "steplog", features: "playground", profile: "web-playground" },
-];
+function modules(profile: Profile): Module[] {
+  // It loads on demand, so it goes without the slow link-time optimization.
+  const playground: Module = { name: "playground", crate: "steplog", features: "playground", profile: "web" };
+  // A quick build compiles the crate once: the playground's engine can do all that the other can.
+  const engine = profile === "web" ? playground : { ...playground, features: "", profile };
+  return [
+    { ...engine, name: "steplog" },
+    { name: "codecs", crate: "steplog-codecs", features: "web", profile },
+    playground,
+  ];
+}
 
 /** What rustc emits by default. Browsers have supported all of it since 2022. */
 const WASM_FEATURES = [
@@ -42,7 +46,7 @@ export async function compileWasm(siteProfile: Profile): Promise<void> {
   // Keeps the builder's home directory out of panic messages.
   const cargoHome = process.env["CARGO_HOME"] ?? join(homedir(), ".cargo");
   const rustflags = JSON.stringify([`--remap-path-prefix=${cargoHome}=cargo`]);
-  for (const { crate, features, profile = siteProfile } of MODULES)
+  for (const { crate, features, profile } of modules(siteProfile))
     await run("cargo", [
       ...["rustc", "--package", crate, "--lib", "--crate-type=cdylib", "--no-default-features", "--features", features],
       ...["--profile", profile, "--target", TARGET, "--config", `target.${TARGET}.rustflags=${rustflags}`],
@@ -52,7 +56,7 @@ export async function compileWasm(siteProfile: Profile): Promise<void> {
 const modifiedAt = (path: string): number => (existsSync(path) ? statSync(path).mtimeMs : 0);
 
 export async function bindWasm(siteProfile: Profile): Promise<void> {
-  const bind = async ({ name, crate, profile = siteProfile }: Module): Promise<void> => {
+  const bind = async ({ name, crate, profile }: Module): Promise<void> => {
     const compiled = join(targetDirectory, TARGET, profile, `${crate.replaceAll("-", "_")}.wasm`);
     const cached = join(targetDirectory, TARGET, siteProfile, `${name}-bindings`);
     if (modifiedAt(cached) <= Math.max(modifiedAt(compiled), modifiedAt(import.meta.filename))) {
@@ -65,7 +69,7 @@ export async function bindWasm(siteProfile: Profile): Promise<void> {
     }
     cpSync(cached, join(root, "www/pkg"), { recursive: true });
   };
-  await Promise.all(MODULES.map(bind));
+  await Promise.all(modules(siteProfile).map(bind));
 }
 
 /** Drops names and puts similar functions together, which gzips better. `-Oz` takes a minute to save another 0.4%. */
