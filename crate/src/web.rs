@@ -4,6 +4,8 @@
 
 #[cfg(feature = "playground")]
 mod actions;
+#[cfg(feature = "playground")]
+mod challenge;
 pub mod codecs;
 mod files;
 #[cfg(feature = "playground")]

@@ -18,7 +18,7 @@ pub(super) use function::FUNCTIONS;
 pub use function::{Function, Type};
 pub use observation::{
     Argument, ClientObservation, FileObservation, GroupObservation, LogObservation, Observation, SendObservation,
-    TransactionObservation,
+    TotalObservation, TransactionObservation,
 };
 pub use parse::{condition, condition_in, is_measured, node, observation, parse};
 #[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]

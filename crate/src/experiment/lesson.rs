@@ -77,6 +77,22 @@ pub struct Presentation {
     pub counters: Vec<Counter>,
     pub bars: Vec<Bar>,
     pub steps: Vec<NarrationStep>,
+    pub challenge: Option<Challenge>,
+}
+
+/// A goal for the reader to reach in the playground.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Challenge {
+    pub task: Text,
+    pub hint: Text,
+    /// Shown once the challenge is solved.
+    pub explanation: Text,
+    pub goal: Expr,
+    /// While this holds, the goal does not count.
+    pub failed: Option<Expr>,
+    /// Actions that reach the goal, as a share link holds them.
+    pub solution: Vec<String>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]

@@ -35,8 +35,8 @@ pub(crate) use export::Export;
 pub(crate) use lab::check_partition_count;
 pub use lab::{Action, Lab, Setting, TerminalLine, TerminalLineKind, TerminalView, TopicSummary, WarmUpError};
 pub use lesson::{
-    Anchor, Bar, CellText, Choice, Counter, DecodeLessonError, FilesFocus, Fragment, Knob, KnobValue, Lesson,
-    Narration, NarrationStep, Prediction, Presentation, Tab, UnknownChoice, Variant,
+    Anchor, Bar, CellText, Challenge, Choice, Counter, DecodeLessonError, FilesFocus, Fragment, Knob, KnobValue,
+    Lesson, Narration, NarrationStep, Prediction, Presentation, Tab, UnknownChoice, Variant,
 };
 pub use measures::*;
 pub use member::{BadConfig, ClientConfig, Member};

@@ -1,5 +1,6 @@
 //! What the page shows, tested without a browser.
 
+mod challenges;
 mod endless;
 mod files;
 mod groups;

@@ -24,6 +24,20 @@ pub enum Observation {
     Requests,
     Responses,
     Files(FileObservation),
+    Total(TotalObservation),
+    Setting,
+}
+
+/// A count over all clients. It includes the reader's sends and those of `repeat forever`, which measures leave out.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum TotalObservation {
+    Sent,
+    Acknowledged,
+    Failed,
+    LostWithAcksAll,
+    Processed,
+    Repeated,
 }
 
 /// Of the leader's files.
@@ -116,7 +130,7 @@ pub enum SendObservation {
 pub enum Argument {
     Partition(TopicPartition),
     Party(Party),
-    /// A group, a transactional id or a table.
+    /// A group, a transactional id, a table or a configuration key.
     Name(String),
     /// A node id, an offset, a timestamp or a list of send ids.
     Value(Expr),
@@ -206,7 +220,7 @@ const SIGNATURES: &[Signature] = {
         ("repeated", O::Client(ClientObservation::Repeated), &[Client], Texts),
         ("assigned", O::Client(ClientObservation::Assigned), &[Client], Texts),
         ("position", O::Client(ClientObservation::Position), &[Client, Partition], Number),
-        ("restarts", O::Client(ClientObservation::Restarts), &[Client], Number),
+        ("restarts", O::Client(ClientObservation::Restarts), &[ClientOrNode], Number),
         ("error", O::Client(ClientObservation::Error), &[Client], Text),
         ("values", O::Sends(SendObservation::Values), &[Ids], Texts),
         ("keys", O::Sends(SendObservation::Keys), &[Ids], Texts),
@@ -215,6 +229,13 @@ const SIGNATURES: &[Signature] = {
         ("reordered", O::Sends(SendObservation::Reordered), &[], List),
         ("aborted", O::Sends(SendObservation::Aborted), &[], List),
         ("open", O::Sends(SendObservation::Open), &[], List),
+        ("total_sent", O::Total(TotalObservation::Sent), &[], Number),
+        ("total_acknowledged", O::Total(TotalObservation::Acknowledged), &[], Number),
+        ("total_failed", O::Total(TotalObservation::Failed), &[], Number),
+        ("total_lost_with_acks_all", O::Total(TotalObservation::LostWithAcksAll), &[], Number),
+        ("total_processed", O::Total(TotalObservation::Processed), &[], Number),
+        ("total_repeated", O::Total(TotalObservation::Repeated), &[], Number),
+        ("setting", O::Setting, &[Client, Name], Text),
         ("row_values", O::RowValues, &[Table], Texts),
         ("events", O::Events, &[MarkKind], Number),
         ("events", O::Events, &[MarkKind, ClientOrNode], Number),

@@ -33,10 +33,11 @@ pub struct Vocabulary {
     pub functions: Vec<String>,
 }
 
-const TABLES: [(&str, &str); 20] = [
+const TABLES: [(&str, &str); 21] = [
     (
         "",
-        "title about seed cluster topic client fault fact focus opening links places left_out lesson knob counter bar step",
+        "title about seed cluster topic client fault fact focus opening links places left_out lesson knob counter bar step \
+         challenge",
     ),
     ("cluster", "config node features rules_off"),
     ("cluster.node", "id roles config only"),
@@ -61,6 +62,7 @@ const TABLES: [(&str, &str); 20] = [
     ("step", "when check text topics view files question only"),
     ("step.files", "partition broker file batch field offset timestamp steps compaction"),
     ("step.question", "text answer choices"),
+    ("challenge", "task hint explanation goal failed solution"),
 ];
 
 /// The keys, statements and functions of the experiment format.

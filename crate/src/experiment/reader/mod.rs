@@ -33,7 +33,7 @@ use super::syntax::{did_you_mean, half_width};
 use super::{Experiment, Lesson, Names, Presentation, Variant};
 
 /// The top-level keys that describe the lesson. All others describe the scenario, which a twin replaces.
-const LESSON_KEYS: [&str; 5] = ["lesson", "knob", "counter", "bar", "step"];
+const LESSON_KEYS: [&str; 6] = ["lesson", "knob", "counter", "bar", "step", "challenge"];
 
 /// The built-in experiments that a file can refer to.
 #[derive(Clone, Copy)]

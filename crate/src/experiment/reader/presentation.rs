@@ -1,4 +1,4 @@
-//! `[lesson]`, `[[counter]]`, `[[bar]]` and `[[step]]` → [`Presentation`].
+//! `[lesson]`, `[[counter]]`, `[[bar]]`, `[[step]]` and `[challenge]` → [`Presentation`].
 
 use std::ops::RangeInclusive;
 
@@ -8,8 +8,8 @@ use super::source::{At, Read, Source};
 use crate::experiment::expression::{self, Expr, Type, Value};
 use crate::experiment::syntax::Cursor;
 use crate::experiment::{
-    Anchor, Bar, CellText, Choice, Counter, Experiment, FilesFocus, Names, Narration, NarrationStep, Prediction,
-    Presentation, Tab,
+    Anchor, Bar, CellText, Challenge, Choice, Counter, Experiment, FilesFocus, Names, Narration, NarrationStep,
+    Prediction, Presentation, Tab,
 };
 
 /// What fits in one row on a phone.
@@ -54,6 +54,7 @@ pub(super) fn read(
     let bars = root.sections("bar", "[[bar]]").into_iter();
     presentation.bars = bars.filter_map(|bar| source.recover(reader.bar(bar))).collect();
     presentation.steps = reader.steps(root.sections("step", "[[step]]"));
+    presentation.challenge = root.given("challenge", |root, key| reader.challenge(root.section(key, "[challenge]")?));
     (presentation, full_size)
 }
 
@@ -123,6 +124,19 @@ impl Reader<'_> {
         let unit = section.optional("unit", Section::text)?.map_or("", |unit| unit.value).to_string();
         section.finish();
         Ok(Bar { label, is, unit })
+    }
+
+    fn challenge(&self, mut section: Section<'_>) -> Read<Challenge> {
+        let challenge = Challenge {
+            task: section.localized("task")?,
+            hint: section.localized("hint")?,
+            explanation: section.localized("explanation")?,
+            goal: self.typed(&mut section, "goal", Type::Truth, "`goal`")?,
+            failed: section.optional("failed", |section, key| self.typed(section, key, Type::Truth, "`failed`"))?,
+            solution: section.texts("solution")?.into_iter().map(|action| action.value.to_string()).collect(),
+        };
+        section.finish();
+        Ok(challenge)
     }
 
     fn steps(&self, sections: Vec<Section<'_>>) -> Vec<NarrationStep> {

@@ -224,7 +224,7 @@ impl<'a> Section<'a> {
         Ok(At { value: array, byte: value.span().start })
     }
 
-    fn texts(&mut self, key: &'static str) -> Read<Vec<At<&'a str>>> {
+    pub fn texts(&mut self, key: &'static str) -> Read<Vec<At<&'a str>>> {
         let value = self.needed(key, "a list of strings")?;
         let DeValue::Array(array) = value.get_ref() else { return Err(self.wrong(key, value, "a list of strings")) };
         let text = |item: &'a Node<'a>| match item.get_ref() {

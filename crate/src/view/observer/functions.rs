@@ -8,7 +8,7 @@ use super::logs::{LogTotals, Metadata, Presence, ReplicaLog};
 use super::{Observer, display_text};
 use crate::experiment::expression::{
     Argument, ClientObservation, Context, GroupObservation, Ids, LogObservation, Observation, SendObservation, Texts,
-    TransactionObservation, Value,
+    TotalObservation, TransactionObservation, Value,
 };
 use crate::experiment::{Field, Measures, Party, Role};
 use crate::node::{FetchedBatch, TopicPartition};
@@ -102,6 +102,14 @@ impl Context for Observer<'_> {
             (Observation::Files(wanted), _) => crate::view::files::narration::observe(self, wanted, arguments),
             (Observation::Group(wanted), [Name(id), ..]) => self.group_value(wanted, id, partition),
             (Observation::Transaction(wanted), [Name(id)]) => self.transaction_value(wanted, id),
+            (Observation::Client(ClientObservation::Restarts), [Argument::Party(Party::Node(node))]) => {
+                let lab = self.snapshot.lab;
+                number(lab.world().lives(*lab.servers().get(node)?).len().saturating_sub(1))
+            }
+            (Observation::Setting, [_, Name(key)]) => {
+                Some(Value::Text(self.config(self.client(party?)?).remove(key).unwrap_or_default()))
+            }
+            (Observation::Total(wanted), _) => self.total(wanted),
             (Observation::Client(wanted), _) => self.client_value(wanted, self.client(party?)?, partition),
             (Observation::Sends(wanted), []) => self.sends_value(wanted, &[]),
             (Observation::Sends(wanted), [Argument::Value(ids)]) => match ids.evaluate(self)? {
@@ -123,6 +131,19 @@ impl Observer<'_> {
     fn client(&self, party: &Party) -> Option<usize> {
         let clients = &self.snapshot.lab.experiment().clients;
         clients.iter().position(|client| matches!(party, Party::Client(name) if *name == client.name))
+    }
+
+    fn total(&self, wanted: TotalObservation) -> Option<Value> {
+        let clients: Vec<usize> = (0..self.history.clients.len()).collect();
+        let totals = self.totals(&clients);
+        number(match wanted {
+            TotalObservation::Sent => totals.sent,
+            TotalObservation::Acknowledged => totals.acknowledged,
+            TotalObservation::Failed => totals.failed,
+            TotalObservation::LostWithAcksAll => totals.lost_with_acks_all,
+            TotalObservation::Processed => totals.processed,
+            TotalObservation::Repeated => totals.repeated,
+        })
     }
 
     fn quorum_field(&self, field: Field) -> Option<Value> {

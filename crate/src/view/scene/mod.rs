@@ -69,7 +69,7 @@ impl Observer<'_> {
     pub(super) fn outcome(&self, presentation: &Presentation) -> Outcome {
         let counters = presentation.counters.iter();
         let counters = counters.map(|counter| self.reading(&counter.label, &counter.is, "", counter.alarm));
-        Outcome { counters: counters.collect(), totals: self.totals(presentation) }
+        Outcome { counters: counters.collect(), totals: self.totals(&self.drawn_clients(presentation)) }
     }
 
     /// The lesson's. A live run adds every other client that is not an admin client.
@@ -118,8 +118,9 @@ impl Observer<'_> {
         Reading { label: label.clone(), value, unit: unit.to_string(), alarm }
     }
 
-    fn totals(&self, presentation: &Presentation) -> Totals {
-        let (history, drawn) = (self.history, self.drawn_clients(presentation));
+    /// The counts of consumption cover only the `drawn` clients.
+    pub(super) fn totals(&self, drawn: &[usize]) -> Totals {
+        let history = self.history;
         let in_state = |state| history.sends.recent().iter().filter(|send| send.state == state).count();
         let older = |clients: &[usize], count: fn(&OlderRecords) -> usize| {
             let clients = clients.iter().filter_map(|client| history.clients.get(*client));
@@ -141,10 +142,10 @@ impl Observer<'_> {
             lost: logs.lost,
             lost_with_acks_all: logs.lost_with_acks_all,
             duplicates: logs.duplicates,
-            received: received.sum::<usize>() + older(&drawn, |older| older.received),
-            processed: consumed.len() - skipped + older(&drawn, |older| older.processed),
+            received: received.sum::<usize>() + older(drawn, |older| older.received),
+            processed: consumed.len() - skipped + older(drawn, |older| older.processed),
             skipped,
-            repeated: repeated.count() + older(&drawn, |older| older.repeated),
+            repeated: repeated.count() + older(drawn, |older| older.repeated),
             lag: offsets.filter_map(|offset| offset.lag).reduce(i64::saturating_add),
         }
     }

@@ -4,6 +4,7 @@
 //! has a run. The others are a journal and an outcome, and are replayed when the reader returns to one.
 
 mod branches;
+mod challenge;
 mod checks;
 mod controls;
 mod error;
@@ -20,6 +21,7 @@ mod setting_keys;
 mod timeline;
 
 pub use branches::BranchInfo;
+pub use challenge::{ChallengeState, ChallengeView};
 pub use checks::{Checks, FactUnit, FactValue, FactView, Violation, ViolationKind};
 pub use controls::{ClientControls, Controls, JournalEntry, NodeControls};
 pub use error::SessionError;
