@@ -41,8 +41,16 @@ impl Scenario {
         self.client("table_recovery", "admin", &in_sync, "");
 
         let read_committed = "\"isolation.level\" = \"read_committed\"\n";
-        let tail = format!("assign({TABLE_TOPIC}-0, earliest)\nrepeat 20 every 700 ms:\n  poll 100 ms\nclose\n");
-        self.client("table_tail", "consumer", &tail, &format!("{read_committed}\"max.partition.fetch.bytes\" = 1\n"));
+        // A group's supervisor reads `polled`, which has no value once a repeated tombstone was polled.
+        if workload != Workload::Group {
+            let tail = format!("assign({TABLE_TOPIC}-0, earliest)\nrepeat 20 every 700 ms:\n  poll 100 ms\nclose\n");
+            self.client(
+                "table_tail",
+                "consumer",
+                &tail,
+                &format!("{read_committed}\"max.partition.fetch.bytes\" = 1\n"),
+            );
+        }
         let read = format!("wait for {TABLE_WRITER}\nwait for e\nwait 3 s\ndrain({TABLE_TOPIC})\nclose\n");
         self.client(TABLE_READER, "consumer", &read, read_committed);
     }
