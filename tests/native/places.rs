@@ -37,6 +37,38 @@ fn hello_runs_on_real_processes_twice_and_shows_that_the_file_is_what_was_fetche
 }
 
 #[test]
+fn a_scenario_exported_from_the_playground_has_the_same_counts_on_real_processes() {
+    let actions = [
+        "do.0_0.create-topic/t/2/1",
+        "do.500000_0.add-producer/生产者/transactional.id=x",
+        "do.500001_0.add-consumer/c/g/t/auto.offset.reset=earliest",
+        "do.600000_0.transaction/生产者/begin",
+        "do.1500000_0.send/生产者/t/value=say \"{hi}\"",
+        "do.1600000_0.stream/生产者/t/10/3",
+        "do.2050000_0.stream/生产者/t/0/0",
+        "do.2100000_0.transaction/生产者/commit",
+        "do.2200000_0.add-broker",
+    ];
+    let lesson = steplog::native::experiment::find_lesson("playground-single").unwrap();
+    let mut session = steplog::view::session::Session::new(lesson, None, &Default::default()).unwrap();
+    session.open_link(&actions.map(String::from)).unwrap();
+    session.run_until(5_000_000);
+    assert_eq!(session.work(&mut || false).unwrap().unapplied, [""; 0]);
+    session.seek(5_000_000).unwrap();
+
+    let directory = tempfile::tempdir().unwrap();
+    let file = directory.path().join("exported.toml");
+    std::fs::write(&file, session.export_toml().unwrap()).unwrap();
+    for mode in [&["--json"][..], &["--json", "--real"]] {
+        let output = run_in(directory.path(), mode).arg(&file).output().unwrap();
+        assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
+        let report: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
+        let counts: Vec<_> = report["facts"].as_array().unwrap().iter().map(|fact| fact["value"].as_i64()).collect();
+        assert_eq!(counts, [6, 6, 0, 6].map(Some), "sent, acknowledged, failed and processed: {report}");
+    }
+}
+
+#[test]
 fn an_interrupted_run_ends_its_broker_and_removes_its_files() {
     let directory = tempfile::tempdir().unwrap();
     let child = run_in(directory.path(), &["acks-0", "--real"]).spawn().unwrap();

@@ -12,6 +12,9 @@ use crate::ordered::BTreeMap;
 /// The reader's calls never end a client, so theirs must not either.
 pub(super) const ON_ERROR: &str = "  on error: print \"{class}: {message}\"";
 
+/// The most iterations of a counted `repeat`.
+const RECORDS_MAX: u64 = 1_000_000;
+
 /// What a client repeats. `parts` counts the loops that have been written for it.
 enum Activity {
     /// A program's own `repeat forever`: what follows these words in its first line, and its body.
@@ -23,6 +26,7 @@ enum Activity {
     Stream {
         stream: Stream,
         prefix: String,
+        began: Duration,
         parts: usize,
     },
 }
@@ -134,8 +138,21 @@ impl Script {
         if now.at <= self.at || matches!(self.status, Status::Crashed(_)) {
             return;
         }
-        self.at = now.at;
-        if !self.repeat(|interval| format!("repeat{interval} until reached({}):", now.label)) {
+        let since = std::mem::replace(&mut self.at, now.at);
+        // `repeat until` tests its condition before it pauses, so a stream would send one record too many.
+        let records = match &self.activity {
+            Some(Activity::Stream { stream, began, .. }) => {
+                let due_before = |at: Duration| at.0.saturating_sub(began.0).div_ceil(stream.interval().0);
+                Some((due_before(now.at) - due_before(since)).min(RECORDS_MAX))
+            }
+            _ => None,
+        };
+        let repeats = records != Some(0)
+            && self.repeat(|interval| match records {
+                Some(records) => format!("repeat {records}{interval}:"),
+                None => format!("repeat{interval} until reached({}):", now.label),
+            });
+        if !repeats || records.is_some() {
             self.push(&format!("wait until reached({})", now.label));
         }
     }
@@ -155,7 +172,7 @@ impl Script {
                         .collect(),
                 )
             }
-            Some(Activity::Stream { stream, prefix, parts }) if can_send => {
+            Some(Activity::Stream { stream, prefix, parts, .. }) if can_send => {
                 *parts += 1;
                 let key = if stream.keys == 0 { "null".to_owned() } else { format!("\"k{{i % {}}}\"", stream.keys) };
                 let part = part_name(*parts);
@@ -191,7 +208,7 @@ impl Script {
     pub fn set_stream(&mut self, now: &Moment, stream: Option<Stream>, prefix: String) {
         self.continue_until(now);
         self.setup.clear();
-        self.activity = stream.map(|stream| Activity::Stream { stream, prefix, parts: 0 });
+        self.activity = stream.map(|stream| Activity::Stream { stream, prefix, began: now.at, parts: 0 });
     }
 
     pub fn stream_until(&mut self, end: &Moment) {
