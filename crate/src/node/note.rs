@@ -298,6 +298,11 @@ pub enum Note {
     CleanupSuspended {
         topic: String,
     },
+    // --- console tools ---
+    /// A poll inside a tool returned this many records.
+    RecordsPolled {
+        records: u32,
+    },
 }
 
 /// Why segments were deleted.

@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 
 use crate::client::Client;
-use crate::node::{At, CallId, Command, Effect, EffectKind, Input, Instant, Node, Reply};
+use crate::node::{At, CallId, Command, Effect, EffectKind, Input, Instant, Node, Note, Outbox, Reply};
 
 #[derive(Debug, Clone)]
 pub struct Embedded {
@@ -28,10 +28,17 @@ impl Embedded {
     pub fn handle(&mut self, at: At, input: Input, out: &mut Vec<Effect>) {
         let first = out.len();
         self.client.handle(at, input, out);
+        let mut polled = 0;
         for effect in out.extract_if(first.., |effect| matches!(effect.kind, EffectKind::Reply(..))) {
             if let EffectKind::Reply(call, reply) = effect.kind {
+                if let Reply::Polled { records, .. } = &reply {
+                    polled += records.len() as u32;
+                }
                 self.replies.push_back((call, reply));
             }
+        }
+        if polled > 0 {
+            Outbox::new(at, out).emit(EffectKind::Note(Note::RecordsPolled { records: polled }));
         }
     }
 

@@ -1,7 +1,7 @@
 //! Why a record's fate is what it is: the walk along causes, told in the links that a reader can follow.
 
 use super::story::{FrameRow, RecordStory, Story, since};
-use crate::node::{Command, EffectKind, EventId, Input, Instant, Note, Reply};
+use crate::node::{EffectKind, EventId, Input, Instant, Note, Reply};
 use crate::ordered::BTreeSet;
 use crate::sim::{Event, EventKind, Events, Fault, FrameAction, LostWhy, causes};
 
@@ -207,7 +207,7 @@ impl<E: Events> Walk<'_, E> {
                     }
                 }
                 self.sent(event, lane);
-                if sender && matches!(input, Input::Command(call, Command::Send(_)) if *call == self.record.call) {
+                if ordinal == self.record.sent {
                     self.link(event, lane, WhyKind::SendCalled, (record, -1), None);
                 }
                 // The input comes last, because it caused the event's effects.

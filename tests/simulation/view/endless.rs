@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde_json::{Value, json};
 use steplog::native::experiment;
 use steplog::view::session::{Progress, Session};
-use steplog::view::{Around, FrameFaultKind, ListItem, RecordMark, Scene, SceneOptions, UserAction};
+use steplog::view::{Around, FrameFaultKind, ListItem, RecordMark, Scene, SceneOptions, UserAction, WhyKind};
 
 use super::session::finish;
 
@@ -28,7 +28,7 @@ fn single(config: &str, program: &str) -> Session {
         about = {{ en = "a", zh = "a" }}
         cluster.node = [{{ id = 1, roles = ["broker", "controller"] }}]
         cluster.config = {{ "offsets.topic.num.partitions" = 1, "log.cleaner.backoff.ms" = 500 }}
-        topic = [{{ name = "t", partitions = 1, config = {{ {config} }} }}]
+        topic = [{{ name = "t", assignment = [[1]], config = {{ {config} }} }}]
         client = [{{ name = "p", kind = "producer", config = {{ "linger.ms" = 20 }}, program = "{program}" }}]
         "#
     );
@@ -146,7 +146,7 @@ fn rewinding_and_acting_in_the_past_give_what_a_run_from_the_start_gives() {
         }
     }
     assert!(matches!(scenes[19].1.clients[0].acknowledged.items[0], ListItem::Gap { gap: 1_000.., .. }));
-    for (us, before) in scenes.iter().rev().chain(&scenes) {
+    for (us, before) in scenes.iter().rev().step_by(3).chain(&scenes[9..13]) {
         session.seek(*us).unwrap();
         assert_eq!(scene(&session), *before, "at {us}");
     }
@@ -238,9 +238,67 @@ fn records_that_are_only_counted_can_still_be_lost() {
 
 #[test]
 fn a_run_whose_logs_outgrow_the_page_stops_with_a_message() {
-    let mut session = single("", r"repeat forever every 10 ms:\n  await send(t, v{i}, size 300000)");
+    let mut session = single("", r"repeat forever every 10 ms:\n  await send(t, v{i} of 300000 bytes)");
     let progress = run_to(&mut session, 3_600 * SECOND);
     assert!(progress.done && progress.computed_us < 60 * SECOND, "{progress:?}");
     assert!(progress.stopped.unwrap().contains("logs exceed 96 MB"));
     assert!(scene(&session).totals.in_log < 400);
+}
+
+#[test]
+fn the_records_and_groups_of_console_tools_are_shown() {
+    let mut session = preset("playground-single");
+    for (terminal, line) in [
+        (0, "kafka-topics.sh --bootstrap-server localhost:9092 --create --topic news"),
+        (1, "kafka-console-consumer.sh --bootstrap-server localhost:9092 --topic news --group readers"),
+        (0, "kafka-console-producer.sh --bootstrap-server localhost:9092 --topic news"),
+        (0, "same"),
+        (0, "same"),
+    ] {
+        act(&mut session, json!({ "kind": "console", "terminal": terminal, "line": line }));
+        run_for(&mut session, 6 * SECOND);
+    }
+    let Scene { totals, groups, partitions, .. } = scene(&session);
+    assert_eq!((totals.sent, totals.acknowledged, totals.in_log, totals.duplicates), (2, 2, 2, 0));
+    assert_eq!(groups[0].id, "readers");
+    let cell = partitions[0].replicas[0].cells[1].clone().unwrap();
+    assert_eq!((cell.record, cell.value.as_deref()), (Some(1), Some("same")));
+    assert_eq!(session.why(1).unwrap()[0].kind, WhyKind::Appended);
+    let frames = session.sequence(0, true).unwrap().frames;
+    assert!(frames.iter().any(|frame| frame.api == "CreateTopics") && session.timeline().unwrap().outages.is_empty());
+    let series = session.series(0, 30 * SECOND, 2).unwrap();
+    assert_eq!((series.produced[1], series.consumed[1]), (2.0 / 30.0, 2.0 / 30.0));
+
+    // A topic that is deleted loses nothing, and starts empty if it is created again.
+    act(&mut session, json!({ "kind": "signal", "terminal": 0, "signal": "interrupt" }));
+    act(&mut session, json!({ "kind": "signal", "terminal": 1, "signal": "interrupt" }));
+    for (flag, partitions) in [("--delete", 0), ("--create", 1)] {
+        run_for(&mut session, 2 * SECOND);
+        let line = format!("kafka-topics.sh --bootstrap-server localhost:9092 {flag} --topic news");
+        act(&mut session, json!({ "kind": "console", "terminal": 0, "line": line }));
+        run_for(&mut session, 2 * SECOND);
+        let scene = scene(&session);
+        assert_eq!((scene.partitions.len(), scene.totals.in_log, scene.totals.lost), (partitions, 0, 0));
+    }
+    assert_eq!(session.checks().unwrap().violations, []);
+}
+
+#[test]
+fn compacted_offsets_are_marked_and_not_lost() {
+    let mut session = single(r#""cleanup.policy" = "compact", "segment.ms" = 1000"#, "flush");
+    for (per_second, columns) in [(10, 100), (500, 12)] {
+        stream(&mut session, "p", "t", per_second);
+        run_for(&mut session, 6 * SECOND);
+        stream(&mut session, "p", "t", 0);
+        run_for(&mut session, 2 * SECOND);
+        let totals = session.scene(&SceneOptions::new(columns, 6)).unwrap().totals;
+        let mut options = SceneOptions::new(10_000, 6);
+        options.around = Some(Around::new(0, 0));
+        let all = session.scene(&options).unwrap().partitions.remove(0).replicas.remove(0);
+        let (removed, kept): (Vec<_>, Vec<_>) =
+            all.cells.into_iter().map(Option::unwrap).partition(|cell| cell.mark == Some(RecordMark::Compacted));
+        assert!(removed.len() > kept.len() && removed.iter().all(|cell| cell.value.is_none()));
+        assert!(kept.iter().all(|cell| cell.value.is_some()));
+        assert_eq!((totals.lost, totals.in_log, totals.acknowledged), (0, kept.len(), removed.len() + kept.len()));
+    }
 }

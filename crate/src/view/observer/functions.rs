@@ -208,7 +208,8 @@ impl Observer<'_> {
     fn client_value(&self, wanted: ClientObservation, client: usize, of: Option<&TopicPartition>) -> Option<Value> {
         let history = self.history.clients.get(client)?;
         let sends = |state: SendState| {
-            let sends = self.history.sends.recent().iter().filter(|send| send.client == client && send.state == state);
+            let sends =
+                self.history.sends.recent().iter().filter(|send| send.client == Some(client) && send.state == state);
             sends.map(|send| text(&send.value)).collect()
         };
         let consumed = || {

@@ -6,14 +6,17 @@
 use super::Run;
 use crate::disk::Slice;
 use crate::experiment::Lab;
-use crate::node::{Effect, EffectKind, Reply};
-use crate::sim::{Event, KEYFRAME_EVERY};
+use crate::node::{Command, Effect, EffectKind, Input, Reply};
+use crate::sim::{Event, EventKind, KEYFRAME_EVERY};
 use crate::view::observer::history::History;
 use crate::view::state::servers;
 use crate::view::story::{StoryBuilder, StoryCheckpoint};
 
-/// The events between two checkpoints of a live run, which has a keyframe at each and no others.
+/// The most events between two checkpoints of a live run, which has a keyframe at each and no others.
 const CHECKPOINT_EVERY: u64 = 8 * KEYFRAME_EVERY;
+
+/// Large records bring a checkpoint forward, and with it the check of the limits.
+const CHECKPOINT_BYTES_MAX: usize = 12 << 20;
 
 /// What a live run keeps for rewinding.
 const WINDOW_BYTES_MAX: usize = 96 << 20;
@@ -31,6 +34,9 @@ const PENDING_SENDS_MAX: usize = 50_000;
 const EVENT_BYTES: usize = 400;
 const EFFECT_BYTES: usize = 250;
 const POLLED_RECORD_BYTES: usize = 400;
+
+/// The buffer of a frame or a record has room to grow.
+const BUFFER_BYTES_PER_BYTE: usize = 2;
 
 /// A keyframe's share of a server's state for each file on its disk.
 const KEYFRAME_BYTES_PER_FILE: usize = 1_000;
@@ -78,7 +84,8 @@ impl Run {
             return;
         }
         self.unweighed_bytes += self.event(ordinal - 1).map_or(0, event_bytes);
-        if ordinal.is_multiple_of(CHECKPOINT_EVERY) && self.is_story_current() && self.recording.add_keyframe(ordinal) {
+        let is_due = ordinal.is_multiple_of(CHECKPOINT_EVERY) || self.unweighed_bytes > CHECKPOINT_BYTES_MAX;
+        if is_due && self.is_story_current() && self.recording.add_keyframe(ordinal) {
             self.add_live_checkpoint();
             self.shrink_window();
         }
@@ -116,7 +123,7 @@ impl Run {
             return;
         };
         self.builder.story.discard_before(story);
-        self.recording.discard_before(history.events, CHECKPOINT_EVERY);
+        self.recording.discard_before(history.events, self.checkpoints[first - 1].ordinal());
         self.checkpoints.drain(..first);
         self.history_at_position.take();
         self.names.take();
@@ -170,11 +177,22 @@ impl Run {
 
 fn event_bytes(event: &Event) -> usize {
     let effect_bytes = |effect: &Effect| match &effect.kind {
-        EffectKind::Send { chunks, .. } => chunks.iter().map(Slice::size_in_bytes).sum::<u64>() as usize,
+        EffectKind::Send { chunks, .. } => {
+            BUFFER_BYTES_PER_BYTE * chunks.iter().map(Slice::size_in_bytes).sum::<u64>() as usize
+        }
         EffectKind::Reply(_, Reply::Polled { records, .. }) => records.len() * POLLED_RECORD_BYTES,
         _ => 0,
     };
-    EVENT_BYTES + event.effects().iter().map(|effect| EFFECT_BYTES + effect_bytes(effect)).sum::<usize>()
+    let input_bytes = match &event.what {
+        EventKind::Handled { input: Input::Bytes { bytes, .. }, .. } => bytes.len(),
+        EventKind::Handled { input: Input::Command(_, Command::Send(record)), .. } => {
+            record.key.iter().chain(&record.value).map(|bytes| bytes.len()).sum()
+        }
+        _ => 0,
+    };
+    EVENT_BYTES
+        + BUFFER_BYTES_PER_BYTE * input_bytes
+        + event.effects().iter().map(|effect| EFFECT_BYTES + effect_bytes(effect)).sum::<usize>()
 }
 
 /// The number of files on all disks, and their bytes.

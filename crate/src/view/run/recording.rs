@@ -310,10 +310,11 @@ impl Recording {
         self.state.take();
     }
 
-    /// Makes the keyframe at `ordinal` the earliest position. The `margin` events before it stay, as causes of later ones.
-    pub fn discard_before(&mut self, ordinal: u64, margin: u64) {
+    /// Makes the keyframe at `ordinal` the earliest position. The events from `first_event` on stay, as causes of later
+    /// ones.
+    pub fn discard_before(&mut self, ordinal: u64, first_event: u64) {
         self.keyframes.retain(|keyframe| keyframe.lab.next_ordinal() >= ordinal);
-        self.events.drain(..ordinal.saturating_sub(margin).saturating_sub(self.first_stored()) as usize);
+        self.events.drain(..first_event.saturating_sub(self.first_stored()) as usize);
         self.processing.retain(|processing| processing.event >= ordinal);
         self.checks.retain(|(at, _)| *at > ordinal);
         if self.position.ordinal < ordinal {

@@ -33,7 +33,8 @@ pub(super) fn client(
         Room { chips, older: older.map(|(_, older)| count(older)).sum() }
     };
     let sends = |states: &[SendState], older| {
-        let is_listed = |send: &Send| send.client == index && states.contains(&send.state) && is_drawn(&send.topic);
+        let is_listed =
+            |send: &Send| send.client == Some(index) && states.contains(&send.state) && is_drawn(&send.topic);
         sends(observer, &is_listed, room(older))
     };
     let polled = history.records.received.iter().filter(|record| is_drawn(&record.partition.topic));
@@ -56,7 +57,7 @@ pub(super) fn client(
         buffered: sends(&[SendState::Buffered], |_| 0),
         in_flight: sends(&[SendState::InFlight], |_| 0),
         acknowledged: sends(&[SendState::Acknowledged], |older| older.acknowledged),
-        failed: sends(&[SendState::Failed, SendState::Abandoned], |older| older.failed + older.abandoned),
+        failed: sends(&[SendState::Failed, SendState::Abandoned], |older| older.failed),
         received: received(observer, polled.collect(), room(|older| older.received)),
         processed: observer.consumed(index).map(|mut records| {
             // A row that the program has selected from its database is in no topic.

@@ -20,6 +20,8 @@ pub(super) struct Interest {
     pub runs: Vec<(Range<i64>, RecordMark)>,
     /// A column should start at each of these.
     pub boundaries: Vec<i64>,
+    /// Earlier positions are in a gap, unless there is only one.
+    pub first_cell: i64,
 }
 
 impl Interest {
@@ -44,7 +46,8 @@ impl Interest {
 /// Splits `all` into at most `width` ranges. One position is a cell; more are a gap.
 pub(super) fn elide(all: Range<i64>, width: usize, interest: &Interest) -> Vec<Range<i64>> {
     let width = width.max(WIDTH_MIN);
-    if usize::try_from(all.end - all.start).is_ok_and(|len| len <= width) {
+    let allowed = if interest.first_cell > all.start + 1 { interest.first_cell } else { all.start }..all.end;
+    if allowed == all && usize::try_from(all.end - all.start).is_ok_and(|len| len <= width) {
         return all.map(|position| position..position + 1).collect();
     }
     let opened = interest.opened.into_iter().flat_map(|first| (first..all.end).take(width / 2));
@@ -59,7 +62,7 @@ pub(super) fn elide(all: Range<i64>, width: usize, interest: &Interest) -> Vec<R
         .chain([all.start])
         .chain(newest().take(width));
     let mut cells = BTreeSet::new();
-    for position in candidates.filter(|position| all.contains(position)) {
+    for position in candidates.filter(|position| allowed.contains(position)) {
         if cells.insert(position) && ranges(&all, &cells).len() > width {
             cells.remove(&position);
         }

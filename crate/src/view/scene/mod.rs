@@ -9,7 +9,7 @@ use self::types::{NodeView, Outcome, OutputLine, Reading, ReadingValue, Scene, S
 use super::narration::format_value;
 use super::observer::Observer;
 use super::observer::consumption::Consumed;
-use super::observer::history::{OlderRecords, SendState, client_of, node_of};
+use super::observer::history::{OlderRecords, client_of, node_of};
 use super::{Snapshot, Viewer, state};
 use crate::experiment::expression::{Expr, Value};
 use crate::experiment::{ClientKind, Presentation, Role, Text};
@@ -121,12 +121,11 @@ impl Observer<'_> {
     /// The counts of consumption cover only the `drawn` clients.
     pub(super) fn totals(&self, drawn: &[usize]) -> Totals {
         let history = self.history;
-        let in_state = |state| history.sends.recent().iter().filter(|send| send.state == state).count();
-        let older = |clients: &[usize], count: fn(&OlderRecords) -> usize| {
-            let clients = clients.iter().filter_map(|client| history.clients.get(*client));
+        let (acknowledged, failed) = history.sends.results();
+        let older = |count: fn(&OlderRecords) -> usize| {
+            let clients = drawn.iter().filter_map(|client| history.clients.get(*client));
             clients.flat_map(|client| client.records.older.values()).map(count).sum::<usize>()
         };
-        let all: Vec<usize> = (0..history.clients.len()).collect();
         let received =
             drawn.iter().filter_map(|client| history.clients.get(*client)).map(|of| of.records.received.len());
         let consumed: Vec<_> = drawn.iter().filter_map(|client| self.consumed(*client)).flatten().collect();
@@ -136,16 +135,16 @@ impl Observer<'_> {
         let offsets = self.groups().iter().flat_map(|group| &group.offsets);
         Totals {
             sent: history.sends.count(),
-            acknowledged: in_state(SendState::Acknowledged) + older(&all, |older| older.acknowledged),
-            failed: in_state(SendState::Failed) + older(&all, |older| older.failed),
+            acknowledged,
+            failed,
             in_log: logs.in_log,
             lost: logs.lost,
             lost_with_acks_all: logs.lost_with_acks_all,
             duplicates: logs.duplicates,
-            received: received.sum::<usize>() + older(drawn, |older| older.received),
-            processed: consumed.len() - skipped + older(drawn, |older| older.processed),
+            received: received.sum::<usize>() + older(|older| older.received),
+            processed: consumed.len() - skipped + older(|older| older.processed),
             skipped,
-            repeated: repeated.count() + older(drawn, |older| older.repeated),
+            repeated: repeated.count() + older(|older| older.repeated),
             lag: offsets.filter_map(|offset| offset.lag).reduce(i64::saturating_add),
         }
     }

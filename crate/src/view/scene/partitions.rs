@@ -61,6 +61,7 @@ fn partition(
     let mut interest = Interest {
         opened: options.around.filter(|around| around.partition == index).map(|around| around.offset),
         runs: Vec::new(),
+        first_cell: log.shown_from,
         boundaries: boundaries.chain(of_replicas).collect(),
     };
     for entries in &entries {
@@ -70,7 +71,7 @@ fn partition(
     }
     let start = log.replicas.iter().map(|replica| replica.start).min()?;
     let end = log.replicas.iter().map(|replica| replica.end).max()?;
-    let columns = columns(start..end, log.shown_from, options.columns, &interest);
+    let columns = columns(start..end, options.columns, &interest);
 
     let mut decoded = DecodedBatches::new();
     let replicas = log.replicas.iter().zip(&entries);
@@ -112,26 +113,13 @@ fn last_stable_offset(
     (has_markers || !known.open.is_empty()).then_some(known.last_stable_offset)
 }
 
-/// The offsets before `shown_from` have not been read, so they are gaps: two if a boundary lies among them.
-fn columns(all: Range<i64>, shown_from: i64, width: usize, interest: &Interest) -> Vec<Range<i64>> {
-    let unread = all.start..shown_from.min(all.end);
-    if unread.end - unread.start < 2 {
+/// The offsets that have not been read are one gap, or two if a boundary lies among them.
+fn columns(all: Range<i64>, width: usize, interest: &Interest) -> Vec<Range<i64>> {
+    let inside = all.start + 2..interest.first_cell.min(all.end) - 1;
+    let Some(&boundary) = interest.boundaries.iter().find(|boundary| inside.contains(boundary)) else {
         return elide(all, width, interest);
-    }
-    let mut gaps = Vec::new();
-    match interest.boundaries.iter().find(|boundary| (unread.start + 2..unread.end - 1).contains(*boundary)) {
-        Some(boundary) => gaps.extend([unread.start..*boundary, *boundary..unread.end]),
-        None => gaps.push(unread.clone()),
-    }
-    let mut shown = elide(unread.end..all.end, width.saturating_sub(gaps.len()), interest).into_iter().peekable();
-    let mut end = unread.end;
-    while let Some(gap) = shown.next_if(|column| column.end - column.start > 1) {
-        end = gap.end;
-    }
-    if let Some(last) = gaps.last_mut() {
-        last.end = end;
-    }
-    gaps.into_iter().chain(shown).collect()
+    };
+    std::iter::once(all.start..boundary).chain(elide(boundary..all.end, width.saturating_sub(1), interest)).collect()
 }
 
 fn replica(

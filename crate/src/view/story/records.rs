@@ -8,6 +8,7 @@ use crate::node::{
 use crate::ordered::BTreeMap;
 use crate::sim::{Event, EventKind, Events, Frames, Header, ProcessId};
 use crate::view::state::{MARKER_BYTES, marker_at};
+use crate::wire::ErrorCode;
 
 /// A place in a log that the record was given.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -174,6 +175,10 @@ impl StoryBuilder {
         if let (Input::Command(call, command), Some(lane)) = (input, lane) {
             self.add_call(ordinal, lane, *call, command);
         }
+        if matches!(input, Input::Started) && self.is_terminal(*process) {
+            // Each tool uses the same call ids.
+            self.records.calls.retain(|(of, _), _| Some(*of) != lane);
+        }
         for effect in effects {
             match (&effect.kind, lane) {
                 (EffectKind::Note(Note::BecameLeader { partition, .. }), _) => self.elect(ordinal, *process, partition),
@@ -237,7 +242,15 @@ impl StoryBuilder {
                 let batch_of_partition = Batch { partition: self.partition(partition), records: Vec::new() };
                 self.records.batches.insert((lane, *batch), batch_of_partition);
             }
+            Note::BatchCompleted { batch, .. } | Note::BatchFailed { batch, .. } | Note::BatchExpired { batch, .. }
+                if self.terminals.contains(&lane) =>
+            {
+                self.complete_tool_batch(event.ordinal, lane, *batch, note);
+            }
             Note::RecordBatched { call, batch } => {
+                if self.terminals.contains(&lane) {
+                    self.add_tool_record(event.ordinal, lane, *call);
+                }
                 let record = self.records.sent_by(lane, *call);
                 self.records.batches.entry((lane, *batch)).or_default().records.extend(record);
             }
@@ -254,6 +267,35 @@ impl StoryBuilder {
                 }
             }
             _ => {}
+        }
+    }
+
+    /// A console tool's calls stay inside its process, so its record begins when it is first put into a batch.
+    fn add_tool_record(&mut self, ordinal: u64, lane: usize, call: CallId) {
+        if !self.records.has_call(lane, call) {
+            let record = Some(self.story.counts().records);
+            self.records.calls.insert((lane, call), Call { called: ordinal, is_complete: false, record });
+            self.story.records.push(RecordStory { lane, call, sent: ordinal, ..RecordStory::default() });
+        }
+    }
+
+    /// `note` says how the batch has ended.
+    fn complete_tool_batch(&mut self, ordinal: u64, lane: usize, batch: u64, note: &Note) {
+        let Some(batch) = self.records.batches.remove(&(lane, batch)) else { return };
+        let result = match note {
+            Note::BatchCompleted { base_offset, .. } => Ok(*base_offset),
+            Note::BatchFailed { error_code, .. } => {
+                Err(self.story.add_string(ErrorCode(*error_code).name().to_owned()))
+            }
+            _ => Err(self.story.add_string("TimeoutException".to_owned())),
+        };
+        for (index, id) in (0..).zip(batch.records) {
+            let Some(record) = self.story.record_mut(id) else { continue };
+            match result {
+                Ok(base_offset) => record.ok = Some((ordinal, if base_offset < 0 { -1 } else { base_offset + index })),
+                Err(text) => record.failed = Some((ordinal, text)),
+            }
+            self.records.calls.remove(&(lane, record.call));
         }
     }
 

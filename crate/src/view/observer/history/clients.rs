@@ -4,7 +4,7 @@ use bytes::Bytes;
 
 use super::offset_set::OffsetSet;
 use super::sends::ProducerBatch;
-use super::{History, Send, SendState};
+use super::{History, Send, SendState, kept};
 use crate::experiment::program::StatementKind;
 use crate::experiment::{Lab, ProcessedRecord};
 use crate::node::{
@@ -66,8 +66,8 @@ pub(in crate::view) struct ClientRecords {
 #[derive(Debug, Clone, Copy, Default)]
 pub(in crate::view) struct OlderRecords {
     pub acknowledged: usize,
+    /// Including the abandoned sends.
     pub failed: usize,
-    pub abandoned: usize,
     pub received: usize,
     /// Including the repeated ones.
     pub processed: usize,
@@ -113,8 +113,7 @@ impl ClientHistory {
         let older = self.records.older.entry(send.topic.clone()).or_default();
         match send.state {
             SendState::Acknowledged => older.acknowledged += 1,
-            SendState::Failed => older.failed += 1,
-            _ => older.abandoned += 1,
+            _ => older.failed += 1,
         }
     }
 
@@ -136,8 +135,8 @@ impl ClientHistory {
             partition: partition.clone(),
             offset: *offset,
             leader_epoch: *leader_epoch,
-            key: key.clone(),
-            value: value.clone(),
+            key: kept(key),
+            value: kept(value),
             restarts: self.restarts,
         });
     }
@@ -192,7 +191,7 @@ impl History {
         client.is_active = true;
         match command {
             Command::Send(record) => {
-                let id = self.sends.add(index, record, client.acks_all, is_scripted && !self.is_summarized);
+                let id = self.sends.add(Some(index), record, client.acks_all, is_scripted && !self.is_summarized);
                 client.sends.insert(call, id);
             }
             Command::Close { .. } => client.closing = Some(call),
@@ -211,10 +210,7 @@ impl History {
             }
             Note::RecordBatched { call, batch } => {
                 let (Some(id), Some(batch)) = (client.sends.get(call), client.batches.get_mut(batch)) else { return };
-                batch.sends.push(*id);
-                self.sends.update(&[*id], |send| {
-                    (send.partition, send.state) = (Some(batch.partition.clone()), SendState::Buffered);
-                });
+                self.sends.add_to_batch(*id, batch);
             }
             Note::RequestSent { batches, .. } if !batches.is_empty() => {
                 let batches = batches.iter().filter_map(|batch| client.batches.get(batch));
@@ -279,6 +275,7 @@ impl History {
         let Some(ClientHistory { records, .. }) = self.clients.get_mut(*client) else { return };
         let mut of_group = group.clone().map(|group| self.group_processed.entry(group).or_default());
         for record in new {
+            let record = ProcessedRecord { key: kept(&record.key), value: kept(&record.value), ..record.clone() };
             let insert = |offsets: &mut ProcessedOffsets| {
                 offsets.entry(record.partition.clone()).or_default().insert(record.offset)
             };
@@ -287,7 +284,7 @@ impl History {
                 source.offset == record.offset && source.partition == record.partition && source.value == record.value
             });
             let leader_epoch = source.map(|source| source.leader_epoch);
-            records.processed.push(Processed { record: record.clone(), leader_epoch, is_repeated: !is_new });
+            records.processed.push(Processed { record, leader_epoch, is_repeated: !is_new });
         }
     }
 

@@ -6,14 +6,18 @@ mod clients;
 mod offset_set;
 mod partitions;
 mod sends;
+mod terminals;
 
 pub(in crate::view) use clients::{ClientHistory, OlderRecords, Processed, Received, acks, handles_records};
 pub(in crate::view) use partitions::{Leadership, PartitionHistory, ReplicaHistory, TAIL_OFFSETS};
 pub(in crate::view) use sends::{Landing, Send, SendState};
 
+use bytes::Bytes;
+
 use self::clients::ProcessedOffsets;
 use self::sends::Sends;
-use crate::experiment::Lab;
+use self::terminals::TerminalHistory;
+use crate::experiment::{DIRECT_CONTROL, Lab};
 use crate::node::{EffectKind, Input, Note, TopicPartition};
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::sim::{Event, EventKind, Fault, FrameAction, LostWhy, ProcessId, WriteId};
@@ -25,6 +29,9 @@ const DETAILED_RECORDS_MAX: u64 = 2_000;
 
 /// A summarized history forgets a lost or held frame after so many events.
 const FRAME_FAULT_EVENTS: u64 = 20_000;
+
+/// More than a view shows of a key or value.
+const KEPT_BYTES_MAX: usize = 1_024;
 
 /// A fold over the events of a run.
 #[derive(Debug, Clone, Default)]
@@ -52,6 +59,7 @@ pub(in crate::view) struct History {
     pub quorum: (i32, Option<i32>),
     /// Frames that were held or lost in the network.
     pub frame_faults: BTreeSet<WriteId>,
+    terminals: BTreeMap<ProcessId, TerminalHistory>,
     /// By group.
     group_processed: BTreeMap<String, ProcessedOffsets>,
     /// By node: the end of the metadata that its broker has applied.
@@ -86,6 +94,8 @@ impl History {
             (EventKind::Handled { process, .. }, None) => {
                 if let Some(node) = node_of(lab, *process) {
                     self.server_event(node, event, recording);
+                } else if DIRECT_CONTROL {
+                    self.terminal_event(*process, event);
                 }
             }
             _ => {}
@@ -165,6 +175,11 @@ impl History {
             }
         }
     }
+}
+
+/// The start of a key or value. It is a copy, so that it does not keep a whole frame in memory.
+fn kept(bytes: &Option<Bytes>) -> Option<Bytes> {
+    bytes.as_ref().map(|bytes| Bytes::copy_from_slice(&bytes[..bytes.len().min(KEPT_BYTES_MAX)]))
 }
 
 /// The frame that a process reads in this event. For a copy made by the network, the original.

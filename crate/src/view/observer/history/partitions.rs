@@ -24,6 +24,8 @@ pub(in crate::view) struct PartitionHistory {
     pub last_leader: Option<LastLeader>,
     /// The end of the log after the last append by a leader.
     pub end: i64,
+    /// Whether any replica has been compacted.
+    pub is_compacted: bool,
     /// By node.
     pub replicas: BTreeMap<i32, ReplicaHistory>,
     /// By leader epoch.
@@ -81,6 +83,12 @@ impl ReplicaHistory {
     /// `None` for an offset that the replica skipped.
     pub fn epoch_at(&self, offset: i64) -> Option<i32> {
         self.epochs.iter().rfind(|(first, _)| *first <= offset)?.1
+    }
+
+    /// Whether both logs have the same leaders' records below `end`.
+    pub fn agrees_with(&self, other: &ReplicaHistory, end: i64) -> bool {
+        let is_below = |(first, _): &&(i64, Option<i32>)| *first < end;
+        self.epochs.iter().filter(is_below).eq(other.epochs.iter().filter(is_below))
     }
 
     /// Cuts the log at `end`, or skips to it.
@@ -226,6 +234,7 @@ impl History {
                 replica.start = *log_start;
                 replica.set_end(*log_end);
             }
+            Note::CleaningStarted { partition, .. } => self.partitions.get_mut(partition)?.is_compacted = true,
             Note::Truncated { partition, log_end, .. } => self.replica(partition, node)?.set_end(*log_end),
             Note::HighWatermark { partition, offset } => self.replica(partition, node)?.high_watermark = *offset,
             _ => {}

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 
 use super::partitions::is_user_topic;
-use super::{History, TAIL_OFFSETS};
+use super::{History, TAIL_OFFSETS, kept};
 use crate::node::{ProducerRecord, TopicPartition};
 use crate::ordered::BTreeMap;
 use crate::sim::WriteId;
@@ -19,6 +19,8 @@ pub(in crate::view) struct Sends {
     recent: Vec<Arc<Send>>,
     /// Including those that are only counted.
     count: usize,
+    /// How many of those were acknowledged, and how many failed.
+    older: (usize, usize),
     /// How many acknowledged sends that are only counted never reached a log, and how many of those had acks=all.
     pub never_appended: (usize, usize),
     /// The first send of each value, key and topic.
@@ -31,7 +33,8 @@ pub(in crate::view) struct Sends {
 pub(in crate::view) struct Send {
     /// Sends are numbered from 0.
     pub id: usize,
-    pub client: usize,
+    /// `None` for a console tool. Its keys and values are not known.
+    pub client: Option<usize>,
     pub topic: String,
     pub key: Option<Bytes>,
     pub value: Option<Bytes>,
@@ -90,6 +93,12 @@ impl Sends {
         self.count
     }
 
+    /// How many were acknowledged, and how many failed.
+    pub fn results(&self) -> (usize, usize) {
+        let in_state = |state| self.recent.iter().filter(|send| send.state == state).count();
+        (self.older.0 + in_state(SendState::Acknowledged), self.older.1 + in_state(SendState::Failed))
+    }
+
     pub fn pending(&self) -> usize {
         self.recent.iter().filter(|send| send.is_pending()).count()
     }
@@ -114,7 +123,7 @@ impl Sends {
     /// Returns its id. With `match_by_value`, a record that equals an earlier one counts as a copy of it.
     pub(super) fn add(
         &mut self,
-        client: usize,
+        client: Option<usize>,
         record: &ProducerRecord,
         acks_all: bool,
         match_by_value: bool,
@@ -127,8 +136,8 @@ impl Sends {
             id,
             client,
             topic: topic.clone(),
-            key: key.clone(),
-            value: value.clone(),
+            key: kept(key),
+            value: kept(value),
             original: original.unwrap_or(id),
             acks_all,
             state: SendState::Buffered,
@@ -138,6 +147,11 @@ impl Sends {
             is_obsolete: false,
         }));
         id
+    }
+
+    pub(super) fn add_to_batch(&mut self, id: usize, batch: &mut ProducerBatch) {
+        batch.sends.push(id);
+        self.update(&[id], |send| (send.partition, send.state) = (Some(batch.partition.clone()), SendState::Buffered));
     }
 
     /// Changes the state of those sends whose callback has not run.
@@ -199,7 +213,9 @@ impl History {
                 self.sends.never_appended.0 += 1;
                 self.sends.never_appended.1 += usize::from(send.acks_all);
             }
-            if let Some(client) = self.clients.get_mut(send.client) {
+            self.sends.older.0 += usize::from(send.state == SendState::Acknowledged);
+            self.sends.older.1 += usize::from(send.state == SendState::Failed);
+            if let Some(client) = send.client.and_then(|client| self.clients.get_mut(client)) {
                 client.add_older_send(send);
             }
             false

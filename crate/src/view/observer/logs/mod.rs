@@ -40,8 +40,6 @@ pub(in crate::view) struct Metadata {
     pub replicas: Vec<i32>,
     pub last_known_elr: Vec<i32>,
     pub min_isr: usize,
-    /// Whether `cleanup.policy` has `compact`.
-    is_compacted: bool,
 }
 
 pub(in crate::view) struct PartitionLog {
@@ -89,22 +87,11 @@ impl Metadata {
             Some(registration) => registration.replicas.clone(),
             None => known?.replicas.keys().copied().collect(),
         };
-        let (min_isr, policy) = newest.map_or((1, Vec::new()), |(image, config)| {
-            let configs = image.topic_configs(&name.topic, config);
-            (
-                configs.get(topic_key!("min.insync.replicas" as i32)),
-                configs.get(topic_key!("cleanup.policy" as Vec<String>)),
-            )
+        let min_isr = newest.map_or(1, |(image, config)| {
+            image.topic_configs(&name.topic, config).get(topic_key!("min.insync.replicas" as i32))
         });
-        let is_compacted = policy.iter().any(|policy| policy == "compact");
         let last_known_elr = registration.map(|registration| registration.last_known_elr.clone()).unwrap_or_default();
-        Some(Metadata {
-            leadership,
-            replicas,
-            last_known_elr,
-            min_isr: usize::try_from(min_isr).unwrap_or(1),
-            is_compacted,
-        })
+        Some(Metadata { leadership, replicas, last_known_elr, min_isr: usize::try_from(min_isr).unwrap_or(1) })
     }
 }
 
@@ -127,12 +114,19 @@ impl PartitionLog {
         let tail = if is_summarized { history.end - TAIL_OFFSETS } else { 0 };
         let shown_from = opened.map_or(tail, |opened| opened.min(tail)).max(0);
         // One offset more, so that a gap is never a single offset.
-        let read = |node: &i32| ReplicaLog::read(lab, history, name, *node, shown_from - 1);
-        let replicas = metadata.replicas.iter().filter_map(read);
-        let replicas: Vec<_> = replicas.collect();
+        let read = |node: i32| ReplicaLog::read(lab, history, name, node, shown_from - 1);
         let (current, last) = (&metadata.leadership, history.last_leader);
         let elected = current.leader.filter(|_| last.is_none_or(|last| last.epoch < current.leader_epoch));
         let leader = elected.or(last.filter(|last| !last.lost_data).map(|last| last.node));
+        let leaders_log = leader.filter(|leader| metadata.replicas.contains(leader)).and_then(read);
+        let followers = metadata.replicas.iter().filter(|node| Some(**node) != leader).filter_map(|node| {
+            leaders_log.as_ref().and_then(|log| log.prefix_on(lab, history, name, *node)).or_else(|| read(*node))
+        });
+        let mut replicas: Vec<_> = followers.collect();
+        if let Some(log) = leaders_log {
+            let index = metadata.replicas.iter().position(|node| *node == log.node).unwrap_or(0);
+            replicas.insert(index.min(replicas.len()), log);
+        }
         let of_leader = replicas.iter().position(|replica| Some(replica.node) == leader);
         let longest = || replicas.iter().enumerate().max_by_key(|(_, replica)| replica.end).map(|(index, _)| index);
         let reference = of_leader.or_else(longest)?;
@@ -174,8 +168,8 @@ impl PartitionLog {
 
     /// The entries of any replica. Those that the reference log lacks are lost or diverged.
     pub fn entries_of(&self, logs: &Logs<'_>, replica: &ReplicaLog, history: &PartitionHistory) -> Vec<Entry> {
-        if replica.node == self.reference().node {
-            return self.entries.clone();
+        if replica.is_prefix || replica.node == self.reference().node {
+            return self.entries[..self.entries.partition_point(|entry| entry.offset < replica.end)].to_vec();
         }
         let mut entries = replica.entries(history);
         for entry in entries.iter_mut().filter(|entry| entry.mark != Some(RecordMark::Compacted)) {
@@ -235,6 +229,9 @@ impl<'a> Logs<'a> {
     /// A record is a duplicate if its topic has an earlier copy, not counting open and aborted transactions.
     fn mark_duplicates(&mut self) {
         let sends = &self.history.sends;
+        if sends.recent().iter().all(|send| send.landings.len() < 2 && send.original == send.id) {
+            return;
+        }
         let mut copies = Vec::new();
         // Parallel to the recent sends: the earliest copy of each original.
         let mut first: Vec<Option<&Landing>> = vec![None; sends.recent().len()];
@@ -267,7 +264,7 @@ impl<'a> Logs<'a> {
             let mut latest = vec![0; self.history.clients.len()];
             for entry in &mut log.entries {
                 let Some(send) = entry.send.and_then(|id| self.history.sends.get(id)) else { continue };
-                let Some(latest) = latest.get_mut(send.client) else { continue };
+                let Some(latest) = send.client.and_then(|client| latest.get_mut(client)) else { continue };
                 let reordered = (send.id < *latest).then_some(RecordMark::Reordered);
                 let written = (send.state == SendState::Failed).then_some(RecordMark::Written);
                 entry.mark = entry.mark.or(written).or(reordered);
@@ -307,7 +304,7 @@ impl<'a> Logs<'a> {
         for (name, log) in &self.partitions {
             let (Some(history), reference) = (self.history.partitions.get(name), log.reference()) else { continue };
             totals.in_log += log.entries.iter().filter(|entry| !no_record.contains(&entry.mark)).count();
-            totals.in_log += reference.unread_records(lab, history, name, log.metadata.is_compacted);
+            totals.in_log += reference.unread_records(lab, history, name);
             for (epoch, offsets) in &history.epochs {
                 // A log loses an epoch's records from the end.
                 let kept =

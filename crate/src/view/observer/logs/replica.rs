@@ -8,6 +8,7 @@ use crate::experiment::Lab;
 use crate::node::TopicPartition;
 use crate::ordered::BTreeMap;
 use crate::record::{Batch, EndTransactionMarker};
+use crate::sim::ProcessState;
 use crate::view::RecordMark;
 use crate::view::observer::history::{PartitionHistory, ReplicaHistory};
 use crate::view::state::{batches_from, segments, servers};
@@ -24,6 +25,8 @@ pub(in crate::view) struct ReplicaLog {
     pub read_from: i64,
     /// From `read_from` on.
     pub batches: Vec<Batch<Bytes>>,
+    /// Whether it is the leader's log up to some offset, and was therefore not read from its own disk.
+    pub(super) is_prefix: bool,
     history: ReplicaHistory,
 }
 
@@ -32,7 +35,7 @@ pub(in crate::view) struct Entry {
     pub offset: i64,
     /// −1 for a compacted offset that the replica never had.
     pub leader_epoch: i32,
-    /// `None` for a transaction marker, a compacted offset, or a record that no client of the experiment sent.
+    /// `None` for a transaction marker, a compacted offset, or a raw client's record.
     pub send: Option<usize>,
     pub mark: Option<RecordMark>,
 }
@@ -82,7 +85,36 @@ impl ReplicaLog {
         batches.retain(|batch| batch.next_offset() > wanted);
         let read_from = batches.first().map_or(wanted, |batch| batch.base_offset().clamp(start, wanted));
         let high_watermark = high_watermark.clamp(start, end);
-        Some(ReplicaLog { node, start, end, high_watermark, read_from, batches, history })
+        Some(ReplicaLog { node, start, end, high_watermark, read_from, batches, is_prefix: false, history })
+    }
+
+    /// The log of a running follower, if it is this log up to some offset.
+    pub(super) fn prefix_on(
+        &self,
+        lab: &Lab,
+        history: &PartitionHistory,
+        name: &TopicPartition,
+        node: i32,
+    ) -> Option<ReplicaLog> {
+        let process =
+            lab.servers().get(&node).filter(|process| lab.world().state(**process) == ProcessState::Running)?;
+        let ends = lab.world().machine(*process)?.as_server()?.partition_ends(&name.topic, name.partition)?;
+        let (start, end, own) = (ends.log_start_offset, ends.log_end_offset, history.replicas.get(&node)?);
+        let is_prefix = ends.active_segment.is_some()
+            && !history.is_compacted
+            && start == self.start
+            && (self.read_from..=self.end).contains(&end)
+            && own.agrees_with(&self.history, end);
+        is_prefix.then(|| ReplicaLog {
+            node,
+            start,
+            end,
+            high_watermark: ends.high_watermark.clamp(start, end),
+            read_from: self.read_from,
+            batches: self.batches[..self.batches.partition_point(|batch| batch.next_offset() <= end)].to_vec(),
+            is_prefix,
+            history: own.clone(),
+        })
     }
 
     pub fn batch_at(&self, offset: i64) -> Option<&Batch<Bytes>> {
@@ -144,15 +176,9 @@ impl ReplicaLog {
     }
 
     /// How many records it has before `read_from`, without transaction markers. Only a compacted log is read for this.
-    pub(super) fn unread_records(
-        &self,
-        lab: &Lab,
-        history: &PartitionHistory,
-        name: &TopicPartition,
-        is_compacted: bool,
-    ) -> usize {
+    pub(super) fn unread_records(&self, lab: &Lab, history: &PartitionHistory, name: &TopicPartition) -> usize {
         let (mut from, mut records) = (self.start, 0);
-        if is_compacted
+        if history.is_compacted
             && from < self.read_from
             && let Some((_, server)) = servers(lab).find(|(id, _)| *id == self.node)
         {

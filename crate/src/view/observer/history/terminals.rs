@@ -1,0 +1,68 @@
+//! The sends of console producers. A tool's calls and replies stay inside its process, so they are followed by its notes.
+
+use super::sends::ProducerBatch;
+use super::{History, SendState};
+use crate::node::{CallId, EffectKind, Input, Note, ProducerRecord};
+use crate::ordered::BTreeMap;
+use crate::sim::{Cause, Event, EventKind, ProcessId, WriteId};
+use crate::view::story::sent_bytes;
+use crate::wire::RequestFrame;
+use crate::wire::messages::produce::ProduceRequest;
+
+/// The pending sends of the tool that runs in a terminal.
+#[derive(Debug, Clone, Default)]
+pub(super) struct TerminalHistory {
+    sends: BTreeMap<CallId, usize>,
+    batches: BTreeMap<u64, ProducerBatch>,
+}
+
+impl History {
+    pub(super) fn terminal_event(&mut self, process: ProcessId, event: &Event) {
+        let terminal = self.terminals.entry(process).or_default();
+        if matches!(event.what, EventKind::Handled { input: Input::Started, .. }) {
+            let pending: Vec<usize> = std::mem::take(terminal).sends.into_values().collect();
+            self.sends.set_pending_state(&pending, SendState::Abandoned);
+        }
+        for (index, effect) in (0..).zip(event.effects()) {
+            let EffectKind::Note(note) = &effect.kind else { continue };
+            match note {
+                Note::BatchCreated { batch, partition } => {
+                    terminal.batches.insert(*batch, ProducerBatch { partition: partition.clone(), sends: Vec::new() });
+                }
+                Note::RecordBatched { call, batch } => {
+                    let Some(batch) = terminal.batches.get_mut(batch) else { continue };
+                    let record = ProducerRecord { topic: batch.partition.topic.clone(), ..ProducerRecord::default() };
+                    let id =
+                        *terminal.sends.entry(*call).or_insert_with(|| self.sends.add(None, &record, false, false));
+                    self.sends.add_to_batch(id, batch);
+                }
+                Note::RequestSent { batches, .. } if !batches.is_empty() => {
+                    // A request's bytes are the effect after its note.
+                    let request = WriteId { ordinal: event.id.ordinal, effect: index + 1 };
+                    let acks_all = requested_acks(event, request.effect) == Some(-1);
+                    let batches: Vec<_> =
+                        batches.iter().filter_map(|batch| terminal.batches.get(batch)).cloned().collect();
+                    batches.iter().for_each(|batch| self.sends.update(&batch.sends, |send| send.acks_all = acks_all));
+                    self.sends.enter_network(request, batches);
+                }
+                Note::BatchCompleted { batch, .. }
+                | Note::BatchFailed { batch, .. }
+                | Note::BatchExpired { batch, .. } => {
+                    let Some(ProducerBatch { sends, .. }) = terminal.batches.remove(batch) else { continue };
+                    let is_ok = matches!(note, Note::BatchCompleted { .. });
+                    self.sends
+                        .set_pending_state(&sends, if is_ok { SendState::Acknowledged } else { SendState::Failed });
+                    terminal.sends.retain(|_, id| !sends.contains(id));
+                }
+                Note::RecordsPolled { records } => self.consumed += u64::from(*records),
+                _ => {}
+            }
+        }
+    }
+}
+
+/// The `acks` of the Produce request that an effect sends.
+fn requested_acks(event: &Event, effect: u32) -> Option<i16> {
+    let bytes = sent_bytes(event, Cause { event: event.id, effect: Some(effect) })?;
+    Some(RequestFrame::new(bytes.slice(4.min(bytes.len())..)).ok()?.read::<ProduceRequest>()?.acks)
+}
