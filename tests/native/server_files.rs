@@ -219,3 +219,16 @@ fn a_broker_opens_more_files_than_its_shell_would() {
     let (status, said) = Broker::spawn(limited).end(Some(Signal::TERM));
     assert_eq!(status.code(), Some(0), "{said}");
 }
+
+#[test]
+fn a_broker_restarts_with_fewer_than_two_descriptors_for_each_partition() {
+    let files = Files::write(1);
+    // The first run may stop before it has created every log, and only a restart opens all indexes.
+    for _ in 0..3 {
+        let mut limited = Command::new("bash");
+        limited.args(["-c", "ulimit -n 190; exec \"$@\"", "bash", STEPLOG, "broker", "--topic", "many:100:1"]);
+        limited.arg(files.path().join("1.properties"));
+        let (status, said) = Broker::spawn(limited).end(Some(Signal::TERM));
+        assert_eq!(status.code(), Some(0), "{said}");
+    }
+}

@@ -1,6 +1,6 @@
 //! The disk of a native node: files below its log directories, which it holds alone.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{File, OpenOptions};
 use std::io::{ErrorKind, IoSlice, Seek, SeekFrom, Write};
 use std::os::unix::fs::FileExt;
@@ -11,6 +11,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use bytes::Bytes;
 use rustix::fs::{FlockOperation, fcntl_lock};
 use rustix::io::Errno;
+use rustix::process::{Resource, getrlimit};
 
 use super::power_cut::FlushLog;
 use crate::disk::{Disk, DiskError, FileId, FileRange, RangeSource, Slice};
@@ -30,6 +31,11 @@ pub struct FileDisk {
     held: Vec<(PathBuf, File)>,
     /// The directories in which a file was opened, until they are removed or renamed.
     directories: BTreeMap<PathBuf, Arc<Directory>>,
+    /// With this many files open, further indexes keep no descriptor. Kafka maps its indexes into memory, and so needs
+    /// one descriptor for a segment instead of three.
+    open_files_plenty: usize,
+    /// The files with a [`Descriptor::PerUse`], by path.
+    per_use: BTreeSet<(String, FileId)>,
 }
 
 /// Tracks whether the names in a directory are durable, so that flushing several files syncs it only once.
@@ -62,8 +68,18 @@ fn sync_directory(path: &Path) -> std::io::Result<()> {
 }
 
 #[derive(Debug)]
+enum Descriptor {
+    Kept(Arc<SharedFile>),
+    /// The file is opened for each operation.
+    PerUse {
+        path: String,
+        directory: Arc<Directory>,
+    },
+}
+
+#[derive(Debug)]
 struct OpenFile {
-    shared: Arc<SharedFile>,
+    descriptor: Descriptor,
     len: u64,
     /// Where the file's own cursor stands: appends are vectored writes at the cursor.
     cursor: u64,
@@ -114,6 +130,8 @@ impl FileDisk {
             flush_log: None,
             held,
             directories: BTreeMap::new(),
+            open_files_plenty: getrlimit(Resource::Nofile).current.map_or(usize::MAX, |limit| (limit / 4) as usize),
+            per_use: BTreeSet::new(),
         })
     }
 
@@ -132,7 +150,30 @@ impl FileDisk {
 
     /// An open file that another thread may flush while this disk goes on.
     pub fn shared(&self, file: FileId) -> Result<Arc<SharedFile>, DiskError> {
-        Ok(self.handle(file)?.shared.clone())
+        match &self.handle(file)?.descriptor {
+            Descriptor::Kept(shared) => Ok(Arc::clone(shared)),
+            Descriptor::PerUse { path, directory } => {
+                let (file, flush_log) = (self.open_path(path, false)?, self.flush_log.clone());
+                Ok(Arc::new(SharedFile { file, path: path.clone(), directory: Arc::clone(directory), flush_log }))
+            }
+        }
+    }
+
+    fn open_path(&self, path: &str, create: bool) -> Result<File, DiskError> {
+        let file = OpenOptions::new().read(true).write(true).create(create).open(self.root.join(path));
+        file.map_err(|error| disk_error(path, error))
+    }
+
+    /// Gives the open files at and below `path` a descriptor of their own, because their names are about to change.
+    fn keep_descriptors(&mut self, path: &str) -> Result<(), DiskError> {
+        let is_below =
+            |name: &str| name.strip_prefix(path).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'));
+        let similar = self.per_use.range((path.to_owned(), FileId(0))..).take_while(|(name, _)| name.starts_with(path));
+        for entry in similar.filter(|(name, _)| is_below(name)).cloned().collect::<Vec<_>>() {
+            self.handle_mut(entry.1)?.descriptor = Descriptor::Kept(self.shared(entry.1)?);
+            self.per_use.remove(&entry);
+        }
+        Ok(())
     }
 
     fn handle(&self, file: FileId) -> Result<&OpenFile, DiskError> {
@@ -199,11 +240,9 @@ pub(super) fn lock(directory: &Path) -> Result<File, DiskError> {
 }
 
 impl OpenFile {
-    fn append(&mut self, parts: &[&[u8]]) -> std::io::Result<()> {
-        let file = &mut &self.shared.file;
+    fn append(&mut self, mut file: &File, parts: &[&[u8]]) -> std::io::Result<()> {
         if self.cursor != self.len {
             file.seek(SeekFrom::Start(self.len))?;
-            self.cursor = self.len;
         }
         let mut slices: Vec<IoSlice<'_>> = parts.iter().map(|part| IoSlice::new(part)).collect();
         let mut left = slices.as_mut_slice();
@@ -221,7 +260,8 @@ impl OpenFile {
             }
         }
         self.len += written;
-        self.cursor = self.len;
+        // A new descriptor starts at 0.
+        self.cursor = if matches!(self.descriptor, Descriptor::Kept(_)) { self.len } else { 0 };
         Ok(())
     }
 }
@@ -231,8 +271,7 @@ impl Disk for FileDisk {
         if create {
             self.create_parent(path)?;
         }
-        let file = OpenOptions::new().read(true).write(true).create(create).open(self.root.join(path));
-        let file = file.map_err(|error| disk_error(path, error))?;
+        let file = self.open_path(path, create)?;
         let len = file.metadata().map_err(|error| disk_error(path, error))?.len();
         let id = FileId(self.next_file);
         self.next_file += 1;
@@ -241,8 +280,14 @@ impl Disk for FileDisk {
             flush_log.note(&file, 0).map_err(|error| disk_error(path, error))?;
         }
         let directory = self.directory_of(path);
-        let shared = Arc::new(SharedFile { file, path: path.to_owned(), directory, flush_log: self.flush_log.clone() });
-        self.open.insert(id, OpenFile { shared, len, cursor: 0 });
+        let path = path.to_owned();
+        let descriptor = if self.open.len() >= self.open_files_plenty && path.ends_with("index") {
+            self.per_use.insert((path.clone(), id));
+            Descriptor::PerUse { path, directory }
+        } else {
+            Descriptor::Kept(Arc::new(SharedFile { file, path, directory, flush_log: self.flush_log.clone() }))
+        };
+        self.open.insert(id, OpenFile { descriptor, len, cursor: 0 });
         Ok(id)
     }
 
@@ -251,19 +296,19 @@ impl Disk for FileDisk {
     }
 
     fn append(&mut self, file: FileId, parts: &[&[u8]]) -> Result<(), DiskError> {
-        let open = self.handle_mut(file)?;
-        open.append(parts).map_err(|error| {
+        let (shared, open) = (self.shared(file)?, self.handle_mut(file)?);
+        open.append(&shared.file, parts).map_err(|error| {
             // What was written before the error must not look like a batch.
-            let cut = open.shared.file.set_len(open.len);
+            let cut = shared.file.set_len(open.len);
             open.cursor = u64::MAX;
-            disk_error(&open.shared.path, cut.err().unwrap_or(error))
+            disk_error(&shared.path, cut.err().unwrap_or(error))
         })
     }
 
     fn write_at(&mut self, file: FileId, position: u64, bytes: &[u8]) -> Result<(), DiskError> {
-        let open = self.handle_mut(file)?;
-        let written = open.shared.file.write_all_at(bytes, position);
-        written.map_err(|error| disk_error(&open.shared.path, error))?;
+        let (shared, open) = (self.shared(file)?, self.handle_mut(file)?);
+        let written = shared.file.write_all_at(bytes, position);
+        written.map_err(|error| disk_error(&shared.path, error))?;
         open.len = open.len.max(position + bytes.len() as u64);
         Ok(())
     }
@@ -272,26 +317,26 @@ impl Disk for FileDisk {
         let open = self.handle(file)?;
         let len = len.min(open.len.saturating_sub(position));
         let mut bytes = vec![0; len as usize];
-        open.shared.read_at(position, &mut bytes)?;
+        self.shared(file)?.read_at(position, &mut bytes)?;
         Ok(bytes.into())
     }
 
     fn slice(&self, file: FileId, position: u64, len: u64) -> Result<Slice, DiskError> {
         let open = self.handle(file)?;
         let len = len.min(open.len.saturating_sub(position));
-        Ok(Slice::File(FileRange { source: open.shared.clone(), position, len }))
+        Ok(Slice::File(FileRange { source: self.shared(file)?, position, len }))
     }
 
     fn set_len(&mut self, file: FileId, len: u64) -> Result<(), DiskError> {
-        let open = self.handle_mut(file)?;
+        let (shared, open) = (self.shared(file)?, self.handle_mut(file)?);
         // Beyond its end a file grows by a hole, which takes no space.
-        open.shared.file.set_len(len).map_err(|error| disk_error(&open.shared.path, error))?;
+        shared.file.set_len(len).map_err(|error| disk_error(&shared.path, error))?;
         open.len = len;
         Ok(())
     }
 
     fn flush(&mut self, file: FileId) -> Result<(), DiskError> {
-        self.handle(file)?.shared.flush()
+        self.shared(file)?.flush()
     }
 
     fn flush_directory(&mut self, directory: &str) -> Result<(), DiskError> {
@@ -319,6 +364,7 @@ impl Disk for FileDisk {
     }
 
     fn remove(&mut self, path: &str) -> Result<(), DiskError> {
+        self.keep_descriptors(path)?;
         let full = self.root.join(path);
         self.directories.remove(&full);
         let removed = if full.is_dir() { std::fs::remove_dir_all(&full) } else { std::fs::remove_file(&full) };
@@ -330,6 +376,8 @@ impl Disk for FileDisk {
     }
 
     fn rename(&mut self, from: &str, to: &str) -> Result<(), DiskError> {
+        self.keep_descriptors(from)?;
+        self.keep_descriptors(to)?;
         self.create_parent(to)?;
         self.directories.remove(&self.root.join(from));
         std::fs::rename(self.root.join(from), self.root.join(to)).map_err(|error| disk_error(from, error))?;
@@ -356,7 +404,9 @@ impl Disk for FileDisk {
     }
 
     fn close(&mut self, file: FileId) {
-        self.open.remove(&file);
+        if let Some(OpenFile { descriptor: Descriptor::PerUse { path, .. }, .. }) = self.open.remove(&file) {
+            self.per_use.remove(&(path, file));
+        }
     }
 }
 
@@ -370,5 +420,27 @@ fn disk_error(path: &str, error: std::io::Error) -> DiskError {
             DiskError::Io { path, message: "too many open files; allow more with `ulimit -n`".to_owned() }
         }
         _ => DiskError::Io { path, message: error.to_string() },
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_index_without_a_descriptor_survives_a_rename_and_a_removal() {
+        let directory = tempfile::tempdir().unwrap();
+        let mut disk = FileDisk::open(directory.path()).unwrap();
+        disk.open_files_plenty = 0;
+        let [moved, removed] = ["t-0/0.index", "t-01/0.txnindex"].map(|path| disk.open(path, true).unwrap());
+        for file in [moved, removed, moved] {
+            disk.append(file, &[b"ab"]).unwrap();
+        }
+        disk.rename("t-0", "t-0-delete").unwrap();
+        assert_eq!(disk.per_use.len(), 1);
+        disk.remove("t-01/0.txnindex").unwrap();
+        disk.append(moved, &[b"c"]).unwrap();
+        assert_eq!(std::fs::read(directory.path().join("t-0-delete/0.index")).unwrap(), b"ababc");
+        assert_eq!(disk.read(removed, 0, 9).unwrap(), "ab");
     }
 }
