@@ -259,6 +259,8 @@ impl<'a> Export<'a> {
         if at > Duration::ZERO {
             self.faults.add(Duration::ZERO, added.id, NodeCommand::ShutDown);
             self.faults.add(at, added.id, NodeCommand::Start);
+            // Otherwise a topic that is created at once may get replicas on it.
+            self.operator.push_front(format!("wait until dead_at({}) >= 0", added.id));
         }
         // The topics of the warm-up must stay off the new broker.
         for topic in self.experiment.topics.iter_mut().filter(|topic| topic.assignment.is_empty()) {
@@ -302,6 +304,9 @@ impl<'a> Export<'a> {
         }
         let end = self.moment(end);
         self.scripts.iter_mut().for_each(|script| script.stream_until(&end));
+        for script in self.scripts.iter().filter(|script| script.is_finite_producer()) {
+            self.clock.push(&format!("wait for {}", word(&script.client.name)));
+        }
         self.clock.push(&format!("wait {}", duration(SETTLING_TIME)));
         self.declare_topics();
         let Export { mut experiment, scripts, operator, clock, faults, comments, .. } = self;

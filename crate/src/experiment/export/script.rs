@@ -121,6 +121,15 @@ impl Script {
         self.lines.extend(statements.lines().map(str::to_owned));
     }
 
+    pub fn push_front(&mut self, statement: String) {
+        self.lines.insert(0, statement);
+    }
+
+    /// Whether it is a producer whose program ends.
+    pub fn is_finite_producer(&self) -> bool {
+        self.client.kind == ClientKind::Producer && self.activity.is_none()
+    }
+
     /// Runs statements at an instant.
     pub fn run(&mut self, now: &Moment, statements: &str) {
         self.continue_until(now);
