@@ -6,7 +6,7 @@ import { parseArgs } from "node:util";
 import * as install from "../support/install.mjs";
 import { markdownTable } from "./table.ts";
 
-const PARTS = ["page", "engine", "native", "cluster", "groups", "transactions"];
+const PARTS = ["page", "playground", "engine", "native", "cluster", "groups", "transactions", "tools", "storage"];
 
 const { values } = parseArgs({
   options: {
@@ -15,6 +15,7 @@ const { values } = parseArgs({
     only: { type: "string" },
     loads: { type: "string" },
     binary: { type: "string" },
+    "size-scale": { type: "string", default: "1" },
     "time-scale": { type: "string", default: "1" },
   },
 });
@@ -43,12 +44,17 @@ if (wants("page")) {
   const { pageRows } = await import("./page.ts");
   rows.push(...(await pageRows(options)));
 }
+if (wants("playground")) {
+  build("node", "www/build.mjs");
+  const { playgroundRows } = await import("./playground.ts");
+  rows.push(...(await playgroundRows(options)));
+}
 if (wants("engine")) {
   build("cargo", "dist-build", "--example", "engine-speed");
   const { engineRows } = await import("./engine.mjs");
   rows.push(...engineRows());
 }
-if (["native", "cluster", "groups", "transactions"].some(wants)) {
+if (["native", "cluster", "groups", "transactions", "tools", "storage"].some(wants)) {
   install.java();
   if (values.binary === undefined) build("cargo", "dist-build", "--bin", "steplog");
 }
@@ -70,5 +76,16 @@ if (wants("groups")) {
 if (wants("transactions")) {
   const { transactionRows } = await import("./transactions.ts");
   rows.push(...(await transactionRows(options)));
+}
+if (wants("storage")) {
+  // Kafka's smallest segment is 1 MiB.
+  if (positive("size-scale") < 0.01) usageError("--size-scale must be at least 0.01");
+  install.kcat();
+  const { storageRows } = await import("./storage.ts");
+  rows.push(...(await storageRows(options, positive("size-scale"))));
+}
+if (wants("tools")) {
+  const { toolRows } = await import("./tools.ts");
+  rows.push(...(await toolRows(options)));
 }
 console.log(markdownTable(rows));
