@@ -1,4 +1,5 @@
-// The book: pictures and facts that are rendered at build time, the lab's place on the page, and the list of lessons.
+// The book: pictures and facts that are rendered at build time, the lab's place on the page, the list of lessons, and search.
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import type { Page } from "@playwright/test";
 
 import type { Catalog } from "../../www/src/site/catalog.js";
@@ -90,3 +91,38 @@ test("the list has the lessons in learning order, then every other experiment", 
   const others = await page.locator("main ul li > code").allInnerTexts();
   expect([...lessons, ...others]).toEqual(expect.arrayContaining(experiments.map(({ name }) => name)));
 });
+
+test("both languages have the same pages, with the same labs and facts", () => {
+  const experiments = new URL("../experiments/", import.meta.url);
+  const embedded = (language: string): Record<string, { labs: string[]; facts: string[] }> => {
+    const source = new URL(`../../book/${language}/src/`, import.meta.url);
+    const pages = readdirSync(source).map((page) => {
+      const text = readFileSync(new URL(page, source), "utf8").replaceAll(/```.*?```|`.*?`/gs, "");
+      // The build does not run playgrounds, so it would not notice a wrong name.
+      for (const [, name = ""] of text.matchAll(/<step-lab [^>]*experiment="([^"]+)"/g))
+        expect(existsSync(new URL(name, experiments)), `${page}: ${name}`).toBe(true);
+      const [labs, facts] = [text.match(/<step-lab [^>]*>/g) ?? [], text.match(/<step-fact [^>]*>/g) ?? []];
+      return [page, { labs, facts: facts.toSorted() }] as const;
+    });
+    return Object.fromEntries(pages);
+  };
+  const english = embedded("en");
+  expect(english["acks.md"]?.labs).toContain('<step-lab experiment="acks-0">');
+  expect(embedded("zh")).toEqual(english);
+});
+
+for (const [language, label, query, section] of [
+  ["en", "Search", "sparse index", "Finding a record"],
+  ["zh", "搜索", "稀疏索引", "查找记录"],
+] as const)
+  test(`search loads on demand and finds a section under a sub-path: ${language}`, async ({ page, host }) => {
+    const fetched: string[] = [];
+    page.on("request", (request) => fetched.push(request.url()));
+    await page.goto(`${host.origin}${SITE}book/${language}/index.html`);
+    expect(fetched.filter((url) => url.includes("pagefind"))).toEqual([]);
+    await page.getByRole("button", { name: label }).click();
+    const dialog = page.getByRole("dialog", { name: label });
+    await dialog.locator("input").fill(query);
+    await dialog.getByRole("link", { name: section, exact: true }).click();
+    await expect(page).toHaveURL(new RegExp(`${SITE}book/${language}/log.html#.`));
+  });

@@ -105,10 +105,10 @@ class Book {
     return `<span data-fact="${experiment}/${name}">${figure.replaceAll("&", "&amp;").replaceAll("<", "&lt;")}</span>`;
   }
 
-  /** A lab with its own file keeps its children. */
+  /** A playground, or a lab with its own file, keeps its children. */
   async #lab(attributes: Attributes, children: string, language: Language, top: string): Promise<string> {
-    const { experiment, lang, theme } = attributes;
-    if (!experiment) return children;
+    const { experiment, lang, mode, theme } = attributes;
+    if (!experiment || mode === "playground") return children;
     const key = JSON.stringify(attributes);
     const rendered = this.#labs.get(key) ?? (await this.#renderer.staticLab(this.#compiled(experiment), attributes));
     this.#labs.set(key, rendered);

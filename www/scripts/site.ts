@@ -7,6 +7,7 @@ import { root } from "../../tests/support/install.mjs";
 import { run } from "./command.js";
 import { prerenderBook } from "./prerender.js";
 import { step } from "./progress.js";
+import { indexBook } from "./search.js";
 import { type Profile, bindWasm, compileWasm, xtask } from "./wasm.js";
 
 export const siteDirectory = join(root, "www/dist");
@@ -34,4 +35,5 @@ export async function buildSite({ profile, files, reuseXtask }: SiteOptions): Pr
     cpSync(join(root, "book/out"), join(siteDirectory, "book"), { recursive: true });
   });
   await step("Render the book's pictures", () => prerenderBook(siteDirectory));
+  await step("Index the book", () => indexBook(siteDirectory));
 }
