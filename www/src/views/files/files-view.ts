@@ -191,6 +191,7 @@ export class StepFiles extends LitElement {
 
   #directoryActions(text: FilesMessages): TemplateResult {
     const { mode } = this;
+    if (mode.show === "compaction") return html``;
     const find = (by: LookupKey, value: number | undefined): void => {
       this.lookupKey = by;
       this.mode = value !== undefined && Number.isSafeInteger(value) ? { show: "lookup", by, value } : SEGMENTS;
@@ -201,7 +202,7 @@ export class StepFiles extends LitElement {
       void this.#read([...(target.files ?? [])]);
       target.value = "";
     };
-    const offersCompaction = !this.#local && this.#replica?.isCompacted && mode.show !== "compaction";
+    const offersCompaction = !this.#local && this.#replica?.isCompacted;
     return html`<span class="find">
         <select aria-label=${text.findBy} @change=${(event: Event) => find(valueOf(event) as LookupKey, value)}>
           ${(["offset", "timestamp"] as const).map(

@@ -415,6 +415,9 @@ export const filesStyles = css`
       grid-template-columns: minmax(0, 1fr);
       gap: 3px;
     }
+    .compaction :is(.zeros, footer) {
+      display: none;
+    }
     .cards {
       gap: 4px;
     }
@@ -427,9 +430,9 @@ export const filesStyles = css`
     }
     .record b {
       min-width: 34px;
-      height: 26px;
+      height: 24px;
       padding: 0 2px;
-      line-height: 23px;
+      line-height: 21px;
     }
   }
 `;
