@@ -15,7 +15,8 @@ export type Menu =
 export type PlaygroundCommand =
   | { do: "menu"; menu: Menu; anchor?: Element }
   | { do: "panel"; panel: Panel }
-  | { do: "undo" | "enlarge" | "start-over" | "download-file" | "download-picture" | "dismiss" }
+  | { do: "undo" | "enlarge" | "start-over" | "download-file" | "download-picture" | "dismiss" | "toggle-hint" }
+  | { do: "show-solution"; actions: string[] }
   | { do: "skip"; us: number }
   | { do: "speed"; speed: number }
   | { do: "show-topic"; topic: string }

@@ -25,6 +25,7 @@ import { clusterView } from "../views/cluster/cluster-view.js";
 import { clusterStyles } from "../views/cluster/cluster.css.js";
 import { Motion } from "../views/cluster/motion.js";
 import { clockBar, toolbar } from "./bars.js";
+import { CHALLENGE_PREFIX, ChallengeBanner, challengeStyles } from "./challenge.js";
 import { PLAYGROUND_COMMAND, opensMenu, requests, type Menu, type Panel, type PlaygroundCommand } from "./commands.js";
 import type { StepConsole } from "./console.js";
 import { download, pictureAsSvg } from "./downloads.js";
@@ -55,6 +56,7 @@ export class StepPlayground extends LitElement {
   readonly #popover = new Popover<Content>(this);
   readonly #motion = new Motion();
   #drawer = new Drawer(false);
+  #challenge = new ChallengeBanner();
   #loading = new AbortController();
   #connection = new AbortController();
   #continuous = false;
@@ -62,7 +64,7 @@ export class StepPlayground extends LitElement {
   #suspended = false;
   #reportedErrors = 0;
 
-  static override styles = [shared, frameStyles, clusterStyles, playgroundStyles];
+  static override styles = [shared, frameStyles, clusterStyles, playgroundStyles, challengeStyles];
 
   constructor() {
     super();
@@ -121,6 +123,8 @@ export class StepPlayground extends LitElement {
         progressed: (fraction) => this.#showProgress(fraction),
       });
       await run.seek(this.#startUs(scenario, base));
+      // The banner links to the next challenge, and works without that link.
+      if (run.state.lesson.name.startsWith(CHALLENGE_PREFIX)) this.catalog = await loadCatalog().catch(() => undefined);
       if (signal.aborted) return run.close();
       this.#show(run, scenario, base !== undefined);
     } catch (error) {
@@ -147,6 +151,7 @@ export class StepPlayground extends LitElement {
     this.open?.run.close();
     this.open = { run, scenario };
     [this.failure, this.shownTopic, this.#drawer] = ["", "", new Drawer(false)];
+    this.#challenge = new ChallengeBanner();
     this.#reportedErrors = run.journal.filter(({ error }) => error).length;
     const skipped = [...scenario.unread, ...run.unapplied];
     this.notice =
@@ -249,6 +254,11 @@ export class StepPlayground extends LitElement {
       case "show-topic":
         this.shownTopic = command.topic;
         return;
+      case "toggle-hint":
+        this.#challenge.showsHint = !this.#challenge.showsHint;
+        break;
+      case "show-solution":
+        return this.#playSolution(run, command.actions);
       case "dismiss":
         [this.notice, run.problem] = ["", ""];
         break;
@@ -285,6 +295,19 @@ export class StepPlayground extends LitElement {
     this.#popover.close();
     if (!run.problem) run.play();
     this.requestUpdate();
+  }
+
+  /** The solution is a branch, so the reader's own attempt stays in the history. */
+  async #playSolution(run: LiveRun, actions: string[]): Promise<void> {
+    if (run.progress !== undefined) return;
+    run.pause();
+    this.#drawer.closeGap();
+    run.session.openLink(actions);
+    await run.seek(0);
+    this.notice = run.unapplied.length > 0 ? labMessages[this.language].linkUnapplied(run.unapplied) : "";
+    this.panel = "history";
+    this.#acted();
+    run.play();
   }
 
   async #replace(base: Base): Promise<void> {
@@ -370,6 +393,7 @@ export class StepPlayground extends LitElement {
       tabindex="-1"
     >
       ${this.#heading(run)} ${toolbar(run, this.shownTopic, language)}
+      ${this.#challenge.render(run, this.catalog, language)}
       <div class="stage ${this.enlarged ? "enlarged" : ""}">
         <div class="pane picture">
           <div class="view">

@@ -1,0 +1,28 @@
+// The banner of a challenge. tests/simulation/view/challenges.rs plays every solution.
+import { axeViolations, expect, test } from "./lab.js";
+
+test("a challenge is solved by the reader, and the next one by its solution", async ({ lab, page }) => {
+  await lab.open("challenge-2-process-twice", 'mode="playground"');
+  const banner = lab.element.locator(".challenge");
+  const status = banner.getByRole("status");
+  await expect(banner).toContainText("process the same record");
+  await lab.button("Hint").click();
+  await expect(banner).toContainText("c1 commits every 30 seconds");
+
+  await lab.button("+10 s").click();
+  await expect(status).toBeEmpty();
+  await lab.button("Actions for c1").click();
+  await lab.popover.getByRole("button", { name: "Restart" }).click();
+  await lab.button("+10 s").click();
+  await expect(status).toContainText("Solved. A consumer resumes at the committed offset");
+  expect(await axeViolations(page, "step-lab")).toEqual([]);
+  await lab.button("Undo").click();
+  await expect(status).toBeEmpty();
+
+  await lab.button("Next challenge").click();
+  await expect(banner).toContainText("Ledger cannot read");
+  await lab.button("Show a solution").click();
+  await expect(lab.element.locator(".journal")).toContainText("Send tea");
+  await lab.button("+10 s").click();
+  await expect(status).toContainText("last stable offset");
+});

@@ -1,0 +1,106 @@
+// The banner of a challenge: its task, its hint, and whether the reader has solved it.
+
+import { css, html, nothing, type TemplateResult } from "lit";
+
+import type { ChallengeView } from "../engine/index.js";
+import type { Language } from "../messages/language.js";
+import { playgroundMessages } from "../messages/playground.js";
+import type { Catalog } from "../site/catalog.js";
+import { requests } from "./commands.js";
+import type { LiveRun } from "./live-run.js";
+
+export const CHALLENGE_PREFIX = "challenge-";
+
+export class ChallengeBanner {
+  showsHint = false;
+  /** A challenge stays solved from this instant of this branch on, whatever happens later. */
+  #solved: { branch: number | undefined; us: number; view: ChallengeView } | undefined;
+
+  #read({ session, state: { branches, position } }: LiveRun): ChallengeView | undefined {
+    const branch = branches.find(({ current }) => current)?.id;
+    if (this.#solved && this.#solved.branch === branch && this.#solved.us <= position.us) return this.#solved.view;
+    const view = session.challenge();
+    this.#solved = view?.state === "solved" ? { branch, us: position.us, view } : undefined;
+    return view;
+  }
+
+  render(run: LiveRun, catalog: Catalog | undefined, language: Language): TemplateResult | typeof nothing {
+    const challenge = this.#read(run);
+    if (!challenge) return nothing;
+    const text = playgroundMessages[language].challenge;
+    const { state, solution } = challenge;
+    const next = nextChallenge(run.state.lesson.name, catalog);
+    const status = {
+      open: nothing,
+      solved: html`<b>${text.solved}</b> ${challenge.explanation[language]}`,
+      failed: text.failed,
+    };
+    return html`<div class="challenge ${state}">
+      <p class="task">${challenge.task[language]}</p>
+      <span class="challenge-buttons">
+        <button aria-expanded=${this.showsHint} @click=${requests({ do: "toggle-hint" })}>${text.hint}</button>
+        <button @click=${requests({ do: "show-solution", actions: solution })}>${text.showSolution}</button>
+        ${
+          next
+            ? html`<button
+                class=${state === "solved" ? "primary" : ""}
+                @click=${requests({ do: "open-preset", preset: next })}
+              >
+                ${text.next}
+              </button>`
+            : nothing
+        }
+      </span>
+      ${this.showsHint ? html`<p class="challenge-hint">${challenge.hint[language]}</p>` : nothing}
+      <p role="status">${status[state]}</p>
+    </div>`;
+  }
+}
+
+function nextChallenge(name: string, catalog: Catalog | undefined): string | undefined {
+  const names = (catalog?.experiments ?? []).map((entry) => entry.name).filter((n) => n.startsWith(CHALLENGE_PREFIX));
+  return names.includes(name) ? names[names.indexOf(name) + 1] : undefined;
+}
+
+export const challengeStyles = css`
+  .challenge {
+    display: flex;
+    flex-wrap: wrap;
+    align-items: center;
+    gap: 0 12px;
+    padding: 4px 14px;
+    border-bottom: 1px solid var(--_line);
+    background: var(--_accent-fill);
+    font-size: 13.5px;
+    line-height: 19px;
+    overflow-wrap: anywhere;
+  }
+  .challenge.solved {
+    background: var(--_data-fill);
+  }
+  .challenge.failed {
+    background: var(--_warn-fill);
+  }
+  .challenge p {
+    flex: 1 1 100%;
+    margin: 0;
+  }
+  .challenge p,
+  .challenge-buttons {
+    padding-block: 2px;
+  }
+  .challenge .task {
+    flex-basis: 320px;
+    font-weight: 600;
+  }
+  .challenge.open [role="status"] {
+    padding: 0;
+  }
+  .challenge-buttons {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 5px;
+    font-size: 13px;
+    white-space: nowrap;
+  }
+`;
