@@ -1,16 +1,17 @@
-// `npm run build -- [--quick] [--reuse-xtask] [experiment.toml…]`: builds the site into www/dist.
+// `npm run build -- [--quick | --test] [--reuse-xtask] [experiment.toml…]`: builds the site into www/dist.
 import { parseArgs } from "node:util";
 import * as install from "../tests/support/install.mjs";
 import "../tests/support/typescript.mjs";
 
 try {
   const { values, positionals: files } = parseArgs({
-    options: { quick: { type: "boolean" }, "reuse-xtask": { type: "boolean" } },
+    options: { quick: { type: "boolean" }, test: { type: "boolean" }, "reuse-xtask": { type: "boolean" } },
     allowPositionals: true,
   });
   install.rust();
   const { buildSite } = await import("./scripts/site.ts");
-  await buildSite({ profile: values.quick ? "web" : "web-dist", files, reuseXtask: values["reuse-xtask"] });
+  const purpose = values.quick ? "quick" : values.test ? "test" : "publish";
+  await buildSite({ purpose, files, reuseXtask: values["reuse-xtask"] });
 } catch (error) {
   console.error(error.message);
   process.exit(1);

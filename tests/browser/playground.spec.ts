@@ -27,6 +27,12 @@ async function type(lab: Lab, line: string): Promise<void> {
   await entry(lab).press("Enter");
 }
 
+async function replaceText(editor: Locator, text: string): Promise<void> {
+  await editor.press("Control+a");
+  await editor.press("Backspace");
+  await editor.page().keyboard.insertText(text);
+}
+
 async function downloaded(lab: Lab, button: string): Promise<string> {
   const [file] = await Promise.all([
     lab.page.waitForEvent("download"),
@@ -136,9 +142,9 @@ test("the editor marks errors and runs a file, which a link then carries", async
   await lab.open("playground-single", PLAYGROUND);
   await lab.button("Edit as file").click();
   const editor = lab.element.getByRole("textbox", { name: "experiment.toml" });
-  await editor.fill(file);
+  await replaceText(editor, file);
   await expect(lab.element.getByRole("list", { name: "Errors" })).toContainText(/Line 7.*`send`/);
-  await editor.fill(file.replace("sned", "send"));
+  await replaceText(editor, file.replace("sned", "send"));
   await lab.button("Run this file").click();
   await expect(lab.element.getByRole("heading", { name: "Mine" })).toBeVisible();
   await lab.expectStatus({ link: expect.stringContaining("file=") as unknown as string });

@@ -14,7 +14,7 @@ const timingSensitive = (test) => ({ ...test, exclusive: true });
 // One invocation for all debug targets: another selection of packages has other features and recompiles the library.
 const debug = check("debug build", "cargo build --workspace --bins --examples --tests");
 const release = check("release build", "cargo build --release --bin steplog");
-const page = check("page and book", "node www/build.mjs --reuse-xtask", debug);
+const page = check("page and book", "node www/build.mjs --test --reuse-xtask", debug);
 const codec = check("codec program", "cargo build --release -p steplog-codecs --example codec", release);
 
 const kill = `node tests/kill/run.mjs --rounds 3 --binary ${binary} --no-build`;

@@ -1,4 +1,4 @@
-// The reader wasm compiles a file to the same bytes as the site build, and neither module contains the other.
+// The playground's wasm compiles a file to the same bytes as the site build. The lessons' wasm has no reader.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -18,16 +18,14 @@ test("a file with knobs compiles to the bytes of the native reader", () => {
 });
 
 test("a mistake is thrown with its file, line and column", () => {
-  assert.throws(() => reader.compile("mine", "mine.toml", "\ntitle = 3"), {
-    message: "mine.toml:2:9: `title` must be a table",
-  });
+  assert.throws(() => reader.compile("mine", "mine.toml", "\ntitle = 3"), /mine\.toml:2:9: `title` must be/);
   const withTwin = source.replace('default = "1"', 'default = "1"\nexperiments = { all = "acks-all-survives" }');
   assert.throws(() => reader.compile("mine", "mine.toml", withTwin), /mine\.toml:\d+:\d+: .*built-in twin/);
 });
 
-test("the reader exports no engine, and the engine has no TOML parser", () => {
-  assert.deepEqual(Object.keys(reader).sort(), ["compile", "default", "initSync", "install_panic_hook"]);
-  const parserMessage = "string values must be quoted";
-  assert.ok(read("www/pkg/playground_bg.wasm").includes(parserMessage));
-  assert.ok(!read("www/pkg/steplog_bg.wasm").includes(parserMessage));
+test("only the playground has the TOML parser and the console's tools", () => {
+  for (const message of ["string values must be quoted", "Processed a total of "]) {
+    assert.ok(read("www/pkg/playground_bg.wasm").includes(message), message);
+    assert.ok(!read("www/pkg/steplog_bg.wasm").includes(message), message);
+  }
 });

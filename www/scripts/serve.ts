@@ -52,7 +52,7 @@ export async function start(files: string[]): Promise<void> {
   let built = false;
   const url = await serve(port, () => built);
   console.log(`Building. ${url} shows the progress and opens the page when it is ready.`);
-  await buildSite({ profile: "web", files });
+  await buildSite({ purpose: "quick", files });
   built = true;
   console.log(`book and lab  ${url}`);
   for (const file of files) console.log(`${file}  ${url}?experiment=${encodeURIComponent(experimentName(file))}`);

@@ -8,19 +8,19 @@ import { run } from "./command.js";
 import { prerenderBook } from "./prerender.js";
 import { step } from "./progress.js";
 import { indexBook } from "./search.js";
-import { type Profile, bindWasm, compileWasm, xtask } from "./wasm.js";
+import { type Purpose, bindWasm, compileWasm, xtask } from "./wasm.js";
 
 export const siteDirectory = join(root, "www/dist");
 
 interface SiteOptions {
-  profile: Profile;
+  purpose: Purpose;
   /** Experiment files to include beside the built-in ones. */
   files: string[];
   /** Uses target/debug/xtask as it is. `npm test` builds it with the tests, which saves a compilation of the library. */
   reuseXtask?: boolean;
 }
 
-export async function buildSite({ profile, files, reuseXtask }: SiteOptions): Promise<void> {
+export async function buildSite({ purpose, files, reuseXtask }: SiteOptions): Promise<void> {
   const buildContent = async (): Promise<void> => {
     if (!reuseXtask) await step("Compile the build tools", () => run("cargo", ["build", "--package", "xtask"]));
     await step("Render the experiments and the book", async () => {
@@ -28,9 +28,9 @@ export async function buildSite({ profile, files, reuseXtask }: SiteOptions): Pr
       await run(xtask, ["book"]);
     });
   };
-  await Promise.all([step("Compile the engine to wasm", () => compileWasm(profile)), buildContent()]);
+  await Promise.all([step("Compile the engine to wasm", () => compileWasm(purpose)), buildContent()]);
   await step("Bundle the page", async () => {
-    await bindWasm(profile);
+    await bindWasm(purpose);
     await build({ root: join(root, "www"), logLevel: "warn" });
     cpSync(join(root, "book/out"), join(siteDirectory, "book"), { recursive: true });
   });

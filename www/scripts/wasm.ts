@@ -6,8 +6,8 @@ import { join } from "node:path";
 import { root } from "../../tests/support/install.mjs";
 import { run, targetDirectory } from "./command.js";
 
-/** `web` compiles quickly; `web-dist` is the small build to publish. */
-export type Profile = "web" | "web-dist";
+/** What a site is built for: one's own machine, `npm test`, or publishing. */
+export type Purpose = "quick" | "test" | "publish";
 
 export const xtask = join(targetDirectory, "debug/xtask");
 
@@ -17,14 +17,20 @@ interface Module {
   name: string;
   crate: string;
   features: string;
-  profile: Profile;
+  /** A Cargo profile. CONTRIBUTING.md describes them. */
+  profile: string;
 }
 
-function modules(profile: Profile): Module[] {
-  // It loads on demand, so it goes without the slow link-time optimization.
-  const playground: Module = { name: "playground", crate: "steplog", features: "playground", profile: "web" };
+function modules(purpose: Purpose): Module[] {
+  const profile = purpose === "quick" ? "web" : "web-dist";
+  const playground: Module = {
+    name: "playground",
+    crate: "steplog",
+    features: "playground",
+    profile: { quick: "web", test: "web-test", publish: "web-dist-playground" }[purpose],
+  };
   // A quick build compiles the crate once: the playground's engine can do all that the other can.
-  const engine = profile === "web" ? playground : { ...playground, features: "", profile };
+  const engine = purpose === "quick" ? playground : { ...playground, features: "", profile };
   return [
     { ...engine, name: "steplog" },
     { name: "codecs", crate: "steplog-codecs", features: "web", profile },
@@ -42,11 +48,11 @@ const WASM_FEATURES = [
   "multivalue",
 ];
 
-export async function compileWasm(siteProfile: Profile): Promise<void> {
+export async function compileWasm(purpose: Purpose): Promise<void> {
   // Keeps the builder's home directory out of panic messages.
   const cargoHome = process.env["CARGO_HOME"] ?? join(homedir(), ".cargo");
   const rustflags = JSON.stringify([`--remap-path-prefix=${cargoHome}=cargo`]);
-  for (const { crate, features, profile } of modules(siteProfile))
+  for (const { crate, features, profile } of modules(purpose))
     await run("cargo", [
       ...["rustc", "--package", crate, "--lib", "--crate-type=cdylib", "--no-default-features", "--features", features],
       ...["--profile", profile, "--target", TARGET, "--config", `target.${TARGET}.rustflags=${rustflags}`],
@@ -55,21 +61,21 @@ export async function compileWasm(siteProfile: Profile): Promise<void> {
 
 const modifiedAt = (path: string): number => (existsSync(path) ? statSync(path).mtimeMs : 0);
 
-export async function bindWasm(siteProfile: Profile): Promise<void> {
+export async function bindWasm(purpose: Purpose): Promise<void> {
   const bind = async ({ name, crate, profile }: Module): Promise<void> => {
     const compiled = join(targetDirectory, TARGET, profile, `${crate.replaceAll("-", "_")}.wasm`);
-    const cached = join(targetDirectory, TARGET, siteProfile, `${name}-bindings`);
+    const cached = join(targetDirectory, TARGET, profile, `${name}-bindings`);
     if (modifiedAt(cached) <= Math.max(modifiedAt(compiled), modifiedAt(import.meta.filename))) {
       // Renamed at the end, so an interrupted build is not mistaken for a finished one.
       const staging = `${cached}.tmp`;
       for (const stale of [cached, staging]) rmSync(stale, { recursive: true, force: true });
       await run(xtask, ["bind", compiled, name, staging]);
-      if (siteProfile === "web-dist") await optimize(join(staging, `${name}_bg.wasm`));
+      if (profile.startsWith("web-dist")) await optimize(join(staging, `${name}_bg.wasm`));
       renameSync(staging, cached);
     }
     cpSync(cached, join(root, "www/pkg"), { recursive: true });
   };
-  await Promise.all(modules(siteProfile).map(bind));
+  await Promise.all(modules(purpose).map(bind));
 }
 
 /** Drops names and puts similar functions together, which gzips better. `-Oz` takes a minute to save another 0.4%. */

@@ -4,7 +4,7 @@ import { autocompletion, type CompletionContext, type CompletionResult } from "@
 import { defaultKeymap, history, historyKeymap } from "@codemirror/commands";
 import { HighlightStyle, StreamLanguage, syntaxHighlighting } from "@codemirror/language";
 import { toml } from "@codemirror/legacy-modes/mode/toml";
-import { lintGutter, linter } from "@codemirror/lint";
+import { linter } from "@codemirror/lint";
 import { EditorView, keymap, lineNumbers } from "@codemirror/view";
 import { tags } from "@lezer/highlight";
 import { LitElement, css, html, nothing, type PropertyValues, type TemplateResult } from "lit";
@@ -35,6 +35,8 @@ const theme = EditorView.theme({
   ".cm-scroller": { fontFamily: "var(--_mono)" },
   ".cm-content": { caretColor: "var(--_ink)" },
   ".cm-gutters": { border: "0", backgroundColor: "var(--_panel)", color: "var(--_soft)" },
+  // CodeMirror's own underline is a data: image, which a strict Content Security Policy refuses.
+  ".cm-lintRange-error": { backgroundImage: "none", textDecoration: "underline wavy var(--_lost)" },
   ".cm-tooltip": { border: "1px solid var(--_lane)", backgroundColor: "var(--_bg)" },
 });
 
@@ -117,7 +119,6 @@ export class StepEditor extends LitElement {
         syntaxHighlighting(highlighting),
         autocompletion({ override: [(context) => this.#completions(context)], icons: false }),
         linter((view) => this.#check(view), { delay: LINT_DELAY_MS }),
-        lintGutter(),
         theme,
         EditorView.lineWrapping,
         EditorView.contentAttributes.of({ "aria-label": FILE_NAME, tabindex: "0" }),
