@@ -123,6 +123,6 @@ for (const [language, label, query, section] of [
     await page.getByRole("button", { name: label }).click();
     const dialog = page.getByRole("dialog", { name: label });
     await dialog.locator("input").fill(query);
-    await dialog.getByRole("link", { name: section, exact: true }).click();
+    await dialog.getByRole("link", { name: section }).click();
     await expect(page).toHaveURL(new RegExp(`${SITE}book/${language}/log.html#.`));
   });
