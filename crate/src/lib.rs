@@ -1,4 +1,4 @@
-//! A Kafka you can step.
+//! A Kafka you can step through.
 //!
 //! Brokers, their controller and Kafka clients as state machines without I/O ([`node`]), driven by one of two
 //! shells: the simulator ([`sim`]), which the web page runs, or [`native`], which serves real sockets and files.

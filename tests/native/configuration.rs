@@ -45,7 +45,7 @@ fn files_that_kafka_accepts_start() {
         (
             "leftover-key.properties",
             "3",
-            format!("{unknown} key=\"zookeeper.connect\" origin=\"leftover-key.properties, line 5\""),
+            "removed in Kafka 4.0 key=\"zookeeper.connect\" origin=\"leftover-key.properties, line 5\"".to_owned(),
         ),
         ("plain.properties --set confluent.balancer.enable=false", "3", format!("{unknown} key=\"confluent.")),
         ("plain.properties --override num.partition=5", "3", format!("{unknown}. Did you mean num.partitions?")),
@@ -65,6 +65,8 @@ fn files_that_kafka_accepts_start() {
 #[test]
 fn invalid_configurations_exit_2_and_say_how_to_fix_them() {
     let cases = [
+        ("--set listeners=PLAINTEXT://localhost：9092", "full-width colon"),
+        ("--port 1", "Use --set listeners=PLAINTEXT://127.0.0.1:1"),
         ("secured-listener.properties", "steplog does not support SASL_SSL"),
         (
             "small-segments.properties",

@@ -194,3 +194,15 @@ fn input_that_parses_both_ways_says_which_was_used() {
     assert_eq!(correlation_id(&stdout(&arguments)), 10);
     assert_eq!(correlation_id(&stdout(&[&arguments[..], &["--length-prefix", "yes"]].concat())), 0);
 }
+
+#[test]
+fn a_truncated_string_is_not_shown_as_null() {
+    let output = steplog(&["decode", "--tree", "000300010000000700026d650000000200066f72"]);
+    assert!(String::from_utf8_lossy(&output.stdout).ends_with("(unreadable)\n"), "{output:?}");
+}
+
+#[test]
+fn an_api_and_its_version_can_be_spelled_as_in_kafkas_logs() {
+    let decode = |api, version| stdout(&["decode", "--response", api, version, "00000001000000000000"]);
+    assert_eq!(decode("API_VERSIONS", "v0"), decode("ApiVersions", "0"));
+}

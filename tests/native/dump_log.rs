@@ -30,3 +30,20 @@ fn help_lists_kafkas_flags_and_a_missing_file_fails() {
     assert_eq!(missing.status.code(), Some(1));
     assert!(stderr(&missing).starts_with("missing.log: No such file"), "{}", stderr(&missing));
 }
+
+#[test]
+fn the_preallocated_indexes_of_an_empty_segment_are_empty() {
+    let mut disk = MemoryDisk::new();
+    disk.replace("0.log", &[]).unwrap();
+    for path in ["0.index", "0.timeindex"] {
+        disk.replace(path, &[0; 24]).unwrap();
+        let dump = dump_log(&mut disk, path);
+        assert_eq!((dump.stdout, dump.stderr), (format!("Dumping {path}\n{path} is empty.\n"), String::new()));
+    }
+}
+
+#[test]
+fn an_ignored_file_gets_a_hint() {
+    assert!(stderr(&steplog(&["dump-log", "orders-0"])).contains("pass DIR/*.log"));
+    assert!(stderr(&steplog(&["dump-log", "0.log.deleted"])).contains("a name without .deleted"));
+}

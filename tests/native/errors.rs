@@ -96,3 +96,10 @@ fn a_full_disk_ends_the_broker_with_exit_1_and_the_files_name() {
     assert!(said.contains("full-0/00000000000000000000.log"), "{said}");
     assert!(said.contains("no space left (or the file-size limit is reached)"), "{said}");
 }
+
+#[test]
+fn a_tool_is_found_by_help_and_by_its_script_name() {
+    let expected = steplog(&["topics", "--help"]);
+    assert_eq!(steplog(&["help", "topics"]), expected);
+    assert_eq!(steplog(&["kafka-topics.sh", "--help"]), expected);
+}

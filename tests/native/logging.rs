@@ -168,3 +168,29 @@ fn a_full_stderr_pipe_does_not_stall_the_broker() {
     }
     assert!(stop(broker).len() < 200 * 1000);
 }
+
+#[test]
+fn a_restart_reports_recovery_and_a_tail_damaged_after_a_clean_shutdown() {
+    let directory = tempfile::tempdir().unwrap();
+    let start = || {
+        let mut command = Command::new(STEPLOG);
+        command.args(["broker", "--set", "listeners=PLAINTEXT://127.0.0.1:0", "--log-level=info"]);
+        command.args(["--set", "broker.session.timeout.ms=2000", "--set", "broker.heartbeat.interval.ms=200"]);
+        command.args(["--topic", "orders:1", "--set", &format!("log.dirs={}", directory.path().display())]);
+        Broker::spawn(command)
+    };
+    let mut broker = start();
+    assert!(matches!(Producer::start(&broker.address, &[]).send("orders", b"one"), Some(Reply::Acked(_))));
+    broker.end(Some(Signal::KILL));
+    assert_logged(&stop(start()), &["INFO", "Recovered logs after an unclean shutdown logs=1"]);
+
+    let segment = directory.path().join("orders-0/00000000000000000000.log");
+    let mut bytes = std::fs::read(&segment).unwrap();
+    // The batch length now points beyond the end of the file.
+    bytes[9] ^= 0xff;
+    std::fs::write(&segment, &bytes).unwrap();
+    let log = stop(start());
+    let dropped = format!("position=0 bytes={} log_end=0 dropped_offsets=\"0-0\"", bytes.len());
+    assert_logged(&log, &["WARN", "incomplete or corrupt tail", "orders-0", &dropped]);
+    assert!(!log.contains("unclean"), "{log}");
+}

@@ -29,6 +29,8 @@ use self::api::produce::Verifications;
 use self::controller_client::{ControllerCall, ControllerClient};
 use self::coordinators::Coordinators;
 use self::lifecycle::Lifecycle;
+#[cfg(not(target_arch = "wasm32"))]
+pub(crate) use self::log_manager::LoadReport;
 use self::log_manager::{Identity, LogDirs, LogManager, random_uuid};
 use self::metadata_cache::MetadataCache;
 use self::publisher::Unpublished;

@@ -164,6 +164,12 @@ impl Log {
         self.log_end_offset
     }
 
+    /// Bytes of the active segment after its last whole batch. The next append replaces them.
+    #[cfg(not(target_arch = "wasm32"))]
+    pub(crate) fn torn_bytes(&self) -> u64 {
+        self.segments.last_key_value().map_or(0, |(_, segment)| segment.torn_bytes)
+    }
+
     /// Everything before it is on stable storage.
     pub fn recovery_point(&self) -> i64 {
         self.recovery_point

@@ -19,7 +19,7 @@ pub(super) struct Segment {
     pub size: u64,
     /// Bytes behind them: a tail that was torn while the stop was clean. Kafka does not cut it at the start either; it
     /// goes when the next batch takes its place.
-    torn_bytes: u64,
+    pub torn_bytes: u64,
     pub offset_index: OffsetIndex,
     pub time_index: TimeIndex,
     pub txn_index: TxnIndex,

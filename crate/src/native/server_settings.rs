@@ -48,6 +48,9 @@ fn advice(error: &ConfigError) -> Option<String> {
     if key == "log.segment.bytes" && value.parse::<i32>().is_ok_and(|bytes| bytes > 0) {
         return Some(format!(". For smaller segments, set the topic configuration internal.segment.bytes={value}."));
     }
+    if value.contains('：') {
+        return Some(". The value contains a full-width colon (U+FF1A); use `:`.".to_owned());
+    }
     value.contains(" #").then(|| ". A comment must be on a line of its own.".to_owned())
 }
 
@@ -60,11 +63,6 @@ pub enum Origin {
     },
     /// `--set`
     Argument,
-    /// `--override`
-    Override,
-    Environment {
-        variable: String,
-    },
 }
 
 impl std::fmt::Display for Origin {
@@ -72,9 +70,50 @@ impl std::fmt::Display for Origin {
         match self {
             Origin::File { file, line } => write!(f, "{}, line {line}", file.display()),
             Origin::Argument => f.write_str("--set"),
-            Origin::Override => f.write_str("--override"),
-            Origin::Environment { variable } => write!(f, "${variable}"),
         }
+    }
+}
+
+/// An [`Origin`], or a source that only the command line has. `Origin` is public and exhaustive, so it cannot grow.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) enum Source {
+    Origin(Origin),
+    /// `--override`
+    Override,
+    Environment {
+        variable: String,
+    },
+}
+
+impl std::fmt::Display for Source {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match self {
+            Source::Origin(origin) => write!(f, "{origin}"),
+            Source::Override => f.write_str("--override"),
+            Source::Environment { variable } => write!(f, "${variable}"),
+        }
+    }
+}
+
+/// An error, with its source if that is not an [`Origin`].
+#[derive(Debug)]
+pub(super) struct SourceError {
+    source: Option<Source>,
+    error: Box<SettingsError>,
+}
+
+impl From<SettingsError> for SourceError {
+    fn from(error: SettingsError) -> SourceError {
+        SourceError { source: None, error: Box::new(error) }
+    }
+}
+
+impl std::fmt::Display for SourceError {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        if let Some(source) = &self.source {
+            write!(f, "{source}: ")?;
+        }
+        write!(f, "{}", self.error)
     }
 }
 
@@ -94,25 +133,50 @@ pub(super) struct Sources<'a> {
 #[derive(Debug)]
 pub(super) struct UnknownKey {
     pub key: String,
-    pub origin: Origin,
+    pub source: Source,
     pub suggestion: Option<&'static str>,
 }
 
-type Given = BTreeMap<String, (String, Origin)>;
+/// Whether Kafka 4.0 removed this broker key.
+pub(super) fn is_removed(key: &str) -> bool {
+    const REMOVED: [&str; 12] = [
+        "auto.include.jmx.reporter",
+        "broker.id.generation.enable",
+        "control.plane.listener.name",
+        "controlled.shutdown.max.retries",
+        "controlled.shutdown.retry.backoff.ms",
+        "delegation.token.master.key",
+        "inter.broker.protocol.version",
+        "log.message.downconversion.enable",
+        "log.message.format.version",
+        "log.message.timestamp.difference.max.ms",
+        "offsets.commit.required.acks",
+        "reserved.broker.max.id",
+    ];
+    REMOVED.contains(&key) || key.starts_with("zookeeper.") || key.starts_with("password.encoder.")
+}
+
+type Given = BTreeMap<String, (String, Source)>;
 
 /// Reads the file, if there is one, applies the `KEY=VALUE` arguments, and validates the result. Unknown keys are ignored,
 /// except for a misspelled argument.
 pub fn load(file: Option<&Path>, arguments: &[String]) -> Result<ServerConfig, SettingsError> {
-    Sources { file, set: arguments, ..Sources::default() }.load().map(|(config, _)| config)
+    Sources { file, set: arguments, ..Sources::default() }
+        .load()
+        .map(|(config, _)| config)
+        .map_err(|failure| *failure.error)
 }
 
 impl Sources<'_> {
-    pub fn load(&self) -> Result<(ServerConfig, Vec<UnknownKey>), SettingsError> {
+    pub fn load(&self) -> Result<(ServerConfig, Vec<UnknownKey>), SourceError> {
         let mut given = self.read()?;
         let unknown = remove_unknown(&mut given)?;
         let config = validate(&given).map_err(|error| {
-            let origin = key_of(&error).and_then(|key| given.get(key)).map(|(_, origin)| origin.clone());
-            SettingsError::Refused { origin, error }
+            let (origin, source) = match key_of(&error).and_then(|key| given.remove(key)).map(|(_, source)| source) {
+                Some(Source::Origin(origin)) => (Some(origin), None),
+                source => (None, source),
+            };
+            SourceError { source, error: Box::new(SettingsError::Refused { origin, error }) }
         })?;
         Ok((config, unknown))
     }
@@ -126,24 +190,24 @@ impl Sources<'_> {
                 .map_err(|error| SettingsError::Malformed { file: file.to_owned(), error })?;
             for property in properties {
                 let origin = Origin::File { file: file.to_owned(), line: property.line };
-                given.insert(property.key, (property.value, origin));
+                given.insert(property.key, (property.value, Source::Origin(origin)));
             }
         }
         for (variable, value) in self.environment {
             if let Some(key) = environment::key_of(variable) {
-                given.insert(key, (value.clone(), Origin::Environment { variable: variable.clone() }));
+                given.insert(key, (value.clone(), Source::Environment { variable: variable.clone() }));
             }
         }
-        if let Some((advertised, origin @ Origin::Environment { .. })) = given.get("advertised.listeners").cloned() {
-            given.entry("listeners".to_owned()).or_insert((environment::listeners_for(&advertised), origin));
+        if let Some((advertised, source @ Source::Environment { .. })) = given.get("advertised.listeners").cloned() {
+            given.entry("listeners".to_owned()).or_insert((environment::listeners_for(&advertised), source));
         }
-        for (arguments, origin) in [(self.overrides, Origin::Override), (self.set, Origin::Argument)] {
+        for (arguments, source) in [(self.overrides, Source::Override), (self.set, Source::Origin(Origin::Argument))] {
             for argument in arguments {
                 let (key, value) = argument
                     .split_once('=')
                     .filter(|(key, _)| !key.trim().is_empty())
                     .ok_or_else(|| SettingsError::NotKeyValue { argument: argument.clone() })?;
-                given.insert(key.trim().to_owned(), (value.to_owned(), origin.clone()));
+                given.insert(key.trim().to_owned(), (value.to_owned(), source.clone()));
             }
         }
         Ok(given)
@@ -152,13 +216,16 @@ impl Sources<'_> {
 
 fn remove_unknown(given: &mut Given) -> Result<Vec<UnknownKey>, SettingsError> {
     let unknown = given.extract_if(.., |key, _| BROKER_KEYS.find(key).is_none());
-    let checked = unknown.map(|(key, (_, origin))| {
+    let checked = unknown.map(|(key, (_, source))| {
         let normalized = key.to_lowercase().replace(['_', '-'], ".");
         match broker_name_of(&normalized).or_else(|| BROKER_KEYS.nearest(&normalized)) {
-            Some(nearest) if origin == Origin::Argument => {
-                Err(SettingsError::Refused { origin: Some(origin), error: ConfigError::Unknown { key, nearest } })
+            Some(nearest) if source == Source::Origin(Origin::Argument) && !is_removed(&key) => {
+                Err(SettingsError::Refused {
+                    origin: Some(Origin::Argument),
+                    error: ConfigError::Unknown { key, nearest },
+                })
             }
-            suggestion => Ok(UnknownKey { key, origin, suggestion }),
+            suggestion => Ok(UnknownKey { key, source, suggestion }),
         }
     });
     checked.collect()
@@ -248,6 +315,13 @@ mod tests {
         assert_eq!(error, expected);
         std::fs::write(&file, "num.partitions=3\n").unwrap();
         assert_eq!(load(Some(&file), &["num.partitions=5".to_owned()]).unwrap().num_partitions, 5);
+    }
+
+    #[test]
+    fn an_error_names_an_override_as_its_source() {
+        let overrides = ["num.io.threads=0".to_owned()];
+        let error = Sources { overrides: &overrides, ..Sources::default() }.load().unwrap_err().to_string();
+        assert!(error.starts_with("--override: Invalid value 0"), "{error}");
     }
 
     #[test]

@@ -174,7 +174,11 @@ impl<T: AsRef<[u8]>> Batch<T> {
 
     /// Whether the bytes are as they were written.
     pub fn is_crc_valid(&self) -> bool {
-        crate::checksum::crc32c(self.0.as_ref().get(ATTRIBUTES_OFFSET..).unwrap_or_default()) == self.crc()
+        self.crc() == self.compute_crc()
+    }
+
+    pub(crate) fn compute_crc(&self) -> u32 {
+        crate::checksum::crc32c(self.0.as_ref().get(ATTRIBUTES_OFFSET..).unwrap_or_default())
     }
 
     /// The records of a batch that is not packed, one after the other. Nobody packs control batches and metadata.

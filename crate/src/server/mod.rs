@@ -93,6 +93,11 @@ impl<D: Disk> Server<D> {
         of_broker.into_iter().chain(of_controller).max_by_key(|image| image.end_offset)
     }
 
+    #[cfg(not(target_arch = "wasm32"))]
+    pub(crate) fn load_report(&self) -> Option<&crate::broker::LoadReport> {
+        Some(self.broker()?.replicas.logs.load_report())
+    }
+
     /// The groups that this node coordinates.
     pub fn groups(&self) -> Vec<GroupSnapshot> {
         let Some(broker) = self.broker() else { return Vec::new() };

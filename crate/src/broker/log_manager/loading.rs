@@ -28,6 +28,8 @@ pub(crate) struct Loading {
     /// What is told of the logs once it is known which of two is kept.
     notes: BTreeMap<PartitionKey, Note>,
     started: bool,
+    #[cfg(not(target_arch = "wasm32"))]
+    pub(super) report: super::LoadReport,
 }
 
 impl Loading {
@@ -136,6 +138,8 @@ impl LogManager {
 
     fn loaded(&mut self, cx: &mut Context<'_>, key: PartitionKey, log: Log, loaded: Loaded) {
         self.dirs.add(&log);
+        #[cfg(not(target_arch = "wasm32"))]
+        self.report_loaded(&log);
         // There are two if a move was cut short, or if the replica was made anew while its old directory was offline.
         let progress = |log: &Log| {
             (log.leader_epochs().latest().map(|latest| latest.epoch), log.log_end_offset(), log.log_start_offset())

@@ -6,6 +6,8 @@ mod deletion;
 #[cfg(feature = "administration")]
 mod foreign_log_dirs;
 mod identity;
+#[cfg(not(target_arch = "wasm32"))]
+mod load_report;
 mod loading;
 mod log_dirs;
 
@@ -26,6 +28,8 @@ use super::replica::PartitionKey;
 
 pub use cleanup_config::cleanup_suspended_warning;
 pub(crate) use identity::{Identity, StartError, identify, random_uuid};
+#[cfg(not(target_arch = "wasm32"))]
+pub(crate) use load_report::LoadReport;
 pub(crate) use log_dirs::{Checkpoint, LogDir, LogDirs};
 
 #[derive(Clone)]

@@ -129,7 +129,16 @@ impl CompletedFetch {
         let batch = batch.map_err(|_| self.unreadable())?;
         self.last_epoch = Some(batch.partition_leader_epoch()).filter(|epoch| *epoch != NO_PARTITION_LEADER_EPOCH);
         if config.check_crcs && !batch.is_crc_valid() {
-            return Err(self.unreadable());
+            let cause = format!(
+                "Record batch for partition {}-{} at offset {} is invalid, cause: Record is corrupt (stored crc = {}, \
+                 computed crc = {})",
+                self.partition.topic,
+                self.partition.partition,
+                batch.base_offset(),
+                batch.crc(),
+                batch.compute_crc()
+            );
+            return Err(self.unreadable().caused_by(Exception::new("KafkaException", cause)));
         }
         if self.is_left_out(&batch, config) {
             self.next_fetch_offset = self.next_fetch_offset.max(batch.next_offset());

@@ -72,6 +72,9 @@ pub struct Arguments {
     /// Exit when the parent process, PID, exits or is killed.
     #[arg(long, value_name = "PID")]
     parent: Option<i32>,
+    /// Always rejected, with the setting to use instead.
+    #[arg(long, hide = true)]
+    port: Option<u16>,
 }
 
 fn parse_feature(text: &str) -> Result<(String, i16), String> {
@@ -140,6 +143,9 @@ pub fn execute(arguments: Arguments) -> Outcome {
 }
 
 fn configure(arguments: &Arguments) -> Result<ServerConfig, String> {
+    if let Some(port) = arguments.port {
+        return Err(format!("broker has no --port option. Use --set listeners=PLAINTEXT://127.0.0.1:{port}"));
+    }
     let variables = std::env::vars_os().filter(|_| arguments.from_env);
     let mut environment: Vec<(String, String)> =
         variables.map(|(name, value)| (name.to_string_lossy().into(), value.to_string_lossy().into())).collect();

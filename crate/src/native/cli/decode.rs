@@ -52,7 +52,10 @@ fn decode(arguments: &Arguments) -> Result<(), String> {
     let (Reading { frame, tree, error, .. }, remarks) = reading::choose(&input, response, arguments.length_prefix)?;
     let kind = response.map_or(Kind::Request(request_key(&frame)), |(key, _)| Kind::Response(key.0));
     if arguments.tree {
-        let fields = frame_fields(&frame, &tree);
+        let mut fields = frame_fields(&frame, &tree);
+        if let Some(last) = fields.last_mut().filter(|last| error.is_some() && is_unread(&frame, last)) {
+            "(unreadable)".clone_into(&mut last.value);
+        }
         print(&if arguments.json { tree_json(&fields) } else { tree_text(&frame, &fields) });
     } else if error.is_none() {
         print(&format!("{}\n", json::frame_to_json(&frame, &tree, kind)));
@@ -63,13 +66,22 @@ fn decode(arguments: &Arguments) -> Result<(), String> {
     error.map_or(Ok(()), |error| Err(explain(&frame, kind, &error)))
 }
 
+/// The tree leaves the field at which decoding failed as null, although its bytes do not encode null.
+fn is_unread(frame: &Bytes, field: &Field) -> bool {
+    let bytes = frame.get(field.start..field.end).unwrap_or_default();
+    field.value == "null" && !matches!(bytes, [0] | [0xff] | [0xff, 0xff] | [0xff, 0xff, 0xff, 0xff])
+}
+
 fn read_input(argument: &str) -> Result<String, String> {
     if argument == "-" {
         let mut bytes = Vec::new();
         std::io::stdin().read_to_end(&mut bytes).map_err(|error| format!("cannot read standard input: {error}"))?;
         Ok(text::decode(&bytes).replace("\r\n", "\n").replace('\r', "\n"))
     } else if hex::parse_plain(argument).is_err() && std::path::Path::new(argument).is_file() {
-        Err(format!("{argument} is a file; pass it on standard input: steplog decode - < {argument}"))
+        Err(format!(
+            "{argument} is a file; pass it on standard input: `steplog decode - < {argument}` if it is text, or \
+             `xxd {argument} | steplog decode -` if it is binary"
+        ))
     } else {
         Ok(argument.to_owned())
     }
@@ -80,14 +92,16 @@ fn parse_response(values: &[String]) -> Result<(ApiKey, i16), String> {
     let [key, version] = values else { return Err("--response takes an API and a version".to_string()) };
     let api = match key.parse() {
         Ok(number) => ApiKey(number).api(),
-        Err(_) => crate::wire::api::all().iter().find(|api| api.name.eq_ignore_ascii_case(key)),
+        Err(_) => {
+            crate::wire::api::all().iter().find(|api| api.name.eq_ignore_ascii_case(&key.replace(['_', '-'], "")))
+        }
     };
     let Some(api) = api else {
         let near = did_you_mean(key, crate::wire::api::all().iter().map(|api| api.name));
         return Err(format!("--response: `{key}` is not the name or key of a Kafka 4.3.0 API{near}"));
     };
     let range = format!("{} has versions {} to {}", api.name, api.first_version, api.last_version);
-    match version.parse() {
+    match version.strip_prefix(['v', 'V']).unwrap_or(version).parse() {
         Ok(version) if (api.first_version..=api.last_version).contains(&version) => Ok((api.key, version)),
         _ => Err(format!("--response: {range}, not `{version}`")),
     }

@@ -22,10 +22,13 @@ mod tools;
 mod topics;
 mod trace;
 
+use std::ffi::OsString;
 use std::io::Write;
 use std::process::ExitCode;
 
 use clap::{Parser, Subcommand};
+
+use crate::tools::ToolKind;
 
 /// How a command ended. Scripts rely on the exit codes.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -70,7 +73,7 @@ fn random_seed() -> u64 {
 }
 
 #[derive(Debug, Parser)]
-#[command(name = "steplog", version, about = "A Kafka you can step")]
+#[command(name = "steplog", version, about = "A Kafka you can step through")]
 struct Cli {
     #[command(subcommand)]
     command: Command,
@@ -94,9 +97,31 @@ enum Command {
     Tool(tools::Arguments),
 }
 
+/// Accepts Kafka's script names, and turns `help TOOL` into `TOOL --help`, since the tools parse their own flags.
+fn with_tool_aliases(mut args: Vec<OsString>) -> Vec<OsString> {
+    let tool = |word: &OsString| match word.to_str()? {
+        "dump-log" | "kafka-dump-log" | "kafka-dump-log.sh" => Some(OsString::from("dump-log")),
+        word => ToolKind::from_name(word).map(|kind| kind.name().into()),
+    };
+    match args.as_mut_slice() {
+        [_, first, second] if *first == "help" => {
+            if let Some(name) = tool(second) {
+                (*first, *second) = (name, "--help".into());
+            }
+        }
+        [_, first, ..] => {
+            if let Some(name) = tool(first) {
+                *first = name;
+            }
+        }
+        _ => {}
+    }
+    args
+}
+
 /// Parses the command line and runs what it asks for. Clap itself ends with 2 on a wrong command line.
 pub fn main() -> ExitCode {
-    let outcome = match Cli::parse().command {
+    let outcome = match Cli::parse_from(with_tool_aliases(std::env::args_os().collect())).command {
         Command::Broker(arguments) => broker::execute(arguments),
         Command::Cluster(arguments) => cluster::execute(arguments),
         Command::Decode(arguments) => decode::execute(arguments),

@@ -24,7 +24,7 @@ use tracing_subscriber::prelude::*;
 
 pub(super) use self::server::LoggedServer;
 pub(super) use self::writer::flush;
-use super::server_settings::UnknownKey;
+use super::server_settings::{UnknownKey, is_removed};
 use crate::config::ServerConfig;
 
 // The targets that `RUST_LOG` selects.
@@ -110,9 +110,12 @@ pub(super) fn enter_node(id: i32) -> tracing::span::EnteredSpan {
 
 /// Warns about keys that are accepted and ignored. Values are left out, since they may be secrets.
 pub(super) fn warn_about_ignored_keys(config: &ServerConfig, unknown: &[UnknownKey]) {
-    for UnknownKey { key, origin, suggestion } in unknown {
-        let (key, origin) = (key.as_str(), origin.to_string());
+    for UnknownKey { key, source, suggestion } in unknown {
+        let (key, origin) = (key.as_str(), source.to_string());
         match suggestion {
+            _ if is_removed(key) => {
+                warn!(target: CONFIG, key, origin, "Ignoring a configuration key that was removed in Kafka 4.0");
+            }
             Some(suggestion) => {
                 warn!(target: CONFIG, key, origin, "Ignoring an unknown configuration key. Did you mean {suggestion}?");
             }
@@ -121,6 +124,9 @@ pub(super) fn warn_about_ignored_keys(config: &ServerConfig, unknown: &[UnknownK
             }
             None => warn!(target: CONFIG, key, origin, "Ignoring an unknown configuration key"),
         }
+    }
+    for path in config.log_dirs.iter().filter(|path| path.contains(" #")) {
+        warn!(target: CONFIG, path = path.as_str(), "The # in log.dirs is part of the path. A comment must be on a line of its own");
     }
     let keys = config.without_effect();
     if !keys.is_empty() {

@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use tracing::{debug, error, info, trace, warn};
 
 use super::{CONTROLLER, GROUP, REPLICATION, SERVER, STORAGE, TRANSACTION};
-use crate::broker::cleanup_suspended_warning;
+use crate::broker::{LoadReport, cleanup_suspended_warning};
 use crate::metadata::{MetadataImage, NO_LEADER};
 use crate::node::{GroupState, Note, RemovalReason, TopicPartition};
 
@@ -158,6 +158,20 @@ impl NoteLog {
             }
             Some(_) => {}
         }
+    }
+}
+
+pub(super) fn log_load_report(report: &LoadReport) {
+    if report.recovered_logs > 0 {
+        info!(target: STORAGE, logs = report.recovered_logs, "Recovered logs after an unclean shutdown");
+    }
+    for tail in &report.dropped_tails {
+        warn!(
+            target: STORAGE, partition = tail.partition.as_str(), segment = format!("{:020}.log", tail.segment),
+            position = tail.position, bytes = tail.bytes, log_end = tail.log_end,
+            dropped_offsets = tail.previous_log_end.map(|end| format!("{}-{}", tail.log_end, end - 1)),
+            "Dropped an incomplete or corrupt tail after a clean shutdown. The next append overwrites it"
+        );
     }
 }
 

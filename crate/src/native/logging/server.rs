@@ -1,11 +1,11 @@
 //! A server that logs what it does.
 
 use super::metadata::MetadataLog;
-use super::notes::NoteLog;
+use super::notes::{NoteLog, log_load_report};
 use super::progress::ProgressLog;
 use super::requests::RequestLog;
 use crate::disk::Disk;
-use crate::node::{At, Command, Duration, Effect, EffectKind, Input, Instant, Node};
+use crate::node::{At, Command, Duration, Effect, EffectKind, Input, Instant, Node, Note};
 use crate::server::Server;
 
 /// How often the metadata is inspected, at most. The quorum's timers provide enough inputs to need no timer for this.
@@ -57,6 +57,12 @@ impl<D: Disk> Node for LoggedServer<D> {
         self.server.handle(at, input, out);
         let effects = out.get(first..).unwrap_or_default();
         self.requests.observe_effects(effects, now);
+        // The notes for all loaded logs come from one input.
+        if effects.iter().any(|effect| matches!(&effect.kind, EffectKind::Note(Note::LogLoaded { .. })))
+            && let Some(report) = self.server.load_report()
+        {
+            log_load_report(report);
+        }
         for effect in effects {
             if let EffectKind::Note(note) = &effect.kind {
                 self.notes.log(note);

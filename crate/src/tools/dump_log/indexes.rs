@@ -45,12 +45,20 @@ impl Index {
         out.line(format_args!("{} passed sanity check.", self.file.path))
     }
 
+    /// Whether this is the preallocated index of an empty active segment.
+    fn is_unused<const N: usize>(&mut self) -> Result<bool, Failure> {
+        Ok(self.log.len == 0 && self.file.entry::<N>(0)? == Some([0; N]))
+    }
+
     pub fn dump_offsets(mut self, options: &Options, out: &mut Output<'_, '_>) -> Result<(), Failure> {
         if self.file.len < OFFSET_ENTRY_BYTES as u64 {
             return out.line(format_args!("{} is empty.", self.file.path));
         }
         if options.index_sanity_check {
             return self.check_sanity::<OFFSET_ENTRY_BYTES>(0, out);
+        }
+        if self.is_unused::<OFFSET_ENTRY_BYTES>()? {
+            return out.line(format_args!("{} is empty.", self.file.path));
         }
         for slot in 0.. {
             let Some(entry) = self.file.entry::<OFFSET_ENTRY_BYTES>(slot)? else { break };
@@ -77,6 +85,9 @@ impl Index {
     pub fn dump_timestamps(mut self, options: &Options, out: &mut Output<'_, '_>) -> Result<(), Failure> {
         if options.index_sanity_check {
             return self.check_sanity::<TIME_ENTRY_BYTES>(8, out);
+        }
+        if self.is_unused::<TIME_ENTRY_BYTES>()? {
+            return out.line(format_args!("{} is empty.", self.file.path));
         }
         let path = self.file.path.clone();
         let (mut previous_timestamp, mut previous_offset, mut position) = (NO_TIMESTAMP, i64::MIN, 0);

@@ -104,7 +104,13 @@ fn dump_file(path: &str, options: &Options, files: &mut dyn Files, out: &mut Out
         "timeindex" => index(files)?.dump_timestamps(options, out),
         "txnindex" => indexes::dump_aborted_transactions(Input::open(files, path)?, out),
         "snapshot" => indexes::dump_producer_snapshot(Input::open(files, path)?, out),
-        _ => out.warn(format_args!("Ignoring unknown file {path}")),
+        "deleted" | "cleaned" | "swap" => {
+            out.warn(format_args!("Ignoring unknown file {path}\nTo dump it, copy it to a name without .{extension}"))
+        }
+        _ => out.warn(format_args!(
+            "Ignoring unknown file {path}\nExpected a .log, .index, .timeindex, .txnindex, .snapshot or .checkpoint \
+             file. For a partition directory, pass DIR/*.log"
+        )),
     }
 }
 
