@@ -39,6 +39,8 @@ import type { Base, Opening, Scenario } from "./scenario.js";
 
 /** Saved work reopens at most this long after its last action, so that a tab left running reloads quickly. */
 const RESTORED_IDLE_US = 60_000_000;
+/** Of the actions of a link that could not be applied. */
+const SKIPPED_SHOWN = 5;
 
 @customElement("step-playground")
 export class StepPlayground extends LitElement {
@@ -155,7 +157,11 @@ export class StepPlayground extends LitElement {
     this.#reportedErrors = run.journal.filter(({ error }) => error).length;
     const skipped = [...scenario.unread, ...run.unapplied];
     this.notice =
-      !isNew && link?.truncated ? text.linkTruncated : skipped.length > 0 ? text.linkUnapplied(skipped) : "";
+      !isNew && link?.truncated
+        ? text.linkTruncated
+        : skipped.length > 0
+          ? `${run.session.linkError() ?? ""}\n${text.linkUnapplied(skipped.slice(0, SKIPPED_SHOWN))}`.trim()
+          : "";
     // A link or a lesson shows one instant, so time waits for the reader.
     const isInstant = !isNew && link !== undefined && saved.link?.text !== link.text;
     if (!isInstant && !matchMedia("(prefers-reduced-motion: reduce)").matches) run.play();

@@ -22,7 +22,9 @@ export function brokers(picture: Picture): TemplateResult {
   const { nodes, partitions, transactions } = picture.scene;
   const hasQuorum = nodes.filter(({ controller }) => controller).length > 1;
   // A healthy dedicated controller is no part of most lessons.
-  const controllers = nodes.filter(({ broker, status }) => !broker && (hasQuorum || status !== "running"));
+  const controllers = nodes.filter(
+    ({ broker, status }) => !broker && (hasQuorum || picture.live || status !== "running"),
+  );
   return html`
     ${partitions.filter(({ replicas }) => replicas.length > 1 && !picture.layout.tiles).map((partition) => summary(partition, picture))}
     ${nodes.filter(({ broker }) => broker).map((node) => nodeCard(node, hasQuorum, picture))}
