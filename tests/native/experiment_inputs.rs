@@ -171,3 +171,28 @@ fn the_examples_of_the_reference_run() {
         );
     }
 }
+
+#[test]
+fn the_report_shows_compared_values_units_and_descriptions() {
+    let facts = "\n[[fact]]\nis = 'count(failed) == 0 and count(ok) == 21'\n\
+                 [[fact]]\nname = 'latency'\ntext = 'The longest wait'\nkind = 'timing'\nis = 'max(waited(ok))'";
+    let (code, output) = run_bytes((input("smallest") + facts).as_bytes(), "");
+    assert!(output.lines().any(|line| line.contains(" timing ") && line.contains(" ms ")), "{output}");
+    assert!(output.contains("latency: The longest wait"), "{output}");
+    assert_result((code, output), 1, "in part 2, left is 1, right is 21");
+}
+
+#[test]
+fn a_missing_flush_or_wait_is_a_warning() {
+    let file = |producer: &str, consumer: &str| {
+        format!(
+            "topic = [{{ name = 't' }}]\n[[client]]\nname = 'p'\nkind = 'producer'\nconfig.linger.ms = 5000\n\
+             program = '''{producer}'''\n[[client]]\nname = 'c'\nkind = 'consumer'\nprogram = '''{consumer}'''"
+        )
+    };
+    let run = |producer, consumer| run_bytes(file(producer, consumer).as_bytes(), "");
+    assert_result(run("send(t, v)", "wait for p\ndrain(t)"), 0, "warning: client p still had 1 of 1 sends pending");
+    assert_result(run("await send(t, v)", "drain(t)"), 0, "add `wait for p` before `drain`");
+    let (code, output) = run("send(t, v)\nflush", "wait for p\ndrain(t)");
+    assert!(code == 0 && !output.contains("warning"), "{output}");
+}

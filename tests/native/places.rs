@@ -30,7 +30,8 @@ fn hello_runs_on_real_processes_twice_and_shows_that_the_file_is_what_was_fetche
         let report: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
         assert_eq!((&report["place"], &report["ok"]), (&"real".into(), &true.into()));
         let shown = stderr(&output);
-        let same = "hello-0: fetched 3 batches of 72, 72, 72 bytes; the same bytes are in the files of node 1";
+        let same = "log file check of hello-0: `drain` fetched 3 batches of 72, 72, 72 bytes; the same bytes are in the \
+                    log files of node 1";
         assert!(shown.contains(same), "{shown}");
     }
     assert_eq!(entries(directory.path()), 0, "files are left behind");

@@ -72,6 +72,38 @@ fn each_spelling_of_a_value_gives_its_bytes_and_its_java() {
 }
 
 #[test]
+fn an_unquoted_value_takes_every_placeholder() {
+    let text = file("repeat 3:\n  await send(t, k{i % 2}, {i%2}-{i})", "");
+    let is = r#"landed_keys == ["k0", "k1", "k0"] and landed_values == ["0-0", "1-1", "0-2"]"#;
+    let found = values(&text, &[is, "completed_at(ok) == told_at(ok)"]);
+    assert_eq!(found, [Some(Value::Bool(true)), Some(Value::Bool(true))]);
+}
+
+#[test]
+fn a_string_may_end_in_a_backslash_as_in_the_first_release() {
+    let program = r#"await send(t, "C:\temp\") # a "path"
+await send(t, "k\", "b#1\")"#;
+    let texts = |texts: [&str; 2]| Some(Value::Texts(texts.map(str::to_string).into()));
+    let found = values(&file(program, ""), &["landed_keys", "landed_values"]);
+    assert_eq!(found, [texts(["null", r"k\"]), texts([r"C:\temp\", r"b#1\"])]);
+}
+
+#[test]
+fn common_mistakes_get_a_hint_and_hide_no_other_error() {
+    for (text, hint) in [
+        (file("sleep 1s", ""), "use `wait`"),
+        (file("send(t, key=\"k\", value=\"v\")", ""), "`send(TOPIC, KEY, VALUE)`"),
+        (file("send(t, {\n\"id\": 1})", ""), "must fit on one line"),
+        (file("flush", "[[fault]]\nkind = 'kill'\nnode = 'leader'\nat = '1 s'"), "`x = describe(t-0)`"),
+        (file("flush", "[[fault]]\nkind = 'kill'\nnode = 1\nat = 5\nstart_after = 2"), "`start_after` must be"),
+        (file("sned(t, v)", "").replace("kind = 'producer'\n", ""), "unknown statement `sned`"),
+    ] {
+        let errors = errors(&text);
+        assert!(errors.iter().any(|(_, message)| message.contains(hint)), "{hint} is not in {errors:#?}");
+    }
+}
+
+#[test]
 fn indentation_punctuation_and_units_do_not_change_a_program() {
     let steps = |program: &str| compile(&file(program, "")).program_of("P").unwrap().steps.clone();
     let plain = "repeat 2 every 90 s:\n  if count(ok) >= 0:\n    send(t, k, \"v\")\n      on ok: n += 1\nflush";

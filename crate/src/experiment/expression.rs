@@ -309,6 +309,14 @@ impl Expr {
         }
     }
 
+    /// The operands of a chain of `and`, from left to right.
+    pub(crate) fn conjuncts(&self) -> Vec<&Expr> {
+        let Expr::Binary(Operator::And, left, right) = self else { return vec![self] };
+        let mut conjuncts = left.conjuncts();
+        conjuncts.push(right);
+        conjuncts
+    }
+
     /// Whether it uses a list of sends that only `drain` measures.
     #[cfg(not(target_arch = "wasm32"))]
     pub(crate) fn needs_drain(&self) -> bool {

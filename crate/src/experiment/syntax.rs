@@ -115,10 +115,31 @@ impl Quoted<'_> {
 }
 
 /// The string that `text` starts with and the text after it. `None` if there is no opening or no closing quote.
+///
+/// Release 0.1.0 had no escapes and accepted `"C:\dir\"`. So `\"` ends a string if the line cannot be read otherwise.
 pub(crate) fn split_string(text: &str) -> Option<(Quoted<'_>, &str)> {
+    let literal = split_at_closing_quote(text, false)?;
+    let is_readable = |after: &str| {
+        after.len() == literal.1.len() || (!after.starts_with(is_identifier) && closes_its_strings(after))
+    };
+    split_at_closing_quote(text, true).filter(|(_, after)| is_readable(after)).or(Some(literal))
+}
+
+/// Whether every string before a comment has a closing quote.
+fn closes_its_strings(mut text: &str) -> bool {
+    loop {
+        text = text.trim_start_matches(|c| !is_quote(c) && half_width(c) != '#');
+        match split_at_closing_quote(text, true) {
+            Some((_, after)) => text = after,
+            None => return !text.starts_with(is_quote),
+        }
+    }
+}
+
+fn split_at_closing_quote(text: &str, allows_escapes: bool) -> Option<(Quoted<'_>, &str)> {
     let opening = text.chars().next().filter(|c| is_quote(*c))?;
     let inside = &text[opening.len_utf8()..];
-    let has_escapes = half_width(opening) == '"';
+    let has_escapes = allows_escapes && half_width(opening) == '"';
     // Full-width quotes are ordinary characters between ASCII quotes.
     let closes = |c: char| if opening.is_ascii() { c == opening } else { half_width(c) == half_width(opening) };
     let mut characters = inside.char_indices();
@@ -252,7 +273,7 @@ impl<'a> Cursor<'a> {
                 return Ok(Some(&rest[..=at]));
             }
         }
-        Err(self.error_at(self.at, "this JSON value has no closing bracket"))
+        Err(self.error_at(self.at, "this JSON value has no closing bracket: it must fit on one line"))
     }
 
     /// Takes a duration if one comes next.

@@ -191,14 +191,8 @@ fn holds(condition: &Expr, observer: &Observer<'_>) -> bool {
 /// Says which part of a check does not hold, with the values that it compares.
 fn check_problem(check: &Expr, observer: &Observer<'_>) -> Option<String> {
     let value = |side: &Expr| side.evaluate(observer).map_or("no value".to_string(), |value| value.to_string());
-    let mut conjuncts = Vec::new();
-    let mut rest = check;
-    while let Expr::Binary(Operator::And, left, right) = rest {
-        conjuncts.push(&**right);
-        rest = left;
-    }
-    conjuncts.push(rest);
-    let (index, failed) = conjuncts.iter().rev().enumerate().find(|(_, part)| !holds(part, observer))?;
+    let conjuncts = check.conjuncts();
+    let (index, failed) = conjuncts.iter().enumerate().find(|(_, part)| !holds(part, observer))?;
     let part = if conjuncts.len() > 1 { format!("part {} of `check`", index + 1) } else { "`check`".to_string() };
     Some(match failed {
         Expr::Binary(_, left, right) => {

@@ -67,7 +67,7 @@ type Signature = (&'static str, Function, &'static [Type], Type);
 
 /// One name may stand here for several types of its first argument.
 #[rustfmt::skip]
-pub(in crate::experiment) const FUNCTIONS: [Signature; 34] = {
+pub(in crate::experiment) const FUNCTIONS: [Signature; 35] = {
     use Type::*;
     [
         ("count", Function::Count, &[List], Number),
@@ -100,6 +100,7 @@ pub(in crate::experiment) const FUNCTIONS: [Signature; 34] = {
         ("waited", Function::Waited, &[List], List),
         ("sent_at", Function::SentAt, &[List], List),
         ("told_at", Function::ToldAt, &[List], List),
+        ("completed_at", Function::ToldAt, &[List], List),
         ("matching", Function::Matching, &[Texts, Text], Texts),
         ("starting_with", Function::StartingWith, &[Texts, Text], Texts),
         ("changed", Function::Changed, &[List, List], List),

@@ -472,6 +472,14 @@ impl<'t, 'n> Parser<'t, 'n> {
         if self.names.counters.contains(&name) {
             return Ok((Expr::Counter(name.to_string()), Type::Number));
         }
+        if name == "leader" {
+            let topic = self.names.topics.first().map_or("TOPIC", |(topic, _)| *topic);
+            let fix = match self.observes || self.names.asks {
+                true => format!("write `leader({topic}-0)`"),
+                false => format!("run `x = describe({topic}-0)` in an admin client, and write `x.leader`"),
+            };
+            return Err(self.cursor.error_at(place, format!("`leader` needs a partition: {fix}")));
+        }
         let all = measures().chain(self.names.counters.iter().copied());
         let near = did_you_mean(name, all);
         Err(self.cursor.error_at(place, format!("there is no measure or counter `{}`{near}", excerpt(name))))

@@ -267,6 +267,7 @@ impl Parser<'_> {
             "create_topic" | "delete_topic" | "create_partitions" | "alter_config" | "elect" | "delete_records"
             | "reassign" => self.admin(cursor, place, word).map(StatementKind::Admin),
             "" => Err(cursor.error("expected a statement")),
+            "sleep" => Err(cursor.error_at(place, "unknown statement `sleep`: use `wait`, e.g. `wait 1 s`")),
             other => {
                 let mut fix = did_you_mean(other, STATEMENTS.iter().copied());
                 if fix.is_empty() {

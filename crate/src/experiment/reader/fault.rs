@@ -60,7 +60,10 @@ impl<'a> Reader<'a> {
             }
             Kind::Kill | Kind::Shutdown | Kind::PowerCut | Kind::DiskLost => {
                 let node = self.node_selector(&mut section, names)?;
-                let begins = self.when(&mut section, None, names)?;
+                let begins = self.when(&mut section, None, names).inspect_err(|_| {
+                    // Also reports an error in the restart's keys.
+                    self.source.recover(self.restart(&mut section, &When::At(Duration::ZERO), &Death::Shutdown, names));
+                })?;
                 let how = match kind {
                     Kind::Shutdown => Death::Shutdown,
                     Kind::DiskLost => Death::DiskLost,

@@ -175,7 +175,13 @@ impl<'a> Reader<'a> {
     /// The programs of the valid clients, and the text of each.
     fn programs(&self, clients: &Clients<'a>, names: &Names<'_>) -> (Vec<Program>, Vec<At<&'a str>>) {
         let read = |&(client, text): &(Option<(&str, ClientKind)>, At<&'a str>)| {
-            let (client, kind) = client?;
+            let Some((client, kind)) = client else {
+                // Without a valid client, the kind that fits the program best is assumed.
+                let errors = KINDS.map(|(_, kind)| program::parse_all("", kind, text.value.trim_end(), names).1);
+                let fewest = errors.into_iter().min_by_key(Vec::len)?;
+                fewest.iter().for_each(|error| self.source.report(self.source.inside(text, error)));
+                return None;
+            };
             let (program, errors) = program::parse_all(client, kind, text.value.trim_end(), names);
             errors.iter().for_each(|error| self.source.report(self.source.inside(text, error)));
             Some((program, text))

@@ -67,6 +67,9 @@ pub enum FindError {
 impl std::fmt::Display for FindError {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
+            FindError::Unknown(name) if std::path::Path::new(&format!("{name}.toml")).is_file() => {
+                write!(f, "there is no experiment `{name}` (did you mean `./{name}.toml`?)")
+            }
             FindError::Unknown(name) => {
                 let near = did_you_mean(name, names());
                 write!(

@@ -229,11 +229,12 @@ impl Processes {
         let has = |node: &Node| log_contains(node.log_of(&name).unwrap_or_default(), batches);
         let same: Vec<String> = self.nodes.iter().filter(|(_, node)| has(node)).map(|(id, _)| id.to_string()).collect();
         let sizes: Vec<String> = batches.iter().map(|batch| batch.len().to_string()).collect();
-        let fetched = format!("{name}: fetched {} batches of {} bytes", batches.len(), listed(&sizes));
+        let fetched =
+            format!("log file check of {name}: `drain` fetched {} batches of {} bytes", batches.len(), listed(&sizes));
         match same.as_slice() {
             [] => Err(PlaceError::Failed(format!("{fetched}, but no node has these bytes in its log files"))),
-            [one] => Ok(format!("{fetched}; the same bytes are in the files of node {one}")),
-            _ => Ok(format!("{fetched}; the same bytes are in the files of nodes {}", same.join(", "))),
+            [one] => Ok(format!("{fetched}; the same bytes are in the log files of node {one}")),
+            _ => Ok(format!("{fetched}; the same bytes are in the log files of nodes {}", same.join(", "))),
         }
     }
 }

@@ -62,6 +62,11 @@ impl Parser<'_> {
                 }
             }
         }
+        if cursor.clone().take("=") {
+            return Err(cursor.error(
+                "`send` has no named arguments: write `send(TOPIC, KEY, VALUE)`, and quote a value that contains `=`",
+            ));
+        }
         if !cursor.take(")") {
             return Err(cursor.error("expected `,` or `)`; a value with spaces or punctuation needs quotes"));
         }

@@ -16,7 +16,8 @@ impl Parser<'_> {
         if let Some(quoted) = quoted {
             return self.checked(quoted, &self.words()).map_err(|message| cursor.error_at(place, message));
         }
-        let text = cursor.run(|c| is_bare(c) || c == '{' || c == '}');
+        let text = leading_word(cursor.rest());
+        cursor.take(text);
         if text.is_empty() {
             return Err(cursor.error("expected a value, e.g. `v{i}`, `\"two words\"` or `null`"));
         }
@@ -93,6 +94,18 @@ impl Parser<'_> {
 }
 
 pub(super) const OUTSIDE_LOOP: &str = "`{i}` can only be used inside a loop";
+
+/// The unquoted value that `text` starts with. Its placeholders may contain spaces and operators.
+fn leading_word(text: &str) -> &str {
+    let mut rest = text;
+    while let Some(after) = placeholder(rest)
+        .and_then(|(_, after)| after)
+        .or_else(|| rest.strip_prefix(|c| is_bare(c) || c == '{' || c == '}'))
+    {
+        rest = after;
+    }
+    &text[..text.len() - rest.len()]
+}
 
 /// If `text` starts like a placeholder: its name, and the text after its `}` if it has one. Any other brace, as in
 /// `{"id": 1}` or `{}`, is literal.

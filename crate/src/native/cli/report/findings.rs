@@ -1,6 +1,8 @@
-//! What a run must report besides its facts: programs that failed or did not finish, faults that never began, and facts
-//! without a value.
+//! What a run must report besides its facts: programs that failed or did not finish, faults that never began, facts
+//! without a value, and programs that lack a `flush` or a `wait for`.
 
+use crate::experiment::expression::{Expr, Ids, Value};
+use crate::experiment::program::{Program, StatementKind};
 use crate::experiment::syntax::excerpt;
 use crate::experiment::{Experiment, Fault, FaultKind, Measures, Report, Unfinished, Variant, When};
 use crate::node::Duration;
@@ -68,6 +70,10 @@ impl<'a> Run<'a> {
             warnings.extend(missed.map(|(index, fault)| format!("fault {} never began: {}", index + 1, why(fault))));
         }
         if ending == Ending::Ended && errors.is_empty() {
+            for program in &experiment.programs {
+                warnings.extend(missing_flush(program, measures));
+                warnings.extend(early_drain(program, measures));
+            }
             let facts = experiment.facts.iter().zip(&report.facts).filter(|(_, judged)| judged.value.is_none());
             for (fact, _) in facts.filter(|(fact, _)| !variant.unjudged.contains(&fact.name)) {
                 let why = match measures.ambiguous_send(&fact.is) {
@@ -97,6 +103,43 @@ fn at_line(experiment: &Experiment, client: &str, line: Option<u32>) -> String {
         Some((line, text)) => format!(" at line {} of its program (`{}`)", line + 1, excerpt(text.trim())),
         None => String::new(),
     }
+}
+
+/// A program that ends without waiting for its last sends, if some of them never completed.
+fn missing_flush(program: &Program, measures: &Measures) -> Option<String> {
+    let mut statements = program.steps.iter().map(|step| &step.what);
+    let last = statements.rfind(|what| !matches!(what, StatementKind::End { .. } | StatementKind::Print(_)))?;
+    if !matches!(last, StatementKind::Send(send) if !send.awaited) || statements.any(StatementKind::is_endless) {
+        return None;
+    }
+    let client = program.used_producer().unwrap_or(&program.client);
+    let sends = || measures.sends.iter().filter(|sent| *sent.client == *client || *sent.client == *program.client);
+    let pending = sends().filter(|sent| sent.outcome.is_none()).count();
+    (pending > 0).then(|| {
+        format!(
+            "client {} still had {pending} of {} sends pending when the run ended, which are neither `ok` nor \
+             `failed`; end its program with `flush`",
+            program.client,
+            sends().count()
+        )
+    })
+}
+
+/// A `drain` that waits for no other program, if it missed an acknowledged send.
+fn early_drain(program: &Program, measures: &Measures) -> Option<String> {
+    let waits = |what: &StatementKind| matches!(what, StatementKind::WaitFor { .. } | StatementKind::WaitUntil(_));
+    let mut before_waiting = program.steps.iter().take_while(|step| !waits(&step.what));
+    before_waiting.find_map(|step| {
+        let StatementKind::Drain { topic } = &step.what else { return None };
+        let Value::List(lost) = Expr::Ids(Ids::Lost).value(measures)? else { return None };
+        let mut lost = lost.into_iter().filter_map(|id| measures.sends.get(usize::try_from(id).ok()?));
+        let sender = &lost.find(|sent| *sent.topic == **topic && *sent.client != *program.client)?.client;
+        Some(format!(
+            "client {} drains {topic} without waiting for client {sender}, so records that arrive later count as \
+             `lost`; add `wait for {sender}` before `drain`",
+            program.client
+        ))
+    })
 }
 
 fn why_not_begun(fault: &Fault, elapsed: Duration) -> String {

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use super::findings::{Ending, Run, seconds};
 use super::trace_hash;
-use crate::experiment::expression::{Expr, Value};
-use crate::experiment::{Expected, Experiment, FactKind, Judged, Measures, RunMode};
+use crate::experiment::expression::{Expr, Function, Operator, Value};
+use crate::experiment::{Expected, Experiment, Fact, FactKind, Judged, Measures, RunMode};
 use crate::native::cli::table;
 use crate::view::file_text;
 
@@ -39,8 +39,16 @@ pub fn text(run: &Run<'_>, full: bool) -> String {
     }
     let drained = measures.drained.iter().flat_map(|drained| &drained.batches);
     let batches = drained.filter(|batch| has_batch_fact(experiment, &batch.partition.topic));
+    let described = experiment.facts.iter().filter(|fact| fact.text.en != fact.name);
+    let difference = |(fact, judged): (&Fact, &Judged)| {
+        first_difference(judged).or_else(|| failed_comparison(&fact.is, judged, measures, full))
+    };
     let sections = [
-        ("differences", report.facts.iter().filter_map(first_difference).collect()),
+        (
+            "fact descriptions",
+            described.map(|fact| printable(&format!("{}: {}", fact.name, fact.text.en), full)).collect(),
+        ),
+        ("differences", experiment.facts.iter().zip(&report.facts).filter_map(difference).collect()),
         ("program output", measures.printed.iter().map(|line| printable(line, full)).collect()),
         ("failed sends", exceptions(measures, full)),
         ("fetched batches", file_text(batches.map(|batch| batch.bytes.as_ref())).lines().map(str::to_string).collect()),
@@ -78,7 +86,9 @@ fn facts(run: &Run<'_>, full: bool) -> String {
         is_shortened |= shown != literal(value, true);
         shown
     };
-    for fact in facts {
+    for (fact, written) in facts.iter().zip(&run.variant.experiment.facts) {
+        let is_in_ms = fact.kind == FactKind::Timing && is_time(&written.is);
+        let unit = if is_in_ms { " ms" } else { "" };
         // The expected value and the book's figure of such a fact belong to other knob values.
         let applies = !run.variant.unjudged.contains(&fact.name);
         let holds = match fact.holds {
@@ -90,11 +100,12 @@ fn facts(run: &Run<'_>, full: bool) -> String {
         let row = [
             printable(&fact.name, full),
             fact.kind.name().to_string(),
-            fact.value.as_ref().map_or_else(|| "–".to_string(), &mut show),
+            fact.value.as_ref().map_or_else(|| "–".to_string(), |value| show(value) + unit),
             match &fact.expected {
                 _ if !applies => String::new(),
-                Expected::Value(value) => show(value),
-                range => range.to_string(),
+                Expected::Value(value) => show(value) + unit,
+                any @ Expected::Range { min: None, max: None } => any.to_string(),
+                range => format!("{range}{unit}"),
             },
             holds.to_string(),
             fact.book.as_ref().filter(|_| applies).map_or_else(String::new, &mut show),
@@ -102,6 +113,18 @@ fn facts(run: &Run<'_>, full: bool) -> String {
         table.add_row(&row[..columns]);
     }
     table::text(&table) + if is_shortened { " (--full shows the shortened values)\n" } else { "" }
+}
+
+/// Whether an expression gives milliseconds.
+fn is_time(expr: &Expr) -> bool {
+    use Function::{At, Blocked, First, Last, Max, Min, SentAt, Sum, Tail, ToldAt, Waited};
+    match expr {
+        Expr::DeadAt(_) | Expr::ServingAt(_) | Expr::FaultAt(_) | Expr::Ended(_) | Expr::ReachedAt(_) => true,
+        Expr::Call(Blocked | Waited | SentAt | ToldAt, _) => true,
+        Expr::Call(First | Last | At | Min | Max | Sum | Tail, arguments) => arguments.first().is_some_and(is_time),
+        Expr::Binary(Operator::Add | Operator::Subtract, left, right) => is_time(left) || is_time(right),
+        _ => false,
+    }
 }
 
 /// A value as it is written in an experiment file.
@@ -148,6 +171,17 @@ fn first_difference(fact: &Judged) -> Option<String> {
     let index = (0..found.len().max(expected.len())).find(|index| found.get(*index) != expected.get(*index))?;
     let item = |items: &[Value]| items.get(index).map_or_else(|| "nothing".to_string(), |item| literal(item, false));
     Some(format!("{}: at index {index}, found {}, expected {}", fact.name, item(&found), item(&expected)))
+}
+
+/// The values that a condition compares, in its first part that is false.
+fn failed_comparison(condition: &Expr, fact: &Judged, measures: &Measures, full: bool) -> Option<String> {
+    let (Some(false), Some(Value::Bool(false))) = (fact.holds, &fact.value) else { return None };
+    let parts = condition.conjuncts();
+    let (index, failed) = parts.iter().enumerate().find(|(_, part)| !part.holds(measures))?;
+    let Expr::Binary(_, left, right) = failed else { return None };
+    let part = if parts.len() > 1 { format!("in part {}, ", index + 1) } else { String::new() };
+    let (left, right) = (literal(&left.value(measures)?, full), literal(&right.value(measures)?, full));
+    Some(format!("{}: {part}left is {left}, right is {right}", printable(&fact.name, full)))
 }
 
 /// Whether a fact reads this topic's batches.
