@@ -114,7 +114,8 @@ fn acknowledged_records_survive_sigkill_and_the_restarted_broker_serves_at_once(
 fn a_signal_asks_for_a_controlled_shutdown_that_leaves_a_clean_directory() {
     // Under nohup, children would inherit an ignored SIGHUP. With a handler here they get the default action.
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
-    let _handler = runtime.block_on(async { tokio::signal::unix::signal(tokio::signal::unix::SignalKind::hangup()).unwrap() });
+    let _handler =
+        runtime.block_on(async { tokio::signal::unix::signal(tokio::signal::unix::SignalKind::hangup()).unwrap() });
     for signal in [Signal::TERM, Signal::INT, Signal::HUP] {
         let directory = tempfile::tempdir().unwrap();
         let log_dirs = format!("log.dirs={}", directory.path().display());

@@ -243,6 +243,18 @@ impl Context for Measures {
 }
 
 impl Expr {
+    /// Whether it gives milliseconds.
+    pub(crate) fn is_time(&self) -> bool {
+        use Function::{At, Blocked, First, Last, Max, Min, SentAt, Sum, Tail, ToldAt, Waited};
+        match self {
+            Expr::DeadAt(_) | Expr::ServingAt(_) | Expr::FaultAt(_) | Expr::Ended(_) | Expr::ReachedAt(_) => true,
+            Expr::Call(Blocked | Waited | SentAt | ToldAt, _) => true,
+            Expr::Call(First | Last | At | Min | Max | Sum | Tail, of) => of.first().is_some_and(Expr::is_time),
+            Expr::Binary(Operator::Add | Operator::Subtract, left, right) => left.is_time() || right.is_time(),
+            _ => false,
+        }
+    }
+
     /// `None` if something in it has not been measured, e.g. the first of an empty list.
     pub fn value(&self, measures: &Measures) -> Option<Value> {
         self.evaluate(measures)

@@ -75,7 +75,8 @@ pub(crate) fn half_width(c: char) -> char {
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Quoted<'a> {
     pub text: &'a str,
-    /// Double quotes have escapes, single quotes do not.
+    /// Backquotes have escapes, and single quotes do not. Double quotes have them only if the text has a `\"`, which
+    /// release 0.1.0 did not accept: its files keep their literal backslashes.
     pub has_escapes: bool,
 }
 
@@ -100,7 +101,7 @@ impl Quoted<'_> {
             return Some((first, after));
         }
         let escaped = match characters.next() {
-            Some(c @ ('"' | '\\' | '{' | '}' | '”')) => Some((c, characters.as_str())),
+            Some(c @ ('"' | '`' | '\\' | '{' | '}' | '”')) => Some((c, characters.as_str())),
             Some('n') => Some(('\n', characters.as_str())),
             Some('r') => Some(('\r', characters.as_str())),
             Some('t') => Some(('\t', characters.as_str())),
@@ -139,15 +140,17 @@ fn closes_its_strings(mut text: &str) -> bool {
 fn split_at_closing_quote(text: &str, allows_escapes: bool) -> Option<(Quoted<'_>, &str)> {
     let opening = text.chars().next().filter(|c| is_quote(*c))?;
     let inside = &text[opening.len_utf8()..];
-    let has_escapes = allows_escapes && half_width(opening) == '"';
+    let skips_escapes = allows_escapes && half_width(opening) != '\'';
     // Full-width quotes are ordinary characters between ASCII quotes.
     let closes = |c: char| if opening.is_ascii() { c == opening } else { half_width(c) == half_width(opening) };
     let mut characters = inside.char_indices();
     while let Some((at, c)) = characters.next() {
         if closes(c) {
-            return Some((Quoted { text: &inside[..at], has_escapes }, &inside[at + c.len_utf8()..]));
+            let text = &inside[..at];
+            let has_escapes = skips_escapes && (half_width(opening) == '`' || text.contains(closes));
+            return Some((Quoted { text, has_escapes }, &inside[at + c.len_utf8()..]));
         }
-        if c == '\\' && has_escapes {
+        if c == '\\' && skips_escapes {
             characters.next();
         }
     }
@@ -155,7 +158,7 @@ fn split_at_closing_quote(text: &str, allows_escapes: bool) -> Option<(Quoted<'_
 }
 
 fn is_quote(c: char) -> bool {
-    matches!(half_width(c), '"' | '\'')
+    matches!(half_width(c), '"' | '\'' | '`')
 }
 
 /// The characters of `text` that are outside strings, with their byte offsets.

@@ -212,6 +212,9 @@ fn docker<'a>(args: &'a [String], container: &mut Option<String>) -> Result<Dock
     let usage = || "Usage: docker ps | docker kill|stop|start|pause|unpause NAME | docker exec NAME COMMAND".to_owned();
     let args = if args.first().is_some_and(|word| word == "compose") { &args[1..] } else { args };
     let (verb, mut args) = args.split_first().ok_or_else(usage)?;
+    if ["up", "run", "pull"].contains(&verb.as_str()) {
+        return Err(format!("docker {verb}: not needed, the cluster is already running. docker ps lists its nodes."));
+    }
     while let [flag, rest @ ..] = args
         && flag.starts_with('-')
     {

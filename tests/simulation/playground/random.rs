@@ -62,6 +62,7 @@ fn random_control(rng: &mut Rng) -> Control {
     }
 }
 
+#[allow(clippy::disallowed_methods, reason = "a longer run is chosen from outside")]
 fn setting(name: &str, default: u64) -> u64 {
     std::env::var(name).map_or(default, |value| value.parse().unwrap())
 }

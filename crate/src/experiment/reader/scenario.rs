@@ -62,8 +62,10 @@ struct Clients<'a> {
     /// Of all, so that an error in a client does not make every use of its name an error.
     names: Vec<&'a str>,
     /// The text of each program, with its client if that is valid.
-    programs: Vec<(Option<(&'a str, ClientKind)>, At<&'a str>)>,
+    programs: Vec<(Option<NameAndKind<'a>>, At<&'a str>)>,
 }
+
+type NameAndKind<'a> = (&'a str, ClientKind);
 
 /// The same text in both languages.
 pub(super) fn both(text: &str) -> Text {

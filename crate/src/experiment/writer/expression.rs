@@ -6,16 +6,19 @@ use crate::node::Duration;
 
 /// A string in quotes, without placeholders.
 pub(in crate::experiment) fn quoted(text: &str) -> String {
-    let mut quoted = String::from('"');
+    if !text.contains(['"', '\\', '{', '\n', '\r']) {
+        return format!("\"{text}\"");
+    }
+    let mut quoted = String::from('`');
     for c in text.chars() {
         match c {
-            '"' | '\\' | '{' => quoted.extend(['\\', c]),
+            '`' | '\\' | '{' => quoted.extend(['\\', c]),
             '\n' => quoted += "\\n",
             '\r' => quoted += "\\r",
             c => quoted.push(c),
         }
     }
-    quoted + "\""
+    quoted + "`"
 }
 
 /// A name or a value, in quotes only if it needs them.

@@ -3,7 +3,7 @@
 use serde::Serialize;
 
 use super::{Session, SessionError};
-use crate::experiment::expression::{Expr, Value};
+use crate::experiment::expression::Value;
 use crate::experiment::{Expected, Fact, FactKind, Judged, RunMode, Text};
 use crate::sim::{Breach, Broken};
 use crate::view::run::Run;
@@ -128,22 +128,13 @@ fn fact_view(fact: &Fact, judged: Judged, has_ended: bool) -> FactView {
         value: judged.value.filter(|_| has_ended).map(FactValue::from),
         unit: match (&fact.expected, fact.kind) {
             (Expected::Value(value), _) if !matches!(value, Value::Int(_)) => FactUnit::Text,
-            (_, FactKind::Timing) if is_time(&fact.is) => FactUnit::Ms,
+            (_, FactKind::Timing) if fact.is.is_time() => FactUnit::Ms,
             _ => FactUnit::Count,
         },
         expected: fact.expected.to_string(),
         book: judged.book.map(FactValue::from),
         holds: judged.holds,
         source: format!("{}#{}", fact.source.file, fact.source.pointer),
-    }
-}
-
-/// Whether an expression is an instant or a duration.
-fn is_time(expression: &Expr) -> bool {
-    match expression {
-        Expr::DeadAt(_) | Expr::ServingAt(_) | Expr::FaultAt(_) | Expr::Ended(_) => true,
-        Expr::Binary(_, left, right) => is_time(left) || is_time(right),
-        _ => false,
     }
 }
 

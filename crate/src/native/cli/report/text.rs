@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use super::findings::{Ending, Run, seconds};
 use super::trace_hash;
-use crate::experiment::expression::{Expr, Function, Operator, Value};
+use crate::experiment::expression::{Expr, Value};
 use crate::experiment::{Expected, Experiment, Fact, FactKind, Judged, Measures, RunMode};
 use crate::native::cli::table;
 use crate::view::file_text;
@@ -87,7 +87,7 @@ fn facts(run: &Run<'_>, full: bool) -> String {
         shown
     };
     for (fact, written) in facts.iter().zip(&run.variant.experiment.facts) {
-        let is_in_ms = fact.kind == FactKind::Timing && is_time(&written.is);
+        let is_in_ms = fact.kind == FactKind::Timing && written.is.is_time();
         let unit = if is_in_ms { " ms" } else { "" };
         // The expected value and the book's figure of such a fact belong to other knob values.
         let applies = !run.variant.unjudged.contains(&fact.name);
@@ -113,18 +113,6 @@ fn facts(run: &Run<'_>, full: bool) -> String {
         table.add_row(&row[..columns]);
     }
     table::text(&table) + if is_shortened { " (--full shows the shortened values)\n" } else { "" }
-}
-
-/// Whether an expression gives milliseconds.
-fn is_time(expr: &Expr) -> bool {
-    use Function::{At, Blocked, First, Last, Max, Min, SentAt, Sum, Tail, ToldAt, Waited};
-    match expr {
-        Expr::DeadAt(_) | Expr::ServingAt(_) | Expr::FaultAt(_) | Expr::Ended(_) | Expr::ReachedAt(_) => true,
-        Expr::Call(Blocked | Waited | SentAt | ToldAt, _) => true,
-        Expr::Call(First | Last | At | Min | Max | Sum | Tail, arguments) => arguments.first().is_some_and(is_time),
-        Expr::Binary(Operator::Add | Operator::Subtract, left, right) => is_time(left) || is_time(right),
-        _ => false,
-    }
 }
 
 /// A value as it is written in an experiment file.
