@@ -18,7 +18,8 @@ const page = check("page and book", "node www/build.mjs --test --reuse-xtask", d
 const codec = check("codec program", "cargo build --release -p steplog-codecs --example codec", release);
 
 const kill = `node tests/kill/run.mjs --rounds 3 --binary ${binary} --no-build`;
-const wasmPackages = "-p steplog -p steplog-codecs -p wasm-tests --no-default-features -F steplog-codecs/web,steplog/playground";
+const wasmPackages =
+  "-p steplog -p steplog-codecs -p wasm-tests --no-default-features -F steplog-codecs/web,steplog/playground";
 const wasmClippy = (packages) => `cargo clippy ${packages} --lib --target wasm32-unknown-unknown -- -D warnings`;
 
 const parts = {

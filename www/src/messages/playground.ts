@@ -6,6 +6,11 @@ const en = {
   loading: "Starting the cluster…",
   computing: "Simulating",
   hint: "Send a record, or open ⋯ on a broker or client to make it fail. You can undo and rewind everything.",
+  noQuorum: (running: number, all: number): string =>
+    `No active controller (${running} of ${all} running). Until a majority is connected, leaders and ISRs cannot change.`,
+  newPartitions:
+    "Running clients see new partitions at their next metadata refresh: up to 5 minutes (metadata.max.age.ms).",
+  undoneLater: "The later actions were undone too. History keeps them in a branch.",
   damagedFile: "The experiment file in this link is damaged. Copy the whole link again.",
   notSaved: "This browser cannot save your work. Use Share to keep it.",
   toolbar: { broker: "Broker", topic: "Topic", partitions: "Partitions", producer: "Producer", consumer: "Consumer" },
@@ -59,7 +64,8 @@ const en = {
     reconnect: "",
     start: "",
   },
-  client: { crash: "Crash", close: "Close", restart: "Restart" },
+  client: { crash: "Crash", close: "Shut down", restart: "Restart" },
+  clientHints: { crash: "Without a flush or a commit", close: "Calls close() first", restart: "" },
   transaction: { begin: "Begin", commit: "Commit", abort: "Abort" },
   noActions: "A console command runs this client. Press Ctrl-C in its terminal to stop it.",
   settings: "Settings…",
@@ -74,7 +80,7 @@ const en = {
   apply: "Apply",
   recordHint: "key: value",
   recordFor: (topic: string): string => `Record for ${topic}`,
-  sampleValue: "hi",
+  sendsTo: (topic: string): string => `to ${topic}`,
   forms: {
     topic: "New topic",
     partitions: "Add partitions",
@@ -143,6 +149,7 @@ const en = {
   },
   editor: {
     run: "Run this file",
+    replaces: "Running the file starts a new scenario, without your history.",
     download: "Download",
     refresh: "Update from the scenario",
     discard: "Discard my edits",
@@ -157,6 +164,10 @@ const zh: PlaygroundMessages = {
   loading: "正在启动集群…",
   computing: "正在模拟",
   hint: "发一条记录，或点 broker、客户端上的 ⋯ 制造故障。所有操作都可以撤销和回放。",
+  noQuorum: (running, all) =>
+    `当前没有活跃的 controller（${all} 个中有 ${running} 个在运行）。多数派恢复连通之前，leader 和 ISR 都无法变更。`,
+  newPartitions: "运行中的客户端要等下次刷新元数据才能看到新分区，最长 5 分钟（metadata.max.age.ms）。",
+  undoneLater: "之后的操作也一并撤销了，可以在“历史”的分支中找回。",
   damagedFile: "链接中的实验文件已损坏，请重新复制完整的链接。",
   notSaved: "当前浏览器无法保存进度，请用“分享”留存。",
   toolbar: { broker: "Broker", topic: "Topic", partitions: "分区", producer: "生产者", consumer: "消费者" },
@@ -204,6 +215,7 @@ const zh: PlaygroundMessages = {
     start: "",
   },
   client: { crash: "崩溃", close: "正常关闭", restart: "重启" },
+  clientHints: { crash: "不会 flush，也不会提交位移", close: "先调用 close()", restart: "" },
   transaction: { begin: "开启", commit: "提交", abort: "中止" },
   noActions: "这个客户端由终端命令启动，在对应终端按 Ctrl-C 即可停止。",
   settings: "修改配置…",
@@ -218,7 +230,7 @@ const zh: PlaygroundMessages = {
   apply: "确定",
   recordHint: "key: value",
   recordFor: (topic) => `发往 ${topic} 的记录`,
-  sampleValue: "你好",
+  sendsTo: (topic) => `发往 ${topic}`,
   forms: {
     topic: "新建 topic",
     partitions: "增加分区",
@@ -287,6 +299,7 @@ const zh: PlaygroundMessages = {
   },
   editor: {
     run: "运行此文件",
+    replaces: "运行文件会开始新的场景，操作历史不会保留。",
     download: "下载",
     refresh: "同步当前场景",
     discard: "放弃修改",

@@ -76,6 +76,11 @@ export class StepEditor extends LitElement {
         flex-wrap: wrap;
         gap: 6px;
       }
+      .actions p {
+        flex-basis: 100%;
+        margin: 0;
+        color: var(--_soft);
+      }
       ul {
         max-height: 30%;
         overflow: auto;
@@ -191,6 +196,7 @@ export class StepEditor extends LitElement {
           : nothing
       }
       <div class="actions">
+        <p>${text.replaces}</p>
         <button class="primary" @click=${() => this.#run()}>${text.run}</button>
         <button @click=${() => download(FILE_NAME, "application/toml", this.#text)}>${text.download}</button>
         <button @click=${() => void this.#reload()}>${this.hasDraft ? text.discard : text.refresh}</button>

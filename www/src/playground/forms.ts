@@ -141,7 +141,11 @@ export function addForm(
       return form(
         forms.partitions,
         text.add,
-        [topicField(text, controls), numberField(fields.total, "total", (topics[0]?.partitions ?? 0) + 1, 1, 1000)],
+        [
+          topicField(text, controls),
+          numberField(fields.total, "total", (topics[0]?.partitions ?? 0) + 1, 1, 1000),
+          html`<p class="wide note">${text.newPartitions}</p>`,
+        ],
         (value) => ({ kind: "add-partitions", topic: value("topic"), total: Number(value("total")) }),
       );
     case "producer":
@@ -242,7 +246,7 @@ export function processingForm({ name, processingMs }: ClientControls, text: Pla
   );
 }
 
-/** The field on a producer's card. Text before the first colon is the key, unless it starts a JSON value. */
+/** The field on a producer's card. Text before the first colon is the key, except in JSON or a URL. */
 export function quickSend(client: ClientControls, controls: Controls, text: PlaygroundMessages): unknown {
   const topic = client.topics.at(-1) ?? controls.topics[0]?.name;
   if (!client.canSend || !topic) return nothing;
@@ -250,13 +254,15 @@ export function quickSend(client: ClientControls, controls: Controls, text: Play
     event.preventDefault();
     const element = event.currentTarget as HTMLFormElement;
     const typed = (new FormData(element).get("record") as string | null) ?? "";
-    const [, key, value = typed || text.sampleValue] = /^([^{["]+?)\s*[:：]\s*(.*)$/.exec(typed) ?? [];
+    const [, key, value = typed] = /^([^{["]+?)\s*[:：](?!\/\/)\s*(.*)$/.exec(typed) ?? [];
     command(element, { do: "apply", action: { kind: "send", client: client.name, topic, value, ...(key && { key }) } });
     element.reset();
   };
   return html`<form class="quick-send" @submit=${submitted}>
+    <span class="note">${text.sendsTo(topic)}</span>
     <input
       name="record"
+      required
       aria-label=${text.recordFor(topic)}
       placeholder=${text.recordHint}
       autocomplete="off"

@@ -15,8 +15,10 @@ const TICK_WORK_MS = 40;
 const SLICE_MS = 20;
 /** Time moves on by this much after an action, so that its first effect shows even while paused. */
 const SETTLE_US = 1000;
-/** How far back the caption looks for an event after a jump. */
+/** How far back the caption looks for an event after a rewind. */
 const CAPTION_US = 5_000_000;
+/** The same after skipping ahead. */
+const SKIPPED_US_MAX = 60_000_000;
 
 /** Routine events would replace the caption faster than anyone can read. */
 const ROUTINE: ReadonlySet<MarkView["kind"]> = new Set([
@@ -65,6 +67,7 @@ export class LiveRun implements OpenRun {
   readonly #listener: Listener;
   #queue: Promise<unknown> = Promise.resolve();
   #wantedUs: number | undefined;
+  #drawnUs: number | undefined;
   #frame = 0;
   #closed = false;
 
@@ -209,14 +212,20 @@ export class LiveRun implements OpenRun {
   #refresh(continuous: boolean): void {
     const { session } = this;
     const position = session.position();
-    const fromUs = Math.max(0, continuous ? this.#us : position.us - CAPTION_US);
+    const previousUs = this.#drawnUs;
+    const isForward =
+      previousUs !== undefined && previousUs <= position.us && this.journal.length <= session.journal().length;
+    const fromUs = isForward
+      ? Math.max(previousUs, position.us - SKIPPED_US_MAX)
+      : Math.max(0, position.us - CAPTION_US);
+    this.#drawnUs = position.us;
     const [lesson, timeline, branches] = [session.lesson(), session.timeline(), session.branches()];
     this.state = { lesson, timeline, branches, position, step: undefined, opening: false };
     [this.controls, this.journal] = [session.controls(), session.journal()];
     const notable = session
       .sequence(fromUs, true)
       .marks.filter(({ kind, us, background }) => us >= fromUs && !background && !ROUTINE.has(kind));
-    if (notable.length > 0 || !continuous) this.marks = notable.filter(({ event }) => event === notable.at(-1)?.event);
+    if (notable.length > 0 || !isForward) this.marks = notable.filter(({ event }) => event === notable.at(-1)?.event);
     this.#listener.moved(continuous);
   }
 }

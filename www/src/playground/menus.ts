@@ -58,7 +58,9 @@ export function cardMenu(card: Card, controls: Controls, language: Language): Te
     client.canSend ? [item(text.sendRecord, opens("send")), item(text.stream, opens("stream"))] : nothing,
     stream ? item(text.stopStream, applies({ kind: "stream", client: name, ...stream, perSecond: 0 })) : nothing,
     client.processingMs === undefined ? nothing : item(text.processing, opens("processing")),
-    client.commands.map((command) => item(text.client[command], applies({ kind: "client", name, command }))),
+    client.commands.map((command) =>
+      item(text.client[command], applies({ kind: "client", name, command }), text.clientHints[command]),
+    ),
     settingsItem({ kind: "client", name }, language),
   ]);
 }

@@ -107,8 +107,9 @@ export const playgroundStyles = css`
       flex-wrap: nowrap;
       margin-block: 3px;
     }
-    .card .quick-send button {
+    .card .quick-send :is(button, .note) {
       flex: none;
+      align-self: center;
     }
   }
   .card .more {
@@ -124,6 +125,10 @@ export const playgroundStyles = css`
     gap: 4px;
     margin-block: 4px 6px;
     font-size: 12px;
+  }
+  .quick-send .note {
+    flex: 0 1 100%;
+    overflow-wrap: anywhere;
   }
   .quick-send input {
     flex: 1 1 100px;

@@ -290,7 +290,11 @@ export class StepPlayground extends LitElement {
     if (command.do === "seek") await run.seek(command.us);
     else if (command.do === "seek-event") await run.seekEvent(command.event);
     else if (command.do === "switch") await run.switchTo(command.branch);
-    else if (command.do === "undo") await run.undo();
+    else if (command.do === "undo") {
+      const before = run.journal.length;
+      await run.undo();
+      this.notice = before - run.journal.length > 1 ? playgroundMessages[this.language].undoneLater : "";
+    }
   }
 
   /** Time runs after an action, since most need some to show their effect. */
@@ -450,11 +454,16 @@ export class StepPlayground extends LitElement {
     </div>`;
   }
 
-  #summary(run: LiveRun, { totals }: Scene): TemplateResult {
+  #summary(run: LiveRun, { totals, nodes }: Scene): TemplateResult {
     const { language } = this;
-    const latest = run.journal.length > 0 ? caption(run.marks, run.state.timeline, language) : "";
+    const text = playgroundMessages[language];
+    const controllers = nodes.filter(({ controller }) => controller);
+    const running = controllers.filter(({ status }) => status === "running").length;
+    let activity = run.journal.length > 0 ? caption(run.marks, run.state.timeline, language) : text.hint;
+    if (!controllers.some(({ activeController }) => activeController))
+      activity = text.noQuorum(running, controllers.length);
     return html`${counters({ counters: [], totals }, language)}
-      <p class="activity">${latest || playgroundMessages[language].hint}</p>`;
+      <p class="activity">${activity}</p>`;
   }
 
   protected override updated(): void {
