@@ -264,7 +264,8 @@ impl<'a> Cursor<'a> {
     pub(crate) fn json(&mut self) -> Result<Option<&'a str>, SyntaxError> {
         self.skip_spaces();
         let rest = self.rest();
-        let is_object = rest.strip_prefix('{').is_some_and(|inside| inside.trim_start().starts_with(['"', '}']));
+        let inside = rest.strip_prefix('{').map(str::trim_start);
+        let is_object = inside.is_some_and(|inside| inside.is_empty() || inside.starts_with(['"', '}']));
         if !is_object && !rest.starts_with('[') {
             return Ok(None);
         }
