@@ -29,7 +29,10 @@ export interface Program {
 
 const output = (...args: string[]): string => execFileSync(binary, args, { encoding: "utf8", maxBuffer: 1 << 26 });
 
-export const experiments = JSON.parse(output("list", "--json")) as Listed[];
+/** An empty playground has no program. */
+export const experiments = (JSON.parse(output("list", "--json")) as Listed[]).filter(
+  ({ clients }) => clients.length > 0,
+);
 
 /** The path of an experiment that exists only for these tests. */
 export const fixture = (name: string): string => join(root, "tests/java", `${name}.toml`);
