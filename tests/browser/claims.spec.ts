@@ -20,7 +20,7 @@ test("a claim's lab opens in its place when the reader asks for it, and not befo
   await claim.getByText("Step through it").click();
   const lab = claim.locator('step-lab[experiment="acks-0"]');
   await lab.scrollIntoViewIfNeeded();
-  await expect(lab.getByRole("button", { name: "Play" })).toBeVisible();
+  await expect(lab.getByRole("button", { name: "Play", exact: true })).toBeVisible();
   await expect(page.locator("step-lab")).toHaveCount(1);
 });
 

@@ -93,7 +93,7 @@ for (const [theme, lang] of [
       [".comparison button", ".history"],
       [".footer .checks", "step-checks"],
       ["[role=tab]:last-child", "step-code .listing"],
-      ["[role=tab]:nth-last-child(2)", "step-sequence .frame"],
+      ["[role=tab]:nth-last-child(3)", "step-sequence .frame"],
       ["step-sequence .frame text", "step-bytes"],
     ] as const) {
       await lab.press("Escape");

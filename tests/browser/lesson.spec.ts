@@ -165,7 +165,7 @@ test("rapid clicks in any order leave a consistent lab", async ({ lab }) => {
   const ROUNDS = 150;
   await lab.element.evaluate(async (lab, rounds) => {
     const controls =
-      ".transport button, [role=radio], [role=tab], .footer button, .record, .comparison button, .history button";
+      ".transport button, [role=radio], [role=tab], .footer button:not(.playground), .record, .comparison button, .history button";
     for (let round = 0; round < rounds; round++) {
       const targets = lab.shadowRoot?.querySelectorAll(controls) ?? [];
       // A prime stride visits the controls out of order. Most clicks come before the previous one has been drawn.

@@ -16,7 +16,8 @@ const SCREENS = [
 
 const index = new URL("../../www/public/experiments/index.json", import.meta.url);
 const catalog = JSON.parse(readFileSync(index, "utf8")) as Catalog;
-const all = catalog.experiments.map(({ name }) => name);
+/** The empty playground has no events to move through. */
+const all = catalog.experiments.map(({ name }) => name).filter((name) => name !== "playground-single");
 const names = process.env["EXPERIMENTS"]?.split(",") ?? all;
 const lessons = catalog.groups.flatMap((group) => group.lessons);
 

@@ -45,10 +45,11 @@ fn every_recorded_dump_is_reproduced() {
             assert_eq!(ours, kafkas, "{line}");
         }
         assert_eq!((ours.stdout.len(), ours.exit_code), (kafka.stdout.len(), kafka.exit_code), "{line}");
-        // Kafka prints no position for damage.
-        let stderr: String = ours.stderr.split_inclusive('\n').filter(|line| !line.contains(": position ")).collect();
+        // Kafka prints no position for damage, and no hint for a file that it ignores.
+        let is_ours_only = |line: &&str| line.contains(": position ") || line.starts_with("Expected a .log");
+        let stderr: String = ours.stderr.split_inclusive('\n').filter(|line| !is_ours_only(line)).collect();
         assert_eq!(stderr, kafka.stderr, "{line}");
-        assert!(stderr == ours.stderr || line.contains("damaged/"), "{line}: {}", ours.stderr);
+        assert!(!ours.stderr.contains(": position ") || line.contains("damaged/"), "{line}: {}", ours.stderr);
     }
 }
 

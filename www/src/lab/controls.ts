@@ -162,7 +162,7 @@ export function footer(player: Player, language: Language): TemplateResult {
         : nothing
     }
     ${fullSizeLink(lesson, language)}
-    <button class="link" @click=${raises({ do: "open-playground" })}>${text.playground}</button>
+    <button class="link playground" @click=${raises({ do: "open-playground" })}>${text.playground}</button>
     <button class="link checks" @click=${opens({ show: "checks" })}>${text.checks}</button>
     <button class="link" @click=${opens({ show: "share" })}>${text.share}</button>
   </div>`;
