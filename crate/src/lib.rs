@@ -12,6 +12,8 @@
 
 pub mod broker;
 pub mod client;
+#[cfg(not(target_arch = "wasm32"))]
+pub mod codecs;
 pub mod config;
 pub mod controller;
 mod coordinator;
@@ -39,8 +41,6 @@ pub mod wire;
 pub use crc32c as checksum;
 /// Maps and sets with a deterministic iteration order.
 pub use std::collections as ordered;
-#[cfg(not(target_arch = "wasm32"))]
-pub use steplog_codecs as codecs;
 #[cfg(target_arch = "wasm32")]
 pub use web::codecs;
 

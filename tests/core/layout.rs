@@ -2,9 +2,10 @@
 
 use std::path::{Path, PathBuf};
 
-const LAYERS: [&str; 22] = [
+const LAYERS: [&str; 23] = [
     "sorted",
     "small_crc32c",
+    "codecs",
     "disk",
     "record",
     "wire",

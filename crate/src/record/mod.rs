@@ -2,7 +2,7 @@
 //!
 //! Owns the layout of a batch and its records. In: bytes from a frame or a file, or records to send. Out: a checked
 //! view ([`Batch`]), records one by one ([`Records`]), or the bytes of a new batch ([`BatchBuilder`]). What packs and
-//! unpacks is in the crate `steplog-codecs`; which codec, level and limit is said here. A batch is never decoded into
+//! unpacks is in the module `codecs`; which codec, level and limit is said here. A batch is never decoded into
 //! something else: it is appended, replicated and fetched as the bytes that came, with base offset and
 //! leader epoch patched in place.
 

@@ -6,7 +6,10 @@ use std::cell::RefCell;
 use js_sys::{Function, Uint8Array};
 use wasm_bindgen::prelude::*;
 
-pub use steplog_codecs::{Codec, Refused};
+#[path = "../codecs/codec.rs"]
+mod codec;
+
+pub use self::codec::{Codec, Refused};
 
 thread_local! {
     /// Compress and decompress.
@@ -41,12 +44,12 @@ fn call(
     })
 }
 
-/// As `steplog_codecs::compress`.
+/// As the native `codecs::compress`.
 pub fn compress(codec: Codec, level: i32, bytes: &[u8]) -> Vec<u8> {
     call(|(compress, _)| compress, codec, bytes, level.into()).unwrap_or_default()
 }
 
-/// As `steplog_codecs::decompress`.
+/// As the native `codecs::decompress`.
 pub fn decompress(codec: Codec, bytes: &[u8], limit: usize) -> Result<Vec<u8>, Refused> {
     call(|(_, decompress)| decompress, codec, bytes, limit as f64).map_err(|thrown| {
         let number = thrown.as_f64().unwrap_or_default();
