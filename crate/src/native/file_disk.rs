@@ -2,17 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{File, OpenOptions};
-use std::io::{ErrorKind, IoSlice, Seek, SeekFrom, Write};
-use std::os::unix::fs::FileExt;
+use std::io::{ErrorKind, IoSlice, Write};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use bytes::Bytes;
-use rustix::fs::{FlockOperation, fcntl_lock};
-use rustix::io::Errno;
-use rustix::process::{Resource, getrlimit};
 
+use super::os::{self, FileExt, sync_directory};
 use super::power_cut::FlushLog;
 use crate::disk::{Disk, DiskError, FileId, FileRange, RangeSource, Slice};
 
@@ -63,10 +60,6 @@ impl Directory {
     }
 }
 
-fn sync_directory(path: &Path) -> std::io::Result<()> {
-    File::open(path)?.sync_all()
-}
-
 #[derive(Debug)]
 enum Descriptor {
     Kept(Arc<SharedFile>),
@@ -81,8 +74,6 @@ enum Descriptor {
 struct OpenFile {
     descriptor: Descriptor,
     len: u64,
-    /// Where the file's own cursor stands: appends are vectored writes at the cursor.
-    cursor: u64,
 }
 
 /// An open file that reads, flushes and frames under way keep open.
@@ -130,7 +121,7 @@ impl FileDisk {
             flush_log: None,
             held,
             directories: BTreeMap::new(),
-            open_files_plenty: getrlimit(Resource::Nofile).current.map_or(usize::MAX, |limit| (limit / 4) as usize),
+            open_files_plenty: os::open_file_limit().map_or(usize::MAX, |limit| (limit / 4) as usize),
             per_use: BTreeSet::new(),
         })
     }
@@ -216,40 +207,26 @@ impl FileDisk {
 }
 
 /// Creates a directory if need be, and keeps other processes out of it as long as the file is open.
-///
-/// Apache Kafka takes an `fcntl` lock and steplog 0.1.0 an `flock`. On Linux neither excludes the other, so both are
-/// taken.
 pub(super) fn lock(directory: &Path) -> Result<File, DiskError> {
     let name = directory.display().to_string();
     std::fs::create_dir_all(directory).map_err(|error| disk_error(&name, error))?;
     let lock = OpenOptions::new().write(true).create(true).truncate(false).open(directory.join(LOCK_FILE));
     let lock = lock.map_err(|error| disk_error(&name, error))?;
-    match lock.try_lock() {
-        Ok(()) => {}
-        Err(std::fs::TryLockError::WouldBlock) => return Err(DiskError::Locked { path: name }),
-        Err(std::fs::TryLockError::Error(error)) => return Err(disk_error(&name, error)),
-    }
-    let take_fcntl_lock = || fcntl_lock(&lock, FlockOperation::NonBlockingLockExclusive);
-    // On macOS, NFS and SMB the two kinds do exclude each other, so the conflict may be with our own.
-    let without_flock = |error| lock.unlock().map_or(Err(error), |()| take_fcntl_lock());
-    match take_fcntl_lock().or_else(without_flock) {
+    match os::try_lock(&lock) {
         Ok(()) => Ok(lock),
-        Err(Errno::AGAIN | Errno::ACCESS) => Err(DiskError::Locked { path: name }),
-        Err(error) => Err(disk_error(&name, error.into())),
+        Err(std::fs::TryLockError::WouldBlock) => Err(DiskError::Locked { path: name }),
+        Err(std::fs::TryLockError::Error(error)) => Err(disk_error(&name, error)),
     }
 }
 
 impl OpenFile {
-    fn append(&mut self, mut file: &File, parts: &[&[u8]]) -> std::io::Result<()> {
-        if self.cursor != self.len {
-            file.seek(SeekFrom::Start(self.len))?;
-        }
+    fn append(&mut self, file: &File, parts: &[&[u8]]) -> std::io::Result<()> {
         let mut slices: Vec<IoSlice<'_>> = parts.iter().map(|part| IoSlice::new(part)).collect();
         let mut left = slices.as_mut_slice();
         IoSlice::advance_slices(&mut left, 0);
         let mut written = 0;
         while !left.is_empty() {
-            match file.write_vectored(left) {
+            match os::write_vectored_at(file, left, self.len + written) {
                 Ok(0) => return Err(ErrorKind::WriteZero.into()),
                 Ok(n) => {
                     written += n as u64;
@@ -260,8 +237,6 @@ impl OpenFile {
             }
         }
         self.len += written;
-        // A new descriptor starts at 0.
-        self.cursor = if matches!(self.descriptor, Descriptor::Kept(_)) { self.len } else { 0 };
         Ok(())
     }
 }
@@ -287,7 +262,7 @@ impl Disk for FileDisk {
         } else {
             Descriptor::Kept(Arc::new(SharedFile { file, path, directory, flush_log: self.flush_log.clone() }))
         };
-        self.open.insert(id, OpenFile { descriptor, len, cursor: 0 });
+        self.open.insert(id, OpenFile { descriptor, len });
         Ok(id)
     }
 
@@ -300,7 +275,6 @@ impl Disk for FileDisk {
         open.append(&shared.file, parts).map_err(|error| {
             // What was written before the error must not look like a batch.
             let cut = shared.file.set_len(open.len);
-            open.cursor = u64::MAX;
             disk_error(&shared.path, cut.err().unwrap_or(error))
         })
     }
@@ -380,7 +354,7 @@ impl Disk for FileDisk {
         self.keep_descriptors(to)?;
         self.create_parent(to)?;
         self.directories.remove(&self.root.join(from));
-        std::fs::rename(self.root.join(from), self.root.join(to)).map_err(|error| disk_error(from, error))?;
+        os::rename(&self.root.join(from), &self.root.join(to)).map_err(|error| disk_error(from, error))?;
         self.sync_parent(to)
     }
 
@@ -398,9 +372,8 @@ impl Disk for FileDisk {
     }
 
     fn space(&self, directory: &str) -> Option<(i64, i64)> {
-        let space = rustix::fs::statvfs(self.root.join(directory)).ok()?;
-        let bytes = |blocks: u64| i64::try_from(blocks.saturating_mul(space.f_frsize)).ok();
-        Some((bytes(space.f_blocks)?, bytes(space.f_bavail)?))
+        let (total, usable) = os::space(&self.root.join(directory)).ok()?;
+        Some((total.try_into().ok()?, usable.try_into().ok()?))
     }
 
     fn close(&mut self, file: FileId) {
@@ -416,7 +389,7 @@ fn disk_error(path: &str, error: std::io::Error) -> DiskError {
     match error.kind() {
         ErrorKind::NotFound => DiskError::NotFound { path },
         ErrorKind::StorageFull | ErrorKind::FileTooLarge | ErrorKind::QuotaExceeded => DiskError::Full { path },
-        _ if rustix::io::Errno::from_io_error(&error) == Some(rustix::io::Errno::MFILE) => {
+        _ if os::is_out_of_descriptors(&error) => {
             DiskError::Io { path, message: "too many open files; allow more with `ulimit -n`".to_owned() }
         }
         _ => DiskError::Io { path, message: error.to_string() },

@@ -5,7 +5,7 @@
 //! [`shell`] drives one node and [`file_disk`] is its storage; `power_cut` tracks what a power cut would lose. `nodes` runs nodes
 //! as child processes, and `proxy` injects faults between them. [`client`] wraps our clients for Rust programs, [`place`] runs
 //! an experiment in real time, and [`experiment`] reads experiment files. [`cli`] is the command line, [`server_settings`]
-//! loads a server's configuration, and `logging` writes its log.
+//! loads a server's configuration, and `logging` writes its log. `os` holds what differs between Unix and Windows.
 
 #![allow(clippy::disallowed_types, clippy::disallowed_methods)]
 
@@ -16,6 +16,7 @@ pub mod file_disk;
 mod lab;
 mod logging;
 mod nodes;
+mod os;
 pub mod place;
 mod power_cut;
 mod properties;

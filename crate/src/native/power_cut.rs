@@ -6,9 +6,9 @@
 use std::collections::BTreeMap;
 use std::fs::{File, OpenOptions};
 use std::io::{self, Write};
-use std::os::unix::fs::{FileExt, MetadataExt};
 use std::path::Path;
 
+use super::os::{FileExt, file_identity};
 use crate::log::LOG_SUFFIX;
 use crate::record::without_last_batches;
 
@@ -25,7 +25,7 @@ impl FlushLog {
 
     /// So much of the file is flushed. The kernel keeps what is written here, however this process ends.
     pub fn note(&self, file: &File, flushed: u64) -> io::Result<()> {
-        let inode = file.metadata()?.ino();
+        let inode = file_identity(file)?;
         (&self.0).write_all(&[inode.to_le_bytes(), flushed.to_le_bytes()].concat())
     }
 
@@ -55,7 +55,7 @@ fn cut_below(directory: &Path, flushed: &BTreeMap<u64, u64>, batches: Option<u32
         }
         let file = OpenOptions::new().read(true).write(true).open(&path)?;
         let metadata = file.metadata()?;
-        let flushed = flushed.get(&metadata.ino()).copied().unwrap_or(0);
+        let flushed = flushed.get(&file_identity(&file)?).copied().unwrap_or(0);
         let Some(unflushed) = metadata.len().checked_sub(flushed).filter(|len| *len > 0) else { continue };
         let stays = match batches {
             None => 0,

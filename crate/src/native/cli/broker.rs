@@ -7,13 +7,9 @@ use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use rustix::process::Pid;
-use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
-use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::{mpsc, oneshot};
 use tracing::{info, warn};
 
-use super::signals::StopSignals;
 use super::{Outcome, topics};
 use crate::broker::{Server, ServerConfig};
 use crate::config::Listener;
@@ -22,7 +18,8 @@ use crate::disk::{Disk, DiskError, FileId, MemoryDisk};
 use crate::experiment::syntax::did_you_mean;
 use crate::native::file_disk::FileDisk;
 use crate::native::logging::{self, LoggedServer, SERVER};
-use crate::native::nodes::{choose_port, end_with};
+use crate::native::nodes::choose_port;
+use crate::native::os::{self, StopSignals};
 use crate::native::power_cut::FlushLog;
 use crate::native::server_settings::{Sources, advertise_chosen_ports, is_wildcard};
 use crate::native::shell::{self, Clock, End, FlushJob, Flusher, Order, Parts, Report, Routes};
@@ -30,9 +27,6 @@ use crate::node::{Address, CallId, Command, ExitReason, NewTopic, Note};
 
 /// A controlled shutdown that takes longer than this is explained in the log.
 const SLOW_SHUTDOWN: Duration = Duration::from_secs(10);
-
-/// POSIX leaves the number open, but it is the same on Linux and the BSDs.
-const SIGXFSZ: i32 = 25;
 
 /// Run one Kafka node: a broker, a controller or both.
 #[derive(Debug, clap::Args)]
@@ -108,7 +102,7 @@ pub fn execute(arguments: Arguments) -> Outcome {
     if let Some(Err(message)) = arguments.parent.map(exit_with_parent) {
         return Outcome::Failed(message);
     }
-    raise_open_file_limit();
+    os::raise_open_file_limit();
     if let Err(error) = make_paths_absolute(&mut config) {
         return Outcome::Failed(format!("cannot resolve log.dirs: {error}"));
     }
@@ -190,18 +184,11 @@ fn log_start(config: &ServerConfig, is_in_memory: bool) {
 }
 
 fn exit_with_parent(parent: i32) -> Result<(), String> {
-    match Pid::from_raw(parent).map(end_with) {
+    match u32::try_from(parent).ok().map(os::exit_with_parent) {
         Some(Ok(true)) => Ok(()),
         Some(Err(error)) => Err(format!("--parent {parent}: {error}")),
         Some(Ok(false)) | None => Err(format!("--parent {parent}: this is not the id of the parent process")),
     }
-}
-
-/// Each segment keeps three files open, and the usual soft limit is 1024. A JVM raises it in the same way.
-fn raise_open_file_limit() {
-    let maximum = getrlimit(Resource::Nofile).maximum;
-    // If this fails, the error for the first file over the limit names `ulimit`.
-    let _ = setrlimit(Resource::Nofile, Rlimit { current: maximum, maximum });
 }
 
 /// The core identifies directories by path, and reports these paths to tools.
@@ -240,9 +227,11 @@ fn serve<D: Disk + 'static>(
     };
     let (orders, receiver) = mpsc::unbounded_channel();
     let end: Result<End, String> = runtime.block_on(async {
-        // With a handler for this signal, a write past the file-size limit fails like one to a full disk.
-        drop(signal(SignalKind::from_raw(SIGXFSZ)).map_err(|error| format!("cannot handle SIGXFSZ: {error}"))?);
-        tokio::spawn(shut_down_on(StopSignals::install()?, orders));
+        let signals = os::survive_file_size_limit().and_then(|()| StopSignals::install());
+        tokio::spawn(shut_down_on(
+            signals.map_err(|error| format!("cannot install signal handlers: {error}"))?,
+            orders,
+        ));
         let (serving, served) = oneshot::channel();
         let report = Box::new(report_serving(serving));
         let parts = Parts { node: LoggedServer::new(server), flusher, clock: Clock::starting_now(), routes, report };
@@ -312,7 +301,7 @@ async fn announce_ready(served: oneshot::Receiver<Address>, topics: Vec<NewTopic
 async fn shut_down_on(mut signals: StopSignals, orders: mpsc::UnboundedSender<Order>) {
     // Sending fails only if the node has already stopped.
     let shut_down = || drop(orders.send(Order::Command(CallId(0), Command::Shutdown)));
-    let signal = signals.next().await;
+    let signal = signals.next().await.name;
     info!(target: SERVER, signal, "Shutting down");
     shut_down();
     if tokio::time::timeout(SLOW_SHUTDOWN, signals.next()).await.is_err() {

@@ -4,11 +4,11 @@
 use std::fs::File;
 use std::io::{self, ErrorKind, Write};
 use std::ops::ControlFlow;
-use std::os::unix::fs::FileExt;
 use std::sync::Arc;
 
 use super::Outcome;
 use crate::disk::{DiskError, FileRange, RangeSource, Slice};
+use crate::native::os::FileExt;
 use crate::tools::dump_log::{self, Files, Stream};
 
 /// Print segments, indexes and snapshots, like kafka-dump-log.sh.

@@ -15,7 +15,6 @@ mod list;
 mod log_sizes;
 mod report;
 mod run;
-mod signals;
 mod simulate;
 mod table;
 mod tools;

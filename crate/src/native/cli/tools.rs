@@ -8,10 +8,10 @@ use std::sync::mpsc::{Receiver, Sender, SyncSender, channel, sync_channel};
 
 use clap::error::ErrorKind;
 use clap::{Arg, ArgMatches, FromArgMatches, Subcommand};
-use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::{mpsc, oneshot};
 
 use super::Outcome;
+use crate::native::os::StopSignals;
 use crate::native::properties;
 use crate::native::shell::{self, Clock, Order, Parts, Report};
 use crate::node::{CallId, Command, ConsoleInput, ConsoleOutput, Reply};
@@ -107,7 +107,7 @@ async fn run(kind: ToolKind, tool: Tool) -> io::Result<i32> {
     let (output, output_receiver) = channel();
     let (exit_sender, exit) = oneshot::channel();
     let (reserve_line, unconsumed_lines) = sync_channel(UNCONSUMED_LINES_MAX);
-    let (mut interrupt, mut terminate) = (signal(SignalKind::interrupt())?, signal(SignalKind::terminate())?);
+    let mut signals = StopSignals::install()?;
 
     let (writer_input, tool_output) = (input.clone(), output.clone());
     std::thread::Builder::new().spawn(move || exit_sender.send(write_output(&output_receiver, &writer_input)))?;
@@ -133,11 +133,10 @@ async fn run(kind: ToolKind, tool: Tool) -> io::Result<i32> {
         loop {
             let received = tokio::select! {
                 code = &mut exit => return Ok(signalled.unwrap_or(code.unwrap_or(1))),
-                _ = interrupt.recv() => SignalKind::interrupt(),
-                _ = terminate.recv() => SignalKind::terminate(),
+                signal = signals.next() => signal,
             };
             // A second signal waits neither for the cluster nor for a full pipe.
-            if let Some(code) = signalled.replace(SIGNALLED + received.as_raw_value()) {
+            if let Some(code) = signalled.replace(SIGNALLED + received.number) {
                 return Ok(code);
             }
             input.send(ConsoleInput::Interrupt);

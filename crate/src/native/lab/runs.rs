@@ -9,7 +9,6 @@ use std::time::Duration;
 use http_body_util::{BodyExt, Limited};
 use hyper::StatusCode;
 use hyper::body::Incoming;
-use rustix::process::{Pid, Signal, kill_process};
 use serde_json::{Value, json};
 use tokio::process::Command;
 use tokio::sync::Semaphore;
@@ -18,11 +17,13 @@ use super::{Response, response, text};
 use crate::experiment::Experiment;
 use crate::native::experiment;
 use crate::native::nodes::TemporaryDirectory;
+use crate::native::os::{self, Signal};
 
 const FILE: &str = "experiment.toml";
 const FILE_BYTES_MAX: usize = 1 << 20;
 const NODES_MAX: usize = 12;
 const RUN_MAX: Duration = Duration::from_secs(600);
+const STOP_MAX: Duration = Duration::from_secs(10);
 
 /// A broker key with one of these words names a path or an address.
 const REFUSED_WORDS: [&str; 8] = ["dir", "dirs", "path", "location", "listener", "listeners", "servers", "voters"];
@@ -91,20 +92,21 @@ async fn run_both(file: &str) -> io::Result<Value> {
 }
 
 async fn run_one(directory: &Path, flags: &[&str]) -> io::Result<Value> {
-    let child = Command::new(std::env::current_exe()?)
+    let mut command = Command::new(std::env::current_exe()?);
+    command
         .current_dir(directory)
         .args(["run", "./experiment.toml", "--json"])
         .args(flags)
-        .stdin(Stdio::null())
         .stdout(Stdio::piped())
-        .stderr(Stdio::piped())
-        .spawn()?;
-    let pid = child.id().and_then(|id| Pid::from_raw(id.try_into().ok()?));
+        .stderr(Stdio::piped());
+    let (child, signaller) = os::spawn(&mut command)?;
     let mut output = std::pin::pin!(child.wait_with_output());
     let Ok(output) = tokio::time::timeout(RUN_MAX, &mut output).await else {
-        // SIGTERM lets it stop its nodes and remove their files.
-        pid.map(|pid| kill_process(pid, Signal::TERM)).transpose()?;
-        output.await?;
+        // This lets it stop its nodes and remove their files.
+        signaller.send(Signal::Terminate)?;
+        if tokio::time::timeout(STOP_MAX, &mut output).await.is_err() {
+            signaller.send(Signal::Kill)?;
+        }
         return Ok(json!({ "messages": format!("The run was stopped after {} s.", RUN_MAX.as_secs()) }));
     };
     let output = output?;

@@ -7,6 +7,7 @@ use std::net::{Ipv4Addr, SocketAddr, ToSocketAddrs};
 use tokio::net::TcpSocket;
 
 use crate::experiment::Role;
+use crate::native::os;
 use crate::native::shell::socket_for;
 use crate::node::Address;
 
@@ -61,9 +62,11 @@ fn bind(address: SocketAddr) -> io::Result<(TcpSocket, u16)> {
     let (socket, address) = socket_for(address)?;
     // Linux lets several sockets that say so have one port until one of them listens. A port that nobody chose must not
     // be had in that way; a given one must be had although connections of an earlier life linger there.
-    socket.set_reuseaddr(address.port() != 0)?;
+    if address.port() != 0 {
+        os::allow_rebinding(&socket)?;
+    }
     socket.bind(address)?;
-    socket.set_reuseaddr(true)?;
+    os::allow_rebinding(&socket)?;
     let port = socket.local_addr()?.port();
     Ok((socket, port))
 }

@@ -1,17 +1,17 @@
 //! One node's process, from its start to its end, as often as it is started.
 
-use std::cell::Cell;
+use std::cell::{Cell, RefCell};
 use std::ffi::OsString;
 use std::io;
 use std::path::PathBuf;
 use std::process::Stdio;
 use std::rc::Rc;
 
-use rustix::process::{Pid, Signal, kill_process};
 use tokio::io::{AsyncBufReadExt, BufReader};
 use tokio::process::{Child, Command};
 
 use crate::native::logging;
+use crate::native::os::{self, Signal, Signaller};
 
 /// A change in the state of a process.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -37,7 +37,8 @@ pub struct NodeProcess {
 /// A process that was started and not yet waited for.
 #[derive(Debug, Default)]
 struct Running {
-    pid: Cell<Option<Pid>>,
+    pid: Cell<Option<u32>>,
+    signaller: RefCell<Option<Signaller>>,
     ends_by_order: Cell<bool>,
 }
 
@@ -53,19 +54,19 @@ impl NodeProcess {
 
     /// Starts the process, on a tokio `LocalSet`; `tell` hears what becomes of it.
     pub fn start(&mut self, mut tell: impl FnMut(Life) + 'static) -> io::Result<()> {
-        let mut child = Command::new(&self.steplog)
+        let mut command = Command::new(&self.steplog);
+        command
             .arg("broker")
             .args(["--parent", &std::process::id().to_string()])
             .args(self.log.arguments())
             .args(&self.arguments)
-            .stdin(Stdio::null())
             .stdout(Stdio::piped())
-            // Ctrl-C is for us; what it means for a node is ours to say.
-            .process_group(0)
-            .kill_on_drop(true)
-            .spawn()?;
-        let pid = child.id().and_then(|id| i32::try_from(id).ok()).and_then(Pid::from_raw);
-        let running = Rc::new(Running { pid: Cell::new(pid), ends_by_order: Cell::new(false) });
+            .kill_on_drop(true);
+        // The parent decides what Ctrl-C means for a node.
+        os::ignore_console_interrupts(&mut command);
+        let (mut child, signaller) = os::spawn(&mut command)?;
+        let running =
+            Rc::new(Running { pid: child.id().into(), signaller: Some(signaller).into(), ends_by_order: false.into() });
         self.running = Rc::clone(&running);
         tokio::task::spawn_local(async move {
             if let Some(address) = until_ready(&mut child).await {
@@ -73,6 +74,7 @@ impl NodeProcess {
             }
             let status = child.wait().await;
             running.pid.set(None);
+            running.signaller.take();
             let how = status.map_or_else(|error| error.to_string(), |status| status.to_string());
             tell(Life::Ended { how, by_order: running.ends_by_order.get() });
         });
@@ -80,17 +82,16 @@ impl NodeProcess {
     }
 
     /// Of the process, until its end was told.
-    pub fn pid(&self) -> Option<Pid> {
+    pub fn pid(&self) -> Option<u32> {
         self.running.pid.get()
     }
 
     /// Signals the process, if there is one.
     pub fn signal(&self, signal: Signal) {
-        // The pid is ours until the process was waited for, which is when it is forgotten.
-        if let Some(pid) = self.pid() {
-            let ends = matches!(signal, Signal::KILL | Signal::TERM);
+        if let Some(signaller) = &*self.running.signaller.borrow() {
+            let ends = matches!(signal, Signal::Kill | Signal::Terminate);
             self.running.ends_by_order.set(self.running.ends_by_order.get() || ends);
-            let _ = kill_process(pid, signal);
+            let _ = signaller.send(signal);
         }
     }
 }

@@ -2,13 +2,13 @@
 
 use std::collections::VecDeque;
 
-use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::mpsc;
 
 use super::clients::{Answer, Clients};
 use super::progress::Progress;
 use super::{Action, Cluster, NodeEvent, PlaceError, Ran, Seen};
 use crate::experiment::{Death, Fault, FaultKind, Order, Programs, Turn, Unfinished, Until, When};
+use crate::native::os::StopSignals;
 use crate::native::proxy::{Met, Proxies};
 use crate::native::shell::Clock;
 use crate::node::{Duration, Instant};
@@ -243,12 +243,10 @@ pub fn actions_of<'a>(faults: impl Iterator<Item = &'a Fault>, timing: Timing) -
 
 /// Ends a run when the user asks for it, so that what it started can be cleaned up.
 pub async fn unless_interrupted<T>(run: impl Future<Output = Result<T, PlaceError>>) -> Result<T, PlaceError> {
-    let cannot = |error| PlaceError::failed("cannot wait for signals", error);
-    let mut interrupt = signal(SignalKind::interrupt()).map_err(cannot)?;
-    let mut terminate = signal(SignalKind::terminate()).map_err(cannot)?;
+    let mut signals =
+        StopSignals::install().map_err(|error| PlaceError::failed("cannot install signal handlers", error))?;
     tokio::select! {
         ran = run => ran,
-        _ = interrupt.recv() => Err(PlaceError::Interrupted),
-        _ = terminate.recv() => Err(PlaceError::Interrupted),
+        _ = signals.next() => Err(PlaceError::Interrupted),
     }
 }

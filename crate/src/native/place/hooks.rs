@@ -6,12 +6,12 @@ use std::process::Stdio;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use tokio::process::Command;
 use tokio::sync::mpsc;
 
 use super::director::{Timing, actions_of};
 use super::{Action, Cluster, NodeEvent, PlaceError, Seen, comparison, probe};
 use crate::experiment::{Experiment, FaultKind, Measures, Party, Role};
+use crate::native::os;
 use crate::native::shell::Clock;
 use crate::node::{Address, Instant};
 
@@ -227,8 +227,7 @@ impl Cluster for Foreign {
 }
 
 async fn run_hook(command: &str) -> Result<(), PlaceError> {
-    let status = Command::new("sh")
-        .args(["-c", command])
+    let status = os::shell_command(command)
         .stdin(Stdio::null())
         .stdout(Stdio::null())
         .kill_on_drop(true)

@@ -5,7 +5,6 @@ use std::ffi::OsString;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use rustix::process::Signal;
 use tokio::sync::mpsc;
 
 use super::director::Timing;
@@ -13,6 +12,7 @@ use super::{Action, Cluster, NodeEvent, PlaceError, Seen};
 use crate::experiment::{Death, Experiment, Fault, FaultKind, Measures, Role, ServerNode};
 use crate::log::LOG_SUFFIX;
 use crate::native::nodes::{Life, NodeProcess, Ports, TemporaryDirectory};
+use crate::native::os::Signal;
 use crate::native::proxy::Proxies;
 use crate::native::shell::Clock;
 use crate::native::{power_cut, properties};
@@ -115,7 +115,7 @@ impl Processes {
     /// Ends what still runs and removes the files.
     pub async fn end(self) {
         for node in self.nodes.values() {
-            node.process.signal(Signal::KILL);
+            node.process.signal(Signal::Kill);
         }
         let all_gone = async {
             while self.nodes.values().any(|node| node.process.pid().is_some()) {
@@ -156,10 +156,10 @@ impl Cluster for Processes {
             return;
         };
         match action {
-            Action::Stop => node.process.signal(Signal::STOP),
-            Action::Continue => node.process.signal(Signal::CONT),
-            Action::Kill => node.process.signal(Signal::KILL),
-            Action::Terminate => node.process.signal(Signal::TERM),
+            Action::Stop => node.process.signal(Signal::Stop),
+            Action::Continue => node.process.signal(Signal::Continue),
+            Action::Kill => node.process.signal(Signal::Kill),
+            Action::Terminate => node.process.signal(Signal::Terminate),
             Action::PowerCut { batches } => {
                 node.die_and_lose(Loss::Unflushed { batches });
                 let how = "killed, and its files were truncated to the flushed data";
@@ -306,7 +306,7 @@ impl Node {
 
     fn die_and_lose(&mut self, loss: Loss) {
         self.loses = Some(loss);
-        self.process.signal(Signal::KILL);
+        self.process.signal(Signal::Kill);
     }
 
     fn lose(&self, loss: Loss) -> io::Result<()> {

@@ -157,7 +157,6 @@ fn uncopied(chunk: &Slice) -> Option<(&File, &FileRange)> {
 
 #[cfg(test)]
 mod tests {
-    use std::os::unix::fs::FileExt;
     use std::sync::Arc;
 
     use bytes::Bytes;
@@ -165,6 +164,7 @@ mod tests {
     use super::*;
     use crate::disk::{Disk, DiskError, RangeSource};
     use crate::native::file_disk::FileDisk;
+    use crate::native::os::FileExt;
 
     /// A file whose byte at position p is p modulo 251.
     #[derive(Debug)]

@@ -18,7 +18,6 @@ impl Sink for &OwnedWriteHalf {
     }
 }
 
-/// The one thing of `native` that is not the same on every Unix.
 #[cfg(target_os = "linux")]
 fn send_file(socket: &TcpStream, file: &File, mut position: u64, len: u64) -> io::Result<usize> {
     let count = usize::try_from(len).unwrap_or(usize::MAX);
@@ -27,7 +26,7 @@ fn send_file(socket: &TcpStream, file: &File, mut position: u64, len: u64) -> io
 
 #[cfg(not(target_os = "linux"))]
 fn send_file(socket: &TcpStream, file: &File, position: u64, len: u64) -> io::Result<usize> {
-    use std::os::unix::fs::FileExt;
+    use crate::native::os::FileExt;
 
     const COPIED_BYTES: u64 = 256 * 1024;
     let mut bytes = vec![0; len.min(COPIED_BYTES) as usize];

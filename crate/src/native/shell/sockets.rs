@@ -231,8 +231,7 @@ pub(crate) fn socket_for(address: SocketAddr) -> io::Result<(TcpSocket, SocketAd
 
 fn bind_one(address: SocketAddr) -> io::Result<TcpListener> {
     let (socket, address) = socket_for(address)?;
-    // A restarted broker must get its port back although old connections are still in TIME_WAIT.
-    socket.set_reuseaddr(true)?;
+    crate::native::os::allow_rebinding(&socket)?;
     socket.bind(address)?;
     socket.listen(LISTEN_BACKLOG)
 }

@@ -5,13 +5,13 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use rustix::process::Signal;
 use tokio::sync::mpsc;
 
 use super::layout::{Properties, Roles};
 use crate::experiment::{Party, Role};
 use crate::native::logging;
 use crate::native::nodes::{Life, NodeProcess};
+use crate::native::os::{self, Signal};
 use crate::native::proxy::Proxies;
 
 const HELP: &str = "kill N, start N, stop N (a controlled shutdown), pause N, continue N, cut N M (block traffic between two \
@@ -192,15 +192,18 @@ impl Nodes {
                 node.start(id, &events).map_err(|error| format!("cannot start node {id}: {error}"))?;
             }
             (_, false) => return Err(format!("node {id} is not running")),
-            (Verb::Kill, true) => node.process.signal(Signal::KILL),
-            (Verb::Stop, true) => node.process.signal(Signal::TERM),
+            (Verb::Kill, true) => node.process.signal(Signal::Kill),
+            (Verb::Stop, true) => node.process.signal(Signal::Terminate),
+            (Verb::Pause | Verb::Continue, true) if !os::CAN_PAUSE_PROCESSES => {
+                return Err("pause and continue need Unix signals. Use kill, or cut with --links".to_owned());
+            }
             (Verb::Pause, true) => {
-                node.process.signal(Signal::STOP);
+                node.process.signal(Signal::Stop);
                 node.is_paused = true;
                 return Ok(Some(format!("paused {id}")));
             }
             (Verb::Continue, true) => {
-                node.process.signal(Signal::CONT);
+                node.process.signal(Signal::Continue);
                 node.is_paused = false;
                 return Ok(Some(format!("continued {id}")));
             }
@@ -218,7 +221,7 @@ impl Nodes {
                 (Some(_), Some(address)) => format!("serves at {address}"),
                 (Some(_), None) => "is starting".to_owned(),
             };
-            let pid = node.process.pid().map_or(0, |pid| pid.as_raw_nonzero().get());
+            let pid = node.process.pid().unwrap_or(0);
             format!("{id} {state}, pid {pid}")
         });
         states.collect::<Vec<_>>().join("; ")

@@ -9,14 +9,13 @@ mod layout;
 use std::io::BufRead;
 use std::path::PathBuf;
 
-use rustix::process::Signal;
 use tokio::sync::mpsc;
 
 use self::commands::{NodeEvent, Nodes};
-use super::signals::StopSignals;
 use super::{Outcome, print, topics};
 use crate::disk::DiskError;
 use crate::native::nodes::TemporaryDirectory;
+use crate::native::os::{Signal, StopSignals};
 use crate::native::proxy::Proxies;
 use crate::native::{file_disk, logging};
 use crate::node::NewTopic;
@@ -111,7 +110,7 @@ async fn start_and_run(arguments: Arguments) -> Outcome {
     };
     let mut signals = match StopSignals::install() {
         Ok(signals) => signals,
-        Err(message) => return Outcome::Failed(message),
+        Err(error) => return Outcome::Failed(format!("cannot install signal handlers: {error}")),
     };
     let mut proxies = None;
     if links {
@@ -153,22 +152,22 @@ async fn run(
 
 /// Shuts every node down cleanly. Kills the rest after a timeout or another signal.
 async fn end(nodes: &mut Nodes, events: &mut mpsc::UnboundedReceiver<NodeEvent>, signals: &mut StopSignals) {
-    nodes.signal_all(Signal::CONT);
+    nodes.signal_all(Signal::Continue);
     let all_ended = async {
         // Dedicated controllers stop last, because a controlled shutdown needs them.
-        nodes.signal_brokers(Signal::TERM);
+        nodes.signal_brokers(Signal::Terminate);
         let mut has_quorum = true;
         while nodes.any_broker_runs() {
             // Without a quorum no leadership can move, so a second signal ends the wait.
             if has_quorum && !nodes.has_quorum() {
                 has_quorum = false;
-                nodes.signal_brokers(Signal::INT);
+                nodes.signal_brokers(Signal::Interrupt);
             }
             if let Some(what) = events.recv().await {
                 nodes.take(what);
             }
         }
-        nodes.signal_all(Signal::TERM);
+        nodes.signal_all(Signal::Terminate);
         while nodes.any_runs()
             && let Some(what) = events.recv().await
         {
@@ -180,7 +179,7 @@ async fn end(nodes: &mut Nodes, events: &mut mpsc::UnboundedReceiver<NodeEvent>,
         _ = signals.next() => {}
         () = tokio::time::sleep(END_WITHIN) => {}
     }
-    nodes.signal_all(Signal::KILL);
+    nodes.signal_all(Signal::Kill);
 }
 
 /// Reads on a thread, because a read of stdin cannot be cancelled. The cluster keeps running after end of input.

@@ -1,0 +1,43 @@
+//! Everything that differs between Unix and Windows. Both implementations export the same names.
+
+#[cfg(unix)]
+#[path = "unix/mod.rs"]
+mod platform;
+#[cfg(windows)]
+#[path = "windows/mod.rs"]
+mod platform;
+
+pub use platform::files::{
+    FileExt, file_identity, is_out_of_descriptors, open_file_limit, raise_open_file_limit, rename, space,
+    sync_directory, try_lock, write_vectored_at,
+};
+pub use platform::processes::{Signaller, exit_with_parent, ignore_console_interrupts, shell_command, spawn};
+pub use platform::signals::{StopSignals, survive_file_size_limit};
+
+/// Whether [`Signal::Stop`] and [`Signal::Continue`] have an effect.
+pub const CAN_PAUSE_PROCESSES: bool = cfg!(unix);
+
+/// What a parent can request of a child steplog process.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Signal {
+    /// The same as `Terminate`. Unix merges two pending signals of one kind, so a second request uses this one.
+    Interrupt,
+    Terminate,
+    Kill,
+    Stop,
+    Continue,
+}
+
+/// A request to stop this process.
+#[derive(Debug, Clone, Copy)]
+pub struct StopSignal {
+    pub name: &'static str,
+    /// On Windows, the number that a JVM gives the same event.
+    pub number: i32,
+}
+
+/// Lets a restarted server bind its port while old connections are in TIME_WAIT. Windows allows that by default, and
+/// there SO_REUSEADDR would let two servers listen on one port.
+pub fn allow_rebinding(socket: &tokio::net::TcpSocket) -> std::io::Result<()> {
+    socket.set_reuseaddr(cfg!(unix))
+}

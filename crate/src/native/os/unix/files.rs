@@ -1,0 +1,71 @@
+//! Files and directories on Unix.
+
+pub use std::fs::rename;
+use std::fs::{File, TryLockError};
+use std::io::{self, IoSlice};
+pub use std::os::unix::fs::FileExt;
+use std::os::unix::fs::MetadataExt;
+use std::path::Path;
+
+use rustix::fs::{FlockOperation, fcntl_lock};
+use rustix::io::Errno;
+use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
+
+/// `OPEN_MAX` of macOS, which reports an unlimited hard limit but may refuse a higher soft limit.
+const MACOS_OPEN_MAX: u64 = 10_240;
+
+/// Writes a prefix of `slices` at `position`, and returns its length.
+pub fn write_vectored_at(file: &File, slices: &[IoSlice<'_>], position: u64) -> io::Result<usize> {
+    Ok(rustix::io::pwritev(file, slices, position)?)
+}
+
+/// Makes the names in a directory durable.
+pub fn sync_directory(path: &Path) -> io::Result<()> {
+    File::open(path)?.sync_all()
+}
+
+/// Locks a file against other processes until it is closed.
+///
+/// Apache Kafka takes an `fcntl` lock and steplog 0.1.0 an `flock`. On Linux neither excludes the other, so both are
+/// taken.
+pub fn try_lock(file: &File) -> Result<(), TryLockError> {
+    file.try_lock()?;
+    let take_fcntl_lock = || fcntl_lock(file, FlockOperation::NonBlockingLockExclusive);
+    // On macOS, NFS and SMB the two kinds do exclude each other, so the conflict may be with our own.
+    let without_flock = |error| file.unlock().map_or(Err(error), |()| take_fcntl_lock());
+    take_fcntl_lock().or_else(without_flock).map_err(|error| match error {
+        Errno::AGAIN | Errno::ACCESS => TryLockError::WouldBlock,
+        error => TryLockError::Error(error.into()),
+    })
+}
+
+/// The total and the usable bytes of the volume that holds `directory`.
+pub fn space(directory: &Path) -> io::Result<(u64, u64)> {
+    let space = rustix::fs::statvfs(directory)?;
+    Ok((space.f_blocks.saturating_mul(space.f_frsize), space.f_bavail.saturating_mul(space.f_frsize)))
+}
+
+/// Identifies a file within its volume, across renames.
+pub fn file_identity(file: &File) -> io::Result<u64> {
+    Ok(file.metadata()?.ino())
+}
+
+/// How many files and sockets this process may have open. `None` if there is no limit.
+pub fn open_file_limit() -> Option<u64> {
+    getrlimit(Resource::Nofile).current
+}
+
+/// Raises the soft limit, usually 1024, to the hard limit, as a JVM does.
+pub fn raise_open_file_limit() {
+    let Rlimit { current, maximum } = getrlimit(Resource::Nofile);
+    let raise = |current| setrlimit(Resource::Nofile, Rlimit { current, maximum });
+    if raise(maximum).is_err() && current.is_some_and(|current| current < MACOS_OPEN_MAX) {
+        // If this fails too, the error for the first file over the limit names `ulimit`.
+        let _ = raise(Some(MACOS_OPEN_MAX));
+    }
+}
+
+/// Whether an error means that the process has reached [`open_file_limit`].
+pub fn is_out_of_descriptors(error: &io::Error) -> bool {
+    Errno::from_io_error(error) == Some(Errno::MFILE)
+}

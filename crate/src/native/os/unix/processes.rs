@@ -1,0 +1,74 @@
+//! Child and parent processes on Unix.
+
+use std::io;
+use std::process::Stdio;
+
+use rustix::io::Errno;
+use rustix::process::{Pid, Signal as UnixSignal, getppid, kill_process};
+use tokio::process::{Child, Command};
+
+use crate::native::os::Signal;
+
+/// Sends signals to a child. Drop it once the child was waited for, because the id may then be reused.
+#[derive(Debug)]
+pub struct Signaller(Option<Pid>);
+
+impl Signaller {
+    pub fn send(&self, signal: Signal) -> io::Result<()> {
+        let signal = match signal {
+            Signal::Interrupt => UnixSignal::INT,
+            Signal::Terminate => UnixSignal::TERM,
+            Signal::Kill => UnixSignal::KILL,
+            Signal::Stop => UnixSignal::STOP,
+            Signal::Continue => UnixSignal::CONT,
+        };
+        Ok(kill_process(self.0.ok_or(Errno::SRCH)?, signal)?)
+    }
+}
+
+/// Starts another steplog process, without standard input.
+pub fn spawn(command: &mut Command) -> io::Result<(Child, Signaller)> {
+    let child = command.stdin(Stdio::null()).spawn()?;
+    let pid = child.id().and_then(|id| Pid::from_raw(id.try_into().ok()?));
+    Ok((child, Signaller(pid)))
+}
+
+/// Keeps the terminal's Ctrl-C from reaching the child.
+pub fn ignore_console_interrupts(command: &mut Command) {
+    command.process_group(0);
+}
+
+/// Runs a command line in the system's shell.
+pub fn shell_command(line: &str) -> Command {
+    let mut command = Command::new("sh");
+    command.args(["-c", line]);
+    command
+}
+
+/// Makes this process exit when `parent` does. False if that has already exited, or is not the parent.
+pub fn exit_with_parent(parent: u32) -> io::Result<bool> {
+    let Some(parent) = parent.try_into().ok().and_then(Pid::from_raw) else { return Ok(false) };
+    watch_parent(parent)?;
+    Ok(getppid() == Some(parent))
+}
+
+#[cfg(target_os = "linux")]
+fn watch_parent(_: Pid) -> io::Result<()> {
+    // Only SIGKILL also ends a process that is paused.
+    Ok(rustix::process::set_parent_process_death_signal(Some(UnixSignal::KILL))?)
+}
+
+#[cfg(not(target_os = "linux"))]
+fn watch_parent(parent: Pid) -> io::Result<()> {
+    const POLL_INTERVAL: std::time::Duration = std::time::Duration::from_millis(200);
+
+    let watch = move || {
+        loop {
+            std::thread::sleep(POLL_INTERVAL);
+            if getppid() != Some(parent) {
+                std::process::exit(1);
+            }
+        }
+    };
+    std::thread::Builder::new().name("parent".to_owned()).spawn(watch).map(drop)
+}
