@@ -1,0 +1,15 @@
+// The package's entry point for browsers.
+
+import { startCluster } from "./cluster.js";
+import type { Cluster, ClusterOptions } from "./types.js";
+
+export { KafkaError } from "./kafka-error.js";
+export type * from "./types.js";
+
+/** Starts a Kafka cluster in this page or worker. Resolves when every broker serves and the topics exist. */
+export function createCluster(options?: ClusterOptions): Promise<Cluster> {
+  return startCluster(options, {
+    readWasm: (url) => fetch(url),
+    listen: () => Promise.reject(new Error("listen() needs Node: a browser cannot accept TCP connections")),
+  });
+}

@@ -1,0 +1,152 @@
+// Serves the brokers on loopback TCP. Each socket is mirrored by a connection of the engine's gateway.
+
+import { once } from "node:events";
+import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
+
+import type { ClusterEvent, EmbeddedCluster } from "../engine/cluster.js";
+import type { Listeners } from "./cluster.js";
+import type { EventLoop } from "./event-loop.js";
+
+const HOST = "127.0.0.1";
+/** A socket is not read while so many of its bytes wait for the broker, which may be paused. */
+const BACKLOG_BYTES_MAX = 1 << 20;
+
+interface Port {
+  number: number;
+  /** Absent while the broker refuses connections. */
+  server?: Server | undefined;
+  bound?: Promise<void>;
+}
+
+interface Connection {
+  socket: Socket;
+  received: number;
+  forwarded: number;
+}
+
+export async function listen(loop: EventLoop, firstPort: number | undefined): Promise<Listeners> {
+  const listeners = new TcpListeners(loop);
+  try {
+    await listeners.start(firstPort);
+  } catch (error) {
+    listeners.close();
+    throw error;
+  }
+  return listeners;
+}
+
+class TcpListeners implements Listeners {
+  readonly #loop: EventLoop;
+  /** By broker id. */
+  readonly #ports = new Map<number, Port>();
+  readonly #connections = new Map<number, Connection>();
+  #nextConnection = 0;
+  #isServing = false;
+
+  constructor(loop: EventLoop) {
+    this.#loop = loop;
+  }
+
+  get addresses(): string[] {
+    return [...this.#ports.values()].map(({ number }) => `${HOST}:${number}`);
+  }
+
+  async start(firstPort: number | undefined): Promise<void> {
+    for (const { id } of this.#loop.engine.brokers()) {
+      const port = { number: firstPort === undefined ? 0 : firstPort + id - 1 };
+      this.#ports.set(id, port);
+      await this.#bind(id, port);
+    }
+    this.#loop.engine.advertise(HOST, Uint16Array.from([...this.#ports.values()].map(({ number }) => number)));
+    this.#loop.onEvent = (event) => this.#handle(event);
+    this.#loop.onClose = () => this.close();
+    this.#loop.followRealTime();
+    this.#isServing = true;
+    this.#followBrokers();
+  }
+
+  async whenBound(broker: number): Promise<void> {
+    await this.#ports.get(broker)?.bound;
+  }
+
+  close(): void {
+    this.#isServing = false;
+    for (const { server } of this.#ports.values()) server?.close();
+    for (const { socket } of this.#connections.values()) socket.destroy();
+    this.#connections.clear();
+  }
+
+  async #bind(broker: number, port: Port): Promise<void> {
+    const server = createServer({ noDelay: true }, (socket) => this.#accept(broker, socket));
+    port.server = server;
+    // Node emits only "close" for a server that is closed before it listens.
+    const closed = new Promise((resolve) => server.once("close", resolve));
+    try {
+      await Promise.race([once(server.listen(port.number, HOST), "listening"), closed]);
+    } catch (cause) {
+      port.server = undefined;
+      const { message, code } = cause as NodeJS.ErrnoException;
+      throw Object.assign(new Error(`broker ${broker} cannot listen: ${message}`, { cause }), { code });
+    }
+    // A failed accept, for example without free file descriptors, affects only that client.
+    server.on("error", () => {});
+    port.number ||= (server.address() as AddressInfo).port;
+  }
+
+  /** Opens and closes ports as brokers start and exit. A host without power does not refuse connections. */
+  #followBrokers(): void {
+    for (const { id, state } of this.#loop.engine.brokers()) {
+      const port = this.#ports.get(id) as Port;
+      if (state === "down" || state === "starting") {
+        port.server?.close();
+        port.server = undefined;
+      } else if (!port.server) {
+        port.bound = this.#bind(id, port);
+        // restart() reports the failure.
+        port.bound.catch(() => {});
+      }
+    }
+  }
+
+  #accept(broker: number, socket: Socket): void {
+    // "close" follows every error.
+    socket.on("error", () => {});
+    if (!this.#isServing) return void socket.destroy();
+    const id = this.#nextConnection++;
+    const connection = { socket, received: 0, forwarded: 0 };
+    this.#connections.set(id, connection);
+    const input = (give: (engine: EmbeddedCluster) => void) => {
+      if (this.#connections.has(id)) this.#loop.input(give);
+    };
+    const disconnect = () => {
+      input((engine) => engine.closeSocket(id));
+      this.#connections.delete(id);
+      socket.destroySoon();
+    };
+    input((engine) => engine.openSocket(id, broker));
+    socket.on("data", (bytes) => {
+      input((engine) => engine.writeSocket(id, bytes));
+      connection.received += bytes.length;
+      if (connection.received - connection.forwarded > BACKLOG_BYTES_MAX) socket.pause();
+    });
+    socket.on("drain", () => input((engine) => engine.pauseSocket(id, false)));
+    socket.on("end", disconnect).on("close", disconnect);
+  }
+
+  #handle(event: ClusterEvent): void {
+    if (event.type === "brokersChanged") return this.#followBrokers();
+    const connection = "socket" in event && this.#connections.get(event.socket);
+    if (!connection) return;
+    const { socket } = connection;
+    if (event.type === "data") {
+      if (!socket.write(event.bytes)) this.#loop.input((engine) => engine.pauseSocket(event.socket, true));
+    } else if (event.type === "forwarded") {
+      connection.forwarded = event.total;
+      if (connection.received - connection.forwarded <= BACKLOG_BYTES_MAX) socket.resume();
+    } else {
+      this.#connections.delete(event.socket);
+      if (event.reset) socket.resetAndDestroy();
+      else socket.destroySoon();
+    }
+  }
+}
