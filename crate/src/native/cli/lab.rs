@@ -5,6 +5,10 @@ use std::path::{Path, PathBuf};
 use super::{Outcome, print};
 use crate::native::lab::LabServer;
 
+const HOW_TO_GET_THE_SITE: &str = "Get it in one of two ways:
+  npm install PATH_OR_URL   # steplog's npm package; then: steplog lab --site node_modules/steplog/www/dist
+  npm run build             # in a checkout of steplog; then: steplog lab --site CHECKOUT/www/dist";
+
 /// Serve the lessons and the playground on loopback, with a button that runs a scenario on real processes
 #[derive(Debug, clap::Args)]
 pub struct Arguments {
@@ -20,13 +24,10 @@ pub struct Arguments {
 }
 
 pub fn execute(Arguments { port, watch, site }: Arguments) -> Outcome {
-    let site = site.unwrap_or_else(|| Path::new(env!("CARGO_MANIFEST_DIR")).join("www/dist"));
-    if !site.join("index.html").is_file() {
-        return Outcome::Wrong(format!(
-            "{} has no built site. Run `npm run build` in a checkout of steplog, then pass --site CHECKOUT/www/dist.",
-            site.display()
-        ));
-    }
+    let site = match find_site(site) {
+        Ok(site) => site,
+        Err(problem) => return Outcome::Wrong(format!("{problem}. {HOW_TO_GET_THE_SITE}")),
+    };
     if let Some(file) = watch.as_ref().filter(|file| !file.is_file()) {
         return Outcome::Wrong(format!(
             "--watch {}: no such file. Give the path of an experiment file.",
@@ -48,4 +49,15 @@ pub fn execute(Arguments { port, watch, site }: Arguments) -> Outcome {
             }
         }
     })
+}
+
+fn find_site(given: Option<PathBuf>) -> Result<PathBuf, String> {
+    let is_built = |site: &PathBuf| site.join("index.html").is_file();
+    match given {
+        Some(site) if is_built(&site) => Ok(site),
+        Some(site) => Err(format!("--site {}: this directory has no built site", site.display())),
+        None => Some(Path::new(env!("CARGO_MANIFEST_DIR")).join("www/dist"))
+            .filter(is_built)
+            .ok_or_else(|| "the site is not part of this program".to_owned()),
+    }
 }
