@@ -5,6 +5,7 @@
 
 use std::error::Error;
 use std::io::{self, Read, Write};
+use std::num::NonZeroU32;
 use std::time::Duration;
 
 use steplog::client::{Client, ProducerConfig};
@@ -14,16 +15,16 @@ use steplog::node::{CallId, Command, Duration as Span, ProducerRecord, Reply};
 /// So many records wait for their acknowledgement at a time.
 const UNACKNOWLEDGED_MAX: u64 = 2_000;
 
-/// At most so many records every ten milliseconds: a load, but one that can be read back after every round.
+/// Records are sent in bursts of this size.
 const BURST: u64 = 20;
-const BURST_INTERVAL: Duration = Duration::from_millis(10);
 
 fn main() -> Result<(), Box<dyn Error>> {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
-    let [bootstrap, topic, partitions] = arguments.as_slice() else {
-        return Err("usage: load HOST:PORT TOPIC PARTITIONS".into());
+    let [bootstrap, topic, partitions, rate] = arguments.as_slice() else {
+        return Err("usage: load HOST:PORT TOPIC PARTITIONS RECORDS_PER_SECOND".into());
     };
     let partitions: u64 = partitions.parse()?;
+    let burst_interval = Duration::from_secs(BURST) / rate.parse::<NonZeroU32>()?.get();
     let keys = [("bootstrap.servers", bootstrap.as_str()), ("linger.ms", "2"), ("client.id", "load")];
     let config = ProducerConfig::parse(&keys.map(|(key, value)| (key.to_owned(), value.to_owned())).into())?;
     let mut producer = NativeClient::start(Client::producer("load", config, u64::from(std::process::id())))?;
@@ -43,7 +44,7 @@ fn main() -> Result<(), Box<dyn Error>> {
             producer.give(Command::Send(record(topic, id, partitions)));
         }
         sent += burst;
-        std::thread::sleep(BURST_INTERVAL);
+        std::thread::sleep(burst_interval);
         done += settle(&producer, Duration::ZERO)?;
     }
     while done < sent {
