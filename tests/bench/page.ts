@@ -1,27 +1,23 @@
 // The page's budgets, measured in Chromium against a server that gzips.
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Browser, type Page, chromium } from "@playwright/test";
 
 import { serveSite } from "../../www/scripts/static-server.js";
-import { root } from "../support/install.mjs";
+import * as install from "../support/install.mjs";
 import { ENGINE_KB_MAX, gzippedKb, wasmKb } from "../support/page-size.mjs";
 import { createProbe } from "./page-probe.js";
 import type { Row } from "./table.js";
 
-const SYSTEM_CHROMIUM = "/usr/bin/chromium";
 const THROTTLE = { cpu: 4, bytesPerSecond: 9e6 / 8, latencyMs: 60 };
 const SEEKS_PER_EXPERIMENT = 11;
 const SETTING_CHANGES = 50;
 
 const median = (values: number[]): number => values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)] ?? NaN;
 
-export async function pageRows({ runs }: { runs: number }, site = join(root, "www/dist")): Promise<Row[]> {
+export async function pageRows({ runs }: { runs: number }, site = join(install.root, "www/dist")): Promise<Row[]> {
   const server = await serveSite(site, 0);
-  const browser = await chromium.launch({
-    args: ["--no-sandbox"],
-    ...(existsSync(SYSTEM_CHROMIUM) && { executablePath: SYSTEM_CHROMIUM }),
-  });
+  const browser = await chromium.launch({ executablePath: install.chromium() });
   try {
     const url = server.resolvedUrls?.local[0] ?? "";
     const catalog = readFileSync(join(site, "experiments/index.json"), "utf8");

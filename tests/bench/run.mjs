@@ -4,6 +4,7 @@ import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import * as install from "../support/install.mjs";
+import { executable, requireLinux } from "../support/platform.mjs";
 import { markdownTable } from "./table.ts";
 
 const PARTS = ["page", "playground", "engine", "native", "cluster", "groups", "transactions", "tools", "storage"];
@@ -27,11 +28,13 @@ const positive = (name) =>
   Number(values[name]) > 0 ? Number(values[name]) : usageError(`--${name} must be a positive number`);
 if (values.only !== undefined && !PARTS.includes(values.only)) usageError(`--only must be one of ${PARTS.join(", ")}`);
 const options = {
-  binary: values.binary ?? join(install.root, "target/dist/steplog"),
+  binary: values.binary ?? join(install.root, executable("target/dist/steplog")),
   runs: positive("runs"),
   records: positive("records"),
   timeScale: positive("time-scale"),
 };
+if (!["page", "playground", "engine"].includes(values.only))
+  requireLinux("Every benchmark except --only page, playground or engine", "/proc and Apache Kafka's shell script");
 install.rust();
 const build = (...command) => {
   if (spawnSync(command[0], command.slice(1), { cwd: install.root, stdio: "inherit" }).status !== 0) process.exit(1);

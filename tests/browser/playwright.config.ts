@@ -1,10 +1,10 @@
 // Runs the built site (www/dist, made by `npm run build`) in system Chromium, or in Playwright's own where there is none.
-import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { defineConfig } from "@playwright/test";
 
-/** The headless shell opens a context several times faster than the full browser. */
-const chromium = ["/usr/bin/chromium-headless-shell", "/usr/bin/chromium"].find((path) => existsSync(path));
+import { findHeadlessChromium } from "../support/browsers.mjs";
+
+const chromium = findHeadlessChromium();
 const port = Number(process.env["PORT"] ?? 4791);
 
 export default defineConfig({
@@ -18,10 +18,7 @@ export default defineConfig({
   use: {
     baseURL: `http://127.0.0.1:${port}`,
     viewport: { width: 1280, height: 900 },
-    launchOptions: {
-      args: ["--no-sandbox"],
-      ...(chromium ? { executablePath: chromium } : {}),
-    },
+    launchOptions: chromium ? { executablePath: chromium } : {},
   },
   webServer: {
     command: `npx vite preview www --host 127.0.0.1 --port ${port} --strictPort`,

@@ -1,9 +1,10 @@
 // `npm test`: everything that CI checks. `npm test -- PART…` runs only the named parts.
 import { join } from "node:path";
 import * as install from "../support/install.mjs";
+import { executable, exitUnsupported, isLinux, isWindows } from "../support/platform.mjs";
 import { runAll } from "./steps.mjs";
 
-const binary = "target/release/steplog";
+const binary = executable("target/release/steplog");
 const typescript = "node --import ./tests/support/typescript.mjs";
 
 const check = (name, command, ...needs) => ({ name, command: command.split(" "), needs });
@@ -47,12 +48,14 @@ const parts = {
     const files = "--test-concurrency=1 tests/java/compile.test.ts tests/java/run.test.ts";
     return [nodeTests("Java programs", files, release)];
   },
+  scripts: () => [nodeTests("portability of the scripts", "tests/platforms/scripts.test.mjs")],
   simulation: () => [
     tests("simulation", `${binary} simulate`, release),
     tests("rules of the protocol", `${binary} simulate --each-rule`, release),
   ],
   wasm: () => {
     install.chromium();
+    install.chromedriver();
     install.wasmPack();
     return [
       nodeTests(
@@ -83,6 +86,16 @@ const parts = {
 const OPTIONAL = ["browsers"];
 const usual = Object.keys(parts).filter((name) => !OPTIONAL.includes(name));
 
+/** Why a part cannot run on this system. */
+const UNSUPPORTED = {
+  ...(!isLinux && {
+    codecs: "needs Linux for the reference codecs",
+    java: "needs Linux for tests/oracle/kafka, the shell script that fetches Kafka's jars",
+    browsers: "needs Linux for WebKitGTK and Xvfb",
+  }),
+  ...(isWindows && { real: "needs Unix signals", scripts: "needs a Unix system" }),
+};
+
 /** `places` is what release 0.1.0 called these parts together. */
 const expand = (name) => (name === "places" ? ["rust", "simulation", "wasm", "real"] : [name]);
 const wanted = process.argv.slice(2).flatMap(expand);
@@ -91,7 +104,13 @@ if (unknown.length > 0) {
   console.error(`no part called ${unknown.join(", ")}; there are ${Object.keys(parts).join(", ")}`);
   process.exit(2);
 }
+const selected = wanted.length > 0 ? wanted : usual;
+for (const name of selected.filter((name) => UNSUPPORTED[name])) {
+  if (wanted.length > 0) exitUnsupported(`The part ${name} ${UNSUPPORTED[name]}.`);
+  console.log(`Skipping the part ${name}: it ${UNSUPPORTED[name]}.`);
+}
 install.rust();
 install.packages();
-install.kcat();
-await runAll((wanted.length > 0 ? wanted : usual).flatMap((name) => parts[name]()));
+// On Windows the tests that use kcat are not compiled.
+if (!isWindows) install.kcat();
+await runAll(selected.filter((name) => !UNSUPPORTED[name]).flatMap((name) => parts[name]()));

@@ -1,6 +1,7 @@
 // Runs the checks of the project two at a time, shows what they print, and sums up what they counted.
 import { spawn } from "node:child_process";
 import { root } from "../support/install.mjs";
+import { spawnable } from "../support/platform.mjs";
 
 /** What the runners that we use print at their end, as [passed, failed] of one match. */
 const COUNTS = [
@@ -14,7 +15,7 @@ const COUNTS = [
 
 function run(command, args, env) {
   return new Promise((resolve) => {
-    const child = spawn(command, args, {
+    const child = spawn(...spawnable(command, args), {
       cwd: root,
       env: { ...process.env, FORCE_COLOR: "0", NO_COLOR: "1", ...env },
       stdio: ["ignore", "pipe", "pipe"],

@@ -72,8 +72,8 @@ requireKnown("suite", suites, allSuites);
 requireKnown("target", targets, Object.keys(TARGETS));
 requireKnown("client or program", positionals, suites.flatMap(namesOf));
 
-install.kcat();
 install.java();
+install.kcat();
 if (values.binary === steplog) {
   install.rust();
   const build = spawnSync("cargo", ["build", "--release", "--bin", "steplog"], { cwd: install.root, stdio: "inherit" });

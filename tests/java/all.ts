@@ -3,8 +3,8 @@ import { execFileSync } from "node:child_process";
 
 import * as install from "../support/install.mjs";
 
-install.rust();
 install.java();
+install.rust();
 if (!process.env.STEPLOG_BINARY)
   execFileSync("cargo", ["build", "--release", "--bin", "steplog"], { cwd: install.root, stdio: "inherit" });
 if (process.argv.length === 2) process.argv.push("--all");

@@ -33,8 +33,8 @@ if (values.binary !== undefined && wanted.join() !== DIRECTORIES) {
   process.exit(2);
 }
 
-install.rust();
 install.java();
+install.rust();
 install.kcat();
 process.env.ORACLE_HOME = oracleHome();
 process.env.ORACLE_PORT = String(PORT);

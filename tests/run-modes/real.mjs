@@ -2,7 +2,9 @@
 import { spawnSync } from "node:child_process";
 import { broken, judgedIn, run } from "../support/experiments.mjs";
 import * as install from "../support/install.mjs";
+import { requireUnix } from "../support/platform.mjs";
 
+requireUnix("npm run test:real", "SIGSTOP");
 install.rust();
 const build = spawnSync("cargo", ["build", "--release", "--bin", "steplog"], { cwd: install.root, stdio: "inherit" });
 if (build.status !== 0) process.exit(1);

@@ -3,6 +3,7 @@ import { spawn, spawnSync } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { root } from "./install.mjs";
+import { executable } from "./platform.mjs";
 
 export const experiments = readdirSync(join(root, "tests/experiments"), { withFileTypes: true })
   .filter((entry) => entry.isDirectory())
@@ -14,7 +15,7 @@ export const SEEDS = [1, 2, 3];
 /** The longest experiment in real time takes less than a minute; a machine under load, three. */
 const RUN_MS_MAX = 300_000;
 
-const binary = (build) => join(root, "target", build, "steplog");
+const binary = (build) => join(root, "target", build, executable("steplog"));
 
 /** `steplog run … --json` with this build: the exit code, the report, and what it said on stderr. */
 export async function run(build, name, ...args) {

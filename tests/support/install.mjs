@@ -3,16 +3,16 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { homedir } from "node:os";
-import { join, dirname } from "node:path";
+import { delimiter, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { findChromedriver, findChromium, findFirefox, findWebKitDriver } from "./browsers.mjs";
+import { exitUnsupported, findOnPath, isRoot, requireLinux, spawnable } from "./platform.mjs";
 
 export const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
 const cargoBin = join(process.env.CARGO_HOME ?? join(homedir(), ".cargo"), "bin");
-process.env.PATH = `${process.env.PATH}:${cargoBin}`;
+process.env.PATH = `${process.env.PATH}${delimiter}${cargoBin}`;
 
 const WASM_BINDGEN = "0.2.130"; // the same as in Cargo.toml: the runner and the library must agree
-const CHROMIUM = ["/usr/bin/chromium", "/usr/bin/chromium-browser", "/usr/bin/google-chrome"];
-const CHROMEDRIVER = "/usr/bin/chromedriver";
 
 /** The program's first line of version output, or null if it cannot be run. */
 function version(program, ...args) {
@@ -22,23 +22,45 @@ function version(program, ...args) {
 
 function install(what, command, ...args) {
   console.log(`installing ${what} (once): ${command} ${args.join(" ")}`);
-  const result = spawnSync(command, args, { cwd: root, stdio: ["ignore", "inherit", "inherit"] });
+  const result = spawnSync(...spawnable(command, args), { cwd: root, stdio: ["ignore", "inherit", "inherit"] });
   if (result.status !== 0) throw new Error(`could not install ${what}; install it by hand and run this again`);
 }
 
-function apt(what, ...packages) {
-  const privileged = process.getuid?.() === 0 ? [] : ["sudo"];
-  const [command, ...args] = [...privileged, "apt-get"];
-  install("the package lists", command, ...args, "update", "-qq");
-  install(what, command, ...args, "install", "-y", "-qq", "--no-install-recommends", ...packages);
+/** `elsewhere` says how to install it on a system without apt. */
+function apt(what, packages, elsewhere) {
+  const commands = isRoot ? ["apt-get"] : ["sudo", "apt-get"];
+  if (!commands.every((command) => findOnPath(command)))
+    exitUnsupported(`Missing: ${what}. ${elsewhere}\nOn Debian or Ubuntu: apt-get install ${packages.join(" ")}`);
+  install("the package lists", ...commands, "update", "-qq");
+  install(what, ...commands, "install", "-y", "-qq", "--no-install-recommends", ...packages);
+}
+
+function rustTargets(...wanted) {
+  const targets = spawnSync("rustup", ["target", "list", "--installed"], { cwd: root, encoding: "utf8" });
+  const missing = targets.status === 0 ? wanted.filter((target) => !targets.stdout.includes(target)) : [];
+  for (const target of missing) install(`the target ${target}`, "rustup", "target", "add", target);
 }
 
 /** Rust with the page's target. rust-toolchain.toml names both, so rustup fetches them by itself. */
 export function rust() {
   if (!version("cargo")) throw new Error("Rust is missing: install rustup from https://rustup.rs and run this again");
-  const targets = spawnSync("rustup", ["target", "list", "--installed"], { cwd: root, encoding: "utf8" });
-  if (targets.status === 0 && !targets.stdout.includes("wasm32-unknown-unknown"))
-    install("the wasm32 target", "rustup", "target", "add", "wasm32-unknown-unknown");
+  rustTargets("wasm32-unknown-unknown");
+}
+
+export const WINDOWS_TARGET = "x86_64-pc-windows-gnu";
+
+/** The standard library for Windows and macOS, which is all that `cargo check` needs. Returns the targets. */
+export function crossTargets() {
+  const targets = [WINDOWS_TARGET, "aarch64-apple-darwin"];
+  rustTargets(...targets);
+  return targets;
+}
+
+/** Wine, and the target and linker that build for it. */
+export function wine() {
+  rustTargets(WINDOWS_TARGET);
+  if (!["wine", "wineserver", "x86_64-w64-mingw32-gcc"].every((program) => findOnPath(program)))
+    apt("Wine and MinGW-w64", ["wine", "wine64", "gcc-mingw-w64-x86-64"], "Install both with your package manager.");
 }
 
 /** The npm packages of package-lock.json. Compares versions, because every checkout changes file times. */
@@ -50,20 +72,29 @@ export function packages() {
     install("npm packages", "npm", "ci", "--no-audit", "--no-fund");
 }
 
-/** The system's Chromium and its driver, for Playwright and wasm-pack. */
+/** Returns the path of Chromium or Chrome. */
 export function chromium() {
-  const found = () => CHROMIUM.find((path) => existsSync(path));
-  if (!found() || !existsSync(CHROMEDRIVER))
-    apt("Chromium and a Chinese font", "chromium", "chromium-headless-shell", "chromium-driver", "fonts-noto-cjk");
-  const browser = found();
-  if (!browser) throw new Error(`no Chromium at ${CHROMIUM.join(", ")}`);
-  return { browser, driver: CHROMEDRIVER };
+  const elsewhere = "Install Chrome or Chromium. If it is not on PATH, set CHROME_BIN to its path.";
+  if (!findChromium())
+    apt("Chromium and a Chinese font", ["chromium", "chromium-headless-shell", "fonts-noto-cjk"], elsewhere);
+  return findChromium() ?? exitUnsupported(elsewhere);
+}
+
+/** Returns the path of Chromium's WebDriver server, which wasm-pack needs. */
+export function chromedriver() {
+  const elsewhere =
+    "Install the version that matches your browser: `npx @puppeteer/browsers install chromedriver@VERSION`. " +
+    "If it is not on PATH, set CHROMEDRIVER to its path.";
+  if (!findChromedriver()) apt("ChromeDriver", ["chromium-driver"], elsewhere);
+  return findChromedriver() ?? exitUnsupported(elsewhere);
 }
 
 /** Firefox, and WebKitGTK with its driver and a virtual display. */
 export function otherBrowsers() {
-  if (!["firefox-esr", "WebKitWebDriver", "Xvfb"].every((program) => existsSync(`/usr/bin/${program}`)))
-    apt("Firefox and WebKitGTK", "firefox-esr", "webkit2gtk-driver", "xvfb");
+  const elsewhere =
+    "Install Firefox, WebKitWebDriver and Xvfb. FIREFOX_BIN and WEBKIT_WEBDRIVER name those that are not on PATH.";
+  if (!findFirefox() || !findWebKitDriver() || !findOnPath("Xvfb"))
+    apt("Firefox and WebKitGTK", ["firefox-esr", "webkit2gtk-driver", "xvfb"], elsewhere);
 }
 
 /** wasm-pack and the test runner that it calls. They handle one small module, so unoptimized builds are fast enough. */
@@ -80,16 +111,23 @@ export function wasmPack() {
 export function referenceCodecs() {
   const snappy = version("/usr/bin/python3", "-c", "import kafka.codec, snappy") !== null;
   if (!snappy || !["gzip", "lz4", "zstd"].every((program) => version(program)))
-    apt("the reference codecs", "gzip", "lz4", "zstd", "python3-kafka", "python3-snappy");
+    apt(
+      "the reference codecs",
+      ["gzip", "lz4", "zstd", "python3-kafka", "python3-snappy"],
+      "Install gzip, lz4 and zstd, and kafka-python and python-snappy for /usr/bin/python3.",
+    );
 }
 
 /** kcat, a client that shares no code with ours. */
 export function kcat() {
-  if (!version("kcat", "-V")) apt("kcat", "kcat");
+  if (!version("kcat", "-V"))
+    apt("kcat", ["kcat"], "Install it with your package manager, for example `brew install kcat`.");
 }
 
 /** A JDK and Maven: for Apache Kafka and its Java client. */
 export function java() {
-  if (!version("javac", "-version")) apt("a JDK", "openjdk-17-jdk-headless");
-  if (!version("mvn")) apt("Maven", "maven");
+  requireLinux("This suite", "tests/oracle/kafka, the shell script that runs Apache Kafka");
+  if (!version("javac", "-version"))
+    apt("a JDK", ["openjdk-17-jdk-headless"], "Install JDK 17 or later, with javac on PATH.");
+  if (!version("mvn")) apt("Maven", ["maven"], "Install Maven, with mvn on PATH.");
 }

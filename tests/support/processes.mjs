@@ -2,12 +2,13 @@
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, readFileSync, readdirSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { homedir, tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { root } from "./install.mjs";
+import { executable } from "./platform.mjs";
 
-export const steplog = join(root, "target/release/steplog");
+export const steplog = join(root, executable("target/release/steplog"));
 const TICKS_PER_SECOND = Number(spawnSync("getconf", ["CLK_TCK"], { encoding: "utf8" }).stdout) || 100;
 
 // A signal ends node without its exit listeners, which remove directories and end brokers. So it becomes an exit, with
@@ -144,7 +145,7 @@ export function startKafkaCluster({ port = 21092, nodes = 3, controller = false,
 
 /** Where Apache Kafka's jars and state live; fetched from Maven at the first use. */
 export function oracleHome() {
-  return process.env.ORACLE_HOME ?? join(process.env.HOME ?? tmpdir(), ".cache/steplog-kafka");
+  return process.env.ORACLE_HOME ?? join(homedir(), ".cache/steplog-kafka");
 }
 
 /** User and system time of a process so far, in microseconds. */

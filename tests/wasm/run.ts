@@ -4,8 +4,9 @@ import { spawnSync } from "node:child_process";
 import { cpSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
+import { sandboxArguments } from "../support/browsers.mjs";
 import { SEEDS, experiments, run } from "../support/experiments.mjs";
-import { chromium, root } from "../support/install.mjs";
+import { chromedriver, chromium, root } from "../support/install.mjs";
 
 async function nativeReport(name: string, seed: number): Promise<unknown> {
   const { report, stderr } = await run("release", name, "--seed", seed);
@@ -20,9 +21,19 @@ const reports: unknown[] = [];
 for (const name of experiments) reports.push(...(await Promise.all(SEEDS.map((seed) => nativeReport(name, seed)))));
 writeFileSync(join(generated, "native-reports.json"), JSON.stringify(reports));
 
-const options = ["--headless", "--chrome", "--mode", "no-install", "--chromedriver", chromium().driver];
+const capabilities = join(generated, "webdriver.json");
+const args = [
+  "--headless",
+  "--disable-gpu",
+  "--disable-dev-shm-usage",
+  "--disable-background-networking",
+  ...sandboxArguments,
+];
+writeFileSync(capabilities, JSON.stringify({ "goog:chromeOptions": { binary: chromium(), args } }));
+
+const options = ["--headless", "--chrome", "--mode", "no-install", "--chromedriver", chromedriver()];
 const { status } = spawnSync("wasm-pack", ["test", ...options, import.meta.dirname], {
-  env: { ...process.env, WASM_BINDGEN_TEST_TIMEOUT: "600" },
+  env: { ...process.env, WASM_BINDGEN_TEST_TIMEOUT: "600", WASM_BINDGEN_TEST_WEBDRIVER_JSON: capabilities },
   stdio: "inherit",
 });
 process.exitCode = status ?? 1;

@@ -4,12 +4,13 @@ import { once } from "node:events";
 import { resolve } from "node:path";
 
 import { root } from "../../tests/support/install.mjs";
+import { spawnable } from "../../tests/support/platform.mjs";
 
 export const targetDirectory = resolve(root, process.env["CARGO_TARGET_DIR"] ?? "target");
 
 /** Rejects if the command fails. Its output goes to the terminal. */
 export async function run(program: string, args: string[], env: Record<string, string> = {}): Promise<void> {
-  const child = spawn(program, args, {
+  const child = spawn(...spawnable(program, args), {
     cwd: root,
     // Two Cargo processes run at once, and their progress bars would overwrite each other.
     env: { ...process.env, CARGO_TERM_PROGRESS_WHEN: "never", ...env },

@@ -8,6 +8,8 @@ import { expect } from "@playwright/test";
 import puppeteer from "puppeteer-core";
 import { Builder } from "selenium-webdriver";
 
+import { findFirefox, findWebKitDriver } from "../../support/browsers.mjs";
+
 const WINDOW = { width: 1100, height: 1000 };
 const START_MS_MAX = 120_000;
 
@@ -30,7 +32,7 @@ function environment(home: string): Record<string, string> {
 export async function firefox(home: string): Promise<Browser> {
   const browser = await puppeteer.launch({
     browser: "firefox",
-    executablePath: "/usr/bin/firefox-esr",
+    executablePath: findFirefox() ?? "firefox",
     defaultViewport: WINDOW,
     timeout: START_MS_MAX,
     // Puppeteer's profile turns off updates, telemetry and Safe Browsing. These turn off the remaining background
@@ -79,7 +81,7 @@ export async function webKit(home: string): Promise<Browser> {
   const display = await startDisplay();
   const port = await freePort();
   const url = `http://127.0.0.1:${port}`;
-  const server = spawn("/usr/bin/WebKitWebDriver", [`--port=${port}`, "--host=127.0.0.1"], {
+  const server = spawn(findWebKitDriver() ?? "WebKitWebDriver", [`--port=${port}`, "--host=127.0.0.1"], {
     env: { ...environment(home), DISPLAY: display.name, NO_AT_BRIDGE: "1" },
     stdio: "ignore",
   });

@@ -1,0 +1,61 @@
+// What the scripts need to know about the operating system: how to find and start programs, and what cannot run here.
+import { accessSync, constants, existsSync, statSync } from "node:fs";
+import { delimiter, dirname, join } from "node:path";
+
+export const isWindows = process.platform === "win32";
+export const isLinux = process.platform === "linux";
+export const isRoot = process.getuid?.() === 0;
+
+/** The file name of a program that Cargo has built. */
+export const executable = (path) => (isWindows ? `${path}.exe` : path);
+
+export function isProgram(path) {
+  try {
+    accessSync(path, constants.X_OK);
+    return statSync(path).isFile();
+  } catch {
+    return false;
+  }
+}
+
+/**
+ * The path of the first of `names` that is on PATH.
+ * @returns {string | undefined}
+ */
+export function findOnPath(...names) {
+  const directories = (process.env.PATH ?? "").split(delimiter).filter(Boolean);
+  return names.flatMap((name) => directories.map((directory) => join(directory, executable(name)))).find(isProgram);
+}
+
+/**
+ * The program and arguments to spawn without a shell. On Windows npm and npx are batch files, which Node does not spawn.
+ * @returns {[string, string[]]}
+ */
+export function spawnable(program, args) {
+  if (program === "node") return [process.execPath, args];
+  if (!isWindows || !["npm", "npx"].includes(program)) return [program, args];
+  const directories = [
+    dirname(process.env.npm_execpath ?? ""),
+    join(dirname(process.execPath), "node_modules/npm/bin"),
+  ];
+  const script = directories.map((directory) => join(directory, `${program}-cli.js`)).find(existsSync);
+  if (!script) throw new Error(`cannot find ${program}-cli.js. Start this script with npm.`);
+  return [process.execPath, [script, ...args]];
+}
+
+/** Exits with code 3, which steplog also uses for what a platform cannot do. */
+export function exitUnsupported(message) {
+  console.error(message);
+  process.exit(3);
+}
+
+/** `uses` completes "… needs Linux or macOS: it uses …". */
+export function requireUnix(what, uses) {
+  if (isWindows) exitUnsupported(`${what} needs Linux or macOS: it uses ${uses}. Run it in WSL.`);
+}
+
+/** `uses` completes "… needs Linux: it uses …". */
+export function requireLinux(what, uses) {
+  if (!isLinux)
+    exitUnsupported(`${what} needs Linux: it uses ${uses}. Run it in WSL, a container or a virtual machine.`);
+}
