@@ -77,7 +77,8 @@ export async function runWithKafkaClient(experiments, port) {
 /** Created once per process. */
 let directory, runner;
 
-async function runPrograms(experiment, { port, address, proxies }) {
+/** Runs one experiment on a cluster that is up. `proxies` are needed only for frame faults. */
+export async function runPrograms(experiment, { port, address, proxies }) {
   directory ??= temporaryDirectory("experiment");
   const file = join(directory, `${experiment.name}.json`);
   writeFileSync(file, JSON.stringify(experiment));

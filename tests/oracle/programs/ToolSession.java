@@ -16,17 +16,18 @@ import org.apache.kafka.common.utils.Exit;
  * binary, steplog's tools run instead. tests/fixtures/tools/README.md describes the session's syntax.
  */
 public class ToolSession {
-    static final Map<String, String> CLASSES = Map.of(
-        "topics", "org.apache.kafka.tools.TopicCommand",
-        "console-producer", "org.apache.kafka.tools.ConsoleProducer",
-        "console-consumer", "org.apache.kafka.tools.consumer.ConsoleConsumer",
-        "consumer-groups", "org.apache.kafka.tools.consumer.group.ConsumerGroupCommand",
-        "configs", "kafka.admin.ConfigCommand",
-        "get-offsets", "org.apache.kafka.tools.GetOffsetShell",
-        "transactions", "org.apache.kafka.tools.TransactionsCommand",
-        "leader-election", "org.apache.kafka.tools.LeaderElectionCommand",
-        "delete-records", "org.apache.kafka.tools.DeleteRecordsCommand",
-        "metadata-quorum", "org.apache.kafka.tools.MetadataQuorumCommand");
+    static final Map<String, String> CLASSES = Map.ofEntries(
+        Map.entry("topics", "org.apache.kafka.tools.TopicCommand"),
+        Map.entry("console-producer", "org.apache.kafka.tools.ConsoleProducer"),
+        Map.entry("console-consumer", "org.apache.kafka.tools.consumer.ConsoleConsumer"),
+        Map.entry("consumer-groups", "org.apache.kafka.tools.consumer.group.ConsumerGroupCommand"),
+        Map.entry("dump-log", "org.apache.kafka.tools.DumpLogSegments"),
+        Map.entry("configs", "kafka.admin.ConfigCommand"),
+        Map.entry("get-offsets", "org.apache.kafka.tools.GetOffsetShell"),
+        Map.entry("transactions", "org.apache.kafka.tools.TransactionsCommand"),
+        Map.entry("leader-election", "org.apache.kafka.tools.LeaderElectionCommand"),
+        Map.entry("delete-records", "org.apache.kafka.tools.DeleteRecordsCommand"),
+        Map.entry("metadata-quorum", "org.apache.kafka.tools.MetadataQuorumCommand"));
     static final Pattern WORD = Pattern.compile("'([^']*)'|\\S+");
     /** Lines that depend on the JVM or on timing: stack frames, and warnings of the client library. */
     static final Pattern NOISE = Pattern.compile("(?m)^(\t(at |\\.\\.\\.|\tat |\t\\.\\.\\.|Suppressed).*|Caused by: .*|\\[.*\\] WARN \\[.*)\n");
