@@ -15,6 +15,12 @@ fn main() -> Result<(), Box<dyn Error>> {
     if env::var("CARGO_CFG_TARGET_ARCH")? == "wasm32" {
         return Ok(());
     }
+    // The main thread gets 8 MiB of stack on Linux and macOS, which the nesting limits assume. Windows gives 1 or 2.
+    match (env::var("CARGO_CFG_TARGET_OS")?.as_str(), env::var("CARGO_CFG_TARGET_ENV")?.as_str()) {
+        ("windows", "msvc") => println!("cargo::rustc-link-arg-bins=/STACK:8388608"),
+        ("windows", _) => println!("cargo::rustc-link-arg-bins=-Wl,--stack,8388608"),
+        _ => {}
+    }
     let directory = Path::new(&env::var("CARGO_MANIFEST_DIR")?).join("tests/experiments");
     if env::var("PROFILE")? == "debug" {
         println!("cargo::rustc-env=STEPLOG_EXPERIMENT_SOURCES={}", directory.display());

@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use rustix::time::{ClockId, clock_gettime};
 use steplog::experiment::{Experiment, Lab};
 use steplog::native::experiment;
 use steplog::sim::NoTrace;
@@ -30,7 +29,17 @@ fn main() {
     println!("{{\"events\": {events}, \"seconds\": {}}}", cpu_seconds() - started);
 }
 
+/// On Windows, elapsed time stands in for CPU time.
+#[cfg(windows)]
+#[allow(clippy::disallowed_methods)]
 fn cpu_seconds() -> f64 {
+    std::time::UNIX_EPOCH.elapsed().unwrap_or_default().as_secs_f64()
+}
+
+#[cfg(unix)]
+fn cpu_seconds() -> f64 {
+    use rustix::time::{ClockId, clock_gettime};
+
     let time = clock_gettime(ClockId::ProcessCPUTime);
     time.tv_sec as f64 + time.tv_nsec as f64 / 1e9
 }

@@ -1,5 +1,6 @@
 //! The native broker and the places that need real time, as a user meets them: the built binary, sockets and signals.
 
+#![cfg(unix)] // tests/platforms covers Windows.
 #![allow(clippy::disallowed_types, clippy::disallowed_methods)] // Real processes live on real time.
 
 mod broker_process;

@@ -4,6 +4,7 @@
 mod environment;
 mod listeners;
 mod security;
+mod windows_paths;
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -234,6 +235,9 @@ fn remove_unknown(given: &mut Given) -> Result<Vec<UnknownKey>, SettingsError> {
 fn validate(given: &Given) -> Result<ServerConfig, ConfigError> {
     let keys = with_defaults(given);
     security::reject_unsupported(&keys)?;
+    if cfg!(windows) {
+        windows_paths::check(&keys)?;
+    }
     let mut config = ServerConfig::from_properties(&keys)?;
     listeners::check_protocols(&config, given.contains_key("controller.listener.names"))?;
     listeners::check_routable(&config, &keys)?;

@@ -99,7 +99,7 @@ enum Command {
 /// Accepts Kafka's script names, and turns `help TOOL` into `TOOL --help`, since the tools parse their own flags.
 fn with_tool_aliases(mut args: Vec<OsString>) -> Vec<OsString> {
     let tool = |word: &OsString| match word.to_str()? {
-        "dump-log" | "kafka-dump-log" | "kafka-dump-log.sh" => Some(OsString::from("dump-log")),
+        "dump-log" | "kafka-dump-log" | "kafka-dump-log.sh" | "kafka-dump-log.bat" => Some(OsString::from("dump-log")),
         word => ToolKind::from_name(word).map(|kind| kind.name().into()),
     };
     match args.as_mut_slice() {

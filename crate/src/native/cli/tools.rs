@@ -153,7 +153,15 @@ async fn run(kind: ToolKind, tool: Tool) -> io::Result<i32> {
 /// Returns the tool's exit code once everything before it is written.
 fn write_output(output: &Receiver<ConsoleOutput>, input: &ToolInput) -> i32 {
     let mut stdout = io::stdout().lock();
+    // A Windows console rejects bytes that are not UTF-8.
+    let is_text_only = cfg!(windows) && stdout.is_terminal();
     for item in output {
+        let item = match item {
+            ConsoleOutput::Stdout(bytes) if is_text_only => {
+                ConsoleOutput::Stdout(String::from_utf8_lossy(&bytes).into_owned().into())
+            }
+            item => item,
+        };
         match item {
             ConsoleOutput::Stdout(bytes) => input.send(match stdout.write_all(&bytes).and_then(|()| stdout.flush()) {
                 Ok(()) => ConsoleInput::OutputWritten,

@@ -26,7 +26,7 @@ impl File {
         }
         let given = Path::new(name);
         let file = if given.is_dir() { given.join("experiment.toml") } else { given.to_path_buf() };
-        if !name.contains(['/', '.']) && !file.exists() {
+        if !name.contains(['/', '\\', '.']) && !file.exists() {
             return Err(FindError::Unknown(name.to_string()));
         }
         let path = file.display().to_string();

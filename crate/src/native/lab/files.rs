@@ -18,6 +18,10 @@ pub(super) fn of_site(site: &Path, path: &str) -> Response {
     if file.is_dir() {
         file.push("index.html");
     }
+    // On Windows, names such as CON open a device in every directory.
+    if !file.is_file() {
+        return text(StatusCode::NOT_FOUND, "The site has no such file.");
+    }
     let content_type = match file.extension().and_then(|extension| extension.to_str()) {
         Some("html") => "text/html; charset=utf-8",
         Some("js") => "text/javascript",

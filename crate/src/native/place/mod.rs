@@ -16,6 +16,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use crate::experiment::{Death, Experiment, FaultKind, Measures, Programs, Role, Unfinished};
+use crate::native::os;
 use crate::native::proxy::Proxies;
 use crate::native::shell::Clock;
 use crate::node::{Address, Duration, Instant};
@@ -141,6 +142,7 @@ pub(crate) fn run_processes(
     steplog: &Path,
 ) -> Result<(Ran, Vec<Unfinished>), PlaceError> {
     refuse_simulated_disk_faults(&experiment)?;
+    refuse_unavailable_signals(&experiment)?;
     let progress = Progress::start("starting the nodes");
     let programs = Programs::new(Arc::clone(&experiment));
     block_on(async {
@@ -217,6 +219,24 @@ fn refuse_simulated_disk_faults(experiment: &Experiment) -> Result<(), PlaceErro
             "a `log-dir-fails` fault needs the simulator: run without --real or --bootstrap".to_owned(),
         )),
         false => Ok(()),
+    }
+}
+
+/// Windows cannot pause a process.
+fn refuse_unavailable_signals(experiment: &Experiment) -> Result<(), PlaceError> {
+    let paused = (1..).zip(&experiment.faults).find_map(|(number, fault)| match fault.what {
+        FaultKind::Pause { .. } => Some((number, "`pause`")),
+        FaultKind::Down { how: Death::Kill { dying }, .. } if dying != Duration::ZERO => {
+            Some((number, "`kill` with `dying_ms`"))
+        }
+        _ => None,
+    });
+    match paused.filter(|_| !os::CAN_PAUSE_PROCESSES) {
+        Some((number, kind)) => Err(PlaceError::CannotDo(format!(
+            "fault {number} ({kind}) needs the Unix signal SIGSTOP, which Windows does not have: run without --real, or \
+             in WSL"
+        ))),
+        None => Ok(()),
     }
 }
 

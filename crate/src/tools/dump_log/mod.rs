@@ -115,5 +115,5 @@ fn dump_file(path: &str, options: &Options, files: &mut dyn Files, out: &mut Out
 }
 
 fn file_name(path: &str) -> &str {
-    path.rsplit('/').next().unwrap_or(path)
+    path.rsplit(std::path::is_separator).next().unwrap_or(path)
 }
