@@ -7,6 +7,7 @@ export default ts.config(
     ignores: [
       "target/",
       "node_modules/",
+      "dist/",
       "www/pkg/",
       "www/dist/",
       "book/out/",

@@ -20,11 +20,21 @@ export default defineConfig({
   },
   // Lit's build for Node also works in browsers, and lets a server-rendered host import step-lab.js.
   resolve: { conditions: ["module", "node", "production"] },
+  // The script names a file by its path in the site, which engine/assets.ts resolves.
+  experimental: {
+    renderBuiltUrl: (file, { hostType }) =>
+      hostType === "js" ? { runtime: JSON.stringify(file) } : { relative: true },
+  },
   preview: { cors: true },
   build: {
     target: "es2022",
     assetsInlineLimit: 0,
-    modulePreload: { polyfill: false },
+    license: { fileName: "third-party-licenses.md" },
+    // A host's bundler renames the chunks, so the script cannot preload them by name.
+    modulePreload: {
+      polyfill: false,
+      resolveDependencies: (_, chunks, { hostType }) => (hostType === "js" ? [] : chunks),
+    },
     rolldownOptions: {
       input: { "step-lab": inWww("src/main.ts"), index: inWww("index.html"), embed: inWww("embed.html") },
       output: {

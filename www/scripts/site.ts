@@ -1,10 +1,14 @@
 // Builds the site into www/dist: the wasm, the compiled experiments, the book in both languages, and the script.
-import { cpSync } from "node:fs";
+// The npm package is built from it.
+import { appendFileSync, cpSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { build } from "vite";
 
 import { root } from "../../tests/support/install.mjs";
 import { run } from "./command.js";
+import { rustLicenses } from "./licenses.js";
+import { buildPackage } from "./package.js";
 import { prerenderBook } from "./prerender.js";
 import { step } from "./progress.js";
 import { indexBook } from "./search.js";
@@ -29,11 +33,39 @@ export async function buildSite({ purpose, files, reuseXtask }: SiteOptions): Pr
     });
   };
   await Promise.all([step("Compile the engine to wasm", () => compileWasm(purpose)), buildContent()]);
+  await step("Write the wasm's bindings", () => bindWasm(purpose));
+  await assembleSite();
+  // `npm start` does not wait for the package.
+  if (purpose !== "quick") await step("Build the npm package", () => buildPackage(siteDirectory));
+}
+
+async function bundlePage(outDir: string): Promise<void> {
+  await build({ root: join(root, "www"), logLevel: "warn", build: { outDir, emptyOutDir: true } });
+  appendFileSync(join(outDir, "third-party-licenses.md"), readFileSync(rustLicenses));
+}
+
+async function assembleSite(): Promise<void> {
   await step("Bundle the page", async () => {
-    await bindWasm(purpose);
-    await build({ root: join(root, "www"), logLevel: "warn" });
+    await bundlePage(siteDirectory);
     cpSync(join(root, "book/out"), join(siteDirectory, "book"), { recursive: true });
   });
   await step("Render the book's pictures", () => prerenderBook(siteDirectory));
   await step("Index the book", () => indexBook(siteDirectory));
+}
+
+/** Builds the site and the package from the wasm, experiments and book of an earlier build. */
+export async function rebuildSite(): Promise<void> {
+  await assembleSite();
+  await step("Build the npm package", () => buildPackage(siteDirectory));
+}
+
+/** As `rebuildSite`, but leaves www/dist as it is. */
+export async function rebuildPackage(): Promise<void> {
+  const page = mkdtempSync(join(tmpdir(), "steplog-page-"));
+  try {
+    await step("Bundle the page", () => bundlePage(page));
+    await step("Build the npm package", () => buildPackage(page));
+  } finally {
+    rmSync(page, { recursive: true });
+  }
 }

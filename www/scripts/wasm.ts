@@ -5,6 +5,7 @@ import { join } from "node:path";
 
 import { root } from "../../tests/support/install.mjs";
 import { run, targetDirectory } from "./command.js";
+import { writeRustLicenses } from "./licenses.js";
 
 /** What a site is built for: one's own machine, `npm test`, or publishing. */
 export type Purpose = "quick" | "test" | "publish";
@@ -76,11 +77,19 @@ export async function bindWasm(purpose: Purpose): Promise<void> {
     cpSync(cached, join(root, "www/pkg"), { recursive: true });
   };
   await Promise.all(modules(purpose).map(bind));
+  await writeRustLicenses(TARGET);
 }
 
 /** Drops names and puts similar functions together, which gzips better. `-Oz` takes a minute to save another 0.4%. */
 function optimize(file: string): Promise<void> {
   const features = WASM_FEATURES.map((feature) => `--enable-${feature}`);
   const passes = ["--duplicate-function-elimination", "--reorder-functions-by-name"];
-  return run(join(root, "node_modules/.bin/wasm-opt"), [...passes, ...features, file, "-o", file]);
+  return run(process.execPath, [
+    join(root, "node_modules/binaryen/bin/wasm-opt"),
+    ...passes,
+    ...features,
+    file,
+    "-o",
+    file,
+  ]);
 }

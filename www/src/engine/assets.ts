@@ -1,4 +1,9 @@
-// The files that are deployed beside the script: compiled experiments, and the tables for version 1 links.
+// The files that are deployed beside the script: the wasm, compiled experiments, and the tables for version 1 links.
+
+declare global {
+  /** Set before the script runs where the files are not beside it: in a bundler's output, and in a single HTML file. */
+  var steplogFiles: { locate(path: string): Promise<URL>; landingPage?: string } | undefined;
+}
 
 /** Defined in vite.config.ts. */
 declare const EXPERIMENTS: string[];
@@ -11,6 +16,15 @@ export function siteUrl(path: string): URL {
   return new URL(import.meta.env.DEV ? `/${path}` : path, import.meta.url);
 }
 
+/** The URL of the page that lists and opens the experiments, if there is one. */
+export function landingPage(): string | undefined {
+  return globalThis.steplogFiles ? globalThis.steplogFiles.landingPage : siteUrl("./").href;
+}
+
+export async function fetchSiteFile(path: string): Promise<Response> {
+  return fetchFile(globalThis.steplogFiles ? await globalThis.steplogFiles.locate(path) : siteUrl(path));
+}
+
 export async function fetchFile(url: URL): Promise<Response> {
   const response = await fetch(url).catch((error: unknown) => {
     throw new Error(`${url.href}: ${error instanceof Error ? error.message : String(error)}`, { cause: error });
@@ -20,7 +34,7 @@ export async function fetchFile(url: URL): Promise<Response> {
 }
 
 export async function compiledExperiment(name: string): Promise<Uint8Array> {
-  const response = await fetchFile(siteUrl(`experiments/${encodeURIComponent(name)}.bin`));
+  const response = await fetchSiteFile(`experiments/${encodeURIComponent(name)}.bin`);
   return new Uint8Array(await response.arrayBuffer());
 }
 
@@ -28,6 +42,6 @@ export async function compiledExperiment(name: string): Promise<Uint8Array> {
 export async function version1LinkTable(name: string): Promise<string> {
   if (!VERSION_1_EXPERIMENTS.includes(name)) return "";
   // Gzipped, but not called .gz: some servers would then have the browser decompress it first.
-  const response = await fetchFile(siteUrl(`links-v1/${name}.bin`));
+  const response = await fetchSiteFile(`links-v1/${name}.bin`);
   return new Response(response.body?.pipeThrough(new DecompressionStream("gzip"))).text();
 }

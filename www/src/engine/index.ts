@@ -8,29 +8,24 @@ import init, {
   setCodecs,
   textNamesCodec,
 } from "../../pkg/steplog.js";
-import codecsUrl from "../../pkg/codecs_bg.wasm?url";
-import playgroundUrl from "../../pkg/playground_bg.wasm?url";
-import engineUrl from "../../pkg/steplog_bg.wasm?url";
+import codecsFile from "../../pkg/codecs_bg.wasm?url";
+import playgroundFile from "../../pkg/playground_bg.wasm?url";
+import engineFile from "../../pkg/steplog_bg.wasm?url";
+import { fetchSiteFile } from "./assets.js";
+import { once } from "./once.js";
 
 // The playground build exports everything that the other does.
 export type * from "../../pkg/playground.js";
 export { settingKeys } from "../../pkg/steplog.js";
 
-/** Shares one load among all callers. After a failure, the next call tries again. */
-function once<T>(load: () => Promise<T>): () => Promise<T> {
-  let loading: Promise<T> | undefined;
-  return () =>
-    (loading ??= load().catch((error: unknown) => {
-      loading = undefined;
-      throw error;
-    }));
-}
+/** In a build, an imported file is its path in the site; see vite.config.ts. */
+const wasm = (file: string): string | Promise<Response> => (import.meta.env.DEV ? file : fetchSiteFile(file));
 
-export const loadEngine = once(() => init({ module_or_path: engineUrl }));
+export const loadEngine = once(() => init({ module_or_path: wasm(engineFile) }));
 
 const fetchCodecs = once(async () => {
   const codecs = await import("../../pkg/codecs.js");
-  await codecs.default({ module_or_path: codecsUrl });
+  await codecs.default({ module_or_path: wasm(codecsFile) });
   return codecs;
 });
 
@@ -41,7 +36,7 @@ async function loadCodecs(): Promise<void> {
 
 const loadPlayground = once(async () => {
   const playground = await import("../../pkg/playground.js");
-  await playground.default({ module_or_path: playgroundUrl });
+  await playground.default({ module_or_path: wasm(playgroundFile) });
   return playground;
 });
 

@@ -3,7 +3,7 @@
 import { html, nothing, type TemplateResult } from "lit";
 import { live } from "lit/directives/live.js";
 
-import { siteUrl } from "../engine/assets.js";
+import { landingPage } from "../engine/assets.js";
 import type { KnobInfo, LessonInfo, StepKind } from "../engine/index.js";
 import { elapsed } from "../format.js";
 import { labMessages, type LabMessages } from "../messages/lab.js";
@@ -145,9 +145,10 @@ function scrubber(player: Player, text: LabMessages): TemplateResult {
 }
 
 export function fullSizeLink({ fullSize }: LessonInfo, language: Language): TemplateResult | typeof nothing {
-  if (!fullSize) return nothing;
+  const page = landingPage();
+  if (!fullSize || !page) return nothing;
   const open = `?${new URLSearchParams({ lang: language, experiment: fullSize }).toString()}`;
-  return html`<a href=${siteUrl(`./${open}`).href} target="_blank">${labMessages[language].fullSize}</a>`;
+  return html`<a href=${new URL(open, page).href} target="_blank">${labMessages[language].fullSize}</a>`;
 }
 
 export function footer(player: Player, language: Language): TemplateResult {

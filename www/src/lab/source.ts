@@ -2,11 +2,11 @@
 
 import { closest, distance } from "fastest-levenshtein";
 
-import { compiledExperiment, experimentNames, fetchFile, siteUrl } from "../engine/assets.js";
+import { compiledExperiment, experimentNames, fetchFile, landingPage } from "../engine/assets.js";
 import { compile, type Tab } from "../engine/index.js";
 import type { LabMessages } from "../messages/lab.js";
+import { FILE_CHARACTERS_MAX } from "./file-limit.js";
 
-export const FILE_CHARACTERS_MAX = 1_000_000;
 export const DEFAULT_PLAYGROUND = "playground";
 const NAME_CHARACTERS_MAX = 100;
 const SEED_MAX = 2n ** 64n - 1n;
@@ -52,7 +52,7 @@ export function builtIn(name: string, text: LabMessages): Source {
   const typed = name.slice(0, NAME_CHARACTERS_MAX);
   const nearest = closest(typed, experimentNames);
   const near = distance(typed, nearest) <= 1 + typed.length / 3 ? nearest : undefined;
-  throw new Error(text.errors.experiment(typed, near, siteUrl("./").href));
+  throw new Error(text.errors.experiment(typed, near, landingPage() ?? "`steplog list`"));
 }
 
 /** Removes the indentation that an inline file has from the HTML around it. */

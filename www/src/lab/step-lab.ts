@@ -12,6 +12,7 @@ import type { Opening } from "../playground/scenario.js";
 import { Motion } from "../views/cluster/motion.js";
 import { COMMAND, type Command, type Details } from "./commands.js";
 import type { DetailsView } from "./details.js";
+import type { LabStatus, StepLabElement } from "./element.js";
 import { shortcut } from "./keyboard.js";
 import { labStyles, labTemplate } from "./lab-template.js";
 import { applyLink, linkParameters, linkTo, parseLink, playgroundParameters, shareUrl, type Link } from "./link.js";
@@ -31,24 +32,12 @@ const VIEW_MODULES: Partial<Record<Tab, () => Promise<unknown>>> = {
   code: () => import("../views/code/code-view.js"),
 };
 
-/** The `detail` of `step-ready` and `step-change`. */
-export interface LabStatus {
-  experiment: string;
-  mode: "lesson" | "playground";
-  /** From 1; undefined between steps and in an experiment that has none. */
-  step: number | undefined;
-  stepCount: number;
-  us: number;
-  atEnd: boolean;
-  knobs: Record<string, string>;
-  /** Whether the reader has changed a knob or setting, or added a fault. */
-  changed: boolean;
-  /** A URL fragment, without `#`, that opens this state. */
-  link: string;
-}
+export type { LabStatus };
+
+const TEXT_PROPERTIES = ["experiment", "src", "seed", "knobs", "step", "view", "mode"] as const;
 
 @customElement("step-lab")
-export class StepLab extends LitElement {
+export class StepLab extends LitElement implements StepLabElement {
   @property() experiment = "";
   @property() src = "";
   @property() seed = "";
@@ -111,6 +100,8 @@ export class StepLab extends LitElement {
   // ---- loading ----
 
   protected override shouldUpdate(changed: PropertyValues): boolean {
+    // Removing an attribute sets null. Frameworks also set undefined and numbers.
+    for (const name of TEXT_PROPERTIES) this[name] = String(this[name] ?? "");
     const reloads = ["seen", "experiment", "src", "seed", "knobs", "mode"].some((name) => changed.has(name));
     if (reloads && this.seen) void this.#load();
     else if (this.player) this.#followAttributes(this.player, changed).catch(this.#fail);

@@ -3,7 +3,8 @@
 import { loadPlaygroundEngine, type PlaygroundEngine, type Session } from "../engine/index.js";
 import { applyLink, type Link } from "../lab/link.js";
 import type { SavedWork } from "../lab/saved-work.js";
-import { FILE_CHARACTERS_MAX, builtIn, parseKnobs, parseSeed, type Source } from "../lab/source.js";
+import { FILE_CHARACTERS_MAX } from "../lab/file-limit.js";
+import { builtIn, parseKnobs, parseSeed, type Source } from "../lab/source.js";
 import { labMessages } from "../messages/lab.js";
 import type { Language } from "../messages/language.js";
 import { playgroundMessages } from "../messages/playground.js";

@@ -1,6 +1,6 @@
 // The list of experiments, experiments/index.json: its order and its search.
 
-import { fetchFile, siteUrl } from "../engine/assets.js";
+import { fetchSiteFile } from "../engine/assets.js";
 import type { Text } from "../engine/index.js";
 import type { Language } from "../messages/language.js";
 
@@ -32,7 +32,7 @@ const EXCERPT = { before: 30, after: 80 };
 let loading: Promise<Catalog> | undefined;
 
 export function loadCatalog(): Promise<Catalog> {
-  return (loading ??= fetchFile(siteUrl("experiments/index.json")).then((file) => file.json() as Promise<Catalog>));
+  return (loading ??= fetchSiteFile("experiments/index.json").then((file) => file.json() as Promise<Catalog>));
 }
 
 export function lessonsOf({ groups, experiments }: Catalog): ListedLesson[] {

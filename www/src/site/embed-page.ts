@@ -1,7 +1,6 @@
 // embed.html: one lab, configured by the query, whose events go to the parent window.
 
 import { keepLabToken } from "../lab/lab-token.js";
-import type { LabStatus } from "../lab/step-lab.js";
 import "../lab/step-lab.js";
 
 const ATTRIBUTES = ["experiment", "src", "seed", "knobs", "step", "view", "mode", "theme", "autoplay"];
@@ -30,13 +29,16 @@ document.body.append(lab);
 async function watch(src: string): Promise<void> {
   const url = new URL(src, location.href);
   let step: number | undefined;
-  lab.addEventListener("step-change", (event) => (step = (event as CustomEvent<LabStatus>).detail.step));
+  lab.addEventListener("step-change", (event) => (step = event.detail.step));
+  let failed = false;
+  lab.addEventListener("step-error", () => (failed = true));
   for (let known: string | undefined, version = 1; ;) {
     const text = await fetch(url, { cache: "no-store" }).then(
-      (response) => response.text(),
+      // An editor may remove the file for a moment while it saves.
+      (response) => (response.ok ? response.text() : known),
       () => known,
     );
-    if (known !== undefined && text !== known) {
+    if (text !== known && (known !== undefined || failed)) {
       url.searchParams.set("version", String(version++));
       lab.setAttribute("step", String(step ?? ""));
       lab.setAttribute("src", url.href);

@@ -2,7 +2,6 @@
 
 import { keepLabToken } from "../lab/lab-token.js";
 import { DEFAULT_PLAYGROUND } from "../lab/source.js";
-import type { LabStatus } from "../lab/step-lab.js";
 import { languageOf } from "../messages/language.js";
 import { siteMessages } from "../messages/site.js";
 import { loadCatalog } from "./catalog.js";
@@ -56,7 +55,7 @@ function mirror(): void {
 }
 
 document.addEventListener("step-change", (event) => {
-  const { changed, link, mode } = (event as CustomEvent<LabStatus>).detail;
+  const { changed, link, mode } = event.detail;
   // The playground saves its work in the browser, and its links can be too long for the address bar.
   if (mode === "playground" || (!changed && !linkedExperiment())) return;
   if (pendingLink === undefined) setTimeout(mirror, MIRROR_INTERVAL_MS);

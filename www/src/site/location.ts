@@ -15,3 +15,8 @@ export function requestedExperiment(): string | undefined {
 export function experimentUrl(experiment: string, language: Language): string {
   return `?${new URLSearchParams({ lang: language, experiment }).toString()}`;
 }
+
+/** Whether a built-in experiment opens in the playground. */
+export function isPlayground(experiment: string): boolean {
+  return /^(playground|challenge-)/.test(experiment);
+}

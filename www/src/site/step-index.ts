@@ -13,7 +13,7 @@ import { siteMessages } from "../messages/site.js";
 import { shared, tokens } from "../theme.js";
 import { lessonsOf, loadCatalog, type Catalog, type Entry, type ListedLesson } from "./catalog.js";
 import { lessonList } from "./lesson-list.js";
-import { experimentUrl, requestedExperiment } from "./location.js";
+import { experimentUrl, isPlayground, requestedExperiment } from "./location.js";
 import { indexStyles } from "./step-index.css.js";
 
 const FEATURED = "acks-and-failover";
@@ -119,10 +119,6 @@ export class StepIndex extends LitElement {
     this.renderRoot.querySelector<HTMLElement>(".catalog a")?.focus({ preventScroll: true });
     this.renderRoot.querySelector(".catalog")?.scrollIntoView();
   };
-}
-
-function isPlayground(name: string): boolean {
-  return name.startsWith(DEFAULT_PLAYGROUND) || name.startsWith("challenge-");
 }
 
 function lab(name: string, language: Language, autoplay: boolean): TemplateResult {

@@ -1,0 +1,101 @@
+// Builds the npm package's files into dist, from the bundled site. docs/npm.md lists them.
+import { chmodSync, cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join, relative } from "node:path";
+import { type InputOptions, rolldown } from "rolldown";
+import { type Rolldown, build } from "vite";
+
+import { root } from "../../tests/support/install.mjs";
+import { dataFiles } from "../src/bin/site-files.js";
+import { run } from "./command.js";
+import { emitDeclarations } from "./declarations.js";
+
+const www = join(root, "www");
+const dist = join(root, "dist");
+const site = join(dist, "site");
+
+/** The site as one file. It contains the wasm, so the package leaves it out, and its bin writes it on demand. */
+const SINGLE_FILE = "steplog.html";
+
+const BROWSER_ENTRY = join(www, "src/cluster/index.ts");
+const NODE_ENTRY = join(www, "src/cluster/node.ts");
+
+export async function buildPackage(siteDirectory: string): Promise<void> {
+  rmSync(dist, { recursive: true, force: true });
+  copySite(siteDirectory);
+  writeBundlerEntry();
+  await bundle({ platform: "browser", input: { browser: BROWSER_ENTRY } });
+  await bundle({ platform: "node", input: { node: NODE_ENTRY, bin: join(www, "src/bin/main.ts") } });
+  chmodSync(join(dist, "bin.js"), 0o755);
+  await bundleSingleFileScript();
+  emitDeclarations(www, [BROWSER_ENTRY, NODE_ENTRY, join(www, "src/lab/element.d.ts")], join(dist, "types"));
+  await run(process.execPath, [join(dist, "bin.js"), "html", "--output", join(siteDirectory, SINGLE_FILE)]);
+}
+
+/** The book is most of the site's size, so the package has neither the book nor links to it. */
+function copySite(from: string): void {
+  const omitted = ["book", "step-lab.css", SINGLE_FILE];
+  cpSync(from, site, { recursive: true, filter: (file) => !omitted.includes(relative(from, file)) });
+  const index = join(site, "index.html");
+  writeFileSync(index, readFileSync(index, "utf8").replace(/\s*<(\w+)[^>]* data-book\b.*?<\/\1\s*>/gs, ""));
+}
+
+/**
+ * "steplog/step-lab": the site's script, and a literal URL for each file that it fetches, which makes a bundler copy it.
+ *
+ * Before version 8, Vite's development server moves a dependency's .js files into its cache, which breaks such URLs.
+ * It leaves a .jsx file in place. `?no-inline` keeps Vite from turning small files into data URLs.
+ */
+function writeBundlerEntry(): void {
+  const urls = dataFiles(site).map(
+    (path) => `  ${JSON.stringify(path)}: new URL(${JSON.stringify(`./site/${path}?no-inline`)}, import.meta.url),\n`,
+  );
+  writeFileSync(join(dist, "site-urls.jsx"), `export default {\n${urls.join("")}};\n`);
+  const locate = 'async (path) => (await import("./site-urls.jsx")).default[path]';
+  writeFileSync(join(dist, "locate.js"), `globalThis.steplogFiles = { locate: ${locate} };\n`);
+  writeFileSync(join(dist, "step-lab.js"), 'import "./locate.js";\nimport "./site/step-lab.js";\n');
+}
+
+/** The site's copy of a file of www/pkg. */
+function packagedWasm(file: string): string {
+  const wanted = readFileSync(join(www, "pkg", file));
+  const found = readdirSync(join(site, "assets")).find((name) =>
+    readFileSync(join(site, "assets", name)).equals(wanted),
+  );
+  if (!found) throw new Error(`www/pkg/${file} has changed since the site was bundled. Build the site again.`);
+  return `./site/assets/${found}`;
+}
+
+/** Not minified, so that stack traces in a user's tests are readable. */
+async function bundle(options: InputOptions): Promise<void> {
+  const bundler = await rolldown({
+    ...options,
+    tsconfig: join(www, "tsconfig.json"),
+    plugins: [
+      {
+        name: "packaged-wasm",
+        renderChunk: (code) => code.replace(/(?<=new URL\(")[./]+\/pkg\/(\w+\.wasm)/g, (_, file) => packagedWasm(file)),
+      },
+    ],
+  });
+  await bundler.write({ dir: dist, chunkFileNames: "[name]-[hash].js" }).finally(() => bundler.close());
+}
+
+/** The site's script without code splitting. It names the wasm files as the site's script does. */
+async function bundleSingleFileScript(): Promise<void> {
+  const { output } = (await build({
+    root: www,
+    logLevel: "warn",
+    build: { write: false, license: false, chunkSizeWarningLimit: Infinity },
+    plugins: [
+      {
+        name: "single-chunk",
+        // Options that are passed to `build` would be merged with the site's entry points.
+        config(config) {
+          const input = join(www, "src/site/single-file-page.ts");
+          config.build = { ...config.build, rolldownOptions: { input, output: { codeSplitting: false } } };
+        },
+      },
+    ],
+  })) as Rolldown.RolldownOutput;
+  writeFileSync(join(dist, "single-file.js"), output[0].code);
+}

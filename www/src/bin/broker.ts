@@ -1,0 +1,63 @@
+// `steplog broker`: `createCluster` and `listen`, until Ctrl-C.
+
+import { type TopicOptions, createCluster } from "../cluster/node.js";
+import { type Command, UsageError, integer, interrupted, messageOf, needsNative, pairs, parse } from "./command.js";
+
+const BROKERS_MAX = 16;
+const PORT_MAX = 65535;
+
+export const broker: Command = {
+  help: `Run Kafka brokers on 127.0.0.1, with their data in memory
+
+Usage: steplog broker [OPTIONS]
+
+Options:
+      --brokers <N>                         The number of brokers, up to ${BROKERS_MAX} [default: 1]
+      --port <PORT>                         The first broker's port; the others follow. 0 picks free ones [default: 9092]
+      --topic <NAME:PARTITIONS[:REPLICAS]>  Create this topic. Can be repeated
+      --set <KEY=VALUE>                     Set a key of server.properties on every broker. Can be repeated
+      --memory                              Has no effect; accepted as by the native command
+
+It prints \`ready HOST:PORT,…\`, the value for bootstrap.servers. Ctrl-C stops it and discards all data.`,
+
+  async execute(args) {
+    const { values, positionals } = parse(args, {
+      options: {
+        brokers: { type: "string" },
+        port: { type: "string" },
+        topic: { type: "string", multiple: true },
+        set: { type: "string", multiple: true },
+        memory: { type: "boolean" },
+      },
+      native: ["override", "from-env", "feature", "cluster-id", "log-level", "log-format", "parent"],
+      positionals: 1,
+    });
+    if (positionals[0] !== undefined) throw needsNative(`Reading the properties file \`${positionals[0]}\``);
+    const brokers = integer("--brokers", values.brokers ?? "1", 1, BROKERS_MAX);
+    const port = integer("--port", values.port ?? "9092", 0, PORT_MAX + 1 - brokers);
+    const topics = (values.topic ?? []).map(topicOf);
+    const config = pairs("--set", values.set, "num.partitions=3");
+
+    const cluster = await createCluster({ brokers, topics, config }).catch((error: unknown) => {
+      throw new UsageError(messageOf(error));
+    });
+    try {
+      const addresses = await cluster.listen(port === 0 ? {} : { port }).catch((error: unknown) => {
+        throw new Error(`${messageOf(error)}\nChoose another port with --port, or free ones with --port 0.`);
+      });
+      const stopped = interrupted();
+      console.error("Data is kept in memory and is lost on exit. Ctrl-C stops the cluster.");
+      console.log(`ready ${addresses.join(",")}`);
+      await stopped;
+      return 0;
+    } finally {
+      await cluster.close();
+    }
+  },
+};
+
+function topicOf(text: string): { name: string } & TopicOptions {
+  const [, name, partitions, replicas] = /^([^:]+):([1-9]\d*)(?::([1-9]\d*))?$/.exec(text) ?? [];
+  if (!name) throw new UsageError(`--topic ${text}: expected NAME:PARTITIONS[:REPLICAS], e.g. orders:3`);
+  return { name, partitions: Number(partitions), ...(replicas && { replicationFactor: Number(replicas) }) };
+}

@@ -1,0 +1,13 @@
+// Lists files of a built site.
+
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
+
+/** The paths that the script passes to `fetchSiteFile`. */
+export function dataFiles(site: string): string[] {
+  return ["assets", "experiments", "links-v1"].flatMap((directory) =>
+    readdirSync(join(site, directory))
+      .filter((name) => /\.(wasm|bin|json)$/.test(name))
+      .map((name) => `${directory}/${encodeURIComponent(name)}`),
+  );
+}
