@@ -1,6 +1,15 @@
 //! The storage that all indexes share. Entries stay in the file and are found by binary search.
 
+use bytes::Bytes;
+
 use crate::disk::{Disk, DiskError, FileId};
+
+/// An index with more entries than this belongs to a busy log, where a write for each entry would cost 7% of a produce request.
+const WRITTEN_SINGLY_MAX: u64 = 1024;
+/// How many entries such an index collects for one write.
+const ENTRIES_PER_WRITE: u64 = 64;
+/// A binary search reads the rest of its range at once when that is no larger than this.
+const SEARCH_BLOCK_BYTES: u64 = 4096;
 
 /// A file of entries of one size.
 #[derive(Debug, Clone)]
@@ -8,9 +17,9 @@ pub(super) struct EntryFile<const ENTRY_BYTES: usize> {
     path: String,
     /// Opened on first use, as Kafka's are.
     pub file: Option<FileId>,
-    pub entries: u64,
+    entries: u64,
     pub entries_max: u64,
-    /// The last entries, between [`EntryFile::push`] and [`EntryFile::write_pending`]. They cannot be read yet.
+    /// The last entries, which are not in the file yet.
     pending: Vec<u8>,
 }
 
@@ -52,6 +61,14 @@ impl<const ENTRY_BYTES: usize> EntryFile<ENTRY_BYTES> {
         }
     }
 
+    pub fn entries(&self) -> u64 {
+        self.entries
+    }
+
+    fn written_entries(&self) -> u64 {
+        self.entries - self.pending.len() as u64 / Self::SIZE
+    }
+
     pub fn size_in_bytes(&self) -> u64 {
         self.entries * Self::SIZE
     }
@@ -60,6 +77,12 @@ impl<const ENTRY_BYTES: usize> EntryFile<ENTRY_BYTES> {
     pub fn push(&mut self, entry: [u8; ENTRY_BYTES]) {
         self.pending.extend_from_slice(&entry);
         self.entries += 1;
+    }
+
+    /// Writes the pending entries, unless the index is large and they are few. Only for an index that recovery rebuilds.
+    pub fn write_due(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
+        let is_due = self.entries <= WRITTEN_SINGLY_MAX || self.entries - self.written_entries() >= ENTRIES_PER_WRITE;
+        if is_due { self.write_pending(disk) } else { Ok(()) }
     }
 
     pub fn write_pending(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
@@ -75,9 +98,21 @@ impl<const ENTRY_BYTES: usize> EntryFile<ENTRY_BYTES> {
     }
 
     pub fn entry(&self, disk: &dyn Disk, slot: u64) -> Result<[u8; ENTRY_BYTES], DiskError> {
-        let cut = || DiskError::Io { path: self.path.clone(), message: format!("entry {slot} is cut") };
-        let bytes = disk.read(self.file.ok_or_else(cut)?, slot * Self::SIZE, Self::SIZE)?;
-        bytes.as_ref().try_into().map_err(|_| cut())
+        let entry = match slot.checked_sub(self.written_entries()) {
+            Some(at) => self.pending.as_chunks().0.get(at as usize).copied(),
+            None => self.read(disk, slot, 1)?.first_chunk().copied(),
+        };
+        entry.ok_or_else(|| self.truncated(slot))
+    }
+
+    fn read(&self, disk: &dyn Disk, slot: u64, count: u64) -> Result<Bytes, DiskError> {
+        let bytes = disk.read(self.file.ok_or_else(|| self.truncated(slot))?, slot * Self::SIZE, count * Self::SIZE)?;
+        let whole = bytes.len() as u64 / Self::SIZE;
+        if whole < count { Err(self.truncated(slot + whole)) } else { Ok(bytes) }
+    }
+
+    fn truncated(&self, slot: u64) -> DiskError {
+        DiskError::Io { path: self.path.clone(), message: format!("entry {slot} is cut") }
     }
 
     /// How many entries at the front satisfy `holds`, which is true up to some entry and false from there on.
@@ -86,8 +121,12 @@ impl<const ENTRY_BYTES: usize> EntryFile<ENTRY_BYTES> {
         disk: &dyn Disk,
         holds: impl Fn([u8; ENTRY_BYTES]) -> bool,
     ) -> Result<u64, DiskError> {
-        let (mut low, mut high) = (0, self.entries);
-        while low < high {
+        let holding = |bytes: &[u8]| bytes.as_chunks().0.partition_point(|entry| holds(*entry)) as u64;
+        let (mut low, mut high) = (0, self.written_entries());
+        if let pending @ 1.. = holding(&self.pending) {
+            return Ok(high + pending);
+        }
+        while (high - low) * Self::SIZE > SEARCH_BLOCK_BYTES {
             let middle = low + (high - low) / 2;
             if holds(self.entry(disk, middle)?) {
                 low = middle + 1;
@@ -95,10 +134,13 @@ impl<const ENTRY_BYTES: usize> EntryFile<ENTRY_BYTES> {
                 high = middle;
             }
         }
-        Ok(low)
+        Ok(if low == high { low } else { low + holding(&self.read(disk, low, high - low)?) })
     }
 
-    pub fn trim(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
+    /// Keeps the first `entries`, and cuts the file after them.
+    pub fn truncate(&mut self, disk: &mut dyn Disk, entries: u64) -> Result<(), DiskError> {
+        self.write_pending(disk)?;
+        self.entries = entries;
         match self.file {
             Some(file) => disk.set_len(file, self.entries * Self::SIZE),
             None => Ok(()),
@@ -111,7 +153,7 @@ impl<const ENTRY_BYTES: usize> EntryFile<ENTRY_BYTES> {
         if self.file.is_none() {
             self.file = Some(disk.open(&self.path, true)?);
         }
-        self.trim(disk)
+        self.truncate(disk, self.entries)
     }
 
     pub fn close(&mut self, disk: &mut dyn Disk) {

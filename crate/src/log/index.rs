@@ -49,7 +49,7 @@ impl OffsetIndex {
     }
 
     pub fn is_full(&self) -> bool {
-        self.file.entries >= self.file.entries_max
+        self.file.entries() >= self.file.entries_max
     }
 
     /// Whether the offset's distance from the base fits an entry.
@@ -59,7 +59,7 @@ impl OffsetIndex {
 
     /// Appends an entry. Kafka rolls before one could not fit; offsets that do not grow are left out.
     pub fn append(&mut self, offset: i64, position: u64) {
-        let grows = self.file.entries == 0 || offset > self.last.offset;
+        let grows = self.file.entries() == 0 || offset > self.last.offset;
         if let (Some(relative), Ok(position), true) =
             (relative(self.base_offset, offset), i32::try_from(position), grows)
         {
@@ -74,7 +74,7 @@ impl OffsetIndex {
     /// The last entry at or before `offset`, or the segment's start.
     pub fn lookup(&self, disk: &dyn Disk, offset: i64) -> Result<OffsetPosition, DiskError> {
         // Most readers are at the end of the log.
-        if self.file.entries == 0 || offset >= self.last.offset {
+        if self.file.entries() == 0 || offset >= self.last.offset {
             return Ok(self.last);
         }
         match self.file.partition_point(disk, |entry| self.decode(entry).offset <= offset)? {
@@ -85,7 +85,7 @@ impl OffsetIndex {
 
     /// The offset of the first entry at or after a file position.
     pub fn offset_after(&self, disk: &dyn Disk, position: u64) -> Result<Option<i64>, DiskError> {
-        if self.file.entries == 0 || position > self.last.position {
+        if self.file.entries() == 0 || position > self.last.position {
             return Ok(None);
         }
         let slot = match self.file.partition_point(disk, |entry| self.decode(entry).position < position)? {
@@ -93,19 +93,19 @@ impl OffsetIndex {
             0 => u64::from(self.decode(self.file.entry(disk, 0)?).position == position),
             slot => slot,
         };
-        (slot < self.file.entries).then(|| Ok(self.decode(self.file.entry(disk, slot)?).offset)).transpose()
+        (slot < self.file.entries()).then(|| Ok(self.decode(self.file.entry(disk, slot)?).offset)).transpose()
     }
 
     /// Drops entries at or after `offset`.
     pub fn truncate_to(&mut self, disk: &mut dyn Disk, offset: i64) -> Result<(), DiskError> {
-        self.file.entries = self.file.partition_point(disk, |entry| self.decode(entry).offset < offset)?;
+        let kept = self.file.partition_point(disk, |entry| self.decode(entry).offset < offset)?;
+        self.file.truncate(disk, kept)?;
         self.reload_last(disk)?;
-        self.file.trim(disk)?;
         self.file.preallocate(disk).map(|_| ())
     }
 
-    pub fn write_pending(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
-        self.file.write_pending(disk)
+    pub fn write_due(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
+        self.file.write_due(disk)
     }
 
     pub fn finish(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
@@ -118,9 +118,8 @@ impl OffsetIndex {
 
     /// Forgets all entries, for a rebuild.
     pub fn reset(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
-        self.file.entries = 0;
         self.last = OffsetPosition { offset: self.base_offset, position: 0 };
-        self.file.trim(disk)?;
+        self.file.truncate(disk, 0)?;
         self.file.preallocate(disk).map(|_| ())
     }
 
@@ -129,7 +128,7 @@ impl OffsetIndex {
     }
 
     fn reload_last(&mut self, disk: &dyn Disk) -> Result<(), DiskError> {
-        self.last = match self.file.entries.checked_sub(1) {
+        self.last = match self.file.entries().checked_sub(1) {
             Some(slot) => self.decode(self.file.entry(disk, slot)?),
             None => OffsetPosition { offset: self.base_offset, position: 0 },
         };
@@ -186,7 +185,7 @@ impl TimeIndex {
 
     /// One entry earlier than the other index: the last place is for the entry that closes the segment.
     pub fn is_full(&self) -> bool {
-        self.file.entries + 1 >= self.file.entries_max
+        self.file.entries() + 1 >= self.file.entries_max
     }
 
     pub fn last(&self) -> TimestampOffset {
@@ -195,11 +194,11 @@ impl TimeIndex {
 
     /// Appends an entry if its timestamp is larger than the last one's.
     pub fn maybe_append(&mut self, at: TimestampOffset) {
-        let fits = self.file.entries < self.file.entries_max;
+        let fits = self.file.entries() < self.file.entries_max;
         if let Some(relative) = relative(self.base_offset, at.offset)
             && fits
             && at.timestamp > self.last.timestamp
-            && (self.file.entries == 0 || at.offset >= self.last.offset)
+            && (self.file.entries() == 0 || at.offset >= self.last.offset)
         {
             let mut entry = [0; 12];
             entry[..8].copy_from_slice(&at.timestamp.to_be_bytes());
@@ -219,14 +218,14 @@ impl TimeIndex {
 
     /// Drops entries at or after `offset`.
     pub fn truncate_to(&mut self, disk: &mut dyn Disk, offset: i64) -> Result<(), DiskError> {
-        self.file.entries = self.file.partition_point(disk, |entry| self.decode(entry).offset < offset)?;
+        let kept = self.file.partition_point(disk, |entry| self.decode(entry).offset < offset)?;
+        self.file.truncate(disk, kept)?;
         self.reload_last(disk)?;
-        self.file.trim(disk)?;
         self.file.preallocate(disk).map(|_| ())
     }
 
-    pub fn write_pending(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
-        self.file.write_pending(disk)
+    pub fn write_due(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
+        self.file.write_due(disk)
     }
 
     pub fn finish(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
@@ -238,9 +237,8 @@ impl TimeIndex {
     }
 
     pub fn reset(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
-        self.file.entries = 0;
         self.last = TimestampOffset { timestamp: -1, offset: self.base_offset };
-        self.file.trim(disk)?;
+        self.file.truncate(disk, 0)?;
         self.file.preallocate(disk).map(|_| ())
     }
 
@@ -249,7 +247,7 @@ impl TimeIndex {
     }
 
     fn reload_last(&mut self, disk: &dyn Disk) -> Result<(), DiskError> {
-        self.last = match self.file.entries.checked_sub(1) {
+        self.last = match self.file.entries().checked_sub(1) {
             Some(slot) => self.decode(self.file.entry(disk, slot)?),
             None => TimestampOffset { timestamp: -1, offset: self.base_offset },
         };

@@ -18,6 +18,7 @@ mod index;
 mod partition_log;
 mod producers;
 mod read;
+mod recent_batches;
 mod recovery;
 mod replication;
 mod retention;

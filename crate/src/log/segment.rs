@@ -6,6 +6,7 @@ use super::file_names::{
 };
 use super::index::{OffsetIndex, TimeIndex, TimestampOffset};
 use super::partition_log::LogError;
+use super::recent_batches::{BatchLocation, RecentBatches};
 use super::scan::{Found, HEADERS_WINDOW_BYTES, Next, RECOVERY_WINDOW_BYTES, Scan};
 use super::txn_index::TxnIndex;
 use crate::disk::{Disk, DiskError, FileId};
@@ -23,6 +24,7 @@ pub(super) struct Segment {
     pub offset_index: OffsetIndex,
     pub time_index: TimeIndex,
     pub txn_index: TxnIndex,
+    recent: RecentBatches,
     /// The largest timestamp, and the last offset of the batch that brought it.
     pub max_timestamp_so_far: TimestampOffset,
     bytes_since_last_index_entry: u64,
@@ -104,6 +106,7 @@ impl Segment {
             offset_index: OffsetIndex::new(index(INDEX_SUFFIX), base_offset, config.segment_index_bytes),
             time_index: TimeIndex::new(index(TIME_INDEX_SUFFIX), base_offset, config.segment_index_bytes),
             txn_index: TxnIndex::new(index(TXN_INDEX_SUFFIX)),
+            recent: RecentBatches::default(),
             max_timestamp_so_far: TimestampOffset { timestamp: NO_TIMESTAMP, offset: base_offset },
             bytes_since_last_index_entry: 0,
             first_batch_timestamp: None,
@@ -213,12 +216,13 @@ impl Segment {
         for batch in batches {
             let position = self.size;
             self.size += batch.size;
+            self.recent.push(batch.last_offset, BatchLocation { position, size: batch.size });
             self.index(config, position, *batch);
         }
         self.write_indexes(disk)
     }
 
-    /// Indexes a batch of the file. [`Segment::write_indexes`] must follow before the next lookup.
+    /// Indexes a batch of the file. [`Segment::write_indexes`] must follow.
     pub fn index(&mut self, config: &LogConfig, position: u64, batch: BatchSummary) {
         self.first_batch_timestamp.get_or_insert(batch.max_timestamp);
         self.note_timestamp(batch.max_timestamp, batch.last_offset);
@@ -231,8 +235,8 @@ impl Segment {
     }
 
     pub fn write_indexes(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
-        self.offset_index.write_pending(disk)?;
-        self.time_index.write_pending(disk)
+        self.offset_index.write_due(disk)?;
+        self.time_index.write_due(disk)
     }
 
     fn note_timestamp(&mut self, max_timestamp: i64, last_offset: i64) {
@@ -243,6 +247,7 @@ impl Segment {
 
     /// Forgets what the indexes say: a recovery tells it anew by [`Segment::index`].
     pub fn start_recovery(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
+        self.recent = RecentBatches::default();
         self.offset_index.reset(disk)?;
         self.time_index.reset(disk)?;
         self.txn_index.truncate_to(disk, i64::MIN)?;
@@ -269,6 +274,7 @@ impl Segment {
 
     /// What happens when the segment is rolled or closed: the largest timestamp is entered, the indexes are trimmed.
     pub fn become_inactive(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
+        self.recent = RecentBatches::default();
         self.time_index.maybe_append(self.max_timestamp_so_far);
         self.offset_index.finish(disk)?;
         self.time_index.finish(disk)
@@ -281,23 +287,29 @@ impl Segment {
     }
 
     /// The first batch whose last offset is at or after `offset`.
-    pub fn find(&self, disk: &dyn Disk, offset: i64) -> Result<Option<Found>, LogError> {
+    pub fn find(&self, disk: &dyn Disk, offset: i64) -> Result<Option<BatchLocation>, LogError> {
+        if let Some(location) = self.recent.find(offset) {
+            return Ok(Some(location));
+        }
         let mut scan = self.scan(self.offset_index.lookup(disk, offset)?.position);
-        // An entry that is wrong must not hide what is there: then all is looked at.
-        if !matches!(scan.clone().next(disk)?, Next::Batch(found) if found.header().base_offset() <= offset) {
-            scan = self.scan(0);
-        }
-        while let Some(found) = scan.next_whole(disk)? {
-            if found.header().last_offset() >= offset {
-                return Ok(Some(found));
+        let mut next = match scan.next(disk)? {
+            Next::Batch(found) if found.header().base_offset() <= offset => Some(found),
+            // A wrong index entry must not hide batches, so the whole segment is scanned.
+            _ => {
+                scan = self.scan(0);
+                scan.next_whole(disk)?
             }
+        };
+        while next.as_ref().is_some_and(|found| found.header().last_offset() < offset) {
+            next = scan.next_whole(disk)?;
         }
-        Ok(None)
+        Ok(next.map(|Found { position, size, .. }| BatchLocation { position, size }))
     }
 
     /// Removes all batches from the one that holds `offset` on.
     pub fn truncate_to(&mut self, disk: &mut dyn Disk, offset: i64, now_ms: i64) -> Result<(), LogError> {
         let found = self.find(disk, offset)?;
+        self.recent = RecentBatches::default();
         self.offset_index.truncate_to(disk, offset)?;
         self.time_index.truncate_to(disk, offset)?;
         self.txn_index.truncate_to(disk, offset)?;

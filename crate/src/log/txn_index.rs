@@ -74,8 +74,8 @@ impl TxnIndex {
 
     /// Drops the transactions whose marker is at or after `offset`.
     pub fn truncate_to(&mut self, disk: &mut dyn Disk, offset: i64) -> Result<(), DiskError> {
-        self.file.entries = self.entries_before(disk, offset)?;
-        self.file.trim(disk)?;
+        let kept = self.entries_before(disk, offset)?;
+        self.file.truncate(disk, kept)?;
         self.reload_last_offset(disk)
     }
 
@@ -85,13 +85,13 @@ impl TxnIndex {
 
     fn entries_before(&self, disk: &dyn Disk, offset: i64) -> Result<u64, DiskError> {
         if self.last_offset.is_none_or(|last| last < offset) {
-            return Ok(self.file.entries);
+            return Ok(self.file.entries());
         }
         self.file.partition_point(disk, |entry| AbortedTxn::decode(entry).last_offset < offset)
     }
 
     fn reload_last_offset(&mut self, disk: &dyn Disk) -> Result<(), DiskError> {
-        let last = self.file.entries.checked_sub(1).map(|slot| self.file.entry(disk, slot)).transpose()?;
+        let last = self.file.entries().checked_sub(1).map(|slot| self.file.entry(disk, slot)).transpose()?;
         self.last_offset = last.map(|entry| AbortedTxn::decode(entry).last_offset);
         Ok(())
     }
@@ -103,7 +103,7 @@ impl Log {
         let first_segment = self.segments.range(..=from).next_back().map_or(from, |(base, _)| *base);
         let mut aborted = Vec::new();
         for index in self.segments.range(first_segment..).map(|(_, segment)| &segment.txn_index) {
-            for slot in index.entries_before(disk, from)?..index.file.entries {
+            for slot in index.entries_before(disk, from)?..index.file.entries() {
                 let txn = AbortedTxn::decode(index.file.entry(disk, slot)?);
                 if txn.first_offset < to {
                     aborted.push(txn);

@@ -1,0 +1,32 @@
+//! Where a segment's newest batches are. Followers and most consumers read these, and so need no index or header read.
+
+use std::collections::VecDeque;
+
+/// Covers the batches that several producers have in flight to one partition.
+const BATCHES_MAX: usize = 32;
+
+/// The bytes of one batch in a segment file.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) struct BatchLocation {
+    pub position: u64,
+    pub size: u64,
+}
+
+/// Consecutive batches with their last offsets, oldest first.
+#[derive(Debug, Clone, Default)]
+pub(super) struct RecentBatches(VecDeque<(i64, BatchLocation)>);
+
+impl RecentBatches {
+    pub fn push(&mut self, last_offset: i64, location: BatchLocation) {
+        if self.0.len() == BATCHES_MAX {
+            self.0.pop_front();
+        }
+        self.0.push_back((last_offset, location));
+    }
+
+    /// The first batch whose last offset is at or after `offset`. `None` if that may be an older batch.
+    pub fn find(&self, offset: i64) -> Option<BatchLocation> {
+        let at = self.0.partition_point(|(last_offset, _)| *last_offset < offset);
+        self.0.get(at).filter(|_| at > 0).map(|(_, location)| *location)
+    }
+}
