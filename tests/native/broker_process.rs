@@ -15,7 +15,9 @@ pub const PATIENCE: Duration = Duration::from_secs(30);
 /// Killed when it is dropped.
 pub struct Broker {
     child: Child,
-    stderr: Option<ChildStderr>,
+    stderr: Option<BufReader<ChildStderr>>,
+    /// What has been read from `stderr` so far.
+    log: String,
     pub address: String,
 }
 
@@ -39,20 +41,35 @@ impl Broker {
             .spawn()
             .expect("the binary can be started");
         let stdout = child.stdout.take().expect("stdout is a pipe");
-        let stderr = child.stderr.take();
+        let stderr = child.stderr.take().map(BufReader::new);
         let (sender, first_line) = channel();
         std::thread::spawn(move || {
             let mut line = String::new();
             let _ = BufReader::new(stdout).read_line(&mut line);
             let _ = sender.send(line);
         });
-        let mut broker = Broker { child, stderr, address: String::new() };
+        let mut broker = Broker { child, stderr, log: String::new(), address: String::new() };
         let line = first_line.recv_timeout(PATIENCE).expect("a first line of output, or its end");
         match line.trim_end().strip_prefix("ready ") {
             Some(address) => broker.address = address.to_owned(),
             None => panic!("not ready but {line:?}; stderr: {}", broker.end(None).1),
         }
         broker
+    }
+
+    /// Waits until the broker logs a further line that contains `text`.
+    pub fn wait_for_log(&mut self, text: &'static str) {
+        let mut stderr = self.stderr.take().expect("the broker runs");
+        let (sender, receiver) = std::sync::mpsc::channel();
+        std::thread::spawn(move || {
+            let mut lines = String::new();
+            while !lines.contains(text) && stderr.read_line(&mut lines).is_ok_and(|read| read > 0) {}
+            let _ = sender.send((stderr, lines));
+        });
+        let (stderr, lines) = receiver.recv_timeout(PATIENCE).unwrap_or_else(|_| panic!("{text:?} is not logged"));
+        assert!(lines.contains(text), "{text:?} is not in:\n{lines}");
+        self.log += &lines;
+        self.stderr = Some(stderr);
     }
 
     pub fn signal(&self, signal: Signal) {
@@ -73,7 +90,7 @@ impl Broker {
                 None => std::thread::sleep(Duration::from_millis(5)),
             }
         };
-        let mut text = String::new();
+        let mut text = std::mem::take(&mut self.log);
         if let Some(mut stderr) = self.stderr.take() {
             stderr.read_to_string(&mut text).expect("stderr is text");
         }

@@ -171,12 +171,13 @@ fn a_failover_is_logged_and_a_restart_is_not_taken_for_a_duplicate() {
     // With acks=all, a record is acknowledged only after the new leader has taken over.
     let reply = Producer::start(&brokers[1].address, &[]).send("orders", b"one");
     assert!(matches!(reply, Some(Reply::Acked(_))), "{reply:?}");
+    brokers[1].wait_for_log("ISR expanded partition=\"orders-0\"");
     brokers[2].end(Some(Signal::TERM));
+    brokers[1].wait_for_log("ISR shrank partition=\"orders-0\"");
     let (_, log) = restarted.end(Some(Signal::KILL));
     assert!(!log.contains("another broker"), "{log}");
     let (_, log) = brokers[1].end(Some(Signal::KILL));
     assert_logged(&log, &["node{id=2}", "Became leader partition=\"orders-0\""]);
-    assert_logged(&log, &["ISR shrank partition=\"orders-0\""]);
 }
 
 #[test]
