@@ -11,32 +11,24 @@ use crate::disk::{FileRange, Slice};
 use crate::native::file_disk::SharedFile;
 
 /// A longer range of a file goes to the socket without passing through this process. A shorter one is read and leaves
-/// in one write with the bytes before it, which costs less than a system call and a packet of its own. What the socket
+/// in one write with the bytes around it, which costs less than a system call and a packet of its own. What the socket
 /// does not take is read again later.
 const FILE_READ_BYTES: usize = 32 * 1024;
 
 /// How many pieces go into one write; Linux takes 1024, and a response has two or three per partition.
 const SLICES_PER_WRITE: usize = 64;
 
-/// Where file ranges are read to on their way out; one for all connections of a shell.
+/// How many bytes of file ranges go into one write.
+const SCRATCH_BYTES: usize = 4 * FILE_READ_BYTES;
+
+/// The buffer that file ranges are read into; one for all connections of a shell.
 #[derive(Debug, Default)]
 pub struct SendScratch(Vec<u8>);
 
-impl SendScratch {
-    fn read(&mut self, range: &FileRange) -> io::Result<&[u8]> {
-        if self.0.is_empty() {
-            self.0.resize(FILE_READ_BYTES, 0);
-        }
-        let len = usize::try_from(range.len).unwrap_or(usize::MAX).min(self.0.len());
-        let into = &mut self.0[..len];
-        range.source.read_at(range.position, into).map_err(|error| io::Error::other(format!("{error:?}")))?;
-        Ok(into)
-    }
-}
-
 /// A socket that does not block: both calls take what there is room for, or say `WouldBlock`.
 pub trait Sink {
-    fn write(&mut self, slices: &[IoSlice<'_>]) -> io::Result<usize>;
+    /// `more` says that another call follows at once, so the bytes need no packet of their own.
+    fn write(&mut self, slices: &[IoSlice<'_>], more: bool) -> io::Result<usize>;
     /// Sends `len` bytes of a file from `position` on; 0 if the file ends there.
     fn send_file(&mut self, file: &File, position: u64, len: u64) -> io::Result<usize>;
 }
@@ -97,22 +89,30 @@ impl Outbox {
         Ok(())
     }
 
-    /// One write: the leading byte chunks and at most one file range that is to be copied.
+    /// Writes the leading chunks that are to be copied, as far as they fit. A replica's fetch response then takes one write.
     fn gather_and_write(&self, scratch: &mut SendScratch, sink: &mut impl Sink) -> io::Result<usize> {
+        scratch.0.resize(SCRATCH_BYTES, 0);
+        let mut room = scratch.0.as_mut_slice();
         let mut slices = [IoSlice::new(&[]); SLICES_PER_WRITE];
-        let mut count = 0;
+        let (mut count, mut gathered) = (0, 0);
         let copied = self.chunks.iter().take_while(|chunk| uncopied(chunk).is_none());
         for (slot, chunk) in slices.iter_mut().zip(copied) {
-            count += 1;
-            match chunk {
-                Slice::Bytes(bytes) => *slot = IoSlice::new(bytes),
+            *slot = IoSlice::new(match chunk {
+                Slice::Bytes(bytes) => bytes,
                 Slice::File(range) => {
-                    *slot = IoSlice::new(scratch.read(range)?);
-                    break;
+                    let (into, rest) = room.split_at_mut(range.len.min(room.len() as u64) as usize);
+                    room = rest;
+                    range.source.read_at(range.position, into).map_err(io::Error::other)?;
+                    into
                 }
+            });
+            count += 1;
+            gathered += slot.len() as u64;
+            if (slot.len() as u64) < chunk.size_in_bytes() {
+                break;
             }
         }
-        sink.write(&slices[..count])
+        sink.write(&slices[..count], gathered < self.unsent)
     }
 
     fn advance(&mut self, written: usize) {
@@ -194,7 +194,7 @@ mod tests {
     }
 
     impl Sink for Taking {
-        fn write(&mut self, slices: &[IoSlice<'_>]) -> io::Result<usize> {
+        fn write(&mut self, slices: &[IoSlice<'_>], _more: bool) -> io::Result<usize> {
             let mut all: Vec<u8> = slices.iter().flat_map(|slice| slice.to_vec()).collect();
             all.truncate(self.at_a_time.min(self.room - self.taken.len()));
             self.taken.extend_from_slice(&all);
@@ -205,7 +205,7 @@ mod tests {
             self.calls_for_files += 1;
             let mut bytes = vec![0; len as usize];
             file.read_exact_at(&mut bytes, position)?;
-            self.write(&[IoSlice::new(&bytes)])
+            self.write(&[IoSlice::new(&bytes)], false)
         }
     }
 

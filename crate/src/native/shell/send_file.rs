@@ -3,14 +3,22 @@
 use std::fs::File;
 use std::io::{self, IoSlice};
 
+use socket2::SockRef;
+use tokio::io::Interest;
 use tokio::net::TcpStream;
 use tokio::net::tcp::OwnedWriteHalf;
 
 use super::outbox::Sink;
 
 impl Sink for &OwnedWriteHalf {
-    fn write(&mut self, slices: &[IoSlice<'_>]) -> io::Result<usize> {
-        self.try_write_vectored(slices)
+    fn write(&mut self, slices: &[IoSlice<'_>], more: bool) -> io::Result<usize> {
+        /// Linux's flag for `send`, the same on every architecture.
+        const MSG_MORE: i32 = 0x8000;
+        if !(more && cfg!(target_os = "linux")) {
+            return self.try_write_vectored(slices);
+        }
+        let socket: &TcpStream = self.as_ref();
+        socket.try_io(Interest::WRITABLE, || SockRef::from(socket).send_vectored_with_flags(slices, MSG_MORE))
     }
 
     fn send_file(&mut self, file: &File, position: u64, len: u64) -> io::Result<usize> {
@@ -21,7 +29,7 @@ impl Sink for &OwnedWriteHalf {
 #[cfg(target_os = "linux")]
 fn send_file(socket: &TcpStream, file: &File, mut position: u64, len: u64) -> io::Result<usize> {
     let count = usize::try_from(len).unwrap_or(usize::MAX);
-    socket.try_io(tokio::io::Interest::WRITABLE, || Ok(rustix::fs::sendfile(socket, file, Some(&mut position), count)?))
+    socket.try_io(Interest::WRITABLE, || Ok(rustix::fs::sendfile(socket, file, Some(&mut position), count)?))
 }
 
 #[cfg(not(target_os = "linux"))]
