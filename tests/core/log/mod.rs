@@ -4,6 +4,7 @@ mod behaviour;
 mod compaction;
 mod compression;
 mod disks;
+mod large_indexes;
 mod partition;
 mod power_cuts;
 mod recovery_cases;
