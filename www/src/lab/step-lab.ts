@@ -6,6 +6,7 @@ import { customElement, property, state } from "lit/decorators.js";
 
 import { openSession, type Tab } from "../engine/index.js";
 import { nextTask } from "../engine/scheduler.js";
+import { messageOf } from "../error-message.js";
 import { labMessages } from "../messages/lab.js";
 import { languageOf, type Language } from "../messages/language.js";
 import type { Opening } from "../playground/scenario.js";
@@ -178,7 +179,7 @@ export class StepLab extends LitElement implements StepLabElement {
 
   readonly #fail = (error: unknown): void => {
     this.#unload();
-    this.failure = error instanceof Error ? error.message : String(error);
+    this.failure = messageOf(error);
     this.#emit("step-error", { message: this.failure });
   };
 

@@ -3,6 +3,7 @@
 
 import type { Controls, JournalEntry, MarkView, Session, UserAction } from "../engine/index.js";
 import { nextTask } from "../engine/scheduler.js";
+import { messageOf } from "../error-message.js";
 import type { OpenRun, RunState } from "../lab/run.js";
 
 export const SPEEDS = [0.01, 0.1, 1, 10, 60];
@@ -206,7 +207,7 @@ export class LiveRun implements OpenRun {
 
   #stop(error: unknown): void {
     this.pause();
-    this.problem = error instanceof Error ? error.message : String(error);
+    this.problem = messageOf(error);
   }
 
   #refresh(continuous: boolean): void {

@@ -5,6 +5,7 @@ import { customElement, property, state } from "lit/decorators.js";
 
 import { caption } from "../captions.js";
 import type { Scene, UserAction } from "../engine/index.js";
+import { messageOf } from "../error-message.js";
 import { COMMAND, raises, type Command, type Details } from "../lab/commands.js";
 import { counters } from "../lab/counters.js";
 import { DetailsView } from "../lab/details.js";
@@ -133,7 +134,7 @@ export class StepPlayground extends LitElement {
       run?.close();
       if (signal.aborted) return;
       if (this.open) return this.#report(error);
-      this.failure = error instanceof Error ? error.message : String(error);
+      this.failure = messageOf(error);
       this.#emit("step-error", { message: this.failure });
     }
   }
@@ -217,7 +218,7 @@ export class StepPlayground extends LitElement {
   // ---- commands ----
 
   readonly #report = (error: unknown): void => {
-    const message = error instanceof Error ? error.message : String(error);
+    const message = messageOf(error);
     const { content } = this.#popover;
     if (content) content.error = message;
     else this.notice = message;

@@ -8,6 +8,7 @@ import { labMessages } from "../messages/lab.js";
 import type { Language } from "../messages/language.js";
 import { playgroundMessages } from "../messages/playground.js";
 import type { Catalog } from "../site/catalog.js";
+import { CHALLENGE_PREFIX } from "./challenge.js";
 import { requests, type Menu } from "./commands.js";
 import { addForm, processingForm, sendForm, streamForm } from "./forms.js";
 import type { LiveRun } from "./live-run.js";
@@ -93,7 +94,7 @@ function presets({ catalog, language }: Context): TemplateResult {
     (catalog?.experiments ?? [])
       .filter(({ name }) => name.startsWith(prefix))
       .map(({ name, title }) => item(title[language], requests({ do: "open-preset", preset: name })));
-  const challenges = named("challenge-");
+  const challenges = named(CHALLENGE_PREFIX);
   return html`${itemList(text.presets, [item(text.startOver, requests({ do: "start-over" })), named("playground")])}
     ${challenges.length > 0 ? itemList(text.challenges, challenges) : nothing}
     <p class="note">${text.presetsHint}</p>`;

@@ -5,6 +5,7 @@ import { LitElement, css, html, nothing, type TemplateResult } from "lit";
 import { customElement, property, state } from "lit/decorators.js";
 
 import { siteUrl } from "../engine/assets.js";
+import { messageOf } from "../error-message.js";
 import { labToken } from "../lab/lab-token.js";
 import type { Language } from "../messages/language.js";
 import { playgroundMessages } from "../messages/playground.js";
@@ -130,7 +131,7 @@ export class StepRunForReal extends LitElement {
       if (response.ok) this.results = (await response.json()) as typeof this.results;
       else this.error = isLab ? await response.text() : playgroundMessages[this.language].real.noLab;
     } catch (error) {
-      this.error = error instanceof Error ? error.message : String(error);
+      this.error = messageOf(error);
     }
     this.running = false;
   }

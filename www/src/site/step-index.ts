@@ -5,6 +5,7 @@ import { LitElement, html, nothing, type TemplateResult } from "lit";
 import { customElement, property, state } from "lit/decorators.js";
 
 import { experimentNames } from "../engine/assets.js";
+import { messageOf } from "../error-message.js";
 import { DEFAULT_PLAYGROUND } from "../lab/source.js";
 import "../lab/step-lab.js";
 import { labMessages } from "../messages/lab.js";
@@ -35,7 +36,7 @@ export class StepIndex extends LitElement {
     addEventListener("hashchange", this.#followUrl);
     loadCatalog().then(
       (catalog) => (this.catalog = catalog),
-      (error: unknown) => (this.failure = error instanceof Error ? error.message : String(error)),
+      (error: unknown) => (this.failure = messageOf(error)),
     );
   }
 
