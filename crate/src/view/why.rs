@@ -109,6 +109,10 @@ pub(super) fn of_record(
     for start in [gone, gone.and_then(befell), lost, landed, failed, ok].into_iter().flatten().filter_map(id_of) {
         walk.from(start, 0);
     }
+    // A record that arrived has one chain, from its acknowledgement back to its send. A loss comes before its callback.
+    if gone.is_none() && lost.is_none() {
+        walk.links.sort_by_key(|link| std::cmp::Reverse(link.event));
+    }
     walk.links
 }
 

@@ -47,6 +47,14 @@ fn a_lost_record_is_lost_because_its_frame_was_lost_because_the_broker_was_kille
 }
 
 #[test]
+fn the_causes_of_a_stored_record_go_back_in_time_to_its_send() {
+    let links = at_end().why(0);
+    assert!(links.is_sorted_by(|later, earlier| later.at >= earlier.at), "{links:?}");
+    let kinds: Vec<WhyKind> = links.iter().map(|link| link.kind).collect();
+    assert_eq!((kinds.first(), kinds.last()), (Some(&WhyKind::Appended), Some(&WhyKind::SendCalled)));
+}
+
+#[test]
 fn before_the_kill_a_lost_record_is_ok_and_on_its_way() {
     let mut viewer = at_end();
     let lost = records_in(&viewer, RecordState::Lost)[0];
