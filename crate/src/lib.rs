@@ -3,6 +3,28 @@
 //! Brokers, their controller and Kafka clients as state machines without I/O ([`node`]), driven by one of two
 //! shells: the simulator ([`sim`]), which the web page runs, or [`native`], which serves real sockets and files.
 //!
+//! # A Kafka cluster in a test
+//!
+//! [`testing::Cluster`] runs brokers inside the test's process, on free loopback ports. Any Kafka client can connect to
+//! [`bootstrap_servers`](testing::Cluster::bootstrap_servers).
+//!
+//! ```
+//! use steplog::testing::Cluster;
+//!
+//! let mut cluster = Cluster::builder().brokers(3).topic("orders", 1).start()?;
+//! cluster.produce("orders", 0, "before")?;
+//!
+//! let leader = cluster.leader("orders", 0)?;
+//! cluster.kill(leader)?;
+//! assert_ne!(cluster.leader("orders", 0)?, leader);
+//!
+//! cluster.produce("orders", 0, "after")?;
+//! assert_eq!(cluster.consume("orders", 0)?.len(), 2);
+//! # Ok::<(), steplog::testing::Error>(())
+//! ```
+//!
+//! # Layers
+//!
 //! A module imports only from those before it: `disk`, `record`, `wire`, `node`, `config`, `log`, `metadata`, `raft`,
 //! `controller`, `coordinator`, `network`, `broker`, `server`, `client`, `tools`, `sim`, `experiment`, `view`,
 //! `web`, `native`.
@@ -39,6 +61,9 @@ pub mod web;
 pub mod wire;
 
 pub use crc32c as checksum;
+#[cfg(not(target_arch = "wasm32"))]
+#[doc(inline)]
+pub use native::testing;
 /// Maps and sets with a deterministic iteration order.
 pub use std::collections as ordered;
 #[cfg(target_arch = "wasm32")]

@@ -27,5 +27,6 @@ mod server_files;
 mod startup_checks;
 #[path = "../support/mod.rs"]
 mod support;
+mod testing;
 mod tools;
 mod trace_command;

@@ -21,7 +21,15 @@ pub mod place;
 mod power_cut;
 mod properties;
 mod proxy;
+mod server_disk;
 pub mod server_settings;
 pub mod shell;
 pub mod simulation;
+pub mod testing;
 mod text;
+
+/// Seeds the ids and jitter of a node. It must differ between nodes; nothing secret depends on it.
+fn random_seed() -> u64 {
+    use std::hash::{BuildHasher, Hasher};
+    std::collections::hash_map::RandomState::new().build_hasher().finish()
+}

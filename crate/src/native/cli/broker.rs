@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 use std::io::{self, Write};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::time::Duration;
 
 use tokio::sync::{mpsc, oneshot};
@@ -14,15 +14,15 @@ use super::{Outcome, topics};
 use crate::broker::{Server, ServerConfig};
 use crate::config::Listener;
 use crate::controller::SUPPORTED_FEATURES;
-use crate::disk::{Disk, DiskError, FileId, MemoryDisk};
+use crate::disk::{Disk, DiskError, MemoryDisk};
 use crate::experiment::syntax::did_you_mean;
-use crate::native::file_disk::FileDisk;
 use crate::native::logging::{self, LoggedServer, SERVER};
 use crate::native::nodes::choose_port;
 use crate::native::os::{self, StopSignals};
 use crate::native::power_cut::FlushLog;
+use crate::native::server_disk::{flush_on_file, open_disk};
 use crate::native::server_settings::{Sources, advertise_chosen_ports, is_wildcard};
-use crate::native::shell::{self, Clock, End, FlushJob, Flusher, Order, Parts, Report, Routes};
+use crate::native::shell::{self, Clock, End, Flusher, Order, Parts, Report, Routes};
 use crate::node::{Address, CallId, Command, ExitReason, NewTopic, Note};
 
 /// A controlled shutdown that takes longer than this is explained in the log.
@@ -197,22 +197,6 @@ fn make_paths_absolute(config: &mut ServerConfig) -> io::Result<()> {
         *path = std::path::absolute(&path)?.display().to_string();
     }
     Ok(())
-}
-
-/// Only the metadata log's directory is required. The node takes any other failed directory offline by itself.
-fn open_disk(config: &ServerConfig) -> Result<FileDisk, DiskError> {
-    let mut disk = FileDisk::open(Path::new(&config.metadata_log_dir))?;
-    for path in config.log_dirs.iter().filter(|path| **path != config.metadata_log_dir) {
-        if let Err(error @ DiskError::Locked { .. }) = disk.hold(Path::new(path)) {
-            return Err(error);
-        }
-    }
-    Ok(disk)
-}
-
-fn flush_on_file(node: &LoggedServer<FileDisk>, file: FileId) -> FlushJob {
-    let shared = node.server.disk().shared(file);
-    Box::new(move || shared?.flush())
 }
 
 fn serve<D: Disk + 'static>(

@@ -27,6 +27,7 @@ use std::process::ExitCode;
 
 use clap::{Parser, Subcommand};
 
+use super::random_seed;
 use crate::tools::ToolKind;
 
 /// How a command ended. Scripts rely on the exit codes.
@@ -63,12 +64,6 @@ impl Outcome {
 /// Prints a result. The reader may close the pipe early (`steplog list | head -1`).
 fn print(text: &str) {
     let _ = std::io::stdout().write_all(text.as_bytes());
-}
-
-/// Seeds the ids and jitter of a node. It must differ between nodes; nothing secret depends on it.
-fn random_seed() -> u64 {
-    use std::hash::{BuildHasher, Hasher};
-    std::collections::hash_map::RandomState::new().build_hasher().finish()
 }
 
 #[derive(Debug, Parser)]

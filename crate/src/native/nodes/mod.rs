@@ -5,6 +5,7 @@
 mod directory;
 mod ports;
 mod process;
+pub mod topology;
 
 pub use directory::TemporaryDirectory;
 pub use ports::{HOST, Ports, choose_port};

@@ -7,9 +7,10 @@ use std::path::Path;
 
 use tokio::sync::mpsc;
 
-use super::layout::{Properties, Roles};
+use super::layout::Properties;
 use crate::experiment::{Party, Role};
 use crate::native::logging;
+use crate::native::nodes::topology::Roles;
 use crate::native::nodes::{Life, NodeProcess};
 use crate::native::os::{self, Signal};
 use crate::native::proxy::Proxies;

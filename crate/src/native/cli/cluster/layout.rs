@@ -1,4 +1,4 @@
-//! Which nodes a cluster has, where they listen, and a `server.properties` for each.
+//! The ports of a cluster's nodes, and a `server.properties` for each.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -7,43 +7,14 @@ use std::path::{Path, PathBuf};
 use super::Outcome;
 use crate::broker::ServerConfig;
 use crate::experiment::Role;
+use crate::native::nodes::topology::{MANAGED_KEYS, Roles, keys, listeners, with_role};
 use crate::native::nodes::{HOST, Ports};
 use crate::native::properties;
 use crate::native::server_settings::{Sources, UnknownKey};
 
-const FIRST_CONTROLLER: i32 = 100;
-
-/// Keys in which the nodes differ, or have to agree.
-const MANAGED_KEYS: &[&str] = &[
-    "node.id",
-    "broker.id",
-    "process.roles",
-    "listeners",
-    "advertised.listeners",
-    "controller.listener.names",
-    "controller.quorum.voters",
-    "controller.quorum.bootstrap.servers",
-    "log.dir",
-    "log.dirs",
-    "metadata.log.dir",
-];
-
-/// What each node is, by its id.
-pub type Roles = BTreeMap<i32, Vec<Role>>;
-
-/// Brokers 1, 2, …, and controllers beside them or in them.
-pub fn roles(brokers: u16, controllers: Option<u16>) -> Roles {
-    let broker = if controllers.is_some() { vec![Role::Broker] } else { vec![Role::Broker, Role::Controller] };
-    let brokers = (1..).take(brokers.into()).map(|id| (id, broker.clone()));
-    let controllers = (FIRST_CONTROLLER..).take(controllers.unwrap_or(0).into());
-    brokers.chain(controllers.map(|id| (id, vec![Role::Controller]))).collect()
-}
-
-/// A port for every listener, the brokers' first.
+/// A port for every listener.
 pub fn ports(roles: &Roles, first: Option<u16>) -> Result<Ports, Outcome> {
-    let of = |role| with_role(roles, role).map(move |id| (id, role));
-    let listeners: Vec<(i32, Role)> = of(Role::Broker).chain(of(Role::Controller)).collect();
-    Ports::hold(&listeners, first).map_err(|(port, error)| {
+    Ports::hold(&listeners(roles), first).map_err(|(port, error)| {
         let why = match error.kind() {
             io::ErrorKind::AddrInUse => {
                 "the port is in use. Choose another --port, or omit it to use free ports.".to_owned()
@@ -52,10 +23,6 @@ pub fn ports(roles: &Roles, first: Option<u16>) -> Result<Ports, Outcome> {
         };
         Outcome::Failed(format!("cannot listen on {HOST}:{port}: {why}"))
     })
-}
-
-fn with_role(roles: &Roles, role: Role) -> impl Iterator<Item = i32> {
-    roles.iter().filter(move |(_, roles)| roles.contains(&role)).map(|(id, _)| *id)
 }
 
 /// A node's file, and what it says.
@@ -98,8 +65,7 @@ pub fn write(
         )));
     }
     let written = roles.keys().map(|id| {
-        let mut keys = keys(roles, ports, *id);
-        keys.insert("log.dirs".to_owned(), directory.join(format!("node-{id}")).display().to_string());
+        let mut keys = keys(roles, ports, *id, &directory);
         let ours = keys.iter().map(|(key, value)| format!("{key}={value}"));
         let arguments: Vec<String> = ours.chain(set.iter().cloned()).collect();
         let (config, unknown_keys) = Sources { set: &arguments, ..Sources::default() }
@@ -124,34 +90,4 @@ fn held(directory: &Path) -> Option<(String, Vec<i32>)> {
     let voters = value("node-1.properties", "controller.quorum.voters")?;
     let ids = voters.split(',').filter_map(|voter| voter.split_once('@')?.0.parse().ok());
     Some((value("node-1/meta.properties", "cluster.id")?, ids.collect()))
-}
-
-fn keys(roles: &Roles, ports: &Ports, id: i32) -> BTreeMap<String, String> {
-    let address = |id, role| ports.address(id, role);
-    let own = roles.get(&id).into_iter().flatten().map(|role| match role {
-        Role::Broker => ("broker", format!("PLAINTEXT://{}", address(id, Role::Broker))),
-        Role::Controller => ("controller", format!("CONTROLLER://{}", address(id, Role::Controller))),
-    });
-    let (own_roles, listeners): (Vec<&str>, Vec<String>) = own.unzip();
-    let voters = with_role(roles, Role::Controller).map(|id| format!("{id}@{}", address(id, Role::Controller)));
-    let mut keys = vec![
-        ("node.id", id.to_string()),
-        ("process.roles", own_roles.join(",")),
-        ("listeners", listeners.join(",")),
-        ("controller.listener.names", "CONTROLLER".to_owned()),
-        ("controller.quorum.voters", voters.collect::<Vec<_>>().join(",")),
-        ("group.initial.rebalance.delay.ms", "0".to_owned()),
-    ];
-    // The internal topics default to three replicas.
-    let brokers = with_role(roles, Role::Broker).count();
-    if brokers < 3 {
-        keys.extend([
-            ("offsets.topic.replication.factor", brokers.to_string()),
-            ("share.coordinator.state.topic.replication.factor", brokers.to_string()),
-            ("share.coordinator.state.topic.min.isr", "1".to_owned()),
-            ("transaction.state.log.replication.factor", brokers.to_string()),
-            ("transaction.state.log.min.isr", "1".to_owned()),
-        ]);
-    }
-    keys.into_iter().map(|(key, value)| (key.to_owned(), value)).collect()
 }

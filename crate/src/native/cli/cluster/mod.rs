@@ -14,7 +14,7 @@ use tokio::sync::mpsc;
 use self::commands::{NodeEvent, Nodes};
 use super::{Outcome, print, topics};
 use crate::disk::DiskError;
-use crate::native::nodes::TemporaryDirectory;
+use crate::native::nodes::{TemporaryDirectory, topology};
 use crate::native::os::{Signal, StopSignals};
 use crate::native::proxy::Proxies;
 use crate::native::{file_disk, logging};
@@ -88,7 +88,7 @@ async fn start_and_run(arguments: Arguments) -> Outcome {
         }
         Err(error) => return Outcome::Failed(format!("cannot use --directory {error}")),
     };
-    let roles = layout::roles(brokers, controllers);
+    let roles = topology::roles(brokers, controllers);
     // Kept as long as there are nodes.
     let ports = match layout::ports(&roles, port.filter(|port| *port != 0)) {
         Ok(ports) => ports,

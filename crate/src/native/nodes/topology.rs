@@ -1,0 +1,77 @@
+//! Which nodes a local cluster has, and the keys that connect them.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+
+use super::Ports;
+use crate::experiment::Role;
+
+const FIRST_CONTROLLER: i32 = 100;
+
+/// Keys in which the nodes differ, or have to agree.
+pub const MANAGED_KEYS: &[&str] = &[
+    "node.id",
+    "broker.id",
+    "process.roles",
+    "listeners",
+    "advertised.listeners",
+    "controller.listener.names",
+    "controller.quorum.voters",
+    "controller.quorum.bootstrap.servers",
+    "log.dir",
+    "log.dirs",
+    "metadata.log.dir",
+];
+
+/// What each node is, by its id.
+pub type Roles = BTreeMap<i32, Vec<Role>>;
+
+/// Brokers 1, 2, …, and controllers beside them or in them.
+pub fn roles(brokers: u16, controllers: Option<u16>) -> Roles {
+    let broker = if controllers.is_some() { vec![Role::Broker] } else { vec![Role::Broker, Role::Controller] };
+    let brokers = (1..).take(brokers.into()).map(|id| (id, broker.clone()));
+    let controllers = (FIRST_CONTROLLER..).take(controllers.unwrap_or(0).into());
+    brokers.chain(controllers.map(|id| (id, vec![Role::Controller]))).collect()
+}
+
+pub fn with_role(roles: &Roles, role: Role) -> impl Iterator<Item = i32> {
+    roles.iter().filter(move |(_, roles)| roles.contains(&role)).map(|(id, _)| *id)
+}
+
+/// Every listener, the brokers' first.
+pub fn listeners(roles: &Roles) -> Vec<(i32, Role)> {
+    let of = |role| with_role(roles, role).map(move |id| (id, role));
+    of(Role::Broker).chain(of(Role::Controller)).collect()
+}
+
+/// The keys of one node, whose data is in a subdirectory of `directory`.
+pub fn keys(roles: &Roles, ports: &Ports, id: i32, directory: &Path) -> BTreeMap<String, String> {
+    let address = |id, role| ports.address(id, role);
+    let own = roles.get(&id).into_iter().flatten().map(|role| match role {
+        Role::Broker => ("broker", format!("PLAINTEXT://{}", address(id, Role::Broker))),
+        Role::Controller => ("controller", format!("CONTROLLER://{}", address(id, Role::Controller))),
+    });
+    let (own_roles, listeners): (Vec<&str>, Vec<String>) = own.unzip();
+    let voters = with_role(roles, Role::Controller).map(|id| format!("{id}@{}", address(id, Role::Controller)));
+    let mut keys = vec![
+        ("node.id", id.to_string()),
+        ("process.roles", own_roles.join(",")),
+        ("listeners", listeners.join(",")),
+        ("log.dirs", directory.join(format!("node-{id}")).display().to_string()),
+        ("controller.listener.names", "CONTROLLER".to_owned()),
+        ("controller.quorum.voters", voters.collect::<Vec<_>>().join(",")),
+        ("group.initial.rebalance.delay.ms", "0".to_owned()),
+    ];
+    // The internal topics default to three replicas.
+    let brokers = with_role(roles, Role::Broker).count();
+    if brokers < 3 {
+        keys.extend([
+            ("offsets.topic.replication.factor", brokers.to_string()),
+            ("share.coordinator.state.topic.replication.factor", brokers.to_string()),
+            ("share.coordinator.state.topic.min.isr", "1".to_owned()),
+            ("transaction.state.log.replication.factor", brokers.to_string()),
+            ("transaction.state.log.min.isr", "1".to_owned()),
+        ]);
+    }
+    keys.into_iter().map(|(key, value)| (key.to_owned(), value)).collect()
+}

@@ -1,0 +1,25 @@
+//! Connects a server to its log directories.
+
+use std::path::Path;
+
+use super::file_disk::FileDisk;
+use super::logging::LoggedServer;
+use super::shell::FlushJob;
+use crate::config::ServerConfig;
+use crate::disk::{DiskError, FileId};
+
+/// Only the metadata log's directory is required. The node takes any other failed directory offline by itself.
+pub fn open_disk(config: &ServerConfig) -> Result<FileDisk, DiskError> {
+    let mut disk = FileDisk::open(Path::new(&config.metadata_log_dir))?;
+    for path in config.log_dirs.iter().filter(|path| **path != config.metadata_log_dir) {
+        if let Err(error @ DiskError::Locked { .. }) = disk.hold(Path::new(path)) {
+            return Err(error);
+        }
+    }
+    Ok(disk)
+}
+
+pub fn flush_on_file(node: &LoggedServer<FileDisk>, file: FileId) -> FlushJob {
+    let shared = node.server.disk().shared(file);
+    Box::new(move || shared?.flush())
+}

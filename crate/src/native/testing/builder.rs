@@ -1,0 +1,118 @@
+//! Configures and starts a [`Cluster`].
+
+use std::collections::BTreeMap;
+
+use super::node::TestNode;
+use super::{Cluster, Error};
+use crate::config::ServerConfig;
+use crate::native::nodes::{Ports, TemporaryDirectory, topology};
+use crate::native::os;
+use crate::native::server_settings::{self, SettingsError};
+use crate::node::NewTopic;
+
+/// Dedicated controllers have the ids from 100.
+const NODES_MAX: u16 = 99;
+
+/// The module's documentation explains each.
+const DEFAULTS: [(&str, u32); 10] = [
+    ("broker.session.timeout.ms", 2000),
+    ("broker.heartbeat.interval.ms", 200),
+    ("controller.quorum.fetch.timeout.ms", 1000),
+    ("controller.quorum.election.timeout.ms", 500),
+    ("replica.fetch.backoff.ms", 100),
+    ("group.min.session.timeout.ms", 1000),
+    ("group.consumer.heartbeat.interval.ms", 500),
+    ("group.consumer.min.heartbeat.interval.ms", 500),
+    ("offsets.topic.num.partitions", 3),
+    ("transaction.state.log.num.partitions", 3),
+];
+
+/// The nodes, topics and broker keys of a [`Cluster`].
+#[derive(Debug, Clone)]
+#[must_use]
+pub struct ClusterBuilder {
+    brokers: u16,
+    controllers: Option<u16>,
+    topics: Vec<NewTopic>,
+    keys: BTreeMap<String, String>,
+}
+
+impl Default for ClusterBuilder {
+    fn default() -> ClusterBuilder {
+        ClusterBuilder { brokers: 1, controllers: None, topics: Vec::new(), keys: BTreeMap::new() }
+    }
+}
+
+impl ClusterBuilder {
+    /// The number of brokers, from 1 (the default) to 99.
+    pub fn brokers(self, brokers: u16) -> ClusterBuilder {
+        ClusterBuilder { brokers, ..self }
+    }
+
+    /// Runs 1 to 99 dedicated controllers. By default every broker is also a controller, so a failover needs a majority of
+    /// the brokers.
+    pub fn controllers(self, controllers: u16) -> ClusterBuilder {
+        ClusterBuilder { controllers: Some(controllers), ..self }
+    }
+
+    /// Adds a topic with `default.replication.factor` replicas. [`Cluster::create_topic`] has more options.
+    pub fn topic(mut self, name: &str, partitions: i32) -> ClusterBuilder {
+        self.topics.push(NewTopic { name: name.to_owned(), partitions, replication_factor: -1, ..NewTopic::default() });
+        self
+    }
+
+    /// Sets one of Kafka's broker keys on every node.
+    pub fn set(mut self, key: &str, value: impl ToString) -> ClusterBuilder {
+        self.keys.insert(key.trim().to_owned(), value.to_string());
+        self
+    }
+
+    /// Starts the nodes, and waits until they serve and every topic has its leaders. Like `steplog broker`, it raises
+    /// the process's soft limit of open files.
+    ///
+    /// Fails on an invalid value, a misspelled key, a key that differs between nodes (ids, roles, listeners and
+    /// directories), or a topic that the cluster rejects.
+    pub fn start(self) -> Result<Cluster, Error> {
+        self.validate()?;
+        os::raise_open_file_limit();
+        let directory = TemporaryDirectory::create("test")
+            .map_err(|error| Error(format!("cannot create a temporary directory: {error}")))?;
+        let roles = topology::roles(self.brokers, self.controllers);
+        let ports = Ports::hold(&topology::listeners(&roles), None)
+            .map_err(|(_, error)| Error(format!("cannot reserve a loopback port: {error}")))?;
+        let nodes = roles.iter().map(|(id, own_roles)| {
+            let config = self.configure(topology::keys(&roles, &ports, *id, directory.path()))?;
+            Ok((*id, TestNode::new(config, own_roles.clone())))
+        });
+        let nodes = nodes.collect::<Result<_, Error>>()?;
+        let mut cluster = Cluster { nodes, ports, _directory: directory };
+        cluster.nodes.values_mut().try_for_each(TestNode::start)?;
+        cluster.wait_until_ready()?;
+        self.topics.into_iter().try_for_each(|topic| cluster.create_topic(topic))?;
+        Ok(cluster)
+    }
+
+    fn validate(&self) -> Result<(), Error> {
+        for (role, count) in [("brokers", Some(self.brokers)), ("controllers", self.controllers)] {
+            if let Some(count) = count.filter(|count| !(1..=NODES_MAX).contains(count)) {
+                return Err(Error(format!("the number of {role} must be from 1 to {NODES_MAX}, not {count}")));
+            }
+        }
+        match self.keys.keys().find(|key| topology::MANAGED_KEYS.contains(&key.as_str())) {
+            Some(key) => Err(Error(format!("cannot set {key}: the cluster chooses it for each node"))),
+            None => Ok(()),
+        }
+    }
+
+    fn configure(&self, mut keys: BTreeMap<String, String>) -> Result<ServerConfig, Error> {
+        keys.extend(DEFAULTS.map(|(key, value)| (key.to_owned(), value.to_string())));
+        keys.insert("default.replication.factor".to_owned(), self.brokers.min(3).to_string());
+        keys.extend(self.keys.clone());
+        let set: Vec<String> = keys.iter().map(|(key, value)| format!("{key}={value}")).collect();
+        server_settings::load(None, &set).map_err(|error| match error {
+            // The origin is a command-line option.
+            SettingsError::Refused { error, .. } => Error(SettingsError::Refused { origin: None, error }.to_string()),
+            error => Error(error.to_string()),
+        })
+    }
+}

@@ -1,0 +1,201 @@
+//! One node of a [`Cluster`](super::Cluster), across its runs.
+
+use std::fmt;
+use std::sync::mpsc::{Receiver, Sender, channel};
+
+use super::{Error, TIMEOUT, poll};
+use crate::config::ServerConfig;
+use crate::disk::DiskError;
+use crate::experiment::Role;
+use crate::metadata::MetadataImage;
+use crate::native::file_disk::FileDisk;
+use crate::native::logging::{self, LoggedServer};
+use crate::native::random_seed;
+use crate::native::server_disk::{flush_on_file, open_disk};
+use crate::native::shell::{self, Clock, End, Handle, Parts, Routes};
+use crate::node::{At, CallId, Command, Effect, EffectKind, ExitReason, Input, Instant, Node, Note};
+use crate::server::Server;
+
+/// Marks a command that only makes the node's thread run its jobs.
+const RUN_JOBS: CallId = CallId(1);
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum State {
+    Running,
+    Paused,
+    Down,
+}
+
+impl fmt::Display for State {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            State::Running => "running",
+            State::Paused => "paused",
+            State::Down => "down",
+        })
+    }
+}
+
+#[derive(Debug)]
+pub struct TestNode {
+    config: ServerConfig,
+    pub roles: Vec<Role>,
+    run: Option<Run>,
+}
+
+#[derive(Debug)]
+struct Run {
+    /// Present while the node is paused. Dropping it kills the node, and must precede dropping `handle`, which joins the
+    /// thread.
+    resume: Option<Sender<()>>,
+    jobs: Sender<Job>,
+    handle: Handle,
+}
+
+impl TestNode {
+    pub fn new(config: ServerConfig, roles: Vec<Role>) -> TestNode {
+        TestNode { config, roles, run: None }
+    }
+
+    pub fn id(&self) -> i32 {
+        self.config.node_id
+    }
+
+    pub fn state(&self) -> State {
+        match &self.run {
+            Some(Run { resume: None, .. }) => State::Running,
+            Some(_) => State::Paused,
+            None => State::Down,
+        }
+    }
+
+    pub fn start(&mut self) -> Result<(), Error> {
+        let id = self.id();
+        let failed = |cause: &dyn fmt::Display| Error(format!("cannot start node {id}: {cause}"));
+        // A process that another test is spawning shares the previous run's lock and listener until its exec.
+        let disk = poll(TIMEOUT, || match open_disk(&self.config) {
+            Err(DiskError::Locked { .. }) => None,
+            opened => Some(opened),
+        });
+        let disk = disk.ok_or_else(|| failed(&"its directory is locked"))?.map_err(|error| failed(&error))?;
+        let config = self.config.clone();
+        let (jobs, receiver) = channel();
+        let handle = shell::spawn(&format!("steplog-node-{id}"), move || Parts {
+            node: ControlledServer {
+                _span: logging::enter_node(id),
+                inner: LoggedServer::new(Server::new(config, disk, random_seed())),
+                jobs: receiver,
+                is_serving: false,
+                is_killed: false,
+            },
+            flusher: Box::new(|node: &ControlledServer, file| flush_on_file(&node.inner, file)),
+            clock: Clock::starting_now(),
+            routes: Routes::default(),
+            report: Box::new(drop),
+        });
+        self.run = Some(Run { resume: None, jobs, handle: handle.map_err(|error| failed(&error))? });
+        Ok(())
+    }
+
+    pub fn kill(&mut self) {
+        self.run = None;
+    }
+
+    /// A second request ends the wait for the controller.
+    pub fn request_shutdown(&self, wait_for_controller: bool) {
+        let Some(run) = &self.run else { return };
+        run.handle.command(CallId(0), Command::Shutdown);
+        if !wait_for_controller {
+            run.handle.command(CallId(0), Command::Shutdown);
+        }
+    }
+
+    /// For a node that has exited. Fails unless that was a shutdown.
+    pub fn join(&mut self) -> Result<(), Error> {
+        let cause = match self.run.take().map(|run| run.handle.join()) {
+            None | Some(Ok(End::Exited { why: ExitReason::Shutdown, .. } | End::Stopped)) => return Ok(()),
+            Some(Ok(End::Exited { why: ExitReason::BadDirectory(text) | ExitReason::StorageFailed(text), .. })) => text,
+            Some(Ok(End::ListenFailed { address, error })) => format!("cannot listen on {address}: {error}"),
+            Some(Err(error)) => error.to_string(),
+        };
+        Err(Error(format!("node {} failed: {cause}", self.id())))
+    }
+
+    pub fn pause(&mut self) {
+        let Some(run) = &mut self.run else { return };
+        let (resume, resumed) = channel();
+        let (acknowledge, paused) = channel();
+        run.submit(Box::new(move |server| {
+            drop::<Sender<()>>(acknowledge);
+            server.is_killed = resumed.recv().is_err();
+        }));
+        // Returns once the job has started, or was dropped by a node that has exited.
+        let _ = paused.recv();
+        run.resume = Some(resume);
+    }
+
+    pub fn resume(&mut self) {
+        if let Some(resume) = self.run.as_mut().and_then(|run| run.resume.take()) {
+            let _ = resume.send(());
+        }
+    }
+
+    pub fn is_serving(&self) -> bool {
+        self.inspect(|server| server.is_serving) == Some(true)
+    }
+
+    /// Whether the node has stopped by itself.
+    pub fn has_exited(&self) -> bool {
+        self.state() == State::Running && self.inspect(|_| ()).is_none()
+    }
+
+    /// Reads the node's copy of the cluster's metadata.
+    pub fn metadata<T: Send + 'static>(&self, read: impl FnOnce(&MetadataImage) -> T + Send + 'static) -> Option<T> {
+        self.inspect(|server| server.inner.server.metadata().map(read))?
+    }
+
+    /// Calls `read` on the node's thread. `None` unless the node is running.
+    fn inspect<T: Send + 'static>(&self, read: impl FnOnce(&ControlledServer) -> T + Send + 'static) -> Option<T> {
+        let run = self.run.as_ref().filter(|run| run.resume.is_none())?;
+        let (sender, result) = channel();
+        run.submit(Box::new(move |server| drop(sender.send(read(server)))));
+        result.recv().ok()
+    }
+}
+
+impl Run {
+    /// A node that has exited drops the job.
+    fn submit(&self, job: Job) {
+        let _ = self.jobs.send(job);
+        self.handle.command(RUN_JOBS, Command::Flush);
+    }
+}
+
+type Job = Box<dyn FnOnce(&mut ControlledServer) + Send>;
+
+/// A server that runs the test's jobs between its inputs. A job that blocks pauses the whole node, which has one thread.
+struct ControlledServer {
+    inner: LoggedServer<FileDisk>,
+    jobs: Receiver<Job>,
+    is_serving: bool,
+    /// Killed while paused: the inputs that arrived meanwhile must have no effect.
+    is_killed: bool,
+    _span: tracing::span::EnteredSpan,
+}
+
+impl Node for ControlledServer {
+    fn handle(&mut self, at: At, input: Input, out: &mut Vec<Effect>) {
+        if matches!(input, Input::Command(RUN_JOBS, _)) {
+            while let Ok(job) = self.jobs.try_recv() {
+                job(self);
+            }
+        } else if !self.is_killed {
+            self.inner.handle(at, input, out);
+            self.is_serving |= out.iter().any(|effect| matches!(effect.kind, EffectKind::Note(Note::Serving { .. })));
+        }
+    }
+
+    fn next_timeout(&self) -> Option<Instant> {
+        self.inner.next_timeout().filter(|_| !self.is_killed)
+    }
+}

@@ -1,0 +1,111 @@
+//! `steplog::testing`: clusters inside the test's process.
+
+use std::io::{ErrorKind, Read, Write};
+use std::net::TcpStream;
+use std::path::Path;
+use std::time::Duration;
+
+use steplog::node::{AdminCommand, ConfigResource, Reply};
+use steplog::testing::{Cluster, Error, NewTopic};
+
+use super::clients::administer;
+
+fn values(cluster: &Cluster, topic: &str) -> Vec<String> {
+    let records = cluster.consume(topic, 0).unwrap();
+    records.into_iter().map(|record| String::from_utf8(record.value.unwrap().to_vec()).unwrap()).collect()
+}
+
+#[test]
+fn records_survive_a_kill_a_shutdown_and_a_restart_of_all_brokers() -> Result<(), Error> {
+    let mut cluster = Cluster::builder().brokers(3).topic("t", 1).start()?;
+    assert_eq!(cluster.produce("t", 0, "a")?, 0);
+    let first = cluster.leader("t", 0)?;
+    cluster.kill(first)?;
+    assert!(TcpStream::connect(cluster.address(first).unwrap()).is_err());
+    assert_eq!(cluster.produce("t", 0, "b")?, 1);
+    cluster.restart(first)?;
+
+    let second = cluster.leader("t", 0)?;
+    cluster.shutdown(second)?;
+    assert_ne!(cluster.leader("t", 0)?, second);
+    assert_eq!(cluster.produce("t", 0, "c")?, 2);
+
+    // The last one shuts down without a quorum, and the first one restarts without one.
+    (1..=3).filter(|id| *id != second).try_for_each(|id| cluster.shutdown(id))?;
+    (1..=3).try_for_each(|id| cluster.restart(id))?;
+    assert_eq!(values(&cluster, "t"), ["a", "b", "c"]);
+    Ok(())
+}
+
+#[test]
+fn a_paused_leader_does_not_respond_and_is_replaced() -> Result<(), Error> {
+    let mut cluster = Cluster::builder().brokers(2).controllers(1).topic("t", 1).start()?;
+    let leader = cluster.leader("t", 0)?;
+    cluster.pause(leader)?;
+    let mut stream = TcpStream::connect(cluster.address(leader).unwrap()).unwrap();
+    // ApiVersions v0, with correlation id 7.
+    stream.write_all(&[0, 0, 0, 10, 0, 18, 0, 0, 0, 0, 0, 7, 0, 0]).unwrap();
+    assert_eq!(cluster.leader("t", 0)?, 3 - leader);
+    cluster.produce("t", 0, "a")?;
+    let mut response = [0; 8];
+    stream.set_read_timeout(Some(Duration::from_millis(1))).unwrap();
+    assert!(matches!(stream.read(&mut response).unwrap_err().kind(), ErrorKind::WouldBlock | ErrorKind::TimedOut));
+
+    cluster.resume(leader)?;
+    stream.set_read_timeout(Some(Duration::from_secs(60))).unwrap();
+    stream.read_exact(&mut response).unwrap();
+    assert_eq!(response[4..], [0, 0, 0, 7]);
+    assert_eq!(values(&cluster, "t"), ["a"]);
+    Ok(())
+}
+
+#[tokio::test]
+async fn a_cluster_works_in_an_async_task_and_is_cleaned_up_even_if_paused() {
+    let task = tokio::spawn(async {
+        let mut cluster = Cluster::builder().topic("t", 1).start().unwrap();
+        assert_eq!(values(&cluster, "t"), [""; 0]);
+        let address = cluster.bootstrap_servers();
+        let Reply::Configs(configs) =
+            administer(&address, AdminCommand::DescribeConfigs { resource: ConfigResource::Broker(1) })
+        else {
+            panic!("no configs");
+        };
+        let directory = configs.into_iter().find(|entry| entry.name == "log.dirs").unwrap().value.unwrap();
+        assert!(Path::new(&directory).join("t-0").is_dir());
+        tokio::task::yield_now().await;
+        cluster.pause(1).unwrap();
+        directory
+    });
+    assert!(!Path::new(&task.await.unwrap()).exists());
+}
+
+#[test]
+fn mistakes_are_explained() {
+    let start = |key, value| Cluster::builder().set(key, value).start().unwrap_err().to_string();
+    assert!(start("num.partition", "3").contains("num.partitions"));
+    assert!(start("num.partitions", "0").starts_with("Invalid value 0 for configuration num.partitions"));
+    assert_eq!(start("log.dirs", "data"), "cannot set log.dirs: the cluster chooses it for each node");
+    let error = Cluster::builder().brokers(0).start().unwrap_err();
+    assert_eq!(error.to_string(), "the number of brokers must be from 1 to 99, not 0");
+
+    let mut cluster = Cluster::builder().start().unwrap();
+    let topic = NewTopic { name: "t".into(), partitions: 1, replication_factor: 2, ..NewTopic::default() };
+    let error = cluster.create_topic(topic).unwrap_err().to_string();
+    assert!(error.starts_with("cannot create topic \"t\": InvalidReplicationFactorException"), "{error}");
+    assert_eq!(cluster.kill(2).unwrap_err().to_string(), "cannot kill node 2: the nodes are 1");
+    assert_eq!(cluster.restart(1).unwrap_err().to_string(), "cannot restart node 1: it is running");
+    cluster.kill(1).unwrap();
+    assert_eq!(cluster.pause(1).unwrap_err().to_string(), "cannot pause node 1: it is down");
+    assert!(cluster.produce("t", 0, "a").unwrap_err().to_string().ends_with("no broker is running"));
+}
+
+#[test]
+fn a_cluster_can_be_shared_between_threads() {
+    let cluster = Cluster::builder().topic("t", 1).start().unwrap();
+    std::thread::scope(|scope| {
+        for _ in 0..4 {
+            scope.spawn(|| cluster.produce("t", 0, "a").unwrap());
+        }
+    });
+    assert_eq!(values(&cluster, "t"), ["a"; 4]);
+}
