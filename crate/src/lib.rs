@@ -26,8 +26,8 @@
 //! # Layers
 //!
 //! A module imports only from those before it: `disk`, `record`, `wire`, `node`, `config`, `log`, `metadata`, `raft`,
-//! `controller`, `coordinator`, `network`, `broker`, `server`, `client`, `tools`, `sim`, `experiment`, `view`,
-//! `web`, `native`.
+//! `controller`, `coordinator`, `network`, `broker`, `server`, `client`, `tools`, `sim`, `experiment`, `embedded`,
+//! `view`, `web`, `native`.
 
 #![forbid(unsafe_code)]
 #![warn(clippy::iter_over_hash_type)]
@@ -40,6 +40,9 @@ pub mod config;
 pub mod controller;
 mod coordinator;
 pub mod disk;
+#[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
+#[doc(hidden)]
+pub mod embedded;
 pub mod experiment;
 pub mod log;
 pub mod metadata;

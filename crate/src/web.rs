@@ -6,6 +6,8 @@
 mod actions;
 #[cfg(feature = "playground")]
 mod challenge;
+#[cfg(feature = "playground")]
+mod cluster;
 pub mod codecs;
 mod files;
 #[cfg(feature = "playground")]

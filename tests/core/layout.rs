@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-const LAYERS: [&str; 23] = [
+const LAYERS: [&str; 24] = [
     "sorted",
     "small_crc32c",
     "codecs",
@@ -23,6 +23,7 @@ const LAYERS: [&str; 23] = [
     "tools",
     "sim",
     "experiment",
+    "embedded",
     "view",
     "web",
     "native",

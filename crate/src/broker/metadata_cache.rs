@@ -19,11 +19,21 @@ pub(crate) struct MetadataCache {
     pub image: MetadataImage,
     /// The addresses that this broker's listeners are bound to.
     pub bound: BTreeMap<ListenerId, Address>,
+    /// The addresses of a port forwarder in front of a listener, by listener and broker. They replace the registered ones.
+    #[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
+    pub forwarded: BTreeMap<(ListenerId, i32), Address>,
 }
 
 impl MetadataCache {
     pub fn new(config: Arc<ServerConfig>, cluster_id: String) -> MetadataCache {
-        MetadataCache { config, cluster_id, image: MetadataImage::default(), bound: BTreeMap::new() }
+        MetadataCache {
+            config,
+            cluster_id,
+            image: MetadataImage::default(),
+            bound: BTreeMap::new(),
+            #[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
+            forwarded: BTreeMap::new(),
+        }
     }
 
     /// Fails with UNKNOWN_TOPIC_OR_PARTITION unless the partition exists.
@@ -48,6 +58,10 @@ impl MetadataCache {
     /// Where clients of one of our listeners reach a broker: its listener of the same name. What this node has bound
     /// itself counts more than what it registered, for port 0 is known only then.
     pub fn endpoint(&self, broker: &BrokerRegistration, listener: ListenerId) -> Option<Address> {
+        #[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
+        if let Some(address) = self.forwarded.get(&(listener, broker.broker_id)) {
+            return Some(address.clone());
+        }
         let name = self.config.listeners.get(usize::try_from(listener.0).ok()?).map(|listener| &listener.name)?;
         let registered = broker.listeners.get(name)?;
         if broker.broker_id == self.config.node_id && registered.port == 0 {

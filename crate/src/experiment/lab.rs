@@ -22,6 +22,8 @@ mod controls;
 mod orders;
 mod terminal;
 
+#[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
+pub(crate) use checks::FIXED_NODE_KEYS;
 pub use checks::TopicSummary;
 pub(crate) use checks::check_partition_count;
 #[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]

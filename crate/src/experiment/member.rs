@@ -114,7 +114,7 @@ impl ServerNode {
     }
 }
 
-fn simulated_address(node: &ServerNode, role: Role) -> Address {
+pub(crate) fn simulated_address(node: &ServerNode, role: Role) -> Address {
     let port = if role == Role::Broker { BROKER_PORT } else { CONTROLLER_PORT };
     Address { host: node.host(), port }
 }

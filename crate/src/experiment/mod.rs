@@ -14,6 +14,7 @@ mod lesson;
 mod measures;
 mod member;
 mod names;
+mod node_command;
 pub mod program;
 mod question;
 #[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
@@ -32,6 +33,8 @@ pub(crate) use control::{CONTROL_TOKEN, DIRECT_CONTROL};
 pub use control::{ClientCommand, Control, ControlError, NodeCommand, Signal, Stream, Target, TransactionControl};
 #[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
 pub(crate) use export::Export;
+#[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
+pub(crate) use lab::FIXED_NODE_KEYS;
 pub(crate) use lab::check_partition_count;
 pub use lab::{Action, Lab, Setting, TerminalLine, TerminalLineKind, TerminalView, TopicSummary, WarmUpError};
 pub use lesson::{
@@ -39,6 +42,8 @@ pub use lesson::{
     Lesson, Narration, NarrationStep, Prediction, Presentation, Tab, UnknownChoice, Variant,
 };
 pub use measures::*;
+#[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
+pub(crate) use member::simulated_address;
 pub use member::{BadConfig, ClientConfig, Member};
 pub use names::Names;
 pub use question::{Answer, Asks, Field, Question};

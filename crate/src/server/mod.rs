@@ -98,6 +98,21 @@ impl<D: Disk> Server<D> {
         Some(self.broker()?.replicas.logs.load_report())
     }
 
+    /// Until it exits, the broker gives the clients of `listener` these addresses for the brokers, by id.
+    #[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
+    pub(crate) fn set_forwarded_addresses(
+        &mut self,
+        listener: crate::node::ListenerId,
+        addresses: &crate::ordered::BTreeMap<i32, crate::node::Address>,
+    ) {
+        if let Stage::Running(router) = &mut self.stage
+            && let Some(broker) = &mut router.broker
+        {
+            broker.metadata.forwarded =
+                addresses.iter().map(|(id, address)| ((listener, *id), address.clone())).collect();
+        }
+    }
+
     /// The groups that this node coordinates.
     pub fn groups(&self) -> Vec<GroupSnapshot> {
         let Some(broker) = self.broker() else { return Vec::new() };

@@ -476,6 +476,12 @@ impl<M: Machine> World<M> {
         self.process(process).map(|process| &process.machine)
     }
 
+    /// For a host that exchanges data with a machine between steps. A replay does not repeat such changes.
+    #[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
+    pub(crate) fn machine_mut(&mut self, process: ProcessId) -> Option<&mut M> {
+        self.process_mut(process).map(|process| &mut process.machine)
+    }
+
     /// Replaces the machine of a process that is not running.
     pub(crate) fn replace_machine(&mut self, process: ProcessId, machine: M) {
         if let Some(process) = self.process_mut(process) {

@@ -9,7 +9,6 @@ use crate::experiment::{
 };
 use crate::metadata::MetadataImage;
 use crate::ordered::BTreeMap;
-use crate::sim::ProcessState;
 
 const NODES_MAX: usize = 9;
 const CLIENTS_MAX: usize = 32;
@@ -25,7 +24,7 @@ const ENTRIES_MAX: usize = 50;
 const PROCESSING_MS_MAX: u32 = 3_600_000;
 
 /// Keys that name a node or its files. The simulator sets them.
-const FIXED_NODE_KEYS: [&str; 11] = [
+pub(crate) const FIXED_NODE_KEYS: [&str; 11] = [
     "advertised.listeners",
     "broker.id",
     "controller.listener.names",
@@ -180,21 +179,9 @@ impl Lab {
 
     pub(crate) fn check_node_command(&self, node: i32, command: NodeCommand) -> Check {
         let process = *self.servers.get(&node).ok_or_else(|| format!("there is no node {node}"))?;
-        let (state, is_isolated) = (self.world.state(process), self.is_isolated(node));
-        let obstacle = match (command, state) {
-            (NodeCommand::Isolate, _) if is_isolated => "is already isolated",
-            (NodeCommand::Reconnect, _) if !is_isolated => "is not isolated",
-            (NodeCommand::Isolate | NodeCommand::Reconnect, _) | (NodeCommand::Start, ProcessState::Down) => "",
-            (_, ProcessState::Down) => "is down",
-            (NodeCommand::Kill | NodeCommand::CutPower, _) | (NodeCommand::Resume, ProcessState::Stopped) => "",
-            (_, ProcessState::Stopped) => "is paused",
-            (_, ProcessState::Booting) => "is starting",
-            (NodeCommand::Resume, _) => "is not paused",
-            (NodeCommand::Start | NodeCommand::ShutDown, _) if self.world.is_ending(process) => "is shutting down",
-            (NodeCommand::Start, _) => "is already running",
-            (NodeCommand::Pause | NodeCommand::ShutDown, _) => "",
-        };
-        ensure(obstacle.is_empty(), || format!("node {node} {obstacle}"))
+        let obstacle =
+            command.obstacle(self.world.state(process), self.world.is_ending(process), self.is_isolated(node));
+        obstacle.map_or(Ok(()), |obstacle| Err(format!("node {node} {obstacle}")))
     }
 
     // --- topics ---

@@ -184,36 +184,14 @@ impl Lab {
 
     pub(super) fn command_node(&mut self, node: i32, command: NodeCommand, event: EventId) {
         let Some(&process) = self.servers.get(&node) else { return };
-        let fault = match command {
-            NodeCommand::Kill => Fault::Kill(process),
-            NodeCommand::ShutDown => Fault::Shutdown(process),
-            NodeCommand::Pause => Fault::Stop(process),
-            NodeCommand::Resume => Fault::Continue(process),
-            NodeCommand::CutPower => Fault::PowerCut { process, batches: None },
-            NodeCommand::Start => Fault::Start { process, boot: Duration::ZERO },
-            NodeCommand::Isolate => return self.set_isolated(node, process, true, event),
-            NodeCommand::Reconnect => return self.set_isolated(node, process, false, event),
-        };
-        self.inflict(fault, event);
-    }
-
-    fn set_isolated(&mut self, node: i32, process: ProcessId, is_isolated: bool, event: EventId) {
-        for other in self.world.process_ids() {
-            // The link to another isolated node is cut already, and stays so.
-            if other != process && !self.node_of(other).is_some_and(|other| self.is_isolated(other)) {
-                let (between, one_way) = ((process, other), false);
-                let fault = if is_isolated {
-                    Fault::CutLink { between, one_way }
-                } else {
-                    Fault::MendLink { between, one_way }
-                };
-                self.inflict(fault, event);
-            }
+        let is_isolated = |other| self.node_of(other).is_some_and(|other| self.is_isolated(other));
+        for fault in command.faults(process, self.world.process_ids(), is_isolated) {
+            self.inflict(fault, event);
         }
-        if is_isolated {
-            self.isolated.insert(node);
-        } else {
-            self.isolated.remove(&node);
+        match command {
+            NodeCommand::Isolate => _ = self.isolated.insert(node),
+            NodeCommand::Reconnect => _ = self.isolated.remove(&node),
+            _ => {}
         }
     }
 

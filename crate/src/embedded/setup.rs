@@ -1,0 +1,103 @@
+//! The nodes, settings and network of an embedded cluster. docs/javascript.md lists the defaults.
+
+use crate::experiment::{
+    BadConfig, Cluster, Experiment, FIXED_NODE_KEYS, Focus, Links, Opening, Role, ServerNode, Text, simulated_address,
+};
+use crate::node::{Address, Duration, ListenerId};
+use crate::ordered::BTreeMap;
+use crate::sim::{LinkSpec, WorldSetup};
+
+/// A broker's second listener, which only the gateway connects to.
+pub(super) const EXTERNAL_LISTENER: ListenerId = ListenerId(1);
+const EXTERNAL_PORT: u16 = 9094;
+
+/// Set here, in addition to [`FIXED_NODE_KEYS`].
+const LISTENER_KEYS: [&str; 2] = ["inter.broker.listener.name", "listener.security.protocol.map"];
+
+/// Short, since a host that follows real time waits for these delays. Not zero, so that a retry loop moves the clock.
+pub(super) const FLUSH_DELAY: Duration = Duration::from_us(10);
+const LINK: LinkSpec = LinkSpec {
+    delay: Duration::from_us(10),
+    jitter: Duration::from_us(5),
+    bytes_per_second: 0,
+    send_buffer_bytes: 1 << 20,
+    receive_window_bytes: 1 << 20,
+};
+
+#[derive(Debug, Clone, Default, serde::Deserialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct Setup {
+    pub brokers: u8,
+    /// Kafka's keys, for every node.
+    #[cfg_attr(target_arch = "wasm32", tsify(type = "Record<string, string>"))]
+    pub config: BTreeMap<String, String>,
+    pub seed: u64,
+    /// Milliseconds since the Unix epoch.
+    pub start_time: i64,
+}
+
+pub(super) fn external_address(node: &ServerNode) -> Address {
+    Address { host: node.host(), port: EXTERNAL_PORT }
+}
+
+impl Setup {
+    pub(super) fn world(&self) -> WorldSetup {
+        WorldSetup { seed: self.seed, epoch_ms: self.start_time, link: LINK }
+    }
+
+    /// An experiment with only the nodes. The controller is a node of its own, so that any set of brokers can fail.
+    pub(super) fn experiment(&self) -> Result<Experiment, BadConfig> {
+        if let Some(key) = FIXED_NODE_KEYS.iter().chain(&LISTENER_KEYS).find(|key| self.config.contains_key(**key)) {
+            return Err(BadConfig { of: "config".to_owned(), why: format!("the cluster sets {key} itself") });
+        }
+        let mut config = self.defaults();
+        config.extend(self.config.clone());
+        let controller = ServerNode { id: 0, roles: vec![Role::Controller], config: config.clone() };
+        let brokers = (1..=self.brokers).map(|id| {
+            let mut node = ServerNode { id: id.into(), roles: vec![Role::Broker], config: config.clone() };
+            let (internal, external) = (simulated_address(&node, Role::Broker), external_address(&node));
+            node.config.insert("listeners".to_owned(), format!("PLAINTEXT://{internal},EXTERNAL://{external}"));
+            node
+        });
+        let nodes = std::iter::once(controller).chain(brokers).collect();
+        let no_text = || Text { en: String::new(), zh: String::new() };
+        Ok(Experiment {
+            name: String::new(),
+            title: no_text(),
+            about: no_text(),
+            seed: self.seed,
+            focus: Focus::default(),
+            opening: Opening { at: Duration::ZERO, question: no_text(), asks: Vec::new() },
+            cluster: Cluster { nodes, features: BTreeMap::new(), rules_off: Vec::new() },
+            topics: Vec::new(),
+            links: Links { delay: LINK.delay, jitter: LINK.jitter, bytes_per_second: LINK.bytes_per_second },
+            clients: Vec::new(),
+            programs: Vec::new(),
+            faults: Vec::new(),
+            facts: Vec::new(),
+            places: Vec::new(),
+            left_out: Vec::new(),
+        })
+    }
+
+    /// What differs from an experiment's nodes.
+    fn defaults(&self) -> BTreeMap<String, String> {
+        let numbers = [
+            ("default.replication.factor", u32::from(self.brokers.min(3))),
+            ("offsets.topic.num.partitions", 1),
+            ("transaction.state.log.num.partitions", 1),
+            // Transactions survive the loss of one of two brokers.
+            ("transaction.state.log.min.isr", if self.brokers < 3 { 1 } else { 2 }),
+            ("broker.heartbeat.interval.ms", 500),
+            ("broker.session.timeout.ms", 2_000),
+            // Otherwise the metadata log of an idle cluster grows.
+            ("metadata.max.idle.interval.ms", 0),
+        ];
+        let protocols =
+            ("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,EXTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT");
+        let numbers = numbers.into_iter().map(|(key, number)| (key.to_owned(), number.to_string()));
+        numbers.chain([(protocols.0.to_owned(), protocols.1.to_owned())]).collect()
+    }
+}

@@ -1,0 +1,173 @@
+//! The exports behind `createCluster`. Times are milliseconds since the cluster was created.
+
+mod messages;
+
+use serde::{Deserialize, Serialize};
+use tsify::{Ts, Tsify};
+use wasm_bindgen::prelude::*;
+
+use self::messages::{ClientRequest, ClusterEvent};
+use super::{Result, list_to_js};
+use crate::embedded::{BrokerStatus, Cluster, Setup, SocketInput};
+use crate::experiment::{BadConfig, ClientKind, NodeCommand};
+use crate::metadata::MetadataImage;
+use crate::node::{Address, CallId, Duration, Instant};
+use crate::ordered::BTreeMap;
+use crate::sim::ProcessId;
+
+#[derive(Deserialize, Tsify)]
+#[serde(rename_all = "camelCase")]
+pub enum EmbeddedClientKind {
+    Admin,
+    Producer,
+    Consumer,
+}
+
+#[derive(Deserialize, Tsify)]
+pub struct EmbeddedClient {
+    kind: EmbeddedClientKind,
+    #[tsify(type = "Record<string, string>")]
+    config: BTreeMap<String, String>,
+}
+
+#[derive(Serialize, Tsify)]
+#[serde(rename_all = "camelCase")]
+pub struct PartitionMetadata {
+    partition: i32,
+    leader: Option<i32>,
+    leader_epoch: i32,
+    replicas: Vec<i32>,
+    isr: Vec<i32>,
+}
+
+fn to_us(ms: f64) -> u64 {
+    (ms * 1000.0) as u64
+}
+
+fn to_ms(us: u64) -> f64 {
+    us as f64 / 1000.0
+}
+
+/// Every node has the same configuration, so the error names none.
+fn bad_config(error: BadConfig) -> JsValue {
+    js_sys::TypeError::new(&format!("config: {}", error.why)).into()
+}
+
+/// See [`Cluster`] for the methods.
+#[wasm_bindgen]
+pub struct EmbeddedCluster(Cluster);
+
+#[wasm_bindgen]
+impl EmbeddedCluster {
+    #[wasm_bindgen(constructor)]
+    pub fn new(setup: Ts<Setup>) -> std::result::Result<EmbeddedCluster, JsValue> {
+        Cluster::new(&setup.to_rust().map_err(JsError::from)?).map(EmbeddedCluster).map_err(bad_config)
+    }
+
+    pub fn elapsed(&self) -> f64 {
+        to_ms(self.0.now().0)
+    }
+
+    #[wasm_bindgen(js_name = setElapsed)]
+    pub fn set_elapsed(&mut self, ms: f64) {
+        self.0.set_clock(Instant(to_us(ms)));
+    }
+
+    #[wasm_bindgen(js_name = nextEventAt)]
+    pub fn next_event_at(&self) -> Option<f64> {
+        self.0.next_event_at().map(|at| to_ms(at.0))
+    }
+
+    #[wasm_bindgen(js_name = wakeAfter)]
+    pub fn wake_after(&mut self, ms: f64, call: f64) {
+        self.0.wake_after(Duration(to_us(ms)), CallId(call as u64));
+    }
+
+    pub fn run(&mut self, limit_ms: f64, steps_max: u32) -> Result<Vec<Ts<ClusterEvent>>> {
+        list_to_js(self.0.run(Instant(to_us(limit_ms)), steps_max).into_iter().map(ClusterEvent::from).collect())
+    }
+
+    #[wasm_bindgen(js_name = addClient)]
+    pub fn add_client(&mut self, client: Ts<EmbeddedClient>) -> std::result::Result<u32, JsValue> {
+        let EmbeddedClient { kind, config } = client.to_rust().map_err(JsError::from)?;
+        let kind = match kind {
+            EmbeddedClientKind::Admin => ClientKind::Admin,
+            EmbeddedClientKind::Producer => ClientKind::Producer,
+            EmbeddedClientKind::Consumer => ClientKind::Consumer,
+        };
+        self.0.add_client(kind, config).map(|process| process.0).map_err(bad_config)
+    }
+
+    #[wasm_bindgen(js_name = removeClient)]
+    pub fn remove_client(&mut self, client: u32) {
+        self.0.remove_client(ProcessId(client));
+    }
+
+    pub fn call(&mut self, client: u32, call: f64, request: Ts<ClientRequest>) -> Result {
+        self.0.call(ProcessId(client), CallId(call as u64), request.to_rust()?.into());
+        Ok(())
+    }
+
+    pub fn brokers(&self) -> Result<Vec<Ts<BrokerStatus>>> {
+        list_to_js(self.0.brokers())
+    }
+
+    #[wasm_bindgen(js_name = commandBroker)]
+    pub fn command_broker(&mut self, broker: i32, command: Ts<NodeCommand>) -> Result {
+        self.0.command_broker(broker, command.to_rust()?).map_err(|message| JsError::new(&message))
+    }
+
+    #[wasm_bindgen(js_name = topicNames)]
+    pub fn topic_names(&self) -> Vec<String> {
+        self.0.metadata().into_iter().flat_map(MetadataImage::topics_by_name).map(|topic| topic.name.clone()).collect()
+    }
+
+    /// Empty if the topic does not exist.
+    pub fn partitions(&self, topic: &str) -> Result<Vec<Ts<PartitionMetadata>>> {
+        let topic = self.0.metadata().and_then(|image| image.topic(topic));
+        let partitions =
+            topic.into_iter().flat_map(|topic| &topic.partitions).map(|(index, state)| PartitionMetadata {
+                partition: *index,
+                leader: (state.leader >= 0).then_some(state.leader),
+                leader_epoch: state.leader_epoch,
+                replicas: state.replicas.clone(),
+                isr: state.isr.clone(),
+            });
+        list_to_js(partitions.collect())
+    }
+
+    #[wasm_bindgen(js_name = isMetadataPropagated)]
+    pub fn is_metadata_propagated(&self) -> bool {
+        self.0.is_metadata_propagated()
+    }
+
+    #[wasm_bindgen(js_name = sessionTimeout)]
+    pub fn session_timeout(&self) -> f64 {
+        to_ms(self.0.session_timeout().0)
+    }
+
+    /// `ports` is ordered by broker id.
+    pub fn advertise(&mut self, host: &str, ports: &[u16]) {
+        self.0.advertise((1..).zip(ports.iter().map(|port| Address { host: host.to_owned(), port: *port })).collect());
+    }
+
+    #[wasm_bindgen(js_name = openSocket)]
+    pub fn open_socket(&mut self, socket: f64, broker: i32) {
+        self.0.socket_input(socket as u64, SocketInput::Open { broker });
+    }
+
+    #[wasm_bindgen(js_name = writeSocket)]
+    pub fn write_socket(&mut self, socket: f64, bytes: Vec<u8>) {
+        self.0.socket_input(socket as u64, SocketInput::Data(bytes.into()));
+    }
+
+    #[wasm_bindgen(js_name = pauseSocket)]
+    pub fn pause_socket(&mut self, socket: f64, paused: bool) {
+        self.0.socket_input(socket as u64, SocketInput::Paused(paused));
+    }
+
+    #[wasm_bindgen(js_name = closeSocket)]
+    pub fn close_socket(&mut self, socket: f64) {
+        self.0.socket_input(socket as u64, SocketInput::Close);
+    }
+}
