@@ -152,12 +152,12 @@ class Cluster implements api.Cluster {
   }
 
   async shutdown(broker: number): Promise<void> {
-    await this.#command(broker, "shutDown");
+    await this.#command(broker, "shut-down");
     await this.#leaves(broker, "stopping");
   }
 
   powerCut(broker: number): Promise<void> {
-    return this.#command(broker, "cutPower");
+    return this.#command(broker, "cut-power");
   }
 
   async restart(broker: number): Promise<void> {
@@ -226,10 +226,11 @@ class Cluster implements api.Cluster {
   /** A broker creates them at the first lookup of a coordinator, which fails. Real clients log that and back off. */
   async #createInternalTopics(): Promise<void> {
     if (this.brokers.some(({ state, isolated }) => state !== "running" || isolated)) return;
-    const lookups = (["groupOffsets", "describeTransaction"] as const).map((type) =>
-      this.#loop.call(this.#client("admin"), { type, group: "steplog", transactionalId: "steplog" }, "done"),
-    );
-    await Promise.allSettled(lookups);
+    const admin = this.#client("admin");
+    await Promise.allSettled([
+      this.#loop.call(admin, { type: "groupOffsets", group: "steplog" }, "offsets"),
+      this.#loop.call(admin, { type: "describeTransaction", id: "steplog" }, "done"),
+    ]);
   }
 
   #client(kind: "admin" | "producer", config: Record<string, string> = {}): number {

@@ -36,7 +36,7 @@ export async function consume(
     const { offsets: ends } = await loop.call(client, { type: "endOffsets", topic, partitions }, "offsets");
     const records: FetchedRecord[] = [];
     const offsets: PartitionOffset[] = [];
-    for (const { partition, offset: end } of ends.sort((a, b) => a.partition - b.partition)) {
+    for (const { partition, offset: end } of ends) {
       if (records.length === limit) break;
       offsets.push({ topic, partition, offset: await reader.read(partition, offset, end, limit, records) });
     }
