@@ -1,4 +1,4 @@
-// The page of claims and the pages of experiments, which are made of data.
+// The pages that are made of data: claims, output listings and experiments.
 import { axeViolations, expect, test } from "./lab.js";
 
 for (const { address, words } of [
@@ -13,6 +13,40 @@ for (const { address, words } of [
     await expect(claim).toContainText("3.0.1: true");
   });
 
+test("the claim that read_committed is the default is wrong, and has an experiment", async ({ page }) => {
+  await page.goto("/book/en/claims.html");
+  const claim = page.locator("#read-committed-is-the-default");
+  await expect(claim.locator(".verdict")).toHaveText("wrong");
+  await expect(claim.locator(".evidence code").first()).toHaveText("read_uncommitted");
+  await expect(claim.locator("details a").first()).toHaveAttribute("href", "experiments/consumer-defaults.html");
+});
+
+test.describe("without script, on a phone", () => {
+  test.use({ javaScriptEnabled: false, viewport: { width: 360, height: 740 } });
+
+  for (const language of ["en", "zh"])
+    test(`every listing has its experiment and three values for each figure: ${language}`, async ({ page }) => {
+      await page.goto(`/book/${language}/listings.html`);
+      await expect(page.locator("main table")).toHaveCount(1);
+      const listings = await page.locator("main tbody").count();
+      expect(listings).toBeGreaterThanOrEqual(41);
+      await expect(page.locator('main tbody:has(a[href^="experiments/"]):has(th[scope="row"])')).toHaveCount(listings);
+      const figures = await page.locator('main th[scope="row"]').count();
+      await expect(page.locator("main td[data-label]", { hasText: /\S/ })).toHaveCount(3 * figures);
+      await expect(page.locator("main tbody:has(.differs):not(:has(.note))")).toHaveCount(0);
+      await expect(page.locator("#at-least-once-group tr", { hasText: "LAG" }).locator("td")).toHaveText([
+        "2",
+        "2",
+        "2",
+      ]);
+      const failed = page.locator("#acks-0-result tr", { hasText: "fail" }).first();
+      await expect(failed.locator("td")).toHaveText(["7", /^\d+$/, "3–4"]);
+      const cell = await page.locator("#expired-batch td[data-label]").last().boundingBox();
+      expect(cell?.width).toBeGreaterThan(280);
+      expect((cell?.x ?? 0) + (cell?.width ?? 0)).toBeLessThanOrEqual(360);
+    });
+});
+
 test("a claim's lab opens in its place when the reader asks for it, and not before", async ({ page }) => {
   await page.goto("/book/en/claims.html");
   await expect(page.locator("step-lab")).toHaveCount(0);
@@ -25,10 +59,12 @@ test("a claim's lab opens in its place when the reader asks for it, and not befo
 });
 
 for (const scheme of ["light", "dark"] as const)
-  test(`axe finds no violation in the claims, ${scheme}`, async ({ page }) => {
+  test(`axe finds no violation in the claims and listings, ${scheme}`, async ({ page }) => {
     await page.emulateMedia({ colorScheme: scheme });
-    await page.goto("/book/en/claims.html");
-    expect(await axeViolations(page, "main")).toEqual([]);
+    for (const name of ["claims", "listings"]) {
+      await page.goto(`/book/en/${name}.html`);
+      expect(await axeViolations(page, "main"), name).toEqual([]);
+    }
   });
 
 test("on a phone of 360 px the claims do not scroll sideways", async ({ page }) => {

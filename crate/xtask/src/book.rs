@@ -1,5 +1,5 @@
-//! Renders the book, one mdBook per language, into `book/out/<language>`. Three pages are generated: the claims, the
-//! differences from Apache Kafka, and the list of experiments with a page for each.
+//! Renders the book, one mdBook per language, into `book/out/<language>`. Four pages are generated: the claims, the
+//! output listings, the differences from Apache Kafka, and the list of experiments with a page for each.
 
 use std::fmt::Write;
 use std::path::Path;
@@ -9,7 +9,7 @@ use mdbook_driver::book::{BookItem, Chapter, SectionNumber};
 use serde::Deserialize;
 use steplog::experiment::{Experiment, RunMode, Text};
 
-use crate::{Result, claims, differences};
+use crate::{Result, claims, differences, listings};
 
 pub const LANGUAGES: [&str; 2] = ["en", "zh"];
 
@@ -19,13 +19,17 @@ const CATALOG: &str = "www/public/experiments/index.json";
 
 pub fn build(root: &Path) -> Result {
     let claims = claims::read(root)?;
+    let listings = listings::compare(root)?;
     let sections = sections(root)?;
     for language in LANGUAGES {
         let source = root.join("book").join(language);
         let mut book = MDBook::load(&source).map_err(|error| format!("{}: {error:#}", source.display()))?;
         book.config.build.build_dir = root.join("book/out").join(language);
-        let texts =
-            [(claims::PLACE, claims.markdown(language)?), (differences::PLACE, differences::markdown(root, language)?)];
+        let texts = [
+            (claims::PLACE, claims.markdown(language)?),
+            (listings::PLACE, listings::html(&listings, &claims.chapters, language)?),
+            (differences::PLACE, differences::markdown(root, language)?),
+        ];
         let mut places = 0;
         book.book.for_each_chapter_mut(|chapter| {
             for (place, text) in &texts {
@@ -38,8 +42,8 @@ pub fn build(root: &Path) -> Result {
                 chapter.sub_items = pages(&sections, language, chapter);
             }
         });
-        if places != 3 {
-            return Err(format!("{}: found {places} of the 3 placeholders for generated text", source.display()).into());
+        if places != 4 {
+            return Err(format!("{}: found {places} of the 4 placeholders for generated text", source.display()).into());
         }
         book.build().map_err(|error| format!("{}: {error:#}", source.display()))?;
     }

@@ -150,13 +150,14 @@ pub fn escape(text: &str) -> String {
 }
 
 #[cfg(test)]
-mod tests {
+pub mod tests {
     use std::collections::{BTreeMap, BTreeSet};
     use std::io::Read;
 
     use serde_json::Value as Json;
 
     use super::*;
+    use crate::recordings::choices;
 
     /// The sections that were read, and what was found in each.
     #[derive(Deserialize)]
@@ -167,24 +168,24 @@ mod tests {
 
     #[derive(Deserialize)]
     #[serde(deny_unknown_fields)]
-    struct Section {
-        chapter: String,
-        title: String,
+    pub struct Section {
+        pub chapter: String,
+        pub title: String,
         claims: Vec<String>,
+        #[serde(default)]
+        pub listings: Vec<String>,
     }
 
     fn claims() -> Claims {
         read(&crate::root()).unwrap()
     }
 
-    /// Every text that a pattern with `{a,b}` stands for, the first brace changing slowest.
-    fn choices(pattern: &str) -> Vec<String> {
-        let Some((before, rest)) = pattern.split_once('{') else { return vec![pattern.to_owned()] };
-        let (list, after) = rest.split_once('}').expect("a closed brace");
-        list.split(',').flat_map(|choice| choices(&format!("{before}{choice}{after}"))).collect()
+    pub fn sections() -> Vec<Section> {
+        let text = std::fs::read_to_string(crate::root().join("tests/fixtures/chapters/sections.toml")).unwrap();
+        toml::from_str::<Sections>(&text).unwrap().section
     }
 
-    /// What stands at a source, `file#pointer`. The file may be packed.
+    /// The value at a source, `file#pointer`. The file may be compressed.
     fn recorded(source: &str) -> Json {
         let (file, pointer) = source.split_once('#').unwrap_or_else(|| panic!("{source} has no pointer"));
         let bytes = std::fs::read(crate::root().join(file)).unwrap_or_else(|error| panic!("{file}: {error}"));
@@ -219,11 +220,10 @@ mod tests {
 
     #[test]
     fn the_list_holds_every_wrong_claim_of_every_section_that_was_read_and_no_other() {
-        let text = std::fs::read_to_string(crate::root().join("tests/fixtures/chapters/sections.toml")).unwrap();
-        let sections: Sections = toml::from_str(&text).unwrap();
+        let sections = sections();
         let claims = claims();
         let mut listed: BTreeMap<(&str, &str), Vec<&str>> = BTreeMap::new();
-        for section in &sections.section {
+        for section in &sections {
             let place = (section.chapter.as_str(), section.title.as_str());
             assert!(listed.insert(place, Vec::new()).is_none(), "{place:?} stands twice");
         }
@@ -234,7 +234,7 @@ mod tests {
                 list.push(&claim.id);
             }
         }
-        for section in &sections.section {
+        for section in &sections {
             let place = (section.chapter.as_str(), section.title.as_str());
             assert_eq!(listed[&place], section.claims, "{place:?}");
         }

@@ -4,6 +4,8 @@ mod book;
 mod claims;
 mod differences;
 mod experiments;
+mod listings;
+mod recordings;
 mod wasm;
 
 use std::path::{Path, PathBuf};
