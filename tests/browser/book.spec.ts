@@ -111,6 +111,33 @@ test("both languages have the same pages, with the same labs and facts", () => {
   expect(embedded("zh")).toEqual(english);
 });
 
+test("the defaults in the chapters' tables are those that were recorded from Apache Kafka", () => {
+  const read = (path: string): string => readFileSync(new URL(`../../${path}`, import.meta.url), "utf8");
+  const { defaults } = JSON.parse(read("tests/oracle/facts/chapters.json")) as {
+    defaults: Record<string, Record<string, string | null>>;
+  };
+  for (const language of ["en", "zh"]) {
+    const pages = readdirSync(new URL(`../../book/${language}/src/`, import.meta.url));
+    const tables = pages.map((page) =>
+      /^## (?:Settings|配置建议)$.*?^## /ms.exec(read(`book/${language}/src/${page}`)),
+    );
+    let checked = 0;
+    for (const row of tables.flatMap((table) => table?.[0].split("\n") ?? [])) {
+      const [keys = "", stated = ""] = row.split("|").slice(-4);
+      const values = [...stated.replace("−", "-").matchAll(/(?:^ |, |、)`?(-?\d+(?! days| 天)|(?<=`)\w+)/g)];
+      for (const [index, [, key = ""]] of [...keys.matchAll(/`([a-z.]+)`/g)].entries()) {
+        const recorded = Object.values(defaults).flatMap((section) => section[key] ?? []);
+        const value = values[index]?.[1];
+        // Features are not settings, and some defaults are given in words.
+        if (recorded.length === 0 || value === undefined) continue;
+        expect(recorded, `${language}: ${row}`).toContain(value);
+        checked += 1;
+      }
+    }
+    expect(checked, language).toBeGreaterThan(50);
+  }
+});
+
 for (const [language, label, query, section] of [
   ["en", "Search", "sparse index", "Finding a record"],
   ["zh", "搜索", "稀疏索引", "查找记录"],
