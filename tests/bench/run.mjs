@@ -7,7 +7,18 @@ import * as install from "../support/install.mjs";
 import { executable, requireLinux } from "../support/platform.mjs";
 import { markdownTable } from "./table.ts";
 
-const PARTS = ["page", "playground", "engine", "native", "cluster", "groups", "transactions", "tools", "storage"];
+const PARTS = [
+  "page",
+  "playground",
+  "package",
+  "engine",
+  "native",
+  "cluster",
+  "groups",
+  "transactions",
+  "tools",
+  "storage",
+];
 
 const { values } = parseArgs({
   options: {
@@ -33,8 +44,11 @@ const options = {
   records: positive("records"),
   timeScale: positive("time-scale"),
 };
-if (!["page", "playground", "engine"].includes(values.only))
-  requireLinux("Every benchmark except --only page, playground or engine", "/proc and Apache Kafka's shell script");
+if (!["page", "playground", "package", "engine"].includes(values.only))
+  requireLinux(
+    "Every benchmark except --only page, playground, package or engine",
+    "/proc and Apache Kafka's shell script",
+  );
 install.rust();
 const build = (...command) => {
   if (spawnSync(command[0], command.slice(1), { cwd: install.root, stdio: "inherit" }).status !== 0) process.exit(1);
@@ -51,6 +65,11 @@ if (wants("playground")) {
   build("node", "www/build.mjs");
   const { playgroundRows } = await import("./playground.ts");
   rows.push(...(await playgroundRows(options)));
+}
+if (wants("package")) {
+  build("node", "www/build.mjs");
+  const { packageRows } = await import("./cluster-start.ts");
+  rows.push(...packageRows(options));
 }
 if (wants("engine")) {
   build("cargo", "dist-build", "--example", "engine-speed");
