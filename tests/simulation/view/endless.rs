@@ -263,7 +263,8 @@ fn the_records_and_groups_of_console_tools_are_shown() {
     assert_eq!(groups[0].id, "readers");
     let cell = partitions[0].replicas[0].cells[1].clone().unwrap();
     assert_eq!((cell.record, cell.value.as_deref()), (Some(1), Some("same")));
-    assert_eq!(session.why(1).unwrap()[0].kind, WhyKind::Appended);
+    let why: Vec<WhyKind> = session.why(1).unwrap().iter().map(|step| step.kind).collect();
+    assert!(why[0] == WhyKind::Ok && why.contains(&WhyKind::Appended), "{why:?}");
     let frames = session.sequence(0, true).unwrap().frames;
     assert!(frames.iter().any(|frame| frame.api == "CreateTopics") && session.timeline().unwrap().outages.is_empty());
     let series = session.series(0, 30 * SECOND, 2).unwrap();
