@@ -18,8 +18,9 @@ import { once } from "./once.js";
 export type * from "../../pkg/playground.js";
 export { settingKeys } from "../../pkg/steplog.js";
 
-/** In a build, an imported file is its path in the site; see vite.config.ts. */
-const wasm = (file: string): string | Promise<Response> => (import.meta.env.DEV ? file : fetchSiteFile(file));
+/** In the bundle, an imported file is its path in the site; see vite.config.ts. Elsewhere `init` takes it as it is. */
+const wasm = (file: string): string | Promise<Response> =>
+  import.meta.env.DEV || import.meta.env.SSR ? file : fetchSiteFile(file);
 
 export const loadEngine = once(() => init({ module_or_path: wasm(engineFile) }));
 
