@@ -130,5 +130,5 @@ fn without_a_site_it_says_how_to_build_one() {
     let empty = tempfile::tempdir().unwrap();
     let output = steplog(&["lab", "--site", empty.path().to_str().unwrap()]);
     assert_eq!(output.status.code(), Some(2));
-    assert!(stderr(&output).contains("npm run build"), "{}", stderr(&output));
+    assert!(["npm install", "npm run build"].iter().all(|way| stderr(&output).contains(way)), "{}", stderr(&output));
 }

@@ -6,7 +6,7 @@ use super::{Outcome, print};
 use crate::native::lab::LabServer;
 
 const HOW_TO_GET_THE_SITE: &str = "Get it in one of two ways:
-  npm install PATH_OR_URL   # steplog's npm package; then: steplog lab --site node_modules/steplog/www/dist
+  npm install PATH_OR_URL   # steplog's npm package; then: steplog lab --site node_modules/steplog/dist/site
   npm run build             # in a checkout of steplog; then: steplog lab --site CHECKOUT/www/dist";
 
 /// Serve the lessons and the playground on loopback, with a button that runs a scenario on real processes

@@ -1,0 +1,130 @@
+// `npm run test:examples [-- PART… --binary PATH]`: runs the examples of docs/your-tests.md, and installs the crate.
+//
+// The parts are rust, pytest, junit, package and git. Without arguments all but git run. Each example runs in a copy
+// outside the checkout. pytest and junit use --binary, or else a release build.
+import assert from "node:assert/strict";
+import { type SpawnSyncOptions, spawnSync } from "node:child_process";
+import { cpSync, existsSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { pathToFileURL } from "node:url";
+import { parseArgs } from "node:util";
+import * as install from "../support/install.mjs";
+import { executable, isWindows } from "../support/platform.mjs";
+import { startSteplog, steplog, temporaryDirectory } from "../support/processes.mjs";
+
+const { root } = install;
+const cache = join(root, "target/examples");
+// Cargo takes an unpacked package for a member of our workspace unless it is in a directory named target/package.
+const target = join(cache, "target");
+const cargoEnv = { ...process.env, CARGO_TARGET_DIR: target, CARGO_INCREMENTAL: "0", CARGO_PROFILE_DEV_DEBUG: "false" };
+
+const { values, positionals } = parseArgs({ options: { binary: { type: "string" } }, allowPositionals: true });
+
+function run(program: string, args: string[], options: SpawnSyncOptions = {}) {
+  const result = spawnSync(program, args, { cwd: root, stdio: "inherit", ...options, encoding: "utf8" });
+  if (result.status !== 0)
+    throw new Error(`${program} ${args.join(" ")} failed: ${result.error ?? result.stderr ?? result.status}`);
+  return result;
+}
+
+function cargo(args: string[], options: SpawnSyncOptions = {}) {
+  install.rust();
+  return run("cargo", args, { env: cargoEnv, ...options });
+}
+
+function copyOf(example: string) {
+  const directory = temporaryDirectory(example);
+  cpSync(join(root, "tests/examples", example), directory, { recursive: true });
+  return directory;
+}
+
+function withBinary() {
+  if (!values.binary) cargo(["build", "--release", "--bin", "steplog"], { env: process.env });
+  return { ...process.env, STEPLOG: resolve(values.binary ?? steplog) };
+}
+
+/** Returns the installed binary. */
+function cargoInstall(...source: string[]) {
+  const directory = temporaryDirectory("install");
+  cargo(["install", "--debug", "--locked", "--root", directory, ...source]);
+  return executable(join(directory, "bin/steplog"));
+}
+
+/** Uses an installed binary from an empty directory. */
+async function tryInstalled(binary: string) {
+  const cwd = temporaryDirectory("empty");
+  const output = (args: string[], input?: string) => run(binary, args, { cwd, input, stdio: "pipe" }).stdout;
+
+  const broker = await startSteplog({ binary, directory: join(cwd, "data"), args: ["--topic", "orders:1"] });
+  const topic = ["--bootstrap-server", broker.address, "--topic", "orders"];
+  output(["console-producer", ...topic], "hello\n");
+  assert.equal(output(["console-consumer", ...topic, "--from-beginning", "--max-messages", "1"]).trim(), "hello");
+  await broker.stop();
+
+  const listed = output(["list", "--json"]);
+  const experiments = join(root, "tests/experiments");
+  for (const name of readdirSync(experiments).filter((name) => existsSync(join(experiments, name, "experiment.toml"))))
+    assert.ok(listed.includes(`"${name}"`), `the experiment ${name} is missing`);
+  output(["run", "acks-1-loss"]);
+  output(["run", "hello", "--real"]);
+
+  const lab = spawnSync(binary, ["lab", "--port", "0"], { cwd, encoding: "utf8", timeout: 30_000 });
+  assert.equal(lab.status, 2);
+  assert.match(lab.stderr, /npm install/);
+}
+
+const parts: Record<string, () => void | Promise<void>> = {
+  rust() {
+    const directory = copyOf("rust");
+    const manifest = join(directory, "Cargo.toml");
+    writeFileSync(
+      manifest,
+      readFileSync(manifest, "utf8").replace('"../../.."', () => JSON.stringify(root)),
+    );
+    // The same versions as in the other parts, which then share compiled dependencies.
+    cpSync(join(root, "Cargo.lock"), join(directory, "Cargo.lock"));
+    cargo(["test", "--manifest-path", manifest]);
+  },
+
+  pytest() {
+    const cwd = copyOf("pytest");
+    const python = join(cache, "python", isWindows ? "Scripts/python.exe" : "bin/python");
+    if (!existsSync(python)) run(isWindows ? "python" : "python3", ["-m", "venv", join(cache, "python")]);
+    run(python, ["-m", "pip", "install", "-q", "--disable-pip-version-check", "-r", "requirements.txt"], { cwd });
+    run(python, ["-m", "pytest", "-q"], { cwd, env: withBinary() });
+  },
+
+  junit() {
+    install.java();
+    const cwd = copyOf("junit");
+    run("mvn", ["-B", "-q", "test", "-DfailIfNoTests"], { cwd, env: withBinary() });
+  },
+
+  async package() {
+    const { stderr } = cargo(["package", "--allow-dirty", "--color", "never"], { stdio: "pipe" });
+    console.log(/Packaged .*/.exec(stderr)?.[0]);
+    assert.doesNotMatch(stderr, /^warning/m);
+    const version = /Verifying steplog v(\S+)/.exec(stderr)?.[1];
+    const unpacked = join(target, "package", `steplog-${version}`);
+    const binary = cargoInstall("--path", unpacked);
+    // A debug build would read the experiments from there.
+    rmSync(unpacked, { recursive: true });
+    await tryInstalled(binary);
+  },
+
+  /** Installs the last commit. */
+  git: () => tryInstalled(cargoInstall("--git", pathToFileURL(root).href, "steplog")),
+};
+
+const names = Object.keys(parts);
+const unknown = positionals.filter((name) => !names.includes(name));
+if (unknown.length > 0) {
+  console.error(`unknown part ${unknown.join(", ")}; the parts are ${names.join(", ")}`);
+  process.exit(2);
+}
+const wanted = positionals.length > 0 ? positionals : names.filter((name) => name !== "git");
+for (const name of wanted) {
+  await parts[name]?.();
+  console.log(`ok     ${name}`);
+}
+console.log(`${wanted.length} passed, 0 failed`);
