@@ -29,7 +29,7 @@ export default defineConfig({
   build: {
     target: "es2022",
     assetsInlineLimit: 0,
-    license: { fileName: "third-party-licenses.md" },
+    license: { fileName: "third-party-licenses.txt" },
     // A host's bundler renames the chunks, so the script cannot preload them by name.
     modulePreload: {
       polyfill: false,

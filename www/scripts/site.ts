@@ -41,7 +41,7 @@ export async function buildSite({ purpose, files, reuseXtask }: SiteOptions): Pr
 
 async function bundlePage(outDir: string): Promise<void> {
   await build({ root: join(root, "www"), logLevel: "warn", build: { outDir, emptyOutDir: true } });
-  appendFileSync(join(outDir, "third-party-licenses.md"), readFileSync(rustLicenses));
+  appendFileSync(join(outDir, "third-party-licenses.txt"), readFileSync(rustLicenses));
 }
 
 async function assembleSite(): Promise<void> {

@@ -1,7 +1,8 @@
 // `steplog broker`: `createCluster` and `listen`, until Ctrl-C.
 
 import { type TopicOptions, createCluster } from "../cluster/node.js";
-import { type Command, UsageError, integer, interrupted, messageOf, needsNative, pairs, parse } from "./command.js";
+import { messageOf } from "../error-message.js";
+import { type Command, UsageError, integer, interrupted, needsNative, pairs, parse } from "./command.js";
 
 const BROKERS_MAX = 16;
 const PORT_MAX = 65535;

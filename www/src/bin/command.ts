@@ -3,6 +3,8 @@
 import { parseArgs, type ParseArgsConfig } from "node:util";
 import { closest, distance } from "fastest-levenshtein";
 
+import { messageOf } from "../error-message.js";
+
 export interface Command {
   /** Its first line is the summary. */
   help: string;
@@ -26,8 +28,6 @@ export const INSTALL_NATIVE =
 export function needsNative(what: string): UnsupportedError {
   return new UnsupportedError(`${what} needs the native steplog binary; this is the npm package.\n${INSTALL_NATIVE}`);
 }
-
-export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
 export function didYouMean(typed: string, names: readonly string[]): string {
   const nearest = closest(typed, names);

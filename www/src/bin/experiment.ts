@@ -6,8 +6,9 @@ import { fileURLToPath } from "node:url";
 
 import * as codecs from "../../pkg/codecs.js";
 import * as engine from "../../pkg/playground.js";
+import { messageOf } from "../error-message.js";
 import type { Catalog } from "../site/catalog.js";
-import { UsageError, didYouMean, messageOf, pairs, seedOf } from "./command.js";
+import { UsageError, didYouMean, pairs, seedOf } from "./command.js";
 
 /** The bundle is in dist. */
 export const packagedSite = fileURLToPath(new URL("site", import.meta.url));

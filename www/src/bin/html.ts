@@ -4,9 +4,10 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { extname, join } from "node:path";
 import { gzipSync } from "node:zlib";
 
+import { messageOf } from "../error-message.js";
 import { FILE_CHARACTERS_MAX } from "../lab/file-limit.js";
 import { isPlayground } from "../site/location.js";
-import { type Command, UsageError, messageOf, parse } from "./command.js";
+import { type Command, UsageError, parse } from "./command.js";
 import { EXPERIMENT_HELP, EXPERIMENT_OPTIONS, type Experiment, openExperiment, packagedSite } from "./experiment.js";
 import { dataFiles } from "./site-files.js";
 
@@ -86,7 +87,7 @@ function inline(page: string): string {
     const base64 = gzipSync(readFileSync(join(packagedSite, decodeURIComponent(path)))).toString("base64");
     return `<script type="application/gzip" data-path="${path}">${base64}</script>`;
   });
-  const licenses = `<template id="licenses">${escaped(readSite("third-party-licenses.md"))}</template>`;
+  const licenses = `<template id="licenses">${escaped(readSite("third-party-licenses.txt"))}</template>`;
   const end = [...files, licenses, `<script type="module">${script}</script>`, "</body>"].join("\n");
   return page
     .replace(/\s*(<script [^>]*><\/script>|<link rel="modulepreload"[^>]*>)/g, "")

@@ -7,7 +7,8 @@ import { createServer, type IncomingMessage } from "node:http";
 import type { AddressInfo } from "node:net";
 import { extname, join } from "node:path";
 
-import { type Command, UsageError, integer, interrupted, messageOf, needsNative, parse } from "./command.js";
+import { messageOf } from "../error-message.js";
+import { type Command, UsageError, integer, interrupted, needsNative, parse } from "./command.js";
 import { packagedSite } from "./experiment.js";
 
 const WATCHED = "watched/experiment.toml";
@@ -21,7 +22,7 @@ const CONTENT_TYPES: Record<string, string> = {
   ".wasm": "application/wasm",
   ".svg": "image/svg+xml",
   ".png": "image/png",
-  ".md": TEXT,
+  ".txt": TEXT,
 };
 
 interface Reply {

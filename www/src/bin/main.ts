@@ -3,8 +3,9 @@
 
 import { readFileSync } from "node:fs";
 
+import { messageOf } from "../error-message.js";
 import { broker } from "./broker.js";
-import { type Command, INSTALL_NATIVE, UsageError, didYouMean, messageOf, needsNative } from "./command.js";
+import { type Command, INSTALL_NATIVE, UsageError, didYouMean, needsNative } from "./command.js";
 import { html } from "./html.js";
 import { lab } from "./lab.js";
 import { list } from "./list.js";

@@ -1,5 +1,7 @@
 // The files that are deployed beside the script: the wasm, compiled experiments, and the tables for version 1 links.
 
+import { messageOf } from "../error-message.js";
+
 declare global {
   /** Set before the script runs where the files are not beside it: in a bundler's output, and in a single HTML file. */
   var steplogFiles: { locate(path: string): Promise<URL>; landingPage?: string } | undefined;
@@ -27,7 +29,7 @@ export async function fetchSiteFile(path: string): Promise<Response> {
 
 export async function fetchFile(url: URL): Promise<Response> {
   const response = await fetch(url).catch((error: unknown) => {
-    throw new Error(`${url.href}: ${error instanceof Error ? error.message : String(error)}`, { cause: error });
+    throw new Error(`${url.href}: ${messageOf(error)}`, { cause: error });
   });
   if (!response.ok) throw new Error(`${url.href}: ${response.status} ${response.statusText}`);
   return response;

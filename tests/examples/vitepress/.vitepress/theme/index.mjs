@@ -1,0 +1,3 @@
+import "steplog/step-lab";
+
+export { default } from "vitepress/theme";

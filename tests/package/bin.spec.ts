@@ -1,0 +1,123 @@
+// The package's `steplog` command.
+import { readFileSync, writeFileSync } from "node:fs";
+import { get } from "node:http";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { Kafka, logLevel } from "kafkajs";
+
+import { root } from "../support/install.mjs";
+import { isWindows } from "../support/platform.mjs";
+import { expect, expectLessonRuns, expectPlaygroundRuns, printedUrl, test } from "./fixtures.ts";
+import { bin, newDirectory, steplog } from "./project.ts";
+
+const ORDERS = readFileSync(join(root, "tests/examples/html/orders.toml"), "utf8");
+
+/** A new directory with the file mine.toml. */
+function withFile(text: string | Buffer): string {
+  const directory = newDirectory();
+  writeFileSync(join(directory, "mine.toml"), text);
+  return directory;
+}
+
+test("run applies knobs and a seed to a built-in experiment", async () => {
+  const seed = "18446744073709551615";
+  const { status, stdout } = await steplog(root, "run", "acks-1-loss", "--knob", "acks=all", "--seed", seed, "--json");
+  expect(status).toBe(0);
+  expect(stdout).toContain(`"seed":${seed},`);
+  const facts = expect.arrayContaining([expect.objectContaining({ name: "lost", value: 0 })]);
+  expect(JSON.parse(stdout)).toMatchObject({ ok: true, knobs: { acks: "all" }, facts });
+});
+
+const RUNS: [what: string, file: string | Buffer, status: number, output: RegExp][] = [
+  ["facts that hold", ORDERS, 0, /acknowledged +structural +3 +3 +yes.*1 of 1 structural facts hold/s],
+  ["a file in UTF-16", Buffer.from(`\ufeff${ORDERS}`, "utf16le"), 0, /1 of 1/],
+  ["a fact that does not hold", ORDERS.replace("expected = 3", "expected = 4"), 1, /3 +4 +NO/],
+  ["a program that fails", ORDERS.replace("close", "close\nawait send(orders, late)"), 1, /client Shop/],
+  ["a program that takes too long", ORDERS.replace("close", "wait 61 s"), 1, /time limit of 60 s/],
+  ["a mistake", ORDERS.replace("kind =", "knid ="), 2, /mine\.toml:9:1: .*kind/],
+  ["another run mode", `places = ["real"]\n${ORDERS}`, 3, /does not support the run mode/],
+];
+
+for (const [what, file, status, output] of RUNS)
+  test(`run exits with ${status} for ${what}`, async () => {
+    const result = await steplog(withFile(file), "run", "mine.toml", "--time-limit", "1min");
+    expect(result.stdout + result.stderr).toMatch(output);
+    expect(result.status).toBe(status);
+  });
+
+test("a bad command line gets an explanation and the native exit code", async () => {
+  const cases: [string, number, string][] = [
+    ["rn", 2, "did you mean `run`?"],
+    ["run helo", 2, "did you mean `hello`?"],
+    ["run hello --sed 1", 2, "did you mean `--seed`?"],
+    ["run acks-1-loss --knob acks=2", 2, "acks"],
+    ["run hello --real", 3, "cargo install"],
+    ["dump-log", 3, "needs the native steplog binary"],
+    ["broker --port 0 --topic orders", 2, "NAME:PARTITIONS"],
+    ["broker --port 0 --set num.partition=3", 2, "num.partition"],
+    ["lab --port 0 --watch missing.toml", 2, "no such file"],
+    ["html hello -o mine.toml", 2, "must end in .html"],
+  ];
+  for (const [line, status, message] of cases)
+    expect(await steplog(newDirectory(), ...line.split(" ")), line).toMatchObject({
+      status,
+      stderr: expect.stringContaining(message),
+    });
+});
+
+test("broker serves kafkajs until Ctrl-C", async ({ servers }) => {
+  const args = "broker --brokers 3 --port 0 --topic orders:2:3 --set min.insync.replicas=2".split(" ");
+  const broker = await servers.start(root, bin, ...args);
+  const brokers = broker.output.stdout.trim().replace("ready ", "").split(",");
+  expect(brokers).toHaveLength(3);
+  const admin = new Kafka({ brokers, logLevel: logLevel.NOTHING }).admin();
+  await admin.connect();
+  const { topics } = await admin.fetchTopicMetadata({ topics: ["orders"] }).finally(() => admin.disconnect());
+  expect(topics[0]?.partitions.map(({ isr }) => isr.length)).toEqual([3, 3]);
+
+  const second = await steplog(root, "broker", "--port", brokers[0]?.split(":")[1] ?? "0");
+  expect(second).toMatchObject({ status: 1, stderr: expect.stringContaining("--port") });
+  // Windows has no way to send Ctrl-C to a child.
+  expect(await broker.stop()).toMatchObject({
+    status: isWindows ? null : 0,
+    stderr: expect.stringContaining("in memory"),
+  });
+});
+
+test("lab --watch shows each save, and recovers from a mistake", async ({ page, servers }) => {
+  const directory = withFile(ORDERS);
+  const url = printedUrl(await servers.start(directory, bin, "lab", "--port", "0", "--watch", "mine.toml"));
+  await page.goto(url);
+  const lab = page.locator("step-lab");
+  await expect(lab.getByRole("heading", { name: "Shop" })).toBeVisible();
+  writeFileSync(join(directory, "mine.toml"), ORDERS.replace("kind =", "knid ="));
+  await expect(lab.getByRole("alert")).toContainText("knid");
+  writeFileSync(join(directory, "mine.toml"), ORDERS.replace("Shop", "Kiosk"));
+  await expect(lab.getByRole("heading", { name: "Kiosk" })).toBeVisible();
+
+  const statusOf = (path: string, headers = {}): Promise<number | undefined> =>
+    new Promise((resolve) => get(url, { path, headers }, (response) => resolve(response.resume().statusCode)));
+  expect(await statusOf("/../bin.js")).toBe(404);
+  expect(await statusOf("/watched/experiment.toml", { Host: "other.test" })).toBe(403);
+});
+
+test("html writes an author's experiment as a page that works offline", async ({ page, context }) => {
+  const title = "</title></script><b>$& 订单";
+  const directory = withFile(ORDERS.replace("Three orders", () => title));
+  expect(await steplog(directory, "html", "mine.toml", "-o", "out.html")).toMatchObject({ status: 0 });
+  await context.setOffline(true);
+  await page.goto(pathToFileURL(join(directory, "out.html")).href);
+  await expect(page).toHaveTitle(title);
+  await expectLessonRuns(page.locator("step-lab"), "order2");
+});
+
+test("the site's single file has the lessons and the playground, offline", async ({ page, context }) => {
+  const file = join(newDirectory(), "alone.html");
+  writeFileSync(file, readFileSync(join(root, "www/dist/steplog.html")));
+  await context.setOffline(true);
+  await page.goto(`${pathToFileURL(file).href}?lang=en&experiment=hello`);
+  await page.locator('.catalog a[href$="experiment=acks-and-failover"]').click();
+  await expectLessonRuns(page.locator('step-lab[experiment="acks-and-failover"]'));
+  await page.locator("#playground").click();
+  await expectPlaygroundRuns(page.locator('step-lab[mode="playground"]'));
+});

@@ -1,0 +1,18 @@
+// Started by run.ts, which installs the package first.
+import { defineConfig } from "@playwright/test";
+
+import { findHeadlessChromium } from "../support/browsers.mjs";
+
+const chromium = findHeadlessChromium();
+
+export default defineConfig({
+  testDir: ".",
+  testMatch: "*.spec.ts",
+  timeout: 60_000,
+  expect: { timeout: 15_000 },
+  fullyParallel: true,
+  workers: 2,
+  reporter: "list",
+  outputDir: "../../target/playwright-package",
+  use: { viewport: { width: 1280, height: 900 }, launchOptions: chromium ? { executablePath: chromium } : {} },
+});

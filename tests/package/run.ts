@@ -1,0 +1,44 @@
+// Packs the npm package that `npm run build` has left in dist, installs it in an empty directory, and tests it there.
+// `--all` adds the tests that are tagged @long, which need the npm registry, mdBook and a full build.
+// Other arguments go to Playwright. Without any, the tests of `createCluster` in *.test.ts also run.
+import { spawnSync } from "node:child_process";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+
+import { chromium, root } from "../support/install.mjs";
+import { npm } from "./project.ts";
+
+if (!existsSync(join(root, "dist/bin.js"))) {
+  console.error("dist has no package. Run `npm run build` first.");
+  process.exit(2);
+}
+chromium();
+
+const directory = mkdtempSync(join(tmpdir(), "steplog-package-"));
+// Playwright also gets the terminal's Ctrl-C, and ends first.
+process.on("SIGINT", () => undefined);
+try {
+  const packed = await npm(root, "pack", "--ignore-scripts", "--silent", "--pack-destination", directory);
+  const tarball = join(directory, packed.trim());
+  const project = join(directory, "project");
+  mkdirSync(project);
+  writeFileSync(join(project, "package.json"), '{ "type": "module" }');
+  await npm(project, "install", "--offline", tarball);
+
+  const all = process.argv.includes("--all");
+  const args = process.argv.slice(2).filter((arg) => arg !== "--all");
+  const env = { ...process.env, STEPLOG_TARBALL: tarball };
+  const passes = (...command: string[]): boolean =>
+    spawnSync(process.execPath, command, { cwd: root, env, stdio: "inherit" }).status === 0;
+  const playwright = ["node_modules/@playwright/test/cli.js", "test", "-c", "tests/package"];
+  const nodeTests = readdirSync(import.meta.dirname).filter((file) => file.endsWith(".test.ts"));
+  const results = [
+    passes(...playwright, ...(all ? [] : ["--grep-invert=@long"]), ...args),
+    args.length > 0 ||
+      passes("--import=tsx", "--test", "--test-reporter=tap", ...nodeTests.map((file) => `tests/package/${file}`)),
+  ];
+  process.exitCode = results.includes(false) ? 1 : 0;
+} finally {
+  rmSync(directory, { recursive: true, force: true });
+}
