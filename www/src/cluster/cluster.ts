@@ -2,6 +2,7 @@
 
 import { type ClientRequest, loadClusterEngine, type NodeCommand, type ReadWasm } from "../engine/cluster.js";
 import * as check from "./arguments.js";
+import { CLIENT_DEFAULTS } from "./client-defaults.js";
 import { consume } from "./consume.js";
 import { EventLoop } from "./event-loop.js";
 import { KafkaError } from "./kafka-error.js";
@@ -22,7 +23,6 @@ export interface Listeners {
 const BROKERS_MAX = 16;
 const INTERNAL_TOPICS = ["__consumer_offsets", "__transaction_state"];
 const TOPIC_OPTIONS = ["partitions", "replicationFactor", "config"];
-const PRODUCER_DEFAULTS = { "linger.ms": "0", "request.timeout.ms": "5000", "delivery.timeout.ms": "30000" };
 /** For a start or a shutdown, in addition to the expiry of the broker's previous session. */
 const STATE_CHANGE_TIMEOUT_MS = 60_000;
 const STATE_POLL_MS = 10;
@@ -127,7 +127,7 @@ class Cluster implements api.Cluster {
         .entries("headers", options.headers)
         .map(([name, value]) => ({ name, value: check.bytes(`headers["${name}"]`, value) })),
     };
-    const config: Record<string, string> = { ...PRODUCER_DEFAULTS, ...check.properties(options.config) };
+    const config = check.properties(options.config);
     if (options.acks !== undefined) config.acks = String(check.oneOf("acks", options.acks, [0, 1, -1, "all"]));
     const { partition, offset, timestamp } = await this.#loop.call(this.#client("producer", config), request, "acked");
     return { topic, partition, offset, timestamp };
@@ -233,7 +233,8 @@ class Cluster implements api.Cluster {
     ]);
   }
 
-  #client(kind: "admin" | "producer", config: Record<string, string> = {}): number {
+  #client(kind: "admin" | "producer", overrides: Record<string, string> = {}): number {
+    const config = { ...CLIENT_DEFAULTS[kind], ...overrides };
     const key = JSON.stringify([kind, Object.entries(config).sort()]);
     const client = this.#clients.get(key) ?? this.#loop.input((engine) => engine.addClient({ kind, config }));
     this.#clients.set(key, client);

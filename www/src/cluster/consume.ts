@@ -2,16 +2,11 @@
 
 import type { FetchedRecord, PartitionOffset } from "../engine/cluster.js";
 import { checkOptions, INT32_MAX, oneOf, optionalInteger, properties, text } from "./arguments.js";
+import { CLIENT_DEFAULTS } from "./client-defaults.js";
 import type { EventLoop } from "./event-loop.js";
 import { KafkaError } from "./kafka-error.js";
 import type { ConsumedRecord, ConsumeOptions, TopicDescription } from "./types.js";
 
-const CONSUMER_DEFAULTS = {
-  "auto.offset.reset": "earliest",
-  "fetch.max.wait.ms": "10",
-  "request.timeout.ms": "5000",
-  "default.api.timeout.ms": "30000",
-};
 const POLL_MS = 50;
 
 const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
@@ -27,7 +22,12 @@ export async function consume(
   const limit = optionalInteger("limit", options.limit, 0, INT32_MAX) ?? Infinity;
   const encoding = oneOf("encoding", options.encoding ?? "utf8", ["utf8", "bytes"]);
   const group = options.group === undefined ? {} : { "group.id": text("group", options.group) };
-  const config = { ...CONSUMER_DEFAULTS, ...properties(options.config), ...group, "enable.auto.commit": "false" };
+  const config = {
+    ...CLIENT_DEFAULTS.consumer,
+    ...properties(options.config),
+    ...group,
+    "enable.auto.commit": "false",
+  };
 
   const client = loop.input((engine) => engine.addClient({ kind: "consumer", config }));
   try {
