@@ -30,6 +30,13 @@ test.describe("without script", () => {
     await expect(steps.last()).toContainText(await end.locator(".narration b").first().innerText());
   });
 
+  for (const language of ["en", "zh"])
+    test(`the last chapter includes the four tested examples: ${language}`, async ({ page }) => {
+      await page.goto(`/book/${language}/running.html`);
+      for (const code of ["cluster.listen()", "use steplog::testing", "from confluent_kafka", "@RegisterExtension"])
+        await expect(page.locator("main pre", { hasText: code })).toHaveCount(1);
+    });
+
   test("the chapter has its figures", async ({ page }) => {
     await page.goto("/book/en/acks.html");
     await expect(page.locator("main")).toContainText("Of 400 records");
