@@ -22,6 +22,8 @@ pub struct MemoryDisk {
     next_inode: u32,
     next_file: u32,
     capacity: Option<u64>,
+    /// The sum of [`Content::data_len`] of what is written.
+    used: u64,
     /// What is below one of these directories fails.
     failed: Vec<String>,
 }
@@ -38,6 +40,8 @@ struct Inode {
     flushed: Arc<Content>,
     /// Whether its directory entry is on stable storage.
     is_name_flushed: bool,
+    /// Its name and its open files. It is freed with the last.
+    references: u32,
 }
 
 /// A file's bytes: chunks in order, by the position at which they start.
@@ -45,6 +49,8 @@ struct Inode {
 struct Content {
     chunks: BTreeMap<u64, Chunk>,
     len: u64,
+    /// Bytes that take space: preallocated zeros do not.
+    data_len: u64,
 }
 
 #[derive(Debug, Clone)]
@@ -82,7 +88,12 @@ impl MemoryDisk {
     pub fn process_kill(&mut self) {
         self.failed.clear();
         self.open.clear();
-        self.forget_unnamed();
+        let named: BTreeSet<u32> = self.names.values().copied().collect();
+        self.inodes.retain(|number, inode| {
+            inode.references = 1;
+            named.contains(number)
+        });
+        self.used = self.inodes.values().map(|inode| inode.written.data_len).sum();
     }
 
     /// The machine loses power: unflushed bytes are lost too, and so are files whose names were not flushed.
@@ -138,11 +149,7 @@ impl MemoryDisk {
 
     /// The number of files, and the bytes that they take.
     pub(crate) fn usage(&self) -> (usize, u64) {
-        (self.names.len(), self.used())
-    }
-
-    fn used(&self) -> u64 {
-        self.inodes.values().map(|inode| inode.written.data_len()).sum()
+        (self.names.len(), self.used)
     }
 
     fn check(&self, path: &str) -> Result<(), DiskError> {
@@ -168,26 +175,35 @@ impl MemoryDisk {
         inode.map(|inode| &inode.written).ok_or_else(|| DiskError::NotFound { path: handle.path.to_string() })
     }
 
-    fn content_mut(&mut self, file: FileId) -> Result<&mut Content, DiskError> {
+    fn edit(&mut self, file: FileId, edit: impl FnOnce(&mut Content)) -> Result<(), DiskError> {
         let OpenFile { inode, path } = self.handle(file)?.clone();
         let inode = self.inodes.get_mut(&inode).ok_or_else(|| DiskError::NotFound { path: path.to_string() })?;
-        Ok(Arc::make_mut(&mut inode.written))
+        let content = Arc::make_mut(&mut inode.written);
+        self.used -= content.data_len;
+        edit(content);
+        self.used += content.data_len;
+        Ok(())
     }
 
-    /// Only with a limit is it worth counting.
     fn check_room(&self, file: FileId, more: u64) -> Result<(), DiskError> {
         match self.capacity {
-            Some(capacity) if self.used().saturating_add(more) > capacity => {
+            Some(capacity) if self.used.saturating_add(more) > capacity => {
                 Err(DiskError::Full { path: self.handle(file)?.path.to_string() })
             }
             _ => Ok(()),
         }
     }
 
-    fn forget_unnamed(&mut self) {
-        let held: BTreeSet<u32> =
-            self.names.values().copied().chain(self.open.values().map(|file| file.inode)).collect();
-        self.inodes.retain(|inode, _| held.contains(inode));
+    /// Drops one reference to an inode.
+    fn release(&mut self, number: Option<u32>) {
+        let Some((number, inode)) = number.and_then(|number| Some((number, self.inodes.get_mut(&number)?))) else {
+            return;
+        };
+        inode.references -= 1;
+        if inode.references == 0 {
+            self.used -= inode.written.data_len;
+            self.inodes.remove(&number);
+        }
     }
 
     /// The names at `path` and below it.
@@ -205,7 +221,7 @@ impl MemoryDisk {
         }
         let inode = self.next_inode;
         self.next_inode += 1;
-        self.inodes.insert(inode, Inode::default());
+        self.inodes.insert(inode, Inode { references: 1, ..Inode::default() });
         self.names.insert(path.to_owned(), inode);
         inode
     }
@@ -218,6 +234,9 @@ impl Disk for MemoryDisk {
             return Err(DiskError::NotFound { path: path.to_owned() });
         }
         let inode = self.inode_at(path);
+        if let Some(inode) = self.inodes.get_mut(&inode) {
+            inode.references += 1;
+        }
         let file = FileId(self.next_file);
         self.next_file += 1;
         self.open.insert(file, OpenFile { inode, path: path.into() });
@@ -230,17 +249,12 @@ impl Disk for MemoryDisk {
 
     fn append(&mut self, file: FileId, parts: &[&[u8]]) -> Result<(), DiskError> {
         self.check_room(file, parts.iter().map(|part| part.len() as u64).sum())?;
-        let content = self.content_mut(file)?;
-        for part in parts {
-            content.append(part);
-        }
-        Ok(())
+        self.edit(file, |content| parts.iter().for_each(|part| content.append(part)))
     }
 
     fn write_at(&mut self, file: FileId, position: u64, bytes: &[u8]) -> Result<(), DiskError> {
         self.check_room(file, bytes.len() as u64)?;
-        self.content_mut(file)?.write_at(position, bytes);
-        Ok(())
+        self.edit(file, |content| content.write_at(position, bytes))
     }
 
     fn read(&self, file: FileId, position: u64, len: u64) -> Result<Bytes, DiskError> {
@@ -252,8 +266,7 @@ impl Disk for MemoryDisk {
     }
 
     fn set_len(&mut self, file: FileId, len: u64) -> Result<(), DiskError> {
-        self.content_mut(file)?.set_len(len);
-        Ok(())
+        self.edit(file, |content| content.set_len(len))
     }
 
     fn flush(&mut self, file: FileId) -> Result<(), DiskError> {
@@ -295,12 +308,9 @@ impl Disk for MemoryDisk {
 
     fn remove(&mut self, path: &str) -> Result<(), DiskError> {
         self.check(path)?;
-        let names = self.names_under(path);
-        for name in &names {
-            self.names.remove(name);
-        }
-        if !names.is_empty() {
-            self.forget_unnamed();
+        for name in self.names_under(path) {
+            let removed = self.names.remove(&name);
+            self.release(removed);
         }
         Ok(())
     }
@@ -313,42 +323,38 @@ impl Disk for MemoryDisk {
         }
         for name in names {
             if let Some(inode) = self.names.remove(&name) {
-                self.names.insert(format!("{to}{}", &name[from.len()..]), inode);
+                let replaced = self.names.insert(format!("{to}{}", &name[from.len()..]), inode);
+                self.release(replaced);
                 if let Some(inode) = self.inodes.get_mut(&inode) {
                     inode.is_name_flushed |= name == from;
                 }
             }
         }
-        self.forget_unnamed();
         Ok(())
     }
 
     fn replace(&mut self, path: &str, bytes: &[u8]) -> Result<(), DiskError> {
         self.check(path)?;
         let more = bytes.len() as u64;
-        if self.capacity.is_some_and(|capacity| self.used().saturating_add(more) > capacity) {
+        if self.capacity.is_some_and(|capacity| self.used.saturating_add(more) > capacity) {
             return Err(DiskError::Full { path: path.to_owned() });
         }
         // A new inode: whoever has the old file open keeps reading the old bytes.
-        let replaced = self.names.remove(path).is_some();
+        let replaced = self.names.remove(path);
+        self.release(replaced);
         let inode = self.inode_at(path);
         let mut content = Content::default();
         content.append(bytes);
         let content = Arc::new(content);
-        self.inodes.insert(inode, Inode { written: content.clone(), flushed: content, is_name_flushed: true });
-        // Looks at all files, which a thousand new ones must not each cost.
-        if replaced {
-            self.forget_unnamed();
-        }
+        self.inodes
+            .insert(inode, Inode { written: content.clone(), flushed: content, is_name_flushed: true, references: 1 });
+        self.used += more;
         Ok(())
     }
 
     fn close(&mut self, file: FileId) {
-        if let Some(closed) = self.open.remove(&file)
-            && self.names.get(closed.path.as_ref()) != Some(&closed.inode)
-        {
-            self.forget_unnamed();
-        }
+        let closed = self.open.remove(&file);
+        self.release(closed.map(|closed| closed.inode));
     }
 }
 
@@ -361,14 +367,13 @@ impl Chunk {
     }
 }
 
-impl Content {
-    /// Bytes that take space: preallocated zeros do not.
-    fn data_len(&self) -> u64 {
-        let data = self.chunks.values().filter(|chunk| matches!(chunk, Chunk::Data(_)));
-        data.map(Chunk::len).sum()
-    }
+fn data_len(chunks: &BTreeMap<u64, Chunk>) -> u64 {
+    chunks.values().filter(|chunk| matches!(chunk, Chunk::Data(_))).map(Chunk::len).sum()
+}
 
+impl Content {
     fn append(&mut self, mut bytes: &[u8]) {
+        self.data_len += bytes.len() as u64;
         if let Some(mut last) = self.chunks.last_entry()
             && let Chunk::Data(data) = last.get_mut()
             && data.len() < CHUNK_BYTES_MAX
@@ -416,10 +421,11 @@ impl Content {
         if len > self.len {
             self.chunks.insert(self.len, Chunk::Zeros(len - self.len));
         } else {
-            self.chunks.split_off(&len);
+            self.data_len -= data_len(&self.chunks.split_off(&len));
             if let Some((&start, last)) = self.chunks.iter_mut().next_back() {
                 match last {
                     Chunk::Data(data) if start + data.len() as u64 > len => {
+                        self.data_len -= start + data.len() as u64 - len;
                         Arc::make_mut(data).truncate((len - start) as usize);
                     }
                     Chunk::Data(_) => {}
@@ -441,6 +447,7 @@ impl Content {
         let behind = if end < old_len { self.split_off(end) } else { BTreeMap::new() };
         self.set_len(position);
         self.append(bytes);
+        self.data_len += data_len(&behind);
         self.chunks.extend(behind);
         self.len = old_len.max(end);
     }
@@ -448,6 +455,7 @@ impl Content {
     /// Takes the chunks from `position` on, which lies inside the file.
     fn split_off(&mut self, position: u64) -> BTreeMap<u64, Chunk> {
         let mut behind = self.chunks.split_off(&position);
+        self.data_len -= data_len(&behind);
         if let Some((&start, chunk)) = self.chunks.iter().next_back() {
             let end = start + chunk.len();
             if end > position {
