@@ -22,6 +22,7 @@ mod periodic;
 mod placement;
 mod reassignment;
 mod reassignments;
+mod replica_limit;
 mod replication;
 mod requests;
 mod topic_changes;

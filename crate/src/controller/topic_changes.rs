@@ -10,6 +10,7 @@ use crate::wire::messages::delete_topics::{DeletableTopicResult, DeleteTopicsReq
 use crate::wire::messages::metadata_records::RemoveTopicRecord;
 use crate::wire::{ErrorCode, Uuid};
 
+use super::replica_limit::ReplicaLimit;
 use super::topics::{ALL_FENCED, TopicControl, check_manual_replicas};
 
 /// Records that one request may lead to (`QuorumController.MAX_RECORDS_PER_USER_OP`).
@@ -123,13 +124,14 @@ impl TopicControl<'_> {
             error_message,
             ..Default::default()
         };
+        let mut limit = ReplicaLimit::new(self.image, self.config);
         let given = Given::of(request.topics.iter().map(|topic| topic.name.as_str()));
         let mut results: Vec<CreatePartitionsTopicResult> = Vec::new();
         for name in &given.twice {
             results.push(result(name, ErrorCode::INVALID_REQUEST, Some("Duplicate topic name.".to_string())));
         }
         for topic in request.topics.iter().filter(|topic| given.once.contains(topic.name.as_str())) {
-            results.push(match self.add_partitions(topic, records.len()) {
+            results.push(match self.add_partitions(topic, records.len(), &mut limit) {
                 Ok(more) => {
                     records.extend(more);
                     result(&topic.name, ErrorCode::NONE, None)
@@ -147,6 +149,7 @@ impl TopicControl<'_> {
         &mut self,
         asked: &CreatePartitionsTopic,
         records_so_far: usize,
+        limit: &mut ReplicaLimit,
     ) -> Result<Vec<MetadataRecord>, (ErrorCode, Option<String>)> {
         let refuse = |error: ErrorCode, text: String| Err((error, Some(text)));
         let Some(topic) = self.image.topic(&asked.name) else {
@@ -208,6 +211,7 @@ impl TopicControl<'_> {
                 format!("Unable to replicate the partition {factor} time(s): {ALL_FENCED}"),
             );
         }
+        limit.add(&assignments).map_err(|(error, text)| (error, Some(text)))?;
         let record = |(index, replicas)| self.partition_record(topic_id, index, replicas).into();
         Ok((existing..).zip(assignments).map(record).collect())
     }

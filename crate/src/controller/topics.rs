@@ -14,6 +14,7 @@ use crate::wire::{ErrorCode, Uuid};
 
 use super::configs::{ConfigControl, Resource};
 use super::placement::{ReplicaPlacer, usable_brokers};
+use super::replica_limit::ReplicaLimit;
 
 /// `org.apache.kafka.common.internals.Topic.MAX_NAME_LENGTH`.
 const TOPIC_NAME_LENGTH_MAX: usize = 249;
@@ -53,6 +54,8 @@ impl TopicControl<'_> {
     pub fn create(&mut self, request: &CreateTopicsRequest) -> (CreateTopicsResponse, Vec<MetadataRecord>) {
         let mut records = Vec::new();
         let too_many = self.too_many_partitions(request);
+        let mut limit = ReplicaLimit::new(self.image, self.config);
+        let mut default_configs = None;
         let twice = names_given_twice(request);
         let mut topics: Vec<CreatableTopicResult> = Vec::new();
         for topic in &request.topics {
@@ -61,7 +64,7 @@ impl TopicControl<'_> {
             }
             let created = match &too_many {
                 Some(refusal) => Err(refusal.clone()),
-                None => self.create_topic(topic),
+                None => self.create_topic(topic, &mut limit, &mut default_configs),
             };
             topics.push(match created {
                 Ok((result, more)) => {
@@ -95,7 +98,13 @@ impl TopicControl<'_> {
         (total > PARTITIONS_PER_REQUEST_MAX).then(|| (ErrorCode::POLICY_VIOLATION, text.to_string()))
     }
 
-    fn create_topic(&mut self, topic: &CreatableTopic) -> Result<(CreatableTopicResult, Vec<MetadataRecord>), Refusal> {
+    /// `default_configs` caches the description of a topic without values of its own.
+    fn create_topic(
+        &mut self,
+        topic: &CreatableTopic,
+        limit: &mut ReplicaLimit,
+        default_configs: &mut Option<Vec<CreatableTopicConfigs>>,
+    ) -> Result<(CreatableTopicResult, Vec<MetadataRecord>), Refusal> {
         let name = topic.name.as_str();
         check_topic_name(name).map_err(|text| (ErrorCode::INVALID_TOPIC_EXCEPTION, text))?;
         if self.image.topic_ids.contains_key(name) {
@@ -104,14 +113,19 @@ impl TopicControl<'_> {
         self.check_collision(name)?;
         let (configs, config_records) = self.checked_configs(topic)?;
         let assignments = self.assignments(topic)?;
+        limit.add(&assignments)?;
         let topic_id = self.random_topic_id();
         let replication_factor = assignments.first().map_or(-1, |replicas| replicas.len() as i16);
+        let described = match configs.is_empty() {
+            true => default_configs.get_or_insert_with(|| self.described_configs(&configs)).clone(),
+            false => self.described_configs(&configs),
+        };
         let result = CreatableTopicResult {
             name: name.to_string(),
             topic_id,
             num_partitions: assignments.len() as i32,
             replication_factor,
-            configs: Some(self.described_configs(&configs)),
+            configs: Some(described),
             ..Default::default()
         };
         let mut records: Vec<MetadataRecord> =

@@ -61,6 +61,8 @@ pub struct MetadataImage {
     pub topic_ids: BTreeMap<String, Uuid>,
     /// Names with `.` or `_`, by what they are once those count as one character (Kafka's `topicsWithCollisionChars`).
     collidable: BTreeMap<String, BTreeSet<String>>,
+    /// How many replicas are assigned to each broker.
+    replica_counts: BTreeMap<i32, i32>,
     /// By resource type and name; the empty broker name is the cluster-wide default.
     pub configs: BTreeMap<(i8, String), BTreeMap<String, String>>,
     /// By entity and key, the number's bits.
@@ -109,6 +111,11 @@ impl MetadataImage {
 
     pub fn partition(&self, id: Uuid, partition: i32) -> Option<&PartitionRegistration> {
         self.topics.get(&id)?.partitions.get(&partition)
+    }
+
+    /// How many replicas are assigned to each broker that has had any.
+    pub(crate) fn replica_counts(&self) -> &BTreeMap<i32, i32> {
+        &self.replica_counts
     }
 
     pub fn feature_level(&self, name: &str) -> i16 {
@@ -169,7 +176,10 @@ impl MetadataImage {
             MetadataRecord::Partition(record) => {
                 if let Some(topic) = self.topics.get_mut(&record.topic_id) {
                     let registration = PartitionRegistration::of(record);
-                    Arc::make_mut(topic).partitions.insert(record.partition_id, registration);
+                    count_replicas(&mut self.replica_counts, &registration, 1);
+                    if let Some(old) = Arc::make_mut(topic).partitions.insert(record.partition_id, registration) {
+                        count_replicas(&mut self.replica_counts, &old, -1);
+                    }
                 }
                 Change::Partition(record.topic_id, record.partition_id)
             }
@@ -177,7 +187,9 @@ impl MetadataImage {
                 if let Some(topic) = self.topics.get_mut(&record.topic_id)
                     && let Some(partition) = Arc::make_mut(topic).partitions.get_mut(&record.partition_id)
                 {
+                    count_replicas(&mut self.replica_counts, partition, -1);
                     partition.change(record);
+                    count_replicas(&mut self.replica_counts, partition, 1);
                 }
                 Change::Partition(record.topic_id, record.partition_id)
             }
@@ -308,7 +320,11 @@ impl MetadataImage {
     }
 
     fn remove_topic(&mut self, topic_id: Uuid) -> Change {
-        let name = self.topics.remove(&topic_id).map(|topic| topic.name.clone()).unwrap_or_default();
+        let topic = self.topics.remove(&topic_id);
+        for partition in topic.iter().flat_map(|topic| topic.partitions.values()) {
+            count_replicas(&mut self.replica_counts, partition, -1);
+        }
+        let name = topic.map(|topic| topic.name.clone()).unwrap_or_default();
         self.topic_ids.remove(&name);
         if let Some(unified) = unified_name(&name)
             && let Some(names) = self.collidable.get_mut(&unified)
@@ -339,6 +355,12 @@ impl MetadataImage {
             }
         }
         Change::ElrCleared(cleared)
+    }
+}
+
+fn count_replicas(counts: &mut BTreeMap<i32, i32>, partition: &PartitionRegistration, change: i32) {
+    for replica in &partition.replicas {
+        *counts.entry(*replica).or_default() += change;
     }
 }
 

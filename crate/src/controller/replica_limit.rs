@@ -1,0 +1,40 @@
+//! Enforces `steplog.max.partitions.per.broker`, so that new partitions cannot exhaust a broker's memory. Kafka has no such
+//! limit.
+
+use crate::config::{ServerConfig, broker_key};
+use crate::metadata::MetadataImage;
+use crate::ordered::BTreeMap;
+use crate::wire::ErrorCode;
+
+use super::topics::Refusal;
+
+/// The replicas of each broker, with those that the current request has added.
+pub(super) struct ReplicaLimit {
+    limit: i32,
+    counts: BTreeMap<i32, i32>,
+}
+
+impl ReplicaLimit {
+    pub fn new(image: &MetadataImage, config: &ServerConfig) -> ReplicaLimit {
+        let limit = config.get(broker_key!("steplog.max.partitions.per.broker" as i32));
+        ReplicaLimit { limit, counts: image.replica_counts().clone() }
+    }
+
+    /// Counts the replicas of new partitions, unless one broker would then have too many.
+    pub fn add(&mut self, assignments: &[Vec<i32>]) -> Result<(), Refusal> {
+        let mut changed = BTreeMap::new();
+        for broker in assignments.iter().flatten() {
+            *changed.entry(*broker).or_insert_with(|| self.counts.get(broker).copied().unwrap_or(0)) += 1;
+        }
+        if let Some((broker, count)) = changed.iter().find(|(_, count)| **count > self.limit) {
+            let text = format!(
+                "Broker {broker} would have {count} partitions, but the limit is {}. Delete topics, add brokers, or raise \
+                 steplog.max.partitions.per.broker on the controllers.",
+                self.limit
+            );
+            return Err((ErrorCode::POLICY_VIOLATION, text));
+        }
+        self.counts.extend(changed);
+        Ok(())
+    }
+}
