@@ -222,14 +222,17 @@ fn a_broker_opens_more_files_than_its_shell_would() {
 }
 
 #[test]
-fn a_broker_restarts_with_fewer_than_two_descriptors_for_each_partition() {
+fn a_broker_with_more_partitions_than_descriptors_serves_and_restarts() {
     let files = Files::write(1);
-    // The first run may stop before it has created every log, and only a restart opens all indexes.
-    for _ in 0..3 {
+    for (round, signal) in [Signal::KILL, Signal::TERM, Signal::TERM].into_iter().enumerate() {
         let mut limited = Command::new("bash");
-        limited.args(["-c", "ulimit -n 190; exec \"$@\"", "bash", STEPLOG, "broker", "--topic", "many:100:1"]);
+        limited.args(["-c", "ulimit -n 100; exec \"$@\"", "bash", STEPLOG, "broker", "--topic", "many:120:1"]);
         limited.arg(files.path().join("1.properties"));
-        let (status, said) = Broker::spawn(limited).end(Some(Signal::TERM));
-        assert_eq!(status.code(), Some(0), "{said}");
+        let mut broker = Broker::spawn(limited);
+        assert!(matches!(Producer::start(&broker.address, &[]).send("many", b"x"), Some(Reply::Acked(_))));
+        assert_eq!(read(&broker.address, "many", round + 1).len(), round + 1);
+        let (status, said) = broker.end(Some(signal));
+        assert_eq!(status.success(), signal == Signal::TERM, "{said}");
     }
+    assert!(files.path().join("1/many-119/partition.metadata").exists());
 }

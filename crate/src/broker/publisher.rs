@@ -9,13 +9,13 @@ use crate::ordered::BTreeSet;
 
 use super::Broker;
 use super::lifecycle::BrokerState;
-use super::log_manager::is_replica;
+use super::log_manager::{LOGS_PER_SLICE, is_replica};
 use super::replica::PartitionKey;
 
 /// For the next partitions of a change that concerns many.
 pub(crate) const PUBLISH_TURN: SliceToken = SliceToken(4);
 
-/// Each may cost a few fsyncs, and heartbeats and requests must get their turn. Kafka's own topics, of 50, take one.
+/// Each may create a few files, and heartbeats and requests must get their turn. Kafka's own topics, of 50, take one.
 pub(crate) const PARTITIONS_PER_TURN: usize = 64;
 
 /// Partitions that are not yet what the image says.
@@ -86,11 +86,15 @@ impl Broker {
     /// The first time in this life, before anybody is served: every loaded log is claimed, or put aside.
     pub fn publish_all(&mut self, cx: &mut Context<'_>) {
         self.replicas.logs.remove_strays(cx, &self.metadata.image);
-        self.unpublished.assigned = self
-            .all_partitions()
-            .filter(|key| is_replica(&self.metadata.image, self.metadata.config.node_id, *key))
-            .collect();
+        let assigned =
+            self.all_partitions().filter(|key| is_replica(&self.metadata.image, self.metadata.config.node_id, *key));
+        // On a new disk there may be thousands of logs to create.
+        let (loaded, mut new): (Vec<_>, Vec<_>) = assigned.partition(|key| self.replicas.logs.is_loaded(*key));
+        let later = new.split_off(new.len().min(LOGS_PER_SLICE));
+        self.unpublished.assigned = loaded.into_iter().chain(new).collect();
         self.continue_publishing(cx, usize::MAX);
+        self.unpublished.assigned = later.into_iter().collect();
+        self.schedule_next_turn(cx);
     }
 
     fn all_partitions(&self) -> impl Iterator<Item = PartitionKey> {
@@ -115,7 +119,6 @@ impl Broker {
     /// Applies the changes of at most `left` partitions.
     pub fn continue_publishing(&mut self, cx: &mut Context<'_>, mut left: usize) {
         // A new topic may have the name of one that goes: the old directory makes room first.
-        let held = self.replicas.partitions().len();
         while left > 0
             && let Some(key) = self.unpublished.removed.pop_first()
         {
@@ -124,10 +127,10 @@ impl Broker {
             self.replicas.remove_partition(cx, &self.metadata.image, key);
             self.try_complete_watchers(cx, key);
         }
-        if self.replicas.partitions().len() < held {
-            self.replicas.checkpoint_all(cx);
+        if self.unpublished.removed.is_empty() {
+            self.replicas.checkpoint_after_deletions(cx);
         }
-        let is_concerned = !self.unpublished.assigned.is_empty();
+        let mut needs_assignment = false;
         while left > 0
             && let Some(key) = self.unpublished.assigned.pop_first()
         {
@@ -135,10 +138,15 @@ impl Broker {
             self.note_partition_change(cx, key);
             let is_shutting_down = self.lifecycle.stage == BrokerState::ControlledShutdown;
             self.replicas.update_partition(cx, &self.metadata.image, key, is_shutting_down);
+            needs_assignment |= self.replicas.needs_assignment(&self.metadata.image, key);
         }
-        if is_concerned {
+        if needs_assignment {
             self.replicas.send_assignments(cx, &self.metadata.image);
         }
+        self.schedule_next_turn(cx);
+    }
+
+    fn schedule_next_turn(&self, cx: &mut Context<'_>) {
         if !self.unpublished.is_empty() {
             cx.out.emit(EffectKind::Slice(PUBLISH_TURN));
         }

@@ -35,7 +35,14 @@ pub enum DiskError {
     },
 }
 
+/// The message of an [`DiskError::Io`] that says nothing about the state of the disk.
+pub(crate) const OUT_OF_DESCRIPTORS: &str = "too many open files; allow more with `ulimit -n`";
+
 impl DiskError {
+    pub(crate) fn is_out_of_descriptors(&self) -> bool {
+        matches!(self, DiskError::Io { message, .. } if message == OUT_OF_DESCRIPTORS)
+    }
+
     pub fn path(&self) -> &str {
         match self {
             DiskError::Full { path }
@@ -121,6 +128,9 @@ impl Slice {
 /// What a call has written survives the death of the process. A power cut keeps only the bytes that were flushed or
 /// written by [`Disk::replace`]. It also loses a new file altogether, unless the file or its directory was flushed.
 /// Removing and renaming are durable when the call returns.
+///
+/// The `_deferred` methods let a disk leave the slow part to another thread. Apart from removals, that part is complete
+/// before a later flush of the same directory, or of any file in it, returns.
 pub trait Disk {
     /// Opens a file, creating it and its directories if `create`. At most one open file per path writes.
     fn open(&mut self, path: &str, create: bool) -> Result<FileId, DiskError>;
@@ -158,6 +168,32 @@ pub trait Disk {
     fn space(&self, _directory: &str) -> Option<(i64, i64)> {
         None
     }
+    /// [`Disk::flush`] without the wait. The file may be closed meanwhile.
+    fn flush_deferred(&mut self, file: FileId) -> Result<(), DiskError> {
+        self.flush(file)
+    }
+    /// [`Disk::replace`] without the wait. Until it is complete, a crash may keep the old content. A new file survives the
+    /// death of the process, but a power cut may lose it or leave it [blank](is_blank).
+    fn replace_deferred(&mut self, path: &str, bytes: &[u8]) -> Result<(), DiskError> {
+        self.replace(path, bytes)
+    }
+    /// [`Disk::rename`], which a power cut may undo until it is complete.
+    fn rename_deferred(&mut self, from: &str, to: &str) -> Result<(), DiskError> {
+        self.rename(from, to)
+    }
+    /// [`Disk::remove`] at some later time, for what nothing refers to any more.
+    fn remove_deferred(&mut self, path: &str) -> Result<(), DiskError> {
+        self.remove(path)
+    }
+    /// Blocks until what was deferred in a directory and in its direct subdirectories is complete, apart from removals.
+    fn finish_deferred(&mut self, _directory: &str) -> Result<(), DiskError> {
+        Ok(())
+    }
+}
+
+/// Whether a file is what a power cut leaves of a new one before its first flush: empty, or on some file systems zeros.
+pub fn is_blank(content: &[u8]) -> bool {
+    content.iter().all(|byte| *byte == 0)
 }
 
 /// Reads a whole small file. `NotFound` if it does not exist.

@@ -1,7 +1,7 @@
 //! Kafka's text checkpoints: line 1 the version 0, line 2 the number of entries, then one entry a line (CheckpointFile).
 //! Written beside the old file, flushed and renamed, so that a reader finds the old one or the new one.
 
-use crate::disk::{Disk, DiskError, read_file};
+use crate::disk::{Disk, DiskError, is_blank, read_file};
 use crate::ordered::BTreeMap;
 
 /// Why a checkpoint could not be read or written.
@@ -54,11 +54,11 @@ pub fn write_offset_checkpoint(
     path: &str,
     offsets: &BTreeMap<(String, i32), i64>,
 ) -> Result<(), DiskError> {
-    write_entries(
-        disk,
-        path,
-        offsets.iter().map(|((topic, partition), offset)| format!("{topic} {partition} {offset}")),
-    )
+    disk.replace(path, &encode_offset_checkpoint(offsets))
+}
+
+pub(crate) fn encode_offset_checkpoint(offsets: &BTreeMap<(String, i32), i64>) -> Vec<u8> {
+    encode_entries(offsets.iter().map(|((topic, partition), offset)| format!("{topic} {partition} {offset}")))
 }
 
 /// Reads all entries, each given as its words; none if the file does not exist.
@@ -70,7 +70,7 @@ pub(super) fn read_entries<T>(
 ) -> Result<Vec<T>, CheckpointError> {
     let bytes = match read_file(disk, path) {
         // Kafka creates the file at start-up and leaves it empty until it has an entry to write.
-        Ok(bytes) if bytes.is_empty() => return Ok(Vec::new()),
+        Ok(bytes) if is_blank(&bytes) => return Ok(Vec::new()),
         Ok(bytes) => bytes,
         Err(DiskError::NotFound { .. }) => return Ok(Vec::new()),
         Err(error) => return Err(error.into()),
@@ -94,17 +94,13 @@ pub(super) fn read_entries<T>(
     Ok(entries)
 }
 
-pub(super) fn write_entries(
-    disk: &mut dyn Disk,
-    path: &str,
-    entries: impl ExactSizeIterator<Item = String>,
-) -> Result<(), DiskError> {
+pub(super) fn encode_entries(entries: impl ExactSizeIterator<Item = String>) -> Vec<u8> {
     let mut text = format!("0\n{}\n", entries.len());
     for entry in entries {
         text.push_str(&entry);
         text.push('\n');
     }
-    disk.replace(path, text.as_bytes())
+    text.into_bytes()
 }
 
 #[cfg(test)]

@@ -1,7 +1,8 @@
 //! The small files that tell whose directory this is: `meta.properties`, `.kafka_cleanshutdown` and each partition's
 //! `partition.metadata`.
 
-use crate::disk::{Disk, DiskError, read_file};
+use super::epochs::LEADER_EPOCH_CHECKPOINT;
+use crate::disk::{Disk, DiskError, is_blank, read_file};
 use crate::wire::Uuid;
 
 const META_PROPERTIES: &str = "meta.properties";
@@ -107,9 +108,36 @@ impl PartitionMetadata {
     }
 
     pub fn write(&self, disk: &mut dyn Disk, directory: &str) -> Result<(), DiskError> {
-        let text = format!("version: 0\ntopic_id: {}", self.topic_id);
-        disk.replace(&format!("{directory}/{PARTITION_METADATA}"), text.as_bytes())
+        disk.replace(&format!("{directory}/{PARTITION_METADATA}"), self.encode().as_bytes())
     }
+
+    /// For a new log. The file is durable before the first record is.
+    pub(crate) fn write_deferred(&self, disk: &mut dyn Disk, directory: &str) -> Result<(), DiskError> {
+        disk.replace_deferred(&format!("{directory}/{PARTITION_METADATA}"), self.encode().as_bytes())
+    }
+
+    /// Whether a power cut came before the file's first flush.
+    pub(crate) fn is_blank(disk: &mut dyn Disk, directory: &str) -> bool {
+        read_file(disk, &format!("{directory}/{PARTITION_METADATA}")).is_ok_and(|content| is_blank(&content))
+    }
+
+    fn encode(&self) -> String {
+        format!("version: 0\ntopic_id: {}", self.topic_id)
+    }
+}
+
+/// Defers again the first flush of a log's small files, which a killed process may not have completed.
+pub(crate) fn flush_new_files(disk: &mut dyn Disk, directory: &str) -> Result<(), DiskError> {
+    for name in [PARTITION_METADATA, LEADER_EPOCH_CHECKPOINT] {
+        let file = match disk.open(&format!("{directory}/{name}"), false) {
+            Err(DiskError::NotFound { .. }) => continue,
+            file => file?,
+        };
+        let flushed = disk.flush_deferred(file);
+        disk.close(file);
+        flushed?;
+    }
+    Ok(())
 }
 
 /// Leaves the mark of a clean stop (CleanShutdownFileHandler), after all logs were closed.

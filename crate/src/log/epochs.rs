@@ -1,7 +1,11 @@
 //! Which leader epoch began at which offset (LeaderEpochFileCache), kept in `leader-epoch-checkpoint`.
+//!
+//! The file may lag until the log's next flush. After a crash, recovery corrects it from the unflushed batches.
 
-use super::checkpoint::{CheckpointError, read_entries, write_entries};
+use super::checkpoint::{CheckpointError, encode_entries, read_entries};
 use crate::disk::{Disk, DiskError};
+
+pub(super) const LEADER_EPOCH_CHECKPOINT: &str = "leader-epoch-checkpoint";
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct EpochEntry {
@@ -19,7 +23,7 @@ pub struct LeaderEpochs {
 impl LeaderEpochs {
     /// Reads the checkpoint of a partition's directory; empty if there is none.
     pub(super) fn load(disk: &mut dyn Disk, directory: &str) -> Result<LeaderEpochs, CheckpointError> {
-        let path = format!("{directory}/leader-epoch-checkpoint");
+        let path = format!("{directory}/{LEADER_EPOCH_CHECKPOINT}");
         let entries = read_entries(disk, &path, "epoch startOffset", |words| match words {
             [epoch, start] => Some(EpochEntry { epoch: epoch.parse().ok()?, start_offset: start.parse().ok()? }),
             _ => None,
@@ -48,6 +52,15 @@ impl LeaderEpochs {
         self.write(disk)
     }
 
+    /// Called for each batch that is recovered, in order. Adds its epoch if the file lacks it or names another one.
+    pub(super) fn recover(&mut self, disk: &mut dyn Disk, epoch: i32, base_offset: i64) -> Result<(), DiskError> {
+        let is_new = self.latest().is_none_or(|latest| epoch > latest.epoch);
+        if is_new || self.epoch_for_offset(base_offset).is_some_and(|known| known != epoch) {
+            self.assign(disk, epoch, base_offset)?;
+        }
+        Ok(())
+    }
+
     /// Forgets epochs that began at or after the log's new end.
     pub(super) fn truncate_from_end(&mut self, disk: &mut dyn Disk, end_offset: i64) -> Result<(), DiskError> {
         let kept = self.entries.partition_point(|entry| entry.start_offset < end_offset);
@@ -72,12 +85,12 @@ impl LeaderEpochs {
 
     pub(super) fn copy_from(&mut self, disk: &mut dyn Disk, other: &LeaderEpochs) -> Result<(), DiskError> {
         self.entries.clone_from(&other.entries);
-        self.write(disk)
+        disk.replace(&self.path, &self.encode())
     }
 
     pub(super) fn clear(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
         self.entries.clear();
-        self.write(disk)
+        disk.replace(&self.path, &self.encode())
     }
 
     /// The largest known epoch not above `epoch`, and where it ends; `None` if that cannot be told (KIP-101, KIP-279).
@@ -100,8 +113,11 @@ impl LeaderEpochs {
     }
 
     fn write(&self, disk: &mut dyn Disk) -> Result<(), DiskError> {
-        let lines = self.entries.iter().map(|entry| format!("{} {}", entry.epoch, entry.start_offset));
-        write_entries(disk, &self.path, lines)
+        disk.replace_deferred(&self.path, &self.encode())
+    }
+
+    fn encode(&self) -> Vec<u8> {
+        encode_entries(self.entries.iter().map(|entry| format!("{} {}", entry.epoch, entry.start_offset)))
     }
 }
 

@@ -29,9 +29,11 @@ mod txn_index;
 mod validate;
 
 pub use append::{AppendError, Appended, InvalidRecord};
+pub(crate) use checkpoint::encode_offset_checkpoint;
 pub use checkpoint::{CheckpointError, read_offset_checkpoint, write_offset_checkpoint};
 pub use cleaner::{CleaningStats, CleaningStep, DirtyRange};
 pub use config::{CleanupConfig, LogConfig};
+pub(crate) use directory::flush_new_files;
 pub use directory::{
     DirectoryError, MetaProperties, PartitionMetadata, read_clean_shutdown, remove_clean_shutdown, write_clean_shutdown,
 };

@@ -342,7 +342,7 @@ impl Log {
         }
         if let Some(mut active) = self.segments.last_entry() {
             active.get_mut().truncate_to(disk, offset, now_ms)?;
-            // The epochs' file is durable at once. Batches that a power cut brought back would pass for a later epoch's.
+            // A power cut must not bring back batches that the epochs' file no longer covers.
             for file in active.get().files() {
                 disk.flush(file)?;
             }
@@ -415,11 +415,19 @@ impl Log {
         self.first_dirty_offset = original.first_dirty_offset.map(|_| self.log_start_offset);
         self.producers = original.producers.clone();
         self.producers.snapshot_offset = 0;
-        self.producers.take_snapshot(disk, &self.directory, true)
+        self.producers.take_snapshot(disk, &self.directory, true)?;
+        disk.finish_deferred(&self.directory)
     }
 
     /// A clean stop: flushes everything, trims the indexes, leaves a producer snapshot. The log cannot be used after.
-    pub fn close_clean(mut self, disk: &mut dyn Disk) -> Result<i64, DiskError> {
+    pub fn close_clean(self, disk: &mut dyn Disk) -> Result<i64, DiskError> {
+        let directory = self.directory.clone();
+        let end = self.close_deferred(disk)?;
+        disk.finish_deferred(&directory).map(|()| end)
+    }
+
+    /// The same, but durable only after [`Disk::finish_deferred`], so that many logs can share one wait.
+    pub(crate) fn close_deferred(mut self, disk: &mut dyn Disk) -> Result<i64, DiskError> {
         self.cancel_cleaning(disk)?;
         self.producers.take_snapshot(disk, &self.directory, true)?;
         let unflushed = self.segments.range(..=self.recovery_point).next_back().map_or(0, |(base, _)| *base);
@@ -427,7 +435,7 @@ impl Log {
             segment.become_inactive(disk)?;
             if *base >= unflushed {
                 for file in segment.files() {
-                    disk.flush(file)?;
+                    disk.flush_deferred(file)?;
                 }
             }
             segment.close(disk);

@@ -251,10 +251,7 @@ impl Recovery {
             *next_offset = batch.next_offset();
             let Some(segment) = self.log.segments.get_mut(&base_offset) else { break };
             segment.index(&self.log.config, position, BatchSummary::of(&batch));
-            let epoch = batch.partition_leader_epoch();
-            if self.log.leader_epochs.latest().is_none_or(|latest| epoch > latest.epoch) {
-                self.log.leader_epochs.assign(disk, epoch, batch.base_offset())?;
-            }
+            self.log.leader_epochs.recover(disk, batch.partition_leader_epoch(), batch.base_offset())?;
             if let Some(aborted) = self.log.producers.replay(&batch) {
                 segment.txn_index.append(disk, aborted)?;
             }

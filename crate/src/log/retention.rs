@@ -1,6 +1,6 @@
 //! Retention: deletes whole segments from the start of a log, by age or by size (`UnifiedLog.deleteOldSegments`).
 
-use super::file_names::{DELETED_SUFFIX, SEGMENT_SUFFIXES, SNAPSHOT_SUFFIX, segment_file};
+use super::file_names::{DELETED_SUFFIX, LOG_SUFFIX, SEGMENT_SUFFIXES, SNAPSHOT_SUFFIX, segment_file};
 use super::partition_log::Log;
 use super::segment::Segment;
 use crate::disk::{Disk, DiskError};
@@ -107,7 +107,12 @@ impl Log {
         let path = segment_file(&self.directory, base_offset, suffix);
         if disk.exists(&path) {
             let deleted = format!("{path}{DELETED_SUFFIX}");
-            disk.rename(&path, &deleted)?;
+            // If a power cut brings back the other files without the log, the next start removes them.
+            if suffix == LOG_SUFFIX {
+                disk.rename(&path, &deleted)?
+            } else {
+                disk.rename_deferred(&path, &deleted)?
+            }
             self.deleted_files.push(deleted);
         }
         Ok(())

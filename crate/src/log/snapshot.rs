@@ -37,8 +37,8 @@ pub(super) fn remove_stray(disk: &mut dyn Disk, directory: &str, segment_bases: 
 }
 
 impl ProducerStates {
-    /// Writes a snapshot at the current offset, unless there is one. Flushed only if `durable`: a lost or torn one
-    /// costs a longer start, nothing else.
+    /// Writes a snapshot at the current offset, unless there is one. A flush is deferred only if `durable`: a lost or
+    /// torn one costs a longer start, nothing else.
     pub(super) fn take_snapshot(
         &mut self,
         disk: &mut dyn Disk,
@@ -50,14 +50,11 @@ impl ProducerStates {
         }
         let path = segment_file(directory, self.end_offset, SNAPSHOT_SUFFIX);
         let bytes = encode(self);
-        if durable {
-            disk.replace(&path, &bytes)?;
-        } else {
-            let file = disk.open(&path, true)?;
-            let written = disk.set_len(file, 0).and_then(|()| disk.append(file, &[&bytes]));
-            disk.close(file);
-            written?;
-        }
+        let file = disk.open(&path, true)?;
+        let written = disk.set_len(file, 0).and_then(|()| disk.append(file, &[&bytes]));
+        let written = written.and_then(|()| if durable { disk.flush_deferred(file) } else { Ok(()) });
+        disk.close(file);
+        written?;
         self.snapshot_offset = self.end_offset;
         Ok(())
     }

@@ -20,6 +20,5 @@ pub fn open_disk(config: &ServerConfig) -> Result<FileDisk, DiskError> {
 }
 
 pub fn flush_on_file(node: &LoggedServer<FileDisk>, file: FileId) -> FlushJob {
-    let shared = node.server.disk().shared(file);
-    Box::new(move || shared?.flush())
+    Box::new(node.server.disk().flush_job(file))
 }

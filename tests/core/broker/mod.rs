@@ -3,11 +3,13 @@
 mod administration;
 mod cleanup;
 mod config_replies;
+mod deferring_disk;
 mod edge_replies;
 mod group_differences;
 mod kafka_directories;
 mod lifecycle;
 mod log_dirs;
+mod many_partitions;
 mod produce_replies;
 mod topic_changes;
 mod transactions;

@@ -4,6 +4,7 @@ mod behaviour;
 mod compaction;
 mod compression;
 mod disks;
+mod file_disk;
 mod large_indexes;
 mod partition;
 mod power_cuts;

@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use bytes::Bytes;
 use steplog::broker::{Server, ServerConfig};
 use steplog::controller::SUPPORTED_FEATURES;
-use steplog::disk::{MemoryDisk, Slice};
+use steplog::disk::{Disk, MemoryDisk, Slice};
 use steplog::node::{
     Address, At, CallId, CloseReason, Command, ConnId, Duration, Effect, EffectKind, EventId, ExitReason, Input,
     Instant, ListenerId, Node, Note, Now, OpenedBy,
@@ -25,8 +25,8 @@ use steplog::wire::{Message, RequestHeader, Uuid, decode_response, encode_reques
 pub const CONTROLLER_LISTENER: ListenerId = ListenerId(1);
 pub const WALL_MS: i64 = 1_795_988_550_000;
 
-pub struct Shell {
-    pub server: Server<MemoryDisk>,
+pub struct Shell<D: Disk = MemoryDisk> {
+    pub server: Server<D>,
     pub now: Instant,
     next_event: u64,
     next_conn: u64,
@@ -87,7 +87,16 @@ impl Shell {
         shell
     }
 
-    pub fn start_on(config: ServerConfig, disk: MemoryDisk, seed: u64) -> Shell {
+    /// The process dies; the next life is over the same disk.
+    pub fn kill(self) -> MemoryDisk {
+        let mut disk = self.server.into_disk();
+        disk.process_kill();
+        disk
+    }
+}
+
+impl<D: Disk> Shell<D> {
+    pub fn start_on(config: ServerConfig, disk: D, seed: u64) -> Shell<D> {
         let mut shell = Shell {
             server: Server::new(config, disk, seed),
             now: Instant(0),
@@ -105,13 +114,6 @@ impl Shell {
         };
         shell.feed(Input::Started);
         shell
-    }
-
-    /// The process dies; the next life is over the same disk.
-    pub fn kill(self) -> MemoryDisk {
-        let mut disk = self.server.into_disk();
-        disk.process_kill();
-        disk
     }
 
     /// Feeds one input and all that follows from it at this instant.
@@ -158,7 +160,7 @@ impl Shell {
                 self.closed.insert(*conn);
             }
             EffectKind::Flush { file, token } => {
-                let result = steplog::disk::Disk::flush(self.server.disk_mut(), *file);
+                let result = self.server.disk_mut().flush(*file);
                 inputs.push_back(Input::Flushed { token: *token, result });
             }
             EffectKind::Slice(token) => inputs.push_back(Input::Slice(*token)),

@@ -1,8 +1,9 @@
 //! Passes the requests that wait in the purgatory back to their handlers.
 
 use crate::broker::Broker;
-use crate::broker::replica::PartitionKey;
+use crate::broker::replica::{DelayedId, PartitionKey};
 use crate::network::Context;
+use crate::ordered::BTreeSet;
 
 use super::delete_records::{DelayedDeleteRecords, expire_delete_records, try_complete_delete_records};
 use super::fetch::DelayedFetch;
@@ -20,19 +21,34 @@ pub(crate) enum Delayed {
 impl Broker {
     /// Checks the operations that wait on changed partitions. Returns false if no partition has changed.
     pub fn complete_delayed(&mut self, cx: &mut Context<'_>) -> bool {
-        let mut changed = false;
+        let (mut changed, mut waiting) = (false, BTreeSet::new());
         while let Some(key) = self.replicas.purgatory.next_touched() {
             changed = true;
-            self.try_complete_watchers(cx, key);
+            self.check_watchers(cx, key, &mut waiting);
         }
         changed
     }
 
     pub fn try_complete_watchers(&mut self, cx: &mut Context<'_>, key: PartitionKey) {
+        self.check_watchers(cx, key, &mut BTreeSet::new());
+    }
+
+    /// A check looks at all of an operation's partitions. So those in `waiting` are not checked again for each of them,
+    /// until a completion may have changed something.
+    fn check_watchers(&mut self, cx: &mut Context<'_>, key: PartitionKey, waiting: &mut BTreeSet<DelayedId>) {
         for id in self.replicas.purgatory.watchers(key) {
+            if waiting.contains(&id) {
+                continue;
+            }
             match self.replicas.purgatory.take(id).and_then(|operation| self.try_complete(cx, operation)) {
-                Some(operation) => self.replicas.purgatory.put_back(id, operation),
-                None => _ = self.replicas.purgatory.remove(id),
+                Some(operation) => {
+                    self.replicas.purgatory.put_back(id, operation);
+                    waiting.insert(id);
+                }
+                None => {
+                    self.replicas.purgatory.remove(id);
+                    waiting.clear();
+                }
             }
         }
     }

@@ -49,13 +49,13 @@ impl LogManager {
         }
     }
 
-    /// Gives where the log lies then; `None` if its directory fails.
+    /// Returns the log's new path; `None` if its directory fails. If a power cut undoes this, the next start finds a stray.
     pub fn rename_log(&mut self, cx: &mut Context<'_>, log: &Log, suffix: &str) -> Option<String> {
         let (topic, index) = parse_log_directory_name(log.name())?;
         let aside = log_directory_put_aside(topic, index, self.rng.bytes16(), suffix);
         let aside = format!("{}{aside}", log.directory().strip_suffix(log.name())?);
         self.dirs.remove(log);
-        cx.disk.rename(log.directory(), &aside).map_err(|error| self.dirs.failed(error)).ok()?;
+        cx.disk.rename_deferred(log.directory(), &aside).map_err(|error| self.dirs.failed(error)).ok()?;
         Some(aside)
     }
 
@@ -78,7 +78,7 @@ impl LogManager {
             if let Some(log) = log {
                 log.close(cx.disk);
             }
-            if let Err(error) = cx.disk.remove(&directory) {
+            if let Err(error) = cx.disk.remove_deferred(&directory) {
                 self.dirs.failed(error);
             }
         }

@@ -5,7 +5,8 @@ use std::collections::VecDeque;
 use crate::broker::replica::PartitionKey;
 use crate::log::{
     CheckpointError, DELETE_SUFFIX, DirectoryError, FUTURE_SUFFIX, Loaded, Log, LogError, OpenOptions,
-    PartitionMetadata, Progress, Recovery, STRAY_SUFFIX, log_name, parse_log_directory_name, remove_clean_shutdown,
+    PartitionMetadata, Progress, Recovery, STRAY_SUFFIX, flush_new_files, log_name, parse_log_directory_name,
+    remove_clean_shutdown,
 };
 use crate::metadata::MetadataImage;
 use crate::network::Context;
@@ -19,6 +20,8 @@ use super::{LogManager, is_replica};
 
 /// How many batches are read again in one go after a crash, so that no `handle` takes long.
 const BATCHES_PER_SLICE: u32 = 1000;
+/// How many logs are opened in one go. The node's controller must not miss its quorum's timeouts meanwhile.
+pub(crate) const LOGS_PER_SLICE: usize = 256;
 
 /// The logs of all directories, to be opened one after the other.
 #[derive(Debug, Clone, Default)]
@@ -103,10 +106,14 @@ impl LogManager {
         Ok(())
     }
 
-    /// Loads until a slice's worth of batches was read. Returns true once all logs are loaded.
+    /// Loads until a slice's worth of logs or batches was read. Returns true once all logs are loaded.
     pub fn continue_loading(&mut self, cx: &mut Context<'_>, image: &MetadataImage) -> Result<bool, StartError> {
+        let mut left = LOGS_PER_SLICE;
         while let Some(mut opening) = self.next_to_load(cx, image)? {
-            match opening.recovery.step(cx.disk, BATCHES_PER_SLICE) {
+            let progress =
+                if left > 0 { opening.recovery.step(cx.disk, BATCHES_PER_SLICE) } else { Ok(Progress::More) };
+            left = left.saturating_sub(1);
+            match progress {
                 Ok(Progress::More) => {
                     self.loading.opening = Some(opening);
                     cx.out.emit(EffectKind::Slice(SliceToken(0)));
@@ -176,21 +183,26 @@ impl LogManager {
         let Some((topic, partition)) = parse_log_directory_name(log_name(directory)) else { return Ok(None) };
         let Some(log_dir) = self.dirs.of(directory) else { return Ok(None) };
         let topic = topic.to_string();
-        let stored = PartitionMetadata::read(cx.disk, directory).map_err(|error| match error {
-            DirectoryError::Disk(error) => LogError::Disk(error),
-            DirectoryError::Malformed { path, expected } => {
-                LogError::Checkpoint(CheckpointError::Malformed { path, line: 1, expected })
-            }
-        })?;
-        // A log without an id was being made when its broker died.
-        let topic_id = match stored {
-            Some(stored) => stored.topic_id.parse().ok(),
-            None => {
+        let is_unflushed = !log_dir.clean_shutdown
+            && log_dir.recovery_points.get(&(topic.clone(), partition)).is_none_or(|point| *point == 0);
+        if is_unflushed {
+            flush_new_files(cx.disk, directory)?;
+        }
+        let topic_id = match PartitionMetadata::read(cx.disk, directory) {
+            Ok(Some(stored)) => stored.topic_id.parse().ok(),
+            // A log without an id was being created when its broker crashed.
+            Ok(None) => {
                 let known = image.topic_ids.get(&topic).copied();
                 if let Some(id) = known {
                     PartitionMetadata { topic_id: id.to_string() }.write(cx.disk, directory)?;
                 }
                 known
+            }
+            Err(DirectoryError::Disk(error)) => return Err(error.into()),
+            // No record was flushed, and any that survived may be of an earlier topic. The log becomes a stray.
+            Err(_) if is_unflushed && PartitionMetadata::is_blank(cx.disk, directory) => None,
+            Err(DirectoryError::Malformed { path, expected }) => {
+                return Err(CheckpointError::Malformed { path, line: 1, expected }.into());
             }
         };
         let config = self.topic_config(image, &topic);

@@ -3,8 +3,8 @@
 use crate::broker::replica::PartitionKey;
 use crate::disk::{Disk, DiskError};
 use crate::log::{
-    CheckpointError, Log, LogError, log_directory_name, read_offset_checkpoint, write_clean_shutdown,
-    write_offset_checkpoint,
+    CheckpointError, Log, LogError, encode_offset_checkpoint, log_directory_name, read_offset_checkpoint,
+    write_clean_shutdown, write_offset_checkpoint,
 };
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::wire::{ErrorCode, Uuid};
@@ -43,7 +43,17 @@ pub(crate) struct LogDir {
 
 impl LogDir {
     pub fn names(&self, disk: &dyn Disk) -> Result<Vec<String>, DiskError> {
-        disk.list(self.prefix.trim_end_matches('/'))
+        disk.list(self.directory())
+    }
+
+    /// Its path for the disk.
+    pub fn directory(&self) -> &str {
+        self.prefix.trim_end_matches('/')
+    }
+
+    /// Checkpoints are written in the background. This waits until they are durable.
+    pub fn flush_checkpoints(&self, disk: &mut dyn Disk) -> Result<(), DiskError> {
+        disk.flush_directory(self.directory())
     }
 
     pub fn read_checkpoints(&mut self, disk: &mut dyn Disk) -> Result<(), CheckpointError> {
@@ -88,7 +98,8 @@ impl LogDir {
         let first_dirty_offsets = left(&self.first_dirty_offsets);
         self.write_first_dirty_offsets(disk, first_dirty_offsets)?;
         self.write_high_watermarks(disk, high_watermarks)?;
-        self.write_log_checkpoints(disk, points, starts)
+        self.write_log_checkpoints(disk, points, starts)?;
+        self.flush_checkpoints(disk)
     }
 
     pub fn directory_of(&self, topic: &str, index: i32) -> String {
@@ -113,7 +124,7 @@ fn keep(
     offsets: Checkpoint,
 ) -> Result<(), DiskError> {
     if offsets != *kept {
-        write_offset_checkpoint(disk, &format!("{prefix}{name}"), &offsets)?;
+        disk.replace_deferred(&format!("{prefix}{name}"), &encode_offset_checkpoint(&offsets))?;
         *kept = offsets;
     }
     Ok(())

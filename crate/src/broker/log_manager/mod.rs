@@ -30,6 +30,7 @@ pub use cleanup_config::cleanup_suspended_warning;
 pub(crate) use identity::{Identity, StartError, identify, random_uuid};
 #[cfg(not(target_arch = "wasm32"))]
 pub(crate) use load_report::LoadReport;
+pub(crate) use loading::LOGS_PER_SLICE;
 pub(crate) use log_dirs::{Checkpoint, LogDir, LogDirs};
 
 #[derive(Clone)]
@@ -88,7 +89,7 @@ impl LogManager {
         }
         let directory = log_dir.directory_of(topic, key.1);
         let created = Log::create(cx.disk, &directory, log_config, cx.out.at().now.wall_ms).and_then(|log| {
-            PartitionMetadata { topic_id: key.0.to_string() }.write(cx.disk, &directory)?;
+            PartitionMetadata { topic_id: key.0.to_string() }.write_deferred(cx.disk, &directory)?;
             Ok(log)
         });
         if created.is_err() {
@@ -98,6 +99,11 @@ impl LogManager {
         cx.out.note(Note::LogCreated { partition: TopicPartition { topic: topic.to_string(), partition: key.1 } });
         self.dirs.add(&log);
         Ok(Some(log))
+    }
+
+    /// Whether a log was loaded at the start and is not yet claimed.
+    pub fn is_loaded(&self, key: PartitionKey) -> bool {
+        self.loaded_logs.contains_key(&key)
     }
 
     pub fn topic_config(&self, image: &MetadataImage, topic: &str) -> TopicConfig {
@@ -161,6 +167,10 @@ impl LogManager {
     /// Fails if it is the last directory or holds the metadata log, and for errors that are not disk errors.
     pub fn take_offline(&mut self, cx: &mut Context<'_>, error: &LogError) -> Result<Option<usize>, ExitReason> {
         let LogError::Disk(disk_error) = error else { return Err(ExitReason::StorageFailed(error.to_string())) };
+        // The directory is intact, but an operation on it is half done, which only a restart repairs.
+        if disk_error.is_out_of_descriptors() {
+            return Err(ExitReason::StorageFailed(error.to_string()));
+        }
         let dir_index = self.dirs.index_of(disk_error.path());
         let Some(log_dir) = dir_index.and_then(|dir_index| self.dirs.all.get_mut(dir_index)) else {
             return Err(ExitReason::StorageFailed(error.to_string()));
@@ -201,7 +211,7 @@ impl LogManager {
             let Some(log_dir) = dir_index.and_then(|dir_index| self.dirs.all.get_mut(dir_index)) else { continue };
             let Some((topic, partition)) = parse_log_directory_name(log.name()) else { continue };
             let key = (topic.to_string(), partition);
-            match log.close_clean(cx.disk) {
+            match log.close_deferred(cx.disk) {
                 Ok(end) => {
                     log_dir.high_watermarks.extend(high_watermark.map(|offset| (key.clone(), offset)));
                     log_dir.recovery_points.insert(key, end);
@@ -213,7 +223,9 @@ impl LogManager {
             }
         }
         for log_dir in self.dirs.online() {
-            let closed = if broker_epoch >= 0 {
+            let closed = if let Err(error) = cx.disk.finish_deferred(log_dir.directory()) {
+                Err(error)
+            } else if broker_epoch >= 0 {
                 log_dir.close(cx.disk, broker_epoch)
             } else if log_dir.clean_shutdown && !self.loading.is_recovering() {
                 // Stopped before it was registered: the logs are as the life before left them.

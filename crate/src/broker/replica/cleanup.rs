@@ -200,6 +200,7 @@ impl ReplicaManager {
             // The entry tells recovery that gaps in this log are not damage, even if `cleanup.policy` changes.
             if is_first_pass {
                 self.checkpoint_cleaner(cx);
+                self.flush_checkpoints(cx);
             }
         }
         self.reschedule_cleanup(cx);

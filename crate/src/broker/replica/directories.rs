@@ -10,6 +10,7 @@ use crate::wire::messages::assign_replicas_to_dirs::{
     AssignReplicasToDirsRequest, AssignReplicasToDirsResponse, Directory, Partition as AssignedPartition, Topic,
 };
 
+use super::partition::PartitionKey;
 use super::{ReplicaManager, ReplicaRequest};
 
 const RETRY_DELAY: Duration = Duration::from_ms(100);
@@ -48,6 +49,14 @@ impl ReplicaManager {
             }
         }
         directories
+    }
+
+    /// Whether a change to a partition calls for [`Self::send_assignments`], which looks at all of them.
+    pub fn needs_assignment(&self, image: &MetadataImage, key: PartitionKey) -> bool {
+        let Some(partition) = self.partitions.get(&key) else { return self.logs.dirs.has_lost(key) };
+        let actual = self.logs.dirs.of(partition.log.directory()).and_then(|log_dir| log_dir.id);
+        let assigned = image.partition(key.0, key.1).and_then(|known| known.directory(self.config.node_id));
+        self.assignments.retry.is_some() || actual != assigned
     }
 
     pub fn send_assignments(&mut self, cx: &mut Context<'_>, image: &MetadataImage) {

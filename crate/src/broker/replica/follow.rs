@@ -268,8 +268,7 @@ impl ReplicaManager {
         let from = partition.log.log_end_offset();
         if partition.truncate_to(cx.disk, offset, now_ms)? {
             cx.out.note(Note::Truncated { partition: partition.name(), from, log_end: offset });
-            // After a crash nothing behind the cut may count as flushed.
-            self.checkpoint_logs(cx);
+            self.checkpoint_after_truncation(cx, key);
         }
         Ok(())
     }

@@ -111,7 +111,7 @@ impl ReplicaManager {
         let old = std::mem::replace(&mut partition.log, log);
         self.logs.delete_log(cx, image, old);
         self.purgatory.touch(key);
-        self.checkpoint_all(cx);
+        self.checkpoint_all_durably(cx);
         self.send_assignments(cx, image);
         Ok(())
     }

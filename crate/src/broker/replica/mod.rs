@@ -4,6 +4,7 @@
 //! requests to leaders and the controller. A partition with one replica needs no replication timer or request.
 
 mod append;
+mod checkpoints;
 mod cleanup;
 mod directories;
 mod fetcher;
@@ -34,6 +35,7 @@ use crate::wire::messages::alter_partition::AlterPartitionRequest;
 use crate::wire::messages::assign_replicas_to_dirs::AssignReplicasToDirsRequest;
 use crate::wire::{ErrorCode, Uuid};
 
+use self::checkpoints::CheckpointTasks;
 use self::cleanup::CleanupTasks;
 use self::directories::Assignments;
 use self::fetcher::Fetcher;
@@ -51,7 +53,7 @@ pub(crate) use followers::FollowerFetch;
 #[cfg(feature = "administration")]
 pub(crate) use log_dir_moves::MOVE_TURN;
 pub(crate) use partition::{Partition, PartitionKey};
-pub(crate) use purgatory::Wait;
+pub(crate) use purgatory::{DelayedId, Wait};
 pub(crate) use read::{Isolation, ReadParams};
 pub(crate) use transactions::{TxnMarker, VerificationGuard};
 
@@ -127,6 +129,7 @@ pub(crate) struct ReplicaManager {
     #[cfg(feature = "administration")]
     pub future_logs: BTreeMap<PartitionKey, crate::log::Log>,
     storage: StorageTasks,
+    checkpoints: CheckpointTasks,
     cleanup: CleanupTasks,
     next_verification_guard: u64,
     producer_expiry_due: Instant,
@@ -146,6 +149,7 @@ impl ReplicaManager {
             broker_epoch: -1,
             settings: Settings::new(&config),
             storage: StorageTasks::new(&config, now),
+            checkpoints: CheckpointTasks::default(),
             cleanup: CleanupTasks::new(&config, now),
             next_verification_guard: 0,
             producer_expiry_due: now + config.get(PRODUCER_EXPIRY_INTERVAL),
@@ -207,6 +211,7 @@ impl ReplicaManager {
             self.assignments.retry,
             self.logs.next_timeout(),
             self.storage.next_timeout(),
+            self.checkpoints.next_timeout(),
             self.cleanup.next_timeout(),
             Some(self.producer_expiry_due),
         ];

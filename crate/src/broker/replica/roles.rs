@@ -94,6 +94,7 @@ impl ReplicaManager {
         key: PartitionKey,
         registration: PartitionRegistration,
     ) -> Result<Option<Partition>, LogError> {
+        self.checkpoint_before_creation(cx, topic, key.1);
         let config = self.logs.topic_config(image, topic);
         let assigned_dir = registration.directory(self.config.node_id);
         let Some(log) = self.logs.open_log(cx, image, topic, key, assigned_dir, &config)? else { return Ok(None) };
@@ -128,6 +129,9 @@ impl ReplicaManager {
     /// Deletes a replica that is no longer assigned to this broker.
     pub fn remove_partition(&mut self, cx: &mut Context<'_>, image: &MetadataImage, key: PartitionKey) {
         self.logs.dirs.all.iter_mut().for_each(|log_dir| _ = log_dir.lost.remove(&key));
+        if let Some(partition) = self.partitions.get(&key) {
+            self.checkpoints.note_deletion(partition);
+        }
         if let Some(log) = self.detach(key) {
             self.logs.delete_log(cx, image, log);
         }

@@ -1,6 +1,7 @@
-//! Background disk work for partitions: flushes after a segment roll or `flush.ms`, and checkpoint files.
+//! Background disk work for partitions: flushes after a segment roll or `flush.ms`.
 
-use crate::broker::log_manager::Checkpoint;
+use std::collections::VecDeque;
+
 use crate::config::{ServerConfig, broker_key};
 use crate::disk::{DiskError, FileId};
 use crate::network::Context;
@@ -10,6 +11,9 @@ use crate::ordered::{BTreeMap, BTreeSet};
 use super::cleanup::Periodic;
 use super::partition::{Partition, PartitionKey};
 use super::{CLEAN_TURN, ReplicaManager};
+
+/// Further flushes are queued here, so that those of the metadata log do not wait behind thousands.
+const FLUSHES_IN_FLIGHT_MAX: usize = 256;
 
 /// What waits for an fsync of a partition's files.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -22,14 +26,14 @@ pub(super) enum FlushPurpose {
 
 #[derive(Debug, Clone)]
 pub(super) struct StorageTasks {
-    flushes: BTreeMap<FlushToken, (PartitionKey, FlushPurpose)>,
+    /// Queued and in flight.
+    flushes: BTreeMap<(PartitionKey, FlushToken), FlushPurpose>,
+    queued: VecDeque<(PartitionKey, FlushToken, FileId)>,
+    in_flight: BTreeMap<FlushToken, PartitionKey>,
     next_flush: u64,
     /// When logs are flushed for `flush.ms`.
     flush_timers: BTreeSet<(Instant, PartitionKey)>,
     flush_scheduler: Periodic,
-    /// `None` while the checkpoint files are up to date.
-    high_watermark_checkpoint_due: Option<Instant>,
-    log_checkpoint_due: Option<Instant>,
 }
 
 impl StorageTasks {
@@ -39,17 +43,25 @@ impl StorageTasks {
         let interval_ms = interval_ms.filter(|ms| (0..i64::MAX).contains(ms)).unwrap_or(0);
         StorageTasks {
             flushes: BTreeMap::new(),
+            queued: VecDeque::new(),
+            in_flight: BTreeMap::new(),
             next_flush: 0,
             flush_timers: BTreeSet::new(),
             flush_scheduler: Periodic::new(now, Duration::from_ms(interval_ms.unsigned_abs())),
-            high_watermark_checkpoint_due: None,
-            log_checkpoint_due: None,
         }
     }
 
     pub fn next_timeout(&self) -> Option<Instant> {
-        let flush = self.flush_timers.first().map(|(due, _)| *due);
-        [self.high_watermark_checkpoint_due, self.log_checkpoint_due, flush].into_iter().flatten().min()
+        self.flush_timers.first().map(|(due, _)| *due)
+    }
+
+    fn start_flushes(&mut self, cx: &mut Context<'_>) {
+        while self.in_flight.len() < FLUSHES_IN_FLIGHT_MAX
+            && let Some((key, token, file)) = self.queued.pop_front()
+        {
+            self.in_flight.insert(token, key);
+            cx.out.emit(EffectKind::Flush { file, token });
+        }
     }
 }
 
@@ -70,20 +82,24 @@ impl ReplicaManager {
         for file in files {
             let token = FlushToken(self.storage.next_flush);
             self.storage.next_flush += 1;
-            self.storage.flushes.insert(token, (key, purpose));
-            cx.out.emit(EffectKind::Flush { file, token });
+            self.storage.flushes.insert((key, token), purpose);
+            self.storage.queued.push_back((key, token, file));
         }
+        self.storage.start_flushes(cx);
     }
 
     pub fn partition_flushed(&mut self, cx: &mut Context<'_>, token: FlushToken, result: Result<(), DiskError>) {
-        let Some((key, purpose)) = self.storage.flushes.remove(&token) else { return };
+        let Some(key) = self.storage.in_flight.remove(&token) else { return };
+        self.storage.start_flushes(cx);
+        let Some(purpose) = self.storage.flushes.remove(&(key, token)) else { return };
         match result {
             // A segment or log that was deleted meanwhile need not be flushed.
             Ok(()) | Err(DiskError::NotFound { .. }) => {}
             Err(error) if self.partitions.contains_key(&key) => self.logs.dirs.failed(error),
             Err(_) => {}
         }
-        let mut pending = self.storage.flushes.values().filter(|(of, _)| *of == key).map(|(_, purpose)| *purpose);
+        let mut pending =
+            self.storage.flushes.range((key, FlushToken(0))..=(key, FlushToken(u64::MAX))).map(|(_, purpose)| *purpose);
         match purpose {
             FlushPurpose::RecoveryPoint(up_to) => {
                 if !pending.any(|other| matches!(other, FlushPurpose::RecoveryPoint(offset) if offset <= up_to))
@@ -131,80 +147,6 @@ impl ReplicaManager {
         }
     }
 
-    fn schedule_checkpoints(&mut self, now: Instant) {
-        if self.storage.high_watermark_checkpoint_due.is_some() && self.storage.log_checkpoint_due.is_some() {
-            return;
-        }
-        let high_watermarks =
-            now + self.config.get(broker_key!("replica.high.watermark.checkpoint.interval.ms" as Duration));
-        let logs = now + self.config.get(broker_key!("log.flush.offset.checkpoint.interval.ms" as Duration));
-        self.storage.high_watermark_checkpoint_due.get_or_insert(high_watermarks);
-        self.storage.log_checkpoint_due.get_or_insert(logs);
-    }
-
-    pub fn write_due_checkpoints(&mut self, cx: &mut Context<'_>) {
-        let now = cx.now();
-        if self.storage.high_watermark_checkpoint_due.is_some_and(|due| due <= now) {
-            self.storage.high_watermark_checkpoint_due = None;
-            self.checkpoint_high_watermarks(cx);
-        }
-        if self.storage.log_checkpoint_due.is_some_and(|due| due <= now) {
-            self.storage.log_checkpoint_due = None;
-            self.checkpoint_logs(cx);
-        }
-    }
-
-    /// After logs have left a directory: another of the same name must not begin with what the files say of them.
-    pub fn checkpoint_all(&mut self, cx: &mut Context<'_>) {
-        self.checkpoint_high_watermarks(cx);
-        self.checkpoint_logs(cx);
-    }
-
-    /// Writes down how far each partition is committed.
-    pub fn checkpoint_high_watermarks(&mut self, cx: &mut Context<'_>) {
-        for dir_index in 0..self.logs.dirs.all.len() {
-            let offsets = self.checkpoint_of(dir_index, |partition| Some(partition.high_watermark()));
-            self.logs.dirs.keep(dir_index, |log_dir| log_dir.write_high_watermarks(cx.disk, offsets));
-        }
-    }
-
-    /// Writes down where each log begins, and from where on a crash would make it be read again.
-    pub fn checkpoint_logs(&mut self, cx: &mut Context<'_>) {
-        for dir_index in 0..self.logs.dirs.all.len() {
-            let points = self.checkpoint_of(dir_index, |partition| Some(partition.log.recovery_point()));
-            let starts = self.log_start_checkpoint(dir_index);
-            self.logs.dirs.keep(dir_index, |log_dir| log_dir.write_log_checkpoints(cx.disk, points, starts));
-        }
-        self.checkpoint_cleaner(cx);
-    }
-
-    /// Writes `cleaner-offset-checkpoint`, which lists the logs that have been compacted.
-    pub(super) fn checkpoint_cleaner(&mut self, cx: &mut Context<'_>) {
-        for dir_index in 0..self.logs.dirs.all.len() {
-            let offsets = self.checkpoint_of(dir_index, |partition| partition.log.first_dirty_offset());
-            self.logs.dirs.keep(dir_index, |log_dir| log_dir.write_first_dirty_offsets(cx.disk, offsets));
-        }
-    }
-
-    /// Kafka leaves out logs that begin where their first segment does.
-    pub fn log_start_checkpoint(&self, dir_index: usize) -> Checkpoint {
-        self.checkpoint_of(dir_index, |partition| {
-            let start = partition.log.log_start_offset();
-            (partition.log.segment_base_offsets().next() != Some(start)).then_some(start)
-        })
-    }
-
-    /// Of the partitions in one of the directories.
-    fn checkpoint_of(&self, dir_index: usize, offset: impl Fn(&Partition) -> Option<i64>) -> Checkpoint {
-        self.partitions
-            .values()
-            .filter(|partition| self.logs.dirs.index_of(partition.log.directory()) == Some(dir_index))
-            .filter_map(|partition| {
-                offset(partition).map(|offset| ((partition.topic.clone(), partition.index), offset))
-            })
-            .collect()
-    }
-
     /// Closes all logs for a clean shutdown. Until partitions have claimed the logs, the checkpointed log starts are kept.
     pub fn close(
         &mut self,
@@ -212,6 +154,9 @@ impl ReplicaManager {
         logs_are_claimed: bool,
         previous_broker_epoch: i64,
     ) -> Result<(), String> {
+        if self.checkpoints.lists_deleted_logs() {
+            self.checkpoint_all(cx);
+        }
         if logs_are_claimed {
             for dir_index in 0..self.logs.dirs.all.len() {
                 self.logs.dirs.all[dir_index].log_starts = self.log_start_checkpoint(dir_index);

@@ -28,6 +28,7 @@ impl Log {
                 self.retire_file(disk, base, SNAPSHOT_SUFFIX)?;
             }
         }
+        disk.finish_deferred(&self.directory)?;
         change_suffix(disk, &self.directory, base_offset, SWAP_SUFFIX, "")?;
         let mut segment = Segment::load(disk, &self.directory, base_offset, &self.config, cleaned.modified_ms)?;
         segment.max_timestamp_so_far = cleaned.max_timestamp_so_far;

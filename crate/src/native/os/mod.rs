@@ -9,7 +9,7 @@ mod platform;
 
 pub use platform::files::{
     FileExt, file_identity, is_out_of_descriptors, open_file_limit, raise_open_file_limit, rename, space,
-    sync_directory, try_lock, write_vectored_at,
+    sync_directory, sync_file_systems, try_lock, write_vectored_at,
 };
 pub use platform::processes::{Signaller, exit_with_parent, ignore_console_interrupts, shell_command, spawn};
 pub use platform::signals::{StopSignals, survive_file_size_limit};

@@ -5,7 +5,7 @@ use std::fs::{File, TryLockError};
 use std::io::{self, IoSlice};
 pub use std::os::unix::fs::FileExt;
 use std::os::unix::fs::MetadataExt;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use rustix::fs::{FlockOperation, fcntl_lock};
 use rustix::io::Errno;
@@ -22,6 +22,25 @@ pub fn write_vectored_at(file: &File, slices: &[IoSlice<'_>], position: u64) -> 
 /// Makes the names in a directory durable.
 pub fn sync_directory(path: &Path) -> io::Result<()> {
     File::open(path)?.sync_all()
+}
+
+/// Makes everything durable on the file systems that hold these directories. Only Linux has a call that waits for that.
+#[cfg(target_os = "linux")]
+pub fn sync_file_systems(directories: &[PathBuf]) -> io::Result<()> {
+    let mut devices = std::collections::BTreeSet::new();
+    for directory in directories {
+        match directory.metadata() {
+            Ok(metadata) if devices.insert(metadata.dev()) => rustix::fs::syncfs(File::open(directory)?)?,
+            Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
+            _ => {}
+        }
+    }
+    Ok(())
+}
+
+#[cfg(not(target_os = "linux"))]
+pub fn sync_file_systems(_directories: &[PathBuf]) -> io::Result<()> {
+    Err(io::ErrorKind::Unsupported.into())
 }
 
 /// Locks a file against other processes until it is closed.
@@ -65,7 +84,7 @@ pub fn raise_open_file_limit() {
     }
 }
 
-/// Whether an error means that the process has reached [`open_file_limit`].
+/// Whether an error means that the process has reached [`open_file_limit`], or the system its own limit.
 pub fn is_out_of_descriptors(error: &io::Error) -> bool {
-    Errno::from_io_error(error) == Some(Errno::MFILE)
+    matches!(Errno::from_io_error(error), Some(Errno::MFILE | Errno::NFILE))
 }

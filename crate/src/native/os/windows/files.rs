@@ -6,7 +6,7 @@
 use std::fs::{self, File, OpenOptions, TryLockError};
 use std::io::{self, ErrorKind, IoSlice};
 use std::os::windows::fs::{FileExt as _, OpenOptionsExt};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use winsafe::co::ERROR;
@@ -67,6 +67,11 @@ pub fn sync_directory(path: &Path) -> io::Result<()> {
         Err(error) if error.kind() == ErrorKind::NotFound => Err(error),
         _ => Ok(()),
     }
+}
+
+/// Flushing a whole volume needs an administrator's rights.
+pub fn sync_file_systems(_directories: &[PathBuf]) -> io::Result<()> {
+    Err(ErrorKind::Unsupported.into())
 }
 
 /// Renames a file, replacing `to`, or a directory.

@@ -1,0 +1,162 @@
+//! Decides when the offset checkpoint files are written.
+//!
+//! A write costs time in proportion to the number of partitions, and becomes durable in the background. The broker waits for
+//! that only where an older file would be wrong: after a truncation, and before a deleted log's name is reused.
+
+use crate::broker::log_manager::Checkpoint;
+use crate::config::broker_key;
+use crate::network::Context;
+use crate::node::{Duration, Instant};
+use crate::ordered::BTreeSet;
+
+use super::ReplicaManager;
+use super::partition::{Partition, PartitionKey};
+
+/// The files are rewritten once there is a deleted log for so many remaining ones, so that a deletion has a constant cost.
+const ENTRIES_PER_DELETION: usize = 64;
+const DELETED_NAMES_MAX: usize = 1 << 16;
+
+#[derive(Debug, Clone, Default)]
+pub(super) struct CheckpointTasks {
+    /// `None` while the files are up to date.
+    high_watermarks_due: Option<Instant>,
+    logs_due: Option<Instant>,
+    /// Deleted logs that the durable files may still list.
+    deleted_names: BTreeSet<(String, i32)>,
+    deletions_since_write: usize,
+}
+
+impl CheckpointTasks {
+    pub fn next_timeout(&self) -> Option<Instant> {
+        self.high_watermarks_due.into_iter().chain(self.logs_due).min()
+    }
+
+    pub fn note_deletion(&mut self, partition: &Partition) {
+        self.deleted_names.insert((partition.topic.clone(), partition.index));
+        self.deletions_since_write += 1;
+    }
+
+    pub fn lists_deleted_logs(&self) -> bool {
+        self.deletions_since_write > 0
+    }
+}
+
+impl ReplicaManager {
+    pub(super) fn schedule_checkpoints(&mut self, now: Instant) {
+        if self.checkpoints.high_watermarks_due.is_some() && self.checkpoints.logs_due.is_some() {
+            return;
+        }
+        let high_watermarks =
+            now + self.config.get(broker_key!("replica.high.watermark.checkpoint.interval.ms" as Duration));
+        let logs = now + self.config.get(broker_key!("log.flush.offset.checkpoint.interval.ms" as Duration));
+        self.checkpoints.high_watermarks_due.get_or_insert(high_watermarks);
+        self.checkpoints.logs_due.get_or_insert(logs);
+    }
+
+    pub fn write_due_checkpoints(&mut self, cx: &mut Context<'_>) {
+        let now = cx.now();
+        if self.checkpoints.high_watermarks_due.is_some_and(|due| due <= now) {
+            self.checkpoints.high_watermarks_due = None;
+            self.checkpoint_high_watermarks(cx);
+        }
+        if self.checkpoints.logs_due.is_some_and(|due| due <= now) {
+            self.checkpoints.logs_due = None;
+            self.checkpoint_logs(cx);
+        }
+    }
+
+    /// Called after a metadata change has deleted all the logs that it deletes.
+    pub fn checkpoint_after_deletions(&mut self, cx: &mut Context<'_>) {
+        let CheckpointTasks { deleted_names, deletions_since_write, .. } = &self.checkpoints;
+        if deleted_names.len() > DELETED_NAMES_MAX {
+            self.checkpoint_all_durably(cx);
+        } else if deletions_since_write * ENTRIES_PER_DELETION > self.partitions.len() {
+            self.checkpoint_all(cx);
+        }
+    }
+
+    /// A new log must not inherit the offsets of a deleted one with the same name.
+    pub(super) fn checkpoint_before_creation(&mut self, cx: &mut Context<'_>, topic: &str, index: i32) {
+        if self.checkpoints.deleted_names.contains(&(topic.to_string(), index)) {
+            self.checkpoint_all_durably(cx);
+        }
+    }
+
+    /// After a crash, nothing beyond the truncation point may count as flushed, deleted or compacted.
+    pub(super) fn checkpoint_after_truncation(&mut self, cx: &mut Context<'_>, key: PartitionKey) {
+        let Some(Partition { topic, index, log, .. }) = self.partitions.get(&key) else { return };
+        let Some(log_dir) = self.logs.dirs.of(log.directory()) else { return };
+        let name = (topic.clone(), *index);
+        let is_ahead = |checkpoint: &Checkpoint, offset| checkpoint.get(&name).copied() > offset;
+        if is_ahead(&log_dir.recovery_points, Some(log.recovery_point()))
+            || is_ahead(&log_dir.log_starts, Some(log.log_start_offset()))
+            || is_ahead(&log_dir.first_dirty_offsets, log.first_dirty_offset())
+        {
+            self.checkpoint_logs(cx);
+            self.flush_checkpoints(cx);
+        }
+    }
+
+    pub(super) fn checkpoint_all_durably(&mut self, cx: &mut Context<'_>) {
+        self.checkpoint_all(cx);
+        self.flush_checkpoints(cx);
+        self.checkpoints.deleted_names.clear();
+    }
+
+    pub(super) fn checkpoint_all(&mut self, cx: &mut Context<'_>) {
+        self.checkpoint_high_watermarks(cx);
+        self.checkpoint_logs(cx);
+        self.checkpoints.deletions_since_write = 0;
+    }
+
+    pub(super) fn flush_checkpoints(&mut self, cx: &mut Context<'_>) {
+        for dir_index in 0..self.logs.dirs.all.len() {
+            self.logs.dirs.keep(dir_index, |log_dir| log_dir.flush_checkpoints(cx.disk));
+        }
+    }
+
+    /// Writes down how far each partition is committed.
+    fn checkpoint_high_watermarks(&mut self, cx: &mut Context<'_>) {
+        for dir_index in 0..self.logs.dirs.all.len() {
+            let offsets = self.checkpoint_of(dir_index, |partition| Some(partition.high_watermark()));
+            self.logs.dirs.keep(dir_index, |log_dir| log_dir.write_high_watermarks(cx.disk, offsets));
+        }
+    }
+
+    /// Writes down where each log begins, and from where on a crash would make it be read again.
+    fn checkpoint_logs(&mut self, cx: &mut Context<'_>) {
+        for dir_index in 0..self.logs.dirs.all.len() {
+            let points = self.checkpoint_of(dir_index, |partition| Some(partition.log.recovery_point()));
+            let starts = self.log_start_checkpoint(dir_index);
+            self.logs.dirs.keep(dir_index, |log_dir| log_dir.write_log_checkpoints(cx.disk, points, starts));
+        }
+        self.checkpoint_cleaner(cx);
+    }
+
+    /// Writes `cleaner-offset-checkpoint`, which lists the logs that have been compacted.
+    pub(super) fn checkpoint_cleaner(&mut self, cx: &mut Context<'_>) {
+        for dir_index in 0..self.logs.dirs.all.len() {
+            let offsets = self.checkpoint_of(dir_index, |partition| partition.log.first_dirty_offset());
+            self.logs.dirs.keep(dir_index, |log_dir| log_dir.write_first_dirty_offsets(cx.disk, offsets));
+        }
+    }
+
+    /// Kafka leaves out logs that begin where their first segment does.
+    pub fn log_start_checkpoint(&self, dir_index: usize) -> Checkpoint {
+        self.checkpoint_of(dir_index, |partition| {
+            let start = partition.log.log_start_offset();
+            (partition.log.segment_base_offsets().next() != Some(start)).then_some(start)
+        })
+    }
+
+    /// Of the partitions in one of the directories.
+    fn checkpoint_of(&self, dir_index: usize, offset: impl Fn(&Partition) -> Option<i64>) -> Checkpoint {
+        self.partitions
+            .values()
+            .filter(|partition| self.logs.dirs.index_of(partition.log.directory()) == Some(dir_index))
+            .filter_map(|partition| {
+                offset(partition).map(|offset| ((partition.topic.clone(), partition.index), offset))
+            })
+            .collect()
+    }
+}

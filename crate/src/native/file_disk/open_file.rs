@@ -1,0 +1,78 @@
+//! A file that the node has open. It has a descriptor only while it is in use or in the cache.
+
+use std::fs::File;
+use std::io::{self, ErrorKind, IoSlice};
+use std::sync::Arc;
+
+use super::descriptors::{Counted, Descriptor};
+use super::directory::Directory;
+use crate::disk::{DiskError, RangeSource};
+use crate::native::os::{self, FileExt};
+
+#[derive(Debug, Clone)]
+pub(super) struct Location {
+    pub directory: Arc<Directory>,
+    pub name: Arc<str>,
+}
+
+impl Location {
+    pub fn error(&self, error: io::Error) -> DiskError {
+        self.directory.error(&self.name, error)
+    }
+}
+
+#[derive(Debug)]
+pub(super) struct OpenFile {
+    pub location: Location,
+    pub len: u64,
+    /// A file that was removed cannot be reopened, so it keeps its descriptor.
+    pub removed: Option<Arc<Descriptor>>,
+}
+
+impl OpenFile {
+    pub fn append(&mut self, file: &File, parts: &[&[u8]]) -> io::Result<()> {
+        let mut slices: Vec<IoSlice<'_>> = parts.iter().map(|part| IoSlice::new(part)).collect();
+        let mut left = slices.as_mut_slice();
+        IoSlice::advance_slices(&mut left, 0);
+        let mut written = 0;
+        while !left.is_empty() {
+            match os::write_vectored_at(file, left, self.len + written) {
+                Ok(0) => return Err(ErrorKind::WriteZero.into()),
+                Ok(n) => {
+                    written += n as u64;
+                    IoSlice::advance_slices(&mut left, n);
+                }
+                Err(error) if error.kind() == ErrorKind::Interrupted => {}
+                Err(error) => return Err(error),
+            }
+        }
+        self.len += written;
+        Ok(())
+    }
+}
+
+/// Keeps a file's descriptor open, for another thread or for a response that is not yet sent.
+#[derive(Debug)]
+pub struct SharedFile {
+    pub(super) descriptor: Arc<Descriptor>,
+    pub(super) location: Location,
+    pub(super) _pin: Counted,
+}
+
+impl SharedFile {
+    /// The file, for a kernel that copies from it to a socket by itself.
+    pub fn file(&self) -> &File {
+        &self.descriptor.file
+    }
+
+    /// Blocks until the file's bytes and its name are on stable storage.
+    pub fn flush(&self) -> Result<(), DiskError> {
+        self.location.directory.flush_file(&self.location.name, Some(self.file()))
+    }
+}
+
+impl RangeSource for SharedFile {
+    fn read_at(&self, position: u64, into: &mut [u8]) -> Result<(), DiskError> {
+        self.file().read_exact_at(into, position).map_err(|error| self.location.error(error))
+    }
+}
