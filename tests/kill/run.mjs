@@ -5,6 +5,7 @@
 import { spawnSync } from "node:child_process";
 import { parseArgs } from "node:util";
 import * as install from "../support/install.mjs";
+import { requireUnix } from "../support/platform.mjs";
 import { steplog } from "../support/processes.mjs";
 
 const { values } = parseArgs({
@@ -29,6 +30,7 @@ const [nodes, rounds, seed] = ["nodes", "rounds", "seed"].map((name) => {
 function cargo(...args) {
   if (spawnSync("cargo", args, { cwd: install.root, stdio: "inherit" }).status !== 0) process.exit(1);
 }
+requireUnix("npm run test:kill", "kcat and Unix signals");
 install.rust();
 install.kcat();
 if (!values["no-build"]) {
