@@ -19,6 +19,7 @@ mod hostile;
 mod java_command;
 mod knobs;
 mod lab;
+mod limits;
 mod log_sizes;
 mod logging;
 mod places;

@@ -77,6 +77,7 @@ fn check_requirements(changed: BrokerConfigs<'_>) -> Result<(), ConfigError> {
     if changed.get(broker_key!("log.retention.ms" as Option<i64>)) == Some(0) {
         return failed("log.retention.ms must be unlimited (-1) or, greater than or equal to 1".to_string());
     }
+    changed.check_connections_per_ip()?;
     let cordoned = changed.get(broker_key!("cordoned.log.dirs" as Vec<String>));
     let is_known = |dir: &str| dir == "*" || changed.server.log_dirs.iter().any(|log_dir| log_dir == dir);
     let missing: Vec<String> = cordoned.into_iter().filter(|dir| !is_known(dir)).collect();
@@ -87,6 +88,21 @@ fn check_requirements(changed: BrokerConfigs<'_>) -> Result<(), ConfigError> {
         ));
     }
     Ok(())
+}
+
+impl BrokerConfigs<'_> {
+    /// Rejects a configuration under which nobody could connect.
+    pub(crate) fn check_connections_per_ip(&self) -> Result<(), ConfigError> {
+        let has_overrides = self.value("max.connections.per.ip.overrides").is_some_and(|value| !value.is_empty());
+        if self.number("max.connections.per.ip") == 0 && !has_overrides {
+            return Err(ConfigError::Conflict(
+                "requirement failed: max.connections.per.ip can be set to zero only if \
+                 max.connections.per.ip.overrides property is set."
+                    .to_string(),
+            ));
+        }
+        Ok(())
+    }
 }
 
 /// What the parts of a broker say to new values before they take them.

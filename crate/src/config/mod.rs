@@ -79,6 +79,9 @@ pub struct ServerConfig {
     pub auto_create_topics: bool,
     pub num_partitions: i32,
     pub default_replication_factor: i16,
+    /// The `listener.name.NAME.max.connections` keys, which are in no table.
+    #[cfg(not(target_arch = "wasm32"))]
+    pub(crate) listener_max_connections: BTreeMap<String, usize>,
     /// Checked keys as they were given.
     given: BTreeMap<&'static str, String>,
 }
@@ -189,6 +192,8 @@ impl ServerConfig {
             auto_create_topics: values.get(broker_key!("auto.create.topics.enable" as bool)),
             num_partitions: values.get(broker_key!("num.partitions" as i32)),
             default_replication_factor: values.get(broker_key!("default.replication.factor" as i32)) as i16,
+            #[cfg(not(target_arch = "wasm32"))]
+            listener_max_connections: BTreeMap::new(),
             given,
         };
         // Its former name goes with it.

@@ -164,6 +164,10 @@ pub trait Disk {
     /// writes its checkpoints.
     fn replace(&mut self, path: &str, bytes: &[u8]) -> Result<(), DiskError>;
     fn close(&mut self, file: FileId);
+    /// A message for producers, if the disk has a limit for their records and has reached it. Other writes still succeed.
+    fn reason_to_reject_records(&mut self) -> Option<String> {
+        None
+    }
     /// Bytes in all, and bytes left, of what a directory lies on; `None` if nobody knows.
     fn space(&self, _directory: &str) -> Option<(i64, i64)> {
         None

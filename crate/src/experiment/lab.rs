@@ -19,6 +19,7 @@ mod checks;
 #[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
 mod console;
 mod controls;
+mod limits;
 mod orders;
 mod terminal;
 
@@ -280,13 +281,13 @@ impl Lab {
 
     /// Runs until the programs have ended, or until so much of cluster time has passed.
     pub fn run(&mut self, until: Option<Duration>, trace: &mut dyn Trace) {
-        let limit = self.begun().unwrap_or(self.world.now()) + until.unwrap_or(RUN_MAX);
-        while !self.programs.ended() {
-            match self.world.step_until(limit, trace) {
-                Some(stepped) => self.follow(stepped),
-                None => return,
-            }
-        }
+        let limit = self.time_limit(until);
+        while self.step_within_limits(limit, trace) {}
+    }
+
+    /// The instant at which [`Lab::run`] stops.
+    pub(crate) fn time_limit(&self, until: Option<Duration>) -> Instant {
+        self.begun().unwrap_or(self.world.now()) + until.unwrap_or(RUN_MAX)
     }
 
     /// Makes the next event happen if it is at or before `limit`, even after the programs have ended.
@@ -515,7 +516,7 @@ impl Replayable for Lab {
     type Action = Action;
 
     fn step(&mut self, trace: &mut dyn Trace) -> bool {
-        !self.programs.ended() && self.elapsed() < RUN_MAX && self.step_until(Instant(u64::MAX), trace)
+        self.elapsed() < RUN_MAX && self.step_within_limits(Instant(u64::MAX), trace)
     }
 
     fn act(&mut self, at: Instant, action: &Action) {

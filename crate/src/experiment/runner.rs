@@ -28,6 +28,7 @@ mod direct;
 mod drain;
 pub(super) mod identity;
 mod lifecycle;
+mod limits;
 mod listener;
 mod query;
 mod records;
@@ -80,6 +81,11 @@ pub struct Programs {
     /// By the number of the reader's control.
     action_errors: Arc<BTreeMap<usize, String>>,
     streams_started: usize,
+    usage: limits::Usage,
+    /// A program has entered a `repeat forever`, so the run may be meant to have no end.
+    may_be_endless: bool,
+    /// The run has exceeded a limit.
+    is_stopped: bool,
 }
 
 /// What a fault comes to.
@@ -120,6 +126,9 @@ impl Programs {
             struck: BTreeMap::new(),
             action_errors: Arc::default(),
             streams_started: 0,
+            usage: limits::Usage::default(),
+            may_be_endless: false,
+            is_stopped: false,
             experiment,
         }
     }

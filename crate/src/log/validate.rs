@@ -10,6 +10,9 @@ use crate::record::{
     RecordError, Refused, TimestampType, unpacked_bytes_max,
 };
 
+/// Validation stops at this many invalid records. A compressed batch can hold millions, and each gets a message.
+const INVALID_RECORDS_MAX: usize = 100_000;
+
 /// A batch whose records may be in the log.
 pub(super) struct Validated {
     pub max_timestamp: i64,
@@ -38,6 +41,9 @@ impl Log {
             if let Some((message, of_timestamp)) = self.check_record(batch, &record, now_ms) {
                 timestamp |= of_timestamp;
                 invalid.push(InvalidRecord { batch_index, message });
+                if invalid.len() == INVALID_RECORDS_MAX {
+                    break;
+                }
                 continue;
             }
             max_timestamp = max_timestamp.max(record.timestamp);

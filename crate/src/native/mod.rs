@@ -16,6 +16,7 @@ pub mod experiment;
 pub mod file_disk;
 mod lab;
 mod logging;
+mod memory_limit;
 mod nodes;
 mod os;
 pub mod place;

@@ -2,6 +2,7 @@
 //! command line. Remembers where each key was set, so that errors and warnings can say where to fix it.
 
 mod environment;
+mod limits;
 mod listeners;
 mod security;
 mod windows_paths;
@@ -9,6 +10,7 @@ mod windows_paths;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
+pub(super) use self::limits::{DynamicLimits, is_listener_limit, shell_limits, sockets_max};
 pub(super) use self::listeners::{advertise_chosen_ports, is_wildcard};
 use super::{properties, text};
 use crate::config::{BROKER_KEYS, ConfigError, ServerConfig, broker_name_of};
@@ -216,7 +218,7 @@ impl Sources<'_> {
 }
 
 fn remove_unknown(given: &mut Given) -> Result<Vec<UnknownKey>, SettingsError> {
-    let unknown = given.extract_if(.., |key, _| BROKER_KEYS.find(key).is_none());
+    let unknown = given.extract_if(.., |key, _| BROKER_KEYS.find(key).is_none() && !is_listener_limit(key));
     let checked = unknown.map(|(key, (_, source))| {
         let normalized = key.to_lowercase().replace(['_', '-'], ".");
         match broker_name_of(&normalized).or_else(|| BROKER_KEYS.nearest(&normalized)) {
@@ -233,12 +235,14 @@ fn remove_unknown(given: &mut Given) -> Result<Vec<UnknownKey>, SettingsError> {
 }
 
 fn validate(given: &Given) -> Result<ServerConfig, ConfigError> {
-    let keys = with_defaults(given);
+    let mut keys = with_defaults(given);
+    let of_listeners = keys.extract_if(.., |key, _| is_listener_limit(key)).collect();
     security::reject_unsupported(&keys)?;
     if cfg!(windows) {
         windows_paths::check(&keys)?;
     }
     let mut config = ServerConfig::from_properties(&keys)?;
+    limits::check_and_store(&mut config, of_listeners)?;
     listeners::check_protocols(&config, given.contains_key("controller.listener.names"))?;
     listeners::check_routable(&config, &keys)?;
     listeners::advertise_host_name(&mut config, &gethostname::gethostname().to_string_lossy());

@@ -25,6 +25,7 @@
 //! | `journal`, `timeline` | the reader's actions; keyframes, seek, fork, step sizes |
 
 mod carry;
+mod event_size;
 mod fault;
 mod frame_fault;
 mod frames;

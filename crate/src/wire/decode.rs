@@ -3,9 +3,13 @@
 use bytes::Bytes;
 
 use super::reader::Reader;
-use super::schema::{Field, Message, Schema, Slot, Struct, Type, UnknownTag};
+use super::schema::{Field, Kind, Message, Schema, Slot, Struct, Type, UnknownTag};
 use super::{WireError, WireErrorKind};
 use crate::disk;
+
+/// The most array elements and tagged fields in one request. An element of one byte can decode to a hundred, so
+/// `socket.request.max.bytes` alone does not bound the memory.
+pub(crate) const REQUEST_ELEMENTS_MAX: usize = 500_000;
 
 /// Reads a message body of `version` that starts at `at`. Bytes after it are ignored, as Kafka ignores them.
 pub fn decode<M: Message>(frame: &Bytes, at: usize, version: i16) -> Result<M, WireError> {
@@ -29,6 +33,9 @@ fn read_message(
 ) -> Result<usize, WireError> {
     check_version(schema, version)?;
     let mut reader = Reader::new(frame, at, version, schema.is_flexible(version));
+    if matches!(schema.kind, Kind::Request(_) | Kind::Header) {
+        reader.elements_left = REQUEST_ELEMENTS_MAX;
+    }
     read_struct(&mut reader, target)?;
     Ok(reader.position)
 }
@@ -105,6 +112,7 @@ fn read_sized(reader: &mut Reader<'_>, ty: &Type, slot: Slot<'_>, length: usize)
         (Slot::Bytes(place), _) => *place = reader.bytes(length)?,
         (Slot::Records(place), _) => *place = disk::Slice::Bytes(reader.bytes(length)?),
         (Slot::Array(items), Type::Array(item)) => {
+            reader.take_elements(length)?;
             items.clear_for(length, reader.left());
             for _ in 0..length {
                 if let Some(slot) = items.push() {
@@ -143,6 +151,7 @@ fn read_tags(reader: &mut Reader<'_>, target: &mut dyn Struct) -> Result<(), Wir
                 reader.leave_tag(tag, end)?;
             }
             None => {
+                reader.take_elements(1)?;
                 let bytes = reader.bytes(size)?;
                 target.unknown_tags_mut().push(UnknownTag { tag, bytes });
             }

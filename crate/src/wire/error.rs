@@ -42,6 +42,8 @@ pub enum WireErrorKind {
     FileRange,
     /// A metadata record's frame version is not 1.
     RecordFrame { version: u32 },
+    /// A request has more array elements and tagged fields than the limit.
+    TooManyElements,
 }
 
 impl WireError {
@@ -82,6 +84,9 @@ impl fmt::Display for WireError {
             WireErrorKind::UnknownMessage { key } => write!(f, "no message is known for key {key}")?,
             WireErrorKind::UnsupportedVersion { key, version, min, max } => {
                 write!(f, "key {key} has versions {min} to {max}, not {version}")?
+            }
+            WireErrorKind::TooManyElements => {
+                write!(f, "a request may have at most {} array elements", super::REQUEST_ELEMENTS_MAX)?
             }
             WireErrorKind::FileRange => f.write_str("a file range cannot be read as bytes")?,
             WireErrorKind::RecordFrame { version } => {

@@ -10,6 +10,9 @@ const SIZE_BYTES: usize = 4;
 /// Room is made at once for a frame that comes in pieces, but no more than this on the word of a peer alone.
 const RESERVED_BYTES_MAX: usize = 1024 * 1024;
 
+/// The buffer of a larger frame is not kept for the next one, or an idle connection would hold it for ever.
+const KEPT_BYTES_MAX: usize = 2 * RESERVED_BYTES_MAX;
+
 /// The size in front of a frame is negative or above the limit: the stream cannot be read on, the connection must be
 /// closed (Kafka's `InvalidReceiveException`).
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -73,6 +76,9 @@ impl FrameSplitter {
         } else {
             let whole = self.partial.split_to(end).freeze();
             self.chunk = self.partial.split().freeze();
+            if end > KEPT_BYTES_MAX {
+                (self.chunk, self.partial) = (Bytes::copy_from_slice(&self.chunk), BytesMut::new());
+            }
             whole
         };
         Ok(Some(whole.slice(SIZE_BYTES..)))

@@ -26,6 +26,7 @@ mod uuid;
 mod writer;
 
 pub use api::ApiKey;
+pub(crate) use decode::REQUEST_ELEMENTS_MAX;
 pub use decode::{decode, decode_prefix};
 pub use encode::{encode, encode_request, encode_response};
 pub use error::{WireError, WireErrorKind};

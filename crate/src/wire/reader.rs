@@ -15,12 +15,22 @@ pub(super) struct Reader<'a> {
     end: usize,
     pub version: i16,
     pub flexible: bool,
+    /// How many more array elements and tagged fields may be read.
+    pub elements_left: usize,
 }
 
 impl<'a> Reader<'a> {
     pub fn new(frame: &'a Bytes, at: usize, version: i16, flexible: bool) -> Reader<'a> {
         let end = frame.len();
-        Reader { frame, position: at.min(end), end, version, flexible }
+        Reader { frame, position: at.min(end), end, version, flexible, elements_left: usize::MAX }
+    }
+
+    pub fn take_elements(&mut self, count: usize) -> Result<(), WireError> {
+        let Some(left) = self.elements_left.checked_sub(count) else {
+            return self.fail(self.position, WireErrorKind::TooManyElements);
+        };
+        self.elements_left = left;
+        Ok(())
     }
 
     pub fn frame(&self) -> &'a Bytes {

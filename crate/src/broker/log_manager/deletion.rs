@@ -73,8 +73,13 @@ impl LogManager {
     }
 
     pub fn delete_due(&mut self, cx: &mut Context<'_>) {
+        self.delete_due_by(cx, cx.now());
+    }
+
+    /// With a later instant than now, frees space ahead of the delay.
+    pub fn delete_due_by(&mut self, cx: &mut Context<'_>, instant: Instant) {
         for _ in 0..PARTITIONS_PER_TURN {
-            let Some((directory, log)) = self.deletions.take_due(cx.now()) else { break };
+            let Some((directory, log)) = self.deletions.take_due(instant) else { break };
             if let Some(log) = log {
                 log.close(cx.disk);
             }

@@ -36,6 +36,8 @@ pub(crate) enum AppendFailure {
     /// The producer or its coordinator is fenced, or the transaction was not verified.
     Transaction(ErrorCode),
     Log(AppendError),
+    /// See [`crate::disk::Disk::reason_to_reject_records`].
+    NoRoom(String),
 }
 
 impl AppendFailure {
@@ -43,6 +45,8 @@ impl AppendFailure {
         match self {
             AppendFailure::Unavailable(error) | AppendFailure::Transaction(error) => *error,
             AppendFailure::NotEnoughReplicas => ErrorCode::NOT_ENOUGH_REPLICAS,
+            // Unlike KAFKA_STORAGE_ERROR it is not retriable, so the producer reports the message at once.
+            AppendFailure::NoRoom(_) => ErrorCode::POLICY_VIOLATION,
             AppendFailure::Log(error) => ErrorCode(error.error_code()),
         }
     }
@@ -64,6 +68,10 @@ impl ReplicaManager {
             return Err(AppendFailure::NotEnoughReplicas);
         }
         let log_origin = self.check_transaction(image, partition, origin, batch).map_err(AppendFailure::Transaction)?;
+        if matches!(origin, AppendOrigin::Client { .. }) && cx.disk.reason_to_reject_records().is_some() {
+            self.logs.delete_due_by(cx, Instant(u64::MAX));
+            cx.disk.reason_to_reject_records().map_or(Ok(()), |reason| Err(AppendFailure::NoRoom(reason)))?;
+        }
         let Some(partition) = self.partitions.get_mut(&key) else {
             return Err(AppendFailure::Unavailable(self.missing_log_error(key)));
         };

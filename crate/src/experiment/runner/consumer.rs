@@ -115,6 +115,7 @@ impl Programs {
     /// Measures the records of one poll and appends them to the program's current records.
     pub(super) fn polled(&mut self, client: usize, records: &[ConsumerRecord]) {
         let ids: Vec<i64> = records.iter().filter_map(|record| self.id_of(record)).collect();
+        self.usage.add_bytes(size_of_val(&ids[..]));
         self.measures.polled.extend(ids);
         self.append_records(client, records.to_vec());
     }

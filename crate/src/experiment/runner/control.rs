@@ -35,6 +35,7 @@ impl Programs {
                 running.for_each = Some(running.turns.len());
             }
             if head.is_endless() && running.endless_loop.is_none() {
+                self.may_be_endless = true;
                 running.endless_loop = Some(EndlessLoop { head: running.current_step(), level: running.turns.len() });
             }
             running.turns.push(0);

@@ -1,6 +1,7 @@
 //! The database that all programs share. Committed rows are in [`crate::experiment::Measures::tables`].
 
 use super::Programs;
+use super::limits::ITEM_BYTES;
 use super::running::State;
 use crate::experiment::program::{DatabaseCall, Insert, Row};
 use crate::node::{ConsumerRecord, Exception, TopicPartition};
@@ -84,6 +85,7 @@ impl Programs {
     }
 
     fn write(&mut self, client: usize, table: u32, key: String, value: Option<String>, on_conflict: Insert) {
+        self.usage.add_bytes(ITEM_BYTES + key.len() + value.as_ref().map_or(0, String::len));
         let write = DatabaseWrite { table: self.table_name(client, table).to_string(), key, value, on_conflict };
         match self.clients.get_mut(client).and_then(|running| running.uncommitted_writes.as_mut()) {
             Some(writes) => writes.push(write),

@@ -134,6 +134,7 @@ impl Programs {
                         Some(id) => drain.read.ids.push(id),
                         None => drain.read.strangers += 1,
                     }
+                    self.usage.add_records(std::slice::from_ref(record));
                     drain.records.push(record.clone());
                 }
                 let fresh = batches.iter().filter(|batch| wanted.contains(&batch.partition));

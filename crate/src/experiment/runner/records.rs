@@ -114,6 +114,10 @@ impl Programs {
             topic.truncate(self.suffix.strip(topic).len());
         }
         if let Some(running) = self.clients.get_mut(client) {
+            // A single poll is replaced by the next. Only collected polls grow.
+            if !running.records.is_empty() {
+                self.usage.add_records(&records);
+            }
             Arc::make_mut(&mut running.records).append(&mut records);
         }
     }
@@ -121,6 +125,7 @@ impl Programs {
     pub(super) fn handle(&mut self, now: Instant, client: usize, all: bool) -> State {
         let records =
             if all { self.records(client).to_vec() } else { Vec::from_iter(self.current_record(client).cloned()) };
+        self.usage.add_records(&records);
         let at = self.since_begin(now);
         let (Some(list), Some(running)) = (self.kept_by(client), self.clients.get_mut(client)) else {
             return State::Ready;

@@ -8,14 +8,15 @@ use super::asking::Asking;
 use super::direct::Direct;
 use super::drain::Drain;
 use super::lifecycle::CLOSE;
+use super::limits::{ITEM_BYTES, Usage};
 use super::listener::Listener;
 use super::{DatabaseWrite, Order, ProcessedRecord, Programs};
 use crate::experiment::program::plugins::prefix_of;
 use crate::experiment::program::{Datum, Number, On, Program, RawSend, SendRecord, StartAt, StatementKind};
 use crate::experiment::{DIRECT_CONTROL, Sent};
 use crate::node::{
-    AdminCommand, CallId, Command, ConfigResource, ConsumerRecord, Instant, ProducerRecord, RawProduce, Reply, SeekTo,
-    TopicPartition,
+    AdminCommand, CallId, Command, ConfigResource, ConsumerRecord, Instant, ProducerRecord, RawField, RawProduce,
+    Reply, SeekTo, TopicPartition,
 };
 use crate::ordered::BTreeMap;
 
@@ -162,6 +163,8 @@ impl Running {
 impl Programs {
     /// Runs every program until each waits for something; one that ends may be what another waits for.
     pub(super) fn run_all(&mut self, now: Instant, out: &mut Vec<Order>) {
+        // Without an end, only what the programs do at one instant is limited.
+        let start = if self.may_be_endless { self.usage } else { Usage::default() };
         loop {
             let before = self.lines_run;
             for client in 0..self.clients.len() {
@@ -169,6 +172,7 @@ impl Programs {
                 self.start_if_due(now, client, out);
                 while self.is_ready(client, now) && !(DIRECT_CONTROL && self.close_if_due(client)) {
                     self.run_line(now, client, out);
+                    self.enforce_limits_since(start);
                 }
             }
             if self.lines_run == before {
@@ -195,6 +199,7 @@ impl Programs {
 
     fn run_line(&mut self, now: Instant, client: usize, out: &mut Vec<Order>) {
         self.lines_run += 1;
+        self.usage.add_statement(client);
         let experiment = self.experiment.clone();
         let Some(running) = self.clients.get_mut(client) else { return };
         let program = running.program.and_then(|program| experiment.programs.get(program));
@@ -360,6 +365,11 @@ impl Programs {
             value: bytes(&send.value),
             headers: send.headers.iter().map(|(name, value)| (name.clone(), bytes(value))).collect(),
         };
+        let parts = [&record.key, &record.value].into_iter().chain(record.headers.iter().map(|(_, value)| value));
+        let size: usize = parts.flatten().map(Bytes::len).sum();
+        let topic = self.experiment.topics.iter().find(|topic| topic.name == send.topic);
+        let replicas = topic.map_or(1, |topic| usize::from(topic.replication_factor.unsigned_abs()));
+        self.usage.add_bytes(size.saturating_mul(replicas).saturating_add(ITEM_BYTES));
         // What the client's interceptors put in front is what will be read.
         let prefix = self.program_of(client).map_or_else(String::new, |program| prefix_of(&program.interceptors));
         let value = known_by(&prefix, record.key.as_deref(), record.value.as_deref());
@@ -377,6 +387,7 @@ impl Programs {
     /// Returns the send's id.
     fn measure_send(&mut self, now: Instant, client: usize, topic: &str, value: String) -> usize {
         let id = self.measures.sends.len();
+        self.usage.add_bytes(ITEM_BYTES + value.len());
         let (topic, value): (Arc<str>, Arc<str>) = (topic.into(), value.into());
         let sent_to = Arc::make_mut(&mut self.sent_as).entry(topic.clone()).or_default();
         sent_to.entry(value.clone()).or_insert(id);
@@ -402,6 +413,8 @@ impl Programs {
             Number::Turn => turn,
         };
         let fields = raw.fields.iter().map(|(field, value)| (*field, number(value))).collect();
+        let size = raw.fields.iter().find(|(field, _)| *field == RawField::Size).map_or(0, |(_, size)| number(size));
+        self.usage.add_bytes(ITEM_BYTES + usize::try_from(size).unwrap_or(0));
         State::Calling(self.order(client, Command::ProduceRaw(RawProduce { partition, fields }), out))
     }
 

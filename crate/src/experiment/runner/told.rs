@@ -9,6 +9,7 @@ use crate::ordered::BTreeMap;
 
 impl Programs {
     pub(super) fn print(&mut self, text: String) {
+        self.usage.add_bytes(super::limits::LINE_BYTES + text.len());
         self.measures.printed.push(text.into());
     }
 

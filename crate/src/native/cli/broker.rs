@@ -12,16 +12,17 @@ use tracing::{info, warn};
 
 use super::{Outcome, topics};
 use crate::broker::{Server, ServerConfig};
-use crate::config::Listener;
+use crate::config::{BrokerConfigs, Listener};
 use crate::controller::SUPPORTED_FEATURES;
-use crate::disk::{Disk, DiskError, MemoryDisk};
+use crate::disk::{Disk, DiskError};
 use crate::experiment::syntax::did_you_mean;
 use crate::native::logging::{self, LoggedServer, SERVER};
+use crate::native::memory_limit::{self, LimitedMemoryDisk};
 use crate::native::nodes::choose_port;
 use crate::native::os::{self, StopSignals};
 use crate::native::power_cut::FlushLog;
 use crate::native::server_disk::{flush_on_file, open_disk};
-use crate::native::server_settings::{Sources, advertise_chosen_ports, is_wildcard};
+use crate::native::server_settings::{DynamicLimits, Sources, advertise_chosen_ports, is_wildcard, shell_limits};
 use crate::native::shell::{self, Clock, End, Flusher, Order, Parts, Report, Routes};
 use crate::node::{Address, CallId, Command, ExitReason, NewTopic, Note};
 
@@ -45,6 +46,8 @@ pub struct Arguments {
     /// Keep all data in memory. It is lost on exit.
     #[arg(long)]
     memory: bool,
+    #[command(flatten)]
+    memory_limit: memory_limit::Options,
     /// Create this topic if it does not exist.
     #[arg(long = "topic", value_name = topics::FORM, value_parser = topics::parse)]
     topics: Vec<NewTopic>,
@@ -114,8 +117,8 @@ pub fn execute(arguments: Arguments) -> Outcome {
     let seed = super::random_seed();
     if arguments.memory {
         log_start(&config, true);
-        let server = Server::new(config, MemoryDisk::new(), seed);
-        return serve(server, Box::new(|_, _| Box::new(|| Ok(()))), routes, arguments.topics);
+        let server = Server::new(config, LimitedMemoryDisk::default(), seed);
+        return serve(server, Box::new(|_, _| Box::new(|| Ok(()))), apply_memory_limit, routes, arguments.topics);
     }
     let mut disk = match open_disk(&config) {
         Ok(disk) => disk,
@@ -133,7 +136,7 @@ pub fn execute(arguments: Arguments) -> Outcome {
         };
     }
     log_start(&config, false);
-    serve(Server::new(config, disk, seed), Box::new(flush_on_file), routes, arguments.topics)
+    serve(Server::new(config, disk, seed), Box::new(flush_on_file), |_| {}, routes, arguments.topics)
 }
 
 fn configure(arguments: &Arguments) -> Result<ServerConfig, String> {
@@ -144,11 +147,12 @@ fn configure(arguments: &Arguments) -> Result<ServerConfig, String> {
     let mut environment: Vec<(String, String)> =
         variables.map(|(name, value)| (name.to_string_lossy().into(), value.to_string_lossy().into())).collect();
     environment.sort();
+    let set: Vec<String> = arguments.set.iter().cloned().chain(arguments.memory_limit.setting()).collect();
     let sources = Sources {
         file: arguments.file.as_deref(),
         environment: &environment,
         overrides: &arguments.overrides,
-        set: &arguments.set,
+        set: &set,
     };
     let (mut config, unknown) = sources.load().map_err(|error| error.to_string())?;
     // A parent that starts several nodes warns once for all of them.
@@ -199,9 +203,22 @@ fn make_paths_absolute(config: &mut ServerConfig) -> io::Result<()> {
     Ok(())
 }
 
+/// The server's configuration with its dynamic changes.
+fn configs_of<D: Disk>(server: &Server<D>) -> BrokerConfigs<'_> {
+    let fixed = BrokerConfigs { node: None, cluster: None, server: server.config() };
+    server.metadata().map_or(fixed, |image| image.broker_configs(server.config()))
+}
+
+fn apply_memory_limit(server: &mut Server<LimitedMemoryDisk>) {
+    let limit = LimitedMemoryDisk::limit_in(configs_of(server));
+    server.disk_mut().set_limit(limit);
+}
+
+/// `configure_disk` is called whenever the dynamic configuration may have changed.
 fn serve<D: Disk + 'static>(
     server: Server<D>,
     flusher: Flusher<LoggedServer<D>>,
+    configure_disk: fn(&mut Server<D>),
     routes: Routes,
     topics: Vec<NewTopic>,
 ) -> Outcome {
@@ -209,6 +226,14 @@ fn serve<D: Disk + 'static>(
         Ok(runtime) => runtime,
         Err(error) => return Outcome::Failed(format!("cannot start the runtime: {error}")),
     };
+    let mut dynamic = DynamicLimits::default();
+    let limits = shell_limits(
+        server.config(),
+        Box::new(move |node: &mut LoggedServer<D>, limits| {
+            configure_disk(&mut node.server);
+            dynamic.update(configs_of(&node.server), limits);
+        }),
+    );
     let (orders, receiver) = mpsc::unbounded_channel();
     let end: Result<End, String> = runtime.block_on(async {
         let signals = os::survive_file_size_limit().and_then(|()| StopSignals::install());
@@ -220,7 +245,7 @@ fn serve<D: Disk + 'static>(
         let report = Box::new(report_serving(serving));
         let parts = Parts { node: LoggedServer::new(server), flusher, clock: Clock::starting_now(), routes, report };
         tokio::select! {
-            end = shell::drive(parts, receiver) => Ok(end),
+            end = shell::drive_within(Some(limits), parts, receiver) => Ok(end),
             Err(message) = announce_ready(served, topics) => Err(message),
         }
     });

@@ -45,7 +45,18 @@ pub fn execute(arguments: Arguments) -> Outcome {
     let mut store = Store::default();
     let warm = lab.warm_up(&mut store);
     if warm.is_ok() {
-        lab.run(arguments.until, &mut store);
+        let (limit, mut bytes) = (lab.time_limit(arguments.until), 0);
+        while lab.step_within_limits(limit, &mut store) {
+            bytes += store.events().last().map_or(0, Event::estimated_bytes);
+            lab.limit_history(bytes);
+        }
+    }
+    if let Some(failure) = lab.programs().measures().failures.last().filter(|_| lab.programs().is_stopped()) {
+        return Outcome::Failed(format!(
+            "{}. --until prints the events before {} ms.",
+            failure.what,
+            lab.elapsed().as_ms()
+        ));
     }
     let describer = Describer { frames: Frames::of(store.events()), store: &store, lab: &lab };
     let mut text = String::new();

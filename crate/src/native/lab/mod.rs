@@ -22,13 +22,18 @@ use hyper::service::service_fn;
 use hyper::{Method, Request, StatusCode};
 use hyper_util::rt::{TokioIo, TokioTimer};
 use tokio::net::TcpListener;
+use tokio::sync::Semaphore;
 
 use self::runs::Runs;
+use super::server_settings::sockets_max;
 
 type Response = hyper::Response<Full<Bytes>>;
 
 /// The watched file's path in URLs. Its last part names the experiment in share links.
 const WATCHED: &str = "watched/experiment.toml";
+
+/// A browser opens six. Further connections wait, and hyper closes one that sends no request for 30 seconds.
+const CONNECTIONS_MAX: usize = 256;
 
 pub(super) struct LabServer {
     site: PathBuf,
@@ -59,7 +64,9 @@ impl LabServer {
     /// Returns only if the listener fails.
     pub async fn serve(self, listener: TcpListener) -> io::Error {
         let server = Arc::new(self);
+        let connections = Arc::new(Semaphore::new(CONNECTIONS_MAX.min(sockets_max())));
         loop {
+            let permit = Arc::clone(&connections).acquire_owned().await;
             let socket = match listener.accept().await {
                 Ok((socket, _)) => socket,
                 Err(error) if error.kind() == io::ErrorKind::ConnectionAborted => continue,
@@ -70,9 +77,13 @@ impl LabServer {
                 let server = server.clone();
                 async move { Ok::<_, Infallible>(server.respond(request).await) }
             });
-            tokio::spawn(
-                http1::Builder::new().timer(TokioTimer::new()).serve_connection(TokioIo::new(socket), service),
-            );
+            let connection =
+                http1::Builder::new().timer(TokioTimer::new()).serve_connection(TokioIo::new(socket), service);
+            tokio::spawn(async move {
+                // An error concerns only this connection.
+                let _ = connection.await;
+                drop(permit);
+            });
         }
     }
 

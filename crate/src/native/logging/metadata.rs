@@ -7,6 +7,7 @@ use tracing::{info, warn};
 use super::{CONFIG, CONTROLLER};
 use crate::config::{BROKER_KEYS, GROUP_KEYS, TOPIC_KEYS};
 use crate::metadata::{BROKER_RESOURCE, GROUP_RESOURCE, MetadataImage, TOPIC_RESOURCE};
+use crate::native::server_settings::is_listener_limit;
 
 /// Kafka applies these at once. Here they are read only from the static configuration.
 const STATIC_ONLY: [&str; 2] = ["listeners", "listener.security.protocol.map"];
@@ -52,6 +53,7 @@ impl MetadataLog {
             let before = self.configs.get(resource);
             for (key, value) in configs {
                 if before.and_then(|before| before.get(key)) != Some(value)
+                    && !(*kind == BROKER_RESOURCE && is_listener_limit(key))
                     && (STATIC_ONLY.contains(&key.as_str()) || !table.find(key).is_some_and(|key| key.is_acted_on()))
                 {
                     ignored.entry((label, key)).or_default().push(if name.is_empty() { "<default>" } else { name });

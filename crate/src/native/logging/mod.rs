@@ -23,19 +23,20 @@ use tracing_subscriber::filter::Targets;
 use tracing_subscriber::prelude::*;
 
 pub(super) use self::server::LoggedServer;
+pub(super) use self::throttle::Throttle;
 pub(super) use self::writer::flush;
 use super::server_settings::{UnknownKey, is_removed};
 use crate::config::ServerConfig;
 
 // The targets that `RUST_LOG` selects.
 pub(super) const SERVER: &str = "steplog::server";
-const CONFIG: &str = "steplog::config";
+pub(super) const CONFIG: &str = "steplog::config";
 const CONTROLLER: &str = "steplog::controller";
 const REPLICATION: &str = "steplog::replication";
 pub(super) const STORAGE: &str = "steplog::storage";
 const GROUP: &str = "steplog::group";
 const TRANSACTION: &str = "steplog::transaction";
-const NETWORK: &str = "steplog::network";
+pub(super) const NETWORK: &str = "steplog::network";
 const REQUEST: &str = "steplog::request";
 /// The span that names the node in every line.
 const NODE: &str = "steplog::node";

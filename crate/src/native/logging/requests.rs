@@ -9,7 +9,7 @@ use tracing::{Level, debug, enabled, info, warn};
 use super::framing::Framing;
 use super::notes::name;
 use super::throttle::Throttle;
-use super::{NETWORK, REQUEST};
+use super::{NETWORK, REQUEST, STORAGE};
 use crate::config::ServerConfig;
 use crate::disk::Slice;
 use crate::node::{Address, ConnId, Effect, EffectKind, Input, Instant, Note, OpenedBy};
@@ -17,7 +17,7 @@ use crate::wire::api::ListenerKind;
 use crate::wire::frame::FrameSplitter;
 use crate::wire::messages::produce::ProduceRequest;
 use crate::wire::tree::{self, Label, Leaf};
-use crate::wire::{ApiKey, ErrorCode, RequestFrame, without_size};
+use crate::wire::{ApiKey, ErrorCode, REQUEST_ELEMENTS_MAX, RequestFrame, without_size};
 
 /// Requests that set something up. They are rare, so their responses are searched for errors at every level.
 const SETUP_APIS: [ApiKey; 14] = [
@@ -70,6 +70,7 @@ pub(super) struct RequestLog {
     pending: BTreeMap<ConnId, Request>,
     closed: Throttle,
     rejected: Throttle,
+    memory_full: Throttle,
 }
 
 impl RequestLog {
@@ -82,6 +83,7 @@ impl RequestLog {
             pending: BTreeMap::new(),
             closed: Throttle::default(),
             rejected: Throttle::default(),
+            memory_full: Throttle::once_a_minute(),
         }
     }
 
@@ -126,6 +128,17 @@ impl RequestLog {
                     self.begin(*conn, Request { api, version, correlation_id, received: now, frame: None });
                 }
                 EffectKind::Send { conn, chunks } => self.complete(*conn, Some(chunks), now),
+                // Only the memory limit rejects a batch with this error.
+                EffectKind::Note(Note::Refused { error_code, .. }) if *error_code == ErrorCode::POLICY_VIOLATION.0 => {
+                    self.memory_full.run(now, |suppressed| {
+                        warn!(
+                            target: STORAGE,
+                            suppressed,
+                            "Rejecting records: the data in memory has reached its limit. Delete a topic, start with a \
+                             larger --memory-limit, or raise steplog.memory.max.bytes now with `steplog configs --alter`"
+                        );
+                    });
+                }
                 EffectKind::Note(Note::Refused { partition, error_code }) => self.rejected.run(now, |suppressed| {
                     let (partition, error) = (name(partition), ErrorCode(*error_code).name());
                     info!(target: REQUEST, api = "Produce", partition, error, suppressed, "Rejected a request");
@@ -242,6 +255,11 @@ fn refusal_reason(conn: ConnId, connection: &Connection, before: &[Effect]) -> S
             format!("{} v{version} is not supported; use v{} to v{}", api.name, versions.start(), versions.end())
         }
         // A valid Produce request with acks=0 is also unanswered, so an invalid frame after it takes precedence.
-        Some(_) => problem.unwrap_or_else(|| format!("malformed {} v{version} request", api.name)),
+        Some(_) => problem.unwrap_or_else(|| {
+            format!(
+                "malformed {} v{version} request, or one with more than {REQUEST_ELEMENTS_MAX} array elements",
+                api.name
+            )
+        }),
     }
 }

@@ -5,20 +5,33 @@ use crate::node::{Duration, Instant};
 const LINES_PER_WINDOW: u32 = 20;
 const WINDOW: Duration = Duration::from_ms(10_000);
 
-#[derive(Debug, Default)]
-pub(super) struct Throttle {
+#[derive(Debug)]
+pub(in crate::native) struct Throttle {
+    lines_max: u32,
+    window: Duration,
     window_start: Instant,
     lines: u32,
     suppressed: u64,
 }
 
+impl Default for Throttle {
+    fn default() -> Throttle {
+        Throttle { lines_max: LINES_PER_WINDOW, window: WINDOW, window_start: Instant::ZERO, lines: 0, suppressed: 0 }
+    }
+}
+
 impl Throttle {
+    /// For a warning that a limit has been reached.
+    pub fn once_a_minute() -> Throttle {
+        Throttle { lines_max: 1, window: Duration::from_ms(60_000), ..Throttle::default() }
+    }
+
     /// Calls `log` unless the limit is reached. Its argument counts the lines suppressed since the previous one, if any.
     pub fn run(&mut self, now: Instant, log: impl FnOnce(Option<u64>)) {
-        if now.since(self.window_start) >= WINDOW {
+        if self.lines == 0 || now.since(self.window_start) >= self.window {
             (self.window_start, self.lines) = (now, 0);
         }
-        if self.lines == LINES_PER_WINDOW {
+        if self.lines == self.lines_max {
             self.suppressed += 1;
         } else {
             self.lines += 1;

@@ -109,6 +109,7 @@ impl Director {
         while !self.programs.ended() && self.clock.now().mono < limit {
             let refresh = progress.update(&self.programs, self.clock.now().mono).unwrap_or(limit);
             self.step(&mut clients, &mut proxies, cluster, events, limit.min(refresh)).await?;
+            self.programs.enforce_limits();
         }
         let elapsed = self.clock.now().mono.since(begun);
         let remarks = cluster.remarks(self.programs.measures())?;

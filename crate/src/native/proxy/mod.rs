@@ -10,16 +10,20 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsString;
 use std::io;
 use std::rc::Rc;
+use std::sync::Arc;
 use std::time::Duration;
 
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::tcp::{OwnedReadHalf, OwnedWriteHalf};
 use tokio::net::{TcpListener, TcpStream};
-use tokio::sync::{Notify, mpsc};
+use tokio::sync::{Notify, Semaphore, mpsc};
 
 pub use self::silence::Silences;
 use crate::experiment::{Direction, Experiment, FaultKind, FrameFault, Party, Role};
+use crate::native::logging::{NETWORK, Throttle};
 use crate::native::nodes::HOST;
+use crate::native::os;
+use crate::native::server_settings::sockets_max;
 use crate::native::shell::{Clock, Routes};
 use crate::node::{Address, Instant};
 use crate::sim::FrameAction;
@@ -101,6 +105,9 @@ impl Proxies {
         let (sender, met) = mpsc::unbounded_channel();
         let traps = Rc::new(Traps { faults: RefCell::new(faults), clock, met: sender });
         let silences = Rc::new(Silences::default());
+        os::raise_open_file_limit();
+        // A proxied connection has two sockets.
+        let connections = Arc::new(Semaphore::new((sockets_max() / 2).min(Semaphore::MAX_PERMITS)));
         let mut routes: BTreeMap<Party, Routes> = BTreeMap::new();
         for (client, node, listener) in ways {
             let Some(target) = address(node, listener) else { continue };
@@ -110,7 +117,7 @@ impl Proxies {
             routes.entry(client.clone()).or_default().insert(target.clone(), way);
             let (traps, silences) = (Rc::clone(&traps), Rc::clone(&silences));
             let pair = Rc::new(Pair { client, node, listener, target, traps, silences });
-            tokio::task::spawn_local(pair.serve(socket));
+            tokio::task::spawn_local(pair.serve(socket, Arc::clone(&connections)));
         }
         Ok(Proxies { traps, silences, met, routes })
     }
@@ -209,10 +216,22 @@ enum End {
 }
 
 impl Pair {
-    async fn serve(self: Rc<Self>, listener: TcpListener) {
+    async fn serve(self: Rc<Self>, listener: TcpListener, connections: Arc<Semaphore>) {
+        let mut full = Throttle::once_a_minute();
         loop {
             match listener.accept().await {
-                Ok((stream, _)) => _ = tokio::task::spawn_local(Rc::clone(&self).connect(stream)),
+                Ok((stream, _)) => match Arc::clone(&connections).try_acquire_owned() {
+                    Ok(permit) => {
+                        let pair = Rc::clone(&self);
+                        tokio::task::spawn_local(async move {
+                            pair.connect(stream).await;
+                            drop(permit);
+                        });
+                    }
+                    Err(_) => full.run(self.traps.clock.now().mono, |suppressed| {
+                        tracing::warn!(target: NETWORK, suppressed, "The proxy rejected a connection. Raise the limit on open files with ulimit -n");
+                    }),
+                },
                 Err(_) => tokio::time::sleep(ACCEPT_RETRY).await,
             }
         }

@@ -7,7 +7,9 @@ use tokio::net::tcp::OwnedWriteHalf;
 use tokio::sync::Notify;
 use tokio::task::AbortHandle;
 
+use super::admission::Slot;
 use super::outbox::Outbox;
+use crate::node::Instant;
 
 /// A peer that does not take its answers gets no more of its requests read while this much waits for it.
 pub const UNSENT_BYTES_MAX: u64 = 1024 * 1024;
@@ -19,9 +21,32 @@ pub struct Connection {
     pub writer: Rc<Writer>,
     pub gate: Rc<Gate>,
     pub reader: AbortHandle,
-    /// Opened by a peer. Only such a connection stops reading while its peer does not: if both ends did, each could
+    pub activity: Rc<Activity>,
+    /// Set if a peer opened it. Only such a connection stops reading while its peer does not: if both ends did, each could
     /// wait for the other for ever.
-    pub accepted: bool,
+    pub(super) slot: Option<Slot>,
+}
+
+/// Tells which connections to close when a limit is reached.
+pub struct Activity {
+    /// The latest read or write, or the opening.
+    pub last: Cell<Instant>,
+    pub has_sent: Cell<bool>,
+    /// When the request that the connection has reserved memory for last made progress.
+    pub request_progress: Cell<Option<Instant>>,
+}
+
+impl Activity {
+    pub fn new(now: Instant) -> Activity {
+        Activity { last: now.into(), has_sent: false.into(), request_progress: None.into() }
+    }
+}
+
+/// What all [`Writer`]s of a shell hold, including those of closed connections that are still sending.
+#[derive(Default)]
+pub struct Usage {
+    pub sockets: Cell<usize>,
+    pub unread_bytes: Cell<u64>,
 }
 
 impl Connection {
@@ -35,13 +60,14 @@ impl Connection {
     pub fn abandon(self) {
         self.reader.abort();
         self.writer.outbox.borrow_mut().clear();
+        self.writer.set_unread(0);
         self.writer.closed.notify_one();
     }
 
     /// Applies the bound on unsent bytes.
     pub fn apply_backpressure(&self) {
         let unsent = self.writer.outbox.borrow().unsent();
-        self.gate.set_paused_by_peer(self.accepted && unsent > UNSENT_BYTES_MAX);
+        self.gate.set_paused_by_peer(self.slot.is_some() && unsent > UNSENT_BYTES_MAX);
     }
 }
 
@@ -53,6 +79,38 @@ pub struct Writer {
     pub waiting: Cell<bool>,
     /// The node closed the connection.
     pub closed: Notify,
+    /// Its part of [`Usage::unread_bytes`].
+    unread: Cell<u64>,
+    usage: Rc<Usage>,
+}
+
+impl Writer {
+    pub fn new(half: OwnedWriteHalf, usage: Rc<Usage>) -> Writer {
+        usage.sockets.set(usage.sockets.get() + 1);
+        Writer {
+            half,
+            outbox: RefCell::default(),
+            waiting: false.into(),
+            closed: Notify::new(),
+            unread: 0.into(),
+            usage,
+        }
+    }
+
+    pub fn unread(&self) -> u64 {
+        self.unread.get()
+    }
+
+    pub fn set_unread(&self, bytes: u64) {
+        self.usage.unread_bytes.set(self.usage.unread_bytes.get() - self.unread.replace(bytes) + bytes);
+    }
+}
+
+impl Drop for Writer {
+    fn drop(&mut self) {
+        self.set_unread(0);
+        self.usage.sockets.set(self.usage.sockets.get() - 1);
+    }
 }
 
 /// Stops a reader for either of two reasons.
@@ -72,6 +130,10 @@ impl Gate {
     pub fn set_paused_by_peer(&self, paused: bool) {
         self.paused_by_peer.set(paused);
         self.wake();
+    }
+
+    pub fn is_paused_by_node(&self) -> bool {
+        self.paused_by_node.get()
     }
 
     fn wake(&self) {

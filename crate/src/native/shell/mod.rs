@@ -7,14 +7,18 @@
 //! yields. So a request is read, handled and answered without a hop between threads or tasks, and a node is never
 //! entered twice. fsync alone runs elsewhere, on tokio's blocking threads.
 
+mod admission;
 mod clock;
 mod connection;
 mod handle;
+mod limits;
 mod outbox;
+mod request_pool;
 mod send_file;
 mod sockets;
 #[cfg(test)]
 mod tests;
+mod unread;
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, HashMap, VecDeque};
@@ -27,9 +31,13 @@ use tokio::sync::{Notify, mpsc};
 pub use self::clock::Clock;
 pub use self::handle::{Handle, spawn};
 
-use self::connection::Connection;
+use self::admission::Admission;
+use self::connection::{Connection, Usage};
+pub(super) use self::limits::{ConnectionLimits, Limits, ListenerLimits, Refresh, RequestLimits};
 use self::outbox::SendScratch;
+use self::request_pool::RequestPool;
 pub(super) use self::sockets::socket_for;
+use super::logging::Throttle;
 use crate::disk::{DiskError, FileId};
 use crate::node::{
     Address, At, CallId, CloseReason, Command, ConnId, Effect, EffectKind, EventId, ExitReason, Input, Instant,
@@ -109,11 +117,32 @@ struct Core<N> {
     read_buffer: BytesMut,
     scratch: SendScratch,
     end: Option<End>,
+    /// The time of the latest event or check of the limits.
+    now: Instant,
+    usage: Rc<Usage>,
+    admission: Admission,
+    refresh: Option<Refresh<N>>,
+    request_pool: Option<Rc<RequestPool>>,
+    unread_bytes_max: u64,
+    too_much_unread: Throttle,
 }
 
 /// Runs a shell on the calling thread until it ends.
 pub async fn drive<N: Node + 'static>(parts: Parts<N>, orders: mpsc::UnboundedReceiver<Order>) -> End {
+    drive_within(None, parts, orders).await
+}
+
+/// As [`drive`], for a server that has limits.
+pub(super) async fn drive_within<N: Node + 'static>(
+    limits: Option<Limits<N>>,
+    parts: Parts<N>,
+    orders: mpsc::UnboundedReceiver<Order>,
+) -> End {
     let Parts { node, flusher, clock, routes, report } = parts;
+    let admission = match &limits {
+        Some(limits) => Admission::new(limits.connections.clone(), limits.sockets_max),
+        None => Admission::new(ConnectionLimits::default(), usize::MAX),
+    };
     let shell = Rc::new(Shell {
         core: RefCell::new(Core {
             node,
@@ -131,6 +160,13 @@ pub async fn drive<N: Node + 'static>(parts: Parts<N>, orders: mpsc::UnboundedRe
             read_buffer: BytesMut::new(),
             scratch: SendScratch::default(),
             end: None,
+            now: clock.now().mono,
+            usage: Rc::default(),
+            admission,
+            request_pool: limits.as_ref().and_then(|limits| limits.requests).map(RequestPool::new).map(Rc::new),
+            unread_bytes_max: limits.as_ref().map_or(u64::MAX, |limits| limits.unread_bytes_max),
+            too_much_unread: Throttle::once_a_minute(),
+            refresh: limits.map(|limits| limits.refresh),
         }),
         changed: Notify::new(),
     });
@@ -140,9 +176,15 @@ pub async fn drive<N: Node + 'static>(parts: Parts<N>, orders: mpsc::UnboundedRe
 /// How many orders are taken before sockets get their turn.
 const ORDERS_PER_TURN: usize = 64;
 
+/// How often a server's shell applies changed limits and looks for stalled requests.
+const CHECK_LIMITS_EVERY: std::time::Duration = std::time::Duration::from_millis(500);
+
 impl<N: Node + 'static> Shell<N> {
     async fn run(self: Rc<Self>, mut orders: mpsc::UnboundedReceiver<Order>) -> End {
         self.feed(Input::Started);
+        if self.core.borrow().refresh.is_some() {
+            tokio::task::spawn_local(Rc::clone(&self).check_limits());
+        }
         let mut batch = Vec::with_capacity(ORDERS_PER_TURN);
         loop {
             if let Some(end) = self.core.borrow_mut().end.take() {
@@ -166,6 +208,16 @@ impl<N: Node + 'static> Shell<N> {
                 // Yielding lets every task with a ready socket feed its input first.
                 () = tokio::task::yield_now(), if has_slices => self.slice(),
             }
+        }
+    }
+
+    async fn check_limits(self: Rc<Self>) {
+        loop {
+            tokio::time::sleep(CHECK_LIMITS_EVERY).await;
+            let mut core = self.core.borrow_mut();
+            core.apply_changed_quotas();
+            core.close_stalled_requests();
+            self.drain(&mut core);
         }
     }
 
@@ -262,7 +314,9 @@ impl<N> Core<N> {
     fn next_at(&mut self) -> At {
         let event = EventId { branch: 0, ordinal: self.next_event };
         self.next_event += 1;
-        At { event, now: self.clock.now() }
+        let now = self.clock.now();
+        self.now = now.mono;
+        At { event, now }
     }
 
     fn new_connection(&mut self) -> ConnId {

@@ -7,11 +7,13 @@ use std::rc::Rc;
 
 use bytes::Bytes;
 use tokio::io::AsyncReadExt;
-use tokio::net::tcp::{OwnedReadHalf, OwnedWriteHalf};
+use tokio::net::tcp::OwnedReadHalf;
 use tokio::net::{TcpListener, TcpSocket, TcpStream};
 
-use super::connection::{Connection, Gate, LINGER, Writer};
-use super::outbox::Outbox;
+use super::admission::Slot;
+use super::connection::{Activity, Connection, Gate, LINGER, Writer};
+use super::request_pool::{Receiver, RequestPool};
+use super::unread::bytes_in_memory;
 use super::{Core, End, Report, Shell};
 use crate::disk::Slice;
 use crate::node::{Address, CloseReason, ConnId, ConnectToken, Input, ListenerId, Node, OpenedBy};
@@ -39,9 +41,15 @@ impl<N: Node + 'static> Shell<N> {
         tokio::task::spawn_local(async move {
             loop {
                 match socket.accept().await {
-                    Ok((stream, peer)) => shell.opened(stream, peer, OpenedBy::Listener(listener)),
+                    Ok((stream, peer)) => {
+                        if let Some(slot) = shell.admit(listener, peer).await {
+                            shell.opened(stream, peer, OpenedBy::Listener(listener), Some(slot));
+                        }
+                    }
                     Err(_) => tokio::time::sleep(ACCEPT_RETRY).await,
                 }
+                // A connection that was closed to make room keeps its socket until its reader task has run.
+                tokio::task::yield_now().await;
             }
         });
     }
@@ -55,7 +63,11 @@ impl<N: Node + 'static> Shell<N> {
                 io::Result::Ok((stream, peer))
             };
             match connected.await {
-                Ok((stream, peer)) => shell.opened(stream, peer, OpenedBy::Connect(token)),
+                Ok((stream, peer)) => {
+                    // Without room it uses a reserved descriptor.
+                    shell.core.borrow_mut().make_room_for_socket(true);
+                    shell.opened(stream, peer, OpenedBy::Connect(token), None);
+                }
                 Err(error) => {
                     let why = match error.kind() {
                         io::ErrorKind::ConnectionRefused => CloseReason::Refused,
@@ -68,51 +80,65 @@ impl<N: Node + 'static> Shell<N> {
         });
     }
 
-    fn opened(self: &Rc<Self>, stream: TcpStream, peer: SocketAddr, by: OpenedBy) {
+    fn opened(self: &Rc<Self>, stream: TcpStream, peer: SocketAddr, by: OpenedBy, slot: Option<Slot>) {
         // It fails only on a socket that is broken already, which the first read tells.
         let _ = stream.set_nodelay(true);
         let (read_half, write_half) = stream.into_split();
         let mut core = self.core.borrow_mut();
         let conn = core.new_connection();
         let gate = Rc::new(Gate::default());
-        let reader = tokio::task::spawn_local(Rc::clone(self).read(conn, read_half, Rc::clone(&gate)));
-        core.connections.insert(
-            conn,
-            Connection {
-                writer: Rc::new(Writer::new(write_half)),
-                gate,
-                reader: reader.abort_handle(),
-                accepted: matches!(by, OpenedBy::Listener(_)),
-            },
-        );
+        let activity = Rc::new(Activity::new(core.now));
+        let pool = core.request_pool.clone().filter(|_| slot.is_some());
+        let reader = Rc::clone(self).read(conn, read_half, Rc::clone(&gate), Rc::clone(&activity), pool);
+        let reader = tokio::task::spawn_local(reader).abort_handle();
+        let writer = Rc::new(Writer::new(write_half, Rc::clone(&core.usage)));
+        core.connections.insert(conn, Connection { writer, gate, reader, activity, slot });
         let peer = Address { host: peer.ip().to_canonical().to_string(), port: peer.port() };
         core.inputs.push_back(Input::Opened { conn, by, peer });
         self.drain(&mut core);
     }
 
     /// The task of one connection: reads, and feeds what it read. Aborted when the connection is closed.
-    async fn read(self: Rc<Self>, conn: ConnId, mut half: OwnedReadHalf, gate: Rc<Gate>) {
+    async fn read(
+        self: Rc<Self>,
+        conn: ConnId,
+        mut half: OwnedReadHalf,
+        gate: Rc<Gate>,
+        activity: Rc<Activity>,
+        pool: Option<Rc<RequestPool>>,
+    ) {
         let mut room = READ_BYTES_MIN;
-        loop {
+        let mut receiver = pool.as_deref().map(|pool| Receiver::new(pool, &activity));
+        let why = loop {
             gate.wait_until_open().await;
+            if let Some(receiver) = &mut receiver
+                && !self.reserve(receiver).await
+            {
+                break CloseReason::Reset;
+            }
             let read = self.read_once(&mut half, room).await;
             // Paused while it waited: the bytes stay here until they are wanted.
             gate.wait_until_open().await;
-            let why = match read {
+            match read {
                 Ok(bytes) if !bytes.is_empty() => {
                     room = next_room(room, bytes.len());
+                    // The time of the previous event saves reading the clock, and is at most one check interval old.
+                    let now = self.core.borrow().now;
+                    activity.last.set(now);
+                    activity.has_sent.set(true);
+                    if let Some(receiver) = &mut receiver {
+                        receiver.advance(&bytes, now);
+                    }
                     self.feed(Input::Bytes { conn, bytes });
-                    continue;
                 }
-                Ok(_) => CloseReason::Finished,
-                Err(error) if error.kind() == io::ErrorKind::Interrupted => continue,
-                Err(_) => CloseReason::Reset,
-            };
-            let mut core = self.core.borrow_mut();
-            core.lose(conn, why);
-            self.drain(&mut core);
-            return;
-        }
+                Ok(_) => break CloseReason::Finished,
+                Err(error) if error.kind() == io::ErrorKind::Interrupted => {}
+                Err(_) => break CloseReason::Reset,
+            }
+        };
+        let mut core = self.core.borrow_mut();
+        core.lose(conn, why);
+        self.drain(&mut core);
     }
 
     /// Reads once into the buffer that all connections share; it is borrowed only while the socket is ready.
@@ -130,12 +156,14 @@ impl<N: Node + 'static> Shell<N> {
             return;
         };
         let writer = Rc::clone(&connection.writer);
+        let response_bytes = if connection.slot.is_some() { bytes_in_memory(&chunks) } else { 0 };
         writer.outbox.borrow_mut().push(chunks);
         if writer.waiting.get() {
             connection.apply_backpressure();
         } else {
             self.write(core, conn, &writer);
         }
+        core.count_unread(conn, &writer, response_bytes);
     }
 
     /// Writes what the socket takes now; a task waits for it to take the rest.
@@ -186,6 +214,10 @@ impl<N> Core<N> {
     fn written(&mut self, conn: ConnId, writer: &Writer) {
         if let Some(connection) = self.connections.get(&conn) {
             connection.apply_backpressure();
+            connection.activity.last.set(self.now);
+            if writer.outbox.borrow().is_empty() {
+                writer.set_unread(0);
+            }
             let up_to = writer.outbox.borrow().sent();
             self.inputs.push_back(Input::Written { conn, up_to });
         }
@@ -193,10 +225,6 @@ impl<N> Core<N> {
 }
 
 impl Writer {
-    fn new(half: OwnedWriteHalf) -> Writer {
-        Writer { half, outbox: Outbox::default().into(), waiting: false.into(), closed: Default::default() }
-    }
-
     fn flush<N>(&self, core: &mut Core<N>) -> Result<(), CloseReason> {
         let written = self.outbox.borrow_mut().write_to(&mut core.scratch, &mut &self.half);
         written.map_err(|_| CloseReason::Reset)

@@ -4,12 +4,8 @@
 //! Sizes are estimated from the events and the disks, so that every build discards and stops at the same event.
 
 use super::Run;
-use crate::disk::Slice;
-use crate::experiment::Lab;
-use crate::node::{Command, Effect, EffectKind, Input, Reply};
-use crate::sim::{Event, EventKind, KEYFRAME_EVERY};
+use crate::sim::{Event, KEYFRAME_EVERY};
 use crate::view::observer::history::History;
-use crate::view::state::servers;
 use crate::view::story::{StoryBuilder, StoryCheckpoint};
 
 /// The most events between two checkpoints of a live run, which has a keyframe at each and no others.
@@ -29,14 +25,6 @@ const FILES_MAX: usize = 20_000;
 
 /// A live run stops when more sends are waiting for their callback.
 const PENDING_SENDS_MAX: usize = 50_000;
-
-/// An event without its effects, and its rows in the story.
-const EVENT_BYTES: usize = 400;
-const EFFECT_BYTES: usize = 250;
-const POLLED_RECORD_BYTES: usize = 400;
-
-/// The buffer of a frame or a record has room to grow.
-const BUFFER_BYTES_PER_BYTE: usize = 2;
 
 /// A keyframe's share of a server's state for each file on its disk.
 const KEYFRAME_BYTES_PER_FILE: usize = 1_000;
@@ -73,8 +61,13 @@ impl Run {
     pub(super) fn update_checkpoints(&mut self) {
         let ordinal = self.history.events;
         if !self.is_live() {
-            if ordinal.is_multiple_of(KEYFRAME_EVERY) {
-                self.recording.add_keyframe(ordinal);
+            self.scripted_bytes += self.event(ordinal - 1).map_or(0, Event::estimated_bytes);
+            if ordinal.is_multiple_of(KEYFRAME_EVERY) && self.recording.add_keyframe(ordinal) {
+                let lab = self.recording.frontier();
+                self.scripted_bytes += lab.disk_usage().0 * KEYFRAME_BYTES_PER_FILE + lab.programs().clone_bytes();
+            }
+            if self.is_story_current() {
+                self.recording.limit_history(self.scripted_bytes);
             }
             // These grow with the run, so their distance does too.
             let last = self.checkpoint_at(ordinal).ordinal();
@@ -83,7 +76,7 @@ impl Run {
             }
             return;
         }
-        self.unweighed_bytes += self.event(ordinal - 1).map_or(0, event_bytes);
+        self.unweighed_bytes += self.event(ordinal - 1).map_or(0, Event::estimated_bytes);
         let is_due = ordinal.is_multiple_of(CHECKPOINT_EVERY) || self.unweighed_bytes > CHECKPOINT_BYTES_MAX;
         if is_due && self.is_story_current() && self.recording.add_keyframe(ordinal) {
             self.add_live_checkpoint();
@@ -95,7 +88,7 @@ impl Run {
         let lab = self.recording.frontier();
         self.history.summarize(lab);
         self.builder.prune();
-        let (files, disk_bytes) = disk_usage(lab);
+        let (files, disk_bytes) = lab.disk_usage();
         let replicas: usize = self.history.partitions.values().map(|partition| partition.replicas.len()).sum();
         let bytes = std::mem::take(&mut self.unweighed_bytes)
             + files * KEYFRAME_BYTES_PER_FILE
@@ -139,7 +132,7 @@ impl Run {
             self.builder.restore(story);
             self.history = history.clone();
         }
-        self.unweighed_bytes = 0;
+        (self.unweighed_bytes, self.scripted_bytes) = (0, 0);
         self.history_at_position.take();
         self.names.take();
     }
@@ -173,32 +166,6 @@ impl Run {
         }
         history
     }
-}
-
-fn event_bytes(event: &Event) -> usize {
-    let effect_bytes = |effect: &Effect| match &effect.kind {
-        EffectKind::Send { chunks, .. } => {
-            BUFFER_BYTES_PER_BYTE * chunks.iter().map(Slice::size_in_bytes).sum::<u64>() as usize
-        }
-        EffectKind::Reply(_, Reply::Polled { records, .. }) => records.len() * POLLED_RECORD_BYTES,
-        _ => 0,
-    };
-    let input_bytes = match &event.what {
-        EventKind::Handled { input: Input::Bytes { bytes, .. }, .. } => bytes.len(),
-        EventKind::Handled { input: Input::Command(_, Command::Send(record)), .. } => {
-            record.key.iter().chain(&record.value).map(|bytes| bytes.len()).sum()
-        }
-        _ => 0,
-    };
-    EVENT_BYTES
-        + BUFFER_BYTES_PER_BYTE * input_bytes
-        + event.effects().iter().map(|effect| EFFECT_BYTES + effect_bytes(effect)).sum::<usize>()
-}
-
-/// The number of files on all disks, and their bytes.
-fn disk_usage(lab: &Lab) -> (usize, u64) {
-    let disks = servers(lab).map(|(_, server)| server.disk().usage());
-    disks.fold((0, 0), |(files, bytes), disk| (files + disk.0, bytes + disk.1))
 }
 
 fn exceeded_limit(files: usize, disk_bytes: u64, pending_sends: usize) -> Option<String> {

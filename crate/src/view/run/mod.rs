@@ -60,6 +60,7 @@ impl WarmUp {
             history,
             history_at_position: OnceCell::new(),
             unweighed_bytes: 0,
+            scripted_bytes: 0,
             names: RefCell::default(),
             samples: Samples::default(),
             taken: Vec::new(),
@@ -84,6 +85,8 @@ pub(super) struct Run {
     checkpoints: Vec<Checkpoint>,
     /// The estimated memory of the events and keyframes since the last checkpoint.
     unweighed_bytes: usize,
+    /// The estimated memory of all events and keyframes, unless the run is live.
+    scripted_bytes: usize,
     /// Updated on demand.
     names: RefCell<FrameNames>,
     samples: Samples,

@@ -175,6 +175,11 @@ impl Recording {
         has_advanced
     }
 
+    /// See [`Lab::limit_history`].
+    pub fn limit_history(&mut self, bytes: usize) {
+        self.frontier.limit_history(bytes);
+    }
+
     fn finish_event(&mut self) {
         let (lab, computed) = (&self.frontier, self.computed());
         (self.idle_until, self.reached) = (None, self.reached.max(lab.now()));

@@ -133,6 +133,7 @@ impl Rejection {
     pub fn of_append(error: &AppendFailure, log_start_offset: i64) -> Rejection {
         match error {
             AppendFailure::Unavailable(_) => Rejection::of(error.error_code()),
+            AppendFailure::NoRoom(reason) => Rejection::with_message(error.error_code(), reason),
             AppendFailure::NotEnoughReplicas | AppendFailure::Transaction(_) => {
                 Rejection { log_start_offset, ..Rejection::of(error.error_code()) }
             }

@@ -17,7 +17,7 @@ use crate::disk::DiskError;
 use crate::native::nodes::{TemporaryDirectory, topology};
 use crate::native::os::{Signal, StopSignals};
 use crate::native::proxy::Proxies;
-use crate::native::{file_disk, logging};
+use crate::native::{file_disk, logging, memory_limit};
 use crate::node::NewTopic;
 
 /// Nodes that have not ended by then are killed.
@@ -41,6 +41,8 @@ pub struct Arguments {
     /// Keep all data in memory. A restarted node is empty.
     #[arg(long)]
     memory: bool,
+    #[command(flatten)]
+    memory_limit: memory_limit::Options,
     /// Create this topic if it does not exist. REPLICAS defaults to the number of brokers, at most 3.
     #[arg(long = "topic", value_name = topics::FORM, value_parser = topics::parse)]
     topics: Vec<NewTopic>,
@@ -70,7 +72,9 @@ pub fn execute(arguments: Arguments) -> Outcome {
 }
 
 async fn start_and_run(arguments: Arguments) -> Outcome {
-    let Arguments { brokers, controllers, set, memory, mut topics, directory, links, port, log } = arguments;
+    let Arguments { brokers, controllers, mut set, memory, memory_limit, mut topics, directory, links, port, log } =
+        arguments;
+    set.extend(memory_limit.setting());
     for topic in topics.iter_mut().filter(|topic| topic.replication_factor == topics::DEFAULT_REPLICAS) {
         topic.replication_factor = i16::try_from(brokers).unwrap_or(REPLICAS).min(REPLICAS);
     }

@@ -1,0 +1,130 @@
+//! The keys that limit a server's connections and buffers. The simulator has no such limits.
+
+use std::collections::{BTreeMap, HashMap};
+use std::net::{IpAddr, ToSocketAddrs};
+
+use tracing::warn;
+
+use crate::config::{BrokerConfigs, ConfigError, Listener, ServerConfig, broker_key};
+use crate::native::logging::CONFIG;
+use crate::native::os;
+use crate::native::shell::{ConnectionLimits, Limits, ListenerLimits, Refresh, RequestLimits};
+
+/// Standard streams, listeners, locks, the runtime's own descriptors, and files that are open for a moment.
+const RESERVED_DESCRIPTORS: u64 = 32;
+
+/// Fewer sockets would not even serve one client and a quorum.
+const SOCKETS_MIN: u64 = 8;
+
+/// Unless `queued.max.request.bytes` is set, or two of the largest requests need more.
+const QUEUED_REQUEST_BYTES: usize = 256 << 20;
+
+const OVERRIDES: &str = "max.connections.per.ip.overrides";
+
+/// How many sockets this process may open: half of the descriptors that are not reserved. Files get the other half.
+pub(in crate::native) fn sockets_max() -> usize {
+    let half = os::open_file_limit().map(|limit| (limit.saturating_sub(RESERVED_DESCRIPTORS) / 2).max(SOCKETS_MIN));
+    half.and_then(|half| usize::try_from(half).ok()).unwrap_or(usize::MAX)
+}
+
+/// Whether the key is `listener.name.NAME.max.connections`.
+pub(in crate::native) fn is_listener_limit(key: &str) -> bool {
+    let rest = key.strip_prefix("listener.name.").and_then(|rest| rest.split_once('.'));
+    rest.is_some_and(|(_, key)| key == "max.connections")
+}
+
+/// Checks the limits as `KafkaConfig.validateValues` does, and stores those of single listeners.
+pub(super) fn check_and_store(
+    config: &mut ServerConfig,
+    of_listeners: BTreeMap<String, String>,
+) -> Result<(), ConfigError> {
+    let invalid = |key: &str, value: &str, why: &str| ConfigError::Invalid {
+        key: key.to_owned(),
+        value: value.to_owned(),
+        why: why.to_owned(),
+    };
+    for (key, value) in of_listeners {
+        let limit = value.trim().parse::<i32>().ok().and_then(|limit| usize::try_from(limit).ok());
+        let limit = limit.ok_or_else(|| invalid(&key, &value, "expected a number from 0 to 2147483647"))?;
+        config.listener_max_connections.insert(key, limit);
+    }
+    let overrides = config.value(OVERRIDES).unwrap_or_default();
+    if let Some(Err(entry)) = entries(overrides).find(Result::is_err) {
+        return Err(invalid(OVERRIDES, entry, "expected HOST:COUNT, e.g. 127.0.0.1:200"));
+    }
+    BrokerConfigs { node: None, cluster: None, server: config }.check_connections_per_ip()?;
+    let queued = config.get(broker_key!("queued.max.request.bytes" as i64));
+    if (1..i64::from(config.socket_request_max_bytes)).contains(&queued) {
+        let why = "queued.max.request.bytes must be larger or equal to socket.request.max.bytes";
+        return Err(invalid("queued.max.request.bytes", &queued.to_string(), why));
+    }
+    Ok(())
+}
+
+/// `HOST:COUNT,…`. An invalid entry is an error.
+fn entries(overrides: &str) -> impl Iterator<Item = Result<(&str, usize), &str>> {
+    overrides.split(',').map(str::trim).filter(|entry| !entry.is_empty()).map(|entry| {
+        let (host, count) = entry.rsplit_once(':').ok_or(entry)?;
+        Ok((host.trim().trim_matches(['[', ']']), count.trim().parse().map_err(|_| entry)?))
+    })
+}
+
+/// The limits for a server's shell. `refresh` must keep those on connections up to date, with [`DynamicLimits`].
+pub(in crate::native) fn shell_limits<N>(config: &ServerConfig, refresh: Refresh<N>) -> Limits<N> {
+    let request_bytes_max = config.socket_request_max_bytes.unsigned_abs();
+    let queued_bytes_max = match config.given("queued.max.request.bytes") {
+        Some(_) => usize::try_from(config.get(broker_key!("queued.max.request.bytes" as i64))).unwrap_or(0),
+        None => QUEUED_REQUEST_BYTES.max(2 * request_bytes_max as usize),
+    };
+    let unread_bytes_max = config.get(broker_key!("steplog.queued.max.response.bytes" as i64));
+    let listener = |Listener { name, .. }: &Listener, is_controller| ListenerLimits {
+        key: format!("listener.name.{}.max.connections", name.to_lowercase()),
+        total: usize::MAX,
+        is_controller,
+        is_protected: *name == config.inter_broker_listener_name && config.listeners.len() > 1,
+    };
+    let of_broker = config.listeners.iter().map(|each| listener(each, false));
+    let of_controller = config.controller_listeners.iter().map(|each| listener(each, true));
+    Limits {
+        sockets_max: sockets_max(),
+        connections: ConnectionLimits { listeners: of_broker.chain(of_controller).collect(), ..Default::default() },
+        requests: (queued_bytes_max > 0).then_some(RequestLimits { queued_bytes_max, request_bytes_max }),
+        unread_bytes_max: u64::try_from(unread_bytes_max).unwrap_or(u64::MAX),
+        refresh,
+    }
+}
+
+/// Reads the connection limits that are in effect.
+#[derive(Debug, Default)]
+pub(in crate::native) struct DynamicLimits {
+    /// Host names are resolved only when this changes.
+    overrides: String,
+}
+
+impl DynamicLimits {
+    pub fn update(&mut self, configs: BrokerConfigs<'_>, limits: &mut ConnectionLimits) {
+        let count = |limit: i32| usize::try_from(limit).unwrap_or(0);
+        limits.total = count(configs.get(broker_key!("max.connections" as i32)));
+        limits.per_ip = count(configs.get(broker_key!("max.connections.per.ip" as i32)));
+        for ListenerLimits { key, total, .. } in &mut limits.listeners {
+            let dynamic = configs.value(key).and_then(|value| value.trim().parse().ok());
+            *total = dynamic.or(configs.server.listener_max_connections.get(key).copied()).unwrap_or(usize::MAX);
+        }
+        let overrides = configs.value(OVERRIDES).unwrap_or_default();
+        if overrides != self.overrides {
+            overrides.clone_into(&mut self.overrides);
+            limits.per_ip_overrides = resolve(overrides);
+        }
+    }
+}
+
+fn resolve(overrides: &str) -> HashMap<IpAddr, usize> {
+    let mut resolved = HashMap::new();
+    for entry in entries(overrides) {
+        match entry.and_then(|(host, count)| Ok(((host, 0).to_socket_addrs().map_err(|_| host)?, count))) {
+            Ok((addresses, count)) => resolved.extend(addresses.map(|address| (address.ip().to_canonical(), count))),
+            Err(entry) => warn!(target: CONFIG, entry, "Ignoring an entry of {OVERRIDES}: expected a known HOST:COUNT"),
+        }
+    }
+    resolved
+}

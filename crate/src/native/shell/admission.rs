@@ -1,0 +1,221 @@
+//! Decides which connections are accepted: Kafka's quotas (`ConnectionQuotas`), and the limit on open sockets.
+//!
+//! A quota blocks or rejects as in Kafka. At the socket limit, a new connection replaces an idle one instead, so that
+//! forgotten sockets lock out neither clients nor other nodes.
+
+use std::cell::RefCell;
+use std::collections::HashMap;
+use std::net::{IpAddr, SocketAddr};
+use std::rc::Rc;
+
+use tokio::sync::Notify;
+use tracing::warn;
+
+use super::connection::Connection;
+use super::limits::{ConnectionLimits, ListenerLimits};
+use super::{Core, Shell};
+use crate::native::logging::{NETWORK, Throttle};
+use crate::node::{CloseReason, ConnId, Duration, Instant, ListenerId, Node};
+
+/// A connection that has been used is idle after this long. One that never sent a byte is idle at once.
+const IDLE_AFTER: Duration = Duration::from_ms(5000);
+
+pub(super) struct Admission {
+    pub limits: ConnectionLimits,
+    sockets_max: usize,
+    counts: Rc<Counts>,
+    blocked: Throttle,
+    rejected: Throttle,
+    out_of_sockets: Throttle,
+}
+
+#[derive(Default)]
+struct Counts {
+    by_listener: RefCell<HashMap<ListenerId, usize>>,
+    /// The flag is [`ListenerLimits::is_controller`].
+    by_address: RefCell<HashMap<(bool, IpAddr), usize>>,
+    slot_freed: Notify,
+}
+
+/// An accepted connection's place in the quotas.
+pub(super) struct Slot {
+    counts: Rc<Counts>,
+    listener: ListenerId,
+    address: (bool, IpAddr),
+}
+
+impl Drop for Slot {
+    fn drop(&mut self) {
+        decrement(&self.counts.by_listener, self.listener);
+        decrement(&self.counts.by_address, self.address);
+        self.counts.slot_freed.notify_waiters();
+    }
+}
+
+fn decrement<K: std::hash::Hash + Eq>(counts: &RefCell<HashMap<K, usize>>, key: K) {
+    let mut counts = counts.borrow_mut();
+    match counts.get_mut(&key) {
+        Some(count) if *count > 1 => *count -= 1,
+        _ => drop(counts.remove(&key)),
+    }
+}
+
+impl Admission {
+    pub fn new(limits: ConnectionLimits, sockets_max: usize) -> Admission {
+        Admission {
+            limits,
+            sockets_max,
+            counts: Rc::default(),
+            blocked: Throttle::once_a_minute(),
+            rejected: Throttle::once_a_minute(),
+            out_of_sockets: Throttle::once_a_minute(),
+        }
+    }
+
+    /// `None` for a listener without limits.
+    fn listener(&self, listener: ListenerId) -> Option<&ListenerLimits> {
+        self.limits.listeners.get(listener.0 as usize)
+    }
+
+    fn count_of_role(&self, is_controller: bool) -> usize {
+        let counts = self.counts.by_listener.borrow();
+        let of_role =
+            counts.iter().filter(|(id, _)| self.listener(**id).is_some_and(|of| of.is_controller == is_controller));
+        of_role.map(|(_, count)| count).sum()
+    }
+
+    /// Whether the listener may take another connection. Warns if it may not.
+    fn check_slots(&mut self, listener: ListenerId, now: Instant) -> bool {
+        let Some(own) = self.limits.listeners.get(listener.0 as usize) else { return true };
+        let count = self.counts.by_listener.borrow().get(&listener).copied().unwrap_or(0);
+        let (key, limit) = if count >= own.total {
+            (own.key.as_str(), own.total)
+        } else if !own.is_protected && self.count_of_role(own.is_controller) >= self.limits.total {
+            ("max.connections", self.limits.total)
+        } else {
+            return true;
+        };
+        self.blocked.run(now, |_| {
+            warn!(target: NETWORK, key, limit, "New connections wait until others close. Raise the key to allow more");
+        });
+        false
+    }
+
+    /// `None` if the peer's address has too many connections.
+    fn take_slot(&mut self, listener: ListenerId, peer: SocketAddr, now: Instant) -> Option<Slot> {
+        let (own, ip) = (self.listener(listener), peer.ip().to_canonical());
+        let address = (own.is_some_and(|own| own.is_controller), ip);
+        let (key, limit) = match self.limits.per_ip_overrides.get(&ip) {
+            Some(limit) => ("max.connections.per.ip.overrides", *limit),
+            None => ("max.connections.per.ip", self.limits.per_ip),
+        };
+        if own.is_some() && self.counts.by_address.borrow().get(&address).copied().unwrap_or(0) >= limit {
+            self.rejected.run(now, |suppressed| {
+                warn!(target: NETWORK, %ip, key, limit, suppressed, "Rejected a connection: its address has too many. Raise the key to allow more");
+            });
+            return None;
+        }
+        *self.counts.by_listener.borrow_mut().entry(listener).or_default() += 1;
+        *self.counts.by_address.borrow_mut().entry(address).or_default() += 1;
+        Some(Slot { counts: Rc::clone(&self.counts), listener, address })
+    }
+
+    /// Whether other nodes depend on the listener.
+    fn has_priority(&self, listener: ListenerId) -> bool {
+        self.listener(listener).is_some_and(|own| own.is_controller || own.is_protected)
+    }
+}
+
+impl<N: Node + 'static> Shell<N> {
+    /// Waits while the listener is at its quota. `None` if the connection is rejected.
+    pub(super) async fn admit(self: &Rc<Self>, listener: ListenerId, peer: SocketAddr) -> Option<Slot> {
+        let counts = Rc::clone(&self.core.borrow().admission.counts);
+        while !self.core.borrow_mut().has_slot(listener) {
+            counts.slot_freed.notified().await;
+        }
+        let mut core = self.core.borrow_mut();
+        let (now, has_priority) = (core.now, core.admission.has_priority(listener));
+        let slot = core.admission.take_slot(listener, peer, now)?;
+        core.close_excess_connections();
+        let has_room = core.make_room_for_socket(has_priority);
+        self.drain(&mut core);
+        has_room.then_some(slot)
+    }
+}
+
+impl<N> Core<N> {
+    fn has_slot(&mut self, listener: ListenerId) -> bool {
+        self.refresh_limits();
+        self.admission.check_slots(listener, self.now)
+    }
+
+    fn refresh_limits(&mut self) {
+        self.now = self.clock.now().mono;
+        if let Some(refresh) = &mut self.refresh {
+            refresh(&mut self.node, &mut self.admission.limits);
+        }
+    }
+
+    /// Applies quotas that were raised or lowered while the node runs.
+    pub(super) fn apply_changed_quotas(&mut self) {
+        self.refresh_limits();
+        self.close_excess_connections();
+        self.admission.counts.slot_freed.notify_waiters();
+    }
+
+    /// Closes the least recently used connections above `max.connections`, except on the protected listener.
+    fn close_excess_connections(&mut self) {
+        for is_controller in [false, true] {
+            while self.admission.count_of_role(is_controller) > self.admission.limits.total
+                && let Some(conn) = self.oldest(|connection, listener| {
+                    let own = self.admission.listener(listener)?;
+                    (own.is_controller == is_controller && !own.is_protected).then(|| connection.activity.last.get())
+                })
+            {
+                self.lose(conn, CloseReason::Reset);
+            }
+        }
+    }
+
+    /// At the socket limit, closes an idle connection or, for a socket with priority, a client's. False if there is none.
+    pub(super) fn make_room_for_socket(&mut self, has_priority: bool) -> bool {
+        let limit = self.admission.sockets_max;
+        if self.usage.sockets.get() < limit {
+            return true;
+        }
+        self.admission.out_of_sockets.run(self.now, |suppressed| {
+            warn!(
+                target: NETWORK,
+                limit,
+                suppressed,
+                "Too many connections for the limit on open files: closing idle ones, or rejecting new ones if none is \
+                 idle. Raise the hard limit with ulimit -n before starting the broker"
+            );
+        });
+        let idle = self.oldest(|connection, _| idle_since(connection).filter(|since| *since <= self.now));
+        let of_client = || {
+            self.oldest(|connection, listener| {
+                (has_priority && !self.admission.has_priority(listener)).then(|| connection.activity.last.get())
+            })
+        };
+        let Some(conn) = idle.or_else(of_client) else { return false };
+        self.lose(conn, CloseReason::Reset);
+        true
+    }
+
+    /// The accepted connection with the earliest instant, among those that have one.
+    pub(super) fn oldest(&self, instant: impl Fn(&Connection, ListenerId) -> Option<Instant>) -> Option<ConnId> {
+        let candidates = self
+            .connections
+            .iter()
+            .filter_map(|(conn, connection)| Some((instant(connection, connection.slot.as_ref()?.listener)?, *conn)));
+        candidates.min().map(|(_, conn)| conn)
+    }
+}
+
+/// `None` while the node works on a request of the connection.
+fn idle_since(connection: &Connection) -> Option<Instant> {
+    let last = connection.activity.last.get();
+    let awaits_response = connection.gate.is_paused_by_node() && connection.writer.outbox.borrow().is_empty();
+    (!awaits_response).then(|| if connection.activity.has_sent.get() { last + IDLE_AFTER } else { last })
+}

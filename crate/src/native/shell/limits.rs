@@ -1,0 +1,49 @@
+//! What a server's shell accepts from its peers. [`super::admission`], [`super::request_pool`] and [`super::unread`] enforce it.
+
+use std::collections::HashMap;
+use std::net::IpAddr;
+
+/// Applies the node's dynamic configuration.
+pub(crate) type Refresh<N> = Box<dyn FnMut(&mut N, &mut ConnectionLimits)>;
+
+pub(crate) struct Limits<N> {
+    /// For all sockets of the shell, outbound ones included.
+    pub sockets_max: usize,
+    pub connections: ConnectionLimits,
+    pub requests: Option<RequestLimits>,
+    /// `steplog.queued.max.response.bytes`
+    pub unread_bytes_max: u64,
+    /// Called before each connection is admitted, and periodically.
+    pub refresh: Refresh<N>,
+}
+
+/// As in Kafka, the broker's listeners and the controller's are counted separately.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct ConnectionLimits {
+    /// `max.connections`
+    pub total: usize,
+    /// `max.connections.per.ip`
+    pub per_ip: usize,
+    /// `max.connections.per.ip.overrides`
+    pub per_ip_overrides: HashMap<IpAddr, usize>,
+    /// By listener id.
+    pub listeners: Vec<ListenerLimits>,
+}
+
+#[derive(Debug, Clone)]
+pub(crate) struct ListenerLimits {
+    /// `listener.name.NAME.max.connections`
+    pub key: String,
+    pub total: usize,
+    pub is_controller: bool,
+    /// The inter-broker listener of a broker with several. `max.connections` does not block it.
+    pub is_protected: bool,
+}
+
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct RequestLimits {
+    /// `queued.max.request.bytes`. At least `request_bytes_max`.
+    pub queued_bytes_max: usize,
+    /// `socket.request.max.bytes`
+    pub request_bytes_max: u32,
+}

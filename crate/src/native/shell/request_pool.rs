@@ -1,0 +1,201 @@
+//! Bounds the memory of partly received requests (`queued.max.request.bytes`, Kafka's `SimpleMemoryPool`).
+//!
+//! A connection reserves a request's whole size before it reads on, so a request that is being read can always be
+//! completed. While others wait for a reservation, a connection that does not use its own is closed.
+
+use std::rc::Rc;
+
+use tokio::sync::{Semaphore, SemaphorePermit};
+use tracing::warn;
+
+use super::connection::Activity;
+use super::limits::RequestLimits;
+use super::{Core, Shell};
+use crate::native::logging::{NETWORK, Throttle};
+use crate::node::{CloseReason, Duration, Instant, Node};
+
+/// Requests up to this size need no reservation, so heartbeats, commits and fetches never wait.
+const SMALL_BYTES_MAX: u32 = 64 * 1024;
+
+/// Larger requests leave a quarter of the pool to the others, which include every Produce with default settings.
+const ORDINARY_BYTES_MAX: u32 = 2 << 20;
+
+/// A reservation is stalled if fewer than `PROGRESS_BYTES` arrive in this time.
+const STALLED_AFTER: Duration = Duration::from_ms(3000);
+const PROGRESS_BYTES: usize = 64 * 1024;
+
+/// The default `request.timeout.ms`: by then the client has given up.
+const WAIT_MAX: std::time::Duration = std::time::Duration::from_secs(30);
+
+pub(super) struct RequestPool {
+    limits: RequestLimits,
+    /// One permit per byte.
+    all: Semaphore,
+    /// Taken in addition by large requests.
+    large: Semaphore,
+    /// Each waiting connection holds a clone.
+    waiters: Rc<()>,
+    full: std::cell::RefCell<Throttle>,
+}
+
+impl RequestPool {
+    pub fn new(limits: RequestLimits) -> RequestPool {
+        let all = limits.queued_bytes_max.min(Semaphore::MAX_PERMITS);
+        let large = (all / 4 * 3).max(limits.request_bytes_max as usize).min(all);
+        RequestPool {
+            limits,
+            all: Semaphore::new(all),
+            large: Semaphore::new(large),
+            waiters: Rc::default(),
+            full: Throttle::once_a_minute().into(),
+        }
+    }
+
+    fn try_reserve(&self, size: u32) -> Option<Reservation<'_>> {
+        Some([self.large.try_acquire_many(large_part(size)).ok()?, self.all.try_acquire_many(size).ok()?])
+    }
+
+    async fn reserve(&self, size: u32) -> Option<Reservation<'_>> {
+        let _waiting = Rc::clone(&self.waiters);
+        Some([self.large.acquire_many(large_part(size)).await.ok()?, self.all.acquire_many(size).await.ok()?])
+    }
+}
+
+type Reservation<'a> = [SemaphorePermit<'a>; 2];
+
+fn large_part(size: u32) -> u32 {
+    if size > ORDINARY_BYTES_MAX { size } else { 0 }
+}
+
+/// One connection's position in its stream of frames, and its reservation for the current one.
+pub(super) struct Receiver<'a> {
+    pool: &'a RequestPool,
+    activity: &'a Activity,
+    /// The current frame's size prefix, and how many of its bytes have arrived.
+    prefix: [u8; 4],
+    prefix_len: usize,
+    /// Of the current frame, once its prefix is complete.
+    remaining: usize,
+    reservation: Option<Reservation<'a>>,
+    bytes_since_progress: usize,
+}
+
+impl<'a> Receiver<'a> {
+    pub fn new(pool: &'a RequestPool, activity: &'a Activity) -> Receiver<'a> {
+        Receiver {
+            pool,
+            activity,
+            prefix: [0; 4],
+            prefix_len: 0,
+            remaining: 0,
+            reservation: None,
+            bytes_since_progress: 0,
+        }
+    }
+
+    /// Follows received bytes. It looks only at size prefixes.
+    pub fn advance(&mut self, mut bytes: &[u8], now: Instant) {
+        self.bytes_since_progress += bytes.len();
+        loop {
+            let skipped = self.remaining.min(bytes.len());
+            self.remaining -= skipped;
+            if self.remaining == 0 {
+                self.reservation = None;
+            }
+            let Some((byte, rest)) = bytes[skipped..].split_first() else { break };
+            bytes = rest;
+            self.prefix[self.prefix_len] = *byte;
+            self.prefix_len = (self.prefix_len + 1) % self.prefix.len();
+            if self.prefix_len == 0 {
+                self.remaining = u32::from_be_bytes(self.prefix) as usize;
+            }
+        }
+        if self.reservation.is_none() || self.bytes_since_progress >= PROGRESS_BYTES {
+            self.record_progress(now);
+        }
+    }
+
+    fn record_progress(&mut self, now: Instant) {
+        self.bytes_since_progress = 0;
+        self.activity.request_progress.set(self.reservation.is_some().then_some(now));
+    }
+
+    /// The size of the current frame, if it still needs a reservation. The node closes the connection for an invalid size.
+    fn unreserved(&self) -> Option<u32> {
+        let size = u32::from_be_bytes(self.prefix);
+        let needs_reservation = SMALL_BYTES_MAX < size && size <= self.pool.limits.request_bytes_max;
+        (needs_reservation && self.remaining > 0 && self.reservation.is_none()).then_some(size)
+    }
+}
+
+impl<N: Node + 'static> Shell<N> {
+    /// Waits until the rest of the current frame may be read. False if that takes too long.
+    pub(super) async fn reserve(&self, receiver: &mut Receiver<'_>) -> bool {
+        let (pool, Some(size)) = (receiver.pool, receiver.unreserved()) else { return true };
+        receiver.reservation = pool.try_reserve(size);
+        if receiver.reservation.is_none() {
+            pool.full.borrow_mut().run(self.core.borrow().now, |suppressed| {
+                warn!(
+                    target: NETWORK,
+                    limit = pool.limits.queued_bytes_max,
+                    suppressed,
+                    "Partly received requests have reached queued.max.request.bytes: large requests wait, and \
+                     connections that stall in one are closed. Raise the key to receive more at once"
+                );
+            });
+            // Boxed, since it would otherwise enlarge the task of every connection.
+            receiver.reservation = Box::pin(tokio::time::timeout(WAIT_MAX, pool.reserve(size))).await.ok().flatten();
+        }
+        receiver.record_progress(self.core.borrow().clock.now().mono);
+        receiver.reservation.is_some()
+    }
+}
+
+impl<N> Core<N> {
+    pub(super) fn close_stalled_requests(&mut self) {
+        if self.request_pool.as_ref().is_none_or(|pool| Rc::strong_count(&pool.waiters) == 1) {
+            return;
+        }
+        let is_stalled = |progress: Instant| self.now.since(progress) >= STALLED_AFTER;
+        let stalled =
+            self.connections.iter().filter(|(_, of)| of.activity.request_progress.get().is_some_and(is_stalled));
+        for conn in stalled.map(|(conn, _)| *conn).collect::<Vec<_>>() {
+            self.lose(conn, CloseReason::Reset);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const MIB: u32 = 1 << 20;
+
+    fn pool(queued: u32, request: u32) -> RequestPool {
+        RequestPool::new(RequestLimits { queued_bytes_max: queued as usize, request_bytes_max: request })
+    }
+
+    #[test]
+    fn the_unfinished_frame_is_found_however_the_stream_is_split() {
+        let size = SMALL_BYTES_MAX + 1;
+        let stream = [&[0, 0, 0, 2, 9, 9, 0, 0, 0, 0][..], &size.to_be_bytes(), &[1, 2, 3]].concat();
+        let (pool, activity) = (pool(MIB, MIB), Activity::new(Instant::ZERO));
+        for length in 1..=stream.len() {
+            let mut receiver = Receiver::new(&pool, &activity);
+            stream.chunks(length).for_each(|chunk| receiver.advance(chunk, Instant::ZERO));
+            assert_eq!(receiver.unreserved(), Some(size));
+            receiver.reservation = pool.try_reserve(size);
+            receiver.advance(&vec![0; size as usize - 3], Instant::ZERO);
+            assert_eq!((receiver.unreserved(), pool.all.available_permits()), (None, MIB as usize));
+        }
+    }
+
+    #[test]
+    fn large_requests_leave_room_for_ordinary_ones_and_the_largest_always_fits() {
+        let roomy = pool(40 * MIB, 10 * MIB);
+        let large: Vec<_> = std::iter::from_fn(|| roomy.try_reserve(10 * MIB)).collect();
+        let ordinary: Vec<_> = std::iter::from_fn(|| roomy.try_reserve(MIB)).collect();
+        assert_eq!((large.len(), ordinary.len()), (3, 10));
+        assert!(pool(10 * MIB, 10 * MIB).try_reserve(10 * MIB).is_some());
+    }
+}

@@ -1,0 +1,51 @@
+// Runs each limit's full-size case under a memory limit, and prints the peak memory and the CPU time of its processes.
+//
+//   npm run test:limits -- [--binary PATH] [PART_OF_A_NAME...]
+import { spawnSync } from "node:child_process";
+import { setTimeout as sleep } from "node:timers/promises";
+import { parseArgs } from "node:util";
+import { root } from "../support/install.mjs";
+import { steplog } from "../support/processes.mjs";
+import { cases as broker } from "./broker.ts";
+import { cases as experiments } from "./experiments.ts";
+import { type Case, Harness } from "./harness.ts";
+
+const CASES: Case[] = [...broker, ...experiments];
+const CASE_SECONDS_MAX = 180;
+
+const { values, positionals } = parseArgs({ options: { binary: { type: "string" } }, allowPositionals: true });
+const chosen = CASES.filter(({ name }) => positionals.length === 0 || positionals.some((part) => name.includes(part)));
+
+function refuse(message: string): never {
+  console.error(message);
+  process.exit(2);
+}
+
+if (chosen.length === 0) refuse(`No case matches. The cases are:\n${CASES.map(({ name }) => name).join("\n")}`);
+if (spawnSync("prlimit", ["--version"]).status !== 0) refuse("These tests need Linux, and prlimit from util-linux.");
+if (!values.binary && spawnSync("cargo", ["build", "--release"], { cwd: root, stdio: "inherit" }).status !== 0)
+  refuse("The release build failed.");
+
+async function timeOut(): Promise<never> {
+  await sleep(CASE_SECONDS_MAX * 1000, undefined, { ref: false });
+  throw new Error(`not finished after ${CASE_SECONDS_MAX} s`);
+}
+
+let failed = 0;
+for (const each of chosen) {
+  const harness = new Harness(values.binary ?? steplog);
+  const killAll = () => harness.processes.forEach(({ child }) => child.kill("SIGKILL"));
+  process.on("exit", killAll);
+  const [verdict, text] = await Promise.race([each.run(harness), timeOut()]).then(
+    (result) => ["ok  ", result],
+    (error: unknown) => ["FAIL", error instanceof Error ? error.message : String(error)],
+  );
+  await Promise.all(harness.processes.map((started) => started.stop("SIGKILL")));
+  process.off("exit", killAll);
+  const peak = Math.max(0, ...harness.processes.map(({ peakBytes }) => peakBytes)) / 2 ** 20;
+  const cpu = harness.processes.reduce((sum, started) => sum + started.cpuSeconds(), 0);
+  console.log(`${verdict} ${peak.toFixed(0).padStart(5)} MiB ${cpu.toFixed(1).padStart(6)} s  ${each.name}: ${text}`);
+  if (verdict === "FAIL") failed += 1;
+}
+console.log(`${chosen.length - failed} of ${chosen.length} passed`);
+process.exit(failed === 0 ? 0 : 1);
