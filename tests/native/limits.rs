@@ -242,7 +242,7 @@ fn a_loop_without_a_count_is_stopped_in_every_run_mode() {
     for head in ["repeat until count(ok) > 0", "repeat forever"] {
         let text = format!(
             "[[topic]]\nname = 't'\n[[client]]\nname = 'p'\nkind = 'producer'\nprogram = '''\n{head}:\n  \
-             send(t, v, headers={{h: x of 8000000 bytes}})\n'''\n[[client]]\nname = 'q'\nkind = 'producer'\nprogram = 'wait 1 min'"
+             send(t, v, header h=x of 8000000 bytes)\n'''\n[[client]]\nname = 'q'\nkind = 'producer'\nprogram = 'wait 1 min'"
         );
         std::fs::write(&file, text).unwrap();
         for command in [&["run"][..], &["run", "--real"], &["trace"], &["explain"]] {

@@ -219,7 +219,7 @@ impl Datum {
     /// The text, filled up.
     pub fn padded(&self, mut text: String) -> String {
         let size = self.size.map_or(0, |size| size as usize);
-        text.extend(std::iter::repeat_n('.', size.saturating_sub(text.len())));
+        text.push_str(&".".repeat(size.saturating_sub(text.len())));
         text
     }
 }
