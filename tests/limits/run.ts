@@ -10,8 +10,9 @@ import { steplog } from "../support/processes.mjs";
 import { cases as broker } from "./broker.ts";
 import { cases as experiments } from "./experiments.ts";
 import { type Case, Harness } from "./harness.ts";
+import { cases as partitions } from "./partitions.ts";
 
-const CASES: Case[] = [...broker, ...experiments];
+const CASES: Case[] = [...broker, ...partitions, ...experiments];
 const CASE_SECONDS_MAX = 180;
 
 const { values, positionals } = parseArgs({ options: { binary: { type: "string" } }, allowPositionals: true });
