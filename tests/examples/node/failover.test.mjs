@@ -9,7 +9,7 @@ test("no order is lost when the leader is killed", async (t) => {
   t.after(() => cluster.close());
   const kafka = new kafkajs.Kafka({ brokers: await cluster.listen(), logLevel: kafkajs.logLevel.NOTHING });
 
-  const producer = kafka.producer({ retry: { retries: 10 } });
+  const producer = kafka.producer({ retry: { retries: 50, maxRetryTime: 300 } });
   await producer.connect();
   await producer.send({ topic: "orders", messages: [{ value: "before" }] });
 

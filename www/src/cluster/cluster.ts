@@ -31,13 +31,13 @@ const ADVANCE_MAX_MS = 1e12;
 
 export async function startCluster(options: api.ClusterOptions | undefined, platform: Platform): Promise<api.Cluster> {
   check.checkOptions("the options of createCluster", options, ["brokers", "topics", "config", "seed", "startTime"]);
-  const { brokers = 1, topics = [], config, seed = 1, startTime = Date.now() } = options ?? {};
+  const { brokers = 1, topics = [], config, seed = 1, startTime } = options ?? {};
   const setup = {
     brokers: check.integer("brokers", brokers, 1, BROKERS_MAX),
     config: check.properties(config),
     seed: check.integer("seed", seed, 0, Number.MAX_SAFE_INTEGER),
-    startTime: check.integer("startTime", startTime, 0, check.TIME_MAX),
   };
+  check.optionalInteger("startTime", startTime, 0, check.TIME_MAX);
   if (!Array.isArray(topics)) throw check.wrongType("topics", "an array", topics);
   const newTopics = topics.map((topic: NonNullable<api.ClusterOptions["topics"]>[number], index) => {
     if (typeof topic === "string") return { name: topic };
@@ -46,7 +46,8 @@ export async function startCluster(options: api.ClusterOptions | undefined, plat
   });
 
   const { EmbeddedCluster } = await loadClusterEngine(platform.readWasm);
-  const cluster = new Cluster(new EventLoop(new EmbeddedCluster(setup)), platform, setup.startTime);
+  const now = startTime ?? Date.now();
+  const cluster = new Cluster(new EventLoop(new EmbeddedCluster({ ...setup, startTime: now })), platform, now);
   try {
     for (const { id } of cluster.brokers) await cluster.started(id);
     await cluster.metadataPropagated();

@@ -35,6 +35,7 @@ export class EventLoop {
 
   readonly #engine: EmbeddedCluster;
   readonly #pending = new Map<number, { resolve(reply: ClientReply): void; reject(error: unknown): void }>();
+  readonly #createdAt = realNow();
   #nextCall = 0;
   /** The cluster's elapsed time minus `realNow()`, once the clock follows real time. */
   #realTimeOffset: number | undefined;
@@ -82,8 +83,9 @@ export class EventLoop {
     await woken;
   }
 
+  /** A clock that has fallen behind real time catches up, since real clients timestamp their records. */
   followRealTime(): void {
-    this.#realTimeOffset = this.engine.elapsed() - realNow();
+    this.#realTimeOffset = Math.max(this.engine.elapsed() - realNow(), -this.#createdAt);
     this.#schedule();
   }
 
