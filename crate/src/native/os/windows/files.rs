@@ -106,7 +106,11 @@ fn move_files(from: &Path, to: &Path) -> io::Result<()> {
     names.sort();
     fs::create_dir(to)?;
     names.iter().try_for_each(|name| rename(&from.join(name), &to.join(name)))?;
-    fs::remove_dir(from)
+    match fs::remove_dir(from) {
+        // It may be a shell's current directory. An empty directory is no reason to take the log directory offline.
+        Err(error) if is_in_use(&error) => Ok(()),
+        removed => removed,
+    }
 }
 
 /// Locks a file against other processes until it is closed. Apache Kafka's JVM also uses `LockFileEx`.
