@@ -58,7 +58,9 @@ export async function run(options: Options) {
   }
   const crashes = () => workers.flatMap((worker) => worker.crashes.splice(0));
 
-  await untilEachGroupCommits();
+  // By its second commit a worker has also aborted a transaction.
+  for (const group of GROUPS)
+    await until(`the ${group} group did not start`, () => workers.some((w) => w.group === group && w.commits >= 2));
   for (let round = 1; round <= options.rounds; round += 1) {
     const [node, worker] = [pick(harness.ids), pick(workers)];
     const [nodeMs, workerMs, downMs] = [draw() * 600, draw() * 1200, draw() * 2000];

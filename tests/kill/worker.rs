@@ -20,7 +20,7 @@ use steplog::node::{
 const REPLY_TIMEOUT: Duration = Duration::from_secs(150);
 /// A transaction stays open this long after its records and again after its offsets, so most kills interrupt one.
 const HOLD: Duration = Duration::from_millis(120);
-/// One in this many transactions is aborted on purpose.
+/// One in this many transactions is aborted on purpose, starting with the second.
 const ABORT_EVERY: u64 = 7;
 /// A multiple of the number of partitions, so that all records of a key come from one input partition.
 const REPEATED_KEYS: u64 = 30;
@@ -59,7 +59,7 @@ fn main() -> Result<()> {
         transactions += 1;
         let transaction = format!("{name}/{}/{transactions}", std::process::id());
         // After a fatal error the abort fails too, and ends the worker.
-        match worker.process(&inputs, &transaction, transactions % ABORT_EVERY == 0) {
+        match worker.process(&inputs, &transaction, transactions % ABORT_EVERY == 2) {
             Ok(()) => println!("committed"),
             Err(cause) => worker.abort().map_err(|error| format!("{error}, after {cause}"))?,
         }
