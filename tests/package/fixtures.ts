@@ -1,5 +1,6 @@
 // Servers that end with their test, and what a reader does with a lab.
 import type { AddressInfo } from "node:net";
+import { setTimeout } from "node:timers/promises";
 import { test as base, expect, type Locator } from "@playwright/test";
 import { preview } from "vite";
 
@@ -9,6 +10,7 @@ import { type Running, start } from "./project.ts";
 export { expect };
 
 export const SUB_PATH = "/course/";
+const POLL_MS = 50;
 
 interface Servers {
   /** Serves a directory under `SUB_PATH` and returns its URL. */
@@ -49,7 +51,10 @@ export const test = base.extend<{ servers: Servers }>({
       async start(cwd, ...args) {
         const server = start(cwd, "node", ...args);
         stops.push(server.stop);
-        await expect.poll(() => server.output).toMatchObject({ stdout: expect.stringMatching(/127\.0\.0\.1:\d+.*\n/) });
+        while (!/127\.0\.0\.1:\d+.*\n/.test(server.output.stdout)) {
+          const ended = await Promise.race([server.ended, setTimeout(POLL_MS)]);
+          if (ended) throw new Error(`${args.join(" ")} exited with ${ended.status}\n${ended.stderr}`);
+        }
         return server;
       },
     });
