@@ -57,7 +57,8 @@ const scratch = temporaryDirectory("chapters");
 function runTools(commands: string[]): Map<string, string> {
   const [session, output] = [join(scratch, "session.txt"), join(scratch, "output.jsonl")];
   writeFileSync(session, commands.join("\n").replaceAll(LOGS, logDir));
-  const [command, args] = javaCommand("tests/oracle/programs/ToolSession.java", kafka.address, session, output);
+  const program = "tests/oracle/programs/ToolSession.java";
+  const [command, args] = javaCommand(program, kafka.address, session, output) as [string, string[]];
   if (spawnSync(command, args, { stdio: "inherit" }).status !== 0) throw new Error("ToolSession.java failed");
   const lines = readFileSync(output, "utf8").replaceAll(logDir, LOGS).trim().split("\n");
   const results = lines.map(
