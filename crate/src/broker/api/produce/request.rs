@@ -6,6 +6,7 @@ use crate::broker::replica::{AppendFailure, VerificationGuard};
 use crate::metadata::MetadataImage;
 use crate::network::connections::RequestId;
 use crate::node::Duration;
+use crate::ordered::{BTreeMap, BTreeSet};
 use crate::record::{Batch, BatchError, Batches, Codec, CompressionType};
 use crate::wire::messages::produce::{BatchIndexAndErrorMessage, ProduceRequest, TopicProduceData};
 use crate::wire::{ErrorCode, Records, Uuid};
@@ -37,6 +38,18 @@ pub(super) struct TopicBatches {
     pub partitions: Vec<PartitionBatch>,
 }
 
+impl TopicBatches {
+    /// If a partition is listed twice, the last entry counts, as in Kafka, which keeps them in a map.
+    fn remove_duplicates(&mut self) {
+        if !self.partitions.is_sorted_by(|a, b| a.index < b.index) {
+            let mut seen = BTreeSet::new();
+            self.partitions.reverse();
+            self.partitions.retain(|partition| seen.insert(partition.index));
+            self.partitions.reverse();
+        }
+    }
+}
+
 #[derive(Debug, Clone)]
 pub(super) struct PartitionBatch {
     pub index: i32,
@@ -59,7 +72,9 @@ impl PendingProduce {
             allows_internal_topics: client_id == ADMIN_CLIENT_ID,
             topics: Vec::new(),
         };
-        body.topic_data.iter().for_each(|data| produce.add_topic(image, data));
+        let mut positions = BTreeMap::new();
+        body.topic_data.iter().for_each(|data| produce.add_topic(image, data, &mut positions));
+        produce.topics.iter_mut().for_each(TopicBatches::remove_duplicates);
         let producer = produce.transactional_producers().next();
         if body.transactional_id.is_none() && has_transactional_records(body) {
             produce.reject_all(&Rejection::of(ErrorCode::TRANSACTIONAL_ID_AUTHORIZATION_FAILED));
@@ -77,16 +92,22 @@ impl PendingProduce {
         batches.map(|batch| (batch.producer_id(), batch.producer_epoch()))
     }
 
-    /// If a partition is listed twice, the last entry counts, as in Kafka, which keeps them in a map.
-    fn add_topic(&mut self, image: &MetadataImage, data: &TopicProduceData) {
+    /// `positions` indexes all of `self.topics` but the first, so that a request for one topic allocates no index.
+    fn add_topic<'a>(
+        &mut self,
+        image: &'a MetadataImage,
+        data: &'a TopicProduceData,
+        positions: &mut BTreeMap<(Uuid, &'a str), usize>,
+    ) {
         let version = self.request.api_version;
         let known = if version >= FIRST_BY_ID { image.topic_by_id(data.topic_id) } else { image.topic(&data.name) };
         let (name, topic_id) = known.map_or((&data.name, data.topic_id), |topic| (&topic.name, topic.id));
-        let position = self.topics.iter().position(|topic| topic.topic_id == topic_id && topic.name == *name);
-        let position = position.unwrap_or_else(|| {
+        let is_first = self.topics.first().is_none_or(|first| first.topic_id == topic_id && first.name == *name);
+        let position =
+            if is_first { 0 } else { *positions.entry((topic_id, name.as_str())).or_insert(self.topics.len()) };
+        if position == self.topics.len() {
             self.topics.push(TopicBatches { name: name.clone(), topic_id, partitions: Vec::new() });
-            self.topics.len() - 1
-        });
+        }
         let partitions = &mut self.topics[position].partitions;
         for data in &data.partition_data {
             let batch = match known {
@@ -94,7 +115,6 @@ impl PendingProduce {
                 None if version >= FIRST_BY_ID => Err(Rejection::of(ErrorCode::UNKNOWN_TOPIC_ID)),
                 _ => Err(Rejection::of(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION)),
             };
-            partitions.retain(|partition| partition.index != data.index);
             partitions.push(PartitionBatch { index: data.index, batch, guard: None });
         }
     }
