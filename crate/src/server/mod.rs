@@ -94,6 +94,11 @@ impl<D: Disk> Server<D> {
     }
 
     #[cfg(not(target_arch = "wasm32"))]
+    pub(crate) fn is_loading_logs(&self) -> bool {
+        self.broker().is_some_and(|broker| broker.lifecycle.stage == crate::broker::lifecycle::BrokerState::Starting)
+    }
+
+    #[cfg(not(target_arch = "wasm32"))]
     pub(crate) fn load_report(&self) -> Option<&crate::broker::LoadReport> {
         Some(self.broker()?.replicas.logs.load_report())
     }

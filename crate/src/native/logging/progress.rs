@@ -53,11 +53,11 @@ impl ProgressLog {
         }
     }
 
-    pub fn check(&mut self, config: &ServerConfig, image: &MetadataImage, now: Instant) {
+    pub fn check(&mut self, config: &ServerConfig, image: &MetadataImage, is_loading: bool, now: Instant) {
         let node_id = config.node_id;
         let obstacle = match self.controller {
             None => Some(Obstacle::NoController),
-            Some(_) if self.is_serving => None,
+            Some(_) if self.is_serving || is_loading => None,
             Some(_) => image.brokers.get(&node_id).filter(|broker| !broker.fenced).map(|_| Obstacle::SessionInUse),
         };
         if obstacle != self.obstacle {
