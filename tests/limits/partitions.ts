@@ -1,5 +1,6 @@
 // Thousands of partitions: the cost of each operation, the delay for other clients, and few file descriptors.
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -148,6 +149,21 @@ function fitsInto(openFiles: number, partitions: number): Case {
   };
 }
 
+/** The broker has fewer descriptors than it computed at its start. */
+async function lowerLimit(harness: Harness) {
+  const [topics, broker] = [
+    topicsOf(1, 400),
+    await harness.broker({ directory: harness.directory(), openFiles: 1024 }),
+  ];
+  const connection = await Connection.open(broker.address);
+  execFileSync("prlimit", ["--pid", String(broker.pid), "--nofile=40"]);
+  await create(connection, topics);
+  await served(connection, topics);
+  await produceAndFetch(connection, topics, 1);
+  assert.deepEqual([await broker.stop(), broker.log()], [0, ""]);
+  return "served, without a warning";
+}
+
 async function failOver(harness: Harness, partitions: number) {
   const cluster = await harness.cluster(3, { directory: harness.directory() });
   const lines = createInterface({ input: cluster.child.stdout })[Symbol.asyncIterator]();
@@ -210,5 +226,6 @@ export const cases: Case[] = [
   fitsInto(1024, 400),
   fitsInto(1024, 4000),
   fitsInto(256, 4000),
+  { name: "400 partitions after the limit is lowered to 40 descriptors", run: lowerLimit },
   { name: "4000 partitions with three replicas", run: (harness) => failOver(harness, 4000) },
 ];

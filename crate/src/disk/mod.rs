@@ -129,8 +129,8 @@ impl Slice {
 /// written by [`Disk::replace`]. It also loses a new file altogether, unless the file or its directory was flushed.
 /// Removing and renaming are durable when the call returns.
 ///
-/// The `_deferred` methods let a disk leave the slow part to another thread. Apart from removals, that part is complete
-/// before a later flush of the same directory, or of any file in it, returns.
+/// The `_deferred` methods let a disk leave the slow part to another thread. That part is complete before a later flush of
+/// the same directory, or of any file in it, returns.
 pub trait Disk {
     /// Opens a file, creating it and its directories if `create`. At most one open file per path writes.
     fn open(&mut self, path: &str, create: bool) -> Result<FileId, DiskError>;
@@ -185,11 +185,15 @@ pub trait Disk {
     fn rename_deferred(&mut self, from: &str, to: &str) -> Result<(), DiskError> {
         self.rename(from, to)
     }
-    /// [`Disk::remove`] at some later time, for what nothing refers to any more.
+    /// [`Disk::remove`], which a power cut may undo until it is complete.
     fn remove_deferred(&mut self, path: &str) -> Result<(), DiskError> {
         self.remove(path)
     }
-    /// Blocks until what was deferred in a directory and in its direct subdirectories is complete, apart from removals.
+    /// [`Disk::remove`] at some later time, for large files that nothing refers to any more.
+    fn discard(&mut self, path: &str) -> Result<(), DiskError> {
+        self.remove(path)
+    }
+    /// Blocks until what was deferred in a directory and in its direct subdirectories is complete.
     fn finish_deferred(&mut self, _directory: &str) -> Result<(), DiskError> {
         Ok(())
     }

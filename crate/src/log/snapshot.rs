@@ -18,8 +18,9 @@ pub(super) fn list(disk: &dyn Disk, directory: &str) -> Result<Vec<i64>, DiskErr
     Ok(disk.list(directory)?.iter().filter_map(|name| offset_of(name, SNAPSHOT_SUFFIX)).collect())
 }
 
+/// A snapshot that a power cut brings back is beyond the recovery point or before the log, so the next start removes it again.
 pub(super) fn remove(disk: &mut dyn Disk, directory: &str, offset: i64) -> Result<(), DiskError> {
-    disk.remove(&segment_file(directory, offset, SNAPSHOT_SUFFIX))
+    disk.remove_deferred(&segment_file(directory, offset, SNAPSHOT_SUFFIX))
 }
 
 /// Removes the snapshots that no start needs: of those that are not at a segment's base only the newest stays, and that

@@ -26,6 +26,10 @@ impl DeferringDisk {
         disk
     }
 
+    pub fn restarted(&self) -> DeferringDisk {
+        DeferringDisk { disk: self.after_kill(), ..DeferringDisk::default() }
+    }
+
     fn count(&mut self, path: &str) {
         self.blocking_calls += usize::from(!path.starts_with("__cluster_metadata"));
     }
@@ -113,6 +117,9 @@ impl Disk for DeferringDisk {
     fn remove_deferred(&mut self, path: &str) -> Result<(), DiskError> {
         self.deferred.remove(path);
         self.disk.remove(path)
+    }
+    fn discard(&mut self, path: &str) -> Result<(), DiskError> {
+        self.remove_deferred(path)
     }
     fn finish_deferred(&mut self, directory: &str) -> Result<(), DiskError> {
         self.count(directory);

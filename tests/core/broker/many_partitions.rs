@@ -71,6 +71,21 @@ fn creation_checkpoints_and_deletion_never_wait_for_the_disk_and_shutdown_waits_
 }
 
 #[test]
+fn a_restart_waits_for_the_disk_equally_often_with_few_and_with_many_partitions() {
+    let blocking_calls = |partitions| {
+        let mut shell = start_deferring();
+        create(&mut shell, &[("t", partitions)]);
+        produce(&mut shell, "t", partitions);
+        shell.shut_down();
+        let after_shutdown = Shell::start_on(config(&[]), shell.server.disk().restarted(), 2);
+        let after_kill = Shell::start_on(config(&[]), after_shutdown.server.disk().restarted(), 3);
+        assert!(after_kill.listening);
+        [after_shutdown, after_kill].map(|shell| shell.server.disk().blocking_calls)
+    };
+    assert_eq!(blocking_calls(100), blocking_calls(1));
+}
+
+#[test]
 fn deleting_topics_one_by_one_does_not_rewrite_the_checkpoints_each_time() {
     let mut shell = start_deferring();
     let names: Vec<String> = (0..40).map(|number| format!("small{number}")).collect();

@@ -83,7 +83,7 @@ impl LogManager {
             if let Some(log) = log {
                 log.close(cx.disk);
             }
-            if let Err(error) = cx.disk.remove_deferred(&directory) {
+            if let Err(error) = cx.disk.discard(&directory) {
                 self.dirs.failed(error);
             }
         }

@@ -19,38 +19,68 @@ const TEMPORARY: usize = 4;
 const FLUSHES_MAX: usize = 16;
 /// If the process is out of descriptors and the cache is empty, only another thread can release one.
 const RETRY_DELAY: Duration = Duration::from_millis(10);
-const RETRIES: u32 = 500;
+const RETRIES: usize = 500;
 
-/// Counts itself while it exists.
-#[derive(Debug)]
-pub(super) struct Counted(Arc<AtomicUsize>);
-
-impl Counted {
-    fn new(count: &Arc<AtomicUsize>) -> Counted {
-        count.fetch_add(1, Ordering::Relaxed);
-        Counted(Arc::clone(count))
-    }
+#[derive(Debug, Default)]
+struct Counts {
+    /// Includes evicted descriptors that are still in use.
+    open: AtomicUsize,
+    pinned: AtomicUsize,
 }
 
-impl Drop for Counted {
-    fn drop(&mut self) {
-        self.0.fetch_sub(1, Ordering::Relaxed);
-    }
-}
-
-/// A descriptor counts against the cache's capacity until it is closed, which may be after its eviction.
 #[derive(Debug)]
 pub(super) struct Descriptor {
     pub file: File,
-    _counted: Counted,
+    pins: AtomicUsize,
+    counts: Arc<Counts>,
+}
+
+impl Descriptor {
+    /// At least half of the open descriptors stay evictable, even if the process allows fewer than the capacity.
+    pub fn can_pin(&self) -> bool {
+        let Counts { open, pinned } = &*self.counts;
+        self.pins.load(Ordering::Relaxed) > 0 || 2 * pinned.load(Ordering::Relaxed) < open.load(Ordering::Relaxed)
+    }
+}
+
+impl Drop for Descriptor {
+    fn drop(&mut self) {
+        self.counts.open.fetch_sub(1, Ordering::Relaxed);
+    }
+}
+
+/// Keeps a descriptor open for longer than one operation.
+#[derive(Debug)]
+pub(super) struct Pinned(Arc<Descriptor>);
+
+impl Pinned {
+    pub fn new(descriptor: Arc<Descriptor>) -> Pinned {
+        if descriptor.pins.fetch_add(1, Ordering::AcqRel) == 0 {
+            descriptor.counts.pinned.fetch_add(1, Ordering::Relaxed);
+        }
+        Pinned(descriptor)
+    }
+
+    pub fn file(&self) -> &File {
+        &self.0.file
+    }
+}
+
+impl Drop for Pinned {
+    fn drop(&mut self) {
+        if self.0.pins.fetch_sub(1, Ordering::AcqRel) == 1 {
+            self.0.counts.pinned.fetch_sub(1, Ordering::Relaxed);
+        }
+    }
 }
 
 #[derive(Debug)]
 pub(super) struct Descriptors {
     cache: Mutex<Lru<Arc<Descriptor>>>,
     capacity: usize,
-    open: Arc<AtomicUsize>,
-    pins: Arc<AtomicUsize>,
+    counts: Arc<Counts>,
+    /// Since the last success, so that the remaining operations of a failing request do not wait again.
+    retries: AtomicUsize,
     free_flush_slots: Mutex<usize>,
     flush_ended: Condvar,
 }
@@ -61,8 +91,8 @@ impl Descriptors {
         Descriptors {
             cache: Mutex::new(Lru::new()),
             capacity: share.saturating_sub(flushes + TEMPORARY).max(2),
-            open: Arc::default(),
-            pins: Arc::default(),
+            counts: Arc::default(),
+            retries: AtomicUsize::new(0),
             free_flush_slots: Mutex::new(flushes),
             flush_ended: Condvar::new(),
         }
@@ -74,8 +104,10 @@ impl Descriptors {
 
     /// Makes room, opens a file and caches it.
     pub fn insert(&self, file: FileId, open: impl FnOnce() -> io::Result<File>) -> io::Result<Arc<Descriptor>> {
-        while self.open.load(Ordering::Relaxed) >= self.capacity && self.evict_oldest() {}
-        let descriptor = Arc::new(Descriptor { file: open()?, _counted: Counted::new(&self.open) });
+        while self.counts.open.load(Ordering::Relaxed) >= self.capacity && self.evict_oldest() {}
+        let descriptor =
+            Arc::new(Descriptor { file: open()?, pins: AtomicUsize::new(0), counts: Arc::clone(&self.counts) });
+        self.counts.open.fetch_add(1, Ordering::Relaxed);
         locked(&self.cache).insert(file, Arc::clone(&descriptor));
         Ok(descriptor)
     }
@@ -89,27 +121,19 @@ impl Descriptors {
         evicted.is_some()
     }
 
-    /// Whether one more file range may keep a descriptor open.
-    pub fn can_pin(&self) -> bool {
-        self.pins.load(Ordering::Relaxed) < self.capacity / 2
-    }
-
-    pub fn pin(&self) -> Counted {
-        Counted::new(&self.pins)
-    }
-
     /// Runs an operation that needs a new descriptor. If the process has none left, gives up cached ones until it succeeds.
     pub fn retry<T>(&self, mut operation: impl FnMut() -> io::Result<T>) -> io::Result<T> {
-        let mut retries = 0;
         loop {
-            match operation() {
-                Err(error) if os::is_out_of_descriptors(&error) && retries < RETRIES => {
-                    if !self.evict_oldest() {
-                        retries += 1;
-                        std::thread::sleep(RETRY_DELAY);
-                    }
+            let result = operation();
+            if !result.as_ref().is_err_and(os::is_out_of_descriptors) {
+                self.retries.store(0, Ordering::Relaxed);
+                return result;
+            }
+            if !self.evict_oldest() {
+                if self.retries.fetch_add(1, Ordering::Relaxed) >= RETRIES {
+                    return result;
                 }
-                result => return result,
+                std::thread::sleep(RETRY_DELAY);
             }
         }
     }

@@ -86,8 +86,7 @@ impl FileDisk {
     /// An open file that another thread may read or flush. It keeps a descriptor open.
     pub fn shared(&self, file: FileId) -> Result<Arc<SharedFile>, DiskError> {
         let open = self.handle(file)?;
-        let (descriptor, location) = (descriptor(&self.environment, file, open)?, open.location.clone());
-        Ok(Arc::new(SharedFile { descriptor, location, _pin: self.environment.descriptors.pin() }))
+        Ok(open.share(descriptor(&self.environment, file, open)?))
     }
 
     /// A flush for another thread. It needs no descriptor until it runs, and succeeds if the file is gone by then.
@@ -192,6 +191,17 @@ impl FileDisk {
         Ok(())
     }
 
+    /// Removes without a sync, and returns the directory that needs one, if there was anything to remove.
+    fn remove_entry(&mut self, path: &str) -> Result<Option<Arc<Directory>>, DiskError> {
+        self.forget(path)?;
+        if !self.environment.remove(path).map_err(|error| disk_error(path, error))? {
+            return Ok(None);
+        }
+        let parent = self.directory(split(path).0);
+        parent.note_change();
+        Ok(Some(parent))
+    }
+
     /// Renames without a sync, and returns the directory that needs one.
     fn move_entry(&mut self, from: &str, to: &str) -> Result<Arc<Directory>, DiskError> {
         let (source, target) = (self.locate(from), self.locate(to));
@@ -275,11 +285,13 @@ impl Disk for FileDisk {
     }
 
     fn slice(&self, file: FileId, position: u64, len: u64) -> Result<Slice, DiskError> {
-        if !self.environment.descriptors.can_pin() {
+        let open = self.handle(file)?;
+        let descriptor = descriptor(&self.environment, file, open)?;
+        if !descriptor.can_pin() {
             return self.read(file, position, len).map(Slice::Bytes);
         }
-        let len = len.min(self.handle(file)?.len.saturating_sub(position));
-        Ok(Slice::File(FileRange { source: self.shared(file)?, position, len }))
+        let len = len.min(open.len.saturating_sub(position));
+        Ok(Slice::File(FileRange { source: open.share(descriptor), position, len }))
     }
 
     fn set_len(&mut self, file: FileId, len: u64) -> Result<(), DiskError> {
@@ -322,13 +334,7 @@ impl Disk for FileDisk {
     }
 
     fn remove(&mut self, path: &str) -> Result<(), DiskError> {
-        self.forget(path)?;
-        if !self.environment.remove(path).map_err(|error| disk_error(path, error))? {
-            return Ok(());
-        }
-        let parent = self.directory(split(path).0);
-        parent.note_change();
-        parent.sync_names()
+        self.remove_entry(path)?.map_or(Ok(()), |parent| parent.sync_names())
     }
 
     fn rename(&mut self, from: &str, to: &str) -> Result<(), DiskError> {
@@ -378,6 +384,10 @@ impl Disk for FileDisk {
     }
 
     fn remove_deferred(&mut self, path: &str) -> Result<(), DiskError> {
+        self.remove_entry(path).map(drop)
+    }
+
+    fn discard(&mut self, path: &str) -> Result<(), DiskError> {
         self.forget(path)?;
         self.background.submit(Job::Remove(path.to_owned()));
         Ok(())

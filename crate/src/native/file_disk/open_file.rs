@@ -4,7 +4,7 @@ use std::fs::File;
 use std::io::{self, ErrorKind, IoSlice};
 use std::sync::Arc;
 
-use super::descriptors::{Counted, Descriptor};
+use super::descriptors::{Descriptor, Pinned};
 use super::directory::Directory;
 use crate::disk::{DiskError, RangeSource};
 use crate::native::os::{self, FileExt};
@@ -30,6 +30,10 @@ pub(super) struct OpenFile {
 }
 
 impl OpenFile {
+    pub fn share(&self, descriptor: Arc<Descriptor>) -> Arc<SharedFile> {
+        Arc::new(SharedFile { descriptor: Pinned::new(descriptor), location: self.location.clone() })
+    }
+
     pub fn append(&mut self, file: &File, parts: &[&[u8]]) -> io::Result<()> {
         let mut slices: Vec<IoSlice<'_>> = parts.iter().map(|part| IoSlice::new(part)).collect();
         let mut left = slices.as_mut_slice();
@@ -54,15 +58,14 @@ impl OpenFile {
 /// Keeps a file's descriptor open, for another thread or for a response that is not yet sent.
 #[derive(Debug)]
 pub struct SharedFile {
-    pub(super) descriptor: Arc<Descriptor>,
-    pub(super) location: Location,
-    pub(super) _pin: Counted,
+    descriptor: Pinned,
+    location: Location,
 }
 
 impl SharedFile {
     /// The file, for a kernel that copies from it to a socket by itself.
     pub fn file(&self) -> &File {
-        &self.descriptor.file
+        self.descriptor.file()
     }
 
     /// Blocks until the file's bytes and its name are on stable storage.
