@@ -11,6 +11,7 @@ pub enum CheckpointError {
     /// The file is there but not as Kafka writes it.
     Malformed {
         path: String,
+        /// From 1; 0 if the fault is in the file's name.
         line: u32,
         expected: &'static str,
     },
@@ -20,6 +21,7 @@ impl std::fmt::Display for CheckpointError {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
             CheckpointError::Disk(error) => error.fmt(f),
+            CheckpointError::Malformed { path, line: 0, expected } => write!(f, "{path}: expected {expected}"),
             CheckpointError::Malformed { path, line, expected } => {
                 write!(f, "{path}, line {line}: expected {expected}")
             }
@@ -42,7 +44,10 @@ pub fn read_offset_checkpoint(
     path: &str,
 ) -> Result<BTreeMap<(String, i32), i64>, CheckpointError> {
     let entries = read_entries(disk, path, "topic partition offset", |words| match words {
-        [topic, partition, offset] => Some(((topic.to_string(), partition.parse().ok()?), offset.parse().ok()?)),
+        [topic, partition, offset] => {
+            let offset = offset.parse().ok().filter(|offset| (-1..=super::file_names::OFFSET_MAX).contains(offset))?;
+            Some(((topic.to_string(), partition.parse().ok()?), offset))
+        }
         _ => None,
     })?;
     Ok(entries.into_iter().collect())

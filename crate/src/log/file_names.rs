@@ -22,6 +22,10 @@ const NAME_BYTES_MAX: usize = 255;
 /// A compacted segment that is complete and takes the place of others.
 pub(super) const SWAP_SUFFIX: &str = ".swap";
 
+/// The largest offset that a file or a leader may give. No log gets there by appending, and arithmetic on offsets up to
+/// it cannot overflow.
+pub(super) const OFFSET_MAX: i64 = 1 << 62;
+
 /// `directory/00000000000000000042.log`
 pub fn segment_file(directory: &str, base_offset: i64, suffix: &str) -> String {
     format!("{directory}/{base_offset:020}{suffix}")

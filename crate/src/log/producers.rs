@@ -23,7 +23,7 @@ pub struct BatchMetadata {
 
 impl BatchMetadata {
     pub fn first_offset(&self) -> i64 {
-        self.last_offset - i64::from(self.offset_delta)
+        self.last_offset.saturating_sub(i64::from(self.offset_delta))
     }
 
     pub fn first_sequence(&self) -> i32 {

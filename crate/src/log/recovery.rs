@@ -3,10 +3,13 @@
 //!
 //! Work goes in steps bounded by a count of batches, so that a node can answer others in between.
 
+use super::checkpoint::CheckpointError;
 use super::cleaner::complete_swaps;
 use super::config::{CleanupConfig, LogConfig};
 use super::epochs::LeaderEpochs;
-use super::file_names::{INDEX_SUFFIX, LOG_SUFFIX, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX, offset_of};
+use super::file_names::{
+    INDEX_SUFFIX, LOG_SUFFIX, OFFSET_MAX, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX, offset_of, segment_file,
+};
 use super::partition_log::{Log, LogError};
 use super::producers::ProducerStates;
 use super::scan::{Next, Scan};
@@ -230,6 +233,7 @@ impl Recovery {
     fn step_segment(&mut self, disk: &mut dyn Disk, left: &mut u32) -> Result<(), LogError> {
         let Phase::Segment { base_offset, scan, next_offset } = &mut self.phase else { return Ok(()) };
         let base_offset = *base_offset;
+        let next_segment = self.log.segments.range(base_offset + 1..).next().map_or(i64::MAX, |(base, _)| *base);
         while *left > 0 {
             let position = scan.position();
             let found = match scan.next(disk)? {
@@ -246,6 +250,12 @@ impl Recovery {
                     return Err(LogError::Damaged { base_offset, position });
                 }
                 return self.end_segment(disk, base_offset, position);
+            }
+            // No crash makes segments overlap, and either of them may be the wrong one, so neither is truncated.
+            if batch.last_offset() >= next_segment {
+                let expected = "a base offset after the last batch of the previous segment. Move one of the two \
+                                segments away, or restore the partition from another replica or a backup";
+                return Err(misnamed(&self.log.directory, next_segment, expected));
             }
             self.has_gaps |= batch.base_offset() > *next_offset;
             *next_offset = batch.next_offset();
@@ -342,6 +352,12 @@ impl Log {
     }
 }
 
+/// The error for a segment whose base offset cannot be right.
+fn misnamed(directory: &str, base_offset: i64, expected: &'static str) -> LogError {
+    let path = segment_file(directory, base_offset, LOG_SUFFIX);
+    LogError::Checkpoint(CheckpointError::Malformed { path, line: 0, expected })
+}
+
 /// Opens all segments of a directory, after completing interrupted swaps. Indexes without a log are removed.
 fn load_segments(
     disk: &mut dyn Disk,
@@ -353,6 +369,9 @@ fn load_segments(
     let names = complete_swaps(disk, directory)?;
     for name in &names {
         if let Some(base_offset) = offset_of(name, LOG_SUFFIX) {
+            if base_offset > OFFSET_MAX {
+                return Err(misnamed(directory, base_offset, "a base offset of at most 2^62 in the name"));
+            }
             segments.insert(base_offset, Segment::load(disk, directory, base_offset, config, now_ms)?);
         }
     }

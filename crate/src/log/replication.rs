@@ -2,6 +2,7 @@
 
 use bytes::Bytes;
 
+use super::file_names::OFFSET_MAX;
 use super::partition_log::{Log, LogError};
 use super::segment::BatchSummary;
 use crate::disk::{Disk, DiskError};
@@ -100,7 +101,8 @@ fn checked_batches(records: &Bytes, leader_epoch: i32) -> Result<Vec<Batch<Bytes
             break;
         }
         let next_offset = batches.last().map_or(0, Batch::next_offset);
-        if batch.base_offset() < next_offset || batch.next_offset() <= batch.base_offset() || !batch.is_crc_valid() {
+        let follows = (next_offset..=OFFSET_MAX).contains(&batch.base_offset()) && batch.last_offset_delta() >= 0;
+        if !follows || !batch.is_crc_valid() {
             return Err(ReplicationError::Corrupt);
         }
         batches.push(batch);

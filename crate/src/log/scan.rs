@@ -2,6 +2,7 @@
 
 use bytes::Bytes;
 
+use super::file_names::OFFSET_MAX;
 use super::partition_log::LogError;
 use crate::disk::{Disk, FileId};
 use crate::record::{Batch, BatchError, LOG_OVERHEAD, RECORD_BATCH_OVERHEAD, is_legacy_message};
@@ -157,6 +158,7 @@ impl HeaderView<'_> {
         let delta = i32::from_be_bytes(std::array::from_fn(|i| self.0[23 + i]));
         self.base_offset() >= next_offset
             && delta >= 0
+            && self.base_offset() <= OFFSET_MAX
             && self
                 .last_offset()
                 .checked_sub(segment_base_offset)
