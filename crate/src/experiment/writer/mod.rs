@@ -109,7 +109,8 @@ impl Writer {
             self.value("topics", list(focus.topics.iter().map(|topic| string(topic))));
         }
         self.value("apis", list(focus.apis.iter().map(|api| string(api))));
-        if !opening.question.en.is_empty() {
+        let has_question = !opening.question.en.is_empty() || !opening.question.zh.is_empty();
+        if has_question || opening.at != Duration::ZERO || !opening.asks.is_empty() {
             self.table("[opening]");
             self.duration("at", opening.at);
             self.value("question", localized(&opening.question));
