@@ -3,4 +3,6 @@
 
 mod connections;
 mod directories;
+mod findings;
 mod requests;
+mod seeds;

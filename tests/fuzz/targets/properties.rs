@@ -1,0 +1,108 @@
+//! Configuration: a `server.properties` through to a running server, and the same keys for topics and clients.
+
+use std::collections::BTreeMap;
+
+use steplog::client::{AdminConfig, ConsumerSettings, ProducerSettings};
+use steplog::config::{BROKER_KEYS, TOPIC_KEYS};
+use steplog::disk::MemoryDisk;
+use steplog::native::server_settings;
+use steplog::node::Duration;
+use steplog::view::session::{SettingKind, setting_keys};
+
+use super::input::{extreme_numbers, join, words};
+use super::server::{self, PARTITIONS_MAX, TestServer};
+use super::{Target, seeds};
+
+pub const TARGET: Target = Target { name: "properties", run, seeds, words: dictionary };
+
+const LOAD: u8 = b'L';
+const LOAD_AND_START: u8 = b'S';
+const TOPIC: u8 = b'T';
+const CLIENT: u8 = b'C';
+
+fn run(input: &[u8]) {
+    match input {
+        [mode @ (LOAD | LOAD_AND_START), file @ ..] => load(file, *mode == LOAD_AND_START),
+        [TOPIC, text @ ..] => {
+            let mut server = TestServer::start(server::config(), MemoryDisk::new(), 1);
+            server.run_workload(&pairs(text));
+            // Long enough for the first retention check.
+            server.wait(Duration::from_ms(31_000));
+            assert_eq!(server.exit, None);
+        }
+        [CLIENT, text @ ..] => {
+            let keys = pairs(text);
+            let errors = [
+                ProducerSettings::parse(&keys).err(),
+                ConsumerSettings::parse(&keys).err(),
+                AdminConfig::parse(&keys).err(),
+            ];
+            assert!(errors.iter().flatten().all(|error| !error.to_string().is_empty()));
+        }
+        _ => {}
+    }
+}
+
+fn pairs(text: &[u8]) -> BTreeMap<String, String> {
+    let text = String::from_utf8_lossy(text);
+    text.lines()
+        .filter_map(|line| line.split_once('='))
+        .map(|(key, value)| (key.to_owned(), value.to_owned()))
+        .collect()
+}
+
+fn load(bytes: &[u8], starts: bool) {
+    let name = format!("steplog-fuzz-{}-{:?}.properties", std::process::id(), std::thread::current().id());
+    let file = std::env::temp_dir().join(name);
+    let small_topics = ["offsets.topic.num.partitions=1", "transaction.state.log.num.partitions=1"].map(str::to_owned);
+    std::fs::write(&file, bytes).unwrap();
+    let loaded = server_settings::load(Some(&file), &small_topics);
+    std::fs::remove_file(&file).unwrap();
+    match loaded {
+        Ok(config) if starts && i64::from(config.num_partitions) <= PARTITIONS_MAX => {
+            let mut server = TestServer::start(config, MemoryDisk::new(), 1);
+            server.run_workload(&BTreeMap::new());
+            server.wait(Duration::from_ms(2000));
+        }
+        Ok(config) => drop(config.without_effect()),
+        Err(error) => assert!(!error.to_string().is_empty()),
+    }
+}
+
+fn seeds() -> Vec<Vec<u8>> {
+    let files = seeds::list("tests/fixtures/inputs", ".properties").into_iter().map(seeds::read);
+    let cluster = "node.id=2\nprocess.roles=broker,controller\ncontroller.quorum.voters=1@[::1]:9093,2@localhost:9095\n\
+                   listeners=A://:9092,\\\n  C://:9095\nadvertised.listeners=A://\\u0061:9092\nlog.dirs=a,b\n\
+                   controller.listener.names=C\ninter.broker.listener.name=A\n\
+                   listener.security.protocol.map=A:PLAINTEXT,C:PLAINTEXT\n";
+    let files = files.chain([cluster.into()]);
+    let mut all: Vec<Vec<u8>> = files.flat_map(|file| [LOAD, LOAD_AND_START].map(|mode| join(mode, [&file]))).collect();
+    let lines = |key: &str, default: Option<&str>| {
+        let is_number = default.is_none_or(|value| value.parse::<f64>().is_ok());
+        let extremes = words("0 1 -1 2147483647 9223372036854775807").filter(|_| is_number);
+        extremes.chain(default.map(str::to_owned)).map(|value| format!("{key}={value}\n")).collect::<Vec<_>>()
+    };
+    let mut add = |mode, lines: Vec<String>| all.extend(lines.into_iter().map(|line| join(mode, [line])));
+    for key in BROKER_KEYS.keys() {
+        add(if key.is_acted_on() { LOAD_AND_START } else { LOAD }, lines(key.name, key.default));
+    }
+    TOPIC_KEYS.keys().for_each(|key| add(TOPIC, lines(key.name, key.default)));
+    for key in client_keys() {
+        add(CLIENT, lines(&format!("bootstrap.servers=localhost:9092\n{}", key.0), key.1.as_deref()));
+    }
+    all
+}
+
+/// With their defaults.
+fn client_keys() -> impl Iterator<Item = (String, Option<String>)> {
+    let kinds = [SettingKind::Producer, SettingKind::Consumer, SettingKind::Admin];
+    kinds.into_iter().flat_map(setting_keys).map(|key| (key.key, key.default))
+}
+
+fn dictionary() -> Vec<Vec<u8>> {
+    let server_keys = BROKER_KEYS.keys().chain(TOPIC_KEYS.keys()).filter(|key| key.is_acted_on());
+    let keys = server_keys.map(|key| key.name.to_owned()).chain(client_keys().map(|(key, _)| key));
+    let values =
+        words("true false compact PLAINTEXT:// CONTROLLER:// SSL 0.0.0.0 [::] \\u NaN 1e308 zstd LogAppendTime");
+    keys.map(|key| format!("\n{key}=")).chain(values).chain(extreme_numbers()).map(String::into_bytes).collect()
+}
