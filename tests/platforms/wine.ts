@@ -117,6 +117,22 @@ test("a topic in two log directories is deleted and created again", async () => 
   await pressCtrlC(broker.program);
 });
 
+test("a topic is deleted while another program keeps its directory from being renamed", async () => {
+  let broker = await startBroker("held");
+  await broker.produce("t", ["old"]);
+  const shell = wine("cmd", "/q", "/k", "cd", "/d", inWine("held", "t-0"));
+  shell.write(["echo. & cd"]);
+  await eventually(() => assert.ok(shell.lines.some((line) => line.endsWith("t-0"))));
+  await broker.topics("--delete", "--topic", "t");
+  await eventually(() => assert.deepEqual(readdirSync(onHost("held/t-0")), []));
+  await pressCtrlC(broker.program);
+  await shell.stop("SIGKILL");
+
+  broker = await startBroker("held");
+  await broker.produce("t", ["new"]);
+  assert.deepEqual(await broker.fetch("t"), ["new"]);
+});
+
 test("segments roll, are compacted and expire, and dump-log reads them meanwhile", async () => {
   const broker = await startBroker("cleanup");
   const configs = { table: ["cleanup.policy=compact", "min.cleanable.dirty.ratio=0.01"], short: ["retention.bytes=1"] };

@@ -43,7 +43,10 @@ export function spawnable(program, args) {
   return [process.execPath, [script, ...args]];
 }
 
-/** Exits with code 3, which steplog also uses for what a platform cannot do. */
+/**
+ * Exits with code 3, which steplog also uses for what a platform cannot do.
+ * @returns {never}
+ */
 export function exitUnsupported(message) {
   console.error(message);
   process.exit(3);

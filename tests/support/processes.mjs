@@ -57,7 +57,7 @@ function untilReady(binary, command, stdin) {
 const set = (settings) => Object.entries(settings).flatMap(([key, value]) => ["--set", `${key}=${value}`]);
 
 /** Our broker: resolves once it serves, with its address, pid, the milliseconds it took, and `stop()`. */
-export function startSteplog({ binary = steplog, directory, settings = {}, args = [] }) {
+export function startSteplog({ binary = steplog, directory, settings = {}, args = /** @type {string[]} */ ([]) }) {
   const own = { listeners: "PLAINTEXT://127.0.0.1:0", ...(directory && { "log.dirs": directory }) };
   return untilReady(
     binary,
@@ -75,7 +75,13 @@ export function startSteplogFrom(binary, file) {
  * Our cluster, likewise; `address` names every broker. `ask("kill 2")` gives the answer to a command, one after the other, and
  * fails if that is an error; `pids()` gives the processes that run, by node id.
  */
-export async function startCluster({ binary = steplog, nodes = 3, directory, settings = {}, args = [] }) {
+export async function startCluster({
+  binary = steplog,
+  nodes = 3,
+  directory,
+  settings = {},
+  args = /** @type {string[]} */ ([]),
+}) {
   const where = directory ? ["--directory", directory] : ["--memory"];
   const cluster = await untilReady(binary, ["cluster", String(nodes), ...where, ...set(settings), ...args], "pipe");
   let before = Promise.resolve();
@@ -161,7 +167,10 @@ export function residentBytes(pid) {
   return Number(/^VmRSS:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))[1]) * 1024;
 }
 
-/** The command that runs a Java program below tests/ against kafka-clients 4.3.0: program and arguments. */
+/**
+ * The command that runs a Java program below tests/ against kafka-clients 4.3.0: program and arguments.
+ * @returns {[string, string[]]}
+ */
 export function javaCommand(file, ...args) {
   const classPath = oracle(oracleHome(), 0, "cp");
   const log4j = `-Dlog4j2.configurationFile=file:${join(root, "tests/oracle/log4j2.properties")}`;
