@@ -22,6 +22,8 @@ pub struct MemoryDisk {
     next_inode: u32,
     next_file: u32,
     capacity: Option<u64>,
+    #[cfg(not(target_arch = "wasm32"))]
+    record_limit: Option<u64>,
     /// The sum of [`Content::data_len`] of what is written.
     used: u64,
     /// What is below one of these directories fails.
@@ -77,6 +79,13 @@ impl MemoryDisk {
     /// Limits the bytes that all files together may hold; more is [`DiskError::Full`]. `None` lifts the limit.
     pub fn set_capacity(&mut self, bytes: Option<u64>) {
         self.capacity = bytes;
+    }
+
+    /// Rejects producers' records once the files hold this much. Unlike at the capacity, no write fails, so the node goes on
+    /// committing offsets and deleting topics.
+    #[cfg(not(target_arch = "wasm32"))]
+    pub(crate) fn set_record_limit(&mut self, bytes: Option<u64>) {
+        self.record_limit = bytes;
     }
 
     /// Nothing below a directory can be read or written any more. Until the next process comes, somebody mends it.
@@ -228,6 +237,15 @@ impl MemoryDisk {
 }
 
 impl Disk for MemoryDisk {
+    #[cfg(not(target_arch = "wasm32"))]
+    fn reason_to_reject_records(&self) -> Option<String> {
+        let limit = self.record_limit.filter(|limit| self.used >= *limit)?;
+        Some(format!(
+            "The broker keeps its data in memory and has reached steplog.memory.max.bytes={limit}. Delete a topic, lower \
+             its retention, or raise the limit."
+        ))
+    }
+
     fn open(&mut self, path: &str, create: bool) -> Result<FileId, DiskError> {
         self.check(path)?;
         if !create && !self.names.contains_key(path) {

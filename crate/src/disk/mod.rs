@@ -165,7 +165,7 @@ pub trait Disk {
     fn replace(&mut self, path: &str, bytes: &[u8]) -> Result<(), DiskError>;
     fn close(&mut self, file: FileId);
     /// A message for producers, if the disk has a limit for their records and has reached it. Other writes still succeed.
-    fn reason_to_reject_records(&mut self) -> Option<String> {
+    fn reason_to_reject_records(&self) -> Option<String> {
         None
     }
     /// Bytes in all, and bytes left, of what a directory lies on; `None` if nobody knows.

@@ -16,7 +16,6 @@ pub mod experiment;
 pub mod file_disk;
 mod lab;
 mod logging;
-mod memory_limit;
 mod nodes;
 mod os;
 pub mod place;

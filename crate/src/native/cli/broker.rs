@@ -10,14 +10,13 @@ use std::time::Duration;
 use tokio::sync::{mpsc, oneshot};
 use tracing::{info, warn};
 
-use super::{Outcome, topics};
+use super::{Outcome, memory_limit, topics};
 use crate::broker::{Server, ServerConfig};
-use crate::config::{BrokerConfigs, Listener};
+use crate::config::{BrokerConfigs, Listener, broker_key};
 use crate::controller::SUPPORTED_FEATURES;
-use crate::disk::{Disk, DiskError};
+use crate::disk::{Disk, DiskError, MemoryDisk};
 use crate::experiment::syntax::did_you_mean;
 use crate::native::logging::{self, LoggedServer, SERVER};
-use crate::native::memory_limit::{self, LimitedMemoryDisk};
 use crate::native::nodes::choose_port;
 use crate::native::os::{self, StopSignals};
 use crate::native::power_cut::FlushLog;
@@ -117,7 +116,7 @@ pub fn execute(arguments: Arguments) -> Outcome {
     let seed = super::random_seed();
     if arguments.memory {
         log_start(&config, true);
-        let server = Server::new(config, LimitedMemoryDisk::default(), seed);
+        let server = Server::new(config, MemoryDisk::new(), seed);
         return serve(server, Box::new(|_, _| Box::new(|| Ok(()))), apply_memory_limit, routes, arguments.topics);
     }
     let mut disk = match open_disk(&config) {
@@ -209,9 +208,9 @@ fn configs_of<D: Disk>(server: &Server<D>) -> BrokerConfigs<'_> {
     server.metadata().map_or(fixed, |image| image.broker_configs(server.config()))
 }
 
-fn apply_memory_limit(server: &mut Server<LimitedMemoryDisk>) {
-    let limit = LimitedMemoryDisk::limit_in(configs_of(server));
-    server.disk_mut().set_limit(limit);
+fn apply_memory_limit(server: &mut Server<MemoryDisk>) {
+    let limit = configs_of(server).get(broker_key!("steplog.memory.max.bytes" as i64));
+    server.disk_mut().set_record_limit(limit.try_into().ok());
 }
 
 /// `configure_disk` is called whenever the dynamic configuration may have changed.

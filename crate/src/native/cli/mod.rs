@@ -13,6 +13,7 @@ mod knobs;
 mod lab;
 mod list;
 mod log_sizes;
+mod memory_limit;
 mod report;
 mod run;
 mod simulate;

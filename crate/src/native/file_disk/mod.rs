@@ -29,8 +29,6 @@ use crate::disk::{Disk, DiskError, FileId, FileRange, OUT_OF_DESCRIPTORS, Slice}
 
 /// Kafka's name for the file whose lock keeps a second process out of a log directory.
 const LOCK_FILE: &str = ".lock";
-/// For standard streams, listeners, locks and the runtime. Files and connections each get half of the rest.
-const RESERVED_DESCRIPTORS: u64 = 32;
 /// A write of at most this size is not torn by a power cut.
 const SECTOR_BYTES: usize = 512;
 
@@ -56,8 +54,7 @@ struct UsedDirectory {
 impl FileDisk {
     /// Opens a log directory, creating it if need be, and locks it. [`DiskError::Locked`] if another process has it.
     pub fn open(root: &Path) -> Result<FileDisk, DiskError> {
-        let share = os::open_file_limit().map(|limit| limit.saturating_sub(RESERVED_DESCRIPTORS) / 2);
-        FileDisk::with_descriptors(root, share.and_then(|share| share.try_into().ok()).unwrap_or(usize::MAX))
+        FileDisk::with_descriptors(root, os::descriptor_share())
     }
 
     /// Like [`FileDisk::open`], for a disk that uses at most so many file descriptors besides its locks. It needs at least 7.

@@ -17,6 +17,15 @@ pub use platform::signals::{StopSignals, survive_file_size_limit};
 /// Whether [`Signal::Stop`] and [`Signal::Continue`] have an effect.
 pub const CAN_PAUSE_PROCESSES: bool = cfg!(unix);
 
+/// For standard streams, listeners, locks, the runtime, and files that are open for a moment.
+const RESERVED_DESCRIPTORS: u64 = 32;
+
+/// How many files this process may keep open, and how many sockets: each get half of the unreserved descriptors.
+pub fn descriptor_share() -> usize {
+    let half = open_file_limit().map(|limit| limit.saturating_sub(RESERVED_DESCRIPTORS) / 2);
+    half.and_then(|half| half.try_into().ok()).unwrap_or(usize::MAX)
+}
+
 /// What a parent can request of a child steplog process.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Signal {

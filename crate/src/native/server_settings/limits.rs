@@ -10,21 +10,17 @@ use crate::native::logging::CONFIG;
 use crate::native::os;
 use crate::native::shell::{ConnectionLimits, Limits, ListenerLimits, Refresh, RequestLimits};
 
-/// Standard streams, listeners, locks, the runtime's own descriptors, and files that are open for a moment.
-const RESERVED_DESCRIPTORS: u64 = 32;
-
 /// Fewer sockets would not even serve one client and a quorum.
-const SOCKETS_MIN: u64 = 8;
+const SOCKETS_MIN: usize = 8;
 
 /// Unless `queued.max.request.bytes` is set, or two of the largest requests need more.
 const QUEUED_REQUEST_BYTES: usize = 256 << 20;
 
 const OVERRIDES: &str = "max.connections.per.ip.overrides";
 
-/// How many sockets this process may open: half of the descriptors that are not reserved. Files get the other half.
+/// How many sockets this process may open.
 pub(in crate::native) fn sockets_max() -> usize {
-    let half = os::open_file_limit().map(|limit| (limit.saturating_sub(RESERVED_DESCRIPTORS) / 2).max(SOCKETS_MIN));
-    half.and_then(|half| usize::try_from(half).ok()).unwrap_or(usize::MAX)
+    os::descriptor_share().max(SOCKETS_MIN)
 }
 
 /// Whether the key is `listener.name.NAME.max.connections`.

@@ -12,12 +12,12 @@ use std::path::PathBuf;
 use tokio::sync::mpsc;
 
 use self::commands::{NodeEvent, Nodes};
-use super::{Outcome, print, topics};
+use super::{Outcome, memory_limit, print, topics};
 use crate::disk::DiskError;
 use crate::native::nodes::{TemporaryDirectory, topology};
 use crate::native::os::{Signal, StopSignals};
 use crate::native::proxy::Proxies;
-use crate::native::{file_disk, logging, memory_limit};
+use crate::native::{file_disk, logging};
 use crate::node::NewTopic;
 
 /// Nodes that have not ended by then are killed.

@@ -1,0 +1,29 @@
+//! `--memory-limit`, which `broker` and `cluster` share.
+
+#[derive(Debug, Clone, Copy, clap::Args)]
+#[group(id = "memory_options")]
+pub(super) struct Options {
+    /// With --memory: reject records once a broker holds this much, e.g. 200M or 4G [default: 1G]
+    #[arg(long, value_name = "SIZE", value_parser = parse_size, requires = "memory")]
+    memory_limit: Option<i64>,
+}
+
+impl Options {
+    /// The option as `KEY=VALUE`.
+    pub fn setting(self) -> Option<String> {
+        self.memory_limit.map(|bytes| format!("steplog.memory.max.bytes={bytes}"))
+    }
+}
+
+fn parse_size(text: &str) -> Result<i64, String> {
+    let (number, unit) = text.split_at(text.find(|c: char| !c.is_ascii_digit()).unwrap_or(text.len()));
+    let shift = match unit.trim().to_ascii_uppercase().as_str() {
+        "" | "B" => Some(0),
+        "K" | "KB" | "KIB" => Some(10),
+        "M" | "MB" | "MIB" => Some(20),
+        "G" | "GB" | "GIB" => Some(30),
+        _ => None,
+    };
+    let bytes = shift.and_then(|shift| number.parse::<i64>().ok()?.checked_mul(1 << shift));
+    bytes.ok_or_else(|| "expected a whole number of bytes, or of K, M or G, e.g. 512M".to_owned())
+}
