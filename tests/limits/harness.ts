@@ -90,6 +90,10 @@ export class Process {
 /** The processes of one case. */
 export class Harness {
   readonly processes: Process[] = [];
+  #abort?: (error: Error) => void;
+
+  /** Rejects when a process aborts, as it does at its memory limit. */
+  readonly aborted = new Promise<never>((_, reject) => (this.#abort = reject));
 
   constructor(readonly binary: string) {}
 
@@ -134,6 +138,9 @@ export class Harness {
     const env = { ...process.env, RUST_LOG: "warn" };
     const started = new Process(spawn("prlimit", [...limits, this.binary, ...args], { env }));
     this.processes.push(started);
+    void started.ended.then((how) => {
+      if (how === "SIGABRT") this.#abort?.(new Error(`${args[0]} aborted: ${started.log().slice(-200).trim()}`));
+    });
     return started;
   }
 }

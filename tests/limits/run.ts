@@ -39,7 +39,7 @@ for (const each of chosen) {
   const harness = new Harness(values.binary ?? steplog);
   const killAll = () => harness.processes.forEach(({ child }) => child.kill("SIGKILL"));
   process.on("exit", killAll);
-  const [verdict, text] = await Promise.race([each.run(harness), timeOut()]).then(
+  const [verdict, text] = await Promise.race([each.run(harness), harness.aborted, timeOut()]).then(
     (result) => ["ok  ", result],
     (error: unknown) => ["FAIL", error instanceof Error ? error.message : String(error)],
   );

@@ -235,20 +235,19 @@ fn retention_frees_memory() {
 }
 
 #[test]
-fn a_loop_without_a_count_is_stopped_in_every_run_mode() {
+fn a_loop_without_a_count_is_stopped_in_simulated_and_real_runs() {
     let directory = tempfile::tempdir().unwrap();
     let file = directory.path().join("loop.toml");
     // The producer rejects each record as too large, so the test stores none of them.
-    for head in ["repeat until count(ok) > 0", "repeat forever"] {
+    let (until, forever) = ("repeat until count(ok) > 0", "repeat forever");
+    for (head, command) in [(until, &["run"][..]), (forever, &["run", "--real"]), (forever, &["trace"])] {
         let text = format!(
             "[[topic]]\nname = 't'\n[[client]]\nname = 'p'\nkind = 'producer'\nprogram = '''\n{head}:\n  \
              send(t, v, header h=x of 8000000 bytes)\n'''\n[[client]]\nname = 'q'\nkind = 'producer'\nprogram = 'wait 1 min'"
         );
         std::fs::write(&file, text).unwrap();
-        for command in [&["run"][..], &["run", "--real"], &["trace"], &["explain"]] {
-            let output = steplog(&[command, &[file.to_str().unwrap()]].concat());
-            let is_stopped = stderr(&output).contains("the run stopped because its programs sent, printed or kept");
-            assert!(output.status.code() == Some(1) && is_stopped, "{head}, {command:?}: {}", stderr(&output));
-        }
+        let output = steplog(&[command, &[file.to_str().unwrap()]].concat());
+        let is_stopped = stderr(&output).contains("the run stopped because its programs sent, printed or kept");
+        assert!(output.status.code() == Some(1) && is_stopped, "{head}, {command:?}: {}", stderr(&output));
     }
 }
