@@ -109,3 +109,12 @@ fn a_cluster_can_be_shared_between_threads() {
     });
     assert_eq!(values(&cluster, "t"), ["a"; 4]);
 }
+
+#[test]
+fn connection_limits_apply() {
+    let cluster = Cluster::builder().controllers(1).set("max.connections.per.ip", 10).start().unwrap();
+    let mut streams: Vec<_> = (0..11).map(|_| TcpStream::connect(cluster.bootstrap_servers()).unwrap()).collect();
+    let mut last = streams.pop().unwrap();
+    last.set_read_timeout(Some(Duration::from_secs(60))).unwrap();
+    assert!(matches!(last.read(&mut [0]).map_err(|error| error.kind()), Ok(0) | Err(ErrorKind::ConnectionReset)));
+}

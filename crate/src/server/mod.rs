@@ -98,6 +98,13 @@ impl<D: Disk> Server<D> {
         self.broker().is_some_and(|broker| broker.lifecycle.stage == crate::broker::lifecycle::BrokerState::Starting)
     }
 
+    /// The configuration with its dynamic changes.
+    #[cfg(not(target_arch = "wasm32"))]
+    pub(crate) fn configs(&self) -> crate::config::BrokerConfigs<'_> {
+        let fixed = crate::config::BrokerConfigs { node: None, cluster: None, server: self.config() };
+        self.metadata().map_or(fixed, |image| image.broker_configs(self.config()))
+    }
+
     #[cfg(not(target_arch = "wasm32"))]
     pub(crate) fn load_report(&self) -> Option<&crate::broker::LoadReport> {
         Some(self.broker()?.replicas.logs.load_report())

@@ -12,7 +12,7 @@ use tracing::{info, warn};
 
 use super::{Outcome, memory_limit, topics};
 use crate::broker::{Server, ServerConfig};
-use crate::config::{BrokerConfigs, Listener, broker_key};
+use crate::config::{Listener, broker_key};
 use crate::controller::SUPPORTED_FEATURES;
 use crate::disk::{Disk, DiskError, MemoryDisk};
 use crate::experiment::syntax::did_you_mean;
@@ -202,14 +202,8 @@ fn make_paths_absolute(config: &mut ServerConfig) -> io::Result<()> {
     Ok(())
 }
 
-/// The server's configuration with its dynamic changes.
-fn configs_of<D: Disk>(server: &Server<D>) -> BrokerConfigs<'_> {
-    let fixed = BrokerConfigs { node: None, cluster: None, server: server.config() };
-    server.metadata().map_or(fixed, |image| image.broker_configs(server.config()))
-}
-
 fn apply_memory_limit(server: &mut Server<MemoryDisk>) {
-    let limit = configs_of(server).get(broker_key!("steplog.memory.max.bytes" as i64));
+    let limit = server.configs().get(broker_key!("steplog.memory.max.bytes" as i64));
     server.disk_mut().set_record_limit(limit.try_into().ok());
 }
 
@@ -230,7 +224,7 @@ fn serve<D: Disk + 'static>(
         server.config(),
         Box::new(move |node: &mut LoggedServer<D>, limits| {
             configure_disk(&mut node.server);
-            dynamic.update(configs_of(&node.server), limits);
+            dynamic.update(node.server.configs(), limits);
         }),
     );
     let (orders, receiver) = mpsc::unbounded_channel();

@@ -5,7 +5,7 @@ use std::thread::JoinHandle;
 
 use tokio::sync::mpsc;
 
-use super::{End, Order, Parts, drive};
+use super::{End, Limits, Order, Parts, drive_within};
 use crate::node::{CallId, Command, Node};
 
 /// Commands one shell. Dropping it stops the shell and waits for its thread.
@@ -23,10 +23,20 @@ where
     N: Node + 'static,
     F: FnOnce() -> Parts<N> + Send + 'static,
 {
+    spawn_within(name, move || (None, build()))
+}
+
+/// As [`spawn`], for a server that has limits.
+pub(in crate::native) fn spawn_within<N, F>(name: &str, build: F) -> io::Result<Handle>
+where
+    N: Node + 'static,
+    F: FnOnce() -> (Option<Limits<N>>, Parts<N>) + Send + 'static,
+{
     let (orders, receiver) = mpsc::unbounded_channel();
     let thread = std::thread::Builder::new().name(name.to_owned()).spawn(move || {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
-        Ok(runtime.block_on(drive(build(), receiver)))
+        let (limits, parts) = build();
+        Ok(runtime.block_on(drive_within(limits, parts, receiver)))
     })?;
     Ok(Handle { orders, thread: Some(thread) })
 }

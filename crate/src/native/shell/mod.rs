@@ -33,6 +33,7 @@ pub use self::handle::{Handle, spawn};
 
 use self::admission::Admission;
 use self::connection::{Connection, Usage};
+pub(super) use self::handle::spawn_within;
 pub(super) use self::limits::{ConnectionLimits, Limits, ListenerLimits, Refresh, RequestLimits};
 use self::outbox::SendScratch;
 use self::request_pool::RequestPool;

@@ -12,6 +12,7 @@ use crate::native::file_disk::FileDisk;
 use crate::native::logging::{self, LoggedServer};
 use crate::native::random_seed;
 use crate::native::server_disk::{flush_on_file, open_disk};
+use crate::native::server_settings::{DynamicLimits, shell_limits};
 use crate::native::shell::{self, Clock, End, Handle, Parts, Routes};
 use crate::node::{At, CallId, Command, Effect, EffectKind, ExitReason, Input, Instant, Node, Note};
 use crate::server::Server;
@@ -80,18 +81,28 @@ impl TestNode {
         let disk = disk.ok_or_else(|| failed(&"its directory is locked"))?.map_err(|error| failed(&error))?;
         let config = self.config.clone();
         let (jobs, receiver) = channel();
-        let handle = shell::spawn(&format!("steplog-node-{id}"), move || Parts {
-            node: ControlledServer {
-                _span: logging::enter_node(id),
-                inner: LoggedServer::new(Server::new(config, disk, random_seed())),
-                jobs: receiver,
-                is_serving: false,
-                is_killed: false,
-            },
-            flusher: Box::new(|node: &ControlledServer, file| flush_on_file(&node.inner, file)),
-            clock: Clock::starting_now(),
-            routes: Routes::default(),
-            report: Box::new(drop),
+        let handle = shell::spawn_within(&format!("steplog-node-{id}"), move || {
+            let mut dynamic = DynamicLimits::default();
+            let limits = shell_limits(
+                &config,
+                Box::new(move |node: &mut ControlledServer, limits| {
+                    dynamic.update(node.inner.server.configs(), limits)
+                }),
+            );
+            let parts = Parts {
+                node: ControlledServer {
+                    _span: logging::enter_node(id),
+                    inner: LoggedServer::new(Server::new(config, disk, random_seed())),
+                    jobs: receiver,
+                    is_serving: false,
+                    is_killed: false,
+                },
+                flusher: Box::new(|node: &ControlledServer, file| flush_on_file(&node.inner, file)),
+                clock: Clock::starting_now(),
+                routes: Routes::default(),
+                report: Box::new(drop),
+            };
+            (Some(limits), parts)
         });
         self.run = Some(Run { resume: None, jobs, handle: handle.map_err(|error| failed(&error))? });
         Ok(())
