@@ -48,7 +48,15 @@ const parts = {
     const files = "--test-concurrency=1 tests/java/compile.test.ts tests/java/run.test.ts";
     return [nodeTests("Java programs", files, release)];
   },
-  scripts: () => [nodeTests("portability of the scripts", "tests/platforms/scripts.test.mjs")],
+  platforms: () => {
+    install.crossTargets();
+    return [
+      // Clippy is `cargo check` with lints. No other check sees the code for Windows.
+      check("Windows", "cargo clippy --lib --bins --target x86_64-pc-windows-gnu -- -D warnings"),
+      check("macOS", "cargo check --lib --bins --target aarch64-apple-darwin"),
+      ...(isWindows ? [] : [nodeTests("portability of the scripts", "tests/platforms/scripts.test.mjs")]),
+    ];
+  },
   simulation: () => [
     tests("simulation", `${binary} simulate`, release),
     tests("rules of the protocol", `${binary} simulate --each-rule`, release),
@@ -70,6 +78,10 @@ const parts = {
     install.chromium();
     return [tests("browser", "npx playwright test -c tests/browser", page)];
   },
+  package: () => {
+    install.chromium();
+    return [tests("npm package", `${typescript} tests/package/run.ts`, page)];
+  },
   browsers: () => {
     install.otherBrowsers();
     return [tests("Firefox and WebKitGTK", "npx playwright test -c tests/browser/smoke", page)];
@@ -77,6 +89,7 @@ const parts = {
   real: () => [
     tests("kills", kill, debug, release),
     tests("kills in a cluster", `${kill} --nodes 3 --seed 1`, debug, release),
+    tests("kills in a pipeline", `${kill} --pipeline --seed 1`, debug, release),
     nodeTests("cleanup after signals", "tests/support/signals.test.mjs"),
     timingSensitive(nodeTests("experiments with real processes", "tests/run-modes/real.test.mjs", release)),
   ],
@@ -93,7 +106,7 @@ const UNSUPPORTED = {
     java: "needs Linux for tests/oracle/kafka, the shell script that fetches Kafka's jars",
     browsers: "needs Linux for WebKitGTK and Xvfb",
   }),
-  ...(isWindows && { real: "needs Unix signals", scripts: "needs a Unix system" }),
+  ...(isWindows && { real: "needs Unix signals" }),
 };
 
 /** `places` is what release 0.1.0 called these parts together. */
