@@ -216,6 +216,13 @@ fn write_value(out: &mut String, ty: &Type, value: &Value<'_>, version: i16) {
 
 /// As Java prints them: a whole number has its ".0", and large and small ones have an exponent.
 fn write_float(out: &mut String, number: f64) {
+    // JSON has no such numbers, so Jackson writes them as strings.
+    if number.is_nan() {
+        return write_string(out, "NaN");
+    }
+    if number.is_infinite() {
+        return write_string(out, if number > 0.0 { "Infinity" } else { "-Infinity" });
+    }
     if number == 0.0 || (1e-3..1e7).contains(&number.abs()) {
         return write_display(out, &format_args!("{number:?}"));
     }

@@ -5,6 +5,8 @@ use steplog::disk::{Disk, MemoryDisk};
 use steplog::log::{Log, LogConfig, OpenOptions, ReplicationError, read_offset_checkpoint, segment_file};
 use steplog::native::experiment;
 use steplog::record::{BatchBuilder, ProducerIdentity};
+use steplog::wire::json::to_json;
+use steplog::wire::messages::metadata_records::ClientQuotaRecord;
 
 /// A batch of three records.
 fn batch(base_offset: i64) -> Bytes {
@@ -79,5 +81,14 @@ fn an_experiment_is_read_back_as_it_was_written() {
         let read = |text: &str| experiment::read("e", "e.toml", text).unwrap_or_else(|error| panic!("{error}\n{text}"));
         let original = read(&format!("[[topic]]\nname = 't'\n{text}"));
         assert_eq!(read(&original.to_toml()), original);
+    }
+}
+
+/// As Jackson's `DoubleNode` is written with its default `WRITE_NAN_AS_STRINGS`.
+#[test]
+fn a_number_that_json_lacks_is_written_as_a_string() {
+    for (value, expected) in [(f64::NAN, "NaN"), (f64::INFINITY, "Infinity"), (f64::NEG_INFINITY, "-Infinity")] {
+        let json = to_json(&ClientQuotaRecord { value, ..Default::default() }, 0);
+        assert_eq!(serde_json::from_str::<serde_json::Value>(&json).unwrap()["value"], expected);
     }
 }
