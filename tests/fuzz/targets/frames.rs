@@ -194,7 +194,10 @@ impl Client {
         let Some(conn) = open.or_else(|| server.connect(ListenerId((connection == 3).into()))) else { return };
         self.connections.insert(connection, conn);
         let Some(frame) = self.prepare(frame) else { return };
-        if let Ok((header, _)) = wire::decode_request_header(&frame) {
+        let has_acks_0 = |node: &tree::Node| node.label == Label::Field("acks") && node.value == Leaf::Int(0);
+        if let Ok((header, _)) = wire::decode_request_header(&frame)
+            && !tree::request(&frame).0.nodes.iter().any(has_acks_0)
+        {
             self.in_flight.entry(conn).or_default().push_back(header);
         }
         server.send(conn, &frame);
@@ -226,30 +229,20 @@ impl Client {
 
     fn receive(&mut self, server: &mut TestServer) {
         for (conn, frame) in server.responses.drain(..) {
-            let requests = self.in_flight.entry(conn).or_default();
-            let error = loop {
-                let header = requests.pop_front().expect("a response follows a request");
-                let key = ApiKey(header.request_api_key);
-                // UNSUPPORTED_VERSION from ApiVersions is always in version 0.
-                let is_refusal = key == ApiKey::API_VERSIONS && frame.get(4..6) == Some(&[0, 35]);
-                let (tree, error) =
-                    tree::response(&frame, key, if is_refusal { 0 } else { header.request_api_version });
-                let matches = frame.starts_with(&header.correlation_id.to_be_bytes());
-                // Produce with acks=0 has no response.
-                if key == ApiKey::PRODUCE && !(matches && error.is_none()) {
-                    continue;
-                }
-                assert!(matches, "the response to {header:?} has another correlation id");
-                for node in tree.nodes {
-                    match (node.label, node.value) {
-                        (Label::Field("topic_id"), Leaf::Uuid(id)) if id != Uuid::default() => self.topic_id = id,
-                        (Label::Field("member_id"), Leaf::Text(id)) if !id.is_empty() => self.member_id = id,
-                        _ => {}
-                    }
-                }
-                break error;
-            };
+            let header = self.in_flight.entry(conn).or_default().pop_front().expect("a response follows a request");
+            assert!(frame.starts_with(&header.correlation_id.to_be_bytes()), "{frame:?} is no response to {header:?}");
+            let key = ApiKey(header.request_api_key);
+            // UNSUPPORTED_VERSION from ApiVersions is always in version 0.
+            let is_refusal = key == ApiKey::API_VERSIONS && frame.get(4..6) == Some(&[0, 35]);
+            let (tree, error) = tree::response(&frame, key, if is_refusal { 0 } else { header.request_api_version });
             assert_eq!(error, None);
+            for node in tree.nodes {
+                match (node.label, node.value) {
+                    (Label::Field("topic_id"), Leaf::Uuid(id)) if id != Uuid::default() => self.topic_id = id,
+                    (Label::Field("member_id"), Leaf::Text(id)) if !id.is_empty() => self.member_id = id,
+                    _ => {}
+                }
+            }
         }
     }
 }

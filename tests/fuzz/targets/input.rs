@@ -22,6 +22,19 @@ pub fn join<T: AsRef<[u8]>>(mode: u8, parts: impl IntoIterator<Item = T>) -> Vec
     [vec![mode], parts.join(SEPARATOR.as_bytes())].concat()
 }
 
+/// Whether the input is also simulated. That takes a hundred times as long as parsing it, so only some are.
+pub fn is_sampled(input: &[u8]) -> bool {
+    steplog::checksum::crc32c(input).is_multiple_of(16)
+}
+
+/// Appends line breaks to a seed until it is sampled.
+pub fn sampled(mut seed: Vec<u8>) -> Vec<u8> {
+    while !is_sampled(&seed) {
+        seed.push(b'\n');
+    }
+    seed
+}
+
 pub fn bit(byte: u8, index: u8) -> bool {
     (byte >> index) & 1 == 1
 }

@@ -1,5 +1,6 @@
 //! What a reader types: client programs, lines of the console, and the actions of share links.
 
+use std::collections::BTreeMap;
 use std::fmt::Write;
 
 use steplog::experiment::program::{self, StatementKind};
@@ -8,16 +9,16 @@ use steplog::native::experiment::{read, read_lesson, vocabulary};
 use steplog::node::{At, EventId, Input, Instant, Node, Now};
 use steplog::tools::command_line::{self, Program};
 use steplog::tools::{Environment, Tool, ToolKind};
+use steplog::view::session::Session;
 
-use super::input::{SEPARATOR, extreme_numbers, join, words};
+use super::input::{SEPARATOR, extreme_numbers, is_sampled, join, sampled, words};
 use super::server::{PARTITIONS_MAX, WALL_MS};
 use super::{Target, lesson, seeds};
 
 pub const TARGET: Target = Target { name: "programs", run, seeds, words: dictionary };
 
 /// The names of topics, then one part for each client: a line `KIND NAME KEY=VALUE…`, and its program.
-const PARSE: u8 = b'P';
-const PARSE_AND_RUN: u8 = b'R';
+const PROGRAMS: u8 = b'P';
 const CONSOLE: u8 = b'C';
 /// One action on each line.
 const LINK: u8 = b'L';
@@ -42,12 +43,11 @@ thread_local! {
 fn run(input: &[u8]) {
     let Some((&mode, text)) = input.split_first() else { return };
     let text = String::from_utf8_lossy(text);
+    let runs = is_sampled(input);
     match mode {
-        PARSE | PARSE_AND_RUN => programs(&text, mode == PARSE_AND_RUN),
+        PROGRAMS => programs(&text, runs),
         CONSOLE => console(&text),
-        LINK => {
-            lesson::play(PLAYGROUND.with(Lesson::clone), &text.lines().take(8).map(str::to_owned).collect::<Vec<_>>())
-        }
+        LINK => link(&text, runs),
         _ => {}
     }
 }
@@ -100,6 +100,15 @@ pub fn is_small(experiment: &Experiment) -> bool {
     !has_large_record && experiment.topics.iter().all(|topic| i64::from(topic.partitions) <= PARTITIONS_MAX)
 }
 
+fn link(text: &str, runs: bool) {
+    let actions: Vec<String> = text.lines().filter(|line| !line.is_empty()).take(8).map(str::to_owned).collect();
+    let lesson = PLAYGROUND.with(Lesson::clone);
+    if runs {
+        return lesson::play(lesson, &actions);
+    }
+    let _ = Session::new(lesson, None, &BTreeMap::new()).unwrap().open_link(&actions);
+}
+
 /// Parses a command, and starts the tool, which parses its options.
 fn console(line: &str) {
     match command_line::parse(line).map(|line| line.program) {
@@ -125,8 +134,8 @@ fn seeds() -> Vec<Vec<u8>> {
                 format!("{kind} {}{config}\n{}", client.name, lines.join("\n"))
             });
         let parts: Vec<String> = [topics.join(" ")].into_iter().chain(clients).collect();
-        all.extend([PARSE, PARSE_AND_RUN].map(|mode| join(mode, &parts)));
-        all.extend(parts[1..].iter().map(|client| join(PARSE, [&parts[0], client])));
+        all.push(sampled(join(PROGRAMS, &parts)));
+        all.extend(parts[1..].iter().map(|client| join(PROGRAMS, [&parts[0], client])));
     }
     for entry in seeds::entries("tests/fixtures/tools/kafka-4.3.0.jsonl") {
         let line = entry["line"].as_str().unwrap();
@@ -141,7 +150,7 @@ fn seeds() -> Vec<Vec<u8>> {
         "do.0_0.add-consumer/c2/g/orders\ndo.0_0.processing-time/c1/5\ndo.1_0.stream/Producer/orders/10/2",
         "do.0_0.configure/topic/orders/segment.ms=1\ndo.5_0.client/c1/crash\ndo.9_0.node/1/kill\ndo.20_0.node/1/start",
     ];
-    all.extend(links.map(|link| join(LINK, [link])));
+    all.extend(links.map(|link| sampled(join(LINK, [link]))));
     all
 }
 

@@ -9,28 +9,20 @@ use steplog::native::server_settings;
 use steplog::node::Duration;
 use steplog::view::session::{SettingKind, setting_keys};
 
-use super::input::{extreme_numbers, join, words};
+use super::input::{extreme_numbers, is_sampled, join, sampled, words};
 use super::server::{self, PARTITIONS_MAX, TestServer};
 use super::{Target, seeds};
 
 pub const TARGET: Target = Target { name: "properties", run, seeds, words: dictionary };
 
-const LOAD: u8 = b'L';
-const LOAD_AND_START: u8 = b'S';
-const TOPIC: u8 = b'T';
-const CLIENT: u8 = b'C';
+const FILE: u8 = b'L';
+/// Lines of `KEY=VALUE` for a client or a topic.
+const KEYS: u8 = b'C';
 
 fn run(input: &[u8]) {
     match input {
-        [mode @ (LOAD | LOAD_AND_START), file @ ..] => load(file, *mode == LOAD_AND_START),
-        [TOPIC, text @ ..] => {
-            let mut server = TestServer::start(server::config(), MemoryDisk::new(), 1);
-            server.run_workload(&pairs(text));
-            // Long enough for the first retention check.
-            server.wait(Duration::from_ms(31_000));
-            assert_eq!(server.exit, None);
-        }
-        [CLIENT, text @ ..] => {
+        [FILE, file @ ..] => load(file, is_sampled(input)),
+        [KEYS, text @ ..] => {
             let keys = pairs(text);
             let errors = [
                 ProducerSettings::parse(&keys).err(),
@@ -38,9 +30,20 @@ fn run(input: &[u8]) {
                 AdminConfig::parse(&keys).err(),
             ];
             assert!(errors.iter().flatten().all(|error| !error.to_string().is_empty()));
+            if is_sampled(input) && keys.keys().all(|key| TOPIC_KEYS.find(key).is_some()) {
+                use_topic(&keys);
+            }
         }
         _ => {}
     }
+}
+
+fn use_topic(configs: &BTreeMap<String, String>) {
+    let mut server = TestServer::start(server::config(), MemoryDisk::new(), 1);
+    server.run_workload(configs);
+    // Long enough for the first retention check.
+    server.wait(Duration::from_ms(31_000));
+    assert_eq!(server.exit, None);
 }
 
 fn pairs(text: &[u8]) -> BTreeMap<String, String> {
@@ -76,19 +79,21 @@ fn seeds() -> Vec<Vec<u8>> {
                    controller.listener.names=C\ninter.broker.listener.name=A\n\
                    listener.security.protocol.map=A:PLAINTEXT,C:PLAINTEXT\n";
     let files = files.chain([cluster.into()]);
-    let mut all: Vec<Vec<u8>> = files.flat_map(|file| [LOAD, LOAD_AND_START].map(|mode| join(mode, [&file]))).collect();
+    let mut all: Vec<Vec<u8>> = files.map(|file| sampled(join(FILE, [file]))).collect();
     let lines = |key: &str, default: Option<&str>| {
         let is_number = default.is_none_or(|value| value.parse::<f64>().is_ok());
         let extremes = words("0 1 -1 2147483647 9223372036854775807").filter(|_| is_number);
         extremes.chain(default.map(str::to_owned)).map(|value| format!("{key}={value}\n")).collect::<Vec<_>>()
     };
-    let mut add = |mode, lines: Vec<String>| all.extend(lines.into_iter().map(|line| join(mode, [line])));
-    for key in BROKER_KEYS.keys() {
-        add(if key.is_acted_on() { LOAD_AND_START } else { LOAD }, lines(key.name, key.default));
+    let mut add = |mode, lines: Vec<String>| all.extend(lines.into_iter().map(|line| sampled(join(mode, [line]))));
+    for key in BROKER_KEYS.keys().filter(|key| key.is_acted_on()) {
+        add(FILE, lines(key.name, key.default));
     }
-    TOPIC_KEYS.keys().for_each(|key| add(TOPIC, lines(key.name, key.default)));
+    let others = BROKER_KEYS.keys().filter(|key| !key.is_acted_on());
+    add(FILE, others.map(|key| format!("{}={}", key.name, key.default.unwrap_or("1"))).collect());
+    TOPIC_KEYS.keys().for_each(|key| add(KEYS, lines(key.name, key.default)));
     for key in client_keys() {
-        add(CLIENT, lines(&format!("bootstrap.servers=localhost:9092\n{}", key.0), key.1.as_deref()));
+        add(KEYS, lines(&format!("bootstrap.servers=localhost:9092\n{}", key.0), key.1.as_deref()));
     }
     all
 }
