@@ -1,6 +1,5 @@
 //! Files and directories on Unix.
 
-pub use std::fs::rename;
 use std::fs::{File, TryLockError};
 use std::io::{self, IoSlice};
 pub use std::os::unix::fs::FileExt;
@@ -62,6 +61,10 @@ pub fn try_lock(file: &File) -> Result<(), TryLockError> {
 pub fn space(directory: &Path) -> io::Result<(u64, u64)> {
     let space = rustix::fs::statvfs(directory)?;
     Ok((space.f_blocks.saturating_mul(space.f_frsize), space.f_bavail.saturating_mul(space.f_frsize)))
+}
+
+pub fn rename(from: &Path, to: &Path) -> io::Result<()> {
+    std::fs::rename(from, to)
 }
 
 /// Identifies a file within its volume, across renames.
