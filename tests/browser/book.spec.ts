@@ -81,6 +81,17 @@ test("the lab is as wide as the text, and no page-turn area covers it", async ({
   }
 });
 
+test("on a phone, the tables and the lab's footer fit without scrolling sideways", async ({ page }) => {
+  await page.setViewportSize({ width: 390, height: 800 });
+  await page.goto("/book/en/idempotence.html");
+  const lab = page.locator("step-lab").first();
+  await lab.scrollIntoViewIfNeeded();
+  await expect(button(lab, "Share")).toBeVisible();
+  await expect(page.locator('td[data-label="What to use:"]').first()).toBeVisible();
+  for (const part of [...(await page.locator(".table-wrapper").all()), lab.locator(".footer")])
+    expect(await part.evaluate((part) => part.scrollWidth - part.clientWidth)).toBe(0);
+});
+
 test("the chapter fetches only the experiment that is in view", async ({ page }) => {
   const fetched: string[] = [];
   page.on("request", (request) => fetched.push(...(/[\w-]+\.bin$/.exec(request.url()) ?? [])));

@@ -587,7 +587,8 @@ export const frameStyles = css`
       font-size: 12px;
     }
     .footer {
-      gap: 10px;
+      flex-wrap: wrap;
+      gap: 0 10px;
       font-size: 11.5px;
     }
   }
