@@ -3,7 +3,7 @@ import { axeViolations, expect, test } from "./lab.js";
 
 for (const { address, words } of [
   { address: "/book/en/claims.html", words: ["The chapter says", "wrong", "Recorded"] },
-  { address: "/book/zh/claims.html", words: ["书中说", "不对", "录得"] },
+  { address: "/book/zh/claims.html", words: ["原文", "不对", "实测值"] },
 ])
   test(`${address} says of each claim what was recorded`, async ({ page }) => {
     await page.goto(address);
@@ -51,7 +51,7 @@ test("a claim's lab opens in its place when the reader asks for it, and not befo
   await page.goto("/book/en/claims.html");
   await expect(page.locator("step-lab")).toHaveCount(0);
   const claim = page.locator("#acks-0-loses-silently");
-  await claim.getByText("Step through it").click();
+  await claim.getByText("Open the experiment").click();
   const lab = claim.locator('step-lab[experiment="acks-0"]');
   await lab.scrollIntoViewIfNeeded();
   await expect(lab.getByRole("button", { name: "Play", exact: true })).toBeVisible();

@@ -70,6 +70,7 @@ pub struct Claim {
 #[serde(deny_unknown_fields)]
 pub struct Claims {
     labels: BTreeMap<String, Labels>,
+    /// Titles by `chapter` and by `chapter/section`.
     pub chapters: BTreeMap<String, Text>,
     #[serde(rename = "claim")]
     pub claims: Vec<Claim>,
@@ -89,7 +90,7 @@ impl Claims {
         for verdict in [Verdict::Wrong, Verdict::Dated, Verdict::Imprecise, Verdict::Holds] {
             let (class, label) = labels.of(verdict);
             let count = self.claims.iter().filter(|claim| claim.verdict == verdict).count();
-            writeln!(out, "<span class=\"{class}\">{label} {count}</span>")?;
+            writeln!(out, "<span class=\"{class}\">{label} ({count})</span>")?;
         }
         out += "</p>\n";
         let (mut chapter, mut section) = ("", "");
@@ -101,7 +102,9 @@ impl Claims {
             }
             if claim.section != section {
                 section = &claim.section;
-                write!(out, "\n### {section}\n")?;
+                let key = format!("{chapter}/{section}");
+                let title = self.chapters.get(&key).ok_or_else(|| format!("{}: no title for {key}", claim.id))?;
+                write!(out, "\n### {}\n", in_language(title, language))?;
             }
             claim.write(&mut out, labels, language)?;
         }
@@ -114,10 +117,10 @@ impl Claim {
         let (class, verdict) = labels.of(self.verdict);
         let (said, does) = (escape(in_language(&self.said, language)), escape(in_language(&self.does, language)));
         write!(out, "\n<div class=\"claim {class}\" id=\"{}\">\n", self.id)?;
-        writeln!(out, "<p><strong>{}</strong> <span class=\"verdict\">{verdict}</span><br>{said}</p>", labels.said)?;
-        writeln!(out, "<p><strong>{}</strong><br>{does}</p>", labels.does)?;
+        writeln!(out, "<p><span class=\"verdict\">{verdict}</span><br><strong>{}</strong> {said}</p>", labels.said)?;
+        writeln!(out, "<p><strong>{}</strong> {does}</p>", labels.does)?;
         let recorded: Vec<String> = self.recorded.iter().map(|value| escape(&plain(value))).collect();
-        let recorded = recorded.join("</code> <code>");
+        let recorded = recorded.join("</code> · <code>");
         write!(out, "<p class=\"evidence\">{} <code>{recorded}</code>", labels.recorded)?;
         writeln!(out, "<br><small>{}</small></p>", escape(&self.oracle))?;
         for name in &self.experiments {

@@ -29,7 +29,9 @@ pub fn html(compared: &[Compared], chapters: &BTreeMap<String, Text>, language: 
         let chapter = chapters.get(&listing.chapter).ok_or_else(|| format!("{id}: no chapter {}", listing.chapter))?;
         let (title, chapter) = (escape(in_language(&listing.title, language)), in_language(chapter, language));
         writeln!(out, "<tbody id=\"{id}\">\n<tr class=\"listing\"><th colspan=\"4\" scope=\"rowgroup\">{title}")?;
-        writeln!(out, "<small>{chapter} · <span lang=\"zh\">{}</span></small>", escape(section))?;
+        let key = format!("{}/{section}", listing.chapter);
+        let section = chapters.get(&key).ok_or_else(|| format!("{id}: no title for {key}"))?;
+        writeln!(out, "<small>{chapter} · {}</small>", escape(in_language(section, language)))?;
         writeln!(out, "<small>{experiment_label}<a href=\"experiments/{experiment}.html\">{experiment}</a></small>")?;
         if let Some(tool) = &listing.tool {
             writeln!(out, "<small><code>{}</code></small>", escape(&tool.command))?;
