@@ -311,7 +311,7 @@ fn every_listed_difference_of_behaviour_is_there_and_no_other() {
         .collect();
     type Shown = (&'static str, fn() -> bool);
     let shown: [Shown; 15] = [
-        ("a restarted lone node does not wait for its own dead session", || {
+        ("a restarted single node does not wait for its previous session to expire", || {
             let next = Shell::start_on(config(&[]), Shell::start(config(&[])).kill(), 2);
             next.listening && next.now.0 == 0
         }),
@@ -319,7 +319,7 @@ fn every_listed_difference_of_behaviour_is_there_and_no_other() {
             let properties = [("nope".to_string(), "1".to_string())].into();
             matches!(ServerConfig::from_properties(&properties), Err(ConfigError::Unknown { .. }))
         }),
-        ("packed records may unpack to 64 times max.message.bytes, and at least 128 MiB", || {
+        ("a batch may decompress to 64 times max.message.bytes, or 128 MiB if that is more", || {
             let mut disk = MemoryDisk::new();
             let mut log = Log::create(&mut disk, "t-0", LogConfig::default(), 0).expect("a log");
             let refused = log.append_as_leader(&mut disk, &bomb::batch(1025), 0, 0);
@@ -328,7 +328,7 @@ fn every_listed_difference_of_behaviour_is_there_and_no_other() {
         ("the empty directories of a new node are formatted at the start", || {
             Shell::start(config(&[])).server.disk().exists("meta.properties")
         }),
-        ("a log that was on its way to another directory stays where it was after a restart", || {
+        ("a restart cancels the move of a log to another directory", || {
             let copied = "orders-0.0123456789abcdef0123456789abcdef-future/00000000000000000000.log";
             let mut disk = Shell::start(config(&[])).kill();
             disk.open(copied, true).expect("created");
@@ -353,14 +353,13 @@ fn every_listed_difference_of_behaviour_is_there_and_no_other() {
             let described = body.results.iter().flat_map(|result| &result.configs);
             described.map(|config| (config.name.as_str(), config.documentation.is_none())).eq([("node.id", true)])
         }),
-        (
-            "a leader that was deposed and elected again without hearing of it forgets how far its followers were",
-            || (0..5).all(|seed| retell("elected-again-unawares", seed, None) == Ok(())),
-        ),
-        ("a replica that is about to join the ISR still counts when the record of the change before arrives", || {
+        ("a leader that is re-elected without seeing the leader in between resets its followers' positions", || {
+            (0..5).all(|seed| retell("elected-again-unawares", seed, None) == Ok(()))
+        }),
+        ("a replica that is joining the ISR still counts when the previous ISR change is applied", || {
             (0..5).all(|seed| retell("isr-change-forgotten", seed, None) == Ok(()))
         }),
-        ("of two logs of one partition, the one that is further is taken", || {
+        ("if a partition has two logs, the one with the higher end offset is used", || {
             ["/two/", ""].into_iter().all(|further| {
                 let two = || config(&[("log.dirs", "/one,/two")]);
                 let mut shell = Shell::start(two());
@@ -379,13 +378,13 @@ fn every_listed_difference_of_behaviour_is_there_and_no_other() {
                 shell.server.partition_ends("orders", 0).is_some_and(|ends| ends.log_end_offset == 1)
             })
         }),
-        ("a request that no controller has taken within a minute ends its connection", || {
+        ("the connection is closed if no controller accepts a request within a minute", || {
             let mut shell = without_controller(&[]);
             let conn = shell.connect();
             let seen = shell.exchange(conn, frame(7, 1, &CreateTopicsRequest::default()), Duration::from_ms(90_000));
             seen == Seen::Closed && shell.now.0 == 60_000_000
         }),
-        ("after a crash a log ends where records are missing before its next segment", || {
+        ("recovery truncates a log at a gap between two segments", || {
             [("delete", 1), ("compact", 5)].into_iter().all(|(policy, log_end)| {
                 let mut shell = Shell::start(config(&[]));
                 create_topic(&mut shell, "orders");
