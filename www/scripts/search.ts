@@ -11,8 +11,9 @@ export async function indexBook(site: string): Promise<void> {
       excludeSelectors: [".languages", "step-lab"],
     });
     if (index) {
-      // The pattern leaves out 404.html.
-      errors.push(...(await index.addDirectory({ path: book, glob: "**/[a-z]*.html" })).errors);
+      // The pattern leaves out 404.html, and the pages of single experiments: they are so short that they would rank above
+      // the chapters. The list of experiments has their titles.
+      errors.push(...(await index.addDirectory({ path: book, glob: "*/[a-z]*.html" })).errors);
       errors.push(...(await index.writeFiles({ outputPath: join(book, "pagefind") })).errors);
     }
     if (errors.length > 0) throw new Error(`Cannot index the book: ${errors.join("; ")}`);
