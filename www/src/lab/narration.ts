@@ -12,6 +12,7 @@ import { undoChanges } from "./branches.js";
 import { opens, raises } from "./commands.js";
 import { valueText } from "./counters.js";
 import type { Player } from "./player.js";
+import { areRecorded } from "./recorded.js";
 
 /** Renders `**bold**` and `` `code` ``. A backslash escapes the next character; everything else is text. */
 export function markup(text: string): (TemplateResult | string)[] {
@@ -83,6 +84,7 @@ function eventText(player: Player, scene: Scene, language: Language): TemplateRe
   if (position.atEnd && isAsWritten) return conclusion(player, scene, language);
   const latest = position.atEnd ? text.runEnds : caption(session.latestMarks(), timeline, language);
   return html`<p>${latest || text.runStarts} ${whyLost(player, scene, language)}</p>
+    ${position.atEnd && isPlain ? failedFacts(player, language) : nothing}
     ${
       !lesson.scripted
         ? html`<p class="aside">
@@ -93,11 +95,22 @@ function eventText(player: Player, scene: Scene, language: Language): TemplateRe
     }`;
 }
 
+/** Only for an author's own file. */
+function failedFacts({ run }: Player, language: Language): TemplateResult | typeof nothing {
+  const { facts } = run.session.checks();
+  const count = facts.filter(({ holds }) => holds === false).length;
+  if (count === 0 || areRecorded(run.state.lesson, facts)) return nothing;
+  return html`<p class="verdict">
+    ✗ <button class="link" @click=${opens({ show: "checks" })}>${labMessages[language].factsFail(count)}</button>
+  </p>`;
+}
+
 /** The end of an experiment without steps: its summary, and the answers to its opening question. */
 function conclusion(player: Player, scene: Scene, language: Language): TemplateResult {
   const { about, opening } = player.run.state.lesson;
   const { facts } = player.run.session.checks();
-  return html`<p class="about">${about[language]} ${whyLost(player, scene, language)}</p>
+  return html`${failedFacts(player, language)}
+    <p class="about">${about[language]} ${whyLost(player, scene, language)}</p>
     <p class="aside">
       ${opening?.asks.map(
         ({ label, fact }) =>

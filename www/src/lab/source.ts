@@ -29,7 +29,10 @@ export function sourceOf(lab: SourceAttributes, text: LabMessages): Source {
   const inline = lab.querySelector(':scope > script[type$="/toml"]')?.textContent;
   if (!["", "lesson", "playground"].includes(mode)) throw new Error(text.errors.mode(mode));
   const experiment = lab.experiment || (mode === "playground" && !src && !inline ? DEFAULT_PLAYGROUND : "");
-  if ([experiment, src, inline].filter(Boolean).length !== 1) throw new Error(text.errors.source);
+  const sources = [experiment, src, inline].filter(Boolean).length;
+  if (sources === 0 && lab.hasAttribute("playground")) throw new Error(text.errors.playgroundAttribute);
+  if (sources !== 1) throw new Error(text.errors.source);
+  if (/\.toml$/i.test(experiment)) throw new Error(text.errors.fileAsExperiment(experiment));
   const compiled = (name: string, file: string, toml: string): Promise<Uint8Array> => {
     if (toml.length > FILE_CHARACTERS_MAX) throw new Error(text.errors.tooLarge(file, FILE_CHARACTERS_MAX));
     if (/^\s*<(!doctype|html)/i.test(toml)) throw new Error(text.errors.notToml(file));
@@ -42,7 +45,9 @@ export function sourceOf(lab: SourceAttributes, text: LabMessages): Source {
   if (src) {
     const url = new URL(src, lab.baseURI);
     const name = /([^/]+?)(\/experiment)?(\.toml)?$/.exec(url.pathname)?.[1] ?? "experiment";
-    return { name, load: async () => compiled(name, src, await (await fetchFile(url)).text()) };
+    // embed.html sets it for a watched file, whose URL is not the name that its author knows.
+    const file = lab.getAttribute("data-file-name") ?? src;
+    return { name, load: async () => compiled(name, file, await (await fetchFile(url)).text()) };
   }
   return builtIn(experiment, text);
 }

@@ -16,6 +16,7 @@ const en = {
 
   facts: "Results",
   factsNote: "Expected values are recorded from Apache Kafka 4.3.0.",
+  ownFactsNote: "Expected values come from the experiment file.",
   value: "This run",
   expected: "Expected",
   recorded: "Recorded",
@@ -58,6 +59,7 @@ const zh: typeof en = {
 
   facts: "结果",
   factsNote: "预期值来自 Apache Kafka 4.3.0 的实测结果。",
+  ownFactsNote: "预期值来自实验文件。",
   value: "本次",
   expected: "预期",
   recorded: "实测",

@@ -12,6 +12,8 @@ const en = {
       'Give <step-lab> exactly one of: experiment="NAME", src="FILE.toml", or a <script type="application/toml"> child.',
     experiment: (name: string, near: string | undefined, list: string): string =>
       `There is no experiment called “${name}”. ${near ? `Did you mean “${near}”? ` : ""}${list} lists them.`,
+    fileAsExperiment: (file: string): string => `experiment takes a built-in name. For a file, use src="${file}".`,
+    playgroundAttribute: 'There is no playground attribute. Use mode="playground".',
     mode: (mode: string): string => `mode="${mode}" is not valid. Use "lesson" or "playground".`,
     seed: (seed: string): string => `seed="${seed}" is not valid. Use a whole number, such as seed="7".`,
     knobs: (knobs: string): string => `knobs="${knobs}" is not valid. Use NAME=VALUE pairs, such as knobs="acks=all".`,
@@ -68,6 +70,7 @@ const en = {
   details: "Details",
   runStarts: "The cluster is ready. Press Next to begin.",
   runEnds: "The run has ended.",
+  factsFail: (count: number): string => (count === 1 ? "1 fact does not hold" : `${count} facts do not hold`),
   changed: "This run has your changes.",
   reset: "Undo them",
   whyLost: (record: string): string => `Why was ${record} lost?`,
@@ -113,6 +116,8 @@ const zh: LabMessages = {
     source:
       '<step-lab> 需要且只能指定以下一项：experiment="名称"、src="文件.toml"，或一个 <script type="application/toml"> 子元素。',
     experiment: (name, near, list) => `没有名为“${name}”的实验。${near ? `是不是“${near}”？` : ""}全部实验见 ${list}`,
+    fileAsExperiment: (file) => `experiment 只接受内置实验的名称。加载文件请用 src="${file}"。`,
+    playgroundAttribute: '没有 playground 属性，请用 mode="playground"。',
     mode: (mode) => `mode="${mode}" 无效，可选值：lesson、playground。`,
     seed: (seed) => `seed="${seed}" 无效，请填整数，例如 seed="7"。`,
     knobs: (knobs) => `knobs="${knobs}" 无效，请写成“名称=值”，例如 knobs="acks=all"。`,
@@ -156,6 +161,7 @@ const zh: LabMessages = {
   details: "详情",
   runStarts: "集群已就绪，点“下一步”开始。",
   runEnds: "运行结束。",
+  factsFail: (count) => `${count} 项结果与预期不一致`,
   changed: "这次运行包含你的修改。",
   reset: "撤销修改",
   whyLost: (record) => `${record} 为什么丢了？`,

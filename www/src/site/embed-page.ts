@@ -49,4 +49,7 @@ async function watch(src: string): Promise<void> {
 }
 
 const src = query.get("src");
-if (src && query.has("watch")) void watch(src);
+if (src && query.has("watch")) {
+  lab.setAttribute("data-file-name", query.get("watch") || src);
+  void watch(src);
+}

@@ -7,6 +7,7 @@ import { experimentNames } from "../../engine/assets.js";
 import type { Checks, LessonInfo } from "../../engine/index.js";
 import { grouped, seconds, signed } from "../../format.js";
 import { command } from "../../lab/commands.js";
+import { areRecorded } from "../../lab/recorded.js";
 import { checksMessages } from "../../messages/checks.js";
 import type { Language } from "../../messages/language.js";
 import { shared } from "../../theme.js";
@@ -118,7 +119,7 @@ export class StepChecks extends LitElement {
       ${
         checks.facts.length > 0
           ? html`<h4>${text.facts}</h4>
-              <p class="note">${text.factsNote}</p>
+              <p class="note">${areRecorded(lesson, checks.facts) ? text.factsNote : text.ownFactsNote}</p>
               <ul>
                 ${checks.facts.map((fact) => this.#fact(fact))}
               </ul>`
