@@ -28,12 +28,30 @@ test("run applies knobs and a seed to a built-in experiment", async () => {
   expect(JSON.parse(stdout)).toMatchObject({ ok: true, knobs: { acks: "all" }, facts });
 });
 
+const killWhen = (condition: string): string => `[[fault]]\nkind = "kill"\nnode = 1\nwhen = "${condition}"\n`;
+
 const RUNS: [what: string, file: string | Buffer, status: number, output: RegExp][] = [
   ["facts that hold", ORDERS, 0, /acknowledged +structural +3 +3 +yes.*1 of 1 structural facts hold/s],
   ["a file in UTF-16", Buffer.from(`\ufeff${ORDERS}`, "utf16le"), 0, /1 of 1/],
   ["a fact that does not hold", ORDERS.replace("expected = 3", "expected = 4"), 1, /3 +4 +NO/],
-  ["a program that fails", ORDERS.replace("close", "close\nawait send(orders, late)"), 1, /client Shop/],
-  ["a program that takes too long", ORDERS.replace("close", "wait 61 s"), 1, /time limit of 60 s/],
+  [
+    "a program that fails",
+    ORDERS.replace("close", "close\nawait send(orders, late)"),
+    1,
+    /FAILED: a program failed.*client Shop failed at line 4 of its program \(`await send\(orders, late\)`\)/s,
+  ],
+  [
+    "a program that takes too long",
+    ORDERS.replace("close", "wait 61 s"),
+    1,
+    /no fact was checked.*time limit of 60 s.*client Shop did not finish: it is still at line 3 /s,
+  ],
+  [
+    "a fault that never begins",
+    `${ORDERS}${killWhen("count(ok) == 3")}${killWhen("count(ok) == 40")}`,
+    0,
+    /1 of 2 faults never began.*warning: fault 2 never began/s,
+  ],
   ["a mistake", ORDERS.replace("kind =", "knid ="), 2, /mine\.toml:9:1: .*kind/],
   ["another run mode", `places = ["real"]\n${ORDERS}`, 3, /does not support the run mode/],
 ];
@@ -56,6 +74,7 @@ test("a bad command line gets an explanation and the native exit code", async ()
     ["broker --port 0 --topic orders", 2, "NAME:PARTITIONS"],
     ["broker --port 0 --set num.partition=3", 2, "num.partition"],
     ["lab --port 0 --watch missing.toml", 2, "no such file"],
+    ["lab mine.toml", 2, "use --watch mine.toml"],
     ["html hello -o mine.toml", 2, "must end in .html"],
   ];
   for (const [line, status, message] of cases)
@@ -86,12 +105,15 @@ test("broker serves kafkajs until Ctrl-C", async ({ servers }) => {
 
 test("lab --watch shows each save, and recovers from a mistake", async ({ page, servers }) => {
   const directory = withFile(ORDERS);
-  const url = printedUrl(await servers.start(directory, bin, "lab", "--port", "0", "--watch", "mine.toml"));
+  const server = await servers.start(directory, bin, "lab", "--port", "0", "--watch", "mine.toml");
+  const url = printedUrl(server);
   await page.goto(url);
   const lab = page.locator("step-lab");
   await expect(lab.getByRole("heading", { name: "Shop" })).toBeVisible();
   writeFileSync(join(directory, "mine.toml"), ORDERS.replace("kind =", "knid ="));
   await expect(lab.getByRole("alert")).toContainText("knid");
+  await expect(lab.getByRole("alert")).toContainText("mine.toml:9:1: ");
+  await expect.poll(() => server.output.stderr).toContain("mine.toml:9:1: ");
   writeFileSync(join(directory, "mine.toml"), ORDERS.replace("Shop", "Kiosk"));
   await expect(lab.getByRole("heading", { name: "Kiosk" })).toBeVisible();
 
@@ -109,6 +131,16 @@ test("html writes an author's experiment as a page that works offline", async ({
   await page.goto(pathToFileURL(join(directory, "out.html")).href);
   await expect(page).toHaveTitle(title);
   await expectLessonRuns(page.locator("step-lab"), "order2");
+});
+
+test("an author's facts are not attributed to Kafka, and a failed one is shown", async ({ page }) => {
+  const directory = withFile(ORDERS.replace("expected = 3", "expected = 4"));
+  expect(await steplog(directory, "html", "mine.toml", "-o", "new/out.html")).toMatchObject({ status: 0 });
+  await page.goto(pathToFileURL(join(directory, "new/out.html")).href);
+  await page.locator("section.lab").press("End");
+  await page.getByRole("button", { name: "1 fact does not hold" }).click();
+  await expect(page.locator("step-checks")).toContainText("Expected values come from the experiment file.");
+  await expect(page.locator("step-checks")).not.toContainText("recorded from Apache Kafka");
 });
 
 test("the site's single file has the lessons and the playground, offline", async ({ page, context }) => {

@@ -31,11 +31,15 @@ export function readCatalog(): Catalog {
   return JSON.parse(readFileSync(join(packagedSite, "experiments/index.json"), "utf8")) as Catalog;
 }
 
-export function openExperiment(nameOrPath: string, options: { knob?: string[]; seed?: string }): Experiment {
-  const [knobs, seed] = [pairs("--knob", options.knob, "acks=all"), seedOf(options.seed)];
+export function loadEngine(): void {
   engine.initSync({ module: readFileSync(new URL("../../pkg/playground_bg.wasm", import.meta.url)) });
   codecs.initSync({ module: readFileSync(new URL("../../pkg/codecs_bg.wasm", import.meta.url)) });
   engine.setCodecs(codecs.compress, codecs.decompress);
+}
+
+export function openExperiment(nameOrPath: string, options: { knob?: string[]; seed?: string }): Experiment {
+  const [knobs, seed] = [pairs("--knob", options.knob, "acks=all"), seedOf(options.seed)];
+  loadEngine();
   const { compiled, ...source } = find(nameOrPath);
   try {
     return { ...source, session: new engine.Session(compiled, seed, knobs) };
@@ -53,7 +57,11 @@ function find(given: string): { compiled: Uint8Array; toml?: string } {
       `there is no experiment \`${given}\`${hint}: see \`steplog list\`, or give the path of a file`,
     );
   }
-  const file = existsSync(given) && statSync(given).isDirectory() ? join(given, "experiment.toml") : given;
+  return compileFile(existsSync(given) && statSync(given).isDirectory() ? join(given, "experiment.toml") : given);
+}
+
+/** Throws all of the file's errors. Call `loadEngine` first. */
+export function compileFile(file: string): { compiled: Uint8Array; toml: string } {
   const toml = readText(file);
   const { name } = parse(basename(file) === "experiment.toml" ? dirname(resolve(file)) : file);
   try {

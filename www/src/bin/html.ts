@@ -1,7 +1,7 @@
 // `steplog html`: writes the site, or one lab, as a single HTML file. site/single-file-page.ts is its script.
 
-import { readFileSync, writeFileSync } from "node:fs";
-import { extname, join } from "node:path";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { dirname, extname, join } from "node:path";
 import { gzipSync } from "node:zlib";
 
 import { messageOf } from "../error-message.js";
@@ -48,6 +48,7 @@ ${EXPERIMENT_HELP}
     const page = name === undefined ? readSite("index.html") : labPage(openExperiment(name, values), lang, playground);
     const file = inline(page);
     try {
+      if (!existsSync(dirname(output))) mkdirSync(dirname(output), { recursive: true });
       writeFileSync(output, file);
     } catch (error) {
       throw new Error(`cannot write ${output}: ${messageOf(error)}`, { cause: error });

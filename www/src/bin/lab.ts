@@ -1,17 +1,18 @@
 // `steplog lab`: serves the site on loopback. It has the routes of the native server (crate/src/native/lab), but no real runs.
 
 import { once } from "node:events";
-import { existsSync, statSync } from "node:fs";
+import { existsSync, statSync, watchFile } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { createServer, type IncomingMessage } from "node:http";
 import type { AddressInfo } from "node:net";
-import { extname, join } from "node:path";
+import { basename, extname, join } from "node:path";
 
 import { messageOf } from "../error-message.js";
 import { type Command, UsageError, integer, interrupted, needsNative, parse } from "./command.js";
-import { packagedSite } from "./experiment.js";
+import { compileFile, loadEngine, packagedSite } from "./experiment.js";
 
 const WATCHED = "watched/experiment.toml";
+const WATCH_INTERVAL_MS = 500;
 const TEXT = "text/plain; charset=utf-8";
 
 const CONTENT_TYPES: Record<string, string> = {
@@ -45,7 +46,11 @@ It prints the URL to open. Ctrl-C stops it.`,
 
   async execute(args) {
     const options = { port: { type: "string" }, watch: { type: "string" }, site: { type: "string" } } as const;
-    const { port = "8080", watch, site = packagedSite } = parse(args, { options }).values;
+    const { values, positionals } = parse(args, { options, positionals: 1 });
+    const { port = "8080", watch, site = packagedSite } = values;
+    const [stray] = positionals;
+    if (stray !== undefined)
+      throw new UsageError(`unexpected argument \`${stray}\`. To show an experiment file, use --watch ${stray}`);
     if (!existsSync(join(site, "index.html"))) throw new UsageError(`--site ${site}: it has no index.html`);
     if (watch !== undefined && !(existsSync(watch) && statSync(watch).isFile()))
       throw new UsageError(`--watch ${watch}: no such file. Give the path of an experiment file.`);
@@ -60,14 +65,38 @@ It prints the URL to open. Ctrl-C stops it.`,
       throw new Error(`cannot listen on port ${port}: ${messageOf(error)}. Choose another with --port.`);
     });
     const stopped = interrupted();
-    const page = watch === undefined ? "?experiment=playground" : `embed.html?src=${WATCHED}&watch`;
+    const page =
+      watch === undefined
+        ? "?experiment=playground"
+        : `embed.html?src=${WATCHED}&watch=${encodeURIComponent(basename(watch))}`;
     console.log(`http://127.0.0.1:${(server.address() as AddressInfo).port}/${page}`);
+    if (watch !== undefined) printErrorsOf(watch);
     await stopped;
     server.close();
     server.closeAllConnections();
     return 0;
   },
 };
+
+/** Now and at each save. */
+function printErrorsOf(file: string): void {
+  loadEngine();
+  let failed = false;
+  const check = (): void => {
+    // An editor may remove the file for a moment while it saves.
+    if (!existsSync(file)) return;
+    try {
+      compileFile(file);
+      if (failed) console.error(`${file}: no errors`);
+      failed = false;
+    } catch (error) {
+      console.error(`steplog: ${messageOf(error)}`);
+      failed = true;
+    }
+  };
+  watchFile(file, { interval: WATCH_INTERVAL_MS, persistent: false }, check);
+  check();
+}
 
 async function respond(request: IncomingMessage, site: string, watched: string | undefined): Promise<Reply> {
   const { method, url = "", headers, socket } = request;

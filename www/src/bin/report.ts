@@ -1,6 +1,7 @@
 // The result of `steplog run`, as text and as JSON.
 
 import type { FactValue, FactView, LessonInfo } from "../../pkg/playground.js";
+import type { Faults } from "./findings.js";
 import { printable, table } from "./table.js";
 
 export interface Report {
@@ -8,6 +9,11 @@ export interface Report {
   facts: FactView[];
   /** Why the run failed, other than by a fact. */
   errors: string[];
+  /** They do not change the exit status. */
+  warnings: string[];
+  timedOut: boolean;
+  /** Only for a file whose run has ended. */
+  faults: Faults | undefined;
   ok: boolean;
   elapsedMs: number;
   traceHash: string;
@@ -15,7 +21,8 @@ export interface Report {
 
 const CELL_CHARACTERS_MAX = 48;
 
-export function textReport({ lesson, facts, elapsedMs, traceHash }: Report, full: boolean): string {
+export function textReport(report: Report, full: boolean): string {
+  const { lesson, facts, elapsedMs } = report;
   const cell = (value: FactValue | undefined, { unit }: FactView): string => {
     if (value === undefined) return "–";
     const text = `${value}${unit === "ms" && value !== "any" ? " ms" : ""}`;
@@ -33,7 +40,6 @@ export function textReport({ lesson, facts, elapsedMs, traceHash }: Report, full
   const descriptions = facts
     .filter(({ name, text }) => text.en !== name)
     .map(({ name, text }) => `  ${name}: ${text.en}`);
-  const judged = facts.filter(({ holds }) => holds !== undefined);
   const knobs = lesson.knobs.map(({ name, value }) => `${name}=${value}`);
   return [
     printable(lesson.title.en === lesson.experiment ? lesson.experiment : `${lesson.experiment}: ${lesson.title.en}`),
@@ -42,8 +48,27 @@ export function textReport({ lesson, facts, elapsedMs, traceHash }: Report, full
     ...(rows.length > 0 ? ["", table([["fact", "kind", "value", "expected", "holds"], ...rows])] : []),
     ...(descriptions.length > 0 ? ["", "fact descriptions", ...descriptions.map(printable)] : []),
     "",
-    `${judged.filter(({ holds }) => holds).length} of ${judged.length} structural facts hold; trace ${traceHash}`,
+    summary(report),
   ].join("\n");
+}
+
+function summary({ facts, errors, timedOut, faults, traceHash }: Report): string {
+  if (timedOut) return `FAILED: cut off at the time limit, so no fact was checked; trace ${traceHash}`;
+  return [
+    ...(errors.length > 0 ? ["FAILED: a program failed"] : []),
+    factsSummary(facts),
+    ...(faults?.neverBegan.length ? [`${faults.neverBegan.length} of ${faults.count} faults never began`] : []),
+    `trace ${traceHash}`,
+  ].join("; ");
+}
+
+function factsSummary(facts: FactView[]): string {
+  if (facts.length === 0) return "this experiment has no facts to check";
+  if (facts.every(({ kind }) => kind === "timing"))
+    return "this experiment has only timing facts, which are not checked";
+  const judged = facts.filter(({ holds }) => holds !== undefined);
+  if (judged.length === 0) return "no structural fact is declared for these knob values";
+  return `${judged.filter(({ holds }) => holds).length} of ${judged.length} structural facts hold`;
 }
 
 /**

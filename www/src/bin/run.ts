@@ -1,15 +1,13 @@
 // `steplog run`: simulates an experiment and checks its facts.
 
-import type { FactView, Session } from "../../pkg/playground.js";
+import type { FactView } from "../../pkg/playground.js";
 import { type Command, UnsupportedError, UsageError, parse } from "./command.js";
-import { EXPERIMENT_HELP, EXPERIMENT_OPTIONS, openExperiment } from "./experiment.js";
+import { EXPERIMENT_HELP, EXPERIMENT_OPTIONS, type Experiment, openExperiment } from "./experiment.js";
+import { failedPrograms, faultsOf, runWithin, unfinishedPrograms } from "./findings.js";
 import { type Report, jsonReport, textReport } from "./report.js";
 import { printable } from "./table.js";
 
 const UNIT_MS: Record<string, number> = { ms: 1, s: 1000, min: 60_000 };
-
-/** The time limit is checked between slices of this many real milliseconds. */
-const SLICE_MS = 20;
 
 export const run: Command = {
   help: `Simulate an experiment and check its facts
@@ -45,8 +43,9 @@ Exit status:
     const [name] = positionals;
     if (name === undefined) throw new UsageError("expected an experiment's name or file, e.g. `steplog run hello`");
     const limitMs = milliseconds(values["time-limit"] ?? "10min");
-    const report = simulate(openExperiment(name, values).session, limitMs);
+    const report = simulate(openExperiment(name, values), limitMs);
     console.log(values.json ? jsonReport(report) : textReport(report, values.full ?? false));
+    for (const warning of report.warnings) console.error(`steplog: warning: ${warning}`);
     for (const error of report.errors) console.error(`steplog: ${printable(error)}`);
     return report.ok ? 0 : 1;
   },
@@ -58,16 +57,14 @@ function milliseconds(text: string): number {
   return Number(amount) * (UNIT_MS[unit] ?? 1);
 }
 
-function simulate(session: Session, limitMs: number): Report {
+function simulate({ session, toml }: Experiment, limitMs: number): Report {
   const lesson = session.lesson();
   if (!lesson.runModes.includes("run"))
     throw new UnsupportedError(
       `${lesson.name} does not support the run mode \`run\`, only: ${lesson.runModes.join(", ")}`,
     );
-  let progress = session.work(SLICE_MS);
-  while (!progress.ready || (!progress.done && progress.computedUs <= limitMs * 1000))
-    progress = session.work(SLICE_MS);
-  const timedOut = progress.computedUs > limitMs * 1000;
+  const timedOut = !runWithin(session, limitMs);
+  const faults = toml === undefined || timedOut ? undefined : faultsOf(session, limitMs);
   if (timedOut) session.seek(limitMs * 1000);
   else session.seekEnd();
   const checks = session.checks();
@@ -82,12 +79,21 @@ function simulate(session: Session, limitMs: number): Report {
   });
   const facts = timedOut ? checks.facts.map(unjudged) : checks.facts;
   const errors = timedOut
-    ? [`the run was cut off at the time limit of ${limitMs / 1000} s; if it needs longer, raise --time-limit`]
-    : checks.failures.map((failure) => `client ${failure}`);
+    ? [
+        `the run was cut off at the time limit of ${limitMs / 1000} s; if it needs longer, raise --time-limit`,
+        ...unfinishedPrograms(session),
+      ]
+    : failedPrograms(session, checks.failures);
   return {
     lesson,
     facts,
     errors,
+    warnings: (faults?.neverBegan ?? []).map(
+      (n) =>
+        `fault ${n} never began: the programs finished before its \`at\` or \`when\`, or what it applies to did not occur`,
+    ),
+    timedOut,
+    faults,
     ok: errors.length === 0 && facts.every(({ holds }) => holds !== false),
     elapsedMs: Math.floor(timedOut ? limitMs : session.position().us / 1000),
     traceHash: session.hash(),
