@@ -136,6 +136,16 @@ test("Kafka's refusals have the names of its exceptions", async (t) => {
   await assert.rejects(cluster.consume("t"), { name: "TimeoutException" });
 });
 
+test("a timeout names the unavailable brokers and the offline partitions", async (t) => {
+  const cluster = await start(t, { brokers: 3, topics: ["t"] });
+  await cluster.kill(1);
+  await cluster.kill(2);
+  await cluster.pause(3);
+  const message = /\(brokers 1, 2 are down; broker 3 is paused; t-0 has no leader\)$/;
+  await assert.rejects(cluster.produce("t", "x"), { name: "TimeoutException", message });
+  await assert.rejects(cluster.consume("t"), { name: "TimeoutException", message });
+});
+
 test("advance moves the clock, and retention follows it", async (t) => {
   const topics = [{ name: "t", config: { "retention.ms": 60_000 } }];
   const cluster = await start(t, { topics, config: { "log.retention.check.interval.ms": 10_000 } });
@@ -167,6 +177,7 @@ test("bad arguments are named in the error", async (t) => {
     [{ brokers: 0 }, /^RangeError: brokers must be an integer from 1 to 16, not 0$/],
     [{ brokers: "3" }, /^TypeError: brokers must be a number, not "3"$/],
     [{ topics: "t" }, /^TypeError: topics must be an array/],
+    [{ topics: ["t:3"] }, /^TypeError: topics\[0\] must be .* \{ name: "t", partitions: 3 \}/],
     [{ topics: [{ partitions: 1 }] }, /^TypeError: topics\[0\].name must be a non-empty string/],
     [{ config: { "num.partition": 2 } }, /^TypeError: config: .*num\.partitions/],
     [{ config: { "num.partitions": "many" } }, /^TypeError: config: Invalid value many/],

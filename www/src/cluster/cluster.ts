@@ -6,6 +6,7 @@ import { CLIENT_DEFAULTS } from "./client-defaults.js";
 import { consume } from "./consume.js";
 import { EventLoop } from "./event-loop.js";
 import { KafkaError } from "./kafka-error.js";
+import { explainTimeout } from "./timeouts.js";
 import type * as api from "./types.js";
 
 /** What differs between a browser and Node. */
@@ -40,7 +41,13 @@ export async function startCluster(options: api.ClusterOptions | undefined, plat
   check.optionalInteger("startTime", startTime, 0, check.TIME_MAX);
   if (!Array.isArray(topics)) throw check.wrongType("topics", "an array", topics);
   const newTopics = topics.map((topic: NonNullable<api.ClusterOptions["topics"]>[number], index) => {
-    if (typeof topic === "string") return { name: topic };
+    if (typeof topic === "string") {
+      // The form of the command line's --topic. No topic name has a colon.
+      const [, name, partitions] = /^(.+?):(\d+)(?::\d+)?$/.exec(topic) ?? [];
+      if (name === undefined) return { name: topic };
+      const instead = `{ name: ${JSON.stringify(name)}, partitions: ${partitions} }`;
+      throw check.wrongType(`topics[${index}]`, `a topic name or an object such as ${instead}`, topic);
+    }
     check.checkOptions(`topics[${index}]`, topic ?? null, ["name", ...TOPIC_OPTIONS]);
     return { ...topic, name: check.text(`topics[${index}].name`, topic.name) };
   });
@@ -91,14 +98,14 @@ class Cluster implements api.Cluster {
       replicationFactor: check.optionalInteger("replicationFactor", options.replicationFactor, 1, 2 ** 15 - 1) ?? -1,
       config: check.properties(options.config),
     };
-    await this.#loop.call(this.#client("admin"), request, "done");
+    await explainTimeout(this.#loop, this.#loop.call(this.#client("admin"), request, "done"));
     await this.metadataPropagated();
     return this.describeTopic(name);
   }
 
   async deleteTopic(name: string): Promise<void> {
     const request: ClientRequest = { type: "deleteTopic", name: check.text("the topic name", name) };
-    await this.#loop.call(this.#client("admin"), request, "done");
+    await explainTimeout(this.#loop, this.#loop.call(this.#client("admin"), request, "done"));
     await this.metadataPropagated();
   }
 
@@ -130,7 +137,8 @@ class Cluster implements api.Cluster {
     };
     const config = check.properties(options.config);
     if (options.acks !== undefined) config.acks = String(check.oneOf("acks", options.acks, [0, 1, -1, "all"]));
-    const { partition, offset, timestamp } = await this.#loop.call(this.#client("producer", config), request, "acked");
+    const sent = this.#loop.call(this.#client("producer", config), request, "acked");
+    const { partition, offset, timestamp } = await explainTimeout(this.#loop, sent, topic);
     return { topic, partition, offset, timestamp };
   }
 
@@ -140,12 +148,12 @@ class Cluster implements api.Cluster {
   ): Promise<api.ConsumedRecord<Uint8Array>[]>;
   consume(topic: string, options?: api.ConsumeOptions & { encoding?: "utf8" }): Promise<api.ConsumedRecord[]>;
   async consume(topic: string, options?: api.ConsumeOptions): Promise<api.ConsumedRecord<string | Uint8Array>[]> {
-    return consume(this.#loop, await this.describeTopic(topic), options);
+    return explainTimeout(this.#loop, consume(this.#loop, await this.describeTopic(topic), options), topic);
   }
 
   async committedOffsets(group: string): Promise<api.CommittedOffset[]> {
     const request: ClientRequest = { type: "groupOffsets", group: check.text("the group", group) };
-    return (await this.#loop.call(this.#client("admin"), request, "offsets")).offsets;
+    return (await explainTimeout(this.#loop, this.#loop.call(this.#client("admin"), request, "offsets"))).offsets;
   }
 
   kill(broker: number): Promise<void> {
