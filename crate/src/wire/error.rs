@@ -22,7 +22,7 @@ pub enum WireErrorKind {
     Null,
     /// A string longer than 32767 bytes.
     StringTooLong { length: usize },
-    /// More elements are announced than bytes are left.
+    /// More elements are announced than bytes are left, or else than one request may have.
     CountTooLarge { count: usize, left: usize },
     /// The content of a tagged field ends before or after its announced size.
     TagSize { tag: u32 },
@@ -42,8 +42,6 @@ pub enum WireErrorKind {
     FileRange,
     /// A metadata record's frame version is not 1.
     RecordFrame { version: u32 },
-    /// A request has more array elements and tagged fields than the limit.
-    TooManyElements,
 }
 
 impl WireError {
@@ -71,6 +69,9 @@ impl fmt::Display for WireError {
             WireErrorKind::VarintTooLong => f.write_str("a varint has more than 5 bytes")?,
             WireErrorKind::Null => f.write_str("null is not allowed in this version")?,
             WireErrorKind::StringTooLong { length } => write!(f, "a string has {length} bytes; at most 32767 fit")?,
+            WireErrorKind::CountTooLarge { count, left } if count <= left => {
+                write!(f, "a request may have at most {} array elements", super::REQUEST_ELEMENTS_MAX)?
+            }
             WireErrorKind::CountTooLarge { count, left } => {
                 write!(f, "{count} elements are announced and {left} bytes are left")?
             }
@@ -84,9 +85,6 @@ impl fmt::Display for WireError {
             WireErrorKind::UnknownMessage { key } => write!(f, "no message is known for key {key}")?,
             WireErrorKind::UnsupportedVersion { key, version, min, max } => {
                 write!(f, "key {key} has versions {min} to {max}, not {version}")?
-            }
-            WireErrorKind::TooManyElements => {
-                write!(f, "a request may have at most {} array elements", super::REQUEST_ELEMENTS_MAX)?
             }
             WireErrorKind::FileRange => f.write_str("a file range cannot be read as bytes")?,
             WireErrorKind::RecordFrame { version } => {

@@ -27,7 +27,7 @@ impl<'a> Reader<'a> {
 
     pub fn take_elements(&mut self, count: usize) -> Result<(), WireError> {
         let Some(left) = self.elements_left.checked_sub(count) else {
-            return self.fail(self.position, WireErrorKind::TooManyElements);
+            return self.fail(self.position, WireErrorKind::CountTooLarge { count, left: self.left().max(count) });
         };
         self.elements_left = left;
         Ok(())
