@@ -50,6 +50,8 @@ async function visit(lab: Lab, name: string, screen: (typeof SCREENS)[number]): 
   const report = (where: string, found: string[]): number =>
     faults.push(...found.map((fault) => `${name}, ${where}: ${fault}`));
   const check = async (where: string): Promise<void> => {
+    // Views other than the cluster load on demand.
+    await expect(element.locator("section.lab :not(:defined)")).toHaveCount(0);
     report(where, await element.evaluate(layoutFaults, ownView));
     if ((await element.locator(".cluster").count()) > 0) return;
     await showView(lab, "cluster");

@@ -398,6 +398,8 @@ export const frameStyles = css`
     white-space: nowrap;
   }
   .footer :is(.link, a) {
+    overflow: hidden;
+    text-overflow: ellipsis;
     color: var(--_soft);
     text-decoration-color: var(--_lane);
   }
@@ -587,9 +589,8 @@ export const frameStyles = css`
       font-size: 12px;
     }
     .footer {
-      flex-wrap: wrap;
-      gap: 0 10px;
-      font-size: 11.5px;
+      gap: 8px;
+      font-size: 11px;
     }
   }
 `;

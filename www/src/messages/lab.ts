@@ -59,7 +59,7 @@ const en = {
   eventMode: "Step by event",
   lessonMode: "Back to the lesson",
   checks: "How this is checked",
-  fullSize: "Full-size run",
+  fullSize: "Full size",
   playground: "Playground",
   takeControl: "Kill a broker or send a record: continue in the playground",
   share: "Share",
