@@ -17,6 +17,8 @@ pub(crate) const PUBLISH_TURN: SliceToken = SliceToken(4);
 
 /// Each may create a few files, and heartbeats and requests must get their turn. Kafka's own topics, of 50, take one.
 pub(crate) const PARTITIONS_PER_TURN: usize = 64;
+/// While more than that remain, turns are shorter: a request may have to wait for several of them.
+const PARTITIONS_PER_SHORT_TURN: usize = 16;
 
 /// Partitions that are not yet what the image says.
 #[derive(Debug, Clone, Default)]
@@ -92,7 +94,7 @@ impl Broker {
         let (loaded, mut new): (Vec<_>, Vec<_>) = assigned.partition(|key| self.replicas.logs.is_loaded(*key));
         let later = new.split_off(new.len().min(LOGS_PER_SLICE));
         self.unpublished.assigned = loaded.into_iter().chain(new).collect();
-        self.continue_publishing(cx, usize::MAX);
+        self.publish_partitions(cx, usize::MAX);
         self.unpublished.assigned = later.into_iter().collect();
         self.schedule_next_turn(cx);
     }
@@ -112,12 +114,20 @@ impl Broker {
             not_among.remove(key);
         }
         if !in_progress {
-            self.continue_publishing(cx, PARTITIONS_PER_TURN);
+            self.continue_publishing(cx);
         }
     }
 
+    pub fn continue_publishing(&mut self, cx: &mut Context<'_>) {
+        let remaining = self.unpublished.removed.len() + self.unpublished.assigned.len();
+        self.publish_partitions(
+            cx,
+            if remaining > PARTITIONS_PER_TURN { PARTITIONS_PER_SHORT_TURN } else { remaining },
+        );
+    }
+
     /// Applies the changes of at most `left` partitions.
-    pub fn continue_publishing(&mut self, cx: &mut Context<'_>, mut left: usize) {
+    fn publish_partitions(&mut self, cx: &mut Context<'_>, mut left: usize) {
         // A new topic may have the name of one that goes: the old directory makes room first.
         while left > 0
             && let Some(key) = self.unpublished.removed.pop_first()

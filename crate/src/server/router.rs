@@ -7,7 +7,7 @@ use crate::broker::Broker;
 use crate::broker::coordinators::LOAD_TURN;
 use crate::broker::lifecycle::BrokerState;
 use crate::broker::log_manager::{StartError, identify};
-use crate::broker::publisher::{PARTITIONS_PER_TURN, PUBLISH_TURN};
+use crate::broker::publisher::PUBLISH_TURN;
 use crate::broker::replica::CLEAN_TURN;
 use crate::config::{ProcessRoles, ServerConfig};
 use crate::controller::{Answer, Controller};
@@ -165,7 +165,7 @@ impl Router {
             }
             Input::Slice(PUBLISH_TURN) => {
                 if let Some(broker) = &mut self.broker {
-                    broker.continue_publishing(cx, PARTITIONS_PER_TURN);
+                    broker.continue_publishing(cx);
                 }
             }
             Input::Slice(CLEAN_TURN) => {
