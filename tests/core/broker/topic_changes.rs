@@ -269,7 +269,7 @@ fn many_partitions_come_and_go_in_turns_so_that_others_are_served_in_between() {
     let led = turns.map(|turn| {
         turn.iter().filter(|effect| matches!(effect.kind, EffectKind::Note(Note::BecameLeader { .. }))).count()
     });
-    assert_eq!((led.clone().sum(), led.max()), (300, Some(64)));
+    assert_eq!(led.filter(|count| *count > 0).collect::<Vec<_>>(), [vec![16; 15], vec![60]].concat());
     delete(&mut shell, "many");
     shell.wait(Duration::from_ms(61_000));
     assert_eq!(directories(&shell, "many"), [""; 0]);
