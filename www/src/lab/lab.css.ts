@@ -398,13 +398,13 @@ export const frameStyles = css`
     white-space: nowrap;
   }
   .footer :is(.link, a) {
-    overflow: hidden;
-    text-overflow: ellipsis;
     color: var(--_soft);
     text-decoration-color: var(--_lane);
   }
   .footer .checks {
     margin-left: auto;
+    overflow: hidden;
+    text-overflow: ellipsis;
   }
 
   .popover {
@@ -589,7 +589,8 @@ export const frameStyles = css`
       font-size: 12px;
     }
     .footer {
-      gap: 8px;
+      gap: 6px;
+      padding-inline: 8px;
       font-size: 11px;
     }
   }
