@@ -5,6 +5,7 @@ import { dirname, join, relative } from "node:path";
 import { type Plugin, createServer } from "vite";
 
 import { root } from "../../tests/support/install.mjs";
+import { messageOf } from "../src/error-message.js";
 import type { Language } from "../src/messages/language.js";
 import type { StaticLab } from "../src/site/static-lab.js";
 
@@ -79,8 +80,7 @@ class Book {
         this.#lab(attributes, children, language, top).then((filled) => `${startTag}${filled}</step-lab>`),
       );
     } catch (error) {
-      const message = error instanceof Error ? error.message : String(error);
-      throw new Error(`${relative(this.#site, file)}: ${message}`, { cause: error });
+      throw new Error(`${relative(this.#site, file)}: ${messageOf(error)}`, { cause: error });
     }
     if (page.includes("</step-lab>")) {
       const preloads = [
