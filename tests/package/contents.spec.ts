@@ -5,7 +5,7 @@ import { join } from "node:path";
 
 import { root } from "../support/install.mjs";
 import { expect, test } from "./fixtures.ts";
-import { installed, npm, project, run } from "./project.ts";
+import { installed, npm, project, run, tsc } from "./project.ts";
 
 const read = (path: string): string => readFileSync(join(installed, path), "utf8");
 
@@ -38,7 +38,7 @@ test("the licences of bundled npm packages and Rust crates are included", () => 
 test("the types compile in a strict project", async () => {
   const consumer = join(project, "consumer");
   cpSync(join(import.meta.dirname, "consumer"), consumer, { recursive: true });
-  expect(await run(consumer, "node", join(root, "node_modules/typescript/bin/tsc"), "--skipDefaultLibCheck")).toBe("");
+  expect(await tsc(consumer)).toBe("");
 });
 
 test("a server can import the element, and find the site's files", async () => {
