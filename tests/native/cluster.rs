@@ -3,12 +3,11 @@
 use std::io::{BufRead, BufReader, Write};
 use std::process::{Child, ChildStdin, Command, Stdio};
 use std::sync::mpsc::{Receiver, channel};
-use std::time::{Duration, Instant};
 
 use rustix::process::{Pid, Signal, kill_process, test_kill_process};
 use steplog::node::Reply;
 
-use super::broker_process::{PATIENCE, STEPLOG, stderr, steplog};
+use super::broker_process::{PATIENCE, STEPLOG, stderr, steplog, wait_until};
 use super::clients::{Producer, read};
 
 /// Ended when it is dropped, and its nodes with it.
@@ -66,14 +65,6 @@ impl Drop for Cluster {
     }
 }
 
-fn until(what: &str, mut holds: impl FnMut() -> bool) {
-    let deadline = Instant::now() + PATIENCE;
-    while !holds() {
-        assert!(Instant::now() < deadline, "{what}");
-        std::thread::sleep(Duration::from_millis(10));
-    }
-}
-
 #[test]
 fn every_command_is_answered_in_one_line() {
     let mut cluster = Cluster::start(&["1"]);
@@ -124,7 +115,7 @@ fn no_node_outlives_the_command_however_it_ends() {
         cluster.signal(signal);
         let code = cluster.child.wait().unwrap().code();
         assert_eq!(code, (signal != Signal::KILL).then_some(0));
-        until("the node is gone", || pids.iter().all(|pid| test_kill_process(*pid).is_err()));
+        wait_until("the node is gone", || pids.iter().all(|pid| test_kill_process(*pid).is_err()));
     }
 }
 

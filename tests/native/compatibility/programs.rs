@@ -8,7 +8,7 @@ use steplog::experiment::{Experiment, Opening, Text};
 use steplog::native::experiment;
 use steplog::node::Duration;
 
-use super::{FIXTURES, extract};
+use super::{extract, fixture};
 use crate::broker_process::{stderr, steplog};
 
 #[derive(Deserialize)]
@@ -26,8 +26,12 @@ struct CommandLine {
     fields: BTreeSet<String>,
 }
 
-fn released() -> Released {
-    serde_json::from_slice(&std::fs::read(format!("{FIXTURES}/command-lines.json")).unwrap()).unwrap()
+/// Each release, with the number of its experiments.
+const RELEASES: [(&str, usize); 2] = [("0.1.0", 58), ("0.2.0", 134)];
+
+fn released() -> impl Iterator<Item = Released> {
+    let files = RELEASES.into_iter().map(|(release, _)| std::fs::read(fixture(release, "command-lines.json")).unwrap());
+    files.map(|file| serde_json::from_slice(&file).unwrap())
 }
 
 fn fields(value: &Value, path: &str) -> Vec<String> {
@@ -45,7 +49,7 @@ fn fields(value: &Value, path: &str) -> Vec<String> {
 
 #[test]
 fn every_released_flag_exists() {
-    for (subcommand, flags) in released().flags {
+    for (subcommand, flags) in released().flat_map(|released| released.flags) {
         let help = String::from_utf8(steplog(&[&subcommand, "--help"]).stdout).unwrap();
         for flag in flags {
             assert!(help.lines().any(|line| line.split_whitespace().next() == Some(&flag)), "{subcommand} {flag}");
@@ -55,7 +59,7 @@ fn every_released_flag_exists() {
 
 #[test]
 fn released_command_lines_keep_their_exit_codes_and_json_fields() {
-    for command in released().commands {
+    for command in released().flat_map(|released| released.commands) {
         let output = steplog(&command.arguments.split(' ').collect::<Vec<_>>());
         assert_eq!(output.status.code(), Some(command.exit), "{}: {}", command.arguments, stderr(&output));
         let documents = serde_json::Deserializer::from_slice(&output.stdout).into_iter().map_while(Result::ok);
@@ -76,9 +80,15 @@ fn without_text(mut experiment: Experiment) -> Experiment {
 
 #[test]
 fn released_experiment_files_run_and_their_names_still_exist() {
-    let directory = extract("experiments");
+    for (release, count) in RELEASES {
+        check_experiments(release, count);
+    }
+}
+
+fn check_experiments(release: &str, count: usize) {
+    let directory = extract(release, "experiments");
     let folders: Vec<_> = directory.path().read_dir().unwrap().map(|entry| entry.unwrap().path()).collect();
-    assert_eq!(folders.len(), 58);
+    assert_eq!(folders.len(), count);
     for folder in &folders {
         let path = folder.to_str().unwrap();
         let released = experiment::find(path).unwrap();

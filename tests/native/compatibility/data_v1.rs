@@ -1,11 +1,9 @@
-//! Data directories written by the release open with every record and setting.
-
-use std::process::Command;
+//! Data directories written by release 0.1.0 open with every record and setting.
 
 use steplog::node::{AdminCommand, ConfigResource, Reply};
 use tempfile::TempDir;
 
-use super::extract;
+use super::{consume, extract, produce_in_transaction};
 use crate::broker_process::Broker;
 use crate::clients::{Producer, administer};
 
@@ -13,17 +11,6 @@ const DIRECTORIES: [&str; 2] = ["data-clean-shutdown", "data-killed-with-interna
 
 fn start(directory: &TempDir) -> Broker {
     Broker::start(&["--set", &format!("log.dirs={}", directory.path().display())])
-}
-
-/// What kcat consumes with these arguments: partition, offset, key, headers and value, sorted.
-fn consume(broker: &Broker, arguments: &[&str]) -> Vec<String> {
-    let mut kcat = Command::new("timeout");
-    kcat.args(["60", "kcat", "-b", &broker.address, "-e", "-f", "%p %o %k %h %s\n"]).args(arguments);
-    let output = kcat.output().unwrap();
-    assert!(output.status.success(), "{output:?}");
-    let mut records: Vec<_> = String::from_utf8(output.stdout).unwrap().lines().map(str::to_owned).collect();
-    records.sort();
-    records
 }
 
 fn written_records() -> Vec<String> {
@@ -44,7 +31,7 @@ fn setting(broker: &Broker, resource: ConfigResource, key: &str) -> String {
 #[test]
 fn a_released_directory_keeps_its_records_and_settings_and_accepts_writes() {
     for name in DIRECTORIES {
-        let directory = extract(name);
+        let directory = extract("0.1.0", name);
         let broker = start(&directory);
         assert_eq!(consume(&broker, &["-C", "-t", "orders"]), written_records(), "{name}");
         let orders = || ConfigResource::Topic("orders".to_owned());
@@ -58,16 +45,11 @@ fn a_released_directory_keeps_its_records_and_settings_and_accepts_writes() {
 
 #[test]
 fn the_internal_topics_that_the_release_created_serve_groups_and_transactions() {
-    let directory = extract("data-killed-with-internal-topics");
+    let directory = extract("0.1.0", "data-killed-with-internal-topics");
     let group = ["-G", "billing", "-X", "auto.offset.reset=earliest", "orders"];
     assert_eq!(consume(&start(&directory), &group), written_records());
 
     let broker = start(&directory);
-    let value = tempfile::NamedTempFile::new().unwrap();
-    std::fs::write(&value, "new").unwrap();
-    let mut kcat = Command::new("timeout");
-    kcat.args(["60", "kcat", "-b", &broker.address, "-P", "-t", "orders", "-p", "1", "-X", "transactional.id=billing"]);
-    let output = kcat.arg(value.path()).output().unwrap();
-    assert!(output.status.success(), "{output:?}");
+    produce_in_transaction(&broker, "orders", "1", "new");
     assert_eq!(consume(&broker, &group), ["1 1   new"], "the group resumes at its committed offsets");
 }
