@@ -6,8 +6,8 @@ import * as install from "../support/install.mjs";
 import { java, oracle, oracleHome } from "../support/processes.mjs";
 
 const RUNS = 3;
-const PORT = 21292;
-/** Around the versions at which books place the default's change. */
+const PORT = Number(process.env["ORACLE_PORT"] ?? 21292);
+/** Around the version in which the default of enable.idempotence changed, and where it is often thought to have. */
 const VERSIONS = ["0.11.0.3", "1.1.1", "2.0.1", "2.8.2", "3.0.0", "3.0.1", "3.6.1", "4.3.0"];
 
 install.java();

@@ -11,10 +11,12 @@ import org.apache.kafka.clients.consumer.*;
 import org.apache.kafka.clients.producer.*;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.serialization.StringDeserializer;
 
 /**
- * What books say about producers and no other program here tries: interceptors that change the configuration, callbacks
- * of failures, partitioners that are gone, topics that are internal, and since which version idempotence is the default.
+ * What no experiment records: interceptors that change the configuration, callbacks of failures, removed partitioners,
+ * internal topics, min.insync.replicas above the replica count, a static member's close(), and since which version
+ * idempotence is the default.
  * Arguments: bootstrap, and one jar of each kafka-clients to be asked. Prints one JSON object.
  */
 public class Claims {
@@ -80,6 +82,8 @@ public class Claims {
             found.put("interceptor", interceptor(bootstrap));
             found.put("callback", callback(bootstrap));
             found.put("partitioner_class", partitioners());
+            found.put("min_insync_above_replicas", minInsyncAboveReplicas(admin, bootstrap));
+            found.put("members_after_close", membersAfterClose(admin, bootstrap));
             found.put("internal_topics", internalTopics(admin, bootstrap));
         }
         found.put("idempotence_by_default", idempotence(args));
@@ -136,6 +140,40 @@ public class Claims {
                 found.put(name, refused.getMessage());
             }
         }
+        return found;
+    }
+
+    static Map<String, Object> minInsyncAboveReplicas(Admin admin, String bootstrap) throws Exception {
+        NewTopic topic = new NewTopic("single", 1, (short) 1).configs(Map.of("min.insync.replicas", "2"));
+        CreateTopicsResult created = admin.createTopics(List.of(topic));
+        Map<String, Object> found = new LinkedHashMap<>();
+        found.put("replicas", created.replicationFactor("single").get());
+        found.put("min_insync_replicas", created.config("single").get().get("min.insync.replicas").value());
+        try (KafkaProducer<String, String> producer = new KafkaProducer<>(settings(bootstrap, "acks", "all"))) {
+            found.put("acknowledged_offset", producer.send(new ProducerRecord<>("single", "tea")).get().offset());
+        }
+        TopicPartition partition = new TopicPartition("single", 0);
+        found.put("end_offset", admin.listOffsets(Map.of(partition, OffsetSpec.latest())).all().get().get(partition).offset());
+        return found;
+    }
+
+    /** The size of a group after its only member has closed, by protocol and kind of member. */
+    static Map<String, Object> membersAfterClose(Admin admin, String bootstrap) throws Exception {
+        Map<String, Object> found = new LinkedHashMap<>();
+        for (String protocol : List.of("classic", "consumer"))
+            for (String kind : List.of("dynamic", "static", "static_with_leave_group")) {
+                String group = protocol + "." + kind;
+                Map<String, Object> settings = new HashMap<>(Map.of(
+                    "bootstrap.servers", bootstrap, "group.id", group, "group.protocol", protocol));
+                if (!kind.equals("dynamic")) settings.put("group.instance.id", "instance");
+                var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
+                consumer.subscribe(List.of("claims"));
+                while (consumer.assignment().isEmpty()) consumer.poll(Duration.ofMillis(100));
+                if (kind.equals("static_with_leave_group"))
+                    consumer.close(CloseOptions.groupMembershipOperation(CloseOptions.GroupMembershipOperation.LEAVE_GROUP));
+                else consumer.close();
+                found.put(group, admin.describeConsumerGroups(List.of(group)).all().get().get(group).members().size());
+            }
         return found;
     }
 
