@@ -156,6 +156,24 @@ test("the defaults in the chapters' tables are those that were recorded from Apa
   }
 });
 
+test("the example of leader epochs has the offsets that were recorded for its lab", () => {
+  const read = (path: string): string => readFileSync(new URL(`../../${path}`, import.meta.url), "utf8");
+  const { observed } = JSON.parse(read("tests/oracle/facts/leader-epoch-truncation.json")) as {
+    observed: { sends: { value: string; offset: number }[] }[];
+  };
+  const sends = observed[0]?.sends ?? [];
+  const truncated = sends.filter(({ value }) => value.startsWith("alone-")).map(({ offset }) => offset);
+  const [first = 0] = truncated;
+  for (const [language, sentence] of [
+    ["en", `epoch 0 ends at offset ${first}.`],
+    ["zh", `纪元 0 结束于位移 ${first}。`],
+  ] as const) {
+    const text = read(`book/${language}/src/replication.md`);
+    expect(text).toContain(`| 0–${first - 1} | ${truncated.join(" | ")} |`);
+    expect(text).toContain(sentence);
+  }
+});
+
 for (const [language, label, query, section] of [
   ["en", "Search", "sparse index", "Finding a record"],
   ["zh", "搜索", "稀疏索引", "查找记录"],
