@@ -45,7 +45,7 @@ const parts = {
   java: () => {
     install.java();
     // One file at a time: the first run fetches the jars.
-    const files = "--test-concurrency=1 tests/java/compile.test.ts tests/java/run.test.ts";
+    const files = "--test-concurrency=1 tests/java/compile.test.ts tests/java/run.test.ts tests/java/book.test.ts";
     return [nodeTests("Java programs", files, release)];
   },
   platforms: () => {

@@ -73,7 +73,7 @@ export function generate(experiment: string, knobs: string[] = []): Program[] {
 }
 
 /** One run of javac. A warning fails too. */
-export function compile(programs: Program[]): void {
+export function compile(programs: Pick<Program, "file">[]): void {
   const list = join(directory, "sources.txt");
   writeFileSync(list, programs.map(({ file }) => JSON.stringify(file)).join("\n"));
   const options = ["-encoding", "UTF-8", "-proc:none", "-Xlint:deprecation,removal,unchecked", "-Werror"];

@@ -1,0 +1,162 @@
+// The book's samples run against our broker in the book's order, so later chapters read what earlier ones wrote.
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { after, before, describe, test } from "node:test";
+
+import { root } from "../support/install.mjs";
+import { startCluster, startSteplog } from "../support/processes.mjs";
+import { compileJava, logDirectory, runJava, runShell } from "./book/runner.js";
+import { type Sample, samples } from "./book/samples.js";
+import { binary } from "./programs.js";
+
+const recorded = JSON.parse(readFileSync(join(root, "tests/oracle/facts/claims.json"), "utf8")) as {
+  stable: { min_insync_above_replicas: { end_offset: number } };
+};
+
+let server: { address: string; stop(): Promise<unknown> };
+
+const java = (sample: Sample, scenario: string) => runJava(sample, scenario, server.address);
+const shell = ({ code }: Sample) => runShell(code, server.address);
+
+/** The options of a command that starts a server. The functions that start it add `--memory` and a free port. */
+const options = ({ code }: Sample): string[] =>
+  code
+    .slice(code.indexOf("--"))
+    .split(/\s+/)
+    .filter((word) => word !== "" && word !== "--memory");
+
+/** The sum of a column of `kafka-consumer-groups.sh --describe` for the group billing. */
+function total(lines: string[], column: string): number {
+  const rows = lines.map((line) => line.trim().split(/\s+/));
+  const index = rows.find(([first]) => first === "GROUP")?.indexOf(column) ?? assert.fail(lines.join("\n"));
+  return rows.filter(([group]) => group === "billing").reduce((sum, row) => sum + (Number(row[index]) || 0), 0);
+}
+
+/** Each check is for the sample that contains its key. */
+const CHECKS: Record<string, (sample: Sample) => Promise<void>> = {
+  "--create --topic orders": async (sample) => {
+    const lines = await shell(sample);
+    assert.equal(lines.filter((line) => /Partition: \d\s+Leader: 1/.test(line)).length, 3, lines.join("\n"));
+  },
+  "printf 'kim:tea": async (sample) => assert.deepEqual(await shell(sample), []),
+  "--from-beginning --max-messages 4": async (sample) => {
+    const values = (await shell(sample)).map((line) => line.split("\t").at(-1));
+    assert.deepEqual(values.toSorted(), ["egg", "jam", "milk", "tea"]);
+    assert.ok(values.indexOf("tea") < values.indexOf("milk"));
+  },
+  "kafka-get-offsets.sh --bootstrap-server localhost:9092 --topic orders": async (sample) => {
+    const ends = (await shell(sample)).map((line) => Number(line.split(":")[2]));
+    assert.deepEqual([ends.length, ends.reduce((sum, end) => sum + end)], [3, 4]);
+  },
+  "new KafkaProducer": async (sample) => assert.deepEqual(await java(sample, "alone"), []),
+  failedOrders: async (sample) => assert.deepEqual(await java(sample, "send"), ["failed [large]", "stored [tea]"]),
+  "--topic single": async (sample) =>
+    assert.equal((await shell(sample)).at(-1), `single:0:${recorded.stable.min_insync_above_replicas.end_offset}`),
+  // A header of 61 bytes, 7 for the record's fields, and 6 for its key and value.
+  "--topic sizes": async (sample) => assert.match((await shell(sample)).join("\n"), / size: 74 .*payload: tea$/s),
+  "new KafkaConsumer": async (sample) => {
+    const failed = await java(sample, "consume-and-throw");
+    assert.equal(failed.pop(), "threw");
+    const handled = new Set([...failed, ...(await java(sample, "consume"))]);
+    // Chapter 1 wrote four records, and chapter 2's producer the second tea.
+    const values = Array.from(handled, (line) => line.replace(/^\d+@\d+ /, ""));
+    assert.deepEqual(values.toSorted(), ["egg", "jam", "milk", "tea", "tea"]);
+  },
+  "kafka-consumer-groups.sh": async (sample) => {
+    const lines = await shell(sample);
+    assert.deepEqual([total(lines, "CURRENT-OFFSET"), total(lines, "LAG")], [5, 0]);
+  },
+  "commitSync();\nrecords.forEach": async (sample) =>
+    assert.deepEqual(await java(sample, "process"), ["committed 2", "threw", "committed 4"]),
+  "process);\nconsumer.commitSync": async (sample) =>
+    assert.deepEqual(await java(sample, "process"), ["committed 2", "threw", "committed 2"]),
+  abortTransaction: async (sample) =>
+    assert.deepEqual(await java(sample, "transfer"), [
+      "threw RecordTooLargeException",
+      "returned",
+      "stored [debit, credit]",
+    ]),
+  sendOffsetsToTransaction: async (sample) =>
+    assert.deepEqual(await java(sample, "transform"), ["stored [paid a, paid b]", "committed 2"]),
+  "steplog broker --memory": async (sample) => {
+    await server.stop();
+    server = await startSteplog({ binary, directory: undefined, args: options(sample) });
+    const lines = await runShell("kafka-get-offsets.sh --bootstrap-server localhost:9092", server.address);
+    assert.deepEqual(lines, ["orders:0:0", "orders:1:0", "orders:2:0"]);
+  },
+  "echo hello": async (sample) => {
+    const lines = await shell(sample);
+    assert.deepEqual([lines[0], total(lines, "CURRENT-OFFSET")], ["hello", 1]);
+  },
+  "steplog cluster 3": async (sample) => {
+    await server.stop();
+    server = await startCluster({ binary, nodes: 3, directory: undefined, args: options(sample) });
+    const lines = await runShell("kafka-topics.sh --bootstrap-server localhost:9092 --describe", server.address);
+    assert.match(lines[0] ?? "", /PartitionCount: 3\s+ReplicationFactor: 3\s.*min\.insync\.replicas=2/);
+  },
+  "steplog run hello": async (sample) => {
+    await server.stop();
+    server = await startSteplog({ binary, directory: undefined });
+    await shell(sample);
+    const lines = await runShell("kafka-get-offsets.sh --bootstrap-server localhost:9092", server.address);
+    assert.match(lines.join("\n"), /^hello\S*:0:3$/m);
+  },
+};
+
+/** Samples that this test does not run: by page or by a part of their text, with the reason. */
+const ELSEWHERE: Record<string, string> = {
+  "TimeoutException: Topic": "an error message, not code",
+  "cargo install": "npm run test:examples installs the crate",
+  "{{#include": "npm run test:examples and the package's tests run the included files",
+  "bin/kafka-server-start.sh": "npm run test:oracle -- directories starts Kafka on our directory",
+  embedding: "the package's tests and tests/browser/embedding.spec.ts embed labs",
+};
+
+const all = samples("en");
+const isElsewhere = ({ page, code }: Sample): boolean =>
+  Object.keys(ELSEWHERE).some((key) => key === page || code.includes(key));
+const runnable = all.filter((sample) => !isElsewhere(sample));
+const isExperiment = ({ code }: Sample): boolean => code.startsWith("steplog run") && !code.includes("--bootstrap");
+
+test("both languages have the same samples", () => {
+  assert.deepEqual(
+    samples("zh").filter((sample) => !isElsewhere(sample)),
+    runnable,
+  );
+});
+
+// Experiments have their own clusters, and real runs mostly wait.
+describe("the book's samples", { concurrency: true }, () => {
+  for (const command of runnable.filter(isExperiment).flatMap(({ code }) => code.trim().split("\n")))
+    test(command, async () => {
+      // The exit code says whether the experiment's facts hold.
+      assert.match((await runShell(command, "")).join("\n"), /lost/);
+    });
+
+  describe("on one broker", { concurrency: false }, () => {
+    const inOrder = runnable.filter((sample) => !isExperiment(sample));
+
+    before(async () => {
+      compileJava(inOrder.filter(({ kind }) => kind === "java"));
+      const settings = { "group.initial.rebalance.delay.ms": 0 };
+      server = await startSteplog({ binary, directory: logDirectory, settings });
+    });
+    after(() => server.stop());
+
+    const keysOf = ({ code }: Sample): string[] => Object.keys(CHECKS).filter((key) => code.includes(key));
+
+    test("each sample has one check, and each check a sample", () => {
+      assert.deepEqual(
+        inOrder.map(keysOf),
+        Object.keys(CHECKS).map((key) => [key]),
+      );
+    });
+
+    for (const sample of inOrder) {
+      const [key = sample.code] = keysOf(sample);
+      const check = CHECKS[key] ?? (() => assert.fail("this sample has no check"));
+      test(`${sample.page}: ${key.replaceAll("\n", " ")}`, () => check(sample));
+    }
+  });
+});

@@ -1,0 +1,63 @@
+// Runs the book's samples. They are changed only to use a free port and a temporary directory.
+import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
+import { writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { promisify } from "node:util";
+
+import { temporaryDirectory } from "../../support/processes.mjs";
+import { QUICK_JVM, binary, classPath, compile } from "../programs.js";
+import type { Sample } from "./samples.js";
+
+/** Ends a sample that hangs. */
+const SAMPLE_MS_MAX = 180_000;
+
+const IMPORTS = [
+  "java.time",
+  "java.util",
+  "org.apache.kafka.clients.consumer",
+  "org.apache.kafka.clients.producer",
+  "org.apache.kafka.common",
+  "org.apache.kafka.common.errors",
+  "org.apache.kafka.common.serialization",
+];
+
+const directory = temporaryDirectory("book");
+export const logDirectory = join(directory, "kafka-logs");
+
+const classNames = new Map<Sample, string>();
+
+async function linesOf(command: string, args: string[]): Promise<string[]> {
+  const env = { ...process.env, STEPLOG: resolve(binary) };
+  const { stdout } = await promisify(execFile)(command, args, { cwd: directory, env, timeout: SAMPLE_MS_MAX });
+  return stdout.split("\n").filter((line) => line.trim() !== "");
+}
+
+/** Makes each sample the `run` method of a subclass of Sample.java. */
+export function compileJava(samples: Sample[]): void {
+  const imports = IMPORTS.map((name) => `import ${name}.*;`).join(" ");
+  const files = samples.map((sample, index) => {
+    const name = `Sample${index}`;
+    const file = join(directory, `${name}.java`);
+    const code = sample.code.replaceAll('"localhost:9092"', "address");
+    writeFileSync(file, `${imports} class ${name} extends Sample { void run() {\n${code}}}\n`);
+    classNames.set(sample, name);
+    return file;
+  });
+  compile([join(import.meta.dirname, "Sample.java"), ...files].map((file) => ({ file })));
+}
+
+/** The lines that a sample prints in one of the scenarios of Sample.java. */
+export function runJava(sample: Sample, scenario: string, address: string): Promise<string[]> {
+  const name = classNames.get(sample) ?? assert.fail(`not compiled: ${sample.code}`);
+  return linesOf("java", [...QUICK_JVM, "-cp", classPath, "Sample", name, scenario, address]);
+}
+
+/** The lines that the commands print. `kafka-NAME.sh` is `steplog NAME`. Fails if any command does. */
+export function runShell(code: string, address: string): Promise<string[]> {
+  const script = code
+    .replaceAll(/kafka-([a-z-]+)\.sh/g, "steplog $1")
+    .replaceAll(/(localhost|127\.0\.0\.1):9092/g, address)
+    .replaceAll("/tmp/kafka-logs", logDirectory);
+  return linesOf("bash", ["-e", "-o", "pipefail", "-c", `steplog() { "$STEPLOG" "$@"; }\n${script}`]);
+}
