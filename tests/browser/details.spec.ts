@@ -59,7 +59,7 @@ test("the counters, the checks and the book's figures agree on acks-0", async ({
   expect(lost).toBeGreaterThan(0);
   await lab.button("How this is checked").click();
   await expect(lab.fact("reported as sent, but lost")).toHaveText(String(lost));
-  await expect(lab.popover.getByText("Book", { exact: true }).first()).toBeVisible();
+  await expect(lab.popover.getByText("Published", { exact: true }).first()).toBeVisible();
   await expect(lab.popover).toContainText("393");
   await lab.page.goto("/book/en/acks.html");
   await expect(lab.page.locator('[data-fact="acks-0/lost"]').first()).toHaveText(String(lost));
