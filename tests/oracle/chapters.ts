@@ -1,5 +1,5 @@
-// `npx tsx tests/oracle/chapters.ts` records facts/chapters.json, for the book's appendices of claims and of output
-// listings. One Apache Kafka broker serves all of it. Needs a debug build, and takes about three minutes.
+// `npx tsx tests/oracle/chapters.ts` records facts/chapters.json, for checks.toml and the book's
+// appendices. One Apache Kafka broker serves all of it. Needs a debug build, and takes about three minutes.
 import { spawnSync } from "node:child_process";
 import { readFileSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

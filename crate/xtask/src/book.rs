@@ -1,5 +1,6 @@
-//! Renders the book, one mdBook per language, into `book/out/<language>`. Four pages are generated: the claims, the
-//! output listings, the differences from Apache Kafka, and the list of experiments with a page for each.
+//! Renders the book, one mdBook per language, into `book/out/<language>`. Four pages are generated: the
+//! misconceptions, the output listings, the differences from Apache Kafka, and the list of experiments with a page
+//! for each.
 
 use std::fmt::Write;
 use std::path::Path;
@@ -9,7 +10,7 @@ use mdbook_driver::book::{BookItem, Chapter, SectionNumber};
 use serde::Deserialize;
 use steplog::experiment::{Experiment, RunMode, Text};
 
-use crate::{Result, claims, differences, listings};
+use crate::{Result, differences, listings, misconceptions};
 
 pub const LANGUAGES: [&str; 2] = ["en", "zh"];
 
@@ -18,7 +19,6 @@ const LIST: &str = "<!-- experiments -->";
 const CATALOG: &str = "www/public/experiments/index.json";
 
 pub fn build(root: &Path) -> Result {
-    let claims = claims::read(root)?;
     let listings = listings::compare(root)?;
     let sections = sections(root)?;
     for language in LANGUAGES {
@@ -26,8 +26,8 @@ pub fn build(root: &Path) -> Result {
         let mut book = MDBook::load(&source).map_err(|error| format!("{}: {error:#}", source.display()))?;
         book.config.build.build_dir = root.join("book/out").join(language);
         let texts = [
-            (claims::PLACE, claims.markdown(language)?),
-            (listings::PLACE, listings::html(&listings, &claims.chapters, language)?),
+            (misconceptions::PLACE, misconceptions::markdown(root, language)?),
+            (listings::PLACE, listings::html(&listings, language)?),
             (differences::PLACE, differences::markdown(root, language)?),
         ];
         let mut places = 0;
@@ -52,6 +52,11 @@ pub fn build(root: &Path) -> Result {
 
 pub fn in_language<'a>(text: &'a Text, language: &str) -> &'a str {
     if language == "zh" { &text.zh } else { &text.en }
+}
+
+/// Escapes text for HTML.
+pub fn escape(text: &str) -> String {
+    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
 }
 
 /// The part of the page's `index.json` that gives the learning order.
@@ -98,7 +103,7 @@ fn list(sections: &[Section], language: &str) -> String {
         for experiment in &section.experiments {
             number += 1;
             let marker = if section.numbered { format!("{number}.") } else { "-".into() };
-            let (name, title) = (&experiment.name, claims::escape(in_language(&experiment.title, language)));
+            let (name, title) = (&experiment.name, escape(in_language(&experiment.title, language)));
             let _ = writeln!(list, "{marker} [{title}](experiments/{name}.md) · `{name}`");
         }
     }
@@ -123,7 +128,7 @@ fn page(experiment: &Experiment, language: &str) -> String {
     let mut page = format!(
         "<p class=\"languages\"><a href=\"../../{other}/experiments/{name}.html\" lang=\"{other}\" \
          hreflang=\"{other}\">{label}</a></p>\n\n# {}\n\n",
-        claims::escape(in_language(&experiment.title, language)),
+        escape(in_language(&experiment.title, language)),
     );
     if experiment.places.contains(&RunMode::Page) {
         // www/scripts/prerender.ts adds the picture, and the text for readers without script.

@@ -7,7 +7,7 @@ use std::path::Path;
 use serde::Deserialize;
 
 use crate::Result;
-use crate::claims::escape;
+use crate::book::escape;
 
 /// Where the page's own text leaves room for the differences.
 pub const PLACE: &str = "<!-- differences -->";

@@ -1,10 +1,12 @@
 //! The steps of the site build that need Rust libraries. `www/scripts/site.ts` runs them.
 
 mod book;
-mod claims;
+#[cfg(test)]
+mod checks;
 mod differences;
 mod experiments;
 mod listings;
+mod misconceptions;
 mod recordings;
 mod wasm;
 

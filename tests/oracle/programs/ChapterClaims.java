@@ -16,7 +16,7 @@ import org.apache.kafka.common.serialization.*;
 import org.apache.kafka.storage.internals.log.LogConfig;
 
 /**
- * Checks what the chapters say about consumers, transactions and storage, where no experiment does. Arguments: the
+ * Records the behaviour of consumers, transactions and storage, where no experiment does. Arguments: the
  * bootstrap address of a single broker, its log directory, and the number of runs. Prints one JSON object.
  */
 public class ChapterClaims {

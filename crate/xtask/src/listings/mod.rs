@@ -1,5 +1,5 @@
-//! The book's table of output listings. `book/listings.toml` gives each chapter's figures. Ours are computed by running
-//! the experiment, and Kafka's are read from a recording. A cell without a value fails the build.
+//! The book's table of output listings. `book/listings.toml` names the figures. Ours are computed by running the
+//! experiment, and Kafka's are read from a recording. A cell without a value fails the build.
 
 mod ours;
 mod output;
@@ -10,19 +10,18 @@ use std::collections::btree_map::Entry;
 use std::path::Path;
 
 use serde::Deserialize;
-use serde_json::Value as Json;
 use steplog::experiment::Text;
 
 use self::ours::FinishedRun;
 use self::output::Format;
 pub use self::table::html;
-use crate::{Result, recordings};
+use crate::Result;
+use crate::recordings::{cell, read, recorded};
 
 /// The placeholder for the table.
 pub const PLACE: &str = "<!-- listings -->";
 
 const FILE: &str = "book/listings.toml";
-const FACTS: &str = "tests/oracle/facts";
 /// Has the output of Kafka's tools, by experiment and command.
 const TOOL_OUTPUT: &str = "chapters.json";
 
@@ -36,14 +35,11 @@ struct File {
 #[serde(deny_unknown_fields)]
 struct Listing {
     id: String,
-    /// A key of `[chapters]` in `claims.toml`.
-    chapter: String,
-    section: String,
     title: Text,
     experiment: String,
     /// A tool that runs after the experiment. Both our figures and Kafka's are then taken from its output.
     tool: Option<Tool>,
-    /// Required if the three values of any figure differ.
+    /// Required if the two values of any figure differ.
     note: Option<Text>,
     figures: Vec<Figure>,
 }
@@ -56,7 +52,7 @@ struct Tool {
     /// Keeps only the lines that contain one of these.
     #[serde(default)]
     grep: Vec<String>,
-    /// The range of those lines that the chapter shows.
+    /// The range of those lines that the listing shows.
     #[serde(default)]
     skip: usize,
     take: Option<usize>,
@@ -67,8 +63,6 @@ struct Tool {
 struct Figure {
     /// With a tool: the field or column.
     name: String,
-    /// The value that the chapter prints. For a screenshot, `{ en, zh }` with what its text says.
-    chapter: Json,
     /// Without a tool: an expression over the finished run.
     ours: Option<String>,
     /// Without a tool: a source in `tests/oracle/facts`.
@@ -130,22 +124,15 @@ impl Listing {
                 }
                 _ => return Err(format!("{name}: give either `ours` and `kafka`, or the listing a `tool`").into()),
             };
-            let chapter = crate::book::LANGUAGES.map(|language| figure.chapter_cell(language));
-            let [en, zh] = &chapter;
-            let columns =
-                [("the chapter's", en), ("the chapter's", zh), ("our", &cells.ours), ("Kafka's", &cells.kafka)];
-            if let Some((whose, _)) = columns.iter().find(|(_, text)| text.trim().is_empty()) {
+            let Cells { ours, kafka } = &cells;
+            if let Some((whose, _)) =
+                [("our", ours), ("Kafka's", kafka)].iter().find(|(_, text)| text.trim().is_empty())
+            {
                 return Err(format!("{name}: {whose} cell is empty").into());
             }
-            if self.note.is_none() && !figure.agrees(&cells) {
-                let Cells { ours, kafka } = cells;
-                return Err(format!("{name}: {en:?}, {ours:?} and {kafka:?} differ: explain why in `note`").into());
-            }
-            if !figure.varies && cells.ours != cells.kafka {
-                let Cells { ours, kafka } = cells;
-                return Err(
-                    format!("{name}: ours is {ours:?}, but Kafka's is {kafka:?}: fix it, or set `varies`").into()
-                );
+            if ours != kafka && !(figure.varies && self.note.is_some()) {
+                let remedy = "fix it, or set `varies` and explain why in `note`";
+                return Err(format!("{name}: ours is {ours:?}, but Kafka's is {kafka:?}: {remedy}").into());
             }
             all.push(cells);
         }
@@ -171,78 +158,20 @@ impl Tool {
     }
 }
 
-impl Figure {
-    fn chapter_cell(&self, language: &str) -> String {
-        cell(if self.chapter.is_object() { &self.chapter[language] } else { &self.chapter })
-    }
-
-    fn agrees(&self, cells: &Cells) -> bool {
-        cell(&self.chapter) == cells.ours && cells.ours == cells.kafka
-    }
-}
-
-fn read(root: &Path, file: &str) -> Result<Json> {
-    let bytes = std::fs::read(root.join(FACTS).join(file)).map_err(|error| format!("{FACTS}/{file}: {error}"))?;
-    Ok(serde_json::from_slice(&bytes).map_err(|error| format!("{FACTS}/{file}: {error}"))?)
-}
-
-/// The value that all recorded runs have, or the range of their numbers.
-fn recorded(root: &Path, source: &str) -> Result<String> {
-    let (file, pointer) = source.split_once('#').ok_or_else(|| format!("{source} is not FILE#POINTER"))?;
-    let runs = recordings::find(&read(root, file)?, pointer).unwrap_or_default();
-    let first = runs.first().ok_or_else(|| format!("{source} points at nothing"))?;
-    if runs.iter().all(|run| run == first) {
-        return Ok(cell(first));
-    }
-    let numbers: Vec<i64> = runs.iter().map(Json::as_i64).collect::<Option<_>>().unwrap_or_default();
-    match (numbers.iter().min(), numbers.iter().max()) {
-        (Some(min), Some(max)) => Ok(format!("{min}–{max}")),
-        _ => Err(format!("{source} differs between the runs: point at one of them").into()),
-    }
-}
-
-/// A list of words or numbers is one line. Other lists have a line for each item.
-fn cell(value: &Json) -> String {
-    match value {
-        Json::Null => String::new(),
-        Json::String(text) => text.clone(),
-        Json::Array(items) => {
-            let items: Vec<String> = items.iter().map(cell).collect();
-            items.join(if items.iter().any(|item| item.contains(char::is_whitespace)) { "\n" } else { ", " })
-        }
-        other => other.to_string(),
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::claims::tests::sections;
 
     const LISTING: &str = r#"
         [[listing]]
         id = "lag"
-        chapter = "delivery"
-        section = "1"
         title = { en = "Lag", zh = "积压" }
         experiment = "at-least-once"
         [[listing.figures]]
         name = "LAG"
-        chapter = 2
         ours = "g.lag"
         kafka = "at-least-once.json#/observed/*/kept/g/lag"
     "#;
-
-    #[test]
-    fn the_table_has_every_listing_of_every_section() {
-        let compared = compare(&crate::root()).unwrap();
-        let place = |chapter: &str, section: &str, id: &str| format!("{chapter} {section} {id}");
-        let found =
-            compared.iter().map(|Compared { listing, .. }| place(&listing.chapter, &listing.section, &listing.id));
-        let sections = sections();
-        let wanted = sections.iter().flat_map(|one| one.listings.iter().map(|id| place(&one.chapter, &one.title, id)));
-        assert_eq!(found.collect::<Vec<_>>(), wanted.collect::<Vec<_>>());
-    }
 
     #[test]
     fn a_cell_without_a_value_or_a_difference_without_a_note_is_an_error() {
@@ -250,20 +179,22 @@ mod tests {
         assert_eq!((cells[0].ours.as_str(), cells[0].kafka.as_str()), ("2", "2"));
         let tool = r#"tool = { command = "kafka-topics.sh --bootstrap-server x:1 --list", format = "lines" }"#;
         for (from, to, wanted) in [
-            ("chapter = 2", "chapter = []", "LAG: the chapter's cell is empty"),
             (r#""g.lag""#, r#""g.members""#, "LAG: our cell is empty"),
             (r#""g.lag""#, r#""first(failed)""#, "LAG: our cell is empty"),
             ("g/lag", "g/members", "LAG: Kafka's cell is empty"),
             ("g/lag", "g/none", "points at nothing"),
-            ("chapter = 2", "chapter = 3", "explain why in `note`"),
             ("ours =", "# ours =", "give either `ours` and `kafka`"),
             ("[[listing.figures]]", &format!("{tool}\n[[listing.figures]]"), "Kafka's output is not recorded"),
         ] {
             let error = compare_text(&crate::root(), &LISTING.replace(from, to)).err().expect(to).to_string();
             assert!(error.starts_with("lag: ") && error.contains(wanted), "{to}: {error}");
         }
-        let noted = LISTING.replace("experiment =", "note = { en = \"a\", zh = \"甲\" }\nexperiment =");
-        let error = compare_text(&crate::root(), &noted.replace("g/lag", "g/committed")).err().unwrap().to_string();
-        assert!(error.contains(r#"ours is "2", but Kafka's is "3""#), "{error}");
+        let different = LISTING.replace("g/lag", "g/committed");
+        let noted = different.replace("experiment =", "note = { en = \"a\", zh = \"甲\" }\nexperiment =");
+        for text in [&different, &noted, &format!("{different}varies = true")] {
+            let error = compare_text(&crate::root(), text).err().unwrap().to_string();
+            assert!(error.contains(r#"ours is "2", but Kafka's is "3""#), "{error}");
+        }
+        assert!(compare_text(&crate::root(), &format!("{noted}varies = true")).is_ok());
     }
 }
