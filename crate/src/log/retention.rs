@@ -18,8 +18,9 @@ pub struct DeletedSegments {
 }
 
 impl Log {
-    /// Deletes up to `segments_max` of the oldest segments that exceed `retention.bytes` or, if none does,
-    /// `retention.ms`. Call it until it returns `None`. The files are only renamed: see [`Log::take_deleted_files`].
+    /// Deletes up to `segments_max` of the oldest segments that lie before the log start offset or, if none does, exceed
+    /// `retention.bytes` or else `retention.ms`. Call it until it returns `None`. The files are only renamed: see
+    /// [`Log::take_deleted_files`].
     pub fn apply_retention(
         &mut self,
         disk: &mut dyn Disk,
@@ -46,7 +47,7 @@ impl Log {
     /// The wall-clock time from which [`Log::apply_retention`] deletes something, if the log does not change.
     pub(crate) fn retention_due_ms(&self, high_watermark: i64) -> Option<i64> {
         let oldest = self.deletable_segments(high_watermark).next()?;
-        if self.excess_bytes().is_some_and(|excess| oldest.size <= excess) {
+        if self.is_before_start(oldest) || self.excess_bytes().is_some_and(|excess| oldest.size <= excess) {
             return Some(0);
         }
         self.expiry_ms(oldest)
@@ -71,14 +72,23 @@ impl Log {
             (!deleted.base_offsets.is_empty()).then_some(deleted)
         };
         let excess = self.excess_bytes();
-        select(DeletionReason::RetentionSize, &|_, bytes| excess.is_some_and(|excess| bytes <= excess)).or_else(|| {
-            select(DeletionReason::RetentionTime, &|segment, _| self.expiry_ms(segment).is_some_and(|at| at <= now_ms))
-        })
+        select(DeletionReason::LogStartOffset, &|segment, _| self.is_before_start(segment))
+            .or_else(|| select(DeletionReason::RetentionSize, &|_, bytes| excess.is_some_and(|excess| bytes <= excess)))
+            .or_else(|| {
+                select(DeletionReason::RetentionTime, &|segment, _| {
+                    self.expiry_ms(segment).is_some_and(|at| at <= now_ms)
+                })
+            })
+    }
+
+    /// This applies under every `cleanup.policy`. It finds the segment that was active when the log start offset passed it.
+    fn is_before_start(&self, segment: &Segment) -> bool {
+        self.segments.range(segment.base_offset + 1..).next().is_some_and(|(next, _)| *next <= self.log_start_offset)
     }
 
     /// The oldest segments, as far as they end at or below the high watermark. An empty active segment is not among them.
     fn deletable_segments(&self, high_watermark: i64) -> impl Iterator<Item = &Segment> {
-        let is_enabled = self.cleanup.delete && self.cleaning.is_none();
+        let is_enabled = self.cleaning.is_none();
         let ends = self.segment_base_offsets().skip(1).chain([self.log_end_offset]);
         let segments = self.segments.values().zip(ends);
         segments
@@ -87,12 +97,13 @@ impl Log {
     }
 
     fn excess_bytes(&self) -> Option<u64> {
-        let limit = self.cleanup.retention_bytes?;
+        let limit = self.cleanup.retention_bytes.filter(|_| self.cleanup.delete)?;
         self.size_in_bytes().checked_sub(limit)
     }
 
     fn expiry_ms(&self, segment: &Segment) -> Option<i64> {
-        segment.largest_timestamp().checked_add(self.cleanup.retention_ms?)?.checked_add(1)
+        let retention_ms = self.cleanup.retention_ms.filter(|_| self.cleanup.delete)?;
+        segment.largest_timestamp().checked_add(retention_ms)?.checked_add(1)
     }
 
     /// Takes a segment out of the log and renames its files to `.deleted`.

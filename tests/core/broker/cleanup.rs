@@ -3,6 +3,9 @@
 use steplog::disk::{Disk, MemoryDisk, Slice, read_file};
 use steplog::node::{DeletionReason, Duration, Instant, Note, TopicPartition};
 use steplog::record::{BatchBuilder, ProducerIdentity};
+use steplog::wire::messages::delete_records::{
+    DeleteRecordsPartition, DeleteRecordsRequest, DeleteRecordsResponse, DeleteRecordsTopic,
+};
 use steplog::wire::messages::produce::{PartitionProduceData, ProduceRequest, ProduceResponse, TopicProduceData};
 
 use super::topic_changes::{BROKER, TOPIC, create, set};
@@ -159,5 +162,28 @@ fn compaction_of_a_released_topic_needs_the_same_setting_which_may_be_static() {
             [Note::CleanupSuspended { .. }] => assert!(!is_opted_in),
             ref other => panic!("{other:?}"),
         }
+    }
+}
+
+#[test]
+fn a_segment_that_was_active_during_delete_records_goes_at_the_first_check_after_its_roll() {
+    for policy in ["delete", "compact,delete", ""] {
+        let mut shell = Shell::start(config(&[&FAST[..], &[("log.cleaner.enable", "false")]].concat()));
+        let configs = [("retention.ms", "-1"), ("internal.segment.bytes", "150")];
+        create_with(&mut shell, "t", &configs);
+        (0..2).for_each(|_| produce(&mut shell, "t", "a"));
+        let partitions = vec![DeleteRecordsPartition { offset: -1, ..Default::default() }];
+        let topics = vec![DeleteRecordsTopic { name: "t".to_string(), partitions, ..Default::default() }];
+        shell.ask::<DeleteRecordsResponse>(2, &DeleteRecordsRequest { topics, ..Default::default() });
+        set(&mut shell, TOPIC, "t", "cleanup.policy", policy);
+        assert_eq!(notes_until(&mut shell, 2000), [], "{policy}: the active segment stays");
+        produce(&mut shell, "t", "b");
+        assert_eq!(notes_until(&mut shell, 2499), []);
+        assert_eq!(
+            notes_until(&mut shell, 2501),
+            [deleted("t", DeletionReason::LogStartOffset, &[0], 140)],
+            "{policy}"
+        );
+        assert_eq!(shell.server.state().topics[0].partitions[0].log_start_offset, 2);
     }
 }
