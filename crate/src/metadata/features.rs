@@ -36,3 +36,9 @@ pub const FINALIZED_AT_FORMAT: [(&str, i16); 6] = [
     ("streams.version", 1),
     ("transaction.version", 2),
 ];
+
+/// Whether clients can use a feature here. The others keep their levels in the metadata log and in registrations, so that
+/// a directory or a cluster can be shared with Apache Kafka, but clients are not told of them.
+pub(crate) fn is_feature_served(name: &str) -> bool {
+    !matches!(name, "share.version" | "streams.version")
+}

@@ -12,7 +12,7 @@ mod snapshot;
 
 pub(crate) use acls::AclIds;
 pub(crate) use cleanup_marker::{has_cleanup_marker, with_cleanup_marker};
-pub(crate) use features::{ELIGIBLE_LEADER_REPLICAS_VERSION, METADATA_VERSION};
+pub(crate) use features::{ELIGIBLE_LEADER_REPLICAS_VERSION, METADATA_VERSION, is_feature_served};
 pub use features::{FINALIZED_AT_FORMAT, SUPPORTED_FEATURES};
 pub use image::{
     BROKER_LOGGER_RESOURCE, BROKER_RESOURCE, CLIENT_METRICS_RESOURCE, Change, GROUP_RESOURCE, MetadataImage,

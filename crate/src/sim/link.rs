@@ -264,15 +264,17 @@ impl Connection {
     }
 }
 
-/// How many bytes of an ApiVersions response (v3 or later) count against the bandwidth: APIs beyond the number that
-/// release 0.1.0 advertised do not. Otherwise serving more APIs would delay every connection by a microsecond and reorder
-/// events, and that release's share links name events by ordinal.
+/// How many bytes of an ApiVersions response (v3 or later) count against the bandwidth: as many as in release 0.1.0.
+/// Otherwise a change in what is served would move every connection by a microsecond and reorder events, and that
+/// release's share links name events by ordinal.
 fn timed_api_versions_len(response: &[u8]) -> u64 {
     const TIMED_APIS: u8 = 42;
     const BYTES_PER_API: u64 = 7;
+    /// `share.version` and `streams.version`, as supported and as finalized features.
+    const UNSERVED_FEATURES_BYTES: u64 = 82;
     // After size, correlation id and error code: the array's length plus one.
     let added = response.get(10).map_or(0, |length| length.saturating_sub(TIMED_APIS + 1));
-    (response.len() as u64).saturating_sub(u64::from(added) * BYTES_PER_API)
+    (response.len() as u64 + UNSERVED_FEATURES_BYTES).saturating_sub(u64::from(added) * BYTES_PER_API)
 }
 
 /// Each end of connection `n` has a [`ConnId`] of its own: 2n for who connected, 2n + 1 for who accepted.

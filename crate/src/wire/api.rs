@@ -81,9 +81,11 @@ impl ApiKey {
     pub const ASSIGN_REPLICAS_TO_DIRS: ApiKey = ApiKey(73);
     pub const LIST_CONFIG_RESOURCES: ApiKey = ApiKey(74);
     pub const DESCRIBE_TOPIC_PARTITIONS: ApiKey = ApiKey(75);
+    pub(crate) const SHARE_GROUP_HEARTBEAT: ApiKey = ApiKey(76);
     pub const ADD_RAFT_VOTER: ApiKey = ApiKey(80);
     pub const REMOVE_RAFT_VOTER: ApiKey = ApiKey(81);
     pub const UPDATE_RAFT_VOTER: ApiKey = ApiKey(82);
+    pub(crate) const STREAMS_GROUP_HEARTBEAT: ApiKey = ApiKey(88);
 
     /// Kafka's table row; `None` for a key that 4.3.0 does not know or has retired (4 to 7).
     pub fn api(self) -> Option<&'static Api> {
@@ -233,6 +235,8 @@ const SERVED_BY_BROKER: &[ApiKey] = &[
     ApiKey::DESCRIBE_TOPIC_PARTITIONS,
     ApiKey::ADD_RAFT_VOTER,
     ApiKey::REMOVE_RAFT_VOTER,
+    ApiKey::SHARE_GROUP_HEARTBEAT,
+    ApiKey::STREAMS_GROUP_HEARTBEAT,
 ];
 
 const SERVED_BY_CONTROLLER: &[ApiKey] = &[

@@ -46,7 +46,7 @@ fn each_crafted_request_gets_kafkas_answer() {
             if let Seen::Reply(frame) = &seen {
                 ids.learn(case, frame);
             }
-            (ids.kafkas(case), ids.ours(case, &seen))
+            (without_unserved_features(ids.kafkas(case)), ids.ours(case, &seen))
         };
         if !shell.closed.contains(&conn) {
             shell.close(conn);
@@ -54,6 +54,16 @@ fn each_crafted_request_gets_kafkas_answer() {
         differences.compare(name, &kafka, &ours);
     }
     differences.finish();
+}
+
+/// A listed difference: steplog does not report these two.
+fn without_unserved_features(mut response: Value) -> Value {
+    for list in ["supportedFeatures", "finalizedFeatures"] {
+        if let Some(features) = response.get_mut(list).and_then(Value::as_array_mut) {
+            features.retain(|feature| feature["name"] != "share.version" && feature["name"] != "streams.version");
+        }
+    }
+    response
 }
 
 fn bytes_of(hex: &Value) -> Vec<u8> {

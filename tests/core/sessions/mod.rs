@@ -188,7 +188,9 @@ impl Replay {
             false => (ListenerKind::Broker, ListenerId(0)),
         };
         let api = ApiKey(line.key).api();
-        if api.is_some_and(|api| api.served(kind).is_none() && api.is_on(kind)) {
+        // These heartbeats are only rejected, and the sessions were recorded with their features enabled.
+        let is_disabled = ["ShareGroupHeartbeat", "StreamsGroupHeartbeat"].contains(&ApiKey(line.key).name());
+        if is_disabled || api.is_some_and(|api| api.served(kind).is_none() && api.is_on(kind)) {
             let case = format!("API {}", ApiKey(line.key).name());
             differences.compare(&case, &json!("answered"), &json!("not served"));
             self.skipped.insert((line.conn.clone(), correlation_id(&frame, 4)));

@@ -1,6 +1,6 @@
 //! ApiVersions: what this broker serves (`DefaultApiVersionManager`, KIP-511, KIP-584).
 
-use crate::metadata::{MetadataImage, SUPPORTED_FEATURES};
+use crate::metadata::{MetadataImage, SUPPORTED_FEATURES, is_feature_served};
 use crate::network::Context;
 use crate::network::connections::{Connections, RequestId};
 use crate::wire::api::{self, ListenerKind};
@@ -48,13 +48,15 @@ fn api_versions(image: &MetadataImage, version: i16, listener: ListenerKind) -> 
     });
     // Old clients cannot read a feature whose minimum is 0 (KAFKA-17492).
     let readable = SUPPORTED_FEATURES.iter().filter(|feature| version > 3 || feature.min > 0);
-    let supported_features = readable.map(|feature| SupportedFeatureKey {
-        name: feature.name.to_string(),
-        min_version: feature.min,
-        max_version: feature.max,
-        ..Default::default()
-    });
-    let finalized_features = image.features.iter().map(|(name, level)| FinalizedFeatureKey {
+    let supported_features =
+        readable.filter(|feature| is_feature_served(feature.name)).map(|feature| SupportedFeatureKey {
+            name: feature.name.to_string(),
+            min_version: feature.min,
+            max_version: feature.max,
+            ..Default::default()
+        });
+    let finalized = image.features.iter().filter(|(name, _)| is_feature_served(name));
+    let finalized_features = finalized.map(|(name, level)| FinalizedFeatureKey {
         name: name.clone(),
         max_version_level: *level,
         min_version_level: *level,

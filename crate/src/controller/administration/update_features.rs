@@ -6,6 +6,7 @@ use crate::controller::active::Controller;
 use crate::controller::configs::MIN_INSYNC_REPLICAS;
 use crate::metadata::{
     BROKER_RESOURCE, ELIGIBLE_LEADER_REPLICAS_VERSION, METADATA_VERSION, MetadataRecord, SUPPORTED_FEATURES,
+    is_feature_served,
 };
 use crate::ordered::BTreeMap;
 use crate::wire::ErrorCode;
@@ -107,7 +108,8 @@ impl Controller {
             return invalid("A feature version cannot be less than 0.".to_string());
         }
         let who = format!("Local controller {}", self.config.node_id);
-        let Some(supported) = SUPPORTED_FEATURES.iter().find(|feature| feature.name == name) else {
+        let supported = SUPPORTED_FEATURES.iter().find(|feature| feature.name == name);
+        let Some(supported) = supported.filter(|_| level == 0 || is_feature_served(name)) else {
             return invalid(format!("{who} does not support this feature."));
         };
         if !(supported.min..=supported.max).contains(&level) {

@@ -9,7 +9,7 @@ use tracing::{Level, debug, enabled, info, warn};
 use super::framing::Framing;
 use super::notes::name;
 use super::throttle::Throttle;
-use super::{NETWORK, REQUEST, STORAGE};
+use super::{GROUP, NETWORK, REQUEST, STORAGE};
 use crate::config::ServerConfig;
 use crate::disk::Slice;
 use crate::node::{Address, ConnId, Effect, EffectKind, Input, Instant, Note, OpenedBy};
@@ -71,6 +71,7 @@ pub(super) struct RequestLog {
     closed: Throttle,
     rejected: Throttle,
     memory_full: Throttle,
+    unsupported_group: Throttle,
 }
 
 impl RequestLog {
@@ -84,6 +85,7 @@ impl RequestLog {
             closed: Throttle::default(),
             rejected: Throttle::default(),
             memory_full: Throttle::once_a_minute(),
+            unsupported_group: Throttle::default(),
         }
     }
 
@@ -120,6 +122,9 @@ impl RequestLog {
     /// Takes the effects of one input.
     pub fn observe_effects(&mut self, effects: &[Effect], now: Instant) {
         for (index, effect) in effects.iter().enumerate() {
+            if let EffectKind::Note(Note::RequestReceived { conn, api_key, .. }) = &effect.kind {
+                self.explain_unsupported_group(*conn, ApiKey(*api_key), now);
+            }
             match &effect.kind {
                 EffectKind::Note(Note::RequestReceived { conn, api_key, api_version, correlation_id })
                     if self.logs_every_request || SETUP_APIS.contains(&ApiKey(*api_key)) =>
@@ -147,6 +152,18 @@ impl RequestLog {
                 _ => {}
             }
         }
+    }
+
+    fn explain_unsupported_group(&mut self, conn: ConnId, api: ApiKey, now: Instant) {
+        let reason = match api {
+            ApiKey::SHARE_GROUP_HEARTBEAT => "steplog has no share groups. Use a consumer group",
+            ApiKey::STREAMS_GROUP_HEARTBEAT => "steplog has no streams groups. Set group.protocol=classic",
+            _ => return,
+        };
+        let Some(Connection { peer, .. }) = self.connections.get(&conn) else { return };
+        self.unsupported_group.run(now, |suppressed| {
+            warn!(target: GROUP, api = api.name(), %peer, suppressed, "This client gets no records: {reason}");
+        });
     }
 
     fn begin(&mut self, conn: ConnId, mut request: Request) {

@@ -4,6 +4,7 @@
 mod client_quotas;
 mod describe_configs;
 mod describe_producers;
+mod disabled_groups;
 mod log_dirs;
 mod security;
 
@@ -66,6 +67,10 @@ impl Broker {
             ApiKey::PUSH_TELEMETRY => respond!(security::handle_push_telemetry(&frame.read()?)),
             ApiKey::DESCRIBE_USER_SCRAM_CREDENTIALS => {
                 respond!(security::handle_describe_user_scram_credentials(metadata, &frame.read()?))
+            }
+            ApiKey::SHARE_GROUP_HEARTBEAT => respond!(disabled_groups::handle_share_group_heartbeat(&frame.read()?)),
+            ApiKey::STREAMS_GROUP_HEARTBEAT => {
+                respond!(disabled_groups::handle_streams_group_heartbeat(&frame.read()?))
             }
             ApiKey::UPDATE_FEATURES
             | ApiKey::UNREGISTER_BROKER
