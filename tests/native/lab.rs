@@ -1,12 +1,13 @@
 //! `steplog lab`, over a stand-in for the site.
 
-use std::io::{BufRead, BufReader, Read, Write};
+use std::io::{BufRead, BufReader, Write};
 use std::net::TcpStream;
 use std::process::{Child, Command, Stdio};
 
+use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
 
-use super::broker_process::{stderr, steplog};
+use super::broker_process::{stderr, steplog, wait_until};
 
 const EXPERIMENT: &str = include_str!("../experiments/hello/experiment.toml");
 
@@ -20,13 +21,16 @@ struct Lab {
 impl Lab {
     fn start() -> Lab {
         let directory = tempfile::tempdir().unwrap();
-        std::fs::create_dir(directory.path().join("site")).unwrap();
+        for name in ["site/book/en", "tmp"] {
+            std::fs::create_dir_all(directory.path().join(name)).unwrap();
+        }
         for (file, text) in [("site/index.html", "the site"), ("mine.toml", "first"), ("private.txt", "private")] {
             std::fs::write(directory.path().join(file), text).unwrap();
         }
         let mut child = Command::new(env!("CARGO_BIN_EXE_steplog"))
             .current_dir(&directory)
             .args(["lab", "--port", "0", "--site", "site", "--watch", "mine.toml"])
+            .env("TMPDIR", directory.path().join("tmp"))
             .stdout(Stdio::piped())
             .spawn()
             .unwrap();
@@ -36,12 +40,15 @@ impl Lab {
         Lab { child, host, token: url.trim().split("token=").nth(1).unwrap().to_owned(), directory }
     }
 
-    fn request(&self, line: &str, headers: &str, body: &str) -> (u16, String) {
+    fn send(&self, line: &str, headers: &str, body: &str) -> TcpStream {
         let mut socket = TcpStream::connect(&self.host).unwrap();
         let head = format!("{line} HTTP/1.1\r\n{headers}\r\nConnection: close\r\nContent-Length: {}", body.len());
         socket.write_all(format!("{head}\r\n\r\n{body}").as_bytes()).unwrap();
-        let mut response = String::new();
-        socket.read_to_string(&mut response).unwrap();
+        socket
+    }
+
+    fn request(&self, line: &str, headers: &str, body: &str) -> (u16, String) {
+        let response = std::io::read_to_string(self.send(line, headers, body)).unwrap();
         (response[9..12].parse().unwrap(), response.split_once("\r\n\r\n").unwrap().1.to_owned())
     }
 
@@ -49,13 +56,12 @@ impl Lab {
         self.request(&format!("GET {path}"), &format!("Host: {}", self.host), "")
     }
 
+    fn run_headers(&self, host: &str) -> String {
+        format!("Host: {host}\r\nOrigin: http://{host}\r\nAuthorization: Bearer {}", self.token)
+    }
+
     fn run(&self, file: &str) -> (u16, String) {
-        let Lab { host, token, .. } = self;
-        self.request(
-            "POST /api/run",
-            &format!("Host: {host}\r\nOrigin: http://{host}\r\nAuthorization: Bearer {token}"),
-            file,
-        )
+        self.request("POST /api/run", &self.run_headers(&self.host), file)
     }
 }
 
@@ -131,4 +137,43 @@ fn without_a_site_it_says_how_to_build_one() {
     let output = steplog(&["lab", "--site", empty.path().to_str().unwrap()]);
     assert_eq!(output.status.code(), Some(2));
     assert!(["npm install", "npm run build"].iter().all(|way| stderr(&output).contains(way)), "{}", stderr(&output));
+}
+
+#[test]
+fn a_forwarded_loopback_port_is_served() {
+    let lab = Lab::start();
+    for host in ["localhost:1234", "127.0.0.1:1234", "[::1]:1234", "localhost"] {
+        assert_eq!(lab.request("GET /", &format!("Host: {host}"), "").0, 200, "{host}");
+        assert_eq!(lab.request("POST /api/run", &lab.run_headers(host), "").0, 400, "{host}: only the file is invalid");
+    }
+    for host in ["localhost.example.org:1234", "127.0.0.1:1234@example.org"] {
+        assert_eq!(lab.request("GET /", &format!("Host: {host}"), "").0, 403, "{host}");
+    }
+}
+
+#[test]
+fn a_directory_without_its_slash_is_redirected() {
+    let lab = Lab::start();
+    for path in ["/book/en?a=b", "//book/en?a=b"] {
+        let response = lab.send(&format!("GET {path}"), &format!("Host: {}", lab.host), "");
+        let response = std::io::read_to_string(response).unwrap();
+        assert!(response.starts_with("HTTP/1.1 302") && response.contains("location: /book/en/?a=b\r\n"), "{response}");
+    }
+}
+
+#[test]
+fn sigterm_ends_a_run_with_its_nodes_and_files() {
+    let mut lab = Lab::start();
+    let slow = "[[client]]\nname = 'P'\nkind = 'producer'\nprogram = 'wait 300 s'\n";
+    let _request = lab.send("POST /api/run", &lab.run_headers(&lab.host), slow);
+    let temporary = lab.directory.path().join("tmp");
+    let has_nodes = || {
+        let processes = Command::new("ps").args(["-A", "-ww", "-o", "args"]).output().unwrap();
+        String::from_utf8_lossy(&processes.stdout).contains(temporary.to_str().unwrap())
+    };
+    wait_until("a node runs", has_nodes);
+    kill_process(Pid::from_child(&lab.child), Signal::TERM).unwrap();
+    assert!(lab.child.wait().unwrap().success());
+    assert_eq!(temporary.read_dir().unwrap().count(), 0);
+    wait_until("the nodes are gone", || !has_nodes());
 }

@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 
 use super::{Outcome, print};
 use crate::native::lab::LabServer;
+use crate::native::os::StopSignals;
 
 const HOW_TO_GET_THE_SITE: &str = "Get it in one of two ways:
   npm install PATH_OR_URL   # steplog's npm package; then: steplog lab --site node_modules/steplog/dist/site
@@ -39,10 +40,17 @@ pub fn execute(Arguments { port, watch, site }: Arguments) -> Outcome {
         Err(error) => return Outcome::Failed(format!("cannot start: {error}")),
     };
     runtime.block_on(async {
+        let signals = match StopSignals::install() {
+            Ok(signals) => signals,
+            Err(error) => return Outcome::Failed(format!("cannot install signal handlers: {error}")),
+        };
         match LabServer::bind(port, site, watch).await {
             Ok((server, listener)) => {
                 print(&format!("{}\n", server.url()));
-                Outcome::Failed(format!("cannot accept connections: {}", server.serve(listener).await))
+                match server.serve(listener, signals).await {
+                    Ok(()) => Outcome::Success,
+                    Err(error) => Outcome::Failed(format!("cannot accept connections: {error}")),
+                }
             }
             Err(error) => {
                 Outcome::Failed(format!("cannot listen on port {port}: {error}. Choose another with --port."))

@@ -2,12 +2,14 @@
 
 use std::path::Path;
 
-use hyper::StatusCode;
+use hyper::header::LOCATION;
+use hyper::{StatusCode, Uri};
 
 use super::{Response, response, text};
 
 /// The site's file names are plain ASCII, so a path with an escape, a dot directory or a backslash names none of them.
-pub(super) fn of_site(site: &Path, path: &str) -> Response {
+pub(super) fn of_site(site: &Path, uri: &Uri) -> Response {
+    let path = uri.path().trim_start_matches('/');
     let is_plain = |part: &str| {
         !part.starts_with('.') && part.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"._-".contains(&byte))
     };
@@ -16,6 +18,10 @@ pub(super) fn of_site(site: &Path, path: &str) -> Response {
     }
     let mut file = site.join(path);
     if file.is_dir() {
+        // The page's relative links need the slash.
+        if !uri.path().ends_with('/') {
+            return redirect(&format!("/{path}/{}", uri.query().map(|query| format!("?{query}")).unwrap_or_default()));
+        }
         file.push("index.html");
     }
     // On Windows, names such as CON open a device in every directory.
@@ -33,6 +39,12 @@ pub(super) fn of_site(site: &Path, path: &str) -> Response {
         _ => "application/octet-stream",
     };
     read(&file, content_type)
+}
+
+fn redirect(location: &str) -> Response {
+    let mut response = text(StatusCode::FOUND, "");
+    response.headers_mut().extend(location.parse().ok().map(|location| (LOCATION, location)));
+    response
 }
 
 pub(super) fn read(file: &Path, content_type: &'static str) -> Response {

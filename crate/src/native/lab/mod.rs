@@ -1,6 +1,6 @@
 //! The HTTP server of `steplog lab`: the site's files, a watched experiment file, and an endpoint that runs an experiment.
 //!
-//! It listens on loopback only. Every request must name that address in `Host`, which stops DNS rebinding. The endpoint
+//! It listens on loopback only. Every request must name a loopback host in `Host`, which stops DNS rebinding. The endpoint
 //! also needs the site's own `Origin` and a token that is new at each start.
 
 mod files;
@@ -25,6 +25,7 @@ use tokio::net::TcpListener;
 use tokio::sync::Semaphore;
 
 use self::runs::Runs;
+use super::os::StopSignals;
 use super::server_settings::sockets_max;
 
 type Response = hyper::Response<Full<Bytes>>;
@@ -61,9 +62,18 @@ impl LabServer {
         format!("http://127.0.0.1:{}/{page}&token={}", self.port, self.token)
     }
 
-    /// Returns only if the listener fails.
-    pub async fn serve(self, listener: TcpListener) -> io::Error {
+    /// Serves until a signal or a failure of the listener. Then it stops a run in progress, which removes its files.
+    pub async fn serve(self, listener: TcpListener, mut signals: StopSignals) -> io::Result<()> {
         let server = Arc::new(self);
+        let result = tokio::select! {
+            error = server.accept(listener) => Err(error),
+            _ = signals.next() => Ok(()),
+        };
+        server.runs.stop().await;
+        result
+    }
+
+    async fn accept(self: &Arc<Self>, listener: TcpListener) -> io::Error {
         let connections = Arc::new(Semaphore::new(CONNECTIONS_MAX.min(sockets_max())));
         loop {
             let permit = Arc::clone(&connections).acquire_owned().await;
@@ -72,7 +82,7 @@ impl LabServer {
                 Err(error) if error.kind() == io::ErrorKind::ConnectionAborted => continue,
                 Err(error) => return error,
             };
-            let server = server.clone();
+            let server = Arc::clone(self);
             let service = service_fn(move |request| {
                 let server = server.clone();
                 async move { Ok::<_, Infallible>(server.respond(request).await) }
@@ -90,7 +100,7 @@ impl LabServer {
     async fn respond(&self, request: Request<Incoming>) -> Response {
         let header = |name: HeaderName| request.headers().get(name).and_then(|value| value.to_str().ok());
         let host = header(HOST).unwrap_or_default();
-        if !["127.0.0.1", "localhost"].iter().any(|name| host == format!("{name}:{}", self.port)) {
+        if !is_loopback(host) {
             return text(StatusCode::FORBIDDEN, format!("Open this server as http://127.0.0.1:{}/.", self.port));
         }
         let path = request.uri().path().trim_start_matches('/');
@@ -106,10 +116,16 @@ impl LabServer {
                 self.runs.run(request.into_body()).await
             }
             (&Method::GET | &Method::HEAD, WATCHED, Some(file)) => files::read(file, "text/plain; charset=utf-8"),
-            (&Method::GET | &Method::HEAD, _, _) => files::of_site(&self.site, path),
+            (&Method::GET | &Method::HEAD, _, _) => files::of_site(&self.site, request.uri()),
             _ => text(StatusCode::METHOD_NOT_ALLOWED, "This path only serves GET."),
         }
     }
+}
+
+/// The port may be any: `ssh -L`, a container or an editor may forward another one.
+fn is_loopback(host: &str) -> bool {
+    let name = host.rsplit_once(':').filter(|(_, port)| port.parse::<u16>().is_ok()).map_or(host, |(name, _)| name);
+    ["127.0.0.1", "localhost", "[::1]"].iter().any(|loopback| name.eq_ignore_ascii_case(loopback))
 }
 
 fn equal_in_constant_time(left: &str, right: &str) -> bool {

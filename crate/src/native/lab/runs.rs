@@ -11,7 +11,7 @@ use hyper::StatusCode;
 use hyper::body::Incoming;
 use serde_json::{Value, json};
 use tokio::process::Command;
-use tokio::sync::Semaphore;
+use tokio::sync::{Semaphore, watch};
 
 use super::{Response, response, text};
 use crate::experiment::Experiment;
@@ -31,15 +31,24 @@ const REFUSED_WORDS: [&str; 8] = ["dir", "dirs", "path", "location", "listener",
 pub(super) struct Runs {
     /// One run at a time.
     permit: Arc<Semaphore>,
+    is_stopping: watch::Sender<bool>,
 }
 
 impl Default for Runs {
     fn default() -> Runs {
-        Runs { permit: Arc::new(Semaphore::new(1)) }
+        Runs { permit: Arc::new(Semaphore::new(1)), is_stopping: watch::Sender::new(false) }
     }
 }
 
 impl Runs {
+    /// Stops the run in progress, waits until its processes and files are gone, and lets no other begin.
+    pub async fn stop(&self) {
+        self.is_stopping.send_replace(true);
+        if let Ok(permit) = self.permit.acquire().await {
+            permit.forget();
+        }
+    }
+
     /// The body is an experiment file. The response has `simulated` and `real`, each with a `report` and `messages`.
     pub async fn run(&self, body: Incoming) -> Response {
         let Ok(body) = Limited::new(body, FILE_BYTES_MAX).collect().await else {
@@ -56,9 +65,10 @@ impl Runs {
             return text(StatusCode::CONFLICT, "Another run is in progress. Try again when it has ended.");
         };
         // A task of its own, so that the processes end in order even if the page is closed.
+        let is_stopping = self.is_stopping.subscribe();
         let runs = tokio::spawn(async move {
             let _permit = permit;
-            run_both(&file).await
+            run_both(&file, is_stopping).await
         });
         match runs.await.map_err(io::Error::other).flatten() {
             Ok(results) => response(StatusCode::OK, "application/json", results.to_string()),
@@ -84,32 +94,41 @@ fn check(experiment: &Experiment) -> Result<(), String> {
     Ok(())
 }
 
-async fn run_both(file: &str) -> io::Result<Value> {
+async fn run_both(file: &str, mut is_stopping: watch::Receiver<bool>) -> io::Result<Value> {
     let directory = TemporaryDirectory::create("lab")?;
     std::fs::write(directory.path().join(FILE), file)?;
-    let simulated = run_one(directory.path(), &[]).await?;
-    Ok(json!({ "simulated": simulated, "real": run_one(directory.path(), &["--real"]).await? }))
+    let simulated = run_one(directory.path(), &[], &mut is_stopping).await?;
+    Ok(json!({ "simulated": simulated, "real": run_one(directory.path(), &["--real"], &mut is_stopping).await? }))
 }
 
-async fn run_one(directory: &Path, flags: &[&str]) -> io::Result<Value> {
+async fn run_one(directory: &Path, flags: &[&str], is_stopping: &mut watch::Receiver<bool>) -> io::Result<Value> {
     let mut command = Command::new(std::env::current_exe()?);
     command
         .current_dir(directory)
+        // The run's own directory goes into this one, which is removed however the run ends.
+        .envs(["TMPDIR", "TMP"].map(|variable| (variable, directory)))
         .args(["run", "./experiment.toml", "--json"])
         .args(flags)
         .stdout(Stdio::piped())
         .stderr(Stdio::piped());
     let (child, signaller) = os::spawn(&mut command)?;
     let mut output = std::pin::pin!(child.wait_with_output());
-    let Ok(output) = tokio::time::timeout(RUN_MAX, &mut output).await else {
-        // This lets it stop its nodes and remove their files.
-        signaller.send(Signal::Terminate)?;
-        if tokio::time::timeout(STOP_MAX, &mut output).await.is_err() {
-            signaller.send(Signal::Kill)?;
-        }
-        return Ok(json!({ "messages": format!("The run was stopped after {} s.", RUN_MAX.as_secs()) }));
+    let ended = tokio::select! {
+        output = &mut output => Ok(output),
+        () = tokio::time::sleep(RUN_MAX) => Err(format!("The run was stopped after {} s.", RUN_MAX.as_secs())),
+        _ = is_stopping.wait_for(|is_stopping| *is_stopping) => Err("The server was stopped.".to_owned()),
     };
-    let output = output?;
+    let output = match ended {
+        Ok(output) => output?,
+        Err(message) => {
+            // This lets it stop its nodes.
+            signaller.send(Signal::Terminate)?;
+            if tokio::time::timeout(STOP_MAX, &mut output).await.is_err() {
+                signaller.send(Signal::Kill)?;
+            }
+            return Ok(json!({ "messages": message }));
+        }
+    };
     let report = serde_json::from_slice::<Value>(&output.stdout).ok();
     Ok(json!({ "report": report, "messages": String::from_utf8_lossy(&output.stderr).trim() }))
 }
