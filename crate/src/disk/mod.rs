@@ -156,6 +156,10 @@ pub trait Disk {
     /// The names in a directory, sorted; empty if it does not exist.
     fn list(&self, directory: &str) -> Result<Vec<String>, DiskError>;
     fn exists(&self, path: &str) -> bool;
+    /// Whether an existing path is a directory. Only a disk that users can write to needs to tell.
+    fn is_directory(&self, _path: &str) -> bool {
+        true
+    }
     /// Removes a file, or a directory with all that is in it. Open files stay readable. Removing nothing is no error.
     fn remove(&mut self, path: &str) -> Result<(), DiskError>;
     /// Atomic within one directory, replacing what is there. Files or directories.

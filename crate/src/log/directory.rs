@@ -2,12 +2,18 @@
 //! `partition.metadata`.
 
 use super::epochs::LEADER_EPOCH_CHECKPOINT;
+use super::file_names::is_log_file;
 use crate::disk::{Disk, DiskError, is_blank, read_file};
 use crate::wire::Uuid;
 
 const META_PROPERTIES: &str = "meta.properties";
 const CLEAN_SHUTDOWN: &str = ".kafka_cleanshutdown";
 const PARTITION_METADATA: &str = "partition.metadata";
+
+/// What [`DirectoryError::Malformed`] expects of a `meta.properties` of version 0.
+pub(crate) const NOT_ZOOKEEPER: &str = "version=1, but found version=0: this directory belongs to a Kafka in ZooKeeper \
+    mode. Like Kafka 4, steplog reads only KRaft directories. Migrate the cluster with Kafka 3.9 first, or choose another \
+    directory with --set log.dirs=DIR.";
 
 /// Why one of these files is of no use: where, and what would be right.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -66,8 +72,10 @@ impl MetaProperties {
         let path = format!("{prefix}{META_PROPERTIES}");
         let Some(text) = read_optional(disk, &path)? else { return Ok(None) };
         let malformed = |expected| DirectoryError::Malformed { path: path.clone(), expected };
-        if value_of(&text, '=', "version") != Some("1") {
-            return Err(malformed("version=1"));
+        match value_of(&text, '=', "version") {
+            Some("1") => {}
+            Some("0") => return Err(malformed(NOT_ZOOKEEPER)),
+            _ => return Err(malformed("version=1")),
         }
         let cluster_id = value_of(&text, '=', "cluster.id").ok_or(malformed("cluster.id=…"))?;
         let node_id = value_of(&text, '=', "node.id").and_then(|id| id.parse().ok());
@@ -124,6 +132,16 @@ impl PartitionMetadata {
     fn encode(&self) -> String {
         format!("version: 0\ntopic_id: {}", self.topic_id)
     }
+}
+
+/// Whether an existing path is a file, or a directory with contents of which none belongs to a log.
+pub(crate) fn is_foreign(disk: &dyn Disk, path: &str) -> bool {
+    let is_ours = |name: &String| {
+        is_log_file(name) || [PARTITION_METADATA, LEADER_EPOCH_CHECKPOINT].iter().any(|file| name.starts_with(file))
+    };
+    !disk.exists(&format!("{path}/{PARTITION_METADATA}"))
+        && (!disk.is_directory(path)
+            || disk.list(path).is_ok_and(|names| !names.is_empty() && !names.iter().any(is_ours)))
 }
 
 /// Defers again the first flush of a log's small files, which a killed process may not have completed.

@@ -65,6 +65,24 @@ pub fn parse_log_directory_name(name: &str) -> Option<(&str, i32)> {
     if plain { Some((topic, partition.parse().ok()?)) } else { None }
 }
 
+/// Whether [`log_directory_put_aside`] can give this name with this suffix.
+pub(crate) fn is_put_aside(name: &str, suffix: &str) -> bool {
+    name.strip_suffix(suffix).and_then(|name| name.rsplit_once('.')).is_some_and(|(log, id)| {
+        let is_id = id.len() == 32 && id.bytes().all(|byte| matches!(byte, b'0'..=b'9' | b'a'..=b'f'));
+        is_id && parse_log_directory_name(log).is_some()
+    })
+}
+
+/// Whether this is the name of a segment's file or a producer snapshot, at any stage of compaction or deletion.
+pub(super) fn is_log_file(mut name: &str) -> bool {
+    while let Some(rest) =
+        [CLEANED_SUFFIX, SWAP_SUFFIX, DELETED_SUFFIX].iter().find_map(|stage| name.strip_suffix(stage))
+    {
+        name = rest;
+    }
+    SEGMENT_SUFFIXES.iter().chain(&[SNAPSHOT_SUFFIX]).any(|suffix| offset_of(name, suffix).is_some())
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

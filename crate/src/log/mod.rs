@@ -33,16 +33,16 @@ pub(crate) use checkpoint::encode_offset_checkpoint;
 pub use checkpoint::{CheckpointError, read_offset_checkpoint, write_offset_checkpoint};
 pub use cleaner::{CleaningStats, CleaningStep, DirtyRange};
 pub use config::{CleanupConfig, LogConfig};
-pub(crate) use directory::flush_new_files;
 pub use directory::{
     DirectoryError, MetaProperties, PartitionMetadata, read_clean_shutdown, remove_clean_shutdown, write_clean_shutdown,
 };
+pub(crate) use directory::{NOT_ZOOKEEPER, flush_new_files, is_foreign};
 pub use epochs::{EpochEnd, EpochEntry, LeaderEpochs};
-pub(crate) use file_names::offset_of;
 pub use file_names::{
     DELETE_SUFFIX, FUTURE_SUFFIX, LOG_SUFFIX, STRAY_SUFFIX, log_directory_name, log_directory_put_aside, log_name,
     parse_log_directory_name, segment_file,
 };
+pub(crate) use file_names::{is_put_aside, offset_of};
 pub use partition_log::{Log, LogError, OffsetMetadata};
 pub(crate) use producers::Origin;
 pub use producers::{BatchMetadata, ProducerState, ProducerStates};

@@ -44,7 +44,10 @@ impl Snapshot {
 pub(super) fn find_snapshots(disk: &mut dyn Disk) -> Result<Vec<Snapshot>, DiskError> {
     let mut snapshots = Vec::new();
     for name in disk.list(DIRECTORY)? {
-        if name.ends_with(".checkpoint.part") || name.ends_with(".checkpoint.deleted") {
+        // Kafka appends random digits to the epoch of a partial snapshot.
+        let id = name.strip_suffix(".checkpoint.part").or(name.strip_suffix(".checkpoint.deleted"));
+        let is_number = |text: &str, digits| text.len() >= digits && text.bytes().all(|byte| byte.is_ascii_digit());
+        if id.and_then(|id| id.split_once('-')).is_some_and(|(end, epoch)| is_number(end, 20) && is_number(epoch, 10)) {
             disk.remove(&format!("{DIRECTORY}/{name}"))?;
         }
         snapshots.extend(Snapshot::of_name(&name));

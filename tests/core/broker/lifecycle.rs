@@ -7,6 +7,7 @@ use steplog::log::{Log, LogConfig};
 use steplog::native::simulation::retell;
 use steplog::node::{Duration, EffectKind, ExitReason, Input, ListenerId, Note, TopicPartition};
 use steplog::record::{BatchBuilder, Batches, ControlRecordType, ProducerIdentity};
+use steplog::wire::messages::api_versions::{ApiVersionsRequest, ApiVersionsResponse};
 use steplog::wire::messages::configs::{DescribeConfigsRequest, DescribeConfigsResource, DescribeConfigsResponse};
 use steplog::wire::messages::create_topics::{CreatableTopic, CreateTopicsRequest};
 use steplog::wire::messages::fetch::{FetchPartition, FetchRequest, FetchResponse, FetchTopic};
@@ -218,7 +219,7 @@ fn a_waiting_request_holds_back_those_behind_it_and_no_other_connection() {
     let mut shell = Shell::start(config(&[]));
     create_topic(&mut shell, "orders");
     let (conn, other) = (shell.connect(), shell.connect());
-    let behind = frame(0, 10, &steplog::wire::messages::api_versions::ApiVersionsRequest::default());
+    let behind = frame(0, 10, &ApiVersionsRequest::default());
     shell.send(conn, [fetch(0, 500), behind.clone()].concat());
     assert_eq!(shell.next_frame(conn), None);
     shell.send(other, behind);
@@ -310,7 +311,7 @@ fn every_listed_difference_of_behaviour_is_there_and_no_other() {
         .map(|entry| entry["case"].as_str().expect("a case"))
         .collect();
     type Shown = (&'static str, fn() -> bool);
-    let shown: [Shown; 15] = [
+    let shown: [Shown; 17] = [
         ("a restarted single node does not wait for its previous session to expire", || {
             let next = Shell::start_on(config(&[]), Shell::start(config(&[])).kill(), 2);
             next.listening && next.now.0 == 0
@@ -327,6 +328,21 @@ fn every_listed_difference_of_behaviour_is_there_and_no_other() {
         }),
         ("the empty directories of a new node are formatted at the start", || {
             Shell::start(config(&[])).server.disk().exists("meta.properties")
+        }),
+        ("share groups and streams groups are reported as disabled", || {
+            let (client_software_name, client_software_version) = ("test".to_string(), "1".to_string());
+            let request = ApiVersionsRequest { client_software_name, client_software_version, ..Default::default() };
+            let response: ApiVersionsResponse = Shell::start(config(&[])).ask(4, &request);
+            let names: Vec<_> = response.finalized_features.iter().map(|feature| feature.name.as_str()).collect();
+            names == ["eligible.leader.replicas.version", "group.version", "metadata.version", "transaction.version"]
+        }),
+        ("other directories in log.dirs are left alone", || {
+            let mine = ["to-delete/a", "photos-2024/a"];
+            let mut disk = Shell::start(config(&[])).kill();
+            mine.iter().for_each(|path| disk.replace(path, b"mine").expect("created"));
+            let mut shell = Shell::start_on(config(&[]), disk, 2);
+            shell.wait(Duration::from_ms(60_001));
+            shell.listening && mine.iter().all(|path| shell.server.disk().exists(path))
         }),
         ("a restart cancels the move of a log to another directory", || {
             let copied = "orders-0.0123456789abcdef0123456789abcdef-future/00000000000000000000.log";

@@ -3,11 +3,11 @@
 
 use crate::broker::publisher::PARTITIONS_PER_TURN;
 use crate::config::broker_key;
-use crate::disk::Disk;
-use crate::log::{DELETE_SUFFIX, Log, log_directory_put_aside, parse_log_directory_name};
+use crate::disk::{Disk, DiskError};
+use crate::log::{DELETE_SUFFIX, Log, STRAY_SUFFIX, log_directory_put_aside, log_name, parse_log_directory_name};
 use crate::metadata::MetadataImage;
 use crate::network::Context;
-use crate::node::{Duration, Instant};
+use crate::node::{Duration, Instant, Note, Rng};
 use crate::ordered::BTreeMap;
 
 use super::LogManager;
@@ -51,9 +51,7 @@ impl LogManager {
 
     /// Returns the log's new path; `None` if its directory fails. If a power cut undoes this, the next start finds a stray.
     pub fn rename_log(&mut self, cx: &mut Context<'_>, log: &Log, suffix: &str) -> Option<String> {
-        let (topic, index) = parse_log_directory_name(log.name())?;
-        let aside = log_directory_put_aside(topic, index, self.rng.bytes16(), suffix);
-        let aside = format!("{}{aside}", log.directory().strip_suffix(log.name())?);
+        let aside = path_aside(&mut self.rng, log.directory(), suffix)?;
         self.dirs.remove(log);
         cx.disk.rename_deferred(log.directory(), &aside).map_err(|error| self.dirs.failed(error)).ok()?;
         Some(aside)
@@ -88,4 +86,21 @@ impl LogManager {
             }
         }
     }
+}
+
+/// Renames whatever has the path of a new log, as Kafka does at its start. It would otherwise be deleted with the log.
+pub(super) fn vacate(cx: &mut Context<'_>, rng: &mut Rng, path: &str) -> Result<(), DiskError> {
+    if cx.disk.exists(path)
+        && let Some(directory) = path_aside(rng, path, STRAY_SUFFIX)
+    {
+        cx.disk.rename(path, &directory)?;
+        cx.out.note(Note::StrayLog { directory });
+    }
+    Ok(())
+}
+
+fn path_aside(rng: &mut Rng, path: &str, suffix: &str) -> Option<String> {
+    let name = log_name(path);
+    let (topic, index) = parse_log_directory_name(name)?;
+    Some(format!("{}{}", path.strip_suffix(name)?, log_directory_put_aside(topic, index, rng.bytes16(), suffix)))
 }

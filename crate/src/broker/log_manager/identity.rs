@@ -2,7 +2,7 @@
 
 use crate::config::ServerConfig;
 use crate::disk::{Disk, DiskError};
-use crate::log::{CheckpointError, DirectoryError, MetaProperties, read_clean_shutdown};
+use crate::log::{CheckpointError, DirectoryError, MetaProperties, NOT_ZOOKEEPER, read_clean_shutdown};
 use crate::node::{ExitReason, Rng};
 use crate::wire::Uuid;
 
@@ -78,6 +78,7 @@ pub(crate) fn identify(
         let prefix = if path == metadata { String::new() } else { format!("{path}/") };
         let log_dir = LogDir { path: path.clone(), prefix, ..Default::default() };
         match MetaProperties::read(disk, &log_dir.prefix) {
+            Err(error @ DirectoryError::Malformed { expected: NOT_ZOOKEEPER, .. }) => return Err(error.into()),
             Err(error) if path != metadata => {
                 log_dirs.failed(of_disk(error));
                 log_dirs.all.push(log_dir);

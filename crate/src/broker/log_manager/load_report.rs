@@ -8,6 +8,8 @@ pub(crate) struct LoadReport {
     /// How many logs were recovered after an unclean shutdown.
     pub recovered_logs: usize,
     pub dropped_tails: Vec<DroppedTail>,
+    /// Directories in `log.dirs` that hold something other than a partition.
+    pub ignored_directories: Vec<String>,
 }
 
 /// A log that is shorter than it was at a clean shutdown. As in Kafka, it ends before its first incomplete batch.

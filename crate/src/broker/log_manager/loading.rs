@@ -5,8 +5,8 @@ use std::collections::VecDeque;
 use crate::broker::replica::PartitionKey;
 use crate::log::{
     CheckpointError, DELETE_SUFFIX, DirectoryError, FUTURE_SUFFIX, Loaded, Log, LogError, OpenOptions,
-    PartitionMetadata, Progress, Recovery, STRAY_SUFFIX, flush_new_files, log_name, parse_log_directory_name,
-    remove_clean_shutdown,
+    PartitionMetadata, Progress, Recovery, STRAY_SUFFIX, flush_new_files, is_foreign, is_put_aside, log_name,
+    parse_log_directory_name, remove_clean_shutdown,
 };
 use crate::metadata::MetadataImage;
 use crate::network::Context;
@@ -95,15 +95,29 @@ impl LogManager {
         remove_clean_shutdown(cx.disk, &log_dir.prefix)?;
         let names = log_dir.names(cx.disk)?;
         let prefix = log_dir.prefix.clone();
-        // The life before did not come to remove these, or to complete them.
-        let is_left = |name: &&String| name.ends_with(DELETE_SUFFIX) || name.ends_with(FUTURE_SUFFIX);
-        for directory in names.iter().filter(is_left) {
-            self.delete_later(image, cx.now(), format!("{prefix}{directory}"), None);
+        for name in names {
+            let path = format!("{prefix}{name}");
+            match parse_log_directory_name(&name) {
+                Some((METADATA_TOPIC, _)) => {}
+                Some(_) => self.loading.directories.push_back(path),
+                None if is_put_aside(&name, STRAY_SUFFIX) => {}
+                // The previous run did not get to remove or complete it.
+                None if is_put_aside(&name, DELETE_SUFFIX) || is_put_aside(&name, FUTURE_SUFFIX) => {
+                    self.delete_later(image, cx.now(), path, None);
+                }
+                None => self.ignore(cx, &path),
+            }
         }
-        let is_partition =
-            |name: &&String| parse_log_directory_name(name).is_some_and(|(topic, _)| topic != METADATA_TOPIC);
-        self.loading.directories.extend(names.iter().filter(is_partition).map(|name| format!("{prefix}{name}")));
         Ok(())
+    }
+
+    /// Leaves a path in a log directory as it is. Kafka refuses to start beside a directory that it does not know.
+    #[cfg_attr(target_arch = "wasm32", expect(unused_variables))]
+    fn ignore(&mut self, cx: &Context<'_>, path: &str) {
+        #[cfg(not(target_arch = "wasm32"))]
+        if cx.disk.is_directory(path) && cx.disk.list(path).is_ok_and(|names| !names.is_empty()) {
+            self.loading.report.ignored_directories.push(path.to_owned());
+        }
     }
 
     /// Loads until a slice's worth of logs or batches was read. Returns true once all logs are loaded.
@@ -181,6 +195,10 @@ impl LogManager {
         directory: &str,
     ) -> Result<Option<Opening>, LogError> {
         let Some((topic, partition)) = parse_log_directory_name(log_name(directory)) else { return Ok(None) };
+        if is_foreign(cx.disk, directory) {
+            self.ignore(cx, directory);
+            return Ok(None);
+        }
         let Some(log_dir) = self.dirs.of(directory) else { return Ok(None) };
         let topic = topic.to_string();
         let is_unflushed = !log_dir.clean_shutdown
@@ -205,6 +223,11 @@ impl LogManager {
                 return Err(CheckpointError::Malformed { path, line: 1, expected }.into());
             }
         };
+        // A user's copy of a partition, under another name, must not take the original's place.
+        if topic_id.and_then(|id| image.topic_by_id(id)).is_some_and(|original| original.name != topic) {
+            self.ignore(cx, directory);
+            return Ok(None);
+        }
         let config = self.topic_config(image, &topic);
         let log_config = self.log_config(image, &config);
         let key = (topic, partition);

@@ -22,7 +22,7 @@ use crate::ordered::BTreeMap;
 use crate::record::TimestampType;
 use crate::wire::Uuid;
 
-use self::deletion::Deletions;
+use self::deletion::{Deletions, vacate};
 use self::loading::Loading;
 use super::replica::PartitionKey;
 
@@ -88,7 +88,9 @@ impl LogManager {
             return Ok(None);
         }
         let directory = log_dir.directory_of(topic, key.1);
-        let created = Log::create(cx.disk, &directory, log_config, cx.out.at().now.wall_ms).and_then(|log| {
+        let vacated = vacate(cx, &mut self.rng, &directory).map_err(LogError::from);
+        let created = vacated.and_then(|()| {
+            let log = Log::create(cx.disk, &directory, log_config, cx.out.at().now.wall_ms)?;
             PartitionMetadata { topic_id: key.0.to_string() }.write_deferred(cx.disk, &directory)?;
             Ok(log)
         });

@@ -8,7 +8,8 @@
 
 use crate::disk::{Disk, DiskError};
 use crate::log::file_names::{
-    CLEANED_SUFFIX, DELETED_SUFFIX, LOG_SUFFIX, SEGMENT_SUFFIXES, SNAPSHOT_SUFFIX, SWAP_SUFFIX, offset_of, segment_file,
+    CLEANED_SUFFIX, DELETED_SUFFIX, LOG_SUFFIX, SEGMENT_SUFFIXES, SNAPSHOT_SUFFIX, SWAP_SUFFIX, is_log_file, offset_of,
+    segment_file,
 };
 use crate::log::partition_log::{Log, LogError};
 use crate::log::scan::{HEADERS_WINDOW_BYTES, Scan};
@@ -80,7 +81,8 @@ pub(in crate::log) fn complete_swaps(disk: &mut dyn Disk, directory: &str) -> Re
         }
         change_suffix(disk, directory, base, SWAP_SUFFIX, "")?;
     }
-    for name in names.iter().filter(|name| name.ends_with(CLEANED_SUFFIX) || name.ends_with(DELETED_SUFFIX)) {
+    let is_obsolete = |name: &&String| name.ends_with(CLEANED_SUFFIX) || name.ends_with(DELETED_SUFFIX);
+    for name in names.iter().filter(is_obsolete).filter(|name| is_log_file(name)) {
         disk.remove(&format!("{directory}/{name}"))?;
     }
     Ok(disk.list(directory)?)

@@ -61,12 +61,25 @@ fn select(experiment: &Experiment, wanted: Option<&str>) -> Result<Vec<JavaListi
 }
 
 fn write(directory: &Path, listings: &[JavaListing]) -> Outcome {
+    let path_of = |listing: &JavaListing| directory.join(format!("{}.java", listing.class_name));
+    if let Some(path) = listings.iter().map(path_of).find(|path| is_foreign(path)) {
+        return Outcome::Wrong(format!(
+            "{} was not written by `steplog java`, and would be overwritten. Move it, or choose another --out.",
+            path.display()
+        ));
+    }
     for listing in listings {
-        let path = directory.join(format!("{}.java", listing.class_name));
+        let path = path_of(listing);
         if let Err(error) = std::fs::create_dir_all(directory).and_then(|()| std::fs::write(&path, &listing.complete)) {
             return Outcome::Failed(format!("cannot write {}: {error}", path.display()));
         }
         print(&format!("{}\n", path.display()));
     }
     Outcome::Success
+}
+
+/// Whether a file exists that lacks the first line of a generated program.
+fn is_foreign(path: &Path) -> bool {
+    let is_header = |line: &str| line.starts_with("// Client ") && line.contains(" of the steplog experiment ");
+    std::fs::read(path).is_ok_and(|bytes| !String::from_utf8_lossy(&bytes).lines().next().is_none_or(is_header))
 }

@@ -6,12 +6,13 @@
 use std::collections::BTreeMap;
 use std::fs::{File, OpenOptions};
 use std::io::{self, ErrorKind, Write};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, OnceLock};
 
 use super::descriptors::Descriptors;
 use super::{disk_error, locked};
 use crate::disk::DiskError;
+use crate::native::logging::STORAGE;
 use crate::native::os;
 use crate::native::power_cut::FlushLog;
 
@@ -51,11 +52,18 @@ impl Environment {
     pub fn remove(&self, path: &str) -> io::Result<bool> {
         let path = self.root.join(path);
         let removed = path.symlink_metadata().and_then(|metadata| match metadata.is_dir() {
-            true => self.descriptors.retry(|| std::fs::remove_dir_all(&path)),
+            true => self.descriptors.retry(|| remove_directory(&path)),
             false => std::fs::remove_file(&path),
         });
         Ok(if_found(removed)?.is_some())
     }
+}
+
+/// Removes a directory with all that is in it, and logs that. The caller must know that it is ours.
+pub(in crate::native) fn remove_directory(path: &Path) -> io::Result<()> {
+    std::fs::remove_dir_all(path)?;
+    tracing::info!(target: STORAGE, directory = &*path.to_string_lossy(), "Removed a directory");
+    Ok(())
 }
 
 /// A file may be deleted while its flush is queued.

@@ -17,6 +17,7 @@ use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 
 use bytes::Bytes;
 
+pub(super) use self::directory::remove_directory;
 pub use self::open_file::SharedFile;
 
 use self::background::{Background, Job};
@@ -328,6 +329,10 @@ impl Disk for FileDisk {
 
     fn exists(&self, path: &str) -> bool {
         self.environment.root.join(path).exists()
+    }
+
+    fn is_directory(&self, path: &str) -> bool {
+        self.environment.root.join(path).is_dir()
     }
 
     fn remove(&mut self, path: &str) -> Result<(), DiskError> {

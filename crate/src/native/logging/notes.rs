@@ -175,6 +175,16 @@ pub(super) fn log_load_report(report: &LoadReport) {
     }
 }
 
+pub(super) fn log_ignored_directories(report: &LoadReport) {
+    for directory in &report.ignored_directories {
+        warn!(
+            target: STORAGE, directory,
+            "Ignoring a directory in log.dirs that is not a partition of this broker. Apache Kafka would refuse to start, \
+             or rename it"
+        );
+    }
+}
+
 fn removal_reason(reason: RemovalReason) -> &'static str {
     match reason {
         RemovalReason::Left => "left the group",

@@ -1,7 +1,7 @@
 //! A server that logs what it does.
 
 use super::metadata::MetadataLog;
-use super::notes::{NoteLog, log_load_report};
+use super::notes::{NoteLog, log_ignored_directories, log_load_report};
 use super::progress::ProgressLog;
 use super::requests::RequestLog;
 use crate::disk::Disk;
@@ -65,6 +65,11 @@ impl<D: Disk> Node for LoggedServer<D> {
         }
         for effect in effects {
             if let EffectKind::Note(note) = &effect.kind {
+                if let (Note::Serving { .. }, Some(report)) = (note, self.server.load_report())
+                    && !self.progress.is_serving()
+                {
+                    log_ignored_directories(report);
+                }
                 self.notes.log(note);
                 self.progress.observe(note, now);
             }

@@ -3,6 +3,8 @@
 use std::io;
 use std::path::{Path, PathBuf};
 
+use crate::native::file_disk::remove_directory;
+
 /// Removed when it is dropped.
 #[derive(Debug)]
 pub struct TemporaryDirectory {
@@ -33,6 +35,6 @@ impl TemporaryDirectory {
 impl Drop for TemporaryDirectory {
     fn drop(&mut self) {
         // What cannot be removed is left to whoever cleans the temporary directory.
-        let _ = std::fs::remove_dir_all(&self.path);
+        let _ = remove_directory(&self.path);
     }
 }

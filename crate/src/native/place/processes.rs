@@ -11,6 +11,7 @@ use super::director::Timing;
 use super::{Action, Cluster, NodeEvent, PlaceError, Seen};
 use crate::experiment::{Death, Experiment, Fault, FaultKind, Measures, Role, ServerNode};
 use crate::log::LOG_SUFFIX;
+use crate::native::file_disk::remove_directory;
 use crate::native::nodes::{Life, NodeProcess, Ports, TemporaryDirectory};
 use crate::native::os::Signal;
 use crate::native::proxy::Proxies;
@@ -312,7 +313,7 @@ impl Node {
     fn lose(&self, loss: Loss) -> io::Result<()> {
         match loss {
             Loss::Unflushed { batches } => power_cut::cut(&self.log_dir, &self.flushes, batches),
-            Loss::Everything => std::fs::remove_dir_all(&self.log_dir),
+            Loss::Everything => remove_directory(&self.log_dir),
         }
     }
 

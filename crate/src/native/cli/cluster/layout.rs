@@ -14,7 +14,16 @@ use crate::native::server_settings::{Sources, UnknownKey};
 
 /// A port for every listener.
 pub fn ports(roles: &Roles, first: Option<u16>) -> Result<Ports, Outcome> {
-    Ports::hold(&listeners(roles), first).map_err(|(port, error)| {
+    let listeners = listeners(roles);
+    let highest_first = (usize::from(u16::MAX) + 1).saturating_sub(listeners.len());
+    if let Some(first) = first.filter(|first| usize::from(*first) > highest_first) {
+        return Err(Outcome::Wrong(format!(
+            "--port {first}: this cluster needs {} consecutive ports, and the highest port is 65535. Choose \
+             {highest_first} or lower.",
+            listeners.len()
+        )));
+    }
+    Ports::hold(&listeners, first).map_err(|(port, error)| {
         let why = match error.kind() {
             io::ErrorKind::AddrInUse => {
                 "the port is in use. Choose another --port, or omit it to use free ports.".to_owned()
@@ -64,6 +73,14 @@ pub fn write(
             controllers.join(", ")
         )));
     }
+    let file_of = |id: &i32| directory.join(format!("node-{id}.properties"));
+    if let Some(id) = roles.keys().find(|id| is_foreign(&file_of(id), **id)) {
+        return Err(Outcome::Wrong(format!(
+            "{} was edited, or not written by `steplog cluster`, and would be overwritten. Move it, or choose another \
+             --directory. Use --set to configure the nodes.",
+            file_of(id).display()
+        )));
+    }
     let written = roles.keys().map(|id| {
         let mut keys = keys(roles, ports, *id, &directory);
         let ours = keys.iter().map(|(key, value)| format!("{key}={value}"));
@@ -73,11 +90,21 @@ pub fn write(
             .map_err(|error| Outcome::Wrong(error.to_string()))?;
         let set = set.iter().filter_map(|argument| argument.split_once('='));
         keys.extend(set.map(|(key, value)| (key.trim().to_owned(), value.to_owned())));
-        let file = directory.join(format!("node-{id}.properties"));
+        let file = file_of(id);
         std::fs::write(&file, properties::write(&keys)).map_err(|error| failed(&file, error))?;
         Ok((*id, Properties { file, config, unknown_keys, cluster_id: cluster_id.clone() }))
     });
     written.collect()
+}
+
+/// Whether a file exists that is not in the form that [`write`] gives the file of this node. A crash may leave it empty.
+fn is_foreign(file: &Path, node: i32) -> bool {
+    let Ok(bytes) = std::fs::read(file) else { return false };
+    let text = String::from_utf8_lossy(&bytes);
+    let entries = properties::parse(&text).unwrap_or_default();
+    let keys: BTreeMap<_, _> = entries.into_iter().map(|entry| (entry.key, entry.value)).collect();
+    let has_our_directory = keys.get("log.dirs").is_some_and(|path| Path::new(path).ends_with(format!("node-{node}")));
+    !(text.is_empty() || has_our_directory && properties::write(&keys) == text)
 }
 
 /// The cluster that a directory holds already, by its first node: its id, and which nodes are its controllers.
