@@ -50,6 +50,8 @@ pub mod metadata;
 pub mod native;
 mod network;
 pub mod node;
+#[cfg_attr(all(target_arch = "wasm32", not(feature = "playground")), allow(dead_code))]
+mod pasted;
 pub mod raft;
 pub mod record;
 pub mod server;

@@ -2,7 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
-const LAYERS: [&str; 24] = [
+const LAYERS: [&str; 25] = [
+    "pasted",
     "sorted",
     "small_crc32c",
     "codecs",

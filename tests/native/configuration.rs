@@ -65,7 +65,7 @@ fn files_that_kafka_accepts_start() {
 #[test]
 fn invalid_configurations_exit_2_and_say_how_to_fix_them() {
     let cases = [
-        ("--set listeners=PLAINTEXT://localhost：9092", "full-width colon"),
+        ("--set listeners=PLAINTEXT://localhost：9092", "has `：` (U+FF1A); type `:`"),
         ("--port 1", "Use --set listeners=PLAINTEXT://127.0.0.1:1"),
         ("secured-listener.properties", "steplog does not support SASL_SSL"),
         (
@@ -156,4 +156,54 @@ fn sighup_does_not_stop_a_broker_under_nohup() {
     advertised(&broker.address);
     let (_, log) = broker.end(Some(Signal::TERM));
     assert!(log.contains("Shutting down signal=\"SIGTERM\""), "{log}");
+}
+
+#[test]
+fn bitnamis_variables_apply_to_kafkas_stock_file() {
+    let directory = tempfile::tempdir().unwrap();
+    let start = |more: &[(&str, &str)]| {
+        let mut command = Command::new(STEPLOG);
+        command.args(["broker", "--from-env"]).env_clear().envs(more.iter().copied()).envs([
+            ("KAFKA_CFG_NODE_ID", "0"),
+            ("KAFKA_CFG_PROCESS_ROLES", "controller,broker"),
+            ("KAFKA_CFG_CONTROLLER_LISTENER_NAMES", "CONTROLLER"),
+            ("KAFKA_CFG_LISTENERS", "PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0"),
+            ("KAFKA_CFG_LOG_DIRS", directory.path().to_str().unwrap()),
+            ("KAFKA_ENABLE_KRAFT", "yes"),
+        ]);
+        Broker::spawn(command)
+    };
+    let id = "abcdefghijklmnopqrstuv";
+    let mut broker = start(&[
+        ("KAFKA_KRAFT_CLUSTER_ID", id),
+        ("KAFKA_CFG_CONTROLLER_QUORUM_VOTERS", "0@127.0.0.1:0"),
+        ("KAFKA_MAX_MESSAGE_BYTES", "2000000"),
+    ]);
+    for key in [
+        "offsets.topic.replication.factor",
+        "transaction.state.log.replication.factor",
+        "transaction.state.log.min.isr",
+    ] {
+        assert_eq!(value(&broker, 0, key), "1");
+    }
+    assert_eq!(value(&broker, 0, "message.max.bytes"), "2000000");
+    assert_eq!(broker.end(Some(Signal::TERM)).1, "");
+
+    let broker = start(&[
+        ("KAFKA_CLUSTER_ID", "another-id-that-is-ignored"),
+        ("KAFKA_INITIAL_CONTROLLERS", "0@127.0.0.1:0:bcdefghijklmnopqrstuvw"),
+        ("KAFKA_CFG_OFFSETS_TOPIC_REPLICATION_FACTOR", "2"),
+    ]);
+    assert_eq!(value(&broker, 0, "controller.quorum.voters"), "0@127.0.0.1:0");
+    assert_eq!(value(&broker, 0, "offsets.topic.replication.factor"), "2");
+    assert!(std::fs::read_to_string(directory.path().join("meta.properties")).unwrap().contains(id));
+}
+
+#[test]
+fn the_quorum_reports_the_port_that_its_controller_has_bound() {
+    let broker = Broker::start(&["--memory"]);
+    let status = steplog(&["metadata-quorum", "--bootstrap-server", &broker.address, "describe", "--status"]);
+    let status = String::from_utf8(status.stdout).unwrap();
+    let endpoint = status.split("CONTROLLER://").nth(1).and_then(|rest| rest.split('"').next()).expect(&status);
+    assert!(TcpStream::connect(endpoint).is_ok(), "{endpoint}");
 }

@@ -103,3 +103,51 @@ fn a_tool_is_found_by_help_and_by_its_script_name() {
     assert_eq!(steplog(&["help", "topics"]), expected);
     assert_eq!(steplog(&["kafka-topics.sh", "--help"]), expected);
 }
+
+#[test]
+fn a_tool_of_kafkas_that_is_not_built_in_is_named_with_what_to_use() {
+    for (command, expected) in [
+        ("acls", "Kafka's own kafka-acls works against a steplog broker"),
+        ("bin/kafka-reassign-partitions.sh", "Kafka's own kafka-reassign-partitions works against a steplog broker"),
+        ("kafka-storage.sh", "formats an empty directory itself"),
+        ("kafka-console-share-consumer", "no share groups"),
+        ("zookeeper-server-start.sh", "needs no ZooKeeper"),
+    ] {
+        for arguments in [[command, "--list"], ["help", command]] {
+            let output = steplog(&arguments);
+            assert_eq!(output.status.code(), Some(2));
+            assert!(stderr(&output).contains(expected), "{arguments:?}: {}", stderr(&output));
+        }
+    }
+}
+
+#[test]
+fn a_port_past_65535_is_named() {
+    for line in [
+        "cluster 3 --port 65531",
+        "cluster 1 --port 65536",
+        "lab --port 65536",
+        "broker --set listeners=PLAINTEXT://127.0.0.1:65536",
+        "broker --set controller.quorum.voters=1@127.0.0.1:65536",
+        "broker --set controller.quorum.bootstrap.servers=127.0.0.1:65536",
+        "run hello --bootstrap 127.0.0.1:65536",
+        "topics --list --bootstrap-server 127.0.0.1:65536",
+    ] {
+        let output = steplog(&line.split(' ').collect::<Vec<_>>());
+        assert!(!output.status.success() && stderr(&output).contains("65535"), "{line}: {}", stderr(&output));
+    }
+}
+
+#[test]
+fn a_directory_of_a_kafka_in_zookeeper_mode_is_named_and_left_unchanged() {
+    let (empty, old) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+    let meta = "broker.id=1\nversion=0\ncluster.id=4L6g3nShT-eMCtK--X86sw\n";
+    std::fs::write(old.path().join("meta.properties"), meta).unwrap();
+    let (empty, old_path) = (empty.path().display(), old.path().to_str().unwrap());
+    for log_dirs in [format!("log.dirs={old_path}"), format!("log.dirs={empty},{old_path}")] {
+        let output = steplog(&["broker", "--set", "listeners=PLAINTEXT://127.0.0.1:0", "--set", &log_dirs]);
+        assert_eq!(output.status.code(), Some(1));
+        assert!(stderr(&output).contains(old_path) && stderr(&output).contains("ZooKeeper"), "{}", stderr(&output));
+        assert_eq!(std::fs::read_to_string(old.path().join("meta.properties")).unwrap(), meta);
+    }
+}

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use rustix::process::{Pid, Signal, kill_process};
 
-use super::broker_process::{Broker, PATIENCE, STEPLOG, stderr, steplog};
+use super::broker_process::{Broker, PATIENCE, STEPLOG, stderr, steplog, wait_until};
 use crate::support::story;
 
 fn entries(directory: &Path) -> usize {
@@ -95,6 +95,14 @@ fn hello_runs_against_any_cluster_with_topics_of_its_own() {
         assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
         let report: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
         assert_eq!((&report["place"], &report["ok"]), (&"bootstrap".into(), &true.into()));
+
+        let topics =
+            || String::from_utf8(steplog(&["topics", "--bootstrap-server", bootstrap, "--list"]).stdout).unwrap();
+        let (left, remarks) = (topics(), stderr(&output));
+        assert!(remarks.contains(&format!("topics left on the cluster: {}.", left.trim())), "{left}: {remarks}");
+        let delete = remarks.split("to delete the topics: steplog ").nth(1).unwrap().trim().replace('"', "");
+        assert!(steplog(&delete.split(' ').collect::<Vec<_>>()).status.success());
+        wait_until("the topics are deleted", || topics().trim().is_empty());
     }
 }
 

@@ -175,3 +175,25 @@ fn a_seed_that_breaks_an_invariant_is_told_with_the_command_that_leads_to_the_sa
     let breach = again.lines().next().unwrap();
     assert!(breach.contains(", event ") && told.contains(breach), "{again}{told}");
 }
+
+#[test]
+fn a_lesson_ends_with_the_counters_and_the_text_of_its_last_step() {
+    let lesson = "[[topic]]\nname = 't'\n[[client]]\nname = 'P'\nkind = 'producer'\n\
+        program = \'\'\'\nrepeat 3:\n  await send(t, v{i})\n\'\'\'\n\
+        [[counter]]\nlabel = 'Acknowledged'\nis = 'count(ok)'\n\
+        [[step]]\nwhen = 'count(ok) == 1'\ntext = 'One.'\n\
+        [[step]]\nwhen = 'count(ok) == 2'\ntext = 'Two.'\n\
+        [[step]]\nwhen = 'end'\ntext = 'All **{count(ok)}** are in `t`.'\n";
+    let directory = tempfile::tempdir().unwrap();
+    let file = directory.path().join("lesson.toml");
+    std::fs::write(&file, lesson).unwrap();
+    let run = |more: &[&str]| {
+        let output = steplog(&[&["run", file.to_str().unwrap()], more].concat());
+        assert!(output.status.success(), "{}", stderr(&output));
+        String::from_utf8(output.stdout).unwrap()
+    };
+    let simulated = run(&[]);
+    assert!(simulated.contains("counters\n  Acknowledged: 3\n\nlast step\n  All 3 are in t.\n"), "{simulated}");
+    assert!(run(&["--real"]).contains("counters\n  Acknowledged: 3\n"));
+    assert!(!run(&["--until", "0ms"]).contains("last step"));
+}

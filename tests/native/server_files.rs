@@ -236,3 +236,40 @@ fn a_broker_with_more_partitions_than_descriptors_serves_and_restarts() {
     }
     assert!(files.path().join("1/many-119/partition.metadata").exists());
 }
+
+/// The keys of `config/controller.properties` and `config/broker.properties`, with other ports and directories.
+#[test]
+fn kafkas_stock_controller_and_broker_files_are_one_cluster_whichever_starts_first() {
+    let (directory, held) = (tempfile::tempdir().unwrap(), held_port());
+    let controller_at = held.local_addr().unwrap();
+    let command = |role: &str, id: i32| {
+        let listeners = match role {
+            "controller" => format!("CONTROLLER://{controller_at}"),
+            _ => "PLAINTEXT://127.0.0.1:0".to_owned(),
+        };
+        let (file, data) = (directory.path().join(format!("{role}.properties")), directory.path().join(role));
+        let text = format!(
+            "process.roles={role}\nnode.id={id}\ncontroller.quorum.bootstrap.servers={controller_at}\n\
+             listeners={listeners}\nadvertised.listeners={listeners}\ncontroller.listener.names=CONTROLLER\nlog.dirs={}\n",
+            data.display()
+        );
+        std::fs::write(&file, text).unwrap();
+        let mut command = Command::new(STEPLOG);
+        command.arg("broker").arg(file);
+        command
+    };
+    let mut early = Waiting::start(&mut command("broker", 2));
+    assert_logged(&early.says(), &["WARN", "Waiting for a controller", &controller_at.to_string()]);
+    drop(early);
+    for count in 1..=2 {
+        let mut nodes = start_all([command("broker", 2), command("controller", 1)].into_iter());
+        let reply = Producer::start(&nodes[0].address, &[]).send("t", b"a");
+        assert!(matches!(reply, Some(Reply::Acked(_))), "{reply:?}");
+        assert_eq!(read(&nodes[0].address, "t", count).len(), count);
+        let twin = command("broker", 1).output().unwrap();
+        assert!(stderr(&twin).contains("node.id=1 is the id of a controller"), "{}", stderr(&twin));
+        for node in &mut nodes {
+            assert!(node.end(Some(Signal::TERM)).0.success());
+        }
+    }
+}

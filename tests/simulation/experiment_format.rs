@@ -164,7 +164,7 @@ fn an_input_that_is_too_large_or_cannot_work_is_rejected() {
         (fact("count(ok)"), "[[fact]] needs `expected`"),
         (file("send(t, \"{\"id\": 1}\")", ""), "this quote ends the string"),
         (file("send(t, v。)", ""), "(found `。`, U+3002)"),
-        ("title ＝ 'a'".to_string(), "(this line has `＝`: TOML needs `=`)"),
+        ("title ＝ 'a'".to_string(), "(this line has `＝` (U+FF1D); type `=`)"),
     ] {
         let errors = errors(&text);
         assert!(errors.first().is_some_and(|(_, message)| message.contains(expected)), "{expected}: {errors:?}");

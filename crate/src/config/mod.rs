@@ -62,7 +62,8 @@ pub struct ServerConfig {
     /// Where tools are told to reach each of `controller_listeners`.
     pub advertised_controller_listeners: Vec<Listener>,
     pub inter_broker_listener_name: String,
-    /// `controller.quorum.voters`: every controller and where the others reach it.
+    /// `controller.quorum.voters`: every controller and where the others reach it. Empty for a broker that has only
+    /// `controller.quorum.bootstrap.servers`; the shell must fill it in before the server starts.
     pub voters: BTreeMap<i32, Address>,
     /// `controller.quorum.request.timeout.ms`
     pub quorum_request_timeout: Duration,
@@ -128,10 +129,13 @@ impl ServerConfig {
             .to_ascii_uppercase();
         let mut voters = parse_voters(&values.get(broker_key!("controller.quorum.voters" as Vec<String>)))?;
         let bootstrap = values.get(broker_key!("controller.quorum.bootstrap.servers" as Vec<String>));
-        if voters.is_empty() && bootstrap.len() > usize::from(process_roles.controller) {
+        for entry in &bootstrap {
+            Address::parse(entry).map_err(|why| value::invalid("controller.quorum.bootstrap.servers", entry, why))?;
+        }
+        if voters.is_empty() && process_roles.controller && bootstrap.len() > 1 {
             return Err(ConfigError::NotYet(
-                "dynamic quorums (controller.quorum.bootstrap.servers). Set the same controller.quorum.voters on \
-                 every node instead."
+                "dynamic quorums of several controllers (controller.quorum.bootstrap.servers). Set the same \
+                 controller.quorum.voters on every controller instead."
                     .into(),
             ));
         }
@@ -142,6 +146,13 @@ impl ServerConfig {
             advertised_controller_listeners.first().filter(|_| process_roles.controller && voters.is_empty())
         {
             voters.insert(node_id, own.address.clone());
+        }
+        if voters.is_empty() && bootstrap.is_empty() {
+            return Err(ConfigError::Conflict(
+                "If using process.roles, either controller.quorum.bootstrap.servers must contain the set of bootstrap \
+                 controllers or controller.quorum.voters must contain a parseable set of controllers."
+                    .to_string(),
+            ));
         }
         check_roles(process_roles, node_id, &voters, &controller_listeners, &listeners)?;
         let reachable = if advertised_listeners.is_empty() { &listeners } else { &advertised_listeners };
@@ -244,6 +255,12 @@ impl ServerConfig {
         Duration::parse(self.value(name))
     }
 
+    /// The keys that were given, with their values.
+    #[cfg(not(target_arch = "wasm32"))]
+    pub(crate) fn all_given(&self) -> impl Iterator<Item = (&'static str, &str)> {
+        self.given.iter().map(|(key, value)| (*key, value.as_str()))
+    }
+
     /// The value of a key that was given rather than left at its default.
     pub fn given(&self, name: &str) -> Option<&str> {
         self.given.get(name).map(String::as_str)
@@ -283,16 +300,11 @@ fn parse_roles(values: &Values<'_>) -> Result<ProcessRoles, ConfigError> {
 fn parse_voters(entries: &[String]) -> Result<BTreeMap<i32, Address>, ConfigError> {
     let mut voters = BTreeMap::new();
     for entry in entries {
-        let voter = entry.split_once('@').and_then(|(id, address)| {
-            let (host, port) = address.rsplit_once(':')?;
-            let host = host.trim_start_matches('[').trim_end_matches(']').to_string();
-            Some((id.trim().parse().ok()?, Address { host, port: port.parse().ok()? }))
-        });
-        let (id, address) = voter.ok_or_else(|| ConfigError::Invalid {
-            key: "controller.quorum.voters".to_string(),
-            value: entry.to_string(),
-            why: "expected ID@HOST:PORT, e.g. 1@localhost:9093".to_string(),
-        })?;
+        let invalid = |why: String| value::invalid("controller.quorum.voters", entry, why);
+        let form = "expected ID@HOST:PORT, e.g. 1@localhost:9093";
+        let voter = entry.split_once('@').and_then(|(id, address)| Some((id.trim().parse().ok()?, address)));
+        let (id, address) = voter.ok_or_else(|| invalid(form.to_owned()))?;
+        let address = Address::parse(address).map_err(|why| invalid(format!("{form}; {why}")))?;
         voters.insert(id, address);
     }
     Ok(voters)
@@ -318,13 +330,6 @@ fn check_roles(
     listeners: &[Listener],
 ) -> Result<(), ConfigError> {
     let refuse = |text: String| Err(ConfigError::Conflict(text));
-    if voters.is_empty() {
-        return refuse(
-            "If using process.roles, either controller.quorum.bootstrap.servers must contain the set of bootstrap \
-             controllers or controller.quorum.voters must contain a parseable set of controllers."
-                .to_string(),
-        );
-    }
     if roles.controller && !voters.contains_key(&node_id) {
         return refuse(format!(
             "If process.roles contains the 'controller' role, the node id {node_id} must be included in the set of \
@@ -369,15 +374,11 @@ fn parse_listeners(values: &Values<'_>, key: BrokerKey<Option<Vec<String>>>) -> 
             value: entry.to_string(),
             why: why.to_string(),
         };
-        let (name, rest) = entry
-            .split_once("://")
-            .ok_or_else(|| invalid("expected NAME://HOST:PORT, e.g. PLAINTEXT://localhost:9092"))?;
-        let (host, port) = rest
-            .rsplit_once(':')
-            .ok_or_else(|| invalid("expected NAME://HOST:PORT, e.g. PLAINTEXT://localhost:9092"))?;
-        let port: u16 = port.parse().map_err(|_| invalid("the port must be a number from 0 to 65535"))?;
-        let host = host.trim_start_matches('[').trim_end_matches(']');
-        let host = if host.is_empty() { EVERY_INTERFACE } else { host };
+        let parts = entry.split_once("://").filter(|(_, address)| address.contains(':'));
+        let (name, address) =
+            parts.ok_or_else(|| invalid("expected NAME://HOST:PORT, e.g. PLAINTEXT://localhost:9092"))?;
+        let Address { host, port } = Address::parse(address).map_err(invalid)?;
+        let host = if host.is_empty() { EVERY_INTERFACE } else { &host };
         let name = name.to_ascii_uppercase();
         if listeners.iter().any(|listener| listener.name == name) {
             return Err(invalid("Each listener must have a different name"));
@@ -459,8 +460,7 @@ mod tests {
         let key = "controller.quorum.bootstrap.servers";
         assert!(standalone(&[(key, "localhost:9093")]).is_ok(), "as in Kafka's own server.properties");
         let several = standalone(&[(key, "localhost:9093,localhost:9094")]);
-        let broker = standalone(&[("process.roles", "broker"), (key, "localhost:9093")]);
-        assert!(matches!((several, broker), (Err(ConfigError::NotYet(_)), Err(ConfigError::NotYet(_)))));
+        assert!(matches!(several, Err(ConfigError::NotYet(_))));
     }
 
     #[test]

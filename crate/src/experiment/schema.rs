@@ -301,7 +301,7 @@ pub struct Fact {
     pub expected: Expected,
     /// Where `expected` was recorded.
     pub source: Source,
-    /// The chapter's figure for the same thing.
+    /// A published figure for the same thing.
     pub book: Option<Book>,
 }
 

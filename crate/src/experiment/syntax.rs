@@ -1,6 +1,7 @@
 //! The tokens that programs and expressions share: words, strings, durations, and errors with positions.
 
 use crate::node::Duration;
+use crate::pasted::half_width;
 
 /// An error in a program or an expression. Lines and columns count from 1.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -56,19 +57,6 @@ pub(crate) const DURATION: &str = "a duration such as `20 ms`, `6.5 s` or `2 min
 pub fn duration(text: &str) -> Option<Duration> {
     let mut cursor = Cursor::new(1, text);
     cursor.duration().filter(|_| cursor.is_at_end())
-}
-
-/// The ASCII character that a Chinese input method replaces with `c`, or `c` itself.
-pub(crate) fn half_width(c: char) -> char {
-    match c {
-        '\u{ff01}'..='\u{ff5e}' => char::from_u32(c as u32 - 0xfee0).unwrap_or(c),
-        '“' | '”' => '"',
-        '‘' | '’' => '\'',
-        '【' => '[',
-        '】' => ']',
-        '、' => ',',
-        _ => c,
-    }
 }
 
 /// The text between two quotes, as written.

@@ -10,11 +10,16 @@ mod windows_paths;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
+use self::environment::Environment;
 pub(super) use self::limits::{DynamicLimits, is_listener_limit, shell_limits, sockets_max};
 pub(super) use self::listeners::{advertise_chosen_ports, is_wildcard};
 use super::{properties, text};
 use crate::config::{BROKER_KEYS, ConfigError, ServerConfig, broker_name_of};
 use crate::node::Address;
+use crate::pasted::Pasted;
+
+/// A file that was pasted as a whole may have such characters in every line.
+const NOTES_MAX: usize = 5;
 
 /// Why the configuration cannot be used. The text says where, and how to fix it.
 #[derive(Debug)]
@@ -50,9 +55,6 @@ fn advice(error: &ConfigError) -> Option<String> {
     let ConfigError::Invalid { key, value, .. } = error else { return None };
     if key == "log.segment.bytes" && value.parse::<i32>().is_ok_and(|bytes| bytes > 0) {
         return Some(format!(". For smaller segments, set the topic configuration internal.segment.bytes={value}."));
-    }
-    if value.contains('：') {
-        return Some(". The value contains a full-width colon (U+FF1A); use `:`.".to_owned());
     }
     value.contains(" #").then(|| ". A comment must be on a line of its own.".to_owned())
 }
@@ -103,11 +105,13 @@ impl std::fmt::Display for Source {
 pub(super) struct SourceError {
     source: Option<Source>,
     error: Box<SettingsError>,
+    /// Where a file or a variable has pasted characters, which may be the cause.
+    note: Option<String>,
 }
 
 impl From<SettingsError> for SourceError {
     fn from(error: SettingsError) -> SourceError {
-        SourceError { source: None, error: Box::new(error) }
+        SourceError { source: None, error: Box::new(error), note: None }
     }
 }
 
@@ -116,7 +120,8 @@ impl std::fmt::Display for SourceError {
         if let Some(source) = &self.source {
             write!(f, "{source}: ")?;
         }
-        write!(f, "{}", self.error)
+        write!(f, "{}", self.error)?;
+        self.note.iter().try_for_each(|note| write!(f, "\nnote: {note}"))
     }
 }
 
@@ -173,14 +178,17 @@ pub fn load(file: Option<&Path>, arguments: &[String]) -> Result<ServerConfig, S
 impl Sources<'_> {
     pub fn load(&self) -> Result<(ServerConfig, Vec<UnknownKey>), SourceError> {
         let mut given = self.read()?;
+        let note = pasted_characters(&given);
         let unknown = remove_unknown(&mut given)?;
-        let config = validate(&given).map_err(|error| {
+        let mut config = validate(&given).map_err(|error| {
             let (origin, source) = match key_of(&error).and_then(|key| given.remove(key)).map(|(_, source)| source) {
                 Some(Source::Origin(origin)) => (Some(origin), None),
                 source => (None, source),
             };
-            SourceError { source, error: Box::new(SettingsError::Refused { origin, error }) }
+            SourceError { source, error: Box::new(SettingsError::Refused { origin, error }), note }
         })?;
+        let is_formatted = Path::new(&config.metadata_log_dir).join("meta.properties").exists();
+        config.cluster_id = Environment(self.environment).cluster_id(is_formatted).map(str::to_owned);
         Ok((config, unknown))
     }
 
@@ -196,14 +204,7 @@ impl Sources<'_> {
                 given.insert(property.key, (property.value, Source::Origin(origin)));
             }
         }
-        for (variable, value) in self.environment {
-            if let Some(key) = environment::key_of(variable) {
-                given.insert(key, (value.clone(), Source::Environment { variable: variable.clone() }));
-            }
-        }
-        if let Some((advertised, source @ Source::Environment { .. })) = given.get("advertised.listeners").cloned() {
-            given.entry("listeners".to_owned()).or_insert((environment::listeners_for(&advertised), source));
-        }
+        Environment(self.environment).apply(&mut given, self.file.is_some());
         for (arguments, source) in [(self.overrides, Source::Override), (self.set, Source::Origin(Origin::Argument))] {
             for argument in arguments {
                 let (key, value) = argument
@@ -215,6 +216,19 @@ impl Sources<'_> {
         }
         Ok(given)
     }
+}
+
+/// One line for each entry with such characters. The command line reports those of its arguments itself.
+fn pasted_characters(given: &Given) -> Option<String> {
+    let notes = given.iter().filter_map(|(key, (value, source))| match source {
+        Source::Override | Source::Origin(Origin::Argument) => None,
+        _ => match Pasted::find(key) {
+            Some(pasted) => Some(format!("{source}: the key has {pasted}")),
+            None => Some(format!("{source}: the value of {key} has {}", Pasted::find(value.trim())?)),
+        },
+    });
+    let notes: Vec<String> = notes.take(NOTES_MAX).collect();
+    (!notes.is_empty()).then(|| notes.join("\nnote: "))
 }
 
 fn remove_unknown(given: &mut Given) -> Result<Vec<UnknownKey>, SettingsError> {
@@ -255,7 +269,11 @@ fn with_defaults(given: &Given) -> BTreeMap<String, String> {
     let node_id = value("node.id").or(value("broker.id")).and_then(|id| id.parse().ok()).unwrap_or(1);
     let default_listener = Address { host: "127.0.0.1".to_owned(), port: 9092 };
     let mut keys = ServerConfig::standalone_properties(node_id, &default_listener);
-    if value("controller.quorum.voters").is_some() {
+    let is_controller = value("process.roles").is_none_or(|roles| roles.contains("controller"));
+    if !is_controller {
+        keys.insert("listeners".to_owned(), format!("PLAINTEXT://{default_listener}"));
+    }
+    if value("controller.quorum.voters").is_some() || !is_controller {
         // The node may be part of a cluster, so internal topics get Kafka's default replication.
         keys.retain(|key, _| !key.ends_with(".replication.factor") && !key.ends_with(".min.isr"));
     } else {
@@ -264,7 +282,6 @@ fn with_defaults(given: &Given) -> BTreeMap<String, String> {
     }
     keys.extend(given.iter().map(|(key, (value, _))| (key.clone(), value.clone())));
     // Setting only the client listener keeps the default controller listener.
-    let is_controller = keys.get("process.roles").is_some_and(|roles| roles.contains("controller"));
     if let Some(listeners) = keys.get_mut("listeners")
         && is_controller
         && value("controller.listener.names").is_none()

@@ -32,6 +32,15 @@ pub struct Address {
     pub port: u16,
 }
 
+impl Address {
+    /// The reverse of `Display`. The host may be empty. The error says what is wrong.
+    pub(crate) fn parse(text: &str) -> Result<Address, &'static str> {
+        let (host, port) = text.rsplit_once(':').ok_or("it has no port")?;
+        let port = port.parse().map_err(|_| "the port must be a number from 0 to 65535")?;
+        Ok(Address { host: host.trim_start_matches('[').trim_end_matches(']').to_owned(), port })
+    }
+}
+
 /// `host:port`, with an IPv6 address in brackets.
 impl std::fmt::Display for Address {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {

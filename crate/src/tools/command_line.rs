@@ -1,6 +1,7 @@
 //! Parses a line typed into the page's terminal, in the spellings that tutorials print.
 
-use super::ToolKind;
+use super::{AbsentTool, ToolKind};
+use crate::pasted::Pasted;
 
 pub const HELP: &str = "\
 Kafka's tools, each with --help:
@@ -97,6 +98,14 @@ pub(super) fn base_name(command: &str) -> &str {
 
 /// Parses one command. Continued lines are joined with `\n`. The error is a message for the user.
 pub fn parse(line: &str) -> Result<CommandLine, String> {
+    // Unusual spaces separate words here, so they cause no error.
+    parse_pipeline(line).map_err(|error| match Pasted::find_in_any_text(&line.replace(char::is_whitespace, " ")) {
+        Some(pasted) => format!("{error}\nnote: this line has {pasted}"),
+        None => error,
+    })
+}
+
+fn parse_pipeline(line: &str) -> Result<CommandLine, String> {
     let Some(stages) = split_pipeline(line)? else {
         return Ok(CommandLine { container: None, program: Program::Incomplete });
     };
@@ -265,6 +274,9 @@ fn program(name: &str, args: &[String]) -> Result<Program, String> {
             Err(format!("{name}: not needed, the cluster is already running. docker ps lists its nodes."))
         }
         "sh" | "bash" | "cd" => Err(format!("{name}: not needed, the tools run from here. Type help to list them.")),
+        _ if let Some(AbsentTool { name, purpose, .. }) = AbsentTool::from_name(name) => {
+            Err(format!("{name} {purpose}. This console does not have it. Type help to list the commands."))
+        }
         _ => {
             let nearest = command_names().into_iter().map(|known| (strsim::levenshtein(&known, name), known)).min();
             Err(match nearest.filter(|(distance, _)| *distance <= name.len() / 5) {

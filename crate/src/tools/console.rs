@@ -5,7 +5,7 @@ use std::fmt::Display;
 use super::options::{Options, is_inline_json};
 use super::{Environment, datetime};
 use crate::client::ConfigError;
-use crate::node::{ConsoleOutput, Exception};
+use crate::node::{Address, ConsoleOutput, Exception};
 use crate::ordered::BTreeMap;
 
 pub type Properties = BTreeMap<String, String>;
@@ -106,11 +106,11 @@ impl Invocation {
     /// Adds `bootstrap.servers`, and `client.id` unless it is set.
     pub fn client_config(&self, mut config: Properties, client_id: &str) -> Step<Properties> {
         let given = self.options.required("bootstrap-server")?;
-        if !given
-            .split(',')
-            .all(|address| address.rsplit_once(':').is_some_and(|(_, port)| port.parse::<u16>().is_ok()))
-        {
-            return Err("Please provide valid host:port like host1:9091,host2:9092\n".into());
+        for address in given.split(',') {
+            if let Err(why) = Address::parse(address) {
+                let detail = if address.contains(':') { format!("{address}: {why}.") } else { String::new() };
+                return Err(format!("Please provide valid host:port like host1:9091,host2:9092\n{detail}").into());
+            }
         }
         config.insert("bootstrap.servers".into(), self.environment.bootstrap.as_deref().unwrap_or(given).into());
         config.entry("client.id".into()).or_insert_with(|| client_id.into());

@@ -4,6 +4,7 @@
 //! [`ConsoleOutput`](crate::node::ConsoleOutput)s, with the flags, text and exit codes of Apache Kafka 4.3.0.
 //! The console producer and consumer drive a [`Client`](crate::client::Client); the other tools are `admin` scripts.
 
+mod absent;
 mod admin;
 pub mod command_line;
 mod configs;
@@ -26,6 +27,7 @@ mod tool;
 mod topics;
 mod transactions;
 
+pub(crate) use self::absent::AbsentTool;
 pub use self::tool::Tool;
 
 use self::options::{Options, Usage};

@@ -14,6 +14,7 @@ use crate::node::{
     Instant, Node, Note, OpenedBy, Outbox, Reply,
 };
 use crate::ordered::{BTreeMap, BTreeSet};
+use crate::pasted::{Pasted, note_on_arguments};
 
 #[derive(Debug, Clone)]
 enum State {
@@ -30,6 +31,8 @@ pub struct Tool {
     kind: ToolKind,
     state: State,
     interrupted: bool,
+    /// Printed if the tool fails: pasted characters in its arguments or files.
+    note: Option<String>,
     connecting: BTreeMap<ConnectToken, Address>,
     connections: BTreeSet<ConnId>,
 }
@@ -37,8 +40,9 @@ pub struct Tool {
 impl Tool {
     /// Errors in the arguments are printed when the tool starts.
     pub fn new(kind: ToolKind, args: &[String], environment: Environment) -> Tool {
+        let note = note_on_arguments(args).or_else(|| note_on_files(&environment));
         let state = State::New { args: args.to_vec(), environment };
-        Tool { kind, state, interrupted: false, connecting: BTreeMap::new(), connections: BTreeSet::new() }
+        Tool { kind, state, interrupted: false, note, connecting: BTreeMap::new(), connections: BTreeSet::new() }
     }
 
     /// What a terminal shows in front of a line of input.
@@ -113,6 +117,14 @@ impl Tool {
     }
 }
 
+fn note_on_files(environment: &Environment) -> Option<String> {
+    let texts = environment.text_files.iter().map(|(path, text)| (path, Pasted::find(text)));
+    let properties = environment.property_files.iter().map(|(path, properties)| {
+        (path, properties.iter().find_map(|(key, value)| Pasted::find(key).or(Pasted::find(value))))
+    });
+    texts.chain(properties).find_map(|(path, pasted)| Some(format!("note: {path} has {}", pasted?)))
+}
+
 impl Node for Tool {
     fn handle(&mut self, at: At, input: Input, out: &mut Vec<Effect>) {
         let mut console = Console::new(at.now.wall_ms);
@@ -140,6 +152,9 @@ impl Node for Tool {
         let exit = console.output.iter().position(|output| matches!(output, ConsoleOutput::Exit(_)));
         if let Some(index) = exit {
             console.output.truncate(index + 1);
+            if let (Some(ConsoleOutput::Exit(1)), Some(note)) = (console.output.last(), self.note.take()) {
+                console.output.insert(index, ConsoleOutput::Stderr(format!("{note}\n").into()));
+            }
             self.state = State::Exited;
         }
         let mut outbox = Outbox::new(at, out);

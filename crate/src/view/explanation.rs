@@ -22,8 +22,17 @@ pub struct Explanation {
 
 impl Explanation {
     pub fn of(variant: &Variant, options: &SceneOptions) -> Result<Explanation, Unplayable> {
+        Explanation::with_seed(variant, None, options)
+    }
+
+    /// `seed` replaces the experiment's own.
+    pub(crate) fn with_seed(
+        variant: &Variant,
+        seed: Option<u64>,
+        options: &SceneOptions,
+    ) -> Result<Explanation, Unplayable> {
         let presentation = &variant.presentation;
-        let mut warm_up = WarmUp::new(Arc::new(variant.experiment.clone()), None)?;
+        let mut warm_up = WarmUp::new(Arc::new(variant.experiment.clone()), seed)?;
         let mut run = loop {
             if let Some(run) = warm_up.advance()? {
                 break run;

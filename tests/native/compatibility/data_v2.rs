@@ -39,8 +39,6 @@ fn a_released_directory_keeps_its_groups_transactions_and_compacted_records() {
         for (group, offset) in [("classic-group", "2"), ("consumer-group", "3"), ("pipeline-group", "4")] {
             assert_eq!(committed_offset(&broker, group), offset, "{name}: {group}");
         }
-        wait_until("retention applies without an opt-in", || {
-            read("expiring", "read_committed").is_empty()
-        });
+        wait_until("retention applies without an opt-in", || read("expiring", "read_committed").is_empty());
     }
 }

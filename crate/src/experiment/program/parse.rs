@@ -2,10 +2,11 @@
 
 use super::{ConsumerCall, On, Program, StatementKind, Step};
 use crate::experiment::syntax::{
-    Cursor, DURATION, SyntaxError, did_you_mean, excerpt, half_width, is_identifier, is_name, is_word, outside_strings,
+    Cursor, DURATION, SyntaxError, did_you_mean, excerpt, is_identifier, is_name, is_word, outside_strings,
 };
 use crate::experiment::{ClientKind, Names};
 use crate::node::Duration;
+use crate::pasted::half_width;
 
 mod admin;
 mod announced;

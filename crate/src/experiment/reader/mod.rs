@@ -29,8 +29,9 @@ use self::scenario::Reader;
 use self::section::Section;
 pub use self::source::FileError;
 use self::source::{At, Read, Source};
-use super::syntax::{did_you_mean, half_width};
+use super::syntax::did_you_mean;
 use super::{Experiment, Lesson, Names, Presentation, Variant};
+use crate::pasted::Pasted;
 
 /// The top-level keys that describe the lesson. All others describe the scenario, which a twin replaces.
 const LESSON_KEYS: [&str; 6] = ["lesson", "knob", "counter", "bar", "step", "challenge"];
@@ -100,7 +101,9 @@ fn read_with<T>(
     let source = Source { file, text: &text, errors: &errors };
     let value = Document::parse(name, source, catalog).and_then(|document| read(&document));
     match (value, errors.take()) {
-        (_, errors) if !errors.is_empty() => Err(errors),
+        (_, errors) if !errors.is_empty() => {
+            Err(errors.into_iter().map(|error| with_pasted_hint(error, &text)).collect())
+        }
         (Some(value), _) => Ok(value),
         (None, _) => Err(vec![source.error_at(0, "this is not a valid experiment")]),
     }
@@ -112,18 +115,20 @@ fn normalize(text: &str) -> Cow<'_, str> {
     if text.contains('\r') { text.replace("\r\n", "\n").into() } else { text.into() }
 }
 
-/// A remark for a line that is not valid TOML, if it has full-width punctuation or an unusual space outside strings.
-fn full_width_hint(line: &str) -> String {
-    let is_unusual_space = |c: char| c.is_whitespace() && !c.is_ascii();
+/// A remark for a line that is not valid TOML, if it has full-width or typographic punctuation outside strings.
+fn punctuation_hint(line: &str) -> String {
     let outside_strings = line.split(['"', '\'']).step_by(2).flat_map(str::chars);
-    let found = outside_strings.take_while(|c| *c != '#').find(|c| half_width(*c) != *c || is_unusual_space(*c));
-    match found {
-        Some(c) if is_unusual_space(c) => {
-            format!(" (this line has the space U+{:04X}: TOML needs an ASCII one)", c as u32)
-        }
-        Some(c) => format!(" (this line has `{c}`: TOML needs `{}`)", half_width(c)),
-        None => String::new(),
+    let found = Pasted::find_lookalike(outside_strings.take_while(|c| *c != '#'));
+    found.map_or_else(String::new, |pasted| format!(" (this line has {pasted})"))
+}
+
+/// Adds what may have caused an error in any line, and is hard to see.
+fn with_pasted_hint(mut error: FileError, text: &str) -> FileError {
+    let line = text.lines().nth(error.line.saturating_sub(1) as usize).unwrap_or_default();
+    if let Some(pasted) = Pasted::find_in_any_text(line) {
+        error.message += &format!(" (this line has {pasted})");
     }
+    error
 }
 
 /// A parsed file whose switches are not resolved yet.
@@ -147,7 +152,7 @@ impl<'a> Document<'a> {
             // Further errors in a line usually follow from the first.
             if !lines.contains(&error.line) {
                 lines.push(error.line);
-                error.message += &full_width_hint(source.text.lines().nth(error.line as usize - 1).unwrap_or(""));
+                error.message += &punctuation_hint(source.text.lines().nth(error.line as usize - 1).unwrap_or(""));
                 source.report(error);
             }
         }

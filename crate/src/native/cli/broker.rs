@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 use std::io::{self, Write};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use tokio::sync::{mpsc, oneshot};
@@ -20,6 +20,7 @@ use crate::native::logging::{self, LoggedServer, SERVER};
 use crate::native::nodes::choose_port;
 use crate::native::os::{self, StopSignals};
 use crate::native::power_cut::FlushLog;
+use crate::native::quorum_discovery::{Discovery, discover_quorum};
 use crate::native::server_disk::{flush_on_file, open_disk};
 use crate::native::server_settings::{DynamicLimits, Sources, advertise_chosen_ports, is_wildcard, shell_limits};
 use crate::native::shell::{self, Clock, End, Flusher, Order, Parts, Report, Routes};
@@ -39,7 +40,7 @@ pub struct Arguments {
     /// Override a key of the file, as with kafka-server-start.sh.
     #[arg(long = "override", value_name = "KEY=VALUE")]
     overrides: Vec<String>,
-    /// Read keys from KAFKA_* environment variables, and CLUSTER_ID, as Kafka's container images do.
+    /// Read keys from KAFKA_* environment variables, and CLUSTER_ID, as the images of Apache, Confluent and Bitnami do.
     #[arg(long)]
     from_env: bool,
     /// Keep all data in memory. It is lost on exit.
@@ -87,12 +88,8 @@ fn parse_feature(text: &str) -> Result<(String, i16), String> {
 }
 
 fn parse_route(text: &str) -> Result<(Address, Address), String> {
-    let address = |text: &str| {
-        let (host, port) = text.rsplit_once(':')?;
-        Some(Address { host: host.to_owned(), port: port.parse().ok()? })
-    };
-    let both = text.split_once('=').and_then(|(from, to)| Some((address(from)?, address(to)?)));
-    both.ok_or_else(|| "expected HOST:PORT=HOST:PORT".to_owned())
+    let (from, to) = text.split_once('=').ok_or("expected HOST:PORT=HOST:PORT")?;
+    Ok((Address::parse(from)?, Address::parse(to)?))
 }
 
 pub fn execute(arguments: Arguments) -> Outcome {
@@ -109,9 +106,17 @@ pub fn execute(arguments: Arguments) -> Outcome {
         return Outcome::Failed(format!("cannot resolve log.dirs: {error}"));
     }
     // A broker registers its ports before it listens on them.
-    let _held: Vec<_> = config.listeners.iter_mut().map(|listener| choose_port(&mut listener.address)).collect();
+    let listeners = config.listeners.iter_mut().chain(&mut config.controller_listeners);
+    let _held: Vec<_> = listeners.map(|listener| choose_port(&mut listener.address)).collect();
     advertise_chosen_ports(&mut config);
     let _span = logging::enter_node(config.node_id);
+    if config.voters.is_empty() {
+        match discover_quorum(&mut config) {
+            Ok(Discovery::Found) => {}
+            Ok(Discovery::Interrupted) => return Outcome::Success,
+            Err(message) => return Outcome::Failed(message),
+        }
+    }
     let routes: Routes = arguments.routes.into_iter().collect();
     let seed = super::random_seed();
     if arguments.memory {
@@ -159,8 +164,7 @@ fn configure(arguments: &Arguments) -> Result<ServerConfig, String> {
         logging::warn_about_ignored_keys(&config, &unknown);
     }
     config.features.extend(arguments.features.iter().cloned());
-    let from_environment = environment.into_iter().find(|(name, id)| name == "CLUSTER_ID" && !id.is_empty());
-    config.cluster_id = arguments.cluster_id.clone().or(from_environment.map(|(_, id)| id));
+    config.cluster_id = arguments.cluster_id.clone().or(config.cluster_id);
     Ok(config)
 }
 
@@ -219,6 +223,7 @@ fn serve<D: Disk + 'static>(
         Ok(runtime) => runtime,
         Err(error) => return Outcome::Failed(format!("cannot start the runtime: {error}")),
     };
+    let directory = server.config().metadata_log_dir.clone();
     let mut dynamic = DynamicLimits::default();
     let limits = shell_limits(
         server.config(),
@@ -244,16 +249,21 @@ fn serve<D: Disk + 'static>(
     });
     // A running fsync must not delay the exit: the kernel finishes it.
     runtime.shutdown_background();
-    end.map_or_else(Outcome::Failed, outcome_of)
+    end.map_or_else(Outcome::Failed, |end| outcome_of(end, &directory))
 }
 
-fn outcome_of(end: End) -> Outcome {
+fn outcome_of(end: End, directory: &str) -> Outcome {
+    // The server names the files in the metadata log's directory by relative paths.
+    let located = |text: String| match text.contains(directory) || Path::new(&text).is_absolute() {
+        true => text,
+        false => format!("in {directory}: {text}"),
+    };
     match end {
         End::Exited { why: ExitReason::Shutdown, .. } => {
             info!(target: SERVER, "Shutdown complete");
             Outcome::Success
         }
-        End::Exited { why: ExitReason::BadDirectory(text), .. } => Outcome::Failed(text),
+        End::Exited { why: ExitReason::BadDirectory(text), .. } => Outcome::Failed(located(text)),
         End::Exited { why: ExitReason::StorageFailed(text), .. } => Outcome::Failed(format!("storage failed: {text}")),
         End::ListenFailed { address, error } => Outcome::Failed(format!(
             "cannot listen on {address}: {}. Choose another address with --set listeners=PLAINTEXT://HOST:PORT; port 0 \

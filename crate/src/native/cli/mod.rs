@@ -26,10 +26,12 @@ use std::ffi::OsString;
 use std::io::Write;
 use std::process::ExitCode;
 
+use clap::error::{ContextKind, ErrorKind};
 use clap::{Parser, Subcommand};
 
 use super::random_seed;
-use crate::tools::ToolKind;
+use crate::pasted::note_on_arguments;
+use crate::tools::{AbsentTool, ToolKind};
 
 /// How a command ended. Scripts rely on the exit codes.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -57,6 +59,10 @@ impl Outcome {
         if !text.is_empty() {
             // `eprintln!` would panic if the terminal is gone.
             let _ = writeln!(std::io::stderr(), "steplog: {text}");
+        }
+        let arguments: Vec<String> = std::env::args_os().skip(1).map(|word| word.to_string_lossy().into()).collect();
+        if let Some(note) = note_on_arguments(&arguments).filter(|_| code != 0) {
+            let _ = writeln!(std::io::stderr(), "{note}");
         }
         ExitCode::from(code)
     }
@@ -114,9 +120,14 @@ fn with_tool_aliases(mut args: Vec<OsString>) -> Vec<OsString> {
     args
 }
 
-/// Parses the command line and runs what it asks for. Clap itself ends with 2 on a wrong command line.
+/// Parses the command line and runs what it asks for.
 pub fn main() -> ExitCode {
-    let outcome = match Cli::parse_from(with_tool_aliases(std::env::args_os().collect())).command {
+    let args = with_tool_aliases(std::env::args_os().collect());
+    let command = match Cli::try_parse_from(&args) {
+        Ok(cli) => cli.command,
+        Err(error) => return invalid_command_line(&error).exit(),
+    };
+    let outcome = match command {
         Command::Broker(arguments) => broker::execute(arguments),
         Command::Cluster(arguments) => cluster::execute(arguments),
         Command::Decode(arguments) => decode::execute(arguments),
@@ -132,4 +143,14 @@ pub fn main() -> ExitCode {
         Command::Tool(arguments) => return tools::execute(arguments),
     };
     outcome.exit()
+}
+
+/// Clap also reports `--help` and `--version` as errors.
+fn invalid_command_line(error: &clap::Error) -> Outcome {
+    let subcommand = error.get(ContextKind::InvalidSubcommand).filter(|_| error.kind() == ErrorKind::InvalidSubcommand);
+    if let Some(tool) = subcommand.and_then(|name| AbsentTool::from_name(&name.to_string())) {
+        return Outcome::Wrong(format!("{} is not built in. It {}. {}", tool.name, tool.purpose, tool.advice()));
+    }
+    let _ = error.print();
+    if error.use_stderr() { Outcome::Wrong(String::new()) } else { Outcome::Success }
 }

@@ -1,10 +1,12 @@
 //! A report as text for people and as JSON for scripts.
 
+mod conclusion;
 mod findings;
 mod text;
 
 use serde_json::{Value as Json, json};
 
+pub(super) use self::conclusion::Conclusion;
 pub(super) use self::findings::{Ending, Run};
 pub(super) use self::text::{lines, text};
 use crate::experiment::expression::Value;

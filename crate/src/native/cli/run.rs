@@ -3,12 +3,12 @@
 use std::sync::Arc;
 
 use super::knobs::Knobs;
-use super::report::{self, Ending, Run};
+use super::report::{self, Conclusion, Ending, Run};
 use super::{Outcome, print};
 use crate::experiment::syntax::duration;
 use crate::experiment::{Lab, Measures, Ran, Report, RunMode, Unfinished, Variant};
 use crate::native::place::{self, Hooks, PlaceError};
-use crate::node::Duration;
+use crate::node::{Address, Duration};
 use crate::sim::NoTrace;
 
 const AFTER_HELP: &str = "\
@@ -80,12 +80,15 @@ pub(super) fn parse_instant(text: &str) -> Result<Duration, String> {
 
 /// As `bootstrap.servers`: one address, or several separated by commas.
 fn parse_bootstrap(text: &str) -> Result<String, String> {
-    let is_address = |address: &str| {
-        let parts = address.rsplit_once(':');
-        parts.is_some_and(|(host, port)| !host.is_empty() && port.parse::<u16>().is_ok_and(|port| port > 0))
-    };
-    let fits = text.split(',').all(is_address);
-    fits.then(|| text.to_string()).ok_or_else(|| "expected HOST:PORT, several with commas between".to_string())
+    for address in text.split(',') {
+        let why = match Address::parse(address) {
+            Ok(Address { host, port: 1.. }) if !host.is_empty() => continue,
+            Ok(_) => "it needs a host, and a port above 0",
+            Err(why) => why,
+        };
+        return Err(format!("expected HOST:PORT, several with commas between; {why}"));
+    }
+    Ok(text.to_string())
 }
 
 pub fn execute(arguments: Arguments) -> Outcome {
@@ -163,7 +166,14 @@ fn finish(
     let run = Run::new(variant, report, measures, arguments.ending(ended), unfinished);
     match arguments.json {
         true => print(&format!("{}\n", report::json(&run))),
-        false => print(&report::text(&run, arguments.full)),
+        false => {
+            let conclusion = match run.report.place {
+                _ if run.ending != Ending::Ended => Conclusion::default(),
+                RunMode::Page | RunMode::Run => Conclusion::simulated(variant, arguments.seed),
+                RunMode::Real | RunMode::Bootstrap => Conclusion::measured(variant, measures),
+            };
+            print(&report::text(&run, &conclusion, arguments.full));
+        }
     }
     let warnings = run.warnings.iter().map(|warning| format!("steplog: warning: {warning}"));
     let errors = run.errors.iter().map(|error| format!("steplog: {error}"));

@@ -12,8 +12,8 @@ use tokio::sync::{mpsc, oneshot};
 
 use super::Outcome;
 use crate::native::os::StopSignals;
-use crate::native::properties;
 use crate::native::shell::{self, Clock, Order, Parts, Report};
+use crate::native::{properties, text};
 use crate::node::{CallId, Command, ConsoleInput, ConsoleOutput, Reply};
 use crate::tools::{Environment, FileKind, Tool, ToolKind};
 
@@ -78,7 +78,7 @@ fn environment(kind: ToolKind, args: &[String]) -> Result<Environment, String> {
     let mut environment = Environment::new(super::random_seed());
     environment.flow_control = true;
     for (file_kind, path) in kind.files(args) {
-        let text = std::fs::read_to_string(&path).map_err(|error| format!("cannot read {path}: {error}"))?;
+        let text = text::decode(&std::fs::read(&path).map_err(|error| format!("cannot read {path}: {error}"))?);
         if file_kind == FileKind::Properties {
             let entries = properties::parse(&text).map_err(|error| format!("{path}: {error}"))?;
             environment

@@ -27,11 +27,12 @@ pub(super) use self::throttle::Throttle;
 pub(super) use self::writer::flush;
 use super::server_settings::{UnknownKey, is_removed};
 use crate::config::ServerConfig;
+use crate::pasted::Pasted;
 
 // The targets that `RUST_LOG` selects.
 pub(super) const SERVER: &str = "steplog::server";
 pub(super) const CONFIG: &str = "steplog::config";
-const CONTROLLER: &str = "steplog::controller";
+pub(super) const CONTROLLER: &str = "steplog::controller";
 const REPLICATION: &str = "steplog::replication";
 pub(super) const STORAGE: &str = "steplog::storage";
 const GROUP: &str = "steplog::group";
@@ -117,6 +118,9 @@ pub(super) fn warn_about_ignored_keys(config: &ServerConfig, unknown: &[UnknownK
             _ if is_removed(key) => {
                 warn!(target: CONFIG, key, origin, "Ignoring a configuration key that was removed in Kafka 4.0");
             }
+            _ if let Some(pasted) = Pasted::find(key) => {
+                warn!(target: CONFIG, key, origin, "Ignoring an unknown configuration key. It has {pasted}");
+            }
             Some(suggestion) => {
                 warn!(target: CONFIG, key, origin, "Ignoring an unknown configuration key. Did you mean {suggestion}?");
             }
@@ -124,6 +128,11 @@ pub(super) fn warn_about_ignored_keys(config: &ServerConfig, unknown: &[UnknownK
                 warn!(target: CONFIG, key, origin, "Ignoring a per-listener configuration key");
             }
             None => warn!(target: CONFIG, key, origin, "Ignoring an unknown configuration key"),
+        }
+    }
+    for (key, value) in config.all_given() {
+        if let Some(pasted) = Pasted::find(value) {
+            warn!(target: CONFIG, key, "The value of a configuration key has {pasted}");
         }
     }
     for path in config.log_dirs.iter().filter(|path| path.contains(" #")) {

@@ -3,11 +3,12 @@
 
 use std::collections::BTreeMap;
 
-use super::{PlaceError, probe};
+use super::PlaceError;
 use crate::broker::config::{BROKER_KEYS, shown};
 use crate::client::{AdminConfig, Client};
 use crate::experiment::{Experiment, Role};
 use crate::native::client::NativeClient;
+use crate::native::probe;
 use crate::node::{AdminCommand, Command, ConfigEntry, ConfigResource, Reply};
 
 const ANSWER_WITHIN: std::time::Duration = std::time::Duration::from_secs(10);

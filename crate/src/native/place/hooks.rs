@@ -9,10 +9,10 @@ use std::sync::Arc;
 use tokio::sync::mpsc;
 
 use super::director::{Timing, actions_of};
-use super::{Action, Cluster, NodeEvent, PlaceError, Seen, comparison, probe};
+use super::{Action, Cluster, NodeEvent, PlaceError, Seen, comparison};
 use crate::experiment::{Experiment, FaultKind, Measures, Party, Role};
-use crate::native::os;
 use crate::native::shell::Clock;
+use crate::native::{os, probe};
 use crate::node::{Address, Instant};
 
 /// How often a starting node is asked whether it serves.
@@ -92,7 +92,6 @@ struct HookRun {
 pub struct Foreign {
     clock: Clock,
     bootstrap: String,
-    suffix: String,
     hooks: Hooks,
     addresses: BTreeMap<i32, Address>,
     events: mpsc::UnboundedSender<NodeEvent>,
@@ -106,7 +105,6 @@ impl Foreign {
         clock: Clock,
         bootstrap: &str,
         hooks: Hooks,
-        suffix: &str,
     ) -> Result<(Foreign, mpsc::UnboundedReceiver<NodeEvent>), PlaceError> {
         for action in actions_of(experiment.faults.iter(), timing()) {
             if let Some(lack) = hooks.lacks(action) {
@@ -126,15 +124,7 @@ impl Foreign {
         comparison::compare_keys(experiment, bootstrap).await?;
         comparison::compare_features(experiment, bootstrap).await?;
         let (events, receiver) = mpsc::unbounded_channel();
-        let foreign = Foreign {
-            clock,
-            bootstrap: bootstrap.to_owned(),
-            suffix: suffix.to_owned(),
-            hooks,
-            addresses,
-            events,
-            runs: Rc::default(),
-        };
+        let foreign = Foreign { clock, bootstrap: bootstrap.to_owned(), hooks, addresses, events, runs: Rc::default() };
         Ok((foreign, receiver))
     }
 }
@@ -208,22 +198,28 @@ impl Cluster for Foreign {
     }
 
     fn remarks(&mut self, _measures: &Measures) -> Result<Vec<String>, PlaceError> {
-        let mut remarks: Vec<String> = self
-            .runs
-            .borrow()
-            .iter()
-            .map(|run| {
-                let took = match run.end {
-                    Some(end) => format!("took {} ms", end.since(run.begin).as_ms()),
-                    None => "is still running".to_owned(),
-                };
-                format!("hook `{}` {took}", run.name)
-            })
-            .collect();
-        remarks
-            .push(format!("topics of this run end in `{}`; group ids and transactional ids contain it", self.suffix));
-        Ok(remarks)
+        let remark = |run: &HookRun| match run.end {
+            Some(end) => format!("hook `{}` took {} ms", run.name, end.since(run.begin).as_ms()),
+            None => format!("hook `{}` is still running", run.name),
+        };
+        Ok(self.runs.borrow().iter().map(remark).collect())
     }
+}
+
+/// Names the topics that a run has left on the cluster, with the command that deletes them. `None` if there are none.
+pub async fn leftovers(bootstrap: &str, suffix: &str) -> Option<String> {
+    let topics = match probe::topics(bootstrap).await {
+        Ok(mut topics) => {
+            topics.retain(|topic| topic.ends_with(suffix));
+            topics.sort();
+            Some(topics.join(", ")).filter(|list| !list.is_empty())?
+        }
+        Err(_) => format!("those that end in {suffix}"),
+    };
+    Some(format!(
+        "topics left on the cluster: {topics}. The run's group ids and transactional ids contain {suffix} too.\n\
+         to delete the topics: steplog topics --bootstrap-server {bootstrap} --delete --topic \".*\\{suffix}\""
+    ))
 }
 
 async fn run_hook(command: &str) -> Result<(), PlaceError> {

@@ -8,7 +8,6 @@ mod clients;
 mod comparison;
 mod director;
 mod hooks;
-mod probe;
 mod processes;
 mod progress;
 
@@ -187,14 +186,26 @@ pub(crate) fn run_on_cluster(
     let programs = Programs::new(Arc::clone(&experiment)).with_topic_suffix(&suffix);
     block_on(async {
         let clock = Clock::starting_now();
+        let meeting = hooks::Foreign::meet(&experiment, clock, address, hooks);
+        let (mut cluster, mut events) = director::unless_interrupted(meeting).await?;
         let ran = async {
-            let (mut cluster, mut events) = hooks::Foreign::meet(&experiment, clock, address, hooks, &suffix).await?;
             let proxies = proxies(&experiment, |node, _| cluster.address(node), clock).await?;
             director::Director::new(programs, seed, clock, hooks::timing())
                 .run(&mut cluster, proxies, &mut events, until, &progress)
                 .await
         };
-        director::unless_interrupted(ran).await
+        let ran = director::unless_interrupted(ran).await;
+        match (ran, hooks::leftovers(address, &suffix).await) {
+            (ran, None) => ran,
+            (Ok((mut ran, unfinished)), Some(leftovers)) => {
+                ran.remarks.extend(leftovers.lines().map(str::to_owned));
+                Ok((ran, unfinished))
+            }
+            (Err(PlaceError::CannotDo(text)), Some(leftovers)) => {
+                Err(PlaceError::CannotDo(format!("{text}\n{leftovers}")))
+            }
+            (Err(error), Some(leftovers)) => Err(PlaceError::Failed(format!("{error}\n{leftovers}"))),
+        }
     })
 }
 

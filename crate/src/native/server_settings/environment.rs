@@ -1,7 +1,12 @@
-//! Broker keys in `KAFKA_*` environment variables, as the `apache/kafka` image reads them (`KafkaDockerWrapper`).
+//! Broker keys in `KAFKA_*` environment variables, as the images of Apache (`KafkaDockerWrapper`), Confluent and Bitnami
+//! read them.
 
-/// Variables of the image and its JVM, without the prefix.
-const NOT_KEYS: [&str; 13] = [
+use super::{Given, Source};
+
+const BITNAMI_PREFIX: &str = "KAFKA_CFG_";
+
+/// Variables of the images and their JVMs, without the prefix.
+const NOT_KEYS: [&str; 21] = [
     "VERSION",
     "HEAP_OPTS",
     "LOG4J_OPTS",
@@ -15,17 +20,89 @@ const NOT_KEYS: [&str; 13] = [
     "LOG4J_LOGGERS",
     "TOOLS_LOG4J_LOGLEVEL",
     "HOME",
+    "CLUSTER_ID",
+    "KRAFT_CLUSTER_ID",
+    "KRAFT_VERSION",
+    "ENABLE_KRAFT",
+    "INITIAL_CONTROLLERS",
+    "SKIP_KRAFT_STORAGE_INIT",
+    "CLIENT_LISTENER_NAME",
+    "MOUNTED_CONF_DIR",
 ];
 
-/// The key that a variable sets: `_` stands for `.`, `__` for `_` and `___` for `-`. Bitnami's prefix is `KAFKA_CFG_`.
-pub(super) fn key_of(variable: &str) -> Option<String> {
-    let name = variable.strip_prefix("KAFKA_CFG_").or_else(|| variable.strip_prefix("KAFKA_"))?;
+/// Older variables that Bitnami's image still reads.
+const BITNAMI_ALIASES: [(&str, &str); 3] = [
+    ("KAFKA_LOGS_DIRS", "log.dirs"),
+    ("KAFKA_SEGMENT_BYTES", "log.segment.bytes"),
+    ("KAFKA_MAX_MESSAGE_BYTES", "message.max.bytes"),
+];
+
+/// Bitnami's image applies the variables to Kafka's stock `server.properties`. These are its values that differ from
+/// Kafka's defaults and have an effect here.
+const BITNAMI_DEFAULTS: [(&str, &str); 3] = [
+    ("offsets.topic.replication.factor", "1"),
+    ("transaction.state.log.replication.factor", "1"),
+    ("transaction.state.log.min.isr", "1"),
+];
+
+/// Variables with their values.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Environment<'a>(pub &'a [(String, String)]);
+
+impl<'a> Environment<'a> {
+    /// Overrides the keys of the file, if there is one.
+    pub fn apply(self, given: &mut Given, has_file: bool) {
+        let source = |variable: &str| Source::Environment { variable: variable.to_owned() };
+        let (of_bitnami, others): (Vec<_>, Vec<_>) =
+            self.0.iter().partition(|(name, _)| name.starts_with(BITNAMI_PREFIX));
+        let is_bitnami = !of_bitnami.is_empty();
+        if is_bitnami && !has_file {
+            let defaults = BITNAMI_DEFAULTS.iter();
+            given
+                .extend(defaults.map(|(key, value)| ((*key).to_owned(), ((*value).to_owned(), source("KAFKA_CFG_*")))));
+        }
+        // As in Bitnami's image, a variable without its prefix wins.
+        for (variable, value) in of_bitnami.into_iter().chain(others) {
+            let alias = BITNAMI_ALIASES.iter().find(|(alias, _)| is_bitnami && alias == variable);
+            if let Some(key) = alias.map(|(_, key)| (*key).to_owned()).or_else(|| key_of(variable)) {
+                given.insert(key, (value.clone(), source(variable)));
+            }
+        }
+        let variable = "KAFKA_INITIAL_CONTROLLERS";
+        if let Some(controllers) = self.get(variable) {
+            given.entry("controller.quorum.voters".to_owned()).or_insert((voters_for(controllers), source(variable)));
+        }
+        if let Some((advertised, source @ Source::Environment { .. })) = given.get("advertised.listeners").cloned() {
+            given.entry("listeners".to_owned()).or_insert((listeners_for(&advertised), source));
+        }
+    }
+
+    /// Bitnami's image prefers the id of a formatted directory to its variables.
+    pub fn cluster_id(self, is_formatted: bool) -> Option<&'a str> {
+        let of_bitnami = self.get("KAFKA_CLUSTER_ID").or(self.get("KAFKA_KRAFT_CLUSTER_ID"));
+        self.get("CLUSTER_ID").or(of_bitnami.filter(|_| !is_formatted))
+    }
+
+    fn get(self, variable: &str) -> Option<&'a str> {
+        self.0.iter().find(|(name, value)| name == variable && !value.is_empty()).map(|(_, value)| value.as_str())
+    }
+}
+
+/// The key that a variable sets: `_` stands for `.`, `__` for `_` and `___` for `-`.
+fn key_of(variable: &str) -> Option<String> {
+    let name = variable.strip_prefix(BITNAMI_PREFIX).or_else(|| variable.strip_prefix("KAFKA_"))?;
     let key = name.to_lowercase().replace('_', ".").replace("...", "-").replace("..", "_");
     (!NOT_KEYS.contains(&name)).then_some(key)
 }
 
+/// The first voters of a dynamic quorum, `ID@HOST:PORT:DIRECTORY`, as a static quorum.
+fn voters_for(controllers: &str) -> String {
+    let voters = controllers.split(',').map(|entry| entry.rsplit_once(':').map_or(entry, |(voter, _)| voter));
+    voters.collect::<Vec<_>>().join(",")
+}
+
 /// The image's default for `listeners`: the advertised names and ports, on every interface.
-pub(super) fn listeners_for(advertised: &str) -> String {
+fn listeners_for(advertised: &str) -> String {
     let on_every_interface = |entry: &str| match (entry.split_once("://"), entry.rsplit_once(':')) {
         (Some((name, _)), Some((_, port))) => format!("{name}://:{port}"),
         _ => entry.to_owned(),

@@ -81,11 +81,16 @@ pub(super) fn advertise_host_name(config: &mut ServerConfig, host_name: &str) {
 
 /// Replaces port 0 in advertised addresses once the ports are chosen (`ListenerInfo.withEphemeralPortsCorrected`).
 pub(crate) fn advertise_chosen_ports(config: &mut ServerConfig) {
-    for Listener { name, address } in
-        config.advertised_listeners.iter_mut().filter(|listener| listener.address.port == 0)
-    {
-        if let Some(bound) = config.listeners.iter().find(|listener| listener.name == *name) {
+    let bound: Vec<Listener> = config.listeners.iter().chain(&config.controller_listeners).cloned().collect();
+    let advertised = config.advertised_listeners.iter_mut().chain(&mut config.advertised_controller_listeners);
+    for Listener { name, address } in advertised.filter(|listener| listener.address.port == 0) {
+        if let Some(bound) = bound.iter().find(|listener| listener.name == *name) {
             address.port = bound.address.port;
         }
+    }
+    if let Some(voter) = config.voters.get_mut(&config.node_id).filter(|voter| voter.port == 0)
+        && let Some(bound) = config.controller_listeners.first()
+    {
+        voter.port = bound.address.port;
     }
 }

@@ -34,7 +34,7 @@ pub struct FactView {
     pub value: Option<FactValue>,
     pub unit: FactUnit,
     pub expected: String,
-    /// The chapter's figure.
+    /// A published figure.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub book: Option<FactValue>,
     /// Only at the end of a scripted run, for a structural fact that applies to its knob values.

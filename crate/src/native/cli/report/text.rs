@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use super::Conclusion;
 use super::findings::{Ending, Run, seconds};
 use super::trace_hash;
 use crate::experiment::expression::{Expr, Value};
@@ -16,8 +17,8 @@ const LINES_MAX: usize = 20;
 const ITEMS_MAX: usize = 12;
 const CHARACTERS_MAX: usize = 200;
 
-/// The facts, the programs' output and exceptions, the batches that facts refer to, and a summary.
-pub fn text(run: &Run<'_>, full: bool) -> String {
+/// The facts, the programs' output and exceptions, the batches that facts refer to, a lesson's conclusion, and a summary.
+pub fn text(run: &Run<'_>, conclusion: &Conclusion, full: bool) -> String {
     let Run { variant, report, measures, .. } = run;
     let experiment = &variant.experiment;
     let mut text = match experiment.title.en == report.experiment {
@@ -52,6 +53,11 @@ pub fn text(run: &Run<'_>, full: bool) -> String {
         ("program output", measures.printed.iter().map(|line| printable(line, full)).collect()),
         ("failed sends", exceptions(measures, full)),
         ("fetched batches", file_text(batches.map(|batch| batch.bytes.as_ref())).lines().map(str::to_string).collect()),
+        ("counters", conclusion.counters.iter().map(|line| printable(line, full)).collect()),
+        (
+            "last step",
+            conclusion.last_step.iter().flat_map(|text| text.lines()).map(|line| printable(line, true)).collect(),
+        ),
     ];
     for (heading, section) in sections {
         let section: Vec<String> = section;
@@ -78,7 +84,7 @@ pub fn lines(mut lines: Vec<String>, full: bool) -> String {
 fn facts(run: &Run<'_>, full: bool) -> String {
     let facts = &run.report.facts;
     let columns = if facts.iter().any(|fact| fact.book.is_some()) { 6 } else { 5 };
-    let mut table = table::new(&["fact", "kind", "value", "expected", "holds", "book"][..columns]);
+    let mut table = table::new(&["fact", "kind", "value", "expected", "holds", "published"][..columns]);
     table::wrap(&mut table, 2..=5, CELL_WIDTH);
     let mut is_shortened = false;
     let mut show = |value: &Value| {
@@ -89,7 +95,7 @@ fn facts(run: &Run<'_>, full: bool) -> String {
     for (fact, written) in facts.iter().zip(&run.variant.experiment.facts) {
         let is_in_ms = fact.kind == FactKind::Timing && written.is.is_time();
         let unit = if is_in_ms { " ms" } else { "" };
-        // The expected value and the book's figure of such a fact belong to other knob values.
+        // The expected value and the published figure of such a fact belong to other knob values.
         let applies = !run.variant.unjudged.contains(&fact.name);
         let holds = match fact.holds {
             _ if !applies => "not judged",

@@ -1,5 +1,4 @@
-//! Asks any broker about its cluster, each time on a connection of its own: who is in it, and at which levels its features
-//! are.
+//! Single requests about a cluster, each on a connection of its own: its brokers, topics, features and quorum.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -11,7 +10,7 @@ use tokio::net::TcpStream;
 use crate::disk::Slice;
 use crate::node::Address;
 use crate::wire::messages::api_versions::{ApiVersionsRequest, ApiVersionsResponse};
-use crate::wire::messages::metadata::{MetadataRequest, MetadataResponse};
+use crate::wire::messages::metadata::{MetadataRequest, MetadataRequestTopic, MetadataResponse};
 use crate::wire::{Message, RequestHeader, decode_response, encode_request};
 
 /// Served by every Kafka from 2.4 on.
@@ -19,8 +18,8 @@ const METADATA_VERSION: i16 = 9;
 /// The first that tells features.
 const API_VERSIONS_VERSION: i16 = 3;
 
-/// Far above what a description of a few nodes takes; a peer that claims more does not speak Kafka.
-const RESPONSE_BYTES_MAX: u32 = 1024 * 1024;
+/// Enough for the metadata of a million partitions. A peer that claims more does not speak Kafka.
+const RESPONSE_BYTES_MAX: u32 = 64 * 1024 * 1024;
 
 const ANSWER_WITHIN: std::time::Duration = std::time::Duration::from_secs(5);
 
@@ -32,14 +31,20 @@ pub struct Broker {
 }
 
 pub async fn brokers(bootstrap: &str) -> io::Result<Vec<Broker>> {
-    let request =
-        MetadataRequest { topics: Some(Vec::new()), allow_auto_topic_creation: false, ..MetadataRequest::default() };
-    let response: MetadataResponse = ask(bootstrap, METADATA_VERSION, &request).await?;
-    let brokers = response.brokers.into_iter().map(|broker| Broker {
+    let brokers = metadata(bootstrap, Some(Vec::new())).await?.brokers.into_iter().map(|broker| Broker {
         node: broker.node_id,
         address: Address { host: broker.host, port: u16::try_from(broker.port).unwrap_or(0) },
     });
     Ok(brokers.collect())
+}
+
+pub async fn topics(bootstrap: &str) -> io::Result<Vec<String>> {
+    Ok(metadata(bootstrap, None).await?.topics.into_iter().filter_map(|topic| topic.name).collect())
+}
+
+async fn metadata(bootstrap: &str, topics: Option<Vec<MetadataRequestTopic>>) -> io::Result<MetadataResponse> {
+    let request = MetadataRequest { topics, allow_auto_topic_creation: false, ..MetadataRequest::default() };
+    ask(bootstrap, METADATA_VERSION, &request).await
 }
 
 /// The levels of the features that are in force; one that is not named is at 0.
@@ -53,7 +58,7 @@ pub async fn features(bootstrap: &str) -> io::Result<BTreeMap<String, i16>> {
     Ok(response.finalized_features.into_iter().map(|feature| (feature.name, feature.max_version_level)).collect())
 }
 
-async fn ask<Q: Message, R: Message>(bootstrap: &str, version: i16, request: &Q) -> io::Result<R> {
+pub async fn ask<Q: Message, R: Message>(bootstrap: &str, version: i16, request: &Q) -> io::Result<R> {
     let answer = async {
         let mut stream = connect(bootstrap).await?;
         stream.write_all(&frame(version, request)?).await?;

@@ -1,0 +1,98 @@
+//! Characters that get into text when it is copied from a web page or from Markdown, or typed with an input method.
+//!
+//! They are valid in many places, so they are never an error by themselves. They explain one.
+
+use std::fmt;
+
+const ENTITIES: [(&str, &str); 7] =
+    [("&quot;", "\""), ("&#39;", "'"), ("&#x27;", "'"), ("&amp;", "&"), ("&lt;", "<"), ("&gt;", ">"), ("&nbsp;", " ")];
+
+/// Displayed as the object of "has", with the remedy.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Pasted {
+    Invisible(char),
+    Space(char),
+    Dash(char),
+    Punctuation(char),
+    Entity { entity: &'static str, meaning: &'static str },
+    CodeFence,
+    Backquotes,
+    MarkdownEscape,
+}
+
+impl Pasted {
+    /// Looks at a key, a value or an argument.
+    pub fn find(text: &str) -> Option<Pasted> {
+        // Full-width punctuation is ordinary in Chinese text.
+        let is_prose = text.chars().any(|c| c.is_alphabetic() && !c.is_ascii() && half_width(c) == c);
+        let is_quoted = text.len() > 2 && text.starts_with('`') && text.ends_with('`');
+        Pasted::find_in_any_text(text)
+            .or_else(|| is_quoted.then_some(Pasted::Backquotes))
+            .or_else(|| text.contains("\\_").then_some(Pasted::MarkdownEscape))
+            .or_else(|| Pasted::find_lookalike(text.chars().filter(|_| !is_prose)))
+    }
+
+    /// Only what is suspect in a sentence too.
+    pub fn find_in_any_text(text: &str) -> Option<Pasted> {
+        let invisible = text.chars().find_map(|c| match c {
+            '\u{ad}' | '\u{200b}'..='\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2060}'..='\u{2069}' | '\u{feff}' => {
+                Some(Pasted::Invisible(c))
+            }
+            _ => (c.is_whitespace() && !c.is_ascii()).then_some(Pasted::Space(c)),
+        });
+        let entity = ENTITIES.into_iter().find(|(entity, _)| text.contains(entity));
+        invisible
+            .or(entity.map(|(entity, meaning)| Pasted::Entity { entity, meaning }))
+            .or(text.trim_start().starts_with("```").then_some(Pasted::CodeFence))
+    }
+
+    /// The first character that looks like an ASCII one.
+    pub fn find_lookalike(mut characters: impl Iterator<Item = char>) -> Option<Pasted> {
+        characters.find_map(|c| match c {
+            '\u{2010}'..='\u{2015}' | '\u{2212}' => Some(Pasted::Dash(c)),
+            _ => (half_width(c) != c).then_some(Pasted::Punctuation(c)),
+        })
+    }
+}
+
+impl fmt::Display for Pasted {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let code = |c: char| format!("U+{:04X}", u32::from(c));
+        match *self {
+            Pasted::Invisible(c) => write!(f, "the invisible character {}, probably from pasting; delete it", code(c)),
+            Pasted::Space(c) => write!(f, "the space {}, probably from pasting; type an ASCII space", code(c)),
+            Pasted::Dash(c) => write!(f, "the dash `{c}` ({}), probably from pasting; type `-` or `--`", code(c)),
+            Pasted::Punctuation(c) => write!(f, "`{c}` ({}); type `{}`", code(c), half_width(c)),
+            Pasted::Entity { entity, meaning } => {
+                write!(f, "the HTML entity `{entity}`, probably from pasting; type `{meaning}`")
+            }
+            Pasted::CodeFence => f.write_str("a Markdown code fence; delete the lines with ```"),
+            Pasted::Backquotes => f.write_str("Markdown's backquotes around it; delete them"),
+            Pasted::MarkdownEscape => f.write_str("the Markdown escape `\\_`; type `_`"),
+        }
+    }
+}
+
+/// A line for the first argument with such characters.
+pub(crate) fn note_on_arguments(arguments: &[String]) -> Option<String> {
+    let note = |argument: &String| {
+        let pasted = Pasted::find(argument)?;
+        // The rest may be a password.
+        let name = argument.split_inclusive('=').next().unwrap_or(argument);
+        Some(format!("note: the argument {name:?} has {pasted}"))
+    };
+    arguments.iter().find_map(note)
+}
+
+/// The ASCII character that a Chinese input method replaces with `c`, or `c` itself.
+pub(crate) fn half_width(c: char) -> char {
+    match c {
+        '\u{ff01}'..='\u{ff5e}' => char::from_u32(c as u32 - 0xfee0).unwrap_or(c),
+        '“' | '”' => '"',
+        '‘' | '’' => '\'',
+        '【' => '[',
+        '】' => ']',
+        '、' => ',',
+        _ => c,
+    }
+}
