@@ -22,7 +22,7 @@ pub struct MemoryDisk {
     next_inode: u32,
     next_file: u32,
     capacity: Option<u64>,
-    #[cfg(not(target_arch = "wasm32"))]
+    #[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
     record_limit: Option<u64>,
     /// The sum of [`Content::data_len`] of what is written.
     used: u64,
@@ -82,10 +82,10 @@ impl MemoryDisk {
     }
 
     /// Rejects producers' records once the files hold this much. Unlike at the capacity, no write fails, so the node goes on
-    /// committing offsets and deleting topics.
-    #[cfg(not(target_arch = "wasm32"))]
-    pub(crate) fn set_record_limit(&mut self, bytes: Option<u64>) {
-        self.record_limit = bytes;
+    /// committing offsets and deleting topics. With any limit, they are also rejected when WebAssembly's memory is full.
+    #[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
+    pub(crate) fn set_record_limit(&mut self, bytes: u64) {
+        self.record_limit = Some(bytes);
     }
 
     /// Nothing below a directory can be read or written any more. Until the next process comes, somebody mends it.
@@ -237,13 +237,19 @@ impl MemoryDisk {
 }
 
 impl Disk for MemoryDisk {
-    #[cfg(not(target_arch = "wasm32"))]
+    #[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
     fn reason_to_reject_records(&self) -> Option<String> {
-        let limit = self.record_limit.filter(|limit| self.used >= *limit)?;
-        Some(format!(
-            "The broker keeps its data in memory and has reached steplog.memory.max.bytes={limit}. Delete a topic, lower \
-             its retention, or raise the limit."
-        ))
+        let limit = self.record_limit?;
+        #[cfg(target_arch = "wasm32")]
+        if let Some(reason) = super::wasm_memory::shortage(super::wasm_memory::RESERVE_BYTES) {
+            return Some(reason);
+        }
+        (self.used >= limit).then(|| {
+            format!(
+                "The broker keeps its data in memory and has reached steplog.memory.max.bytes={limit}. Delete a topic, \
+                 lower its retention, or raise the limit."
+            )
+        })
     }
 
     fn open(&mut self, path: &str, create: bool) -> Result<FileId, DiskError> {

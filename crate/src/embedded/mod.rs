@@ -3,18 +3,22 @@
 //! Owns a simulated world with one controller, the brokers, any number of clients, and a gateway to the host's sockets.
 //! In: calls of the clients, faults, bytes from sockets, and time. Out: [`Event`]s. It keeps no trace.
 
+mod appends;
 mod gateway;
 mod process;
 mod setup;
 
-use crate::disk::MemoryDisk;
+use std::ops::Range;
+
+use crate::disk::{Disk, MemoryDisk};
 use crate::experiment::{BadConfig, Client, ClientKind, Experiment, Member, NodeCommand};
 use crate::metadata::MetadataImage;
-use crate::node::{Address, CallId, Command, Duration, Instant, Reply};
+use crate::node::{Address, CallId, Command, Duration, Instant, Reply, TopicPartition};
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::server::Server;
-use crate::sim::{Change, Fault, NoTrace, ProcessId, ProcessSpec, ProcessState, Stepped, World};
+use crate::sim::{Change, Fault, NoTrace, ProcessId, ProcessSpec, ProcessState, Stepped, Trace, World};
 
+use self::appends::Appends;
 use self::gateway::Gateway;
 use self::process::Process;
 
@@ -32,6 +36,15 @@ pub enum Event {
     /// [`Cluster::brokers`] may have changed.
     BrokersChanged,
     Socket(SocketId, SocketEvent),
+    /// A broker rejected records, for this reason. Only after [`Cluster::advertise`].
+    MemoryFull(String),
+    /// A leader appended records whose timestamps have used up half of the topic's retention. Only after
+    /// [`Cluster::advertise`].
+    OldRecords {
+        topic: String,
+        age_ms: i64,
+        retention_ms: i64,
+    },
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize)]
@@ -112,6 +125,11 @@ impl Cluster {
         self.clock = self.clock.max(now);
     }
 
+    /// Makes the wall clock jump, as if the cluster had been created at this time. Timers are not affected.
+    pub fn set_start_time(&mut self, epoch_ms: i64) {
+        self.world.set_epoch_ms(epoch_ms);
+    }
+
     pub fn next_event_at(&self) -> Option<Instant> {
         self.world.next_at()
     }
@@ -123,9 +141,17 @@ impl Cluster {
     /// Runs at most `steps_max` events up to `limit`. Stops at the first reply, so that the caller can continue at that
     /// instant.
     pub fn run(&mut self, limit: Instant, steps_max: u32) -> Vec<Event> {
+        for (_, process) in self.broker_processes() {
+            if let Some(server) = self.server_mut(process) {
+                server.apply_memory_limit();
+            }
+        }
         let mut events = Vec::new();
+        let mut appends = Appends::default();
+        // Only the host's clients need warnings, and a trace slows the world down.
+        let trace: &mut dyn Trace = if self.advertised.is_empty() { &mut NoTrace } else { &mut appends };
         for _ in 0..steps_max {
-            let Some(stepped) = self.world.step_until(limit, &mut NoTrace) else { break };
+            let Some(stepped) = self.world.step_until(limit, trace) else { break };
             self.follow(stepped, &mut events);
             if matches!(events.last(), Some(Event::Reply(..))) {
                 break;
@@ -134,7 +160,19 @@ impl Cluster {
         if let Some(Process::Gateway(gateway)) = self.world.machine_mut(self.gateway) {
             events.extend(gateway.take_events().map(|(socket, event)| Event::Socket(socket, event)));
         }
+        let reasons =
+            appends.rejected_by.iter().filter_map(|broker| self.server(*broker)?.disk().reason_to_reject_records());
+        events.extend(reasons.map(Event::MemoryFull));
         events
+            .extend(appends.accepted.into_iter().filter_map(|(broker, partition)| self.old_records(broker, partition)));
+        events
+    }
+
+    fn old_records(&self, broker: ProcessId, TopicPartition { topic, partition }: TopicPartition) -> Option<Event> {
+        let log = &self.server(broker)?.led_partition(&topic, partition)?.log;
+        let retention_ms = log.cleanup_config().retention_ms.filter(|_| log.cleanup_config().delete)?;
+        let age_ms = self.world.clock(broker).wall_ms.saturating_sub(log.newest_timestamp()?);
+        (age_ms > retention_ms / 2).then_some(Event::OldRecords { topic, age_ms, retention_ms })
     }
 
     fn follow(&mut self, Stepped { replies, change, .. }: Stepped, events: &mut Vec<Event>) {
@@ -218,6 +256,10 @@ impl Cluster {
         }
     }
 
+    fn is_reachable(&self, broker: ProcessId) -> bool {
+        self.state(broker) == BrokerState::Running && !self.isolated.contains(&broker)
+    }
+
     /// Fails if the command does not apply to the broker's state.
     pub fn command_broker(&mut self, broker: i32, command: NodeCommand) -> Result<(), String> {
         let found = self.broker_processes().find(|(id, _)| *id == broker);
@@ -248,6 +290,11 @@ impl Cluster {
         member.as_server()
     }
 
+    fn server_mut(&mut self, process: ProcessId) -> Option<&mut Server<MemoryDisk>> {
+        let Process::Member(Member::Server(server)) = self.world.machine_mut(process)? else { return None };
+        Some(server)
+    }
+
     /// What the controller has committed.
     pub fn metadata(&self) -> Option<&MetadataImage> {
         self.server(CONTROLLER)?.metadata()
@@ -257,8 +304,20 @@ impl Cluster {
     pub fn is_metadata_propagated(&self) -> bool {
         let end_offset = |process| Some(self.server(process)?.metadata()?.end_offset);
         self.broker_processes()
-            .filter(|(_, process)| self.state(*process) == BrokerState::Running && !self.isolated.contains(process))
+            .filter(|(_, process)| self.is_reachable(*process))
             .all(|(_, process)| end_offset(process) >= end_offset(CONTROLLER))
+    }
+
+    /// The offsets that the leader has appended and consumers cannot read yet. `None` if there are none, or if a fault
+    /// keeps the high watermark from reaching them.
+    pub fn replicating(&self, topic: &str, partition: i32) -> Option<Range<i64>> {
+        let process = |broker: i32| u32::try_from(broker).ok().map(ProcessId);
+        let leader = self.metadata()?.topic(topic)?.partitions.get(&partition)?.leader;
+        let led = self.server(process(leader)?)?.led_partition(topic, partition)?;
+        let is_reachable = |broker: &i32| process(*broker).is_some_and(|broker| self.is_reachable(broker));
+        let offsets = led.high_watermark()..led.log.log_end_offset();
+        (!offsets.is_empty() && led.has_enough_replicas() && led.registration.isr.iter().all(is_reachable))
+            .then_some(offsets)
     }
 
     /// `broker.session.timeout.ms`
@@ -277,8 +336,9 @@ impl Cluster {
     }
 
     fn advertise_at(&mut self, process: ProcessId) {
-        if let Some(Process::Member(Member::Server(server))) = self.world.machine_mut(process) {
-            server.set_forwarded_addresses(setup::EXTERNAL_LISTENER, &self.advertised);
+        let addresses = self.advertised.clone();
+        if let Some(server) = self.server_mut(process) {
+            server.set_forwarded_addresses(setup::EXTERNAL_LISTENER, &addresses);
         }
     }
 

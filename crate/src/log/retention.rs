@@ -53,6 +53,12 @@ impl Log {
         self.expiry_ms(oldest)
     }
 
+    /// The timestamp by which retention judges the newest records.
+    #[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
+    pub(crate) fn newest_timestamp(&self) -> Option<i64> {
+        self.segments.values().next_back().map(Segment::largest_timestamp)
+    }
+
     /// The `.deleted` files that retention and compaction have left since the last call. The caller removes them after
     /// `file.delete.delay.ms`; opening the log removes them too.
     pub fn take_deleted_files(&mut self) -> Vec<String> {

@@ -99,7 +99,7 @@ impl<D: Disk> Server<D> {
     }
 
     /// The configuration with its dynamic changes.
-    #[cfg(not(target_arch = "wasm32"))]
+    #[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
     pub(crate) fn configs(&self) -> crate::config::BrokerConfigs<'_> {
         let fixed = crate::config::BrokerConfigs { node: None, cluster: None, server: self.config() };
         self.metadata().map_or(fixed, |image| image.broker_configs(self.config()))
@@ -125,6 +125,13 @@ impl<D: Disk> Server<D> {
         }
     }
 
+    /// `None` unless this node runs and leads the partition.
+    #[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
+    pub(crate) fn led_partition(&self, topic: &str, partition: i32) -> Option<&crate::broker::replica::Partition> {
+        let broker = self.broker()?;
+        broker.replicas.led_partition((broker.metadata.image.topic(topic)?.id, partition)).ok()
+    }
+
     /// The groups that this node coordinates.
     pub fn groups(&self) -> Vec<GroupSnapshot> {
         let Some(broker) = self.broker() else { return Vec::new() };
@@ -144,6 +151,15 @@ impl<D: Disk> Server<D> {
             Stage::Running(router) => router.broker.as_ref(),
             Stage::New | Stage::Ended => None,
         }
+    }
+}
+
+#[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
+impl Server<crate::disk::MemoryDisk> {
+    /// Gives the disk the current value of `steplog.memory.max.bytes`.
+    pub(crate) fn apply_memory_limit(&mut self) {
+        let limit = self.configs().get(crate::config::broker_key!("steplog.memory.max.bytes" as i64));
+        self.disk.set_record_limit(limit.try_into().unwrap_or(u64::MAX));
     }
 }
 

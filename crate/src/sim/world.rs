@@ -121,6 +121,12 @@ impl<M: Machine> World<M> {
         self.links.insert((from, to), spec);
     }
 
+    /// Makes every wall clock jump. Timers are not affected.
+    #[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
+    pub(crate) fn set_epoch_ms(&mut self, epoch_ms: i64) {
+        self.setup.epoch_ms = epoch_ms;
+    }
+
     pub(super) fn link(&self, from: ProcessId, to: ProcessId) -> LinkSpec {
         self.links.get(&(from, to)).copied().unwrap_or(self.setup.link)
     }

@@ -7,7 +7,8 @@ use tsify::{Ts, Tsify};
 use wasm_bindgen::prelude::*;
 
 use self::messages::{ClientRequest, ClusterEvent};
-use super::{Result, list_to_js};
+use super::{Result, list_to_js, to_js};
+use crate::disk::wasm_memory;
 use crate::embedded::{BrokerStatus, Cluster, Setup, SocketInput};
 use crate::experiment::{BadConfig, ClientKind, NodeCommand};
 use crate::metadata::MetadataImage;
@@ -38,6 +39,13 @@ pub struct PartitionMetadata {
     leader_epoch: i32,
     replicas: Vec<i32>,
     isr: Vec<i32>,
+}
+
+#[derive(Serialize, Tsify)]
+pub struct OffsetRange {
+    start: f64,
+    /// Exclusive.
+    end: f64,
 }
 
 fn to_us(ms: f64) -> u64 {
@@ -71,6 +79,11 @@ impl EmbeddedCluster {
     #[wasm_bindgen(js_name = setElapsed)]
     pub fn set_elapsed(&mut self, ms: f64) {
         self.0.set_clock(Instant(to_us(ms)));
+    }
+
+    #[wasm_bindgen(js_name = setStartTime)]
+    pub fn set_start_time(&mut self, epoch_ms: f64) {
+        self.0.set_start_time(epoch_ms as i64);
     }
 
     #[wasm_bindgen(js_name = nextEventAt)]
@@ -139,6 +152,18 @@ impl EmbeddedCluster {
     #[wasm_bindgen(js_name = isMetadataPropagated)]
     pub fn is_metadata_propagated(&self) -> bool {
         self.0.is_metadata_propagated()
+    }
+
+    pub fn replicating(&self, topic: &str, partition: i32) -> Result<Option<Ts<OffsetRange>>> {
+        let offsets = self.0.replicating(topic, partition);
+        offsets.map(|offsets| to_js(OffsetRange { start: offsets.start as f64, end: offsets.end as f64 })).transpose()
+    }
+
+    /// Why a record of this size cannot be handed to a producer. It may use half of the brokers' reserve, so that a
+    /// broker gets to free the data of deleted topics.
+    #[wasm_bindgen(js_name = reasonToRejectRecord)]
+    pub fn reason_to_reject_record(&self, bytes: usize) -> Option<String> {
+        wasm_memory::shortage(bytes.saturating_add(wasm_memory::RESERVE_BYTES / 2))
     }
 
     #[wasm_bindgen(js_name = sessionTimeout)]

@@ -12,7 +12,7 @@ use tracing::{info, warn};
 
 use super::{Outcome, memory_limit, topics};
 use crate::broker::{Server, ServerConfig};
-use crate::config::{Listener, broker_key};
+use crate::config::Listener;
 use crate::controller::SUPPORTED_FEATURES;
 use crate::disk::{Disk, DiskError, MemoryDisk};
 use crate::experiment::syntax::did_you_mean;
@@ -122,7 +122,13 @@ pub fn execute(arguments: Arguments) -> Outcome {
     if arguments.memory {
         log_start(&config, true);
         let server = Server::new(config, MemoryDisk::new(), seed);
-        return serve(server, Box::new(|_, _| Box::new(|| Ok(()))), apply_memory_limit, routes, arguments.topics);
+        return serve(
+            server,
+            Box::new(|_, _| Box::new(|| Ok(()))),
+            Server::apply_memory_limit,
+            routes,
+            arguments.topics,
+        );
     }
     let mut disk = match open_disk(&config) {
         Ok(disk) => disk,
@@ -204,11 +210,6 @@ fn make_paths_absolute(config: &mut ServerConfig) -> io::Result<()> {
         *path = std::path::absolute(&path)?.display().to_string();
     }
     Ok(())
-}
-
-fn apply_memory_limit(server: &mut Server<MemoryDisk>) {
-    let limit = server.configs().get(broker_key!("steplog.memory.max.bytes" as i64));
-    server.disk_mut().set_record_limit(limit.try_into().ok());
 }
 
 /// `configure_disk` is called whenever the dynamic configuration may have changed.

@@ -233,6 +233,15 @@ pub enum ClusterEvent {
         socket: u64,
         reset: bool,
     },
+    MemoryFull {
+        reason: String,
+    },
+    #[serde(rename_all = "camelCase")]
+    OldRecords {
+        topic: String,
+        age_ms: f64,
+        retention_ms: f64,
+    },
 }
 
 impl From<Event> for ClusterEvent {
@@ -240,6 +249,10 @@ impl From<Event> for ClusterEvent {
         match event {
             Event::Reply(call, reply) => ClusterEvent::Reply { call: call.0, reply: reply.into() },
             Event::BrokersChanged => ClusterEvent::BrokersChanged,
+            Event::MemoryFull(reason) => ClusterEvent::MemoryFull { reason },
+            Event::OldRecords { topic, age_ms, retention_ms } => {
+                ClusterEvent::OldRecords { topic, age_ms: age_ms as f64, retention_ms: retention_ms as f64 }
+            }
             Event::Socket(socket, SocketEvent::Data(bytes)) => ClusterEvent::Data { socket, bytes },
             Event::Socket(socket, SocketEvent::Forwarded(total)) => ClusterEvent::Forwarded { socket, total },
             Event::Socket(socket, SocketEvent::Closed(why)) => {

@@ -1,0 +1,38 @@
+//! Finds out whether WebAssembly's memory is nearly full, before a failed allocation aborts the module.
+//!
+//! All clusters of a process share that memory, and a module cannot read its maximum, so this tries to allocate.
+
+/// Kept free of records, for replicating the accepted ones and for the largest fetch response.
+pub(crate) const RESERVE_BYTES: usize = 64 << 20;
+/// A chunk of a file. A deleted topic can leave gaps this small.
+const BLOCK_BYTES_MIN: usize = 16 << 10;
+const PAGES_PER_MIB: usize = 16;
+
+/// A message for producers, if less than `bytes` are free.
+pub(crate) fn shortage(bytes: usize) -> Option<String> {
+    (!can_allocate(bytes)).then(|| {
+        let mib = core::arch::wasm32::memory_size(0).div_ceil(PAGES_PER_MIB);
+        format!(
+            "The brokers keep their data in WebAssembly's memory, which has reached its limit of {mib} MiB. Delete a \
+             topic, lower its retention, or close another cluster of this process."
+        )
+    })
+}
+
+fn can_allocate(mut bytes: usize) -> bool {
+    let mut blocks: Vec<Vec<u8>> = Vec::new();
+    let mut block_bytes = bytes;
+    while bytes > 0 {
+        let mut block = Vec::new();
+        if blocks.try_reserve(1).is_ok() && block.try_reserve_exact(block_bytes).is_ok() {
+            // The compiler may otherwise remove an allocation that is not used.
+            blocks.push(std::hint::black_box(block));
+            bytes = bytes.saturating_sub(block_bytes);
+        } else if block_bytes > BLOCK_BYTES_MIN {
+            block_bytes /= 2;
+        } else {
+            return false;
+        }
+    }
+    true
+}

@@ -1,0 +1,28 @@
+//! A trace that keeps only where records were appended, and which brokers had no memory for them.
+
+use crate::node::{EffectKind, Note, TopicPartition};
+use crate::ordered::BTreeSet;
+use crate::sim::{Event, EventKind, ProcessId, Trace};
+use crate::wire::ErrorCode;
+
+#[derive(Default)]
+pub(super) struct Appends {
+    pub accepted: BTreeSet<(ProcessId, TopicPartition)>,
+    pub rejected_by: BTreeSet<ProcessId>,
+}
+
+impl Trace for Appends {
+    fn event(&mut self, event: Event) {
+        let EventKind::Handled { process, effects, .. } = event.what else { return };
+        for effect in effects {
+            match effect.kind {
+                EffectKind::Note(Note::Appended { partition, .. }) => _ = self.accepted.insert((process, partition)),
+                // Only the memory limit rejects a batch with this error.
+                EffectKind::Note(Note::Refused { error_code, .. }) if error_code == ErrorCode::POLICY_VIOLATION.0 => {
+                    self.rejected_by.insert(process);
+                }
+                _ => {}
+            }
+        }
+    }
+}
