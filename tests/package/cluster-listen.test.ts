@@ -74,6 +74,16 @@ test("a port in use is an error, after which listen can be called again", async 
   await assert.rejects(cluster.listen(), /already listening/);
 });
 
+test("ports past 65535 are named as the cause", async (t) => {
+  const cluster = await createCluster({ brokers: 3 });
+  t.after(() => cluster.close());
+  await assert.rejects(cluster.listen({ port: 70_000 }), /^RangeError: port 70000: ports end at 65535$/);
+  await assert.rejects(
+    cluster.listen({ port: 65_534 }),
+    /3 brokers need the ports 65534 to 65536.* Use 65533 or lower/,
+  );
+});
+
 test("kafkajs reads earlier records in a group, and commits a compressed transaction after a failover", async (t) => {
   const cluster = await createCluster({ brokers: 3, topics: ["t"] });
   t.after(() => cluster.close());
@@ -128,6 +138,9 @@ test("the process exits after close, even with a connection open", async () => {
     const cluster = await createCluster();
     const [address] = await cluster.listen();
     await new Promise((resolve) => connect(address.split(":")[1], "127.0.0.1", resolve).on("error", () => {}).resume());
+    // Without a port, only the pending call is left to keep the process alive.
+    await cluster.kill(1);
+    await cluster.restart(1);
     await cluster.close();
     console.log("closed");`;
   const options = { cwd: import.meta.dirname, timeout: 60_000 };

@@ -61,6 +61,28 @@ test("concurrent sends keep their order, with every codec", async (t) => {
   assert.equal((await cluster.consume("t")).length, 1_000);
 });
 
+test("consume returns a record that was just sent with acks 1 or 0, whichever broker leads the new topic", async (t) => {
+  const topics = ["a", "b", "c"];
+  for (const acks of [1, 0] as const)
+    for (const topic of [...topics, "automatic"]) {
+      const cluster = await start(t, { brokers: 3, topics });
+      await cluster.produce(topic, "v", { acks });
+      assert.deepEqual(values(await cluster.consume(topic)), ["v"], `acks ${acks}, topic ${topic}`);
+    }
+});
+
+test("consume does not wait for a record that a fault keeps above the high watermark", async (t) => {
+  // The follower stays in the ISR, or leaves it too small.
+  for (const fault of ["kill", "shutdown"] as const) {
+    const cluster = await start(t, { brokers: 2, topics: [{ name: "t", config: { "min.insync.replicas": 2 } }] });
+    await cluster[fault](3 - (await firstPartition(cluster, "t")).leader);
+    await cluster.produce("t", "v", { acks: 1 });
+    const before = cluster.now;
+    assert.deepEqual(await cluster.consume("t"), []);
+    assert.ok(cluster.now - before < 1_000, fault);
+  }
+});
+
 test("a group continues from its committed offsets", async (t) => {
   const cluster = await start(t, { topics: [{ name: "t", partitions: 2 }] });
   for (const [index, value] of ["a", "b", "c", "d"].entries())

@@ -3,6 +3,7 @@
 export const INT32_MAX = 2 ** 31 - 1;
 /** The last instant that a `Date` can hold. */
 export const TIME_MAX = 8.64e15;
+const PORT_MAX = 65_535;
 
 function describe(value: unknown): string {
   if (typeof value === "string") return JSON.stringify(value);
@@ -40,6 +41,18 @@ export function optionalInteger(name: string, value: unknown, min: number, max: 
   return value === undefined ? undefined : integer(name, value, min, max);
 }
 
+/** The first of `count` consecutive ports, or 0. */
+export function firstPort(name: string, value: unknown, count: number): number {
+  if (typeof value === "number" && value > PORT_MAX) throw new RangeError(`${name} ${value}: ports end at ${PORT_MAX}`);
+  const first = integer(name, value, 0, PORT_MAX);
+  const last = first + count - 1;
+  if (last <= PORT_MAX) return first;
+  throw new RangeError(
+    `${name} ${first}: ${count} brokers need the ports ${first} to ${last}, but ports end at ${PORT_MAX}. ` +
+      `Use ${PORT_MAX + 1 - count} or lower.`,
+  );
+}
+
 export function text(name: string, value: unknown): string {
   if (typeof value !== "string" || value === "") throw wrongType(name, "a non-empty string", value);
   return value;
@@ -60,10 +73,13 @@ export function properties(config: unknown): Record<string, string> {
 
 const encoder = new TextEncoder();
 
+/** The engine takes only this realm's `Uint8Array`. Under jsdom and Jest, `Buffer` and `TextEncoder` have another. */
+const inThisRealm = ({ buffer, byteOffset, length }: Uint8Array) => new Uint8Array(buffer, byteOffset, length);
+
 /** `undefined` stands for Kafka's null. */
 export function bytes(name: string, data: unknown): Uint8Array | undefined {
   if (data === null) return undefined;
-  if (typeof data === "string") return encoder.encode(data);
-  if (isA("Uint8Array", data)) return data as Uint8Array;
+  if (typeof data === "string") return inThisRealm(encoder.encode(data));
+  if (isA("Uint8Array", data)) return inThisRealm(data as Uint8Array);
   throw wrongType(name, "a string, a Uint8Array or null", data);
 }

@@ -4,14 +4,19 @@ import { type ClientRequest, loadClusterEngine, type NodeCommand, type ReadWasm 
 import * as check from "./arguments.js";
 import { CLIENT_DEFAULTS } from "./client-defaults.js";
 import { consume } from "./consume.js";
-import { EventLoop } from "./event-loop.js";
+import { type CreateChannel, EventLoop } from "./event-loop.js";
 import { KafkaError } from "./kafka-error.js";
+import { SendGuard, type SendRequest } from "./send-guard.js";
 import { explainTimeout } from "./timeouts.js";
 import type * as api from "./types.js";
+import { WallClock } from "./wall-clock.js";
 
 /** What differs between a browser and Node. */
 export interface Platform {
   readWasm: ReadWasm;
+  createChannel: CreateChannel;
+  /** Milliseconds since the Unix epoch. */
+  systemTime: () => number;
   listen(loop: EventLoop, firstPort: number | undefined): Promise<Listeners>;
 }
 
@@ -53,8 +58,9 @@ export async function startCluster(options: api.ClusterOptions | undefined, plat
   });
 
   const { EmbeddedCluster } = await loadClusterEngine(platform.readWasm);
-  const now = startTime ?? Date.now();
-  const cluster = new Cluster(new EventLoop(new EmbeddedCluster({ ...setup, startTime: now })), platform, now);
+  const clock = new WallClock(startTime, platform.systemTime);
+  const engine = new EmbeddedCluster({ ...setup, startTime: clock.startTime });
+  const cluster = new Cluster(new EventLoop(engine, clock, platform.createChannel), platform);
   try {
     for (const { id } of cluster.brokers) await cluster.started(id);
     await cluster.metadataPropagated();
@@ -69,19 +75,19 @@ export async function startCluster(options: api.ClusterOptions | undefined, plat
 class Cluster implements api.Cluster {
   readonly #loop: EventLoop;
   readonly #platform: Platform;
-  readonly #startTime: number;
+  readonly #sendGuard: SendGuard;
   /** Producers and the admin client, by their settings. */
   readonly #clients = new Map<string, number>();
   #listeners: Promise<Listeners> | undefined;
 
-  constructor(loop: EventLoop, platform: Platform, startTime: number) {
+  constructor(loop: EventLoop, platform: Platform) {
     this.#loop = loop;
     this.#platform = platform;
-    this.#startTime = startTime;
+    this.#sendGuard = new SendGuard(loop);
   }
 
   get now(): number {
-    return this.#startTime + Math.floor(this.#loop.engine.elapsed());
+    return this.#loop.now;
   }
 
   get brokers(): api.Broker[] {
@@ -124,7 +130,7 @@ class Cluster implements api.Cluster {
   async produce(topic: string, value: api.Data, options: api.ProduceOptions = {}): Promise<api.RecordMetadata> {
     const known = ["key", "headers", "partition", "timestamp", "acks", "config"];
     check.checkOptions("the options of produce", options, known);
-    const request: ClientRequest = {
+    const request: SendRequest = {
       type: "send",
       topic: check.text("the topic name", topic),
       partition: check.optionalInteger("partition", options.partition, 0, check.INT32_MAX),
@@ -137,7 +143,7 @@ class Cluster implements api.Cluster {
     };
     const config = check.properties(options.config);
     if (options.acks !== undefined) config.acks = String(check.oneOf("acks", options.acks, [0, 1, -1, "all"]));
-    const sent = this.#loop.call(this.#client("producer", config), request, "acked");
+    const sent = this.#sendGuard.send(this.#client("producer", config), request);
     const { partition, offset, timestamp } = await explainTimeout(this.#loop, sent, topic);
     return { topic, partition, offset, timestamp };
   }
@@ -199,7 +205,7 @@ class Cluster implements api.Cluster {
 
   async listen(options: api.ListenOptions = {}): Promise<string[]> {
     check.checkOptions("the options of listen", options, ["port"]);
-    const port = check.optionalInteger("port", options.port, 0, 65_536 - this.brokers.length);
+    const port = options.port === undefined ? 0 : check.firstPort("port", options.port, this.brokers.length);
     if (this.#listeners) throw new Error("the cluster is already listening");
     this.#listeners = this.#createInternalTopics().then(() => this.#platform.listen(this.#loop, port || undefined));
     try {
@@ -265,9 +271,10 @@ class Cluster implements api.Cluster {
   /** Returns the state that follows. */
   async #leaves(broker: number, state: "starting" | "stopping"): Promise<api.Broker["state"]> {
     const timeoutMs = STATE_CHANGE_TIMEOUT_MS + this.#loop.engine.sessionTimeout();
-    const deadline = this.now + timeoutMs;
+    const deadline = this.#loop.engine.elapsed() + timeoutMs;
     while (this.#state(broker) === state) {
-      if (this.now > deadline) throw new Error(`broker ${broker} is still ${state} after ${timeoutMs} ms`);
+      if (this.#loop.engine.elapsed() > deadline)
+        throw new Error(`broker ${broker} is still ${state} after ${timeoutMs} ms`);
       await this.#loop.sleep(STATE_POLL_MS);
     }
     return this.#state(broker);

@@ -8,6 +8,7 @@ import { KafkaError } from "./kafka-error.js";
 import type { ConsumedRecord, ConsumeOptions, TopicDescription } from "./types.js";
 
 const POLL_MS = 50;
+const REPLICATION_POLL_MS = 5;
 
 const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
 
@@ -31,9 +32,15 @@ export async function consume(
 
   const client = loop.input((engine) => engine.addClient({ kind: "consumer", config }));
   try {
-    const reader = new PartitionReader(loop, client, topic, Number(config["default.api.timeout.ms"]));
+    const timeoutMs = Number(config["default.api.timeout.ms"]);
+    const reader = new PartitionReader(loop, client, topic, timeoutMs);
     const partitions = only === undefined ? all.map(({ partition }) => partition) : [only];
-    const { offsets: ends } = await loop.call(client, { type: "endOffsets", topic, partitions }, "offsets");
+    const endOffsets = async () =>
+      (await loop.call(client, { type: "endOffsets", topic, partitions }, "offsets")).offsets;
+    // The first request waits for the leaders, and gives a send with acks=0 the time to arrive.
+    await endOffsets();
+    await replicated(loop, topic, partitions, timeoutMs);
+    const ends = await endOffsets();
     const records: FetchedRecord[] = [];
     const offsets: PartitionOffset[] = [];
     for (const { partition, offset: end } of ends) {
@@ -56,6 +63,21 @@ export async function consume(
   } finally {
     if (!loop.isClosed) loop.input((engine) => engine.removeClient(client));
   }
+}
+
+/**
+ * Waits until consumers can read what the leaders have now, unless a fault prevents it. With acks=1 the response comes
+ * earlier: a follower starts to fetch a new topic only after its previous fetch, up to a second later.
+ */
+async function replicated(loop: EventLoop, topic: string, partitions: number[], timeoutMs: number): Promise<void> {
+  const deadline = loop.engine.elapsed() + timeoutMs;
+  const replicating = (partition: number) => loop.engine.replicating(topic, partition);
+  const targets = partitions.flatMap((partition) => {
+    const offsets = replicating(partition);
+    return offsets ? { partition, end: offsets.end } : [];
+  });
+  const isBehind = () => targets.some(({ partition, end }) => (replicating(partition)?.start ?? end) < end);
+  while (isBehind() && loop.engine.elapsed() < deadline) await loop.sleep(REPLICATION_POLL_MS);
 }
 
 class PartitionReader {

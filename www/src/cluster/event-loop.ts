@@ -2,49 +2,77 @@
 
 import type { ClientReply, ClientRequest, ClusterEvent, EmbeddedCluster, JavaException } from "../engine/cluster.js";
 import { KafkaError } from "./kafka-error.js";
+import type { WallClock } from "./wall-clock.js";
 
 /** A few milliseconds of work. */
 const EVENTS_PER_SLICE = 2_000;
 /** How far the clock may run ahead of real time. Without it, every hop between brokers would wait for a timer. */
 const LOOKAHEAD_MS = 2;
 
-// Captured on import, so that a test's fake timers do not stop the cluster.
-const { setTimeout, clearTimeout, setImmediate } = globalThis;
-const realNow = performance.now.bind(performance);
+/** Node's and the browser's `MessageChannel` both fit. */
+export type CreateChannel = () => Record<"port1" | "port2", Port>;
 
-/** Unlike a microtask, this lets the callers of settled promises continue first. Browsers delay `setTimeout`. */
-function inNextTask(task: () => void): void {
-  if (typeof setImmediate === "function") return void setImmediate(task);
-  const { port1, port2 } = new MessageChannel();
-  port1.onmessage = () => {
-    port1.close();
-    task();
-  };
-  port2.postMessage(null);
+interface Port {
+  addEventListener(type: "message", listener: () => void): void;
+  postMessage(message: null): void;
+  start(): void;
+  close(): void;
+}
+
+export interface RealTime {
+  /** Milliseconds on a clock that never jumps. */
+  monotonic(): number;
+  createAlarm(ring: () => void): Alarm;
+}
+
+/** It keeps the process alive until it is closed. */
+export interface Alarm {
+  /** Has no effect if it is due earlier. */
+  ringWithin(ms: number): void;
+  close(): void;
+}
+
+/** While the cluster follows real time. */
+interface Following {
+  realTime: RealTime;
+  /** The cluster's elapsed time minus the monotonic clock. */
+  offset: number;
+  alarm: Alarm;
 }
 
 function toError({ name, message, cause }: JavaException): KafkaError {
   return new KafkaError(name, message, cause && toError(cause));
 }
 
+/** A panic is thrown with its message. Only a failed allocation ends in this trap. */
+const isOutOfMemory = (error: unknown): boolean => String(error).startsWith("RuntimeError: unreachable");
+
+function failure(cause: unknown): Error {
+  const reason = isOutOfMemory(cause)
+    ? "WebAssembly's memory, at most 4 GiB for all clusters of a process, is full. Set a lower steplog.memory.max.bytes"
+    : String(cause);
+  return new Error(`the cluster has failed: ${reason}`, { cause });
+}
+
 export class EventLoop {
   /** Receives every event other than a reply. */
   onEvent: (event: ClusterEvent) => void = () => {};
-  /** Called once, after `close` or a failure of the engine. */
-  onClose: () => void = () => {};
+  /** Called once, after `close` or with the failure of the engine. */
+  onClose: (failure?: Error) => void = () => {};
 
   readonly #engine: EmbeddedCluster;
   readonly #pending = new Map<number, { resolve(reply: ClientReply): void; reject(error: unknown): void }>();
-  readonly #createdAt = realNow();
+  readonly #clock: WallClock;
+  readonly #createChannel: CreateChannel;
   #nextCall = 0;
-  /** The cluster's elapsed time minus `realNow()`, once the clock follows real time. */
-  #realTimeOffset: number | undefined;
+  #following: Following | undefined;
   #isScheduled = false;
-  #timer: ReturnType<typeof setTimeout> | undefined;
   #closedBy: Error | undefined;
 
-  constructor(engine: EmbeddedCluster) {
+  constructor(engine: EmbeddedCluster, clock: WallClock, createChannel: CreateChannel) {
     this.#engine = engine;
+    this.#clock = clock;
+    this.#createChannel = createChannel;
   }
 
   get isClosed(): boolean {
@@ -54,14 +82,27 @@ export class EventLoop {
   /** The engine with its clock up to date. Use `input` for anything that gives it work. */
   get engine(): EmbeddedCluster {
     if (this.#closedBy) throw this.#closedBy;
-    if (this.#realTimeOffset !== undefined) this.#engine.setElapsed(realNow() + this.#realTimeOffset);
+    if (this.#following) this.#engine.setElapsed(this.#followClocks(this.#following));
     return this.#engine;
   }
 
+  /** The wall clock. */
+  get now(): number {
+    return this.#clock.at(this.engine.elapsed());
+  }
+
+  get leadOverClients(): number {
+    return this.#clock.leadOverClients(this.engine.elapsed());
+  }
+
   input<T>(give: (engine: EmbeddedCluster) => T): T {
-    const result = give(this.engine);
-    this.#schedule();
-    return result;
+    try {
+      const result = give(this.engine);
+      this.#schedule();
+      return result;
+    } catch (error) {
+      throw isOutOfMemory(error) ? this.#fail(error) : error;
+    }
   }
 
   async call<Type extends ClientReply["type"]>(client: number, request: ClientRequest, expected: Type) {
@@ -79,28 +120,60 @@ export class EventLoop {
   /** Like `sleep`, but takes no real time even when the clock follows it. */
   async advance(ms: number): Promise<void> {
     const woken = this.sleep(ms);
-    if (this.#realTimeOffset !== undefined) this.#realTimeOffset += ms;
+    if (this.#following) {
+      this.#following.offset += ms;
+      this.#clock.advance(ms);
+    }
     await woken;
   }
 
-  /** A clock that has fallen behind real time catches up, since real clients timestamp their records. */
-  followRealTime(): void {
-    this.#realTimeOffset = Math.max(this.engine.elapsed() - realNow(), -this.#createdAt);
+  followRealTime(realTime: RealTime): void {
+    const elapsed = this.engine.elapsed();
+    this.#clock.startFollowing(elapsed);
+    this.#engine.setStartTime(this.#clock.startTime);
+    const alarm = realTime.createAlarm(() => this.#schedule());
+    this.#following = { realTime, offset: elapsed - realTime.monotonic(), alarm };
     this.#schedule();
+  }
+
+  /** Unlike a microtask, this lets the callers of settled promises continue first. Fake timers do not stop it. */
+  inNextTask(task: () => void): void {
+    const { port1, port2 } = this.#createChannel();
+    port1.addEventListener("message", () => {
+      port1.close();
+      task();
+    });
+    port1.start();
+    port2.postMessage(null);
   }
 
   close(): void {
     if (this.isClosed) return;
     this.#end(new Error("the cluster is closed"));
+    this.onClose();
     this.#engine.free();
+  }
+
+  /** The engine was interrupted within a call, so it cannot be freed. */
+  #fail(cause: unknown): Error {
+    const error = failure(cause);
+    this.#end(error);
+    this.onClose(error);
+    return error;
   }
 
   #end(error: Error): void {
     this.#closedBy = error;
-    clearTimeout(this.#timer);
+    this.#following?.alarm.close();
     for (const { reject } of this.#pending.values()) reject(error);
     this.#pending.clear();
-    this.onClose();
+  }
+
+  /** Returns the elapsed time that corresponds to the present. */
+  #followClocks({ realTime, offset }: Following): number {
+    const elapsed = realTime.monotonic() + offset;
+    if (this.#clock.follow(elapsed)) this.#engine.setStartTime(this.#clock.startTime);
+    return elapsed;
   }
 
   #reply(start: (engine: EmbeddedCluster, call: number) => void): Promise<ClientReply> {
@@ -114,21 +187,20 @@ export class EventLoop {
   #schedule(): void {
     if (this.#isScheduled) return;
     this.#isScheduled = true;
-    clearTimeout(this.#timer);
-    inNextTask(() => {
+    this.inNextTask(() => {
       this.#isScheduled = false;
       try {
         if (!this.isClosed) this.#runSlice();
       } catch (cause) {
-        this.#end(new Error("the cluster has failed", { cause }));
+        if (!this.isClosed) this.#fail(cause);
       }
     });
   }
 
   #runSlice(): void {
-    const offset = this.#realTimeOffset;
-    if (offset === undefined && this.#pending.size === 0) return;
-    const limit = offset === undefined ? Infinity : realNow() + offset + LOOKAHEAD_MS;
+    const following = this.#following;
+    if (!following && this.#pending.size === 0) return;
+    const limit = following ? this.#followClocks(following) + LOOKAHEAD_MS : Infinity;
     for (const event of this.#engine.run(limit, EVENTS_PER_SLICE)) {
       if (event.type === "reply") {
         this.#pending.get(event.call)?.resolve(event.reply);
@@ -140,6 +212,6 @@ export class EventLoop {
     const next = this.#engine.nextEventAt();
     if (next === undefined || this.#isScheduled) return;
     if (next <= limit) this.#schedule();
-    else this.#timer = setTimeout(() => this.#schedule(), Math.min(next - limit, 60_000));
+    else following?.alarm.ringWithin(next - limit);
   }
 }

@@ -1,8 +1,10 @@
 // The package's entry point for Node.
 
 import { readFile } from "node:fs/promises";
+import { MessageChannel } from "node:worker_threads";
 
 import { startCluster } from "./cluster.js";
+import { systemTime } from "./real-time.js";
 import { listen } from "./tcp.js";
 import type { Cluster, ClusterOptions } from "./types.js";
 
@@ -11,5 +13,10 @@ export type * from "./types.js";
 
 /** Starts a Kafka cluster in this process. Resolves when every broker serves and the topics exist. */
 export function createCluster(options?: ClusterOptions): Promise<Cluster> {
-  return startCluster(options, { readWasm: (url) => readFile(url), listen });
+  return startCluster(options, {
+    readWasm: (url) => readFile(url),
+    createChannel: () => new MessageChannel(),
+    systemTime,
+    listen,
+  });
 }

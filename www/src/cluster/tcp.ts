@@ -2,10 +2,13 @@
 
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
+import { PassThrough } from "node:stream";
 
 import type { ClusterEvent, EmbeddedCluster } from "../engine/cluster.js";
 import type { Listeners } from "./cluster.js";
 import type { EventLoop } from "./event-loop.js";
+import { realTime } from "./real-time.js";
+import { Warnings } from "./warnings.js";
 
 const HOST = "127.0.0.1";
 /** A socket is not read while so many of its bytes wait for the broker, which may be paused. */
@@ -25,6 +28,12 @@ interface Connection {
 }
 
 export async function listen(loop: EventLoop, firstPort: number | undefined): Promise<Listeners> {
+  if (!(await streamsWork(loop))) {
+    throw new Error(
+      "listen() cannot work while process.nextTick is faked, because Node's sockets need it. " +
+        'Leave it out: useFakeTimers({ toNotFake: ["nextTick"] })',
+    );
+  }
   const listeners = new TcpListeners(loop);
   try {
     await listeners.start(firstPort);
@@ -35,8 +44,17 @@ export async function listen(loop: EventLoop, firstPort: number | undefined): Pr
   return listeners;
 }
 
+/** sinon fakes the `process.nextTick` that Node itself calls. Jest fakes a copy, which is harmless. */
+function streamsWork(loop: EventLoop): Promise<boolean> {
+  return new Promise((resolve) => {
+    new PassThrough().once("close", () => resolve(true)).destroy();
+    loop.inNextTask(() => resolve(false));
+  });
+}
+
 class TcpListeners implements Listeners {
   readonly #loop: EventLoop;
+  readonly #warnings: Warnings;
   /** By broker id. */
   readonly #ports = new Map<number, Port>();
   readonly #connections = new Map<number, Connection>();
@@ -45,6 +63,7 @@ class TcpListeners implements Listeners {
 
   constructor(loop: EventLoop) {
     this.#loop = loop;
+    this.#warnings = new Warnings(loop);
   }
 
   get addresses(): string[] {
@@ -59,8 +78,11 @@ class TcpListeners implements Listeners {
     }
     this.#loop.engine.advertise(HOST, Uint16Array.from([...this.#ports.values()].map(({ number }) => number)));
     this.#loop.onEvent = (event) => this.#handle(event);
-    this.#loop.onClose = () => this.close();
-    this.#loop.followRealTime();
+    this.#loop.onClose = (failure) => {
+      if (failure) this.#warnings.failed(failure);
+      this.close();
+    };
+    this.#loop.followRealTime(realTime);
     this.#isServing = true;
     this.#followBrokers();
   }
@@ -116,7 +138,12 @@ class TcpListeners implements Listeners {
     const connection = { socket, received: 0, forwarded: 0 };
     this.#connections.set(id, connection);
     const input = (give: (engine: EmbeddedCluster) => void) => {
-      if (this.#connections.has(id)) this.#loop.input(give);
+      try {
+        if (this.#connections.has(id)) this.#loop.input(give);
+      } catch (error) {
+        // onClose has reported a failure of the engine.
+        if (!this.#loop.isClosed) throw error;
+      }
     };
     const disconnect = () => {
       input((engine) => engine.closeSocket(id));
@@ -135,6 +162,8 @@ class TcpListeners implements Listeners {
 
   #handle(event: ClusterEvent): void {
     if (event.type === "brokersChanged") return this.#followBrokers();
+    if (event.type === "memoryFull") return this.#warnings.memoryFull(event.reason);
+    if (event.type === "oldRecords") return this.#warnings.oldRecords(event);
     const connection = "socket" in event && this.#connections.get(event.socket);
     if (!connection) return;
     const { socket } = connection;

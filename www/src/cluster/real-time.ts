@@ -1,0 +1,41 @@
+// Node's clocks and a timer, from sources that fake timers leave alone, whether they are installed before or after the
+// import. Jest, Vitest, sinon and node:test replace the globals, and the last two also the exports of node:timers.
+/// <reference lib="es2024.sharedmemory" />
+
+import { performance } from "node:perf_hooks";
+import { runInNewContext } from "node:vm";
+import { MessageChannel } from "node:worker_threads";
+
+import type { Alarm, RealTime } from "./event-loop.js";
+
+/** Milliseconds since the Unix epoch. */
+export const systemTime = runInNewContext("Date.now") as () => number;
+
+const monotonic = performance.now.bind(performance);
+
+export const realTime: RealTime = { monotonic, createAlarm };
+
+function createAlarm(ring: () => void): Alarm {
+  // Its value never changes, so a wait ends at its timeout.
+  const cell = new Int32Array(new SharedArrayBuffer(4));
+  // Unlike a timer, a wait does not keep the process alive.
+  const { port1 } = new MessageChannel();
+  port1.ref();
+  let dueAt = Infinity;
+  return {
+    async ringWithin(ms) {
+      const at = monotonic() + ms;
+      if (at >= dueAt) return;
+      dueAt = at;
+      await Atomics.waitAsync(cell, 0, 0, Math.ceil(ms)).value;
+      if (dueAt !== at) return;
+      dueAt = Infinity;
+      ring();
+    },
+    close() {
+      dueAt = Infinity;
+      Atomics.notify(cell, 0);
+      port1.close();
+    },
+  };
+}

@@ -1,0 +1,61 @@
+// The cluster's wall clock, which timestamps and retention use. Timers use the engine's elapsed time, which never jumps.
+
+/** `Date.now()` is below this only under fake timers that were not given a date. They start at 0. */
+const START_OF_1971 = 365 * 86_400_000;
+/** A smaller difference between two clocks is drift, not a jump. */
+export const CLOCK_TOLERANCE_MS = 1_000;
+
+export class WallClock {
+  /** The reading at elapsed time 0, in milliseconds since the Unix epoch. A jump changes it. */
+  startTime: number;
+
+  readonly #systemTime: () => number;
+  /** Whether `startTime` was left to its default. */
+  readonly #followsDate: boolean;
+  /** How far this clock is ahead of the system's, once it follows that. */
+  #lead: number;
+  /** The part of the lead that `advance` has added since then. */
+  #advanced = 0;
+
+  /** Unlike `Date.now`, `systemTime` is not affected by fake timers. */
+  constructor(startTime: number | undefined, systemTime: () => number) {
+    this.startTime = startTime ?? (Date.now() < START_OF_1971 ? systemTime() : Date.now());
+    this.#systemTime = systemTime;
+    this.#followsDate = startTime === undefined;
+    this.#lead = this.startTime - systemTime();
+  }
+
+  at(elapsed: number): number {
+    return this.startTime + Math.floor(elapsed);
+  }
+
+  /** Catches up with the real time that has passed, since real clients timestamp their records. */
+  startFollowing(elapsed: number): void {
+    this.#lead = Math.max(this.#lead, this.at(elapsed) - this.#systemTime());
+    this.startTime = this.#expected() - Math.floor(elapsed);
+  }
+
+  advance(ms: number): void {
+    this.#lead += ms;
+    this.#advanced += ms;
+  }
+
+  /** Repeats a jump of the host's clock, such as after a laptop's sleep. Returns whether there was one. */
+  follow(elapsed: number): boolean {
+    const jump = this.#expected() - this.at(elapsed);
+    const hasJumped = Math.abs(jump) > CLOCK_TOLERANCE_MS;
+    if (hasJumped) this.startTime += jump;
+    return hasJumped;
+  }
+
+  /** How far a real client's timestamps can be behind. One in this process reads `Date.now()`, which may be fake. */
+  leadOverClients(elapsed: number): number {
+    return this.at(elapsed) - Math.min(this.#systemTime(), Date.now());
+  }
+
+  /** Brokers reject timestamps that are far ahead of their clock, so the later of the clients' clocks counts. */
+  #expected(): number {
+    const bySystem = this.#systemTime() + this.#lead;
+    return this.#followsDate ? Math.max(bySystem, Date.now() + this.#advanced) : bySystem;
+  }
+}
