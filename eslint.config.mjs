@@ -17,5 +17,9 @@ export default ts.config(
   },
   js.configs.recommended,
   { files: ["**/*.mjs"], languageOptions: { globals: globals.node } },
+  {
+    files: ["tests/package/runners/**/*.{js,cjs}"],
+    languageOptions: { sourceType: "commonjs", globals: { ...globals.node, ...globals.jest } },
+  },
   { files: ["**/*.ts"], extends: [ts.configs.strict], rules: { "@typescript-eslint/no-explicit-any": "error" } },
 );

@@ -1,9 +1,12 @@
 // Emits the npm package's type declarations: those of its entry points, and of the modules that they import.
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { dirname, join, relative, resolve } from "node:path";
+import { basename, dirname, join, relative, resolve } from "node:path";
 import ts from "typescript";
 
-/** `entries` are TypeScript files in `www`. The output mirrors that directory. */
+/**
+ * `entries` are TypeScript files in `www`. The output mirrors that directory. Its files are CommonJS, which both kinds
+ * of module can import, and each entry also gets a .d.mts file that re-exports it.
+ */
 export function emitDeclarations(www: string, entries: string[], output: string): void {
   const { config } = ts.readConfigFile(join(www, "tsconfig.json"), ts.sys.readFile);
   const { options } = ts.parseJsonConfigFileContent(config, ts.sys, www);
@@ -20,11 +23,14 @@ export function emitDeclarations(www: string, entries: string[], output: string)
     return text;
   };
 
+  const destinationOf = (file: string, extension: string): string =>
+    join(output, relative(www, file).replace(/(\.d)?\.ts$/, extension));
+
   // The loop also visits the files that it adds.
   const files = new Set(entries);
   for (const file of files) {
     const text = declarationOf(file);
-    const destination = join(output, relative(www, file).replace(/(\.d)?\.ts$/, ".d.ts"));
+    const destination = destinationOf(file, ".d.ts");
     mkdirSync(dirname(destination), { recursive: true });
     writeFileSync(destination, text);
     for (const { fileName } of ts.preProcessFile(text).importedFiles) {
@@ -33,4 +39,8 @@ export function emitDeclarations(www: string, entries: string[], output: string)
         files.add(resolve(resolvedModule.resolvedFileName));
     }
   }
+
+  writeFileSync(join(output, "package.json"), '{ "type": "commonjs" }\n');
+  for (const entry of entries)
+    writeFileSync(destinationOf(entry, ".d.mts"), `export * from "./${basename(destinationOf(entry, ".js"))}";\n`);
 }

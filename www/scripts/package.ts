@@ -1,7 +1,7 @@
 // Builds the npm package's files into dist, from the bundled site. docs/npm.md lists them.
 import { chmodSync, cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
-import { type InputOptions, rolldown } from "rolldown";
+import { type InputOptions, type OutputOptions, rolldown } from "rolldown";
 import { type Rolldown, build } from "vite";
 
 import { root } from "../../tests/support/install.mjs";
@@ -20,12 +20,28 @@ const SINGLE_FILE = "steplog.html";
 const BROWSER_ENTRY = join(www, "src/cluster/index.ts");
 const NODE_ENTRY = join(www, "src/cluster/node.ts");
 
+/** A test environment such as jsdom lacks these globals, or has its own, which Node's functions do not accept. */
+const FOR_NODE: InputOptions = {
+  platform: "node",
+  transform: {
+    inject: {
+      TextDecoder: ["node:util", "TextDecoder"],
+      TextEncoder: ["node:util", "TextEncoder"],
+      URL: ["node:url", "URL"],
+    },
+  },
+};
+
 export async function buildPackage(siteDirectory: string): Promise<void> {
   rmSync(dist, { recursive: true, force: true });
   copySite(siteDirectory);
   writeBundlerEntry();
   await bundle({ platform: "browser", input: { browser: BROWSER_ENTRY } });
-  await bundle({ platform: "node", input: { node: NODE_ENTRY, bin: join(www, "src/bin/main.ts") } });
+  await bundle({ ...FOR_NODE, input: { node: NODE_ENTRY, bin: join(www, "src/bin/main.ts") } });
+  await bundle(
+    { ...FOR_NODE, input: { node: NODE_ENTRY } },
+    { format: "cjs", strict: true, entryFileNames: "[name].cjs" },
+  );
   chmodSync(join(dist, "bin.js"), 0o755);
   await bundleSingleFileScript();
   emitDeclarations(www, [BROWSER_ENTRY, NODE_ENTRY, join(www, "src/lab/element.d.ts")], join(dist, "types"));
@@ -59,6 +75,8 @@ function writeBundlerEntry(): void {
   const locate = 'async (path) => (await import("./site-urls.jsx")).default[path]';
   writeFileSync(join(dist, "locate.js"), `globalThis.steplogFiles = { locate: ${locate} };\n`);
   writeFileSync(join(dist, "step-lab.js"), 'import "./locate.js";\nimport "./site/step-lab.js";\n');
+  const comment = "For loaders without ES modules, such as Jest. As on a server, <step-lab> stays undefined there.";
+  writeFileSync(join(dist, "step-lab.cjs"), `// ${comment}\n`);
 }
 
 /** The site's copy of a file of www/pkg. */
@@ -72,18 +90,19 @@ function packagedWasm(file: string): string {
 }
 
 /** Not minified, so that stack traces in a user's tests are readable. */
-async function bundle(options: InputOptions): Promise<void> {
+async function bundle(options: InputOptions, output: OutputOptions = {}): Promise<void> {
   const bundler = await rolldown({
     ...options,
     tsconfig: join(www, "tsconfig.json"),
     plugins: [
       {
         name: "packaged-wasm",
-        renderChunk: (code) => code.replace(/(?<=new URL\(")[./]+\/pkg\/(\w+\.wasm)/g, (_, file) => packagedWasm(file)),
+        renderChunk: (code) =>
+          code.replace(/(?<=URL(?:\$\d+)?\(")[./]+\/pkg\/(\w+\.wasm)/g, (_, file) => packagedWasm(file)),
       },
     ],
   });
-  await bundler.write({ dir: dist, chunkFileNames: "[name]-[hash].js" }).finally(() => bundler.close());
+  await bundler.write({ dir: dist, chunkFileNames: "[name]-[hash].js", ...output }).finally(() => bundler.close());
 }
 
 /** The site's script without code splitting. It names the wasm files as the site's script does. */
