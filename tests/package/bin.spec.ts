@@ -1,14 +1,17 @@
 // The package's `steplog` command.
+import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
-import { get } from "node:http";
+import { get, type IncomingMessage } from "node:http";
+import { connect } from "node:net";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { Kafka, logLevel } from "kafkajs";
 
+import { serveSite } from "../../www/scripts/static-server.ts";
 import { root } from "../support/install.mjs";
 import { isWindows } from "../support/platform.mjs";
 import { expect, expectLessonRuns, expectPlaygroundRuns, printedUrl, test } from "./fixtures.ts";
-import { bin, newDirectory, steplog } from "./project.ts";
+import { bin, newDirectory, project, start, steplog } from "./project.ts";
 
 const ORDERS = readFileSync(join(root, "tests/examples/html/orders.toml"), "utf8");
 
@@ -26,6 +29,19 @@ test("run applies knobs and a seed to a built-in experiment", async () => {
   expect(stdout).toContain(`"seed":${seed},`);
   const facts = expect.arrayContaining([expect.objectContaining({ name: "lost", value: 0 })]);
   expect(JSON.parse(stdout)).toMatchObject({ ok: true, knobs: { acks: "all" }, facts });
+});
+
+test("run ends with a lesson's counters and its last sentence, as plain text", async () => {
+  const { stdout } = await steplog(root, "run", "acks-and-failover");
+  expect(stdout).toMatch(/trace \w+\n\n([^\n:]+: \d+\n)+\n[^\n*`]+\.\n$/);
+  expect(stdout).toMatch(/^lost: [1-9]/im);
+  expect((await steplog(root, "run", "acks-and-failover", "--knob", "acks=all")).stdout).toMatch(/^lost: 0$/im);
+});
+
+test("run prints the totals and the summary of an experiment without facts or narration", async () => {
+  const file = `about = "A shop sends three orders."\n${ORDERS.replace(/\[\[fact.*/s, "")}`;
+  const { stdout } = await steplog(withFile(file), "run", "mine.toml");
+  expect(stdout).toMatch(/trace \w+\n\nacknowledged: 3\nin the log: 3\n\nA shop sends three orders\.\n$/);
 });
 
 const killWhen = (condition: string): string => `[[fault]]\nkind = "kill"\nnode = 1\nwhen = "${condition}"\n`;
@@ -73,6 +89,9 @@ test("a bad command line gets an explanation and the native exit code", async ()
     ["dump-log", 3, "needs the native steplog binary"],
     ["broker --port 0 --topic orders", 2, "NAME:PARTITIONS"],
     ["broker --port 0 --set num.partition=3", 2, "num.partition"],
+    ["broker --brokers 3 --port 65534", 2, "3 brokers need the ports 65534 to 65536, but ports end at 65535"],
+    ["broker --port 0 --memory-limit 1.5G", 2, "e.g. 512M"],
+    ["lab --port 80800", 2, "--port 80800: ports end at 65535"],
     ["lab --port 0 --watch missing.toml", 2, "no such file"],
     ["lab mine.toml", 2, "use --watch mine.toml"],
     ["html hello -o mine.toml", 2, "must end in .html"],
@@ -103,6 +122,56 @@ test("broker serves kafkajs until Ctrl-C", async ({ servers }) => {
   });
 });
 
+test("broker --memory-limit sets the limit of the brokers", async ({ servers }) => {
+  const broker = await servers.start(root, bin, ..."broker --port 0 --topic t:1 --memory-limit 1k".split(" "));
+  const brokers = [broker.output.stdout.trim().replace("ready ", "")];
+  const producer = new Kafka({ brokers, logLevel: logLevel.NOTHING }).producer();
+  await producer.connect();
+  const sent = producer.send({ topic: "t", messages: [{ value: "x" }] }).finally(() => producer.disconnect());
+  await expect(sent).rejects.toMatchObject({ type: "POLICY_VIOLATION" });
+  await expect.poll(() => broker.output.stderr).toContain("steplog.memory.max.bytes=1024");
+});
+
+for (const command of ["lab", "broker"])
+  test(`SIGTERM to npx also ends ${command}`, async () => {
+    test.skip(isWindows, "Windows has no SIGTERM");
+    const npx = start(project, "npx", "--offline", "steplog", command, "--port", "0");
+    await expect.poll(() => npx.output.stdout).toMatch(/127\.0\.0\.1:\d+/);
+    const port = Number(/127\.0\.0\.1:(\d+)/.exec(npx.output.stdout)?.[1]);
+    // It resolves when no process holds the output open.
+    await npx.stop("SIGTERM");
+    await expect(once(connect(port, "127.0.0.1"), "connect")).rejects.toMatchObject({ code: "ECONNREFUSED" });
+  });
+
+function responseTo(url: string, path: string, headers = {}): Promise<IncomingMessage> {
+  return new Promise((resolve) => get(url, { path, headers }, (response) => resolve(response.resume())));
+}
+
+test("lab accepts a forwarded loopback port, and no other host", async ({ servers }) => {
+  const url = printedUrl(await servers.start(root, bin, "lab", "--port", "0"));
+  for (const Host of ["127.0.0.1:1234", "localhost:1234", "[::1]:1234", "localhost"])
+    expect((await responseTo(url, "/", { Host })).statusCode, Host).toBe(200);
+  for (const Host of ["localhost.other.test:1234", "127.0.0.1:1234.other.test", "[::2]:1234"])
+    expect((await responseTo(url, "/", { Host })).statusCode, Host).toBe(403);
+});
+
+test("lab and npm start redirect a directory's URL to the one with a slash", async ({ servers }) => {
+  const site = join(root, "www/dist");
+  const lab = await servers.start(root, bin, "lab", "--port", "0", "--site", site);
+  const started = await serveSite(site, 0);
+  try {
+    for (const url of [printedUrl(lab), started.resolvedUrls?.local[0] ?? ""]) {
+      const redirect = { statusCode: 302, headers: { location: "/book/en/?a=b" } };
+      const { statusCode, headers } = await responseTo(url, "/book/en?a=b");
+      expect({ statusCode, headers }, url).toMatchObject(redirect);
+      expect((await responseTo(url, "/book/en/?a=b")).statusCode).toBe(200);
+      expect((await responseTo(url, "/book/absent")).statusCode).toBe(404);
+    }
+  } finally {
+    await started.close();
+  }
+});
+
 test("lab --watch shows each save, and recovers from a mistake", async ({ page, servers }) => {
   const directory = withFile(ORDERS);
   const server = await servers.start(directory, bin, "lab", "--port", "0", "--watch", "mine.toml");
@@ -117,10 +186,8 @@ test("lab --watch shows each save, and recovers from a mistake", async ({ page, 
   writeFileSync(join(directory, "mine.toml"), ORDERS.replace("Shop", "Kiosk"));
   await expect(lab.getByRole("heading", { name: "Kiosk" })).toBeVisible();
 
-  const statusOf = (path: string, headers = {}): Promise<number | undefined> =>
-    new Promise((resolve) => get(url, { path, headers }, (response) => resolve(response.resume().statusCode)));
-  expect(await statusOf("/../bin.js")).toBe(404);
-  expect(await statusOf("/watched/experiment.toml", { Host: "other.test" })).toBe(403);
+  expect((await responseTo(url, "/../bin.js")).statusCode).toBe(404);
+  expect((await responseTo(url, "/watched/experiment.toml", { Host: "other.test" })).statusCode).toBe(403);
 });
 
 test("html writes an author's experiment as a page that works offline", async ({ page, context }) => {

@@ -22,8 +22,8 @@ export interface Result {
 export interface Running {
   output: Omit<Result, "status">;
   ended: Promise<Result>;
-  /** Sends Ctrl-C. */
-  stop(): Promise<Result>;
+  /** Sends Ctrl-C, or another signal. */
+  stop(signal?: NodeJS.Signals): Promise<Result>;
 }
 
 export function start(cwd: string, program: string, ...args: string[]): Running {
@@ -35,7 +35,7 @@ export function start(cwd: string, program: string, ...args: string[]): Running 
   for (const stream of ["stdout", "stderr"] as const)
     child[stream].setEncoding("utf8").on("data", (text: string) => (output[stream] += text));
   const ended = once(child, "close").then(([status]) => ({ status: status as number | null, ...output }));
-  return { output, ended, stop: () => (child.kill("SIGINT"), ended) };
+  return { output, ended, stop: (signal = "SIGINT") => (child.kill(signal), ended) };
 }
 
 /** Resolves to its stdout. Rejects if it fails. */

@@ -1,4 +1,5 @@
 // Serves a built site on the loopback interface as a web host would: gzipped, and readable from other origins.
+import { existsSync } from "node:fs";
 import { readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
@@ -33,6 +34,15 @@ function gzipBinaries(directory: string): Connect.NextHandleFunction {
   };
 }
 
+/** The page's relative links need the trailing slash. */
+function redirectDirectories(directory: string): Connect.NextHandleFunction {
+  return (request, response, next) => {
+    const [, path, query = ""] = /^((?:\/\w[\w.-]*)+)(\?.*)?$/.exec(request.url ?? "") ?? [];
+    if (path === undefined || !existsSync(join(directory, path, "index.html"))) return next();
+    response.writeHead(302, { Location: `${path}/${query}` }).end();
+  };
+}
+
 /** `first` sees each request before the files do. */
 export function serveSite(directory: string, port: number, first?: Connect.NextHandleFunction): Promise<PreviewServer> {
   return preview({
@@ -47,6 +57,7 @@ export function serveSite(directory: string, port: number, first?: Connect.NextH
         name: "static-server",
         configurePreviewServer({ middlewares }) {
           if (first) middlewares.use(first);
+          middlewares.use(redirectDirectories(directory));
           middlewares.use(gzipBinaries(directory));
         },
       },

@@ -2,10 +2,11 @@
 
 import { type TopicOptions, createCluster } from "../cluster/node.js";
 import { messageOf } from "../error-message.js";
-import { type Command, UsageError, integer, interrupted, needsNative, pairs, parse } from "./command.js";
+import { type Command, UsageError, integer, needsNative, pairs, parse, portOf } from "./command.js";
+import { interrupted } from "./interrupted.js";
 
 const BROKERS_MAX = 16;
-const PORT_MAX = 65535;
+const UNIT_BYTES: Record<string, bigint> = { K: 1n << 10n, M: 1n << 20n, G: 1n << 30n };
 
 export const broker: Command = {
   help: `Run Kafka brokers on 127.0.0.1, with their data in memory
@@ -18,6 +19,7 @@ Options:
       --topic <NAME:PARTITIONS[:REPLICAS]>  Create this topic. Can be repeated
       --set <KEY=VALUE>                     Set a key of server.properties on every broker. Can be repeated
       --memory                              Has no effect; accepted as by the native command
+      --memory-limit <SIZE>                 Reject records once a broker holds this much, e.g. 200M [default: 1G]
 
 It prints \`ready HOST:PORT,…\`, the value for bootstrap.servers. Ctrl-C stops it and discards all data.`,
 
@@ -29,15 +31,17 @@ It prints \`ready HOST:PORT,…\`, the value for bootstrap.servers. Ctrl-C stops
         topic: { type: "string", multiple: true },
         set: { type: "string", multiple: true },
         memory: { type: "boolean" },
+        "memory-limit": { type: "string" },
       },
       native: ["override", "from-env", "feature", "cluster-id", "log-level", "log-format", "parent"],
       positionals: 1,
     });
     if (positionals[0] !== undefined) throw needsNative(`Reading the properties file \`${positionals[0]}\``);
     const brokers = integer("--brokers", values.brokers ?? "1", 1, BROKERS_MAX);
-    const port = integer("--port", values.port ?? "9092", 0, PORT_MAX + 1 - brokers);
+    const port = portOf(values.port ?? "9092", brokers);
     const topics = (values.topic ?? []).map(topicOf);
     const config = pairs("--set", values.set, "num.partitions=3");
+    if (values["memory-limit"] !== undefined) config["steplog.memory.max.bytes"] = bytesOf(values["memory-limit"]);
 
     const cluster = await createCluster({ brokers, topics, config }).catch((error: unknown) => {
       throw new UsageError(messageOf(error));
@@ -56,6 +60,13 @@ It prints \`ready HOST:PORT,…\`, the value for bootstrap.servers. Ctrl-C stops
     }
   },
 };
+
+function bytesOf(size: string): string {
+  const [, number, unit = ""] = /^(\d+) *(?:([KMG])(?:I?B)?|B)?$/.exec(size.toUpperCase()) ?? [];
+  if (!number)
+    throw new UsageError(`--memory-limit ${size}: expected a whole number of bytes, or of K, M or G, e.g. 512M`);
+  return String(BigInt(number) * (UNIT_BYTES[unit] ?? 1n));
+}
 
 function topicOf(text: string): { name: string } & TopicOptions {
   const [, name, partitions, replicas] = /^([^:]+):([1-9]\d*)(?::([1-9]\d*))?$/.exec(text) ?? [];

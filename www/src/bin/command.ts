@@ -3,6 +3,7 @@
 import { parseArgs, type ParseArgsConfig } from "node:util";
 import { closest, distance } from "fastest-levenshtein";
 
+import { firstPort } from "../cluster/arguments.js";
 import { messageOf } from "../error-message.js";
 
 export interface Command {
@@ -62,6 +63,16 @@ export function integer(option: string, text: string, min: number, max: number):
   throw new UsageError(`${option} ${text}: expected a whole number from ${min} to ${max}`);
 }
 
+/** The value of `--port`: the first of `count` consecutive ports, or 0. */
+export function portOf(text: string, count = 1): number {
+  if (!/^\d+$/.test(text)) throw new UsageError(`--port ${text}: expected a whole number from 0 to 65535`);
+  try {
+    return firstPort("--port", Number(text), count);
+  } catch (error) {
+    throw new UsageError(messageOf(error));
+  }
+}
+
 export function seedOf(text: string | undefined): bigint | undefined {
   if (text === undefined) return undefined;
   if (/^\d+$/.test(text) && BigInt(text) < 2n ** 64n) return BigInt(text);
@@ -78,16 +89,4 @@ export function pairs(option: string, texts: string[] = [], example: string): Re
     found.set(name, value.trim());
   }
   return Object.fromEntries(found);
-}
-
-/** Resolves on the first Ctrl-C or SIGTERM. A second one ends the process at once. */
-export function interrupted(): Promise<void> {
-  const signals = ["SIGINT", "SIGTERM"];
-  return new Promise((resolve) => {
-    const stop = (): void => {
-      for (const signal of signals) process.off(signal, stop);
-      resolve();
-    };
-    for (const signal of signals) process.on(signal, stop);
-  });
 }

@@ -8,8 +8,9 @@ import type { AddressInfo } from "node:net";
 import { basename, extname, join } from "node:path";
 
 import { messageOf } from "../error-message.js";
-import { type Command, UsageError, integer, interrupted, needsNative, parse } from "./command.js";
+import { type Command, UsageError, needsNative, parse, portOf } from "./command.js";
 import { compileFile, loadEngine, packagedSite } from "./experiment.js";
+import { interrupted } from "./interrupted.js";
 
 const WATCHED = "watched/experiment.toml";
 const WATCH_INTERVAL_MS = 500;
@@ -30,6 +31,7 @@ interface Reply {
   status: number;
   body: string | Buffer;
   type?: string;
+  location?: string;
 }
 
 export const lab: Command = {
@@ -56,12 +58,12 @@ It prints the URL to open. Ctrl-C stops it.`,
       throw new UsageError(`--watch ${watch}: no such file. Give the path of an experiment file.`);
 
     const server = createServer((request, response) => {
-      void respond(request, site, watch).then(({ status, body, type = TEXT }) => {
+      void respond(request, site, watch).then(({ status, body, type = TEXT, location }) => {
         const headers = { "Content-Type": type, "Cache-Control": "no-cache", "X-Content-Type-Options": "nosniff" };
-        response.writeHead(status, headers).end(body);
+        response.writeHead(status, { ...headers, ...(location && { Location: location }) }).end(body);
       });
     });
-    await once(server.listen(integer("--port", port, 0, 65535), "127.0.0.1"), "listening").catch((error: unknown) => {
+    await once(server.listen(portOf(port), "127.0.0.1"), "listening").catch((error: unknown) => {
       throw new Error(`cannot listen on port ${port}: ${messageOf(error)}. Choose another with --port.`);
     });
     const stopped = interrupted();
@@ -100,8 +102,8 @@ function printErrorsOf(file: string): void {
 
 async function respond(request: IncomingMessage, site: string, watched: string | undefined): Promise<Reply> {
   const { method, url = "", headers, socket } = request;
-  // Stops DNS rebinding: a page of another site could otherwise read the watched file.
-  if (!/^(127\.0\.0\.1|localhost)(:\d+)?$/.test(headers.host ?? ""))
+  // Stops DNS rebinding: a page of another site could otherwise read the watched file. A forwarded port has any number.
+  if (!/^(127\.0\.0\.1|localhost|\[::1\])(:\d+)?$/i.test(headers.host ?? ""))
     return { status: 403, body: `Open this server as http://127.0.0.1:${socket.localPort}/.` };
   const path = url.replace(/^\/+|\?.*/g, "");
   if (method === "POST" && path === "api/run") return { status: 501, body: needsNative("A real run").message };
@@ -110,7 +112,11 @@ async function respond(request: IncomingMessage, site: string, watched: string |
   // The site's file names are plain ASCII, so a path with an escape, a dot directory or a backslash names none of them.
   if (!path.split("/").every((part) => /^(?!\.)[\w.-]*$/.test(part)))
     return { status: 404, body: "The site has no such file." };
-  const file = join(site, path, extname(path) === "" ? "index.html" : "");
+  const isDirectoryUrl = path === "" || path.endsWith("/");
+  // The page's relative links need the slash.
+  if (!isDirectoryUrl && existsSync(join(site, path, "index.html")))
+    return { status: 302, body: "", location: `/${path}/${url.replace(/^[^?]*/, "")}` };
+  const file = join(site, path, isDirectoryUrl ? "index.html" : "");
   return read(file, CONTENT_TYPES[extname(file)] ?? "application/octet-stream");
 }
 

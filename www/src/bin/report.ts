@@ -1,6 +1,7 @@
 // The result of `steplog run`, as text and as JSON.
 
 import type { FactValue, FactView, LessonInfo } from "../../pkg/playground.js";
+import type { Conclusion } from "./conclusion.js";
 import type { Faults } from "./findings.js";
 import { printable, table } from "./table.js";
 
@@ -14,6 +15,8 @@ export interface Report {
   timedOut: boolean;
   /** Only for a file whose run has ended. */
   faults: Faults | undefined;
+  /** Only for a run that has ended. */
+  conclusion: Conclusion | undefined;
   ok: boolean;
   elapsedMs: number;
   traceHash: string;
@@ -23,6 +26,7 @@ const CELL_CHARACTERS_MAX = 48;
 
 export function textReport(report: Report, full: boolean): string {
   const { lesson, facts, elapsedMs } = report;
+  const { counters = [], sentence } = report.conclusion ?? {};
   const cell = (value: FactValue | undefined, { unit }: FactView): string => {
     if (value === undefined) return "–";
     const text = `${value}${unit === "ms" && value !== "any" ? " ms" : ""}`;
@@ -49,6 +53,8 @@ export function textReport(report: Report, full: boolean): string {
     ...(descriptions.length > 0 ? ["", "fact descriptions", ...descriptions.map(printable)] : []),
     "",
     summary(report),
+    ...(counters.length > 0 ? ["", ...counters.map(({ label, value }) => printable(`${label}: ${value}`))] : []),
+    ...(sentence ? ["", printable(sentence.replace(/\s+/g, " ").trim())] : []),
   ].join("\n");
 }
 

@@ -2,6 +2,7 @@
 
 import type { FactView } from "../../pkg/playground.js";
 import { type Command, UnsupportedError, UsageError, parse } from "./command.js";
+import { conclusionOf } from "./conclusion.js";
 import { EXPERIMENT_HELP, EXPERIMENT_OPTIONS, type Experiment, openExperiment } from "./experiment.js";
 import { failedPrograms, faultsOf, runWithin, unfinishedPrograms } from "./findings.js";
 import { type Report, jsonReport, textReport } from "./report.js";
@@ -94,6 +95,7 @@ function simulate({ session, toml }: Experiment, limitMs: number): Report {
     ),
     timedOut,
     faults,
+    conclusion: timedOut ? undefined : conclusionOf(session, facts.length > 0),
     ok: errors.length === 0 && facts.every(({ holds }) => holds !== false),
     elapsedMs: Math.floor(timedOut ? limitMs : session.position().us / 1000),
     traceHash: session.hash(),

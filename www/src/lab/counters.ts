@@ -1,13 +1,11 @@
-// The figures below the picture: the lesson's own, or the most telling totals of an experiment that has none.
+// The figures below the picture.
 
 import { html, type TemplateResult } from "lit";
 
-import type { Outcome, Totals } from "../engine/index.js";
+import type { Outcome } from "../engine/index.js";
 import { grouped } from "../format.js";
-import { labMessages, type LabMessages } from "../messages/lab.js";
 import type { Language } from "../messages/language.js";
-
-const COUNTERS_MAX = 4;
+import { readingsOf } from "./readings.js";
 
 export interface Counter {
   label: string;
@@ -15,36 +13,13 @@ export interface Counter {
   alarm: boolean;
 }
 
-type Total = keyof LabMessages["totals"];
-const ALARMS: Total[] = ["lost", "lostWithAcksAll", "duplicates", "skipped", "repeated", "failed"];
-
 export function valueText(value: number | string | boolean | undefined): string {
   return typeof value === "number" ? grouped(value) : String(value ?? "–");
 }
 
-function totalsShown(totals: Totals): Total[] {
-  const alarms = ALARMS.filter((name) => (totals[name] ?? 0) > 0);
-  const consumed: Total[] = totals.processed > 0 ? ["processed"] : [];
-  const produced: Total[] = totals.sent > 0 ? ["acknowledged", "inLog"] : [];
-  const lag: Total[] = totals.lag === undefined ? [] : ["lag"];
-  const usual = [...produced, ...consumed, ...lag];
-  const room = Math.max(1, COUNTERS_MAX - alarms.length);
-  return [...usual.slice(0, room), ...alarms].slice(0, COUNTERS_MAX);
-}
-
 /** `also` names an outcome whose totals are listed too, so that two outcomes can be compared. */
-export function countersOf({ counters, totals }: Outcome, language: Language, also?: Outcome): Counter[] {
-  if (counters.length > 0)
-    return counters.map(({ label, value, alarm }) => ({
-      label: label[language],
-      value: valueText(value),
-      alarm: alarm && typeof value === "number" && value > 0,
-    }));
-  return [...new Set([...totalsShown(totals), ...(also ? totalsShown(also.totals) : [])])].map((name) => ({
-    label: labMessages[language].totals[name],
-    value: valueText(totals[name]),
-    alarm: ALARMS.includes(name) && (totals[name] ?? 0) > 0,
-  }));
+export function countersOf(outcome: Outcome, language: Language, also?: Outcome): Counter[] {
+  return readingsOf(outcome, language, also).map((reading) => ({ ...reading, value: valueText(reading.value) }));
 }
 
 /** English puts a number before its label, Chinese after. */

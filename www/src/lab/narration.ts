@@ -4,6 +4,7 @@ import { html, nothing, type TemplateResult } from "lit";
 
 import { caption } from "../captions.js";
 import type { RecordView, Scene, StepView } from "../engine/index.js";
+import { renderMarkup } from "../markup.js";
 import { labMessages } from "../messages/lab.js";
 import type { Language } from "../messages/language.js";
 import { listsOf } from "../views/cluster/clients.js";
@@ -14,14 +15,8 @@ import { valueText } from "./counters.js";
 import type { Player } from "./player.js";
 import { areRecorded } from "./recorded.js";
 
-/** Renders `**bold**` and `` `code` ``. A backslash escapes the next character; everything else is text. */
 export function markup(text: string): (TemplateResult | string)[] {
-  const unescape = (part: string): string => part.replace(/\\(.)/gs, "$1");
-  const parts = text.match(/\*\*(?:\\.|[^\\])+?\*\*|`(?:\\.|[^\\`])+`|(?:\\.|[^\\*`])+|./gs) ?? [];
-  return parts.map((part) => {
-    if (part.startsWith("**")) return html`<b>${markup(part.slice(2, -2))}</b>`;
-    return part.length > 1 && part.startsWith("`") ? html`<code>${unescape(part.slice(1, -1))}</code>` : unescape(part);
-  });
+  return renderMarkup(text, { bold: (parts) => html`<b>${parts}</b>`, code: (code) => html`<code>${code}</code>` });
 }
 
 export function narration(player: Player, scene: Scene, language: Language): TemplateResult {

@@ -1,0 +1,41 @@
+// Selects a run's counters: the lesson's own, or the most telling totals of an experiment that has none.
+
+import type { Outcome, Reading, Totals } from "../engine/index.js";
+import { labMessages, type LabMessages } from "../messages/lab.js";
+import type { Language } from "../messages/language.js";
+
+const COUNTERS_MAX = 4;
+
+interface LabeledReading {
+  label: string;
+  value: Reading["value"];
+  alarm: boolean;
+}
+
+type Total = keyof LabMessages["totals"];
+const ALARMS: Total[] = ["lost", "lostWithAcksAll", "duplicates", "skipped", "repeated", "failed"];
+
+function totalsShown(totals: Totals): Total[] {
+  const alarms = ALARMS.filter((name) => (totals[name] ?? 0) > 0);
+  const consumed: Total[] = totals.processed > 0 ? ["processed"] : [];
+  const produced: Total[] = totals.sent > 0 ? ["acknowledged", "inLog"] : [];
+  const lag: Total[] = totals.lag === undefined ? [] : ["lag"];
+  const usual = [...produced, ...consumed, ...lag];
+  const room = Math.max(1, COUNTERS_MAX - alarms.length);
+  return [...usual.slice(0, room), ...alarms].slice(0, COUNTERS_MAX);
+}
+
+/** `also` names an outcome whose totals are listed too, so that two outcomes can be compared. */
+export function readingsOf({ counters, totals }: Outcome, language: Language, also?: Outcome): LabeledReading[] {
+  if (counters.length > 0)
+    return counters.map(({ label, value, alarm }) => ({
+      label: label[language],
+      value,
+      alarm: alarm && typeof value === "number" && value > 0,
+    }));
+  return [...new Set([...totalsShown(totals), ...(also ? totalsShown(also.totals) : [])])].map((name) => ({
+    label: labMessages[language].totals[name],
+    value: totals[name],
+    alarm: ALARMS.includes(name) && (totals[name] ?? 0) > 0,
+  }));
+}
