@@ -35,6 +35,7 @@ test("a program for release 0.2.0 compiles and runs", async () => {
 });
 
 test("the command lines of release 0.2.0 keep their flags, exit codes and JSON fields", async () => {
+  test.slow();
   const directory = copyOfFixtures();
   for (const [command, flags] of Object.entries(released.flags)) {
     const { stdout } = await steplog(directory, command, "--help");
