@@ -2,8 +2,9 @@
 // docs/embedding.md describes its interface.
 
 import { LitElement, html, type PropertyValues, type TemplateResult } from "lit";
-import { customElement, property, state } from "lit/decorators.js";
+import { property, state } from "lit/decorators.js";
 
+import { customElement } from "../custom-element.js";
 import { openSession, type Tab } from "../engine/index.js";
 import { nextTask } from "../engine/scheduler.js";
 import { messageOf } from "../error-message.js";

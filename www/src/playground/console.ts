@@ -1,8 +1,9 @@
 // The console: terminals whose output is the engine's state at the position, and a line editor with history.
 
 import { LitElement, html, nothing, type PropertyValues, type TemplateResult } from "lit";
-import { customElement, property, query, state } from "lit/decorators.js";
+import { property, query, state } from "lit/decorators.js";
 
+import { customElement } from "../custom-element.js";
 import type { Position, Session, TerminalView } from "../engine/index.js";
 import { command } from "../lab/commands.js";
 import type { Language } from "../messages/language.js";

@@ -8,8 +8,9 @@ import { linter } from "@codemirror/lint";
 import { EditorView, keymap, lineNumbers } from "@codemirror/view";
 import { tags } from "@lezer/highlight";
 import { LitElement, css, html, nothing, type PropertyValues, type TemplateResult } from "lit";
-import { customElement, property, state } from "lit/decorators.js";
+import { property, state } from "lit/decorators.js";
 
+import { customElement } from "../custom-element.js";
 import type { PlaygroundEngine } from "../engine/index.js";
 import type { SavedWork } from "../lab/saved-work.js";
 import type { Language } from "../messages/language.js";

@@ -1,9 +1,10 @@
 // <step-playground>: the playground mode of <step-lab>. It owns a live run, and turns commands into actions on it.
 
 import { LitElement, html, nothing, type PropertyValues, type TemplateResult } from "lit";
-import { customElement, property, state } from "lit/decorators.js";
+import { property, state } from "lit/decorators.js";
 
 import { caption } from "../captions.js";
+import { customElement } from "../custom-element.js";
 import type { Scene, UserAction } from "../engine/index.js";
 import { messageOf } from "../error-message.js";
 import { COMMAND, raises, type Command, type Details } from "../lab/commands.js";

@@ -2,8 +2,9 @@
 // On a static site it shows the command instead.
 
 import { LitElement, css, html, nothing, type TemplateResult } from "lit";
-import { customElement, property, state } from "lit/decorators.js";
+import { property, state } from "lit/decorators.js";
 
+import { customElement } from "../custom-element.js";
 import { siteUrl } from "../engine/assets.js";
 import { messageOf } from "../error-message.js";
 import { labToken } from "../lab/lab-token.js";

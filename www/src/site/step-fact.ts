@@ -1,8 +1,9 @@
 // <step-fact experiment="acks-0" name="lost">: one figure in a sentence, computed when it comes near the viewport.
 
 import { LitElement, css, html, type PropertyValues, type TemplateResult } from "lit";
-import { customElement, property, state } from "lit/decorators.js";
+import { property, state } from "lit/decorators.js";
 
+import { customElement } from "../custom-element.js";
 import { compiledExperiment } from "../engine/assets.js";
 import { builtIn } from "../lab/source.js";
 import { labMessages } from "../messages/lab.js";

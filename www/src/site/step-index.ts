@@ -2,8 +2,9 @@
 // Its children appear beside the lesson that plays by itself.
 
 import { LitElement, html, nothing, type TemplateResult } from "lit";
-import { customElement, property, state } from "lit/decorators.js";
+import { property, state } from "lit/decorators.js";
 
+import { customElement } from "../custom-element.js";
 import { experimentNames } from "../engine/assets.js";
 import { messageOf } from "../error-message.js";
 import { DEFAULT_PLAYGROUND } from "../lab/source.js";

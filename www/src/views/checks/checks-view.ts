@@ -1,8 +1,9 @@
 // "How this is checked": the run's results beside those recorded from Apache Kafka, and the commands that reproduce them.
 
 import { LitElement, css, html, nothing, type TemplateResult } from "lit";
-import { customElement, property } from "lit/decorators.js";
+import { property } from "lit/decorators.js";
 
+import { customElement } from "../../custom-element.js";
 import { experimentNames } from "../../engine/assets.js";
 import type { Checks, LessonInfo } from "../../engine/index.js";
 import { grouped, seconds, signed } from "../../format.js";

@@ -1,8 +1,9 @@
 // The Code tab: one client's program, as Java or as written in the experiment, with the current line marked.
 
 import { LitElement, css, html, nothing, type PropertyValues, type TemplateResult } from "lit";
-import { customElement, property, state } from "lit/decorators.js";
+import { property, state } from "lit/decorators.js";
 
+import { customElement } from "../../custom-element.js";
 import type { ClientView, CodeView, LessonInfo, Session } from "../../engine/index.js";
 import { codeMessages } from "../../messages/code.js";
 import type { Language } from "../../messages/language.js";

@@ -1,9 +1,10 @@
 // The Files tab: a partition's directory on one broker at the position, or files that the reader has opened.
 
 import { LitElement, html, nothing, type PropertyValues, type TemplateResult } from "lit";
-import { customElement, property, state } from "lit/decorators.js";
+import { property, state } from "lit/decorators.js";
 import { live } from "lit/directives/live.js";
 
+import { customElement } from "../../custom-element.js";
 import type { Directory, LessonInfo, Position, ReplicaDirectory, Session, StepView } from "../../engine/index.js";
 import { filesMessages, type FilesMessages } from "../../messages/files.js";
 import type { Language } from "../../messages/language.js";

@@ -1,9 +1,10 @@
 // The byte inspector: decoded fields beside a hex dump. Selecting a field highlights its bytes, and the other way round.
 
 import { LitElement, css, html, nothing, type PropertyValues, type TemplateResult } from "lit";
-import { customElement, property, state } from "lit/decorators.js";
+import { property, state } from "lit/decorators.js";
 import { classMap } from "lit/directives/class-map.js";
 
+import { customElement } from "../../custom-element.js";
 import type { Bytes } from "../../engine/index.js";
 import { grouped } from "../../format.js";
 import { frameMessages } from "../../messages/frame.js";

@@ -1,8 +1,9 @@
 // The details of one frame: its route and outcome, the faults that can be injected, and its bytes.
 
 import { LitElement, css, html, nothing, type PropertyValues, type TemplateResult } from "lit";
-import { customElement, property, state } from "lit/decorators.js";
+import { property, state } from "lit/decorators.js";
 
+import { customElement } from "../../custom-element.js";
 import type { Bytes, FrameView, Session, TimelineInfo, UserAction } from "../../engine/index.js";
 import { duration } from "../../format.js";
 import { command } from "../../lab/commands.js";

@@ -2,10 +2,11 @@
 // It loads the recent past and more as the reader scrolls up, and renders only what is near the viewport.
 
 import { LitElement, html, nothing, svg, type PropertyValues, type SVGTemplateResult, type TemplateResult } from "lit";
-import { customElement, property, query, state } from "lit/decorators.js";
+import { property, query, state } from "lit/decorators.js";
 import { repeat } from "lit/directives/repeat.js";
 
 import { isFailure, laneName, markFacts, markSentence, type MarkRun } from "../../captions.js";
+import { customElement } from "../../custom-element.js";
 import type { Position, Session, TimelineInfo } from "../../engine/index.js";
 import { clock, duration, seconds } from "../../format.js";
 import { command } from "../../lab/commands.js";

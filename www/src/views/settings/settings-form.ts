@@ -1,9 +1,10 @@
 // A form that changes any setting of a client, a topic or all brokers. The engine validates it; `error` is its message.
 
 import { LitElement, css, html, nothing, type PropertyValues, type TemplateResult } from "lit";
-import { customElement, property, query, state } from "lit/decorators.js";
+import { property, query, state } from "lit/decorators.js";
 import { live } from "lit/directives/live.js";
 
+import { customElement } from "../../custom-element.js";
 import type { LessonInfo, SettingKey, SettingKind, Target } from "../../engine/index.js";
 import { command } from "../../lab/commands.js";
 import { clusterMessages } from "../../messages/cluster.js";

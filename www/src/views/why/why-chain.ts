@@ -1,9 +1,10 @@
 // The chain of causes behind a record's state, effect first. Each link seeks to its event.
 
 import { LitElement, css, html, nothing, type TemplateResult } from "lit";
-import { customElement, property } from "lit/decorators.js";
+import { property } from "lit/decorators.js";
 
 import { laneName, quoted } from "../../captions.js";
+import { customElement } from "../../custom-element.js";
 import type { TimelineInfo, WhyStep } from "../../engine/index.js";
 import { seconds } from "../../format.js";
 import { command } from "../../lab/commands.js";
