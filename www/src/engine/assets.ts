@@ -1,6 +1,6 @@
 // The files that are deployed beside the script: the wasm, compiled experiments, and the tables for version 1 links.
 
-import { messageOf } from "../error-message.js";
+import { fetchFile } from "./load.js";
 
 declare global {
   /** Set before the script runs where the files are not beside it: in a bundler's output, and in a single HTML file. */
@@ -13,26 +13,31 @@ declare const VERSION_1_EXPERIMENTS: string[];
 
 export const experimentNames: readonly string[] = EXPERIMENTS;
 
+/**
+ * A copy of the script that loads later may set `steplogFiles` to the files of another version. A bundler may also
+ * run this module just before the one that sets it for this copy.
+ */
+let files = globalThis.steplogFiles;
+void Promise.resolve().then(() => (files ??= globalThis.steplogFiles));
+
 /** The URL of a file of the site. Every chunk of the script is in the site's top directory. */
 export function siteUrl(path: string): URL {
-  return new URL(import.meta.env.DEV ? `/${path}` : path, import.meta.url);
+  // webpack takes `new URL(path, import.meta.url)` for a file to bundle, and warns that it cannot tell which.
+  return new URL(import.meta.env.DEV ? `/${path}` : path, new URL(import.meta.url));
 }
 
 /** The URL of the page that lists and opens the experiments, if there is one. */
 export function landingPage(): string | undefined {
-  return globalThis.steplogFiles ? globalThis.steplogFiles.landingPage : siteUrl("./").href;
+  return files ? files.landingPage : siteUrl("./").href;
+}
+
+/** Where a data file of the site is served. */
+export async function locate(path: string): Promise<URL> {
+  return files ? files.locate(path) : siteUrl(path);
 }
 
 export async function fetchSiteFile(path: string): Promise<Response> {
-  return fetchFile(globalThis.steplogFiles ? await globalThis.steplogFiles.locate(path) : siteUrl(path));
-}
-
-export async function fetchFile(url: URL): Promise<Response> {
-  const response = await fetch(url).catch((error: unknown) => {
-    throw new Error(`${url.href}: ${messageOf(error)}`, { cause: error });
-  });
-  if (!response.ok) throw new Error(`${url.href}: ${response.status} ${response.statusText}`);
-  return response;
+  return fetchFile(await locate(path));
 }
 
 export async function compiledExperiment(name: string): Promise<Uint8Array> {

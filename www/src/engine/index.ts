@@ -11,7 +11,8 @@ import init, {
 import codecsFile from "../../pkg/codecs_bg.wasm?url";
 import playgroundFile from "../../pkg/playground_bg.wasm?url";
 import engineFile from "../../pkg/steplog_bg.wasm?url";
-import { fetchSiteFile } from "./assets.js";
+import { locate } from "./assets.js";
+import { initWasm, loadChunk, type InitWasm } from "./load.js";
 import { once } from "./once.js";
 
 // The playground build exports everything that the other does.
@@ -19,14 +20,16 @@ export type * from "../../pkg/playground.js";
 export { settingKeys } from "../../pkg/steplog.js";
 
 /** In the bundle, an imported file is its path in the site; see vite.config.ts. Elsewhere `init` takes it as it is. */
-const wasm = (file: string): string | Promise<Response> =>
-  import.meta.env.DEV || import.meta.env.SSR ? file : fetchSiteFile(file);
+async function loadWasm(init: InitWasm, file: string): Promise<void> {
+  if (import.meta.env.DEV || import.meta.env.SSR) await init({ module_or_path: file });
+  else await initWasm(init, await locate(file));
+}
 
-export const loadEngine = once(() => init({ module_or_path: wasm(engineFile) }));
+export const loadEngine = once(() => loadWasm(init, engineFile));
 
 const fetchCodecs = once(async () => {
-  const codecs = await import("../../pkg/codecs.js");
-  await codecs.default({ module_or_path: wasm(codecsFile) });
+  const codecs = await loadChunk(import("../../pkg/codecs.js"));
+  await loadWasm(codecs.default, codecsFile);
   return codecs;
 });
 
@@ -36,8 +39,8 @@ async function loadCodecs(): Promise<void> {
 }
 
 const loadPlayground = once(async () => {
-  const playground = await import("../../pkg/playground.js");
-  await playground.default({ module_or_path: wasm(playgroundFile) });
+  const playground = await loadChunk(import("../../pkg/playground.js"));
+  await loadWasm(playground.default, playgroundFile);
   return playground;
 });
 

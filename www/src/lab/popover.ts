@@ -2,6 +2,7 @@
 
 import { html, nothing, type ReactiveController, type ReactiveElement, type TemplateResult } from "lit";
 
+import { loadChunk } from "../engine/load.js";
 import type { LabMessages } from "../messages/lab.js";
 import { raises } from "./commands.js";
 import { icon } from "./icons.js";
@@ -43,7 +44,7 @@ export class Popover<Content> implements ReactiveController {
     const lab = this.#host.renderRoot.querySelector(".lab");
     if (!anchor || !lab) return;
     const bounds = anchor === this.#opened?.anchor ? this.#opened.bounds : boundsWithin(anchor, lab);
-    const { place } = await import("./placement.js");
+    const { place } = await loadChunk(import("./placement.js"));
     const opened = (this.#opened = { content, anchor, bounds });
     this.#host.requestUpdate();
     await this.#host.updateComplete;

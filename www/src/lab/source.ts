@@ -2,8 +2,10 @@
 
 import { closest, distance } from "fastest-levenshtein";
 
-import { compiledExperiment, experimentNames, fetchFile, landingPage } from "../engine/assets.js";
+import { compiledExperiment, experimentNames, landingPage } from "../engine/assets.js";
 import { compile, type Tab } from "../engine/index.js";
+import { fetchFile } from "../engine/load.js";
+import { messageOf } from "../error-message.js";
 import type { LabMessages } from "../messages/lab.js";
 import { FILE_CHARACTERS_MAX } from "./file-limit.js";
 
@@ -35,7 +37,6 @@ export function sourceOf(lab: SourceAttributes, text: LabMessages): Source {
   if (/\.toml$/i.test(experiment)) throw new Error(text.errors.fileAsExperiment(experiment));
   const compiled = (name: string, file: string, toml: string): Promise<Uint8Array> => {
     if (toml.length > FILE_CHARACTERS_MAX) throw new Error(text.errors.tooLarge(file, FILE_CHARACTERS_MAX));
-    if (/^\s*<(!doctype|html)/i.test(toml)) throw new Error(text.errors.notToml(file));
     return compile(name, file, toml);
   };
   if (inline) {

@@ -6,6 +6,7 @@ import { property, state } from "lit/decorators.js";
 
 import { customElement } from "../custom-element.js";
 import { openSession, type Tab } from "../engine/index.js";
+import { loadChunk } from "../engine/load.js";
 import { nextTask } from "../engine/scheduler.js";
 import { messageOf } from "../error-message.js";
 import { labMessages } from "../messages/lab.js";
@@ -29,9 +30,9 @@ import { parseKnobs, parseSeed, parseStep, parseView, sourceOf } from "./source.
 const PRELOAD_MARGIN = "200px";
 
 const VIEW_MODULES: Partial<Record<Tab, () => Promise<unknown>>> = {
-  sequence: () => import("../views/sequence/sequence-view.js"),
-  files: () => import("../views/files/files-view.js"),
-  code: () => import("../views/code/code-view.js"),
+  sequence: () => loadChunk(import("../views/sequence/sequence-view.js")),
+  files: () => loadChunk(import("../views/files/files-view.js")),
+  code: () => loadChunk(import("../views/code/code-view.js")),
 };
 
 export type { LabStatus };
@@ -158,7 +159,7 @@ export class StepLab extends LitElement implements StepLabElement {
 
   async #openPlayground(saved: SavedWork, link: Link | undefined, signal: AbortSignal): Promise<void> {
     const source = sourceOf(this, labMessages[this.#language]);
-    await import("../playground/playground.js");
+    await loadChunk(import("../playground/playground.js"));
     if (signal.aborted) return;
     this.playground = { source, seed: this.seed, knobs: this.knobs, link, saved, isLesson: this.mode !== "playground" };
   }
@@ -179,8 +180,10 @@ export class StepLab extends LitElement implements StepLabElement {
   }
 
   readonly #fail = (error: unknown): void => {
+    // Several renders can wait for the same script.
+    if (this.failure) return;
     this.#unload();
-    this.failure = messageOf(error);
+    this.failure = messageOf(error, this.#language);
     this.#emit("step-error", { message: this.failure });
   };
 
@@ -218,7 +221,7 @@ export class StepLab extends LitElement implements StepLabElement {
 
   async #open(player: Player, details: Details, anchor?: Element): Promise<void> {
     player.playback.pause();
-    const { DetailsView } = await import("./details.js");
+    const { DetailsView } = await loadChunk(import("./details.js"));
     if (this.player !== player || player.run.replaying) return;
     await this.#popover.open(new DetailsView(details, player.run, shareUrl(this.#link(player))), anchor);
   }

@@ -20,7 +20,6 @@ const en = {
     step: (step: string): string => `step="${step}" is not valid. Use a number from 1, or "last".`,
     view: (view: string, views: string): string => `view="${view}" is not valid. Use one of: ${views}.`,
     tooLarge: (file: string, limit: number): string => `${file} is longer than ${limit} characters.`,
-    notToml: (file: string): string => `${file} is an HTML page, not an experiment file. Check the path in src.`,
   },
   linkTruncated: "This link is incomplete, so some of its changes are missing. Copy the whole link again.",
   linkUnapplied: (actions: string[]): string =>
@@ -124,7 +123,6 @@ const zh: LabMessages = {
     step: (step) => `step="${step}" 无效，请填从 1 开始的整数，或 "last"。`,
     view: (view, views) => `view="${view}" 无效，可选值：${views}。`,
     tooLarge: (file, limit) => `${file} 超过了 ${limit} 个字符的上限。`,
-    notToml: (file) => `${file} 是 HTML 页面，不是实验文件，请检查 src 的路径。`,
   },
   linkTruncated: "链接不完整，部分修改没有生效。请重新复制完整的链接。",
   linkUnapplied: (actions) => `链接中的这些操作与本次运行不符，没有生效：${actions.join("、")}`,

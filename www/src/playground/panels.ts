@@ -2,6 +2,7 @@
 
 import { html, nothing, type TemplateResult } from "lit";
 
+import { loadChunk } from "../engine/load.js";
 import { tabs } from "../lab/controls.js";
 import { icon } from "../lab/icons.js";
 import type { SavedWork } from "../lab/saved-work.js";
@@ -17,10 +18,10 @@ import type { Scenario } from "./scenario.js";
 const PANELS: Panel[] = ["console", "charts", "sequence", "files", "history", "editor"];
 
 export const PANEL_MODULES: Partial<Record<Panel, () => Promise<unknown>>> = {
-  console: () => import("./console.js"),
-  editor: () => import("./editor.js"),
-  files: () => import("../views/files/files-view.js"),
-  sequence: () => import("../views/sequence/sequence-view.js"),
+  console: () => loadChunk(import("./console.js")),
+  editor: () => loadChunk(import("./editor.js")),
+  files: () => loadChunk(import("../views/files/files-view.js")),
+  sequence: () => loadChunk(import("../views/sequence/sequence-view.js")),
 };
 
 interface Context {

@@ -135,7 +135,7 @@ export class StepPlayground extends LitElement {
       run?.close();
       if (signal.aborted) return;
       if (this.open) return this.#report(error);
-      this.failure = messageOf(error);
+      this.failure = messageOf(error, language);
       this.#emit("step-error", { message: this.failure });
     }
   }
@@ -219,7 +219,7 @@ export class StepPlayground extends LitElement {
   // ---- commands ----
 
   readonly #report = (error: unknown): void => {
-    const message = messageOf(error);
+    const message = messageOf(error, this.language);
     const { content } = this.#popover;
     if (content) content.error = message;
     else this.notice = message;

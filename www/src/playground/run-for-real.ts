@@ -128,8 +128,9 @@ export class StepRunForReal extends LitElement {
     try {
       const headers = { Authorization: `Bearer ${token}` };
       const response = await fetch(siteUrl("api/run"), { method: "POST", headers, body: await this.currentFile() });
-      const isLab = response.headers.get("Content-Type")?.startsWith("text/plain") && response.status !== 404;
-      if (response.ok) this.results = (await response.json()) as typeof this.results;
+      const type = response.headers.get("Content-Type") ?? "";
+      const isLab = type.startsWith("text/plain") && response.status !== 404;
+      if (response.ok && !type.startsWith("text/html")) this.results = (await response.json()) as typeof this.results;
       else this.error = isLab ? await response.text() : playgroundMessages[this.language].real.noLab;
     } catch (error) {
       this.error = messageOf(error);

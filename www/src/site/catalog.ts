@@ -2,6 +2,7 @@
 
 import { fetchSiteFile } from "../engine/assets.js";
 import type { Text } from "../engine/index.js";
+import { once } from "../engine/once.js";
 import type { Language } from "../messages/language.js";
 
 /** Written by crate/xtask/src/experiments.rs. */
@@ -29,11 +30,7 @@ export interface ListedLesson extends Entry {
 /** Characters of a summary that are shown before and after a match. */
 const EXCERPT = { before: 30, after: 80 };
 
-let loading: Promise<Catalog> | undefined;
-
-export function loadCatalog(): Promise<Catalog> {
-  return (loading ??= fetchSiteFile("experiments/index.json").then((file) => file.json() as Promise<Catalog>));
-}
+export const loadCatalog = once(async () => (await (await fetchSiteFile("experiments/index.json")).json()) as Catalog);
 
 export function lessonsOf({ groups, experiments }: Catalog): ListedLesson[] {
   const lessons = groups.flatMap(({ title, lessons }) =>

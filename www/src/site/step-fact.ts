@@ -5,6 +5,8 @@ import { property, state } from "lit/decorators.js";
 
 import { customElement } from "../custom-element.js";
 import { compiledExperiment } from "../engine/assets.js";
+import { loadChunk } from "../engine/load.js";
+import { messageOf } from "../error-message.js";
 import { builtIn } from "../lab/source.js";
 import { labMessages } from "../messages/lab.js";
 import { languageOf, type Language } from "../messages/language.js";
@@ -17,7 +19,7 @@ let facts: Facts | undefined;
 
 async function figureOf(experiment: string, name: string, language: Language): Promise<Record<Language, string>> {
   const { name: known } = builtIn(experiment, labMessages[language]);
-  const { Facts } = await import("./facts.js");
+  const { Facts } = await loadChunk(import("./facts.js"));
   return (facts ??= new Facts(compiledExperiment)).figure(known, name, language);
 }
 
@@ -68,7 +70,8 @@ export class StepFact extends LitElement {
     const { figure } = this;
     const language = languageOf(this);
     if (figure === undefined) return html`<slot>…</slot>`;
-    if (figure instanceof Error) return html`<span title=${figure.message}>${siteMessages[language].factFailed}</span>`;
+    if (figure instanceof Error)
+      return html`<span title=${messageOf(figure, language)}>${siteMessages[language].factFailed}</span>`;
     return html`<span>${figure[language]}</span>`;
   }
 }

@@ -37,7 +37,7 @@ export class StepIndex extends LitElement {
     addEventListener("hashchange", this.#followUrl);
     loadCatalog().then(
       (catalog) => (this.catalog = catalog),
-      (error: unknown) => (this.failure = messageOf(error)),
+      (error: unknown) => (this.failure = messageOf(error, languageOf(this))),
     );
   }
 

@@ -6,6 +6,7 @@ import { live } from "lit/directives/live.js";
 
 import { customElement } from "../../custom-element.js";
 import type { Directory, LessonInfo, Position, ReplicaDirectory, Session, StepView } from "../../engine/index.js";
+import { messageOf } from "../../error-message.js";
 import { filesMessages, type FilesMessages } from "../../messages/files.js";
 import type { Language } from "../../messages/language.js";
 import { shared } from "../../theme.js";
@@ -35,6 +36,8 @@ export class StepFiles extends LitElement {
   @state() private lookupKey: LookupKey = "offset";
   @state() private local: LocalFiles | undefined;
   @state() private dragging = false;
+  /** Why the reader's files could not be opened. */
+  @state() private failure = "";
   #replicas: ReplicaDirectory[] = [];
   #replica: ReplicaDirectory | undefined;
   #simulated: Directory | undefined;
@@ -114,7 +117,11 @@ export class StepFiles extends LitElement {
 
   async #read(files: File[]): Promise<void> {
     if (files.length === 0) return;
-    const local = await readFiles(files);
+    this.failure = "";
+    const local = await readFiles(files).catch(
+      (error: unknown) => void (this.failure = messageOf(error, this.language)),
+    );
+    if (!local) return;
     if (!this.isConnected) return local.directory.free();
     this.local?.directory.free();
     [this.local, this.chosen] = [local, LOCAL];
@@ -144,6 +151,7 @@ export class StepFiles extends LitElement {
         }
         ${this.#fileMenu(context, open)} ${open ? this.#fileActions(context, open) : this.#directoryActions(text)}
       </div>
+      ${this.failure ? html`<p class="notice" role="alert">${this.failure}</p>` : nothing}
       ${this.#local?.notices.slice(0, 2).map((notice) => html`<p class="notice" role="status">${notice(text)}</p>`)}
       ${open ? inspector(open, context, this.language) : this.#picture(context)}`;
   }

@@ -1,0 +1,49 @@
+// Loads files and scripts from a host that may be misconfigured. An error names the URL and the cause.
+
+import { LocalizedError, messageOf } from "../error-message.js";
+import { loadMessages } from "../messages/load.js";
+
+const HTML_START = /^\s*<(!doctype|!--|\?xml|html|head|body|meta|title|script)/i;
+const SNIFFED_BYTES = 1024;
+
+/** Rejects unless the server sends the file. Many hosts respond to an unknown path with a page and status 200. */
+export async function fetchFile(url: URL): Promise<Response> {
+  const response = await fetch(url).catch((error: unknown) => {
+    throw new Error(`${url.href}: ${messageOf(error)}`, { cause: error });
+  });
+  if (!response.ok) throw new Error(`${url.href}: ${response.status} ${response.statusText}`);
+  if (await isHtml(response)) throw new LocalizedError((language) => loadMessages[language].html(url.href));
+  return response;
+}
+
+/** By content, since a host may derive Content-Type from the URL. It leaves the body unread, so wasm still streams. */
+async function isHtml(response: Response): Promise<boolean> {
+  const reader = response.clone().body?.getReader();
+  // A body that breaks off is reported by the code that reads it.
+  const first = await reader?.read().catch(() => undefined);
+  reader?.cancel().catch(() => undefined);
+  return HTML_START.test(new TextDecoder().decode(first?.value?.subarray(0, SNIFFED_BYTES)));
+}
+
+/** The default export of a module that wasm-bindgen has written. */
+export type InitWasm = (options: { module_or_path: Response | string }) => Promise<unknown>;
+
+export async function initWasm(init: InitWasm, url: URL): Promise<void> {
+  await init({ module_or_path: await fetchFile(url) }).catch((error: unknown) => {
+    throw new LocalizedError((language) => loadMessages[language].wasm(url.href, messageOf(error)), { cause: error });
+  });
+}
+
+/**
+ * Wrap every `import()` in this. A failed import does not say why, so the script is fetched again to find out.
+ * Only the bundler knows its URL, but the errors of Chromium, Firefox and webpack quote it.
+ */
+export async function loadChunk<Module>(importing: Promise<Module>): Promise<Module> {
+  try {
+    return await importing;
+  } catch (error) {
+    const url = /https?:\/\/[^\s)]+/.exec(messageOf(error))?.[0];
+    if (url) await fetchFile(new URL(url));
+    throw new LocalizedError((language) => loadMessages[language].script(messageOf(error)), { cause: error });
+  }
+}
