@@ -35,6 +35,7 @@ export const frameStyles = css`
     container: lab / inline-size;
   }
   .waiting {
+    overflow: hidden;
     color: var(--_soft);
   }
   .failure {

@@ -8,9 +8,13 @@ import { fetchFile } from "../engine/load.js";
 import { messageOf } from "../error-message.js";
 import type { LabMessages } from "../messages/lab.js";
 import { FILE_CHARACTERS_MAX } from "./file-limit.js";
+import { hasMarkdownOutput, hasUnrenderedFence, inlineCodeBlock, inlineScript } from "./inline-file.js";
 
 export const DEFAULT_PLAYGROUND = "playground";
 const NAME_CHARACTERS_MAX = 100;
+/** What errors call an inline file. */
+const SCRIPT_NAME = "<script>";
+const CODE_BLOCK_NAME = "<code>";
 const SEED_MAX = 2n ** 64n - 1n;
 const TABS: readonly Tab[] = ["cluster", "sequence", "files", "code", "output", "chart"];
 
@@ -28,7 +32,10 @@ interface SourceAttributes extends Element {
 
 export function sourceOf(lab: SourceAttributes, text: LabMessages): Source {
   const { src, mode } = lab;
-  const inline = lab.querySelector(':scope > script[type$="/toml"]')?.textContent;
+  const script = inlineScript(lab);
+  // Beside another source, a code block is only what the lab shows while it loads.
+  const inline = script || (lab.experiment || src ? "" : inlineCodeBlock(lab));
+  if (!inline && !lab.experiment && !src && hasUnrenderedFence(lab)) throw new Error(text.errors.unrenderedFence);
   if (!["", "lesson", "playground"].includes(mode)) throw new Error(text.errors.mode(mode));
   const experiment = lab.experiment || (mode === "playground" && !src && !inline ? DEFAULT_PLAYGROUND : "");
   const sources = [experiment, src, inline].filter(Boolean).length;
@@ -41,7 +48,11 @@ export function sourceOf(lab: SourceAttributes, text: LabMessages): Source {
   };
   if (inline) {
     const name = lab.id || "inline";
-    return { name, load: async () => compiled(name, "<script>", dedent(inline)) };
+    const explain = (error: unknown): never => {
+      if (!hasMarkdownOutput(script) || !messageOf(error).startsWith(SCRIPT_NAME)) throw error;
+      throw new Error(`${text.errors.markdown}\n\n${messageOf(error)}`, { cause: error });
+    };
+    return { name, load: async () => compiled(name, script ? SCRIPT_NAME : CODE_BLOCK_NAME, inline).catch(explain) };
   }
   if (src) {
     const url = new URL(src, lab.baseURI);
@@ -59,14 +70,6 @@ export function builtIn(name: string, text: LabMessages): Source {
   const nearest = closest(typed, experimentNames);
   const near = distance(typed, nearest) <= 1 + typed.length / 3 ? nearest : undefined;
   throw new Error(text.errors.experiment(typed, near, landingPage() ?? "`steplog list`"));
-}
-
-/** Removes the indentation that an inline file has from the HTML around it. */
-function dedent(text: string): string {
-  const lines = text.replace(/^\r?\n/, "").split("\n");
-  const indents = lines.map((line) => line.search(/\S/)).filter((indent) => indent >= 0);
-  const common = indents.reduce((a, b) => Math.min(a, b), Infinity);
-  return lines.map((line) => line.slice(common)).join("\n");
 }
 
 export function parseSeed(seed: string, text: LabMessages): bigint | undefined {

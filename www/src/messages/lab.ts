@@ -9,7 +9,11 @@ const en = {
   retry: "Try again",
   errors: {
     source:
-      'Give <step-lab> exactly one of: experiment="NAME", src="FILE.toml", or a <script type="application/toml"> child.',
+      'Give <step-lab> exactly one of: experiment="NAME", src="FILE.toml", or an inline file: a <script type="application/toml"> child, or in Markdown a ```toml code block.',
+    markdown:
+      "Markdown has turned part of this <script> into HTML, because a blank line ends a block of HTML. Replace the <script> with a ```toml code block that is not indented and has a blank line before and after it.",
+    unrenderedFence:
+      "Markdown has left the ```toml code block in this <step-lab> as text. Put a blank line before and after the block, and do not indent it.",
     experiment: (name: string, near: string | undefined, list: string): string =>
       `There is no experiment called “${name}”. ${near ? `Did you mean “${near}”? ` : ""}${list} lists them.`,
     fileAsExperiment: (file: string): string => `experiment takes a built-in name. For a file, use src="${file}".`,
@@ -113,7 +117,11 @@ const zh: LabMessages = {
   retry: "重试",
   errors: {
     source:
-      '<step-lab> 需要且只能指定以下一项：experiment="名称"、src="文件.toml"，或一个 <script type="application/toml"> 子元素。',
+      '<step-lab> 需要且只能指定以下一项：experiment="名称"、src="文件.toml"，或内联文件（<script type="application/toml"> 子元素；在 Markdown 中用 ```toml 代码块）。',
+    markdown:
+      "Markdown 遇到空行就会结束 HTML 块，因此这个 <script> 的部分内容被转换成了 HTML。请把 <script> 换成 ```toml 代码块，代码块不要缩进，前后各留一个空行。",
+    unrenderedFence:
+      "Markdown 把这个 <step-lab> 中的 ```toml 代码块当成了普通文本。请在代码块前后各留一个空行，并且不要缩进。",
     experiment: (name, near, list) => `没有名为“${name}”的实验。${near ? `是不是“${near}”？` : ""}全部实验见 ${list}`,
     fileAsExperiment: (file) => `experiment 只接受内置实验的名称。加载文件请用 src="${file}"。`,
     playgroundAttribute: '没有 playground 属性，请用 mode="playground"。',
