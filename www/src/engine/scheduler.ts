@@ -30,3 +30,8 @@ export async function workUntil(
   }
   return undefined;
 }
+
+/** Views that have the session may be about to render. They are replaced before the next task. */
+export function freeAfterRender(session: Session): void {
+  void nextTask().then(() => session.free());
+}

@@ -55,6 +55,7 @@ export class Playback {
     void this.#play(async (signal) => {
       const run = this.#run;
       if (run.state.position.atEnd) await run.go(START);
+      if (signal.aborted) return;
       let beat = beatAt(beats(), run.state.position.us);
       while (!signal.aborted && !run.state.position.atEnd) {
         const elapsedMs = await this.#nextFrame();

@@ -45,6 +45,7 @@ export class Popover<Content> implements ReactiveController {
     if (!anchor || !lab) return;
     const bounds = anchor === this.#opened?.anchor ? this.#opened.bounds : boundsWithin(anchor, lab);
     const { place } = await loadChunk(import("./placement.js"));
+    if (!lab.isConnected) return;
     const opened = (this.#opened = { content, anchor, bounds });
     this.#host.requestUpdate();
     await this.#host.updateComplete;

@@ -11,7 +11,7 @@ import {
   type TimelineInfo,
   type UserAction,
 } from "../engine/index.js";
-import { workUntil } from "../engine/scheduler.js";
+import { freeAfterRender, workUntil } from "../engine/scheduler.js";
 
 /** `here` is where the engine stands after an action. */
 export type Destination = "first" | "last" | "here" | { step: number } | { us: number } | { event: number };
@@ -67,7 +67,7 @@ export class Run implements OpenRun {
   close(): void {
     this.#closed = true;
     this.#move.abort();
-    this.session.free();
+    freeAfterRender(this.session);
   }
 
   /** Resolves to false if the move was cancelled or failed. */

@@ -82,6 +82,8 @@ export class StepLab extends LitElement implements StepLabElement {
     const { signal } = (this.#connection = new AbortController());
     const visibility = new IntersectionObserver(
       (entries) => {
+        // Entries that were queued before a removal may still be delivered.
+        if (signal.aborted) return;
         if (entries.at(-1)?.isIntersecting) this.seen = true;
         else this.player?.playback.pause();
         this.requestUpdate();

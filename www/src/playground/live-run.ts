@@ -2,7 +2,7 @@
 // Moves are queued, so an action never meets a session that is still replaying.
 
 import type { Controls, JournalEntry, MarkView, Session, UserAction } from "../engine/index.js";
-import { nextTask } from "../engine/scheduler.js";
+import { freeAfterRender, nextTask } from "../engine/scheduler.js";
 import { messageOf } from "../error-message.js";
 import type { OpenRun, RunState } from "../lab/run.js";
 
@@ -82,9 +82,10 @@ export class LiveRun implements OpenRun {
   }
 
   close(): void {
+    if (this.#closed) return;
     this.pause();
     this.#closed = true;
-    this.session.free();
+    freeAfterRender(this.session);
   }
 
   play(): void {

@@ -95,6 +95,7 @@ export class StepPlayground extends LitElement {
     super.disconnectedCallback();
     this.#connection.abort();
     this.#loading.abort();
+    this.#popover.close();
     this.open?.run.close();
     this.open = undefined;
   }
@@ -115,10 +116,14 @@ export class StepPlayground extends LitElement {
 
   /** The current scenario stays until the new one has started. */
   async #load(base?: Base): Promise<void> {
+    // Lit also updates an element that was removed while the update was pending.
+    if (!this.isConnected) return;
     this.#loading.abort();
     const { signal } = (this.#loading = new AbortController());
     const { opening, language } = this;
     let run: LiveRun | undefined;
+    const cancel = (): void => run?.close();
+    signal.addEventListener("abort", cancel);
     try {
       const [scenario] = await Promise.all([openScenario(opening, language, base), PANEL_MODULES.console?.()]);
       run = new LiveRun(scenario.session, {
@@ -126,13 +131,15 @@ export class StepPlayground extends LitElement {
         acted: () => this.#acted(),
         progressed: (fraction) => this.#showProgress(fraction),
       });
-      await run.seek(this.#startUs(scenario, base));
+      if (!signal.aborted) await run.seek(this.#startUs(scenario, base));
+      if (signal.aborted) return cancel();
       // The banner links to the next challenge, and works without that link.
       if (run.state.lesson.name.startsWith(CHALLENGE_PREFIX)) this.catalog = await loadCatalog().catch(() => undefined);
-      if (signal.aborted) return run.close();
+      if (signal.aborted) return;
+      signal.removeEventListener("abort", cancel);
       this.#show(run, scenario, base !== undefined);
     } catch (error) {
-      run?.close();
+      cancel();
       if (signal.aborted) return;
       if (this.open) return this.#report(error);
       this.failure = messageOf(error, language);
@@ -152,6 +159,7 @@ export class StepPlayground extends LitElement {
     const text = labMessages[this.language];
     const { link, saved } = this.opening;
     const isFirst = !this.open;
+    this.#popover.close();
     this.open?.run.close();
     this.open = { run, scenario };
     [this.failure, this.shownTopic, this.#drawer] = ["", "", new Drawer(false)];

@@ -76,7 +76,7 @@ export class StepSequence extends LitElement {
 
   /** A scroll or resize can arrive while the session replays. The new timeline then causes another update. */
   protected override shouldUpdate(): boolean {
-    return this.session.work(0).ready;
+    return this.isConnected && this.session.work(0).ready;
   }
 
   protected override willUpdate(changed: PropertyValues): void {
