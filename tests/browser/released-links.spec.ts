@@ -1,0 +1,145 @@
+// The links and saved work of earlier releases open whole. The page must read them, and the engine, which runs under
+// Node here, must give the released results. tests/fixtures/release-*/README.md describes the files.
+import { readFileSync, readdirSync } from "node:fs";
+import { gunzipSync, inflateRawSync } from "node:zlib";
+
+import * as codecs from "../../www/pkg/codecs.js";
+import * as playground from "../../www/pkg/playground.js";
+import * as lessons from "../../www/pkg/steplog.js";
+import { expect, test, type Lab } from "./lab.js";
+
+interface Released {
+  about: string;
+  link: string;
+  /** Of a lesson at its end, and of a playground at the link's position. */
+  outcome: Record<string, unknown>;
+}
+
+interface SavedWork {
+  localStorage: Record<string, string>;
+  pages: (Released & { url: string; draft?: string })[];
+}
+
+const inRepository = (path: string): URL => new URL(`../../${path}`, import.meta.url);
+const read = (path: string): Buffer => readFileSync(inRepository(path));
+const fixture = (name: string): string => read(`tests/fixtures/release-0.2.0/page/${name}`).toString();
+const builtIn = (name: string): Buffer => read(`www/dist/experiments/${name}.bin`);
+
+const LINKS = fixture("links.jsonl")
+  .trim()
+  .split("\n")
+  .map((line) => JSON.parse(line) as Released);
+const SAVED = JSON.parse(fixture("saved-work.json")) as SavedWork;
+const TERMINALS = [0, 1, 2, 3];
+const SLICE_MS = 10;
+
+function start(engine: typeof lessons | typeof playground, file: string): void {
+  codecs.initSync({ module: read("www/pkg/codecs_bg.wasm") });
+  engine.initSync({ module: read(`www/pkg/${file}`) });
+  engine.setCodecs(codecs.compress, codecs.decompress);
+}
+
+function knobsOf(link: URLSearchParams): Record<string, string> {
+  return Object.fromEntries((link.get("knobs")?.split(",") ?? []).map((pair) => pair.split("=") as [string, string]));
+}
+
+function outcomeOf(link: URLSearchParams): Released["outcome"] {
+  const [name, file] = [link.get("preset") ?? link.get("lab") ?? "", link.get("file")];
+  const compiled = file
+    ? playground.compile(name, "experiment.toml", inflateRawSync(Buffer.from(file, "base64url")).toString())
+    : builtIn(name);
+  const session = new playground.Session(compiled, BigInt(link.get("seed") ?? ""), knobsOf(link));
+  const [isLive, us] = [link.get("mode") === "playground", Number(link.get("at"))];
+  if (isLive) session.runUntil(0);
+  session.openLink(link.getAll("act"));
+  if (isLive) session.runUntil(us);
+  let progress = session.work(SLICE_MS);
+  while (!progress.ready || !progress.done) progress = session.work(SLICE_MS);
+  expect(progress.unapplied).toEqual([]);
+  if (isLive) session.seek(us);
+  else session.seekEnd();
+  const { totals, nodes } = session.scene({ columns: 1, chips: 1 });
+  const outcome = { totals, nodes: Object.fromEntries(nodes.map(({ id, status }) => [id, status])) };
+  if (!isLive) return outcome;
+  const lines = TERMINALS.flatMap((id) => session.terminal(id).lines);
+  return {
+    ...outcome,
+    topics: Object.fromEntries(session.controls().topics.map(({ name, partitions }) => [name, partitions])),
+    errors: session.journal().flatMap(({ error }) => error?.split(":")[0] ?? []),
+    printed: lines.filter(({ kind }) => kind === "stdout").map(({ text }) => text),
+  };
+}
+
+/** Positions may move by microseconds between versions. A knob's action is also in `knobs`, and is not shared again. */
+function actionsOf(link: URLSearchParams): string[] {
+  const actions = link.getAll("act").filter((action) => !action.startsWith("knob."));
+  return actions.map((action) => action.replace(/\.\d+_\d+\./, "."));
+}
+
+async function expectOpened(lab: Lab, text: string): Promise<void> {
+  const link = new URLSearchParams(text);
+  await lab.element.locator("section.lab").waitFor();
+  const status = await lab.status();
+  expect(status).toMatchObject({ experiment: link.get("lab"), knobs: knobsOf(link) });
+  const shared = new URLSearchParams(status.link);
+  for (const key of ["seed", "step", "at", "view", "mode", "preset", "file"])
+    expect(shared.get(key), key).toBe(link.get(key));
+  expect(actionsOf(shared)).toEqual(actionsOf(link));
+  await expect(lab.element.locator(".notice")).toHaveCount(0);
+}
+
+test("the links and saved work of release 0.2.0 give the released results", async () => {
+  start(playground, "playground_bg.wasm");
+  for (const { about, link, outcome } of [...LINKS, ...SAVED.pages])
+    await test.step(about, () => expect(outcomeOf(new URLSearchParams(link))).toMatchObject(outcome));
+});
+
+test("the page opens the links of release 0.2.0 whole", async ({ page, lab, host, events }) => {
+  // One page serves all, so that it compiles the wasm once.
+  await host.open("");
+  for (const { about, link } of LINKS)
+    await test.step(about, async () => {
+      events.length = 0;
+      await page.evaluate((link) => {
+        const experiment = new URLSearchParams(link).get("lab") ?? "";
+        history.replaceState(null, "", `#${link}`);
+        document.body.replaceChildren(Object.assign(document.createElement("step-lab"), { experiment }));
+      }, link);
+      await expectOpened(lab, link);
+    });
+});
+
+test("the page reopens the saved work of release 0.2.0", async ({ page, lab }) => {
+  await page.goto("/favicon.svg");
+  await page.evaluate((items) => void Object.assign(localStorage, items), SAVED.localStorage);
+  for (const { about, url, link, draft } of SAVED.pages)
+    await test.step(about, async () => {
+      await page.goto("about:blank");
+      await page.goto(url);
+      await expectOpened(lab, link);
+      if (!draft) return;
+      await lab.button("Edit as file").click();
+      await expect(lab.element.getByRole("textbox", { name: "experiment.toml" })).toHaveText(draft);
+    });
+});
+
+// Otherwise the engine could place only the first action of a version 1 link: see crate/src/view/link/version_1.rs.
+test("every experiment of release 0.1.0 still has the event numbers that its links use", () => {
+  test.slow();
+  start(lessons, "steplog_bg.wasm");
+  const files = readdirSync(inRepository("www/public/links-v1"));
+  expect(files).toHaveLength(58);
+  const renumbered = files.filter((file) => {
+    const table = gunzipSync(read(`www/public/links-v1/${file}`)).toString();
+    const [hash = "", seed = "", firstEvent] = table.split(/\s/, 3);
+    const session = new lessons.Session(builtIn(file.replace(/\.bin$/, "")), BigInt(seed), {});
+    const client = session.lesson().clients[0]?.name;
+    const actions = [1, 2].map((n) => `set.${Number(firstEvent) + n}.${client}.metadata.max.age.ms=${300_000 + n}`);
+    session.openVersion1Link(table, hash, actions);
+    let progress = session.work(SLICE_MS);
+    while (!progress.ready) progress = session.work(SLICE_MS);
+    session.free();
+    return progress.unapplied.length > 0;
+  });
+  expect(renumbered).toEqual([]);
+});
