@@ -1,0 +1,112 @@
+// Hosts that serve the wrong thing for one of the lab's files, or include its script more than once.
+import type { Page } from "@playwright/test";
+
+import { CSP, SITE, button, expect, test } from "./host.js";
+
+const FALLBACK_PAGE = "\n<!DOCTYPE html>\n<html><title>My site</title>";
+const SENT_HTML = "the server sent an HTML page instead of this file";
+
+const LESSON = '<step-lab experiment="hello"></step-lab>';
+const PLAYGROUND = '<step-lab mode="playground"></step-lab>';
+
+async function respondWith(page: Page, file: RegExp, body: string, contentType = "text/html"): Promise<void> {
+  await page.route(file, (route) => route.fulfill({ body, contentType }));
+}
+
+/** The browser logs a script that it refuses. */
+function expectRefusedScripts(errors: string[]): void {
+  expect(errors.splice(0).filter((error) => !error.includes("Failed to load module script"))).toEqual([]);
+}
+
+const FILES: { file: RegExp; body: string; suffix?: string; click?: string }[] = [
+  { file: /steplog_bg-[\w-]+\.wasm/, body: LESSON },
+  { file: /playground_bg-[\w-]+\.wasm/, body: PLAYGROUND },
+  { file: /codecs_bg-[\w-]+\.wasm/, body: PLAYGROUND },
+  { file: /experiments\/hello\.bin/, body: LESSON },
+  { file: /links-v1\/hello\.bin/, body: LESSON, suffix: "#lab=hello&hash=1&seed=1&at=0" },
+  { file: /mine\.toml/, body: '<step-lab src="mine.toml"></step-lab>' },
+  { file: /experiments\/index\.json/, body: PLAYGROUND, click: "Scenarios" },
+  { file: /sequence-view-[\w-]+\.js/, body: '<step-lab experiment="hello" view="sequence"></step-lab>' },
+  { file: /details-[\w-]+\.js/, body: LESSON, click: "Share" },
+  { file: /playground-[\w-]+\.js/, body: PLAYGROUND },
+  { file: /editor-[\w-]+\.js/, body: PLAYGROUND, click: "Edit as file" },
+];
+
+for (const { file, body, suffix = "", click } of FILES)
+  test(`HTML in place of ${file.source} is reported with the URL`, async ({ page, host, errors }) => {
+    await respondWith(page, file, FALLBACK_PAGE);
+    await host.open(body, { suffix });
+    if (click) await button(page, click).click();
+    await expect(page.getByRole("alert")).toContainText(new RegExp(`${host.origin}/\\S*${file.source}: ${SENT_HTML}`));
+    expectRefusedScripts(errors);
+  });
+
+test("HTML is recognized whatever its type, in Chinese too, and the lab can try again", async ({
+  page,
+  host,
+  events,
+}) => {
+  await respondWith(page, /\.wasm/, FALLBACK_PAGE, "application/wasm");
+  await host.open('<step-lab experiment="hello" lang="zh"></step-lab><step-fact experiment="acks-0" name="sent">');
+  const message = /steplog_bg-[\w-]+\.wasm：服务器返回的是 HTML 页面/;
+  await expect(page.getByRole("alert")).toContainText(message);
+  await expect
+    .poll(() => events)
+    .toEqual([{ type: "step-error", detail: { message: expect.stringMatching(message) } }]);
+  await expect(page.locator("step-fact span")).toHaveAttribute("title", new RegExp(`\\.wasm: ${SENT_HTML}`));
+  await page.unrouteAll();
+  await button(page, "重试").click();
+  await expect(button(page, "下一步")).toBeVisible();
+});
+
+test("the right file works although the host calls it HTML", async ({ page, host }) => {
+  await page.route(/\.(wasm|bin)$/, async (route) =>
+    route.fulfill({ response: await route.fetch(), contentType: "text/html" }),
+  );
+  await host.open(LESSON);
+  await expect(button(page, "Next")).toBeVisible();
+});
+
+test("a damaged wasm file, and a script of the wrong type, are reported with the URL", async ({
+  page,
+  host,
+  errors,
+}) => {
+  await respondWith(page, /steplog_bg/, "version https://git-lfs.github.com/spec/v1", "application/wasm");
+  await respondWith(page, /playground-[\w-]+\.js/, "export {};", "text/plain");
+  await host.open(LESSON + PLAYGROUND);
+  await expect(page.getByRole("alert")).toContainText([
+    /steplog_bg-[\w-]+\.wasm cannot be loaded as WebAssembly/,
+    /sent as text\/javascript.*playground-[\w-]+\.js/,
+  ]);
+  expectRefusedScripts(errors);
+});
+
+test("the Files tab says why it cannot open the reader's files", async ({ page, host }) => {
+  await respondWith(page, /codecs_bg/, FALLBACK_PAGE);
+  await host.open('<step-lab experiment="hello" view="files"></step-lab>');
+  await page.locator("input[type=file]").setInputFiles({ name: "0.log", mimeType: "", buffer: Buffer.alloc(1) });
+  await expect(page.getByRole("alert")).toContainText(SENT_HTML);
+});
+
+test("the script can be included twice, and from two copies of the site", async ({ page, host, baseURL }) => {
+  host.policy = CSP.replaceAll("'self'", `'self' ${baseURL}`);
+  const scripts = [`${SITE}step-lab.js?v=2`, `${baseURL}/step-lab.js`].map(
+    (src) => `<script type="module" src="${src}"></script>`,
+  );
+  await host.open(`${scripts.join("")}<step-fact experiment="acks-0" name="sent"></step-fact>
+    <step-lab experiment="hello" view="code"></step-lab>`);
+  await expect(page.locator("step-code")).toContainText("send(");
+  await expect(page.locator("step-fact span")).toHaveText("400");
+  await button(page, "Playground").click();
+  await expect(button(page, "+ Broker")).toBeVisible();
+});
+
+test("a bundled copy that loads later does not redirect the first copy to its files", async ({ page, host }) => {
+  await host.open("");
+  await page.evaluate((lesson) => {
+    globalThis.steplogFiles = { locate: () => Promise.reject(new Error("a file of another version")) };
+    document.body.innerHTML = lesson;
+  }, LESSON);
+  await expect(button(page, "Next")).toBeVisible();
+});
