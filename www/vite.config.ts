@@ -1,7 +1,7 @@
 // Builds the script and the two pages. All URLs are relative, so the site works under any path.
 import { readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { defineConfig } from "vite";
+import { type Plugin, defineConfig } from "vite";
 
 import type { Catalog } from "./src/site/catalog.js";
 
@@ -11,7 +11,17 @@ const inWww = (path: string): string => join(import.meta.dirname, path);
 const catalog = JSON.parse(readFileSync(inWww("public/experiments/index.json"), "utf8")) as Catalog;
 const version1 = readdirSync(inWww("public/links-v1")).map((file) => basename(file, ".bin"));
 
+/** Vite wraps each `import()` in a helper that has nothing to preload here, and whose URL handling makes webpack warn. */
+const noPreloadHelper: Plugin = {
+  name: "no-preload-helper",
+  transform: {
+    filter: { id: /vite\/preload-helper/ },
+    handler: () => "export const __vitePreload = (load) => load();",
+  },
+};
+
 export default defineConfig({
+  plugins: [noPreloadHelper],
   base: "./",
   appType: "mpa",
   define: {
