@@ -1,16 +1,8 @@
 // <step-lab> in somebody else's page, as docs/embedding.md describes it. Every host page here has a strict CSP.
 import { execFileSync } from "node:child_process";
-import { readFileSync } from "node:fs";
 
+import { LESSON } from "../support/doc-examples.js";
 import { CSP, SITE, button, changeSetting, expect, test } from "./host.js";
-
-function example(document: string, pattern: RegExp): string {
-  return pattern.exec(readFileSync(new URL(`../../docs/${document}`, import.meta.url), "utf8"))?.[1] ?? "";
-}
-
-/** Three steps, a question at the second, and the knob `acks`. */
-const LESSON = example("lessons.md", /```toml\n(.*?)```/s);
-const INLINE_LAB = example("embedding.md", /(<step-lab id=.*?<\/step-lab>)/s);
 
 test("importing the script under Node does not throw", () => {
   const script = new URL("../../www/dist/step-lab.js", import.meta.url).href;
@@ -111,12 +103,6 @@ test("events report the position, the answer and the knobs", async ({ page, host
   await page.goto(`${host.origin}/blog/post.html#${String(events[3]?.detail["link"])}`);
   await expect(page.getByRole("radio", { checked: true })).toHaveText("all");
   await expect(page.locator(".narration")).toContainText("Broker 2 pauses");
-});
-
-test("an inline file runs", async ({ page, host }) => {
-  await host.open(INLINE_LAB.replace("<step-lab", '<step-lab step="last"'));
-  await expect(page.getByRole("heading", { name: "Three records" })).toBeVisible();
-  await expect(page.locator(".brokers .cell")).toHaveText(["v0", "v1", "v2"]);
 });
 
 test("a wrong or missing file is reported with its position or URL", async ({ page, host, errors }) => {

@@ -1,14 +1,17 @@
 // The examples of tests/examples, each installed from the tarball. Sites are served under a sub-path.
-import { writeFileSync } from "node:fs";
+import { appendFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Page } from "@playwright/test";
+import type { Locator, Page } from "@playwright/test";
 
+import { HTML_LAB, MARKDOWN_LAB } from "../support/doc-examples.ts";
 import { root } from "../support/install.mjs";
 import { findOnPath } from "../support/platform.mjs";
 import { SUB_PATH, expect, expectLessonRuns, expectPlaygroundRuns, printedUrl, test } from "./fixtures.ts";
-import { installExample, npm } from "./project.ts";
+import { installExample, npm, run } from "./project.ts";
 
 const ON_LOOPBACK = ["--host", "127.0.0.1", "--port", "0", "--base", SUB_PATH];
+/** The manual's form for Markdown, and its form for HTML, which Markdown breaks. */
+const INLINE_LABS = `\n${MARKDOWN_LAB}\n${HTML_LAB.replace("three-records", "script")}`;
 
 test("Node", async () => {
   expect(await npm(await installExample("node"), "test")).toMatch(/pass [1-9].*fail 0/s);
@@ -29,25 +32,43 @@ test("the built site, with its book", async ({ page, servers }) => {
   await page.getByRole("link", { name: "Book", exact: true }).click();
   await expect(page).toHaveURL(new RegExp(`${SUB_PATH}book/en/`));
   await page.goto(new URL("embedding.html", page.url()).href);
-  await expectLessonRuns(page.locator("step-lab"), "Broker");
+  await expectLessonRuns(page.locator("step-lab").first(), "Broker");
 });
 
 test("mdBook @long", async ({ page, servers }) => {
   expect(findOnPath("mdbook"), "mdbook is not on PATH. Install it with `cargo install mdbook`.").toBeTruthy();
   const directory = await installExample("mdbook");
+  appendFileSync(join(directory, "src/acks.md"), INLINE_LABS);
   await npm(directory, "run", "build");
   await page.goto(`${await servers.serve(join(directory, "book"))}acks.html`);
-  await expectLessonRuns(page.locator("step-lab"));
+  await expectLessonRuns(page.locator("step-lab").first());
+  await expectInlineLabs(page);
+});
+
+test("CommonMark's reference implementation @long", async ({ page, servers }) => {
+  const directory = await installExample("html");
+  await npm(directory, "install", "--prefer-offline", "commonmark@0.31.2");
+  const head =
+    '<link rel="icon" href="data:,"><script type="module" src="node_modules/steplog/dist/site/step-lab.js"></script>';
+  writeFileSync(join(directory, "post.md"), `<!doctype html>\n${head}\n${INLINE_LABS}`);
+  writeFileSync(
+    join(directory, "post.html"),
+    await run(directory, "node", "node_modules/commonmark/bin/commonmark", "post.md"),
+  );
+  await page.goto(`${await servers.serve(directory)}post.html`);
+  await expectInlineLabs(page);
 });
 
 test("VitePress, in development and built @long", async ({ page, servers }) => {
   test.slow();
   const directory = await installExample("vitepress");
+  appendFileSync(join(directory, "index.md"), `\n${MARKDOWN_LAB}`);
   const development = await servers.start(directory, "node_modules/vitepress/bin/vitepress.js", "dev", ...ON_LOOPBACK);
   await npm(directory, "run", "build", "--", "--base", SUB_PATH);
   for (const url of [printedUrl(development), await servers.serve(join(directory, ".vitepress/dist"))]) {
     await page.goto(url);
-    await expectLessonRuns(page.locator("step-lab"));
+    await expectLessonRuns(page.locator("step-lab").first());
+    await expectThreeRecords(page.locator("#three-records"));
   }
 });
 
@@ -67,6 +88,28 @@ test("React, with the playground and createCluster, in development and built @lo
   await page.goto(`${printedUrl(development)}cluster.html`);
   await expect(page).toHaveTitle("paid");
 });
+
+test("webpack, without warnings, with the playground and createCluster @long", async ({ page, servers }) => {
+  test.slow();
+  const directory = await installExample("webpack");
+  expect(await npm(directory, "run", "build")).toContain("compiled successfully");
+  await page.goto(await servers.serve(directory));
+  await expect(page.locator("body > p > output")).toHaveText("paid");
+  await expectLessonRuns(page.locator("step-lab").first());
+  await expectPlaygroundRuns(page.locator("step-lab").last());
+});
+
+async function expectThreeRecords(lab: Locator): Promise<void> {
+  await lab.scrollIntoViewIfNeeded();
+  await lab.locator("section.lab").press("End");
+  await expect(lab.locator(".brokers .cell")).toHaveText(["v0", "v1", "v2"]);
+}
+
+async function expectInlineLabs(page: Page): Promise<void> {
+  await expectThreeRecords(page.locator("#three-records"));
+  await page.locator("#script").scrollIntoViewIfNeeded();
+  await expect(page.locator("#script").getByRole("alert")).toContainText("Markdown has turned part of this <script>");
+}
 
 async function expectLabFollowsState(page: Page): Promise<void> {
   await expect(page.locator("#status")).toHaveText("Running with acks=1");

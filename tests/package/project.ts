@@ -29,7 +29,15 @@ export interface Running {
 export function start(cwd: string, program: string, ...args: string[]): Running {
   const child = spawn(...spawnable(program, args), {
     cwd,
-    env: { ...process.env, FORCE_COLOR: undefined, NO_COLOR: "1", npm_config_audit: "false", npm_config_fund: "false" },
+    // Vite's preview server sets NODE_ENV in this process, which would make npm omit devDependencies.
+    env: {
+      ...process.env,
+      NODE_ENV: undefined,
+      FORCE_COLOR: undefined,
+      NO_COLOR: "1",
+      npm_config_audit: "false",
+      npm_config_fund: "false",
+    },
   });
   const output = { stdout: "", stderr: "" };
   for (const stream of ["stdout", "stderr"] as const)
