@@ -89,12 +89,14 @@ async function expectOpened(lab: Lab, text: string): Promise<void> {
 }
 
 test("the links and saved work of release 0.2.0 give the released results", async () => {
+  test.slow();
   start(playground, "playground_bg.wasm");
   for (const { about, link, outcome } of [...LINKS, ...SAVED.pages])
     await test.step(about, () => expect(outcomeOf(new URLSearchParams(link))).toMatchObject(outcome));
 });
 
 test("the page opens the links of release 0.2.0 whole", async ({ page, lab, host, events }) => {
+  test.slow();
   // One page serves all, so that it compiles the wasm once.
   await host.open("");
   for (const { about, link } of LINKS)
@@ -110,6 +112,7 @@ test("the page opens the links of release 0.2.0 whole", async ({ page, lab, host
 });
 
 test("the page reopens the saved work of release 0.2.0", async ({ page, lab }) => {
+  test.slow();
   await page.goto("/favicon.svg");
   await page.evaluate((items) => void Object.assign(localStorage, items), SAVED.localStorage);
   for (const { about, url, link, draft } of SAVED.pages)

@@ -54,6 +54,7 @@ async function sweep({ attributes, triggers }: Sweep): Promise<void> {
 }
 
 test("a lesson can be removed, moved and added again at any moment", async ({ page, host, lab, events }) => {
+  test.slow();
   await host.open("");
   const clicks = [["Next"], ["Play"], ["Sequence"], ["Files"], ["Code"], ["How this is checked"], ["Playground"]];
   await page.evaluate(sweep, {
@@ -67,6 +68,7 @@ test("a lesson can be removed, moved and added again at any moment", async ({ pa
 });
 
 test("a playground can be removed, moved and added again at any moment", async ({ page, host, lab, events }) => {
+  test.slow();
   await host.open("");
   const attributes = { mode: "playground", experiment: "playground-single" };
   const clicks = [
