@@ -23,10 +23,11 @@ interface Servers {
 export const test = base.extend<{ servers: Servers }>({
   page: async ({ page }, use) => {
     const errors: string[] = [];
-    page.on(
-      "console",
-      (message) => message.type() === "error" && errors.push(`${message.text()} ${message.location().url}`),
-    );
+    page.on("console", (message) => {
+      const { url } = message.location();
+      // The full browser, unlike the headless shell, asks every site for an icon.
+      if (message.type() === "error" && !url.endsWith("/favicon.ico")) errors.push(`${message.text()} ${url}`);
+    });
     page.on("pageerror", (error) => errors.push(error.message));
     await use(page);
     expect(errors).toEqual([]);
