@@ -31,17 +31,17 @@ test("run applies knobs and a seed to a built-in experiment", async () => {
   expect(JSON.parse(stdout)).toMatchObject({ ok: true, knobs: { acks: "all" }, facts });
 });
 
-test("run ends with a lesson's counters and its last sentence, as plain text", async () => {
+test("run prints a lesson's counters and its last sentence, as plain text", async () => {
   const { stdout } = await steplog(root, "run", "acks-and-failover");
-  expect(stdout).toMatch(/trace \w+\n\n([^\n:]+: \d+\n)+\n[^\n*`]+\.\n$/);
-  expect(stdout).toMatch(/^lost: [1-9]/im);
-  expect((await steplog(root, "run", "acks-and-failover", "--knob", "acks=all")).stdout).toMatch(/^lost: 0$/im);
+  expect(stdout).toMatch(/\n\ncounters\n( {2}\w+: \d+\n)+\nlast step\n {2}[^\n*`]+ are lost\.[^\n*`]+\n\n/);
+  expect(stdout).toMatch(/^ {2}lost: [1-9]/m);
+  expect((await steplog(root, "run", "acks-and-failover", "--knob", "acks=all")).stdout).toContain("  lost: 0\n");
 });
 
 test("run prints the totals and the summary of an experiment without facts or narration", async () => {
   const file = `about = "A shop sends three orders."\n${ORDERS.replace(/\[\[fact.*/s, "")}`;
   const { stdout } = await steplog(withFile(file), "run", "mine.toml");
-  expect(stdout).toMatch(/trace \w+\n\nacknowledged: 3\nin the log: 3\n\nA shop sends three orders\.\n$/);
+  expect(stdout).toContain("counters\n  acknowledged: 3\n  in the log: 3\n\nabout\n  A shop sends three orders.\n");
 });
 
 const killWhen = (condition: string): string => `[[fault]]\nkind = "kill"\nnode = 1\nwhen = "${condition}"\n`;

@@ -24,9 +24,13 @@ export interface Report {
 
 const CELL_CHARACTERS_MAX = 48;
 
+const section = (heading: string, lines: string[] = []): string[] =>
+  lines.length > 0 ? ["", heading, ...lines.map((line) => `  ${printable(line)}`)] : [];
+
+const linesOf = (text = ""): string[] => text.match(/.+/g) ?? [];
+
 export function textReport(report: Report, full: boolean): string {
-  const { lesson, facts, elapsedMs } = report;
-  const { counters = [], sentence } = report.conclusion ?? {};
+  const { lesson, facts, conclusion, elapsedMs } = report;
   const cell = (value: FactValue | undefined, { unit }: FactView): string => {
     if (value === undefined) return "–";
     const text = `${value}${unit === "ms" && value !== "any" ? " ms" : ""}`;
@@ -43,18 +47,19 @@ export function textReport(report: Report, full: boolean): string {
   ]);
   const descriptions = facts
     .filter(({ name, text }) => text.en !== name)
-    .map(({ name, text }) => `  ${name}: ${text.en}`);
+    .map(({ name, text }) => `${name}: ${text.en}`);
   const knobs = lesson.knobs.map(({ name, value }) => `${name}=${value}`);
   return [
     printable(lesson.title.en === lesson.experiment ? lesson.experiment : `${lesson.experiment}: ${lesson.title.en}`),
     ...(knobs.length > 0 ? [printable(`knobs ${knobs.join(", ")}`)] : []),
     `simulator, seed ${lesson.seed}, ${(elapsedMs / 1000).toFixed(3)} s of cluster time`,
     ...(rows.length > 0 ? ["", table([["fact", "kind", "value", "expected", "holds"], ...rows])] : []),
-    ...(descriptions.length > 0 ? ["", "fact descriptions", ...descriptions.map(printable)] : []),
+    ...section("fact descriptions", descriptions),
+    ...section("counters", conclusion?.counters),
+    ...section("last step", linesOf(conclusion?.lastStep)),
+    ...section("about", linesOf(conclusion?.about)),
     "",
     summary(report),
-    ...(counters.length > 0 ? ["", ...counters.map(({ label, value }) => printable(`${label}: ${value}`))] : []),
-    ...(sentence ? ["", printable(sentence.replace(/\s+/g, " ").trim())] : []),
   ].join("\n");
 }
 

@@ -95,9 +95,10 @@ function simulate({ session, toml }: Experiment, limitMs: number): Report {
     ),
     timedOut,
     faults,
-    conclusion: timedOut ? undefined : conclusionOf(session, facts.length > 0),
     ok: errors.length === 0 && facts.every(({ holds }) => holds !== false),
     elapsedMs: Math.floor(timedOut ? limitMs : session.position().us / 1000),
     traceHash: session.hash(),
+    // Last, since it moves the session.
+    conclusion: timedOut ? undefined : conclusionOf(session, facts.length > 0),
   };
 }
