@@ -45,3 +45,13 @@ test("a server can import the element, and find the site's files", async () => {
   const script = 'import "steplog/step-lab"; console.log(import.meta.resolve("steplog/site/embed.html"))';
   expect(await run(project, "node", "--input-type=module", "-e", script)).toContain("steplog/dist/site/embed.html");
 });
+
+test("createCluster in a page names the URL for which the host sends HTML instead of wasm", async ({
+  page,
+  servers,
+}) => {
+  await page.goto(`${await servers.serve(join(installed, "dist"))}site/favicon.svg`);
+  await page.route("**/*.wasm", (route) => route.fulfill({ contentType: "text/html", body: "<!doctype html>" }));
+  const started = page.evaluate('import("../browser.js").then(({ createCluster }) => createCluster())');
+  await expect(started).rejects.toThrow(/http:\S+\.wasm: the server sent an HTML page/);
+});

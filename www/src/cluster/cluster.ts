@@ -1,6 +1,6 @@
 // The implementation of `Cluster`: each method is a few calls of the engine's clients, or a fault.
 
-import { type ClientRequest, loadClusterEngine, type NodeCommand, type ReadWasm } from "../engine/cluster.js";
+import { type ClientRequest, loadClusterEngine, type LoadWasm, type NodeCommand } from "../engine/cluster.js";
 import * as check from "./arguments.js";
 import { CLIENT_DEFAULTS } from "./client-defaults.js";
 import { consume } from "./consume.js";
@@ -13,7 +13,7 @@ import { WallClock } from "./wall-clock.js";
 
 /** What differs between a browser and Node. */
 export interface Platform {
-  readWasm: ReadWasm;
+  loadWasm: LoadWasm;
   createChannel: CreateChannel;
   /** Milliseconds since the Unix epoch. */
   systemTime: () => number;
@@ -57,7 +57,7 @@ export async function startCluster(options: api.ClusterOptions | undefined, plat
     return { ...topic, name: check.text(`topics[${index}].name`, topic.name) };
   });
 
-  const { EmbeddedCluster } = await loadClusterEngine(platform.readWasm);
+  const { EmbeddedCluster } = await loadClusterEngine(platform.loadWasm);
   const clock = new WallClock(startTime, platform.systemTime);
   const engine = new EmbeddedCluster({ ...setup, startTime: clock.startTime });
   const cluster = new Cluster(new EventLoop(engine, clock, platform.createChannel), platform);

@@ -14,7 +14,7 @@ export type * from "./types.js";
 /** Starts a Kafka cluster in this process. Resolves when every broker serves and the topics exist. */
 export function createCluster(options?: ClusterOptions): Promise<Cluster> {
   return startCluster(options, {
-    readWasm: (url) => readFile(url),
+    loadWasm: async (init, url) => init({ module_or_path: await readFile(url) }),
     createChannel: () => new MessageChannel(),
     systemTime,
     listen,

@@ -6,17 +6,17 @@ import { once } from "./once.js";
 
 export type * from "../../pkg/playground.js";
 
-export type ReadWasm = (url: URL) => Promise<Response | BufferSource>;
+/** Reads a wasm file and gives it to the `init` function of its bindings. */
+export type LoadWasm = (
+  init: (options: { module_or_path: Response | BufferSource | string }) => Promise<unknown>,
+  url: URL,
+) => Promise<unknown>;
 
 /** Includes the codecs, since a client may send a compressed batch at any time. */
-export const loadClusterEngine = once(async (read: ReadWasm) => {
-  const [engineWasm, codecsWasm] = await Promise.all([
-    read(new URL("../../pkg/playground_bg.wasm", import.meta.url)),
-    read(new URL("../../pkg/codecs_bg.wasm", import.meta.url)),
-  ]);
+export const loadClusterEngine = once(async (load: LoadWasm) => {
   await Promise.all([
-    playground.default({ module_or_path: engineWasm }),
-    codecs.default({ module_or_path: codecsWasm }),
+    load(playground.default, new URL("../../pkg/playground_bg.wasm", import.meta.url)),
+    load(codecs.default, new URL("../../pkg/codecs_bg.wasm", import.meta.url)),
   ]);
   playground.setCodecs(codecs.compress, codecs.decompress);
   return { EmbeddedCluster: playground.EmbeddedCluster };
