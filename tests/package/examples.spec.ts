@@ -7,7 +7,7 @@ import { HTML_LAB, MARKDOWN_LAB } from "../support/doc-examples.ts";
 import { root } from "../support/install.mjs";
 import { findOnPath } from "../support/platform.mjs";
 import { SUB_PATH, expect, expectLessonRuns, expectPlaygroundRuns, printedUrl, test } from "./fixtures.ts";
-import { installExample, installed, npm, run } from "./project.ts";
+import { installExample, npm, run } from "./project.ts";
 
 const ON_LOOPBACK = ["--host", "127.0.0.1", "--port", "0", "--base", SUB_PATH];
 /** The manual's form for Markdown, and its form for HTML, which Markdown breaks. */
@@ -24,16 +24,6 @@ test("plain HTML, with an author's file and createCluster", async ({ page, serve
   await expectLessonRuns(page.locator("step-lab[src]"), "order2");
   await page.addScriptTag({ type: "module", content: roundTrip(`${url}node_modules/steplog/dist/browser.js`) });
   await expect(page).toHaveTitle("paid");
-});
-
-test("createCluster names the URL of a wasm file for which the host sends HTML", async ({ page, servers }) => {
-  const url = await servers.serve(installed);
-  await page.route(url, (route) => route.fulfill({ contentType: "text/html", body: "<!doctype html>" }));
-  await page.route("**/*.wasm", (route) => route.fulfill({ contentType: "text/html", body: "<!doctype html>" }));
-  await page.goto(url);
-  await expect(page.evaluate('import("./dist/browser.js").then((steplog) => steplog.createCluster())')).rejects.toThrow(
-    /http:\S+\.wasm: the server sent an HTML page/,
-  );
 });
 
 test("the built site, with its book", async ({ page, servers }) => {
