@@ -91,6 +91,16 @@ fn a_session_opens_both_versions_of_a_link_to_the_same_run() {
 }
 
 #[test]
+fn a_session_opens_a_long_version_1_link_whole() {
+    let link = released_links().into_iter().find(|link| link.lab == "hello").unwrap();
+    let mut session = Session::new(experiment::find_lesson("hello").unwrap(), None, &BTreeMap::new()).unwrap();
+    let actions: Vec<_> = (0..150).map(|linger| format!("set.90.Hello.linger.ms={linger}")).collect();
+    session.open_version_1_link(&table("hello"), &link.hash, &actions);
+    assert_eq!(super::session::finish(&mut session).unapplied, [""; 0]);
+    assert_eq!(session.link_actions().len(), actions.len());
+}
+
+#[test]
 fn a_session_reports_a_version_1_link_with_an_unknown_hash_as_unapplied() {
     let mut session = Session::new(experiment::find_lesson("hello").unwrap(), None, &BTreeMap::new()).unwrap();
     let actions = ["send-again.0.102.101.4".to_owned()];

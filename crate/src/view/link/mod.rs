@@ -137,7 +137,7 @@ impl Viewer {
                 break placements;
             }
         };
-        placements.iter().map_while(|placement| self.place(placement)).count()
+        placements.iter().take(ACTIONS_MAX).map_while(|placement| self.place(placement)).count()
     }
 
     fn apply_action(&mut self, text: &str) -> Option<()> {

@@ -8,10 +8,10 @@
 //! that, the experiment is run with the table's seed. If the run no longer matches the table, only a first action with
 //! that seed can be translated: the others count events in a run that no table lists.
 
-use super::{ACTIONS_MAX, client_setting};
+use super::client_setting;
 use crate::experiment::{Experiment, Setting};
 use crate::sim::{TraceHash, WriteId};
-use crate::view::action::{Entry, FrameFaultKind, TimePosition, UserAction};
+use crate::view::action::{Entry, FrameFaultKind, JOURNAL_MAX, TimePosition, UserAction};
 use crate::view::run::{Intervention, Placement, Run, WarmUp};
 
 /// The release's run of an experiment, without any action of a reader.
@@ -106,7 +106,7 @@ impl Translation {
         let mut todays_hash = TraceHash::default();
         todays_hash.bytes(&experiment.to_bytes());
         let is_known = verification.is_some() || u64::from_str_radix(hash, 16) == Ok(todays_hash.value());
-        let actions = actions.iter().take(if is_known { ACTIONS_MAX } else { 0 });
+        let actions = actions.iter().take(if is_known { JOURNAL_MAX } else { 0 });
         let placements = actions.map_while(|text| parse_action(text, experiment)).collect();
         Translation { placements, seed, verification, run: None }
     }
