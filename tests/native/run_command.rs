@@ -196,4 +196,6 @@ fn a_lesson_ends_with_the_counters_and_the_text_of_its_last_step() {
     assert!(simulated.contains("counters\n  Acknowledged: 3\n\nlast step\n  All 3 are in t.\n"), "{simulated}");
     assert!(run(&["--real"]).contains("counters\n  Acknowledged: 3\n"));
     assert!(!run(&["--until", "0ms"]).contains("last step"));
+    let challenge = String::from_utf8(steplog(&["run", "challenge-1-lag"]).stdout).unwrap();
+    assert!(challenge.contains("\nabout\n  "), "{challenge}");
 }

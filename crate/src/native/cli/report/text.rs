@@ -44,6 +44,9 @@ pub fn text(run: &Run<'_>, conclusion: &Conclusion, full: bool) -> String {
     let difference = |(fact, judged): (&Fact, &Judged)| {
         first_difference(judged).or_else(|| failed_comparison(&fact.is, judged, measures, full))
     };
+    // A playground or a challenge has neither facts nor narration. `about` describes the run with the default knobs.
+    let has_only_about = report.facts.is_empty() && variant.presentation.steps.is_empty() && variant.choices.is_empty();
+    let about = experiment.about.en.lines().filter(|_| has_only_about);
     let sections = [
         (
             "fact descriptions",
@@ -58,6 +61,7 @@ pub fn text(run: &Run<'_>, conclusion: &Conclusion, full: bool) -> String {
             "last step",
             conclusion.last_step.iter().flat_map(|text| text.lines()).map(|line| printable(line, true)).collect(),
         ),
+        ("about", about.map(|line| printable(line, true)).collect()),
     ];
     for (heading, section) in sections {
         let section: Vec<String> = section;
