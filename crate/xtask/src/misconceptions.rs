@@ -62,9 +62,14 @@ fn read(root: &Path) -> Result<File> {
 
 impl Misconception {
     fn markdown(&self, root: &Path, language: &str) -> Result<String> {
-        let [myth_label, evidence_label, lab_label] = match language {
-            "zh" => ["误解：", "Kafka 4.3.0 实测：", "打开实验："],
-            _ => ["Myth: ", "Measured on Kafka 4.3.0: ", "Open the lab: "],
+        let [myth_label, evidence_label, lab_label, instruction] = match language {
+            "zh" => ["误解：", "Kafka 4.3.0 实测：", "打开实验：", "把这些命令逐条粘贴到下方实验的控制台里运行："],
+            _ => [
+                "Myth: ",
+                "Measured on Kafka 4.3.0: ",
+                "Open the lab: ",
+                "Paste these commands, one at a time, into the console of the lab below:",
+            ],
         };
         let Misconception { id, lab, .. } = self;
         let title = escape(in_language(&steplog::native::experiment::find(lab)?.title, language));
@@ -74,7 +79,7 @@ impl Misconception {
         let mode = if self.console.is_some() { " data-mode=\"playground\"" } else { "" };
         writeln!(out, "<details data-experiment=\"{lab}\"{mode}>\n<summary>{lab_label}{title}</summary>\n")?;
         match &self.console {
-            Some(commands) => writeln!(out, "```sh\n{commands}```")?,
+            Some(commands) => writeln!(out, "{instruction}\n\n```sh\n{commands}```")?,
             None => writeln!(out, "[`{lab}`](experiments/{lab}.md)")?,
         }
         Ok(out + "\n</details>\n")

@@ -9,7 +9,9 @@ export function inlineScript(lab: Element): string {
 
 /** Renderers put the class on the code element or on one around it, and some end each line with `<br>`. */
 export function inlineCodeBlock(lab: Element): string {
-  const code = lab.querySelector("code.language-toml, :scope .language-toml code")?.cloneNode(true);
+  const code = lab
+    .querySelector('code[class~="language-toml" i], :scope [class~="language-toml" i] code')
+    ?.cloneNode(true);
   if (!(code instanceof Element)) return "";
   for (const lineBreak of code.querySelectorAll("br")) lineBreak.replaceWith("\n");
   return dedent(code.textContent);
