@@ -40,6 +40,8 @@ fn format(directory: &Path) {
 fn a_start_removes_only_what_has_kafkas_names_and_logs_it() {
     let directory = tempfile::tempdir().unwrap();
     let data = directory.path();
+    write(data, "2024-01-15/a");
+    std::fs::create_dir(data.join("empty-1")).unwrap();
     format(data);
     let foreign = [
         "to-delete/a",
@@ -73,6 +75,8 @@ fn a_start_removes_only_what_has_kafkas_names_and_logs_it() {
         assert!(is_intact(&path), "{}", path.display());
     }
     assert_eq!(data.join("backup-2024").read_dir().unwrap().count(), 1);
+    assert!(is_intact(&data.join("2024-01-15/a")));
+    assert_eq!(data.join("empty-1").read_dir().unwrap().count(), 0);
     assert_logged(&log, &["INFO", "Removed a directory", &format!("old-0.{ID}-delete")]);
     for name in ["to-delete", "backup-2024"] {
         assert_logged(&log, &["WARN", "Ignoring a directory", &format!("\"{name}\"")]);

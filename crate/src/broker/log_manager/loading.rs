@@ -211,6 +211,9 @@ impl LogManager {
             // A log without an id was being created when its broker crashed.
             Ok(None) => {
                 let known = image.topic_ids.get(&topic).copied();
+                if known.is_none() && cx.disk.list(directory)?.is_empty() {
+                    return Ok(None);
+                }
                 if let Some(id) = known {
                     PartitionMetadata { topic_id: id.to_string() }.write(cx.disk, directory)?;
                 }
