@@ -14,9 +14,13 @@ pub(crate) enum Pasted {
     Space(char),
     Dash(char),
     Punctuation(char),
-    Entity { entity: &'static str, meaning: &'static str },
+    Entity {
+        entity: &'static str,
+        meaning: &'static str,
+    },
     CodeFence,
-    Backquotes,
+    /// Around a whole value, where they become part of it.
+    Quotes(char),
     MarkdownEscape,
 }
 
@@ -25,9 +29,11 @@ impl Pasted {
     pub fn find(text: &str) -> Option<Pasted> {
         // Full-width punctuation is ordinary in Chinese text.
         let is_prose = text.chars().any(|c| c.is_alphabetic() && !c.is_ascii() && half_width(c) == c);
-        let is_quoted = text.len() > 2 && text.starts_with('`') && text.ends_with('`');
+        let value = text.split_once('=').map_or(text, |(_, value)| value);
+        let is_quote = |c: char| matches!(half_width(c), '`' | '"' | '\'');
+        let opening = value.chars().next().filter(|c| is_quote(*c) && value[c.len_utf8()..].ends_with(is_quote));
         Pasted::find_in_any_text(text)
-            .or_else(|| is_quoted.then_some(Pasted::Backquotes))
+            .or(opening.map(Pasted::Quotes))
             .or_else(|| text.contains("\\_").then_some(Pasted::MarkdownEscape))
             .or_else(|| Pasted::find_lookalike(text.chars().filter(|_| !is_prose)))
     }
@@ -67,7 +73,7 @@ impl fmt::Display for Pasted {
                 write!(f, "the HTML entity `{entity}`, probably from pasting; type `{meaning}`")
             }
             Pasted::CodeFence => f.write_str("a Markdown code fence; delete the lines with ```"),
-            Pasted::Backquotes => f.write_str("Markdown's backquotes around it; delete them"),
+            Pasted::Quotes(c) => write!(f, "quotes ({c}, {}) that become part of the value; delete them", code(c)),
             Pasted::MarkdownEscape => f.write_str("the Markdown escape `\\_`; type `_`"),
         }
     }
@@ -78,7 +84,7 @@ pub(crate) fn note_on_arguments(arguments: &[String]) -> Option<String> {
     let note = |argument: &String| {
         let pasted = Pasted::find(argument)?;
         // The rest may be a password.
-        let name = argument.split_inclusive('=').next().unwrap_or(argument);
+        let name = argument.split_once('=').map_or(argument.clone(), |(key, _)| format!("{key}=…"));
         Some(format!("note: the argument {name:?} has {pasted}"))
     };
     arguments.iter().find_map(note)

@@ -119,6 +119,7 @@ fn a_tool_of_kafkas_that_is_not_built_in_is_named_with_what_to_use() {
             assert!(stderr(&output).contains(expected), "{arguments:?}: {}", stderr(&output));
         }
     }
+    assert!(stderr(&steplog(&["cluster", "cluster-id"])).contains("Kafka's own kafka-cluster works"));
 }
 
 #[test]

@@ -20,7 +20,8 @@ fn assert_explained(line: &str, text: &str, parts: &[&str]) {
 fn in_a_properties_file() {
     for (entry, cause) in [
         ("num.partitions=3\u{200b}", ZERO_WIDTH_SPACE),
-        ("num.partitions=`3`", "backquotes"),
+        ("num.partitions=`3`", "quotes (`, U+0060)"),
+        ("compression.type=\"gzip\"", "delete them"),
         ("num.partitions=“3”", "U+201C"),
         ("num.partitions=３", "type `3`"),
         ("log.retention.ms=–1", "the dash `–` (U+2013)"),

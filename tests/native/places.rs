@@ -119,7 +119,7 @@ fn a_cluster_of_other_nodes_exits_3_and_says_which() {
     let broker = Broker::start(&["--memory", "--set", "node.id=7"]);
     let output = steplog(&["run", "hello", "--bootstrap", &broker.address]);
     assert_eq!(output.status.code(), Some(3));
-    let expected = "steplog: the experiment needs the broker ids 1, but the cluster has 7\n";
+    let expected = "steplog: the experiment needs the broker ids [1], but the cluster has the ids [7]\n";
     assert_eq!(stderr(&output), expected);
 }
 

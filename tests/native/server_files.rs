@@ -273,3 +273,19 @@ fn kafkas_stock_controller_and_broker_files_are_one_cluster_whichever_starts_fir
         }
     }
 }
+
+#[test]
+fn a_broker_that_restarts_after_a_shutdown_says_that_it_waits_for_its_old_session() {
+    let files = Files::write(1);
+    files.write_one("2", 2, None);
+    let mut controller = files.command("1");
+    controller.args(["--set", "broker.session.timeout.ms=60000"]);
+    let _controller = Broker::spawn(controller);
+    assert!(Broker::spawn(files.command("2")).end(Some(Signal::TERM)).0.success());
+    let mut command = files.command("2");
+    command.arg("--log-level=info").stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::piped());
+    let mut again = Waiting(command.spawn().unwrap());
+    let mut lines = BufReader::new(again.0.stderr.take().unwrap()).lines().map(Result::unwrap);
+    let line = lines.find(|line| line.contains("Waiting for the previous session") || line.contains("Ready"));
+    assert_logged(&line.unwrap(), &["INFO", "Waiting for the previous session"]);
+}

@@ -94,8 +94,8 @@ impl<D: Disk> Server<D> {
     }
 
     #[cfg(not(target_arch = "wasm32"))]
-    pub(crate) fn is_loading_logs(&self) -> bool {
-        self.broker().is_some_and(|broker| broker.lifecycle.stage == crate::broker::lifecycle::BrokerState::Starting)
+    pub(crate) fn broker_state(&self) -> Option<crate::broker::lifecycle::BrokerState> {
+        Some(self.broker()?.lifecycle.stage)
     }
 
     /// The configuration with its dynamic changes.

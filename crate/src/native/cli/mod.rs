@@ -110,6 +110,13 @@ fn with_tool_aliases(mut args: Vec<OsString>) -> Vec<OsString> {
                 (*first, *second) = (name, "--help".into());
             }
         }
+        // Kafka's kafka-cluster, which has nothing to do with our `cluster`.
+        [_, first, second, ..]
+            if *first == "cluster"
+                && ["cluster-id", "list-endpoints", "unregister"].iter().any(|verb| second == verb) =>
+        {
+            *first = "kafka-cluster".into();
+        }
         [_, first, ..] => {
             if let Some(name) = tool(first) {
                 *first = name;

@@ -3,12 +3,13 @@
 use tracing::{info, warn};
 
 use super::{CONTROLLER, SERVER};
+use crate::broker::lifecycle::BrokerState;
 use crate::config::{ServerConfig, broker_key};
 use crate::metadata::MetadataImage;
 use crate::node::{Duration, Instant, Note};
 
 const NO_CONTROLLER_AFTER: Duration = Duration::from_ms(10_000);
-/// Longer than it takes to hear of an ordinary unfencing.
+/// Longer than an ordinary registration takes.
 const OLD_SESSION_AFTER: Duration = Duration::from_ms(3_000);
 /// Added to two session timeouts, after which the session of a crashed process has certainly expired.
 const DUPLICATE_MARGIN: Duration = Duration::from_ms(5_000);
@@ -16,7 +17,8 @@ const DUPLICATE_MARGIN: Duration = Duration::from_ms(5_000);
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Obstacle {
     NoController,
-    /// This node does not serve, yet its id is unfenced: another process holds or held the session.
+    /// The controller does not accept this broker's registration, and has another with its id. As in Kafka, a session
+    /// outlasts even a controlled shutdown.
     SessionInUse,
 }
 
@@ -53,12 +55,14 @@ impl ProgressLog {
         }
     }
 
-    pub fn check(&mut self, config: &ServerConfig, image: &MetadataImage, is_loading: bool, now: Instant) {
+    pub fn check(&mut self, config: &ServerConfig, image: &MetadataImage, state: Option<BrokerState>, now: Instant) {
         let node_id = config.node_id;
         let obstacle = match self.controller {
             None => Some(Obstacle::NoController),
-            Some(_) if self.is_serving || is_loading => None,
-            Some(_) => image.brokers.get(&node_id).filter(|broker| !broker.fenced).map(|_| Obstacle::SessionInUse),
+            Some(_) if state == Some(BrokerState::Registering) && image.brokers.contains_key(&node_id) => {
+                Some(Obstacle::SessionInUse)
+            }
+            Some(_) => None,
         };
         if obstacle != self.obstacle {
             (self.obstacle, self.since, self.lasted) = (obstacle, now, Duration::ZERO);

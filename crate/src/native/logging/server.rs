@@ -36,7 +36,7 @@ impl<D: Disk> LoggedServer<D> {
     fn inspect(&mut self, now: Instant) {
         self.next_inspection = now + INSPECT_EVERY;
         let Some(image) = self.server.metadata() else { return };
-        self.progress.check(self.server.config(), image, self.server.is_loading_logs(), now);
+        self.progress.check(self.server.config(), image, self.server.broker_state(), now);
         // Until the node serves, it may be replaying the history of earlier runs.
         if self.progress.is_serving() {
             self.metadata.log_changes(image, self.progress.is_active_controller(self.server.config()));

@@ -155,7 +155,7 @@ fn compare_nodes(experiment: &Experiment, found: &BTreeMap<i32, Address>) -> Res
     }
     let list = |ids: &BTreeSet<i32>| ids.iter().map(i32::to_string).collect::<Vec<_>>().join(", ");
     Err(PlaceError::CannotDo(format!(
-        "the experiment needs the broker ids {}, but the cluster has {}",
+        "the experiment needs the broker ids [{}], but the cluster has the ids [{}]",
         list(&wanted),
         list(&found)
     )))
