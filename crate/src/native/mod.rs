@@ -5,7 +5,8 @@
 //! [`shell`] drives one node and [`file_disk`] is its storage; `power_cut` tracks what a power cut would lose. `nodes` runs nodes
 //! as child processes, and `proxy` injects faults between them. [`client`] wraps our clients for Rust programs, [`place`] runs
 //! an experiment in real time, and [`experiment`] reads experiment files. [`cli`] is the command line, [`server_settings`]
-//! loads a server's configuration, and `logging` writes its log. [`testing`] runs a cluster inside a test.
+//! loads a server's configuration, `quorum_discovery` completes it, and `logging` writes its log. `probe` sends single
+//! requests to a cluster. [`testing`] runs a cluster inside a test.
 //! `os` holds what differs between Unix and Windows.
 
 #![allow(clippy::disallowed_types, clippy::disallowed_methods)]
