@@ -113,7 +113,7 @@ test("the page opens the links of release 0.2.0 whole", async ({ page, lab, host
 
 test("the page reopens the saved work of release 0.2.0", async ({ page, lab }) => {
   test.slow();
-  await page.goto("/favicon.svg");
+  await page.goto("/embed.html?experiment=hello");
   await page.evaluate((items) => void Object.assign(localStorage, items), SAVED.localStorage);
   for (const { about, url, link, draft } of SAVED.pages)
     await test.step(about, async () => {

@@ -188,6 +188,8 @@ test("lab --watch shows each save, and recovers from a mistake", async ({ page, 
 
   expect((await responseTo(url, "/../bin.js")).statusCode).toBe(404);
   expect((await responseTo(url, "/watched/experiment.toml", { Host: "other.test" })).statusCode).toBe(403);
+  // The page keeps asking for the file, which would fail once the server has stopped.
+  await page.close();
 });
 
 test("html writes an author's experiment as a page that works offline", async ({ page, context }) => {
