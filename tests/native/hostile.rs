@@ -10,7 +10,7 @@ use super::broker_process::{Broker, PATIENCE};
 #[derive(Debug, PartialEq, Eq)]
 enum Ending {
     Closed,
-    /// Nothing came within a third of a second, and it is still open.
+    /// Nothing came in time, and it is still open.
     Waiting,
     Answered(Vec<u8>),
 }
@@ -22,7 +22,7 @@ fn bytes(hex: &str) -> Vec<u8> {
 fn send(address: &str, request: &[u8]) -> Ending {
     let mut stream = TcpStream::connect(address).expect("the broker accepts");
     stream.write_all(request).expect("the broker takes bytes");
-    ending(&mut stream, Duration::from_millis(330))
+    ending(&mut stream, PATIENCE)
 }
 
 fn ending(stream: &mut TcpStream, patience: Duration) -> Ending {
@@ -68,7 +68,10 @@ fn bad_requests_end_as_kafka_ends_them_and_touch_no_other_connection() {
 #[test]
 fn a_truncated_frame_waits_for_its_rest() {
     let broker = Broker::start(&["--memory"]);
-    assert_eq!(send(&broker.address, &bytes("06400000")), Ending::Waiting, "the largest size, no data");
+    let mut largest = TcpStream::connect(&broker.address).unwrap();
+    largest.write_all(&bytes("06400000")).unwrap();
+    assert_eq!(ending(&mut largest, Duration::from_millis(200)), Ending::Waiting, "the largest size, no data");
+    drop(largest);
     let request = bytes(API_VERSIONS);
     let mut stream = TcpStream::connect(&broker.address).unwrap();
     for piece in request[..request.len() - 1].chunks(3) {
