@@ -7,7 +7,7 @@ import type { Catalog } from "./src/site/catalog.js";
 
 const inWww = (path: string): string => join(import.meta.dirname, path);
 
-/** Written by `cargo xtask experiments`. */
+/** Written by scripts/experiments.ts. */
 const catalog = JSON.parse(readFileSync(inWww("public/experiments/index.json"), "utf8")) as Catalog;
 const version1 = readdirSync(inWww("public/links-v1")).map((file) => basename(file, ".bin"));
 

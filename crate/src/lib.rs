@@ -40,7 +40,6 @@ pub mod config;
 pub mod controller;
 mod coordinator;
 pub mod disk;
-#[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
 #[doc(hidden)]
 pub mod embedded;
 pub mod experiment;
@@ -50,7 +49,6 @@ pub mod metadata;
 pub mod native;
 mod network;
 pub mod node;
-#[cfg_attr(all(target_arch = "wasm32", not(feature = "playground")), allow(dead_code))]
 mod pasted;
 pub mod raft;
 pub mod record;
@@ -58,7 +56,6 @@ pub mod server;
 pub mod sim;
 #[doc(hidden)]
 pub mod sorted;
-#[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
 pub mod tools;
 pub mod view;
 #[cfg(target_arch = "wasm32")]

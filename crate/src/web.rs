@@ -2,18 +2,14 @@
 //!
 //! Times, ordinals and indices are JavaScript numbers. Every error is thrown as an `Error`.
 
-#[cfg(feature = "playground")]
 mod actions;
-#[cfg(feature = "playground")]
+mod catalog;
 mod challenge;
-#[cfg(feature = "playground")]
 mod cluster;
 pub mod codecs;
 mod files;
-#[cfg(feature = "playground")]
 mod live;
 mod panic;
-#[cfg(feature = "playground")]
 mod reader;
 
 use js_sys::Float64Array;

@@ -1,11 +1,8 @@
 // How fast the simulator is, as machine code: all experiments, one after the other, on one core.
 import { execFileSync } from "node:child_process";
-import { join } from "node:path";
-import { root } from "../support/install.mjs";
+import { built } from "../support/binary.mjs";
 
 export function engineRows() {
-  const { events, seconds } = JSON.parse(
-    execFileSync(join(root, "target/dist/examples/engine-speed"), { encoding: "utf8" }),
-  );
+  const { events, seconds } = JSON.parse(execFileSync(built("release", "examples/engine-speed"), { encoding: "utf8" }));
   return [{ what: "engine: events per second and core", ours: events / seconds / 1e6, unit: "M/s", least: 1 }];
 }

@@ -165,7 +165,6 @@ function sizeRows(site: string): Row[] {
   return [
     { what: "engine wasm, gzipped", ours: wasmKb("steplog"), unit: "KB", most: ENGINE_KB_MAX },
     { what: "codecs wasm, gzipped, on demand", ours: wasmKb("codecs"), unit: "KB" },
-    { what: "playground wasm, gzipped, on demand", ours: wasmKb("playground"), unit: "KB" },
     { what: "script of the first load, gzipped", ours: kb(/^(step-lab|core-.*)\.js$/), unit: "KB", most: 60 },
     { what: "all scripts, gzipped", ours: kb(/\.js$/), unit: "KB" },
   ];

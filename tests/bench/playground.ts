@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 
-import type * as Engine from "../../www/pkg/playground.js";
+import type * as Engine from "../../www/pkg/steplog.js";
 import { root } from "../support/install.mjs";
 import type { Row } from "./table.ts";
 
@@ -17,9 +17,9 @@ let instances = 0;
 
 /** A preset in its own instance of the module, whose memory is then the session's peak. */
 async function open(preset: string) {
-  const url = `${pathToFileURL(join(root, "www/pkg/playground.js")).href}?${String(instances++)}`;
+  const url = `${pathToFileURL(join(root, "www/pkg/steplog.js")).href}?${String(instances++)}`;
   const engine = (await import(url)) as typeof Engine;
-  const { memory } = engine.initSync({ module: readFileSync(join(root, "www/pkg/playground_bg.wasm")) });
+  const { memory } = engine.initSync({ module: readFileSync(join(root, "www/pkg/steplog_bg.wasm")) });
   const session = new engine.Session(readFileSync(join(root, `www/public/experiments/${preset}.bin`)), undefined, {});
   const runTo = (us: number): void => {
     session.runUntil(us);

@@ -1,10 +1,10 @@
 // `npm run bench`: the budgets, measured. Prints ratios beside Apache Kafka 4.3.0; nothing here can fail a test.
-// README.md lists the options.
+// docs/benchmarks.md lists the options.
 import { spawnSync } from "node:child_process";
-import { join } from "node:path";
 import { parseArgs } from "node:util";
+import { built, cargoBuild } from "../support/binary.mjs";
 import * as install from "../support/install.mjs";
-import { executable, requireLinux } from "../support/platform.mjs";
+import { requireLinux } from "../support/platform.mjs";
 import { markdownTable } from "./table.ts";
 
 const PARTS = [
@@ -39,7 +39,7 @@ const positive = (name) =>
   Number(values[name]) > 0 ? Number(values[name]) : usageError(`--${name} must be a positive number`);
 if (values.only !== undefined && !PARTS.includes(values.only)) usageError(`--only must be one of ${PARTS.join(", ")}`);
 const options = {
-  binary: values.binary ?? join(install.root, executable("target/dist/steplog")),
+  binary: values.binary ?? built("release", "steplog"),
   runs: positive("runs"),
   records: positive("records"),
   timeScale: positive("time-scale"),
@@ -49,36 +49,35 @@ if (!["page", "playground", "package", "engine"].includes(values.only))
     "Every benchmark except --only page, playground, package or engine",
     "/proc and Apache Kafka's shell script",
   );
-install.rust();
-const build = (...command) => {
-  if (spawnSync(command[0], command.slice(1), { cwd: install.root, stdio: "inherit" }).status !== 0) process.exit(1);
-};
+function buildSite() {
+  if (spawnSync("node", ["www/build.mjs"], { cwd: install.root, stdio: "inherit" }).status !== 0) process.exit(1);
+}
 
 const wants = (what) => values.only === undefined || values.only === what;
 const rows = [];
 if (wants("page")) {
-  build("node", "www/build.mjs");
+  buildSite();
   const { pageRows } = await import("./page.ts");
   rows.push(...(await pageRows(options)));
 }
 if (wants("playground")) {
-  build("node", "www/build.mjs");
+  buildSite();
   const { playgroundRows } = await import("./playground.ts");
   rows.push(...(await playgroundRows(options)));
 }
 if (wants("package")) {
-  build("node", "www/build.mjs");
+  buildSite();
   const { packageRows } = await import("./cluster-start.ts");
   rows.push(...packageRows(options));
 }
 if (wants("engine")) {
-  build("cargo", "dist-build", "--example", "engine-speed");
+  cargoBuild("--release", "--example", "engine-speed");
   const { engineRows } = await import("./engine.mjs");
   rows.push(...engineRows());
 }
 if (["native", "cluster", "groups", "transactions", "tools", "storage"].some(wants)) {
   install.java();
-  if (values.binary === undefined) build("cargo", "dist-build", "--bin", "steplog");
+  if (values.binary === undefined) cargoBuild("--release");
 }
 if (wants("native")) {
   const { loadNames, nativeRows } = await import("./native.ts");

@@ -20,7 +20,6 @@ function expectRefusedScripts(errors: string[]): void {
 
 const FILES: { file: RegExp; body: string; suffix?: string; click?: string }[] = [
   { file: /steplog_bg-[\w-]+\.wasm/, body: LESSON },
-  { file: /playground_bg-[\w-]+\.wasm/, body: PLAYGROUND },
   { file: /codecs_bg-[\w-]+\.wasm/, body: PLAYGROUND },
   { file: /experiments\/hello\.bin/, body: LESSON },
   { file: /links-v1\/hello\.bin/, body: LESSON, suffix: "#lab=hello&hash=1&seed=1&at=0" },

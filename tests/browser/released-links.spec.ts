@@ -3,9 +3,8 @@
 import { readFileSync, readdirSync } from "node:fs";
 import { gunzipSync, inflateRawSync } from "node:zlib";
 
-import * as codecs from "../../www/pkg/codecs.js";
-import * as playground from "../../www/pkg/playground.js";
-import * as lessons from "../../www/pkg/steplog.js";
+import * as engine from "../../www/pkg/steplog.js";
+import { loadEngine } from "../../www/src/bin/experiment.js";
 import { expect, test, type Lab } from "./lab.js";
 
 interface Released {
@@ -33,12 +32,6 @@ const SAVED = JSON.parse(fixture("saved-work.json")) as SavedWork;
 const TERMINALS = [0, 1, 2, 3];
 const SLICE_MS = 10;
 
-function start(engine: typeof lessons | typeof playground, file: string): void {
-  codecs.initSync({ module: read("www/pkg/codecs_bg.wasm") });
-  engine.initSync({ module: read(`www/pkg/${file}`) });
-  engine.setCodecs(codecs.compress, codecs.decompress);
-}
-
 function knobsOf(link: URLSearchParams): Record<string, string> {
   return Object.fromEntries((link.get("knobs")?.split(",") ?? []).map((pair) => pair.split("=") as [string, string]));
 }
@@ -46,9 +39,9 @@ function knobsOf(link: URLSearchParams): Record<string, string> {
 function outcomeOf(link: URLSearchParams): Released["outcome"] {
   const [name, file] = [link.get("preset") ?? link.get("lab") ?? "", link.get("file")];
   const compiled = file
-    ? playground.compile(name, "experiment.toml", inflateRawSync(Buffer.from(file, "base64url")).toString())
+    ? engine.compile(name, "experiment.toml", inflateRawSync(Buffer.from(file, "base64url")).toString())
     : builtIn(name);
-  const session = new playground.Session(compiled, BigInt(link.get("seed") ?? ""), knobsOf(link));
+  const session = new engine.Session(compiled, BigInt(link.get("seed") ?? ""), knobsOf(link));
   const [isLive, us] = [link.get("mode") === "playground", Number(link.get("at"))];
   if (isLive) session.runUntil(0);
   session.openLink(link.getAll("act"));
@@ -90,7 +83,7 @@ async function expectOpened(lab: Lab, text: string): Promise<void> {
 
 test("the links and saved work of release 0.2.0 give the released results", async () => {
   test.slow();
-  start(playground, "playground_bg.wasm");
+  loadEngine();
   for (const { about, link, outcome } of [...LINKS, ...SAVED.pages])
     await test.step(about, () => expect(outcomeOf(new URLSearchParams(link))).toMatchObject(outcome));
 });
@@ -129,13 +122,13 @@ test("the page reopens the saved work of release 0.2.0", async ({ page, lab }) =
 // Otherwise the engine could place only the first action of a version 1 link: see crate/src/view/link/version_1.rs.
 test("every experiment of release 0.1.0 still has the event numbers that its links use", () => {
   test.slow();
-  start(lessons, "steplog_bg.wasm");
+  loadEngine();
   const files = readdirSync(inRepository("www/public/links-v1"));
   expect(files).toHaveLength(58);
   const renumbered = files.filter((file) => {
     const table = gunzipSync(read(`www/public/links-v1/${file}`)).toString();
     const [hash = "", seed = "", firstEvent] = table.split(/\s/, 3);
-    const session = new lessons.Session(builtIn(file.replace(/\.bin$/, "")), BigInt(seed), {});
+    const session = new engine.Session(builtIn(file.replace(/\.bin$/, "")), BigInt(seed), {});
     const client = session.lesson().clients[0]?.name;
     const actions = [1, 2].map((n) => `set.${Number(firstEvent) + n}.${client}.metadata.max.age.ms=${300_000 + n}`);
     session.openVersion1Link(table, hash, actions);

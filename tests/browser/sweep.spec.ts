@@ -1,4 +1,4 @@
-// Every experiment, in a 720 px column in English and on a phone in Chinese. `EXPERIMENTS=hello,acks-0` selects some.
+// Experiments in a 720 px column in English and on a phone in Chinese. `EXPERIMENTS=hello,acks-0` selects them, or `all`.
 import { readFileSync } from "node:fs";
 import type { Locator } from "@playwright/test";
 
@@ -18,7 +18,13 @@ const index = new URL("../../www/public/experiments/index.json", import.meta.url
 const catalog = JSON.parse(readFileSync(index, "utf8")) as Catalog;
 /** The empty playground has no events to move through. */
 const all = catalog.experiments.map(({ name }) => name).filter((name) => name !== "playground-single");
-const names = process.env["EXPERIMENTS"]?.split(",") ?? all;
+/** Between them, these open on every view, and have the largest cluster, a database and transactions. */
+const SAMPLE = [
+  ...["acks-and-failover", "async-and-sync-sends", "batch-anatomy", "compression-ratio", "consumer-groups"],
+  ...["exactly-once", "external-database", "playground-large"],
+];
+const selection = process.env["EXPERIMENTS"];
+const names = selection === "all" ? all : (selection?.split(",") ?? SAMPLE);
 const lessons = catalog.groups.flatMap((group) => group.lessons);
 
 /** Sets attributes, and waits until the lab reports its new position. */

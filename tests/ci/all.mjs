@@ -1,52 +1,107 @@
 // `npm test`: everything that CI checks. `npm test -- PART…` runs only the named parts.
-import { join } from "node:path";
+import { built, steplog } from "../support/binary.mjs";
 import * as install from "../support/install.mjs";
-import { executable, exitUnsupported, isLinux, isWindows } from "../support/platform.mjs";
+import { exitUnsupported, isLinux, isWindows } from "../support/platform.mjs";
 import { runAll } from "./steps.mjs";
 
-const binary = executable("target/release/steplog");
 const typescript = "node --import ./tests/support/typescript.mjs";
 
 const check = (name, command, ...needs) => ({ name, command: command.split(" "), needs });
 const tests = (...args) => ({ ...check(...args), counts: true });
 const nodeTests = (name, files, ...needs) => tests(name, `${typescript} --test --test-reporter=tap ${files}`, ...needs);
-const timingSensitive = (test) => ({ ...test, exclusive: true });
+const withEnv = (env, test) => ({ ...test, env });
 
-// One invocation for all debug targets: another selection of packages has other features and recompiles the library.
-const debug = check("debug build", "cargo build --workspace --bins --examples --tests");
-const release = check("release build", "cargo build --release --bin steplog");
-const page = check("page and book", "node www/build.mjs --test --reuse-xtask", debug);
-const codec = check("codec program", "cargo build --release -p steplog-codecs --example codec", release);
+const page = check("page and book", "node www/build.mjs");
+// One invocation: another selection of targets can have other features, and would compile the library again.
+const native = check("native build", "cargo build --profile quick --bins --examples --test *");
 
-const kill = `node tests/kill/run.mjs --rounds 3 --binary ${binary} --no-build`;
-const wasmPackages =
-  "-p steplog -p steplog-codecs -p wasm-tests --no-default-features -F steplog-codecs/web,steplog/playground";
-const wasmClippy = (packages) => `cargo clippy ${packages} --lib --target wasm32-unknown-unknown -- -D warnings`;
+/** The checks of a native binary, which `build` makes. */
+function binaryChecks(binary, build) {
+  const env = { STEPLOG_BINARY: binary };
+  const simulate = (name, ...args) => ({ ...tests(name, "", build), command: [binary, "simulate", ...args] });
+  const kill = (name, args) =>
+    withEnv(env, tests(name, `node tests/kill/run.mjs --no-build --rounds 3${args}`, native, build));
+  return {
+    rust: [withEnv(env, tests("Rust tests", "cargo test --profile quick --no-fail-fast --test *", native, build))],
+    simulation: [simulate("simulation"), simulate("rules of the protocol", "--each-rule")],
+    real: [
+      withEnv(env, nodeTests("experiments with real processes", "tests/run-modes/real.test.mjs", build)),
+      kill("kills", ""),
+      kill("kills in a cluster", " --nodes 3 --seed 1"),
+      kill("kills in a pipeline", " --pipeline --seed 1"),
+    ],
+  };
+}
+const quick = binaryChecks(steplog, native);
 
+// The unit tests compile the crate again. They simulate little, so optimizing it would cost more than it saves.
+const unoptimized = "--config profile.quick.package.steplog.opt-level=0";
+const wasmPackages = "-p steplog -p steplog-codecs -p wasm-tests -F steplog-codecs/web";
+
+/** The checks start in this order, so the long ones come first. */
 const parts = {
-  build: () => [debug, release, page, check("tsc", "npm run typecheck", page)],
-  lint: () => [
-    check("rustfmt", "cargo fmt --all --check"),
-    check("eslint", "npx eslint ."),
-    check("prettier", "npx prettier --check ."),
-    check("clippy", "cargo clippy --workspace --all-targets -- -D warnings"),
-    check("clippy for the page", wasmClippy(wasmPackages)),
-  ],
+  build: () => [page, native],
+  browser: () => {
+    install.chromium();
+    return [tests("browser", "npx playwright test -c tests/browser", page)];
+  },
   rust: () => [
-    {
-      ...tests("Rust tests", "cargo test --workspace --no-fail-fast", debug, release),
-      env: { STEPLOG_BINARY: join(install.root, binary) },
-    },
+    ...quick.rust,
+    tests("documentation tests", "cargo test --profile quick --doc", native),
+    tests("unit tests", `cargo test --profile quick ${unoptimized} --lib`, native),
   ],
-  codecs: () => {
-    install.referenceCodecs();
-    return [nodeTests("reference codecs", "tests/codecs/reference.test.ts", codec, page)];
+  real: () => [...quick.real, nodeTests("cleanup after signals", "tests/support/signals.test.mjs")],
+  package: () => {
+    install.chromium();
+    return [tests("npm package", `${typescript} tests/package/run.ts`, page)];
   },
   java: () => {
     install.java();
     // One file at a time: the first run fetches the jars.
     const files = "--test-concurrency=1 tests/java/compile.test.ts tests/java/run.test.ts tests/java/book.test.ts";
-    return [nodeTests("Java programs", files, release)];
+    return [nodeTests("Java programs", files, native)];
+  },
+  wasm: () => {
+    install.chromium();
+    install.chromedriver();
+    install.wasmPack();
+    const files = ["memory.test.ts", "panic.test.ts", "reader.test.ts", "size.test.mjs"];
+    return [
+      tests("wasm in Chromium", `${typescript} tests/wasm/run.ts`, native, page),
+      nodeTests("wasm under Node", files.map((file) => `tests/wasm/${file}`).join(" "), page),
+    ];
+  },
+  lint: () => [
+    check("clippy", "cargo clippy --workspace --all-targets -- -D warnings"),
+    check("clippy for the page", `cargo clippy ${wasmPackages} --lib --target wasm32-unknown-unknown -- -D warnings`),
+    check("tsc", "npm run typecheck", page),
+    check("prettier", "npx prettier --check ."),
+    check("eslint", "npx eslint ."),
+    check("rustfmt", "cargo fmt --all --check"),
+  ],
+  simulation: () => quick.simulation,
+  codecs: () => {
+    install.referenceCodecs();
+    return [nodeTests("reference codecs", "tests/codecs/reference.test.ts", native, page)];
+  },
+  book: () => [
+    nodeTests("the book's build", "tests/book/experiments.test.ts tests/book/generated-pages.test.ts", page),
+  ],
+  scripts: () => [nodeTests("portability of the scripts", "tests/platforms/scripts.test.mjs")],
+
+  installed: () => {
+    const installed = check("cargo install", "cargo install --locked --path . --root target/installed");
+    const checks = Object.values(binaryChecks(built("installed", "bin/steplog"), installed)).flat();
+    return checks.map((one) => ({ ...one, name: `${one.name}, installed` }));
+  },
+  sweep: () => {
+    install.chromium();
+    const sweep = tests("layout of every experiment", "npx playwright test -c tests/browser sweep", page);
+    return [withEnv({ PORT: "4792", EXPERIMENTS: "all" }, sweep)];
+  },
+  tarball: () => {
+    install.chromium();
+    return [tests("npm package in other projects", `${typescript} tests/package/run.ts --all`, page)];
   },
   platforms: () => {
     install.crossTargets();
@@ -54,50 +109,20 @@ const parts = {
       // Clippy is `cargo check` with lints. No other check sees the code for Windows.
       check("Windows", "cargo clippy --lib --bins --target x86_64-pc-windows-gnu -- -D warnings"),
       check("macOS", "cargo check --lib --bins --target aarch64-apple-darwin"),
-      ...(isWindows ? [] : [nodeTests("portability of the scripts", "tests/platforms/scripts.test.mjs")]),
     ];
-  },
-  simulation: () => [
-    tests("simulation", `${binary} simulate`, release),
-    tests("rules of the protocol", `${binary} simulate --each-rule`, release),
-  ],
-  wasm: () => {
-    install.chromium();
-    install.chromedriver();
-    install.wasmPack();
-    return [
-      nodeTests(
-        "wasm under Node",
-        "tests/wasm/memory.test.ts tests/wasm/panic.test.ts tests/wasm/reader.test.ts tests/wasm/size.test.mjs",
-        page,
-      ),
-      tests("wasm in Chromium", `${typescript} tests/wasm/run.ts`, release, page),
-    ];
-  },
-  browser: () => {
-    install.chromium();
-    return [tests("browser", "npx playwright test -c tests/browser", page)];
-  },
-  package: () => {
-    install.chromium();
-    return [tests("npm package", `${typescript} tests/package/run.ts`, page)];
   },
   browsers: () => {
     install.otherBrowsers();
     return [tests("Firefox and WebKitGTK", "npx playwright test -c tests/browser/smoke", page)];
   },
-  real: () => [
-    tests("kills", kill, debug, release),
-    tests("kills in a cluster", `${kill} --nodes 3 --seed 1`, debug, release),
-    tests("kills in a pipeline", `${kill} --pipeline --seed 1`, debug, release),
-    nodeTests("cleanup after signals", "tests/support/signals.test.mjs"),
-    timingSensitive(nodeTests("experiments with real processes", "tests/run-modes/real.test.mjs", release)),
-  ],
 };
 
-/** Parts that run only when they are named. */
-const OPTIONAL = ["browsers"];
-const usual = Object.keys(parts).filter((name) => !OPTIONAL.includes(name));
+/** Names for several parts. `places` is from release 0.1.0. */
+const GROUPS = {
+  release: ["installed", "sweep", "tarball", "platforms"],
+  places: ["rust", "simulation", "wasm", "real"],
+};
+const usual = Object.keys(parts).filter((name) => ![...GROUPS.release, "browsers"].includes(name));
 
 /** Why a part cannot run on this system. */
 const UNSUPPORTED = {
@@ -106,12 +131,10 @@ const UNSUPPORTED = {
     java: "needs Linux for tests/oracle/kafka, the shell script that fetches Kafka's jars",
     browsers: "needs Linux for WebKitGTK and Xvfb",
   }),
-  ...(isWindows && { real: "needs Unix signals" }),
+  ...(isWindows && { real: "needs Unix signals", installed: "needs Unix signals", scripts: "needs Unix" }),
 };
 
-/** `places` is what release 0.1.0 called these parts together. */
-const expand = (name) => (name === "places" ? ["rust", "simulation", "wasm", "real"] : [name]);
-const wanted = process.argv.slice(2).flatMap(expand);
+const wanted = process.argv.slice(2).flatMap((name) => (Object.hasOwn(GROUPS, name) ? GROUPS[name] : name));
 const unknown = wanted.filter((name) => !Object.hasOwn(parts, name));
 if (unknown.length > 0) {
   console.error(`no part called ${unknown.join(", ")}; there are ${Object.keys(parts).join(", ")}`);

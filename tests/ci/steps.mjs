@@ -61,10 +61,7 @@ async function schedule(checks) {
   const waiting = new Set(checks.flatMap(withNeeds));
   const running = new Map();
   const results = new Map();
-  const canStart = (check) =>
-    running.size < CONCURRENT_CHECKS &&
-    check.needs.every((need) => results.has(need)) &&
-    ![...running.keys()].some((other) => other.exclusive || check.exclusive);
+  const canStart = (check) => running.size < CONCURRENT_CHECKS && check.needs.every((need) => results.has(need));
   const start = async (check) => {
     const broken = check.needs.find((need) => results.get(need).failed > 0);
     if (broken) console.log(`── ${check.name}: not run, because ${broken.name} failed`);
@@ -82,9 +79,8 @@ async function schedule(checks) {
 }
 
 /**
- * A check is `{ name, command: [program, ...args], needs: [check…], env?, counts?, exclusive? }`. With `counts` its output
- * must hold a runner's closing line, and those tests are counted; without, the check itself counts as one. Nothing runs
- * beside an `exclusive` check.
+ * A check is `{ name, command: [program, ...args], needs: [check…], env?, counts? }`. With `counts` its output
+ * must hold a runner's closing line, and those tests are counted; without, the check itself counts as one.
  */
 export async function runAll(checks) {
   const results = [...(await schedule(checks))];

@@ -2,8 +2,9 @@
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
+import { buildSteplog, steplog } from "../support/binary.mjs";
 import * as install from "../support/install.mjs";
-import { startCluster, startSteplog, steplog, temporaryDirectory } from "../support/processes.mjs";
+import { startCluster, startSteplog, temporaryDirectory } from "../support/processes.mjs";
 import { clusterToolRows } from "./cluster-tools.mjs";
 import { failOver } from "./failover.mjs";
 import { compile, java } from "./harness/java.ts";
@@ -74,11 +75,7 @@ requireKnown("client or program", positionals, suites.flatMap(namesOf));
 
 install.java();
 install.kcat();
-if (values.binary === steplog) {
-  install.rust();
-  const build = spawnSync("cargo", ["build", "--release", "--bin", "steplog"], { cwd: install.root, stdio: "inherit" });
-  if (build.status !== 0) process.exit(1);
-}
+if (values.binary === steplog) buildSteplog();
 /** What must have been read, by what was asked. kafkajs has no null headers, kcat the same header in all records. */
 function expected(client, what) {
   const simple = {

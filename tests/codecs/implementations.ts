@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
 
 import * as module from "../../www/pkg/codecs.js";
+import { built } from "../support/binary.mjs";
 import { root } from "../support/install.mjs";
 
 export const CODECS = ["gzip", "snappy", "lz4", "zstd"] as const;
@@ -16,7 +17,7 @@ export const filter =
   (input) =>
     execFileSync(program, args, { input, maxBuffer: Infinity, stdio: "pipe" });
 
-const example = join(root, "target/release/examples/codec");
+const example = built("quick", "examples/codec");
 
 export const native = {
   compress: (codec: Codec, input: Buffer, level: number) => filter(example, codec, "compress", `${level}`)(input),

@@ -8,9 +8,10 @@ import { cpSync, existsSync, readFileSync, readdirSync, rmSync, writeFileSync } 
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
+import { buildSteplog, steplog } from "../support/binary.mjs";
 import * as install from "../support/install.mjs";
 import { executable, isWindows } from "../support/platform.mjs";
-import { startSteplog, steplog, temporaryDirectory } from "../support/processes.mjs";
+import { startSteplog, temporaryDirectory } from "../support/processes.mjs";
 
 const { root } = install;
 const cache = join(root, "target/examples");
@@ -39,7 +40,7 @@ function copyOf(example: string) {
 }
 
 function withBinary() {
-  if (!values.binary) cargo(["build", "--release", "--bin", "steplog"], { env: process.env });
+  if (!values.binary) buildSteplog();
   return { ...process.env, STEPLOG: resolve(values.binary ?? steplog) };
 }
 

@@ -4,10 +4,11 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { readFileSync, readdirSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 
+import { steplog } from "../support/binary.mjs";
 import { root } from "../support/install.mjs";
-import { oracle, oracleHome, steplog, temporaryDirectory } from "../support/processes.mjs";
+import { oracle, oracleHome, temporaryDirectory } from "../support/processes.mjs";
 
-export const binary = process.env.STEPLOG_BINARY ?? steplog;
+export const binary = steplog;
 
 /** The parts of `steplog list --json` that these tests use. */
 export interface Listed {

@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { existsSync, openSync, readFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { root } from "../support/install.mjs";
+import { built } from "../support/binary.mjs";
 import { startCluster, temporaryDirectory } from "../support/processes.mjs";
 
 export const PARTITIONS = 3;
@@ -28,7 +28,7 @@ export interface Acknowledgement {
 
 export type Harness = Awaited<ReturnType<typeof startHarness>>;
 
-export const example = (name: string) => join(root, "target/debug/examples", name);
+export const example = (name: string) => built("quick", `examples/${name}`);
 
 /** Numbers from 0 to below 1, the same for the same seed (mulberry32). */
 function random(state: number) {

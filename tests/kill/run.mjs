@@ -2,11 +2,10 @@
 //
 // Sends SIGKILL to processes under load, round after round. acknowledged.ts checks that no acknowledged record is lost.
 // With --pipeline, pipeline.ts checks that a transactional pipeline processes every input exactly once.
-import { spawnSync } from "node:child_process";
 import { parseArgs } from "node:util";
+import { buildQuick, steplog } from "../support/binary.mjs";
 import * as install from "../support/install.mjs";
 import { requireUnix } from "../support/platform.mjs";
-import { steplog } from "../support/processes.mjs";
 
 const { values } = parseArgs({
   options: {
@@ -27,16 +26,9 @@ const [nodes, rounds, seed] = ["nodes", "rounds", "seed"].map((name) => {
   process.exit(2);
 });
 
-function cargo(...args) {
-  if (spawnSync("cargo", args, { cwd: install.root, stdio: "inherit" }).status !== 0) process.exit(1);
-}
 requireUnix("npm run test:kill", "kcat and Unix signals");
-install.rust();
 install.kcat();
-if (!values["no-build"]) {
-  if (!values.binary) cargo("build", "--release", "--bin", "steplog");
-  cargo("build", "--example", "kill-load", "--example", "kill-worker");
-}
+if (!values["no-build"]) buildQuick();
 
 await import("../support/typescript.mjs");
 const { run } = await import(values.pipeline ? "./pipeline.ts" : "./acknowledged.ts");

@@ -4,9 +4,8 @@
 import { spawnSync } from "node:child_process";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import { root } from "../support/install.mjs";
+import { built, cargoBuild } from "../support/binary.mjs";
 import { requireLinux } from "../support/platform.mjs";
-import { steplog } from "../support/processes.mjs";
 import { cases as broker } from "./broker.ts";
 import { cases as experiments } from "./experiments.ts";
 import { type Case, Harness } from "./harness.ts";
@@ -26,8 +25,8 @@ function refuse(message: string): never {
 requireLinux("npm run test:limits", "/proc and resource limits");
 if (chosen.length === 0) refuse(`No case matches. The cases are:\n${CASES.map(({ name }) => name).join("\n")}`);
 if (spawnSync("prlimit", ["--version"]).status !== 0) refuse("These tests need prlimit. Install util-linux.");
-if (!values.binary && spawnSync("cargo", ["build", "--release"], { cwd: root, stdio: "inherit" }).status !== 0)
-  refuse("The release build failed.");
+if (!values.binary) cargoBuild("--release");
+const steplog = built("release", "steplog");
 
 async function timeOut(): Promise<never> {
   await sleep(CASE_SECONDS_MAX * 1000, undefined, { ref: false });

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use rustix::process::{Pid, Signal, kill_process};
 
-pub const STEPLOG: &str = env!("CARGO_BIN_EXE_steplog");
+use crate::support::binary;
 
 /// Generous: a loaded machine must not fail a test.
 pub const PATIENCE: Duration = Duration::from_secs(30);
@@ -24,7 +24,7 @@ pub struct Broker {
 impl Broker {
     /// Any free port; `arguments` come after `broker`.
     pub fn start(arguments: &[&str]) -> Broker {
-        let mut command = Command::new(STEPLOG);
+        let mut command = Command::new(binary());
         command.args(["broker", "--set", "listeners=PLAINTEXT://127.0.0.1:0"]).args(arguments);
         Broker::spawn(command)
     }
@@ -107,7 +107,7 @@ impl Drop for Broker {
 
 /// Runs the binary to its end.
 pub fn steplog(arguments: &[&str]) -> Output {
-    Command::new(STEPLOG)
+    Command::new(binary())
         .args(arguments)
         .env("RUST_LOG", "warn")
         .stdin(Stdio::null())

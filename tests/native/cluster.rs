@@ -7,8 +7,10 @@ use std::sync::mpsc::{Receiver, channel};
 use rustix::process::{Pid, Signal, kill_process, test_kill_process};
 use steplog::node::Reply;
 
-use super::broker_process::{PATIENCE, STEPLOG, stderr, steplog, wait_until};
+use super::broker_process::{PATIENCE, stderr, steplog, wait_until};
 use super::clients::{Producer, read};
+
+use crate::support::binary;
 
 /// Ended when it is dropped, and its nodes with it.
 struct Cluster {
@@ -21,7 +23,7 @@ struct Cluster {
 
 impl Cluster {
     fn start(arguments: &[&str]) -> Cluster {
-        let mut command = Command::new(STEPLOG);
+        let mut command = Command::new(binary());
         command.arg("cluster").env("RUST_LOG", "warn").args(arguments).stdin(Stdio::piped()).stdout(Stdio::piped());
         let mut child = command.spawn().expect("the binary can be started");
         let (stdin, stdout) = (child.stdin.take().expect("a pipe"), child.stdout.take().expect("a pipe"));

@@ -6,13 +6,15 @@ use std::process::Command;
 use rustix::process::Signal;
 use steplog::node::{Address, AdminCommand, ConfigResource, Reply};
 
-use super::broker_process::{Broker, STEPLOG, stderr, steplog};
+use super::broker_process::{Broker, stderr, steplog};
 use super::clients::administer;
+
+use crate::support::binary;
 
 const INPUTS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/inputs");
 
 fn command(arguments: &[&str]) -> Command {
-    let mut command = Command::new(STEPLOG);
+    let mut command = Command::new(binary());
     command.current_dir(INPUTS).args(["broker", "--memory"]).args(arguments);
     command
 }
@@ -150,7 +152,7 @@ fn an_ipv6_address_is_printed_in_brackets() {
 #[test]
 fn sighup_does_not_stop_a_broker_under_nohup() {
     let mut command = Command::new("nohup");
-    command.args([STEPLOG, "broker", "--memory", "--log-level=info", "--set", "listeners=PLAINTEXT://127.0.0.1:0"]);
+    command.args([binary(), "broker", "--memory", "--log-level=info", "--set", "listeners=PLAINTEXT://127.0.0.1:0"]);
     let mut broker = Broker::spawn(command);
     broker.signal(Signal::HUP);
     advertised(&broker.address);
@@ -162,7 +164,7 @@ fn sighup_does_not_stop_a_broker_under_nohup() {
 fn bitnamis_variables_apply_to_kafkas_stock_file() {
     let directory = tempfile::tempdir().unwrap();
     let start = |more: &[(&str, &str)]| {
-        let mut command = Command::new(STEPLOG);
+        let mut command = Command::new(binary());
         command.args(["broker", "--from-env"]).env_clear().envs(more.iter().copied()).envs([
             ("KAFKA_CFG_NODE_ID", "0"),
             ("KAFKA_CFG_PROCESS_ROLES", "controller,broker"),

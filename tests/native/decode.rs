@@ -5,7 +5,9 @@ use std::process::{Command, Stdio};
 
 use serde_json::{Value, json};
 
-use super::broker_process::{STEPLOG, stderr, steplog};
+use super::broker_process::{stderr, steplog};
+
+use crate::support::binary;
 
 /// Recorded between a real client and Apache Kafka 4.3.0: ApiVersions 0 by an aiokafka producer.
 const API_VERSIONS_REQUEST: &str = "0012000000000001001361696f6b61666b612d70726f64756365722d31";
@@ -56,7 +58,7 @@ fn a_response_is_read_by_name_or_key_of_its_api() {
 
 #[test]
 fn hexadecimal_may_have_spaces_and_come_from_a_pipe() {
-    let mut child = Command::new(STEPLOG)
+    let mut child = Command::new(binary())
         .args(["decode", "-"])
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
@@ -151,7 +153,7 @@ const INPUTS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/inputs
 fn decode_file(path: impl AsRef<std::path::Path>, arguments: &[&str]) -> Value {
     let path = std::path::Path::new(INPUTS).join(path);
     let file = std::fs::File::open(&path).unwrap();
-    let output = Command::new(STEPLOG).arg("decode").args(arguments).arg("-").stdin(file).output().unwrap();
+    let output = Command::new(binary()).arg("decode").args(arguments).arg("-").stdin(file).output().unwrap();
     assert!(output.status.success() && !stderr(&output).contains("ignored"), "{path:?}: {}", stderr(&output));
     serde_json::from_slice(&output.stdout).unwrap()
 }

@@ -5,7 +5,9 @@ use std::process::Command;
 
 use rustix::process::Signal;
 
-use super::broker_process::{Broker, STEPLOG, stderr};
+use super::broker_process::{Broker, stderr};
+
+use crate::support::binary;
 
 /// Examples that need a fixed port, the user's files or many seconds. Other tests cover their options.
 const NOT_RUN: [&str; 5] = ["/tmp/kafka-logs", "server.properties", "127.0.0.1:9092", "--real", "--links"];
@@ -13,7 +15,7 @@ const NOT_RUN: [&str; 5] = ["/tmp/kafka-logs", "server.properties", "127.0.0.1:9
 fn run_examples(page: &str) -> usize {
     let blocks = page.split("```sh\n").skip(1).map(|rest| rest.split_once("```").unwrap().0);
     let examples = blocks.flat_map(str::lines).filter(|line| !NOT_RUN.iter().any(|part| line.contains(part)));
-    let path = format!("{}:{}", Path::new(STEPLOG).parent().unwrap().display(), std::env::var("PATH").unwrap());
+    let path = format!("{}:{}", Path::new(binary()).parent().unwrap().display(), std::env::var("PATH").unwrap());
     let run = |example: &&str| {
         let is_server = example.contains("steplog broker") || example.contains("steplog cluster");
         let mut command = Command::new("sh");

@@ -5,8 +5,10 @@ use std::process::{Command, Stdio};
 use rustix::process::Signal;
 use steplog::node::Reply;
 
-use super::broker_process::{Broker, STEPLOG, stderr, steplog};
+use super::broker_process::{Broker, stderr, steplog};
 use super::clients::Producer;
+
+use crate::support::binary;
 
 #[test]
 fn a_misspelt_key_names_the_nearest_one_and_exits_2() {
@@ -76,7 +78,7 @@ fn a_full_disk_ends_the_broker_with_exit_1_and_the_files_name() {
     // Index files are preallocated with 10 MiB, so the limit lies above; dash and bash count in 512 and 1024 bytes.
     let mut command = Command::new("bash");
     command
-        .args(["-c", "trap '' XFSZ; ulimit -f 12288; exec \"$@\"", "bash", STEPLOG, "broker"])
+        .args(["-c", "trap '' XFSZ; ulimit -f 12288; exec \"$@\"", "bash", binary(), "broker"])
         .args(["--set", "listeners=PLAINTEXT://127.0.0.1:0", "--topic", "full:1"])
         .args(["--set", &format!("log.dirs={}", directory.path().display())])
         .stdin(Stdio::null());

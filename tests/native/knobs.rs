@@ -4,9 +4,11 @@ use std::process::Command;
 
 use serde_json::{Value as Json, json};
 
+use crate::support::binary;
+
 /// The exit code, stdout and stderr.
 fn steplog(arguments: &[&str]) -> (i32, String, String) {
-    let output = Command::new(env!("CARGO_BIN_EXE_steplog")).args(arguments).output().expect("steplog starts");
+    let output = Command::new(binary()).args(arguments).output().expect("steplog starts");
     let text = |bytes| String::from_utf8(bytes).unwrap();
     (output.status.code().unwrap(), text(output.stdout), text(output.stderr))
 }

@@ -9,6 +9,8 @@ use serde_json::Value;
 
 use super::broker_process::{stderr, steplog, wait_until};
 
+use crate::support::binary;
+
 const EXPERIMENT: &str = include_str!("../experiments/hello/experiment.toml");
 
 struct Lab {
@@ -27,7 +29,7 @@ impl Lab {
         for (file, text) in [("site/index.html", "the site"), ("mine.toml", "first"), ("private.txt", "private")] {
             std::fs::write(directory.path().join(file), text).unwrap();
         }
-        let mut child = Command::new(env!("CARGO_BIN_EXE_steplog"))
+        let mut child = Command::new(binary())
             .current_dir(&directory)
             .args(["lab", "--port", "0", "--site", "site", "--watch", "mine.toml"])
             .env("TMPDIR", directory.path().join("tmp"))

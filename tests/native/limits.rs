@@ -7,7 +7,9 @@ use std::time::Duration;
 
 use rustix::process::Signal;
 
-use super::broker_process::{Broker, PATIENCE, STEPLOG, stderr, steplog};
+use super::broker_process::{Broker, PATIENCE, stderr, steplog};
+
+use crate::support::binary;
 
 const MIB: usize = 1 << 20;
 
@@ -25,7 +27,7 @@ fn log_of(mut broker: Broker) -> String {
 /// Runs one of Kafka's tools, and returns stdout followed by stderr.
 #[track_caller]
 fn tool(broker: &Broker, line: &str, input: &str) -> String {
-    let mut command = Command::new(STEPLOG);
+    let mut command = Command::new(binary());
     command.args(line.split(' ')).args(["--bootstrap-server", &broker.address]);
     let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
     child.stdin.take().unwrap().write_all(input.as_bytes()).unwrap();
@@ -145,7 +147,7 @@ fn invalid_limits_are_rejected_at_the_start() {
 fn idle_sockets_above_the_open_file_limit_displace_neither_files_nor_clients() {
     let directory = tempfile::tempdir().unwrap();
     let mut command = Command::new("sh");
-    command.args(["-c", "ulimit -n 128 && exec \"$@\"", "sh", STEPLOG, "broker"]);
+    command.args(["-c", "ulimit -n 128 && exec \"$@\"", "sh", binary(), "broker"]);
     command
         .args(["--set=listeners=PLAINTEXT://127.0.0.1:0", &format!("--set=log.dirs={}", directory.path().display())]);
     let broker = Broker::spawn(command);

@@ -11,8 +11,10 @@ use steplog::client::{Client, ConsumerPlugins, ConsumerSettings};
 use steplog::native::client::NativeClient;
 use steplog::node::{self, AdminCommand, ConfigResource, NewTopic, Reply};
 
-use super::broker_process::{Broker, PATIENCE, STEPLOG};
+use super::broker_process::{Broker, PATIENCE};
 use super::clients::{Producer, administer};
+
+use crate::support::binary;
 
 fn stop(mut broker: Broker) -> String {
     let (status, log) = broker.end(Some(Signal::TERM));
@@ -52,7 +54,7 @@ fn round_trip(stream: &mut TcpStream, request: &[u8]) -> Vec<u8> {
 fn the_default_level_names_the_data_directory_and_logs_no_requests() {
     let directory = tempfile::tempdir().unwrap();
     let path = directory.path().to_str().unwrap();
-    let mut command = Command::new(STEPLOG);
+    let mut command = Command::new(binary());
     command.args(["broker", "--set", "listeners=PLAINTEXT://127.0.0.1:0", "--set", &format!("log.dirs={path}")]);
     command.args(["--topic", "orders:1"]).env_remove("RUST_LOG");
     let broker = Broker::spawn(command);
@@ -143,7 +145,7 @@ fn rebalances_are_logged() {
 fn debug_logs_one_line_per_request_and_escapes_the_client_id() {
     let client_id = "one\ntwo \"three\" \u{1b}[31m";
     for format in ["text", "json"] {
-        let mut command = Command::new(STEPLOG);
+        let mut command = Command::new(binary());
         command.args(["broker", "--memory", "--set", "listeners=PLAINTEXT://127.0.0.1:0", "--log-format", format]);
         command.env("RUST_LOG", "off,steplog::request=debug");
         let broker = Broker::spawn(command);
@@ -175,7 +177,7 @@ fn a_full_stderr_pipe_does_not_stall_the_broker() {
 fn a_restart_reports_recovery_and_a_tail_damaged_after_a_clean_shutdown() {
     let directory = tempfile::tempdir().unwrap();
     let start = || {
-        let mut command = Command::new(STEPLOG);
+        let mut command = Command::new(binary());
         command.args(["broker", "--set", "listeners=PLAINTEXT://127.0.0.1:0", "--log-level=info"]);
         command.args(["--set", "broker.session.timeout.ms=2000", "--set", "broker.heartbeat.interval.ms=200"]);
         command.args(["--topic", "orders:1", "--set", &format!("log.dirs={}", directory.path().display())]);

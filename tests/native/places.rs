@@ -6,7 +6,8 @@ use std::time::{Duration, Instant};
 
 use rustix::process::{Pid, Signal, kill_process};
 
-use super::broker_process::{Broker, PATIENCE, STEPLOG, stderr, steplog, wait_until};
+use super::broker_process::{Broker, PATIENCE, stderr, steplog, wait_until};
+use crate::support::binary;
 use crate::support::story;
 
 fn entries(directory: &Path) -> usize {
@@ -15,7 +16,7 @@ fn entries(directory: &Path) -> usize {
 
 /// Runs with a temporary directory of its own, so that what is left behind is seen.
 fn run_in(directory: &Path, arguments: &[&str]) -> Command {
-    let mut command = Command::new(STEPLOG);
+    let mut command = Command::new(binary());
     command.arg("run").args(arguments).env("TMPDIR", directory).stdin(Stdio::null());
     command.stdout(Stdio::piped()).stderr(Stdio::piped());
     command

@@ -10,9 +10,11 @@ use steplog::node::Reply;
 use tempfile::TempDir;
 use tokio::net::TcpSocket;
 
-use super::broker_process::{Broker, STEPLOG, stderr, steplog};
+use super::broker_process::{Broker, stderr, steplog};
 use super::clients::{Producer, create, leader, read};
 use super::logging::assert_logged;
+
+use crate::support::binary;
 
 /// A directory with `N.properties` for nodes 1 to N, brokers that are controllers too.
 struct Files {
@@ -55,7 +57,7 @@ impl Files {
     }
 
     fn command(&self, name: &str) -> Command {
-        let mut command = Command::new(STEPLOG);
+        let mut command = Command::new(binary());
         command.arg("broker").arg(self.path().join(format!("{name}.properties")));
         command
     }
@@ -132,7 +134,7 @@ fn a_leader_whose_disk_is_full_gives_way_and_goes_on_with_its_other_directory() 
     }
     // Preallocated indexes take 10 MiB, so the limit lies above; bash counts in 1024 bytes.
     let mut limited = Command::new("bash");
-    limited.args(["-c", "trap '' XFSZ; ulimit -f 12288; exec \"$@\"", "bash", STEPLOG, "broker"]);
+    limited.args(["-c", "trap '' XFSZ; ulimit -f 12288; exec \"$@\"", "bash", binary(), "broker"]);
     limited.arg(files.path().join("1.properties"));
     let mut brokers = start_all([limited, files.command("2"), files.command("3")].into_iter());
     // One partition in each directory, led by the first broker.
@@ -215,7 +217,7 @@ fn a_broker_that_cannot_join_its_cluster_says_why() {
 fn a_broker_opens_more_files_than_its_shell_would() {
     let files = Files::write(1);
     let mut limited = Command::new("bash");
-    limited.args(["-c", "ulimit -Sn 64; exec \"$@\"", "bash", STEPLOG, "broker", "--topic", "many:50:1"]);
+    limited.args(["-c", "ulimit -Sn 64; exec \"$@\"", "bash", binary(), "broker", "--topic", "many:50:1"]);
     limited.arg(files.path().join("1.properties"));
     let (status, said) = Broker::spawn(limited).end(Some(Signal::TERM));
     assert_eq!(status.code(), Some(0), "{said}");
@@ -226,7 +228,7 @@ fn a_broker_with_more_partitions_than_descriptors_serves_and_restarts() {
     let files = Files::write(1);
     for (round, signal) in [Signal::KILL, Signal::TERM, Signal::TERM].into_iter().enumerate() {
         let mut limited = Command::new("bash");
-        limited.args(["-c", "ulimit -n 100; exec \"$@\"", "bash", STEPLOG, "broker", "--topic", "many:120:1"]);
+        limited.args(["-c", "ulimit -n 100; exec \"$@\"", "bash", binary(), "broker", "--topic", "many:120:1"]);
         limited.arg(files.path().join("1.properties"));
         let mut broker = Broker::spawn(limited);
         assert!(matches!(Producer::start(&broker.address, &[]).send("many", b"x"), Some(Reply::Acked(_))));
@@ -254,7 +256,7 @@ fn kafkas_stock_controller_and_broker_files_are_one_cluster_whichever_starts_fir
             data.display()
         );
         std::fs::write(&file, text).unwrap();
-        let mut command = Command::new(STEPLOG);
+        let mut command = Command::new(binary());
         command.arg("broker").arg(file);
         command
     };

@@ -5,7 +5,9 @@ use std::process::{Child, Command, Stdio};
 
 use rustix::process::{Pid, Signal, kill_process};
 
-use super::broker_process::{Broker, STEPLOG, stderr, steplog};
+use super::broker_process::{Broker, stderr, steplog};
+
+use crate::support::binary;
 
 fn broker() -> Broker {
     Broker::start(&[
@@ -18,7 +20,7 @@ fn broker() -> Broker {
 }
 
 fn start(broker: &Broker, line: &str) -> Child {
-    let mut command = Command::new(STEPLOG);
+    let mut command = Command::new(binary());
     command.args(line.split(' ')).args(["--bootstrap-server", &broker.address]);
     command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap()
 }

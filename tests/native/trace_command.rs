@@ -4,8 +4,10 @@ use std::process::{Command, Output};
 
 use serde_json::Value as Json;
 
+use crate::support::binary;
+
 fn steplog(arguments: &[&str]) -> Output {
-    Command::new(env!("CARGO_BIN_EXE_steplog")).args(arguments).output().expect("steplog starts")
+    Command::new(binary()).args(arguments).output().expect("steplog starts")
 }
 
 fn text(arguments: &[&str]) -> String {

@@ -78,7 +78,7 @@ const experiments: Record<string, object> = {};
 for (const round of ROUNDS) {
   const topics: string[] = [];
   for (const name of Object.keys(round)) {
-    const experiment = listed(name, "debug") as { topics: { name: string }[] };
+    const experiment = listed(name) as { topics: { name: string }[] };
     topics.push(...experiment.topics.map((topic) => topic.name));
     const cluster = { port: PORT, address: kafka.address, proxies: undefined };
     const { printed, kept } = (await runPrograms(experiment, cluster)) as { printed: string[]; kept?: object };

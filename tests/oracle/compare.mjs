@@ -6,9 +6,10 @@ import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import { parseArgs } from "node:util";
+import { buildSteplog, steplog } from "../support/binary.mjs";
 import { broken, experiments, judgedIn, listed, run } from "../support/experiments.mjs";
 import * as install from "../support/install.mjs";
-import { oracle, oracleHome, steplog } from "../support/processes.mjs";
+import { oracle, oracleHome } from "../support/processes.mjs";
 import { cluster, unflushed } from "./kafka-client.mjs";
 import { record, recordable } from "./record.mjs";
 
@@ -40,11 +41,7 @@ process.env.ORACLE_HOME = oracleHome();
 process.env.ORACLE_PORT = String(PORT);
 process.on("exit", () => oracle(oracleHome(), PORT, "down"));
 
-// Recording only reads the experiments from our binary.
-const profile = values.record === undefined ? ["--release"] : [];
-const build = () =>
-  spawnSync("cargo", ["build", ...profile, "--bin", "steplog"], { cwd: install.root, stdio: "inherit" });
-if (values.binary === undefined && build().status !== 0) process.exit(1);
+if (values.binary === undefined) buildSteplog();
 
 if (values.record !== undefined) process.exit((await record(wanted, PORT)) ? 0 : 1);
 const kafka = join(install.root, "tests/oracle/kafka");
@@ -86,7 +83,7 @@ for (const name of names) {
   const experiment = listed(name);
   const address = oracle(oracleHome(), PORT, "up", ...cluster(experiment));
   await untilAllServe(address);
-  const { code, report, stderr } = await run("release", name, "--bootstrap", address, ...hooks(experiment));
+  const { code, report, stderr } = await run(name, "--bootstrap", address, ...hooks(experiment));
   oracle(oracleHome(), PORT, "down");
   if (code !== 0) failed += 1;
   console.log(`${code === 0 ? "ok    " : "FAILED"} ${name} ${code === 0 ? "" : `exit ${code}: ${stderr.trim()}`}`);

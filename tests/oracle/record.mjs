@@ -31,7 +31,7 @@ export function recordable() {
 /** Runs each `RUNS` times on fresh clusters and writes its file. Returns whether all succeeded. */
 export async function record(names, port) {
   for (const name of names.filter(isOutage)) await recordOutage(name, port);
-  const experiments = names.filter((name) => !isOutage(name)).map((name) => listed(name, "debug"));
+  const experiments = names.filter((name) => !isOutage(name)).map((name) => listed(name));
   let written = 0;
   for (const set of shareClusters(experiments)) written += await recordExperiments(set, port);
   return written === experiments.length;

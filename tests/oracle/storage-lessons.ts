@@ -36,7 +36,7 @@ for (const [lesson, knob, values] of LESSONS)
   for (const value of values) {
     const before = readdirSync(logDir);
     const file = join(root, "tests/experiments", lesson, "experiment.toml");
-    const { report, stderr } = await run("debug", file, "--knob", `${knob}=${value}`, "--bootstrap", kafka.address);
+    const { report, stderr } = await run(file, "--knob", `${knob}=${value}`, "--bootstrap", kafka.address);
     const partition = readdirSync(logDir).find((name) => !before.includes(name) && name.endsWith("-0"));
     if (!report || !partition) throw new Error(`${lesson} with ${knob}=${value} did not run: ${stderr}`);
     // Retention goes on deleting.

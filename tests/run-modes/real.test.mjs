@@ -6,14 +6,14 @@ import { broken, run } from "../support/experiments.mjs";
 
 for (const name of ["hello", "acks-0", "reorder", "acks-1-loss", "at-most-once", "consume-transform-produce"])
   test(`${name} --real: the structural facts hold`, async () => {
-    const { code, report, stderr } = await run("release", name, "--real");
+    const { code, report, stderr } = await run(name, "--real");
     assert.equal(code, 0, stderr);
     assert.deepEqual(broken(report), []);
     assert.equal(report.place, "real");
   });
 
 test("acks-1-loss --real --knob acks=all: nothing is lost", async () => {
-  const { code, report, stderr } = await run("release", "acks-1-loss", "--real", "--knob", "acks=all");
+  const { code, report, stderr } = await run("acks-1-loss", "--real", "--knob", "acks=all");
   assert.equal(code, 0, stderr);
   const { value, holds } = report.facts.find(({ name }) => name === "lost");
   assert.deepEqual({ value, holds }, { value: 0, holds: true });

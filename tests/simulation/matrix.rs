@@ -2,13 +2,13 @@
 //! one. These runs are the most expensive of all tests, so each serves several checks: add a check here instead of running
 //! all experiments again elsewhere.
 //!
-//! Hashes are compared with `steplog run`, which keeps no trace. `npm test` sets `STEPLOG_BINARY` to the release build, so
-//! the same comparison shows that debug and release agree.
+//! Hashes are compared with `steplog run`, which keeps no trace. With the installed binary, the same comparison shows
+//! that the profiles agree.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::process::Command;
 use std::sync::{Arc, Mutex};
-use std::{env, panic, thread};
+use std::{panic, thread};
 
 use steplog::experiment::{Experiment, FactKind, Lab, Lesson, RunMode, Variant};
 use steplog::native::experiment;
@@ -24,8 +24,10 @@ fn warmed_up(experiment: &Arc<Experiment>, seed: u64, trace: &mut dyn Trace) -> 
 }
 
 fn command_line_hash(name: &str, seed: u64) -> u64 {
-    let binary = env::var_os("STEPLOG_BINARY").unwrap_or_else(|| env!("CARGO_BIN_EXE_steplog").into());
-    let output = Command::new(binary).args(["run", name, "--json", "--seed", &seed.to_string()]).output().unwrap();
+    let output = Command::new(crate::support::binary())
+        .args(["run", name, "--json", "--seed", &seed.to_string()])
+        .output()
+        .unwrap();
     assert!(output.status.success(), "{name}, seed {seed}: {}", String::from_utf8_lossy(&output.stderr));
     let report: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
     u64::from_str_radix(report["trace_hash"].as_str().unwrap(), 16).unwrap()

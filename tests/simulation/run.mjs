@@ -3,12 +3,11 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { buildSteplog, steplog } from "../support/binary.mjs";
 import * as install from "../support/install.mjs";
-import { steplog } from "../support/processes.mjs";
 
 const args = process.argv.slice(2);
-install.rust();
-execFileSync("cargo", ["build", "--release", "--bin", "steplog"], { cwd: install.root, stdio: "inherit" });
+buildSteplog();
 const run = (command, ...args) => spawnSync(command, args, { cwd: install.root, stdio: "inherit" }).status ?? 1;
 
 if (args[0] === "--open") {

@@ -2,8 +2,8 @@
 import { spawn, spawnSync } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
+import { steplog } from "./binary.mjs";
 import { root } from "./install.mjs";
-import { executable } from "./platform.mjs";
 
 export const experiments = readdirSync(join(root, "tests/experiments"), { withFileTypes: true })
   .filter((entry) => entry.isDirectory())
@@ -15,11 +15,9 @@ export const SEEDS = [1, 2, 3];
 /** The longest experiment in real time takes less than a minute; a machine under load, three. */
 const RUN_MS_MAX = 300_000;
 
-const binary = (build) => join(root, "target", build, executable("steplog"));
-
-/** `steplog run … --json` with this build: the exit code, the report, and what it said on stderr. */
-export async function run(build, name, ...args) {
-  const child = spawn(binary(build), ["run", name, "--json", ...args.map(String)], {
+/** `steplog run … --json`: the exit code, the report, and what it said on stderr. */
+export async function run(name, ...args) {
+  const child = spawn(steplog, ["run", name, "--json", ...args.map(String)], {
     cwd: root,
     timeout: RUN_MS_MAX,
     stdio: ["ignore", "pipe", "pipe"],
@@ -38,21 +36,21 @@ export async function run(build, name, ...args) {
   return { code, report, stderr: said.stderr };
 }
 
-function list(build) {
-  const result = spawnSync(binary(build), ["list", "--json"], { cwd: root, maxBuffer: 1 << 26, encoding: "utf8" });
+function list() {
+  const result = spawnSync(steplog, ["list", "--json"], { cwd: root, maxBuffer: 1 << 26, encoding: "utf8" });
   if (result.status !== 0) throw new Error(`steplog list --json: ${result.stderr}`);
   return JSON.parse(result.stdout);
 }
 
 /** The names of the experiments that have this run mode and facts to judge in it. */
 export const judgedIn = (place) =>
-  list("release")
+  list()
     .filter(({ places, facts }) => places.includes(place) && facts.length > 0)
     .map(({ name }) => name);
 
 /** What `steplog list --json` tells of an experiment: its nodes, topics and clients with Kafka's keys. */
-export function listed(name, build = "release") {
-  const all = list(build);
+export function listed(name) {
+  const all = list();
   const found = all.find((experiment) => experiment.name === name);
   if (!found) throw new Error(`there is no experiment ${name}: there are ${all.map(({ name }) => name).join(", ")}`);
   return found;

@@ -6,3 +6,11 @@ pub mod kafka_directories;
 pub mod shell;
 pub mod story;
 pub mod thirty_records;
+
+/// The binary under test. `npm run test:release` sets `STEPLOG_BINARY` to the installed one.
+pub fn binary() -> &'static str {
+    static PATH: std::sync::LazyLock<String> = std::sync::LazyLock::new(|| {
+        std::env::var("STEPLOG_BINARY").unwrap_or_else(|_| env!("CARGO_BIN_EXE_steplog").to_owned())
+    });
+    &PATH
+}

@@ -5,10 +5,9 @@ import { mkdtempSync, readFileSync, readdirSync, rmSync } from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
+import { steplog } from "./binary.mjs";
 import { root } from "./install.mjs";
-import { executable } from "./platform.mjs";
 
-export const steplog = join(root, executable("target/release/steplog"));
 const TICKS_PER_SECOND = Number(spawnSync("getconf", ["CLK_TCK"], { encoding: "utf8" }).stdout) || 100;
 
 // A signal ends node without its exit listeners, which remove directories and end brokers. So it becomes an exit, with

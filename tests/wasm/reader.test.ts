@@ -1,18 +1,18 @@
-// The playground's wasm compiles a file to the same bytes as the site build. The lessons' wasm has no reader.
+// The engine compiles a single file to the same bytes as the site build.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 
-import * as reader from "../../www/pkg/playground.js";
+import * as reader from "../../www/pkg/steplog.js";
 import { root } from "../support/install.mjs";
 
 const read = (path: string): Buffer => readFileSync(join(root, path));
 const source = read("tests/experiments/acks-1-loss/experiment.toml").toString();
 
-reader.initSync({ module: readFileSync(join(root, "www/pkg/playground_bg.wasm")) });
+reader.initSync({ module: readFileSync(join(root, "www/pkg/steplog_bg.wasm")) });
 
-test("a file with knobs compiles to the bytes of the native reader", () => {
+test("a file with knobs compiles to the bytes that the site has", () => {
   const compiled = reader.compile("acks-1-loss", "mine.toml", source);
   assert.ok(read("www/public/experiments/acks-1-loss.bin").equals(compiled));
 });
@@ -21,11 +21,4 @@ test("a mistake is thrown with its file, line and column", () => {
   assert.throws(() => reader.compile("mine", "mine.toml", "\ntitle = 3"), /mine\.toml:2:9: `title` must be/);
   const withTwin = source.replace('default = "1"', 'default = "1"\nexperiments = { all = "acks-all-survives" }');
   assert.throws(() => reader.compile("mine", "mine.toml", withTwin), /mine\.toml:\d+:\d+: .*built-in twin/);
-});
-
-test("only the playground has the TOML parser and the console's tools", () => {
-  for (const message of ["string values must be quoted", "Processed a total of "]) {
-    assert.ok(read("www/pkg/playground_bg.wasm").includes(message), message);
-    assert.ok(!read("www/pkg/steplog_bg.wasm").includes(message), message);
-  }
 });

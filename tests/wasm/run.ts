@@ -9,7 +9,7 @@ import { SEEDS, experiments, run } from "../support/experiments.mjs";
 import { chromedriver, chromium, root } from "../support/install.mjs";
 
 async function nativeReport(name: string, seed: number): Promise<unknown> {
-  const { report, stderr } = await run("release", name, "--seed", seed);
+  const { report, stderr } = await run(name, "--seed", seed);
   if (!report) throw new Error(`${name}, seed ${seed}: ${stderr}`);
   return report;
 }

@@ -28,7 +28,7 @@ async function cargo(command: string): Promise<string> {
 }
 
 export async function writeRustLicenses(target: string): Promise<void> {
-  const features = "-p steplog -p steplog-codecs --no-default-features -F steplog/playground,steplog-codecs/web";
+  const features = "-p steplog -p steplog-codecs -F steplog-codecs/web";
   const tree = await cargo(`tree ${features} --target ${target} --edges normal,no-proc-macro --prefix none`);
   const linked = new Set(tree.split(/\r?\n/).map((line) => line.split(" ", 2).join(" ")));
   const metadata = await cargo(`metadata --format-version 1 --all-features --filter-platform ${target}`);

@@ -6,7 +6,6 @@ import { type Rolldown, build } from "vite";
 
 import { root } from "../../tests/support/install.mjs";
 import { dataFiles } from "../src/bin/site-files.js";
-import type { Catalog } from "../src/site/catalog.js";
 import { run } from "./command.js";
 import { emitDeclarations } from "./declarations.js";
 
@@ -52,11 +51,6 @@ export async function buildPackage(siteDirectory: string): Promise<void> {
 function copySite(from: string): void {
   const omitted = ["book", "step-lab.css", SINGLE_FILE];
   cpSync(from, site, { recursive: true, filter: (file) => !omitted.includes(relative(from, file)) });
-  // Earlier builds leave experiments behind, such as the files that were given to `npm start`.
-  const { experiments } = JSON.parse(readFileSync(join(site, "experiments/index.json"), "utf8")) as Catalog;
-  const listed = ["index.json", ...experiments.map(({ name }) => `${name}.bin`)];
-  for (const file of readdirSync(join(site, "experiments")))
-    if (!listed.includes(file)) rmSync(join(site, "experiments", file));
   const index = join(site, "index.html");
   writeFileSync(index, readFileSync(index, "utf8").replace(/\s*<(\w+)[^>]* data-book\b.*?<\/\1\s*>/gs, ""));
 }

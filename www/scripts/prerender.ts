@@ -8,6 +8,7 @@ import { root } from "../../tests/support/install.mjs";
 import { messageOf } from "../src/error-message.js";
 import type { Language } from "../src/messages/language.js";
 import type { StaticLab } from "../src/site/static-lab.js";
+import { escape } from "./book/html.js";
 
 type Renderer = typeof import("../src/site/static-lab.js");
 type Attributes = Record<string, string>;
@@ -102,7 +103,7 @@ class Book {
 
   async #fact({ experiment = "", name = "", lang }: Attributes, language: Language): Promise<string> {
     const figure = (await this.#facts.figure(experiment, name, "en"))[ownLanguage(lang) ?? language];
-    return `<span data-fact="${experiment}/${name}">${figure.replaceAll("&", "&amp;").replaceAll("<", "&lt;")}</span>`;
+    return `<span data-fact="${experiment}/${name}">${escape(figure)}</span>`;
   }
 
   /** A playground, or a lab with its own file, keeps its children. */

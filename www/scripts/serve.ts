@@ -1,12 +1,10 @@
-// What `npm start` does. The port opens at once and shows progress; the site is built next, and the broker last.
-import { spawn } from "node:child_process";
-import { once } from "node:events";
-import { existsSync, mkdirSync } from "node:fs";
-import { basename, dirname, join, parse, resolve } from "node:path";
-import { createInterface } from "node:readline";
+// What `npm start` does. The port opens at once and shows progress. The site is built next, and its engine then also
+// serves the broker.
+import { mkdirSync } from "node:fs";
 
-import { run, targetDirectory } from "./command.js";
-import { progressPage, step } from "./progress.js";
+import { experimentName, readExperiment } from "../src/bin/experiment-file.js";
+import { messageOf } from "../src/error-message.js";
+import { progressPage } from "./progress.js";
 import { buildSite, siteDirectory } from "./site.js";
 import { serveSite } from "./static-server.js";
 
@@ -27,36 +25,30 @@ async function serve(port: number, isBuilt: () => boolean): Promise<string> {
   return server.resolvedUrls?.local[0] ?? `http://127.0.0.1:${port}/`;
 }
 
-async function runBroker(port: number): Promise<never> {
-  const args = ["broker", "--memory", "--set", `listeners=PLAINTEXT://127.0.0.1:${port}`];
-  const broker = spawn(join(targetDirectory, "release/steplog"), args, { stdio: ["ignore", "pipe", "inherit"] });
-  process.once("exit", () => broker.kill());
-  createInterface(broker.stdout).once("line", (line) => {
-    console.log(`broker        ${line.replace(/^ready /, "")}`);
-    console.log("Ctrl-C ends both.");
+/** Returns its address. */
+async function startBroker(port: number): Promise<string> {
+  // This imports the wasm's bindings, which do not exist when this module is loaded.
+  const { createCluster } = await import("../src/cluster/node.js");
+  const cluster = await createCluster();
+  const addresses = await cluster.listen(port === 0 ? {} : { port }).catch((error: unknown) => {
+    throw new Error(`${messageOf(error)}\nBROKER_PORT=… npm start picks another port.`, { cause: error });
   });
-  const [code, signal] = await once(broker, "exit");
-  throw new Error(`the broker ended with code ${code ?? signal}; BROKER_PORT=… npm start picks another port`);
+  return addresses.join(",");
 }
-
-/** The rule of `native::experiment::find`: an experiment.toml is named after its directory. */
-const experimentName = (file: string): string =>
-  parse(basename(file) === "experiment.toml" ? dirname(resolve(file)) : file).name;
 
 export async function start(files: string[]): Promise<void> {
   const [port, brokerPort] = [portFrom("PORT", 8080), portFrom("BROKER_PORT", 9092)];
-  const missing = files.find((file) => !existsSync(file));
-  if (missing) throw new Error(`${missing}: no such file; expected the path of an experiment.toml`);
+  // Fails before the build, not after it.
+  files.forEach(readExperiment);
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.once(signal, () => process.exit(0));
 
   let built = false;
   const url = await serve(port, () => built);
   console.log(`Building. ${url} shows the progress and opens the page when it is ready.`);
-  await buildSite({ purpose: "quick", files });
+  await buildSite({ quick: true, files });
   built = true;
   console.log(`book and lab  ${url}`);
   for (const file of files) console.log(`${file}  ${url}?experiment=${encodeURIComponent(experimentName(file))}`);
-
-  await step("Compile the broker", () => run("cargo", ["build", "--quiet", "--release", "--bin", "steplog"]));
-  await runBroker(brokerPort);
+  console.log(`broker        ${await startBroker(brokerPort)} (in memory)`);
+  console.log("Ctrl-C ends both.");
 }

@@ -6,37 +6,68 @@ import { join, resolve } from "node:path";
 import { build } from "vite";
 
 import { root } from "../../tests/support/install.mjs";
-import { run } from "./command.js";
 import { rustLicenses } from "./licenses.js";
 import { buildPackage } from "./package.js";
 import { prerenderBook } from "./prerender.js";
 import { step } from "./progress.js";
 import { indexBook } from "./search.js";
-import { type Purpose, bindWasm, compileWasm, xtask } from "./wasm.js";
+import { unlessUpToDate } from "./up-to-date.js";
+import { bindWasm, compileWasm } from "./wasm.js";
+import { compileXtask } from "./xtask.js";
 
 export const siteDirectory = join(root, "www/dist");
 
+/** Everything that the site and the package are made from, once the wasm is built. */
+const SOURCES = [
+  ...["pkg", "src", "scripts", "public/favicon.svg", "public/links-v1"].map((path) => `www/${path}`),
+  ...["index.html", "embed.html", "vite.config.ts", "tsconfig.json"].map((path) => `www/${path}`),
+  ...["en", "zh", "theme", "lessons.toml", "listings.toml", "misconceptions.toml"].map((path) => `book/${path}`),
+  ...["experiments", "oracle/facts", "fixtures/broker/differences.json"].map((path) => `tests/${path}`),
+  // The book includes these.
+  ...["junit/src", "node/failover.test.mjs", "pytest/test_failover.py", "rust/tests"].map(
+    (path) => `tests/examples/${path}`,
+  ),
+  ...["crate/xtask", "package.json", "package-lock.json"],
+];
+
 interface SiteOptions {
-  purpose: Purpose;
+  /** Compiles the wasm with light optimization, and leaves out the package. */
+  quick: boolean;
   /** Experiment files to include beside the built-in ones. */
   files: string[];
-  /** Uses target/debug/xtask as it is. `npm test` builds it with the tests, which saves a compilation of the library. */
-  reuseXtask?: boolean;
 }
 
-export async function buildSite({ purpose, files, reuseXtask }: SiteOptions): Promise<void> {
-  const buildContent = async (): Promise<void> => {
-    if (!reuseXtask) await step("Compile the build tools", () => run("cargo", ["build", "--package", "xtask"]));
-    await step("Render the experiments and the book", async () => {
-      await run(xtask, ["experiments", ...files.map((file) => resolve(file))]);
-      await run(xtask, ["book"]);
-    });
-  };
-  await Promise.all([step("Compile the engine to wasm", () => compileWasm(purpose)), buildContent()]);
-  await step("Write the wasm's bindings", () => bindWasm(purpose));
-  await assembleSite();
-  // `npm start` does not wait for the package.
-  if (purpose !== "quick") await step("Build the npm package", () => buildPackage(siteDirectory));
+export async function buildSite(options: SiteOptions): Promise<void> {
+  const profile = options.quick ? "web" : "web-dist";
+  await Promise.all([
+    step("Compile the engine to wasm", () => compileWasm(profile)),
+    step("Compile the build tools", compileXtask),
+  ]);
+  await step("Write the wasm's bindings", () => bindWasm(profile));
+  await assembleSite(options);
+}
+
+/** Builds the site and the package from the wasm of an earlier build. */
+export function assembleSite({ quick, files }: SiteOptions): Promise<void> {
+  const inputs = [...SOURCES, ...files.map((file) => resolve(file))];
+  const outputs = [siteDirectory, "www/public/experiments", ...(quick ? [] : ["dist"])];
+  return unlessUpToDate("site", { inputs, outputs }, async () => {
+    await step("Render the experiments and the book", () => renderContent(files));
+    await step("Bundle the page", () => bundlePage(siteDirectory));
+    cpSync(join(root, "book/out"), join(siteDirectory, "book"), { recursive: true });
+    await step("Render the book's pictures", () => prerenderBook(siteDirectory));
+    await step("Index the book", () => indexBook(siteDirectory));
+    if (!quick) await step("Build the npm package", () => buildPackage(siteDirectory));
+  });
+}
+
+async function renderContent(files: string[]): Promise<void> {
+  // These import the wasm's bindings, which do not exist when this module is loaded.
+  const { compileExperiments, writeExperiments } = await import("./experiments.js");
+  const { renderBook } = await import("./book/index.js");
+  const experiments = compileExperiments(files);
+  writeExperiments(experiments);
+  await renderBook(experiments);
 }
 
 async function bundlePage(outDir: string): Promise<void> {
@@ -44,22 +75,7 @@ async function bundlePage(outDir: string): Promise<void> {
   appendFileSync(join(outDir, "third-party-licenses.txt"), readFileSync(rustLicenses));
 }
 
-async function assembleSite(): Promise<void> {
-  await step("Bundle the page", async () => {
-    await bundlePage(siteDirectory);
-    cpSync(join(root, "book/out"), join(siteDirectory, "book"), { recursive: true });
-  });
-  await step("Render the book's pictures", () => prerenderBook(siteDirectory));
-  await step("Index the book", () => indexBook(siteDirectory));
-}
-
-/** Builds the site and the package from the wasm, experiments and book of an earlier build. */
-export async function rebuildSite(): Promise<void> {
-  await assembleSite();
-  await step("Build the npm package", () => buildPackage(siteDirectory));
-}
-
-/** As `rebuildSite`, but leaves www/dist as it is. */
+/** Builds only the package, from the wasm and experiments of an earlier build. */
 export async function rebuildPackage(): Promise<void> {
   const page = mkdtempSync(join(tmpdir(), "steplog-page-"));
   try {

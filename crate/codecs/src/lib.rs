@@ -2,14 +2,12 @@
 //!
 //! The source is in `steplog`, so that its Cargo package depends on no unpublished crate.
 
+#![cfg(target_arch = "wasm32")]
 #![forbid(unsafe_code)]
 
-#[cfg(target_arch = "wasm32")]
 #[path = "../../src/codecs/mod.rs"]
 mod codecs;
 #[cfg(feature = "web")]
 pub mod web;
 
 pub use codecs::{Codec, Refused, compress, decompress};
-#[cfg(not(target_arch = "wasm32"))]
-use steplog::codecs;

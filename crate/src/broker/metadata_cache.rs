@@ -20,7 +20,6 @@ pub(crate) struct MetadataCache {
     /// The addresses that this broker's listeners are bound to.
     pub bound: BTreeMap<ListenerId, Address>,
     /// The addresses of a port forwarder in front of a listener, by listener and broker. They replace the registered ones.
-    #[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
     pub forwarded: BTreeMap<(ListenerId, i32), Address>,
 }
 
@@ -31,7 +30,6 @@ impl MetadataCache {
             cluster_id,
             image: MetadataImage::default(),
             bound: BTreeMap::new(),
-            #[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
             forwarded: BTreeMap::new(),
         }
     }
@@ -58,7 +56,6 @@ impl MetadataCache {
     /// Where clients of one of our listeners reach a broker: its listener of the same name. What this node has bound
     /// itself counts more than what it registered, for port 0 is known only then.
     pub fn endpoint(&self, broker: &BrokerRegistration, listener: ListenerId) -> Option<Address> {
-        #[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
         if let Some(address) = self.forwarded.get(&(listener, broker.broker_id)) {
             return Some(address.clone());
         }

@@ -60,7 +60,6 @@ pub(crate) struct Broker {
     /// Results of the markers that this broker's coordinator wrote to local partitions.
     marker_responses: VecDeque<WriteTxnMarkersResponse>,
     fetch_sessions: FetchSessions,
-    #[cfg(feature = "administration")]
     telemetry_rng: Rng,
 }
 
@@ -85,7 +84,6 @@ impl Broker {
             marker_responses: VecDeque::new(),
             fetch_sessions: FetchSessions::new(usize::try_from(session_slots).unwrap_or(0), rng.fork("fetch sessions")),
             coordinators: Coordinators::new(&config, &rng),
-            #[cfg(feature = "administration")]
             telemetry_rng: rng.fork("telemetry"),
             replicas: ReplicaManager::new(Arc::clone(&config), LogManager::new(config, log_dirs, rng), now),
         }

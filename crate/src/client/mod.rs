@@ -22,7 +22,6 @@ mod outbox;
 mod plugins;
 mod producer;
 mod raw;
-#[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
 pub(crate) mod requester;
 pub(crate) mod topics;
 

@@ -5,7 +5,6 @@
 //! those records are committed.
 
 mod active;
-#[cfg(feature = "administration")]
 pub mod administration;
 mod alter_configs;
 mod alter_partition;

@@ -66,10 +66,7 @@ impl Controller {
             ApiKey::LIST_PARTITION_REASSIGNMENTS => {
                 request.serve(|body| list_partition_reassignments(&self.image, body))
             }
-            #[cfg(feature = "administration")]
             _ => self.administer(request, records),
-            #[cfg(not(feature = "administration"))]
-            _ => None,
         }
     }
 }
@@ -109,9 +106,6 @@ pub fn not_controller(request: &RequestFrame) -> Option<Bytes> {
         ApiKey::ASSIGN_REPLICAS_TO_DIRS => {
             request.response(&AssignReplicasToDirsResponse { error_code, ..Default::default() })
         }
-        #[cfg(feature = "administration")]
         _ => super::administration::turn_away(request),
-        #[cfg(not(feature = "administration"))]
-        _ => None,
     }
 }

@@ -22,7 +22,6 @@ pub struct MemoryDisk {
     next_inode: u32,
     next_file: u32,
     capacity: Option<u64>,
-    #[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
     record_limit: Option<u64>,
     /// The sum of [`Content::data_len`] of what is written.
     used: u64,
@@ -83,7 +82,6 @@ impl MemoryDisk {
 
     /// Rejects producers' records once the files hold this much. Unlike at the capacity, no write fails, so the node goes on
     /// committing offsets and deleting topics. With any limit, they are also rejected when WebAssembly's memory is full.
-    #[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
     pub(crate) fn set_record_limit(&mut self, bytes: u64) {
         self.record_limit = Some(bytes);
     }
@@ -237,7 +235,6 @@ impl MemoryDisk {
 }
 
 impl Disk for MemoryDisk {
-    #[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
     fn reason_to_reject_records(&self) -> Option<String> {
         let limit = self.record_limit?;
         #[cfg(target_arch = "wasm32")]

@@ -4,7 +4,7 @@
 //! fsync is an effect with a completion. The memory disk knows what is *written* and what is *flushed*.
 
 mod memory;
-#[cfg(all(target_arch = "wasm32", feature = "playground"))]
+#[cfg(target_arch = "wasm32")]
 pub(crate) mod wasm_memory;
 
 use std::sync::Arc;

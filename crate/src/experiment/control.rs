@@ -6,9 +6,6 @@ use serde::{Deserialize, Serialize};
 
 use crate::ordered::BTreeMap;
 
-/// Whether this build has direct control. The lesson wasm does not, so the linker drops the code behind this.
-pub(crate) const DIRECT_CONTROL: bool = cfg!(any(not(target_arch = "wasm32"), feature = "playground"));
-
 /// The token of the wake-up event in which a control takes effect.
 pub(crate) const CONTROL_TOKEN: u64 = u64::MAX;
 

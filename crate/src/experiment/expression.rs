@@ -13,7 +13,6 @@ mod function;
 mod observation;
 mod parse;
 
-#[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
 pub(super) use function::FUNCTIONS;
 pub use function::{Function, Type};
 pub use observation::{
@@ -21,7 +20,6 @@ pub use observation::{
     TotalObservation, TransactionObservation,
 };
 pub use parse::{condition, condition_in, is_measured, node, observation, parse};
-#[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
 pub(crate) use parse::{typed, vocabulary};
 
 /// The value of an expression.

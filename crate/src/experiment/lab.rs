@@ -8,26 +8,23 @@ use std::sync::Arc;
 
 use super::member::{BadConfig, Member};
 use super::{
-    CONTROL_TOKEN, Client, Control, DIRECT_CONTROL, Death, Direction, Experiment, FaultKind, Order, Party, Programs,
-    Ran, Report, RunMode, Turn, Until, When,
+    CONTROL_TOKEN, Client, Control, Death, Direction, Experiment, FaultKind, Order, Party, Programs, Ran, Report,
+    RunMode, Turn, Until, When,
 };
 use crate::node::{CallId, Causes, Command, Duration, EventId, Instant, Reply};
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::sim::{self, Change, LinkSpec, ProcessId, ProcessSpec, Replayable, Stepped, Trace, Trap, World, WorldSetup};
 
 mod checks;
-#[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
 mod console;
 mod controls;
 mod limits;
 mod orders;
 mod terminal;
 
-#[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
 pub(crate) use checks::FIXED_NODE_KEYS;
 pub use checks::TopicSummary;
 pub(crate) use checks::check_partition_count;
-#[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
 pub(super) use controls::consumer_source;
 use terminal::{TERMINALS, Terminal};
 pub use terminal::{TerminalLine, TerminalLineKind, TerminalView};
@@ -314,7 +311,6 @@ impl Lab {
     /// Hands what an event brought to the programs, and what they want to the world.
     fn follow(&mut self, stepped: Stepped) {
         let Stepped { event, at, replies, change } = stepped;
-        #[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
         self.follow_tools(event, &replies, change);
         let mut orders = Vec::new();
         if !replies.is_empty() && (self.controls_run > 0 || self.programs.has_endless_loop()) {
@@ -338,7 +334,7 @@ impl Lab {
                 self.wakes.remove(&at);
                 self.programs.tick(at, &mut orders);
             }
-            Some(Change::Woke(CONTROL_TOKEN)) if DIRECT_CONTROL => self.run_control(event, &mut orders),
+            Some(Change::Woke(CONTROL_TOKEN)) => self.run_control(event, &mut orders),
             Some(Change::Woke(token)) => self.strike((token - 1) as usize, at, Some(event)),
             Some(Change::Line { .. }) => {
                 if let Some(order) = self.at_their_line.pop_front() {

@@ -31,7 +31,6 @@ pub(super) const INTERNAL_TOPIC_KEYS: [(&str, usize); 3] = [
 pub enum Member {
     Server(Box<Server<MemoryDisk>>),
     Client(Box<ClientProcess>),
-    #[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
     Tool(Box<super::tool_process::ToolProcess>),
 }
 
@@ -162,7 +161,6 @@ impl Member {
 
     /// What a terminal shows in front of a line of input for this process.
     pub(super) fn prompt(&self) -> &'static str {
-        #[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
         if let Member::Tool(tool) = self {
             return tool.prompt();
         }
@@ -231,7 +229,6 @@ impl Node for Member {
         match self {
             Member::Server(server) => server.handle(at, input, out),
             Member::Client(process) => process.client.handle(at, input, out),
-            #[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
             Member::Tool(tool) => tool.handle(at, input, out),
         }
     }
@@ -240,7 +237,6 @@ impl Node for Member {
         match self {
             Member::Server(server) => server.next_timeout(),
             Member::Client(process) => process.client.next_timeout(),
-            #[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
             Member::Tool(tool) => tool.next_timeout(),
         }
     }
@@ -256,7 +252,6 @@ impl Machine for Member {
                 **server = Server::new(server.config().clone(), disk, seed);
             }
             Member::Client(process) => process.client = process.config.make(&process.name, seed),
-            #[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
             Member::Tool(tool) => tool.boot(seed),
         }
     }

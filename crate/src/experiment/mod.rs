@@ -6,7 +6,6 @@
 //! Out: commands for named clients, and a report. It knows the simulator, and no socket, file or clock.
 
 mod control;
-#[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
 mod export;
 pub mod expression;
 mod lab;
@@ -17,23 +16,18 @@ mod names;
 mod node_command;
 pub mod program;
 mod question;
-#[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
 pub(crate) mod reader;
 mod report;
 mod runner;
 mod schema;
 mod suffix;
 pub mod syntax;
-#[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
 mod tool_process;
-#[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
 mod writer;
 
-pub(crate) use control::{CONTROL_TOKEN, DIRECT_CONTROL};
+pub(crate) use control::CONTROL_TOKEN;
 pub use control::{ClientCommand, Control, ControlError, NodeCommand, Signal, Stream, Target, TransactionControl};
-#[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
 pub(crate) use export::Export;
-#[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
 pub(crate) use lab::FIXED_NODE_KEYS;
 pub(crate) use lab::check_partition_count;
 pub use lab::{Action, Lab, Setting, TerminalLine, TerminalLineKind, TerminalView, TopicSummary, WarmUpError};
@@ -42,7 +36,6 @@ pub use lesson::{
     Lesson, Narration, NarrationStep, Prediction, Presentation, Tab, UnknownChoice, Variant,
 };
 pub use measures::*;
-#[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
 pub(crate) use member::simulated_address;
 pub use member::{BadConfig, ClientConfig, Member};
 pub use names::Names;

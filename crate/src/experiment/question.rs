@@ -98,7 +98,6 @@ pub enum Field {
 }
 
 impl Field {
-    #[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
     pub(super) fn name(self) -> &'static str {
         Field::ALL.iter().chain(STORED_FIELDS).find(|(_, field, ..)| *field == self).map_or("", |(name, ..)| name)
     }

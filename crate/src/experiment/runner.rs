@@ -11,10 +11,7 @@ use std::sync::Arc;
 
 use super::program::{Program, StatementKind};
 use super::suffix::{ID_KEYS, Suffix};
-use super::{
-    ADMIN, Asks, Client, ClientKind, DIRECT_CONTROL, Experiment, Failure, FaultKind, Measures, NodeSelector, Until,
-    When,
-};
+use super::{ADMIN, Asks, Client, ClientKind, Experiment, Failure, FaultKind, Measures, NodeSelector, Until, When};
 use crate::node::{AdminCommand, CallId, Command, ConsumerRecord, Duration, Exception, Instant, NewTopic, Reply};
 use crate::ordered::{BTreeMap, BTreeSet};
 
@@ -266,9 +263,7 @@ impl Programs {
         if self.begun.is_none() {
             return self.warmed(client, call, reply, out);
         }
-        if DIRECT_CONTROL {
-            self.complete_direct_call(client, call, reply);
-        }
+        self.complete_direct_call(client, call, reply);
         let client = self.owner_of(client);
         if let Reply::Rebalance { event, partitions } = reply {
             self.start_listener(client, *event, partitions, out);
@@ -294,7 +289,7 @@ impl Programs {
             _ => None,
         });
         let streams = (0..self.clients.len()).filter_map(|client| self.stream_timeout(client));
-        if DIRECT_CONTROL { untils.chain(streams).min() } else { untils.min() }
+        untils.chain(streams).min()
     }
 
     /// The process of a node is gone.
@@ -406,7 +401,7 @@ impl Programs {
     fn order_to(&mut self, client: usize, command: Command, out: &mut Vec<Order>) -> CallId {
         let owner = self.owner_of(client);
         let call = self.clients.get_mut(owner).map_or(CallId(0), Running::new_call);
-        if let Some(running) = self.clients.get_mut(client).filter(|_| DIRECT_CONTROL) {
+        if let Some(running) = self.clients.get_mut(client) {
             running.direct.observe(call, &command);
         }
         out.push(Order { client, call, command, line: self.line_of(owner) });

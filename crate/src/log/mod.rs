@@ -50,6 +50,5 @@ pub use read::{Read, ReadError, TimestampAndOffset};
 pub use recovery::{Loaded, OpenOptions, Progress, Recovery};
 pub use replication::{Replicated, ReplicationError};
 pub use retention::DeletedSegments;
-#[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
 pub(crate) use snapshot::decode as decode_producer_snapshot;
 pub use txn_index::AbortedTxn;

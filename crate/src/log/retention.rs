@@ -54,7 +54,6 @@ impl Log {
     }
 
     /// The timestamp by which retention judges the newest records.
-    #[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
     pub(crate) fn newest_timestamp(&self) -> Option<i64> {
         self.segments.values().next_back().map(Segment::largest_timestamp)
     }

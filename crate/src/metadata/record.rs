@@ -26,7 +26,6 @@ macro_rules! metadata_records {
             }
 
             /// The name of the record's type, and its fields as Kafka's tools print them.
-            #[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
             pub(crate) fn name_and_json(&self, version: i16) -> (&'static str, String) {
                 match self {
                     $($(#[$attribute])* MetadataRecord::$variant(record) => {

@@ -99,7 +99,6 @@ impl<D: Disk> Server<D> {
     }
 
     /// The configuration with its dynamic changes.
-    #[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
     pub(crate) fn configs(&self) -> crate::config::BrokerConfigs<'_> {
         let fixed = crate::config::BrokerConfigs { node: None, cluster: None, server: self.config() };
         self.metadata().map_or(fixed, |image| image.broker_configs(self.config()))
@@ -111,7 +110,6 @@ impl<D: Disk> Server<D> {
     }
 
     /// Until it exits, the broker gives the clients of `listener` these addresses for the brokers, by id.
-    #[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
     pub(crate) fn set_forwarded_addresses(
         &mut self,
         listener: crate::node::ListenerId,
@@ -126,7 +124,6 @@ impl<D: Disk> Server<D> {
     }
 
     /// `None` unless this node runs and leads the partition.
-    #[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
     pub(crate) fn led_partition(&self, topic: &str, partition: i32) -> Option<&crate::broker::replica::Partition> {
         let broker = self.broker()?;
         broker.replicas.led_partition((broker.metadata.image.topic(topic)?.id, partition)).ok()
@@ -154,7 +151,6 @@ impl<D: Disk> Server<D> {
     }
 }
 
-#[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
 impl Server<crate::disk::MemoryDisk> {
     /// Gives the disk the current value of `steplog.memory.max.bytes`.
     pub(crate) fn apply_memory_limit(&mut self) {

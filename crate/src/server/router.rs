@@ -157,7 +157,6 @@ impl Router {
                 }
             }
             Input::Slice(SNAPSHOT_TURN) => self.quorum.tick(cx.disk, &mut cx.out).map_err(failed)?,
-            #[cfg(feature = "administration")]
             Input::Slice(crate::broker::replica::MOVE_TURN) => {
                 if let Some(broker) = &mut self.broker {
                     broker.replicas.continue_moves(cx, &broker.metadata.image);
@@ -473,7 +472,6 @@ impl Router {
                     self.quorum.leader(),
                 );
             }
-            #[cfg(feature = "administration")]
             (_, Some(controller))
                 if let frame @ Some(_) = crate::broker::api::administration::handle_as_controller(
                     request,

@@ -122,7 +122,6 @@ impl<M: Machine> World<M> {
     }
 
     /// Makes every wall clock jump. Timers are not affected.
-    #[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
     pub(crate) fn set_epoch_ms(&mut self, epoch_ms: i64) {
         self.setup.epoch_ms = epoch_ms;
     }
@@ -483,7 +482,6 @@ impl<M: Machine> World<M> {
     }
 
     /// For a host that exchanges data with a machine between steps. A replay does not repeat such changes.
-    #[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
     pub(crate) fn machine_mut(&mut self, process: ProcessId) -> Option<&mut M> {
         self.process_mut(process).map(|process| &mut process.machine)
     }

@@ -41,8 +41,7 @@ pub enum UserAction {
     #[serde(rename_all = "camelCase")]
     FrameFault { frame: String, fault: FrameFaultKind, span_us: u64 },
     /// Direct control, at the position. From then on the run has no end.
-    #[cfg_attr(any(not(target_arch = "wasm32"), feature = "playground"), serde(untagged))]
-    #[cfg_attr(all(target_arch = "wasm32", not(feature = "playground")), serde(skip))]
+    #[serde(untagged)]
     Control(Control),
 }
 

@@ -24,7 +24,6 @@
 mod action;
 mod difference;
 mod explanation;
-#[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
 mod file_text;
 pub mod files;
 mod inspect;
@@ -44,7 +43,6 @@ mod why;
 pub use action::{FrameFaultKind, Target, UserAction};
 pub use difference::Difference;
 pub use explanation::Explanation;
-#[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
 pub use file_text::file_text;
 pub use inspect::{BATCH_HEADER, Field, Inspected, frame_fields};
 pub use log_sizes::{BatchSizes, FieldSize, RECORD_FIELDS};

@@ -1,4 +1,4 @@
-//! Direct control and the console, in the playground build only.
+//! Direct control and the console.
 
 use tsify::Ts;
 use wasm_bindgen::prelude::*;

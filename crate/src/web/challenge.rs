@@ -1,4 +1,4 @@
-//! Challenges, in the playground build only.
+//! The exports for challenges.
 
 use tsify::Ts;
 use wasm_bindgen::prelude::*;

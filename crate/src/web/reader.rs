@@ -1,4 +1,4 @@
-//! The TOML reader's exports. Only the playground build has them.
+//! The TOML reader's exports.
 
 use tsify::Ts;
 use wasm_bindgen::prelude::*;

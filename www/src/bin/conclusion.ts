@@ -1,6 +1,6 @@
 // How a run ended, in the page's terms: its counters and its last sentence.
 
-import type { Session } from "../../pkg/playground.js";
+import type { Session } from "../../pkg/steplog.js";
 import { readingsOf } from "../lab/readings.js";
 import { renderMarkup } from "../markup.js";
 

@@ -1,19 +1,18 @@
 // Finds an experiment by its name or path, as the native command does, and opens it in the wasm engine.
 
 import { existsSync, readFileSync, statSync } from "node:fs";
-import { basename, dirname, join, parse, resolve } from "node:path";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 
 import * as codecs from "../../pkg/codecs.js";
-import * as engine from "../../pkg/playground.js";
+import * as engine from "../../pkg/steplog.js";
 import { messageOf } from "../error-message.js";
 import type { Catalog } from "../site/catalog.js";
 import { UsageError, didYouMean, pairs, seedOf } from "./command.js";
+import { experimentName, readExperiment } from "./experiment-file.js";
 
 /** The bundle is in dist. */
 export const packagedSite = fileURLToPath(new URL("site", import.meta.url));
-
-const FILE_MIB_MAX = 4;
 
 export const EXPERIMENT_OPTIONS = { knob: { type: "string", multiple: true }, seed: { type: "string" } } as const;
 
@@ -32,7 +31,7 @@ export function readCatalog(): Catalog {
 }
 
 export function loadEngine(): void {
-  engine.initSync({ module: readFileSync(new URL("../../pkg/playground_bg.wasm", import.meta.url)) });
+  engine.initSync({ module: readFileSync(new URL("../../pkg/steplog_bg.wasm", import.meta.url)) });
   codecs.initSync({ module: readFileSync(new URL("../../pkg/codecs_bg.wasm", import.meta.url)) });
   engine.setCodecs(codecs.compress, codecs.decompress);
 }
@@ -62,10 +61,9 @@ function find(given: string): { compiled: Uint8Array; toml?: string } {
 
 /** Throws all of the file's errors. Call `loadEngine` first. */
 export function compileFile(file: string): { compiled: Uint8Array; toml: string } {
-  const toml = readText(file);
-  const { name } = parse(basename(file) === "experiment.toml" ? dirname(resolve(file)) : file);
+  const toml = readExperiment(file);
   try {
-    return { compiled: engine.compile(name, file, toml), toml };
+    return { compiled: engine.compile(experimentName(file), file, toml), toml };
   } catch (error) {
     const errors = engine.diagnose(toml).map(({ from, message }) => `${file}:${lineAndColumn(toml, from)}: ${message}`);
     throw new UsageError(
@@ -77,20 +75,4 @@ export function compileFile(file: string): { compiled: Uint8Array; toml: string 
 function lineAndColumn(text: string, offset: number): string {
   const lines = text.slice(0, offset).split("\n");
   return `${lines.length}:${[...(lines.at(-1) ?? "")].length + 1}`;
-}
-
-/** UTF-8, or UTF-16 with a byte order mark, which Windows tools write. */
-function readText(file: string): string {
-  const unreadable = (why: string): UsageError => new UsageError(`cannot read ${file}: ${why}`);
-  if (!existsSync(file)) throw unreadable("no such file");
-  const stats = statSync(file);
-  if (!stats.isFile()) throw unreadable("it is not a regular file");
-  if (stats.size > FILE_MIB_MAX << 20) throw unreadable(`an experiment file can have at most ${FILE_MIB_MAX} MiB`);
-  try {
-    const bytes = readFileSync(file);
-    const encoding = { fffe: "utf-16le", feff: "utf-16be" }[bytes.toString("hex", 0, 2)] ?? "utf-8";
-    return new TextDecoder(encoding, { fatal: true }).decode(bytes);
-  } catch (error) {
-    throw unreadable(error instanceof TypeError ? "it is not valid UTF-8: save it as UTF-8" : messageOf(error));
-  }
 }

@@ -1,6 +1,6 @@
 // What `steplog run` reports besides facts: programs that failed or did not finish, and faults that never began.
 
-import { type Scene, Session, compile } from "../../pkg/playground.js";
+import { type Scene, Session, compile } from "../../pkg/steplog.js";
 
 /** The time limit is checked between slices of this many real milliseconds. */
 const SLICE_MS = 20;

@@ -1,6 +1,6 @@
 // The result of `steplog run`, as text and as JSON.
 
-import type { FactValue, FactView, LessonInfo } from "../../pkg/playground.js";
+import type { FactValue, FactView, LessonInfo } from "../../pkg/steplog.js";
 import type { Conclusion } from "./conclusion.js";
 import type { Faults } from "./findings.js";
 import { printable, table } from "./table.js";

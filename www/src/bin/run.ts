@@ -1,6 +1,6 @@
 // `steplog run`: simulates an experiment and checks its facts.
 
-import type { FactView } from "../../pkg/playground.js";
+import type { FactView } from "../../pkg/steplog.js";
 import { type Command, UnsupportedError, UsageError, parse } from "./command.js";
 import { conclusionOf } from "./conclusion.js";
 import { EXPERIMENT_HELP, EXPERIMENT_OPTIONS, type Experiment, openExperiment } from "./experiment.js";

@@ -1,10 +1,10 @@
-// Loads the wasm modules for `createCluster`. It is separate from index.ts, which also imports the lessons' engine.
+// Loads the wasm modules for `createCluster`. It is separate from index.ts, which needs the site's bundler.
 
 import * as codecs from "../../pkg/codecs.js";
-import * as playground from "../../pkg/playground.js";
+import * as engine from "../../pkg/steplog.js";
 import { once } from "./once.js";
 
-export type * from "../../pkg/playground.js";
+export type * from "../../pkg/steplog.js";
 
 /** Reads a wasm file and gives it to the `init` function of its bindings. */
 export type LoadWasm = (
@@ -15,9 +15,9 @@ export type LoadWasm = (
 /** Includes the codecs, since a client may send a compressed batch at any time. */
 export const loadClusterEngine = once(async (load: LoadWasm) => {
   await Promise.all([
-    load(playground.default, new URL("../../pkg/playground_bg.wasm", import.meta.url)),
+    load(engine.default, new URL("../../pkg/steplog_bg.wasm", import.meta.url)),
     load(codecs.default, new URL("../../pkg/codecs_bg.wasm", import.meta.url)),
   ]);
-  playground.setCodecs(codecs.compress, codecs.decompress);
-  return { EmbeddedCluster: playground.EmbeddedCluster };
+  engine.setCodecs(codecs.compress, codecs.decompress);
+  return { EmbeddedCluster: engine.EmbeddedCluster };
 });

@@ -3,7 +3,7 @@
 import { html, type TemplateResult } from "lit";
 
 import { copyText } from "../clipboard.js";
-import { settingKeys, type Bytes, type Scene, type WhyStep } from "../engine/index.js";
+import type { Bytes, Scene, WhyStep } from "../engine/index.js";
 import { clusterMessages } from "../messages/cluster.js";
 import { labMessages, type LabMessages } from "../messages/lab.js";
 import type { Language } from "../messages/language.js";
@@ -62,7 +62,6 @@ export class DetailsView {
             .language=${language}
             .lesson=${lesson}
             .target=${details.target}
-            .keysOf=${settingKeys}
             .error=${this.error}
           ></step-settings>
           <p class="more-control">

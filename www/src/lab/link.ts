@@ -101,8 +101,7 @@ function destinationOf(parameters: URLSearchParams): Destination | undefined {
 /** Queues a link's actions on a new session. Returns those that this version cannot read. */
 export async function applyLink(session: Session, name: string, link: Link): Promise<string[]> {
   const { version, hash, actions } = link;
-  // The playground's engine always has the codecs.
-  if (!link.playground) await loadCodecsFor(actions);
+  await loadCodecsFor(actions);
   if (version === "1") session.openVersion1Link(await version1LinkTable(name), hash, actions);
   else if (version === "2" || version === VERSION) session.openLink(actions);
   else return actions;

@@ -11,7 +11,7 @@ import { LitElement, css, html, nothing, type PropertyValues, type TemplateResul
 import { property, state } from "lit/decorators.js";
 
 import { customElement } from "../custom-element.js";
-import type { PlaygroundEngine } from "../engine/index.js";
+import { diagnose, vocabulary } from "../engine/index.js";
 import type { SavedWork } from "../lab/saved-work.js";
 import type { Language } from "../messages/language.js";
 import { playgroundMessages } from "../messages/playground.js";
@@ -43,7 +43,6 @@ const theme = EditorView.theme({
 
 @customElement("step-editor")
 export class StepEditor extends LitElement {
-  @property({ attribute: false }) engine!: PlaygroundEngine;
   /** The file of the scenario as it is now. */
   @property({ attribute: false }) currentFile!: () => Promise<string>;
   @property({ attribute: false }) saved!: SavedWork;
@@ -143,7 +142,7 @@ export class StepEditor extends LitElement {
   }
 
   #check({ state: { doc } }: EditorView): { from: number; to: number; message: string; severity: "error" }[] {
-    const found = this.engine.diagnose(doc.toString());
+    const found = diagnose(doc.toString());
     this.errors = found.map(({ from, message }) => ({ from, line: doc.lineAt(from).number, message }));
     return found.map((error) => ({ ...error, severity: "error" }));
   }
@@ -152,7 +151,7 @@ export class StepEditor extends LitElement {
   #completions(context: CompletionContext): CompletionResult | null {
     const word = context.matchBefore(/[\w.]*/);
     if (!word || (word.text === "" && !context.explicit)) return null;
-    const { tables, statements, functions } = this.engine.vocabulary();
+    const { tables, statements, functions } = vocabulary();
     const before = context.state.sliceDoc(0, word.from);
     const line = before.slice(before.lastIndexOf("\n") + 1);
     const isInProgram = before.split(/"""|'''/).length % 2 === 0;

@@ -34,7 +34,7 @@ export interface Context {
 
 /** The popover's class and its body. */
 export function popoverContent({ shown, error }: Content, context: Context): [string, TemplateResult] {
-  const { run, scenario, scene, language } = context;
+  const { run, scene, language } = context;
   if (!(shown instanceof DetailsView))
     return [
       `menu-${shown.menu}`,
@@ -48,7 +48,6 @@ export function popoverContent({ shown, error }: Content, context: Context): [st
       .language=${language}
       .lesson=${run.state.lesson}
       .target=${details.target}
-      .keysOf=${scenario.engine.settingKeys}
       .liveNodes=${run.controls.nodes.map(({ id }) => id)}
       .error=${error}
     ></step-settings>`,

@@ -1,6 +1,6 @@
 // Opens a playground's session from a lab's attributes, a link or saved work.
 
-import { loadPlaygroundEngine, type PlaygroundEngine, type Session } from "../engine/index.js";
+import { compile, loadCodecs, loadEngine, openSession, type Session } from "../engine/index.js";
 import { applyLink, type Link } from "../lab/link.js";
 import type { SavedWork } from "../lab/saved-work.js";
 import { FILE_CHARACTERS_MAX } from "../lab/file-limit.js";
@@ -24,7 +24,6 @@ export interface Opening {
 export type Base = Partial<Pick<Link, "preset" | "file">>;
 
 export interface Scenario {
-  engine: PlaygroundEngine;
   session: Session;
   base: Base;
   /** Actions of a link that this version cannot read. */
@@ -37,18 +36,18 @@ export async function openScenario(opening: Opening, language: Language, base?: 
   const { source } = opening;
   const link = base ? undefined : opening.link;
   const { preset = "", file = "" } = base ?? link ?? {};
-  const loading = loadPlaygroundEngine();
   const compiled = file
-    ? decompressFile(file, language).then(async (toml) => (await loading).compile(source.name, FILE_NAME, toml))
+    ? decompressFile(file, language).then((toml) => compile(source.name, FILE_NAME, toml))
     : (preset ? builtIn(preset, text) : source).load();
-  const [engine, bytes] = await Promise.all([loading, compiled]);
+  // A command may need a codec at any time.
+  await Promise.all([compiled, loadEngine(), loadCodecs()]);
   const own = preset || file ? undefined : opening;
   const seed = parseSeed(link?.seed || own?.seed || "", text);
-  const session = new engine.Session(bytes, seed, parseKnobs(link?.knobs || own?.knobs || "", text));
+  const session = await openSession(compiled, seed, parseKnobs(link?.knobs || own?.knobs || "", text));
   // From now on the run is computed only as far as it is shown.
   session.runUntil(0);
   const unread = link ? await applyLink(session, source.name, { ...link, playground: true }) : [];
-  return { engine, session, base: { preset, file }, unread };
+  return { session, base: { preset, file }, unread };
 }
 
 export const FILE_NAME = "experiment.toml";

@@ -5,7 +5,7 @@ import type { Text } from "../engine/index.js";
 import { once } from "../engine/once.js";
 import type { Language } from "../messages/language.js";
 
-/** Written by crate/xtask/src/experiments.rs. */
+/** Written by scripts/experiments.ts. */
 export interface Catalog {
   groups: { title: Text; lessons: string[] }[];
   experiments: Entry[];
@@ -15,6 +15,7 @@ export interface Entry {
   name: string;
   title: Text;
   about: Text;
+  narrated: boolean;
   /** The lesson that offers this experiment as the value of a knob. */
   twinOf: string | null;
   /** The lesson whose full-size run this is. */

@@ -3,7 +3,6 @@
 //! A handler borrows the parts of the broker that it needs. It returns its response, or takes the connections if it may
 //! respond later.
 
-#[cfg(feature = "administration")]
 pub(crate) mod administration;
 pub(super) mod alter_configs;
 pub(crate) mod api_versions;
@@ -106,11 +105,10 @@ impl Broker {
                 controller.forward(frame.bytes().clone(), ControllerCall::Forwarded(request), request.cause, cx.now())
             }
             _ => {
-                let handled =
-                    self.dispatch_group(cx, request, frame).or_else(|| self.dispatch_transaction(cx, request, frame));
-                #[cfg(feature = "administration")]
-                let handled = handled.or_else(|| self.dispatch_administration(cx, request, frame));
-                return handled;
+                return self
+                    .dispatch_group(cx, request, frame)
+                    .or_else(|| self.dispatch_transaction(cx, request, frame))
+                    .or_else(|| self.dispatch_administration(cx, request, frame));
             }
         }
         Some(())

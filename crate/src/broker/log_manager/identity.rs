@@ -86,7 +86,6 @@ pub(crate) fn identify(
             meta => found.push((log_dir, meta?)),
         }
     }
-    #[cfg(feature = "administration")]
     super::foreign_log_dirs::check_log_dirs(disk, config, &found)?.map_err(StartError::BadDirectory)?;
     let known = found.iter().find_map(|(_, meta)| Some(meta.as_ref()?.cluster_id.clone()));
     let cluster_id = known.or_else(|| config.cluster_id.clone()).unwrap_or_else(|| cluster_id(config, rng));

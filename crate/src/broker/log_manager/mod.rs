@@ -3,7 +3,6 @@
 
 mod cleanup_config;
 mod deletion;
-#[cfg(feature = "administration")]
 mod foreign_log_dirs;
 mod identity;
 #[cfg(not(target_arch = "wasm32"))]

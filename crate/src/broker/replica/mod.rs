@@ -11,7 +11,6 @@ mod fetcher;
 mod follow;
 mod followers;
 mod isr;
-#[cfg(feature = "administration")]
 mod log_dir_moves;
 mod partition;
 mod purgatory;
@@ -50,7 +49,6 @@ use super::log_manager::LogManager;
 pub(crate) use append::{AppendFailure, AppendOrigin};
 pub(crate) use cleanup::CLEAN_TURN;
 pub(crate) use followers::FollowerFetch;
-#[cfg(feature = "administration")]
 pub(crate) use log_dir_moves::MOVE_TURN;
 pub(crate) use partition::{Partition, PartitionKey};
 pub(crate) use purgatory::{DelayedId, Wait};
@@ -126,7 +124,6 @@ pub(crate) struct ReplicaManager {
     settings: Settings,
     partitions: BTreeMap<PartitionKey, Partition>,
     /// Copies in other log directories that will replace the current logs.
-    #[cfg(feature = "administration")]
     pub future_logs: BTreeMap<PartitionKey, crate::log::Log>,
     storage: StorageTasks,
     checkpoints: CheckpointTasks,
@@ -155,7 +152,6 @@ impl ReplicaManager {
             producer_expiry_due: now + config.get(PRODUCER_EXPIRY_INTERVAL),
             config,
             partitions: BTreeMap::new(),
-            #[cfg(feature = "administration")]
             future_logs: BTreeMap::new(),
             isr_changes: IsrChanges::new(now),
             assignments: Assignments::default(),

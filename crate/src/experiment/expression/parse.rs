@@ -61,7 +61,6 @@ fn measures<'a>() -> impl Iterator<Item = &'a str> {
 }
 
 /// The names of all functions and measures.
-#[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
 pub(crate) fn vocabulary() -> Vec<String> {
     let functions =
         FUNCTIONS.iter().map(|(name, ..)| *name).chain(SPECIAL_FUNCTIONS).chain(Fate::ALL.map(|fate| fate.0));
@@ -74,7 +73,6 @@ pub(crate) fn vocabulary() -> Vec<String> {
 }
 
 /// As [`parse`], with the expression's type.
-#[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
 pub(crate) fn typed(text: &str, names: &Names<'_>) -> Result<(Expr, Type), SyntaxError> {
     Parser::new(Cursor::new(1, text), names, false).until_end()
 }

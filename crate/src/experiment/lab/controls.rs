@@ -116,12 +116,8 @@ impl Lab {
             }
             Control::Node { node, command } => self.command_node(node, command, acting.event),
             Control::Configure { target, key, value } => self.configure(target, key, value, acting)?,
-            #[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
             Control::Console { terminal, line } => self.enter_line(terminal, line, acting.event),
-            #[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
             Control::Signal { terminal, signal } => self.signal(terminal, signal, acting.event),
-            #[cfg(all(target_arch = "wasm32", not(feature = "playground")))]
-            Control::Console { .. } | Control::Signal { .. } => {}
         }
         Ok(())
     }

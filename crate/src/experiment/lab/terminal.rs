@@ -13,7 +13,6 @@ use crate::sim::ProcessId;
 pub(super) const TERMINALS: usize = 4;
 
 /// Older lines are dropped.
-#[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
 pub(super) const LINES_MAX: usize = 1_000;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
@@ -50,7 +49,6 @@ pub struct TerminalView {
 }
 
 #[derive(Debug, Clone, Default)]
-#[cfg_attr(all(target_arch = "wasm32", not(feature = "playground")), expect(dead_code))]
 pub(super) struct Terminal {
     /// Each tool is a new run of this process.
     pub process: Option<ProcessId>,
@@ -67,7 +65,6 @@ pub(super) struct Terminal {
     is_line_open: bool,
 }
 
-#[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
 impl Terminal {
     pub fn push(&mut self, kind: TerminalLineKind, text: String) {
         let lines = Arc::make_mut(&mut self.lines);

@@ -19,7 +19,6 @@ mod statement;
 
 pub use java::{JavaLine, JavaListing};
 pub use parse::{Announced, parse};
-#[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
 pub(crate) use parse::{STATEMENTS, parse_all};
 use plugins::{Interceptor, PartitionerRules};
 pub use statement::{ConsumerCall, DatabaseCall, Offsets, PollGoal, Query, TransactionCall};

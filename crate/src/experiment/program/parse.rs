@@ -351,7 +351,6 @@ impl Parser<'_> {
     }
 }
 
-#[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
 impl Program {
     /// An error at the first character of a statement.
     pub(crate) fn error_at(&self, step: &Step, message: String) -> SyntaxError {

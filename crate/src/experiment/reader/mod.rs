@@ -3,7 +3,7 @@
 //!
 //! The file is parsed once. For each combination of knob values, [`switch`] resolves the TOML tree, then [`scenario`]
 //! reads the [`Experiment`] from it and [`presentation`] the rest. An error is recorded in the [`Source`], and reading
-//! continues with the next key or table. The page's engine is built without this module.
+//! continues with the next key or table.
 
 mod cluster;
 pub(crate) mod editor;

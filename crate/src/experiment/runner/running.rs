@@ -11,9 +11,9 @@ use super::lifecycle::CLOSE;
 use super::limits::{ITEM_BYTES, Usage};
 use super::listener::Listener;
 use super::{DatabaseWrite, Order, ProcessedRecord, Programs};
+use crate::experiment::Sent;
 use crate::experiment::program::plugins::prefix_of;
 use crate::experiment::program::{Datum, Number, On, Program, RawSend, SendRecord, StartAt, StatementKind};
-use crate::experiment::{DIRECT_CONTROL, Sent};
 use crate::node::{
     AdminCommand, CallId, Command, ConfigResource, ConsumerRecord, Instant, ProducerRecord, RawField, RawProduce,
     Reply, SeekTo, TopicPartition,
@@ -170,7 +170,7 @@ impl Programs {
             for client in 0..self.clients.len() {
                 self.ask_on(now, client, out);
                 self.start_if_due(now, client, out);
-                while self.is_ready(client, now) && !(DIRECT_CONTROL && self.close_if_due(client)) {
+                while self.is_ready(client, now) && !self.close_if_due(client) {
                     self.run_line(now, client, out);
                     self.enforce_limits_since(start);
                 }
@@ -179,9 +179,7 @@ impl Programs {
                 break;
             }
         }
-        if DIRECT_CONTROL {
-            self.run_direct_calls(now, out);
-        }
+        self.run_direct_calls(now, out);
         self.timestamp_output(now);
     }
 

@@ -1,6 +1,5 @@
 //! kafka-transactions (TransactionsCommand).
 
-#[cfg(feature = "administration")]
 mod producers;
 
 use super::admin::{Admin, REQUEST_TIMEOUT_MS, check};
@@ -60,12 +59,7 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
         Some("list") => list(options, admin),
         Some("describe") => describe(options.required("transactional-id")?, admin),
         Some("forceTerminateTransaction") => terminate(options.required("transactionalId")?, admin),
-        #[cfg(feature = "administration")]
         Some(subcommand) => producers::run(subcommand, options, admin),
-        #[cfg(not(feature = "administration"))]
-        Some(subcommand) => {
-            Err(Stop::Error(format!("'{subcommand}' needs DescribeProducers, which this build leaves out.")))
-        }
         None => Err(format!("Missing command: {}", join(USAGE.subcommands.iter().map(|(name, ..)| name), ", ")).into()),
     }
 }

@@ -25,7 +25,7 @@ use std::fmt;
 use super::Viewer;
 use super::action::{Entry, FrameFaultKind, Target, TimePosition, UserAction};
 use super::run::Placement;
-use crate::experiment::{DIRECT_CONTROL, Experiment, Setting};
+use crate::experiment::{Experiment, Setting};
 
 /// A link is limited to this many of the actions that each compute a whole run: settings, and any in a [`Viewer`].
 pub(super) const ACTIONS_MAX: usize = 100;
@@ -41,8 +41,7 @@ impl fmt::Display for Entry {
                 Target::Brokers => write!(f, "brokers.{key}={value}"),
                 Target::Node { id } => write!(f, "node.{id}.{key}={value}"),
             },
-            UserAction::Control(action) if DIRECT_CONTROL => write!(f, "do.{us}_{events}.{}", control::write(action)),
-            UserAction::Control(_) => Ok(()),
+            UserAction::Control(action) => write!(f, "do.{us}_{events}.{}", control::write(action)),
             UserAction::Reconfigure { client, key, value } => write!(f, "set.{us}_{events}.{client}.{key}={value}"),
             UserAction::FrameFault { frame, fault, span_us } => {
                 write!(f, "{}.{span_us}.{us}_{events}.{frame}", fault.name())
@@ -71,7 +70,7 @@ impl Entry {
                 let (id, rest) = rest.split_once('.')?;
                 setting(Target::Node { id: id.parse().ok()? }, rest)
             }
-            "do" if DIRECT_CONTROL => {
+            "do" => {
                 let (position, rest) = strip_position(rest)?;
                 Some(Entry { position, action: UserAction::Control(control::parse(rest)?) })
             }

@@ -1,7 +1,7 @@
 //! Actions during a run: finding their position, taking them, and listing them for a journal.
 
 use super::Run;
-use crate::experiment::{Action, CONTROL_TOKEN, Control, DIRECT_CONTROL, Setting};
+use crate::experiment::{Action, CONTROL_TOKEN, Control, Setting};
 use crate::node::{CallId, Command, Input};
 use crate::sim::{Event, EventKind, Fault, FrameAction, ReplayDiverged, WriteId};
 use crate::view::action::{Entry, FrameFaultKind, TimePosition, UserAction};
@@ -141,7 +141,7 @@ impl Run {
         let is_possible = match &intervention {
             Intervention::Reconfigure(setting) => self.lab().check(setting).is_ok(),
             Intervention::FrameFault(write, _) => self.is_in_flight(*write),
-            Intervention::Control(control) => DIRECT_CONTROL && self.lab().check_control(control).is_ok(),
+            Intervention::Control(control) => self.lab().check_control(control).is_ok(),
         };
         is_possible.then_some(intervention)
     }

@@ -25,7 +25,7 @@ use super::action::TimePosition;
 use super::observer::history::History;
 use super::story::{StepKind, Story, StoryBuilder, since};
 use super::{Snapshot, Unplayable};
-use crate::experiment::{Action, DIRECT_CONTROL, Experiment, Lab};
+use crate::experiment::{Action, Experiment, Lab};
 use crate::node::Instant;
 use crate::sim::{Event, ReplayDiverged, Replayable};
 
@@ -126,7 +126,7 @@ impl Run {
             None => self.recording.compute(),
         };
         self.is_computed = !has_advanced;
-        if has_advanced && DIRECT_CONTROL {
+        if has_advanced {
             self.samples.update(self.recording.frontier(), &self.history);
         }
         has_advanced
@@ -147,7 +147,7 @@ impl Run {
     }
 
     pub fn is_live(&self) -> bool {
-        DIRECT_CONTROL && self.horizon.is_some()
+        self.horizon.is_some()
     }
 
     /// Whether the story covers every simulated event. It does not right after the warm-up or an action.

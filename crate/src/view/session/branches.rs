@@ -5,7 +5,7 @@ use serde::Serialize;
 use super::journal::Journal;
 use super::replay::Replay;
 use super::{Session, SessionError};
-use crate::experiment::{ControlError, DIRECT_CONTROL, Setting};
+use crate::experiment::{ControlError, Setting};
 use crate::ordered::BTreeMap;
 use crate::view::action::{ACTION_US_MAX, Entry, JOURNAL_MAX, UserAction};
 use crate::view::run::{Intervention, Placement};
@@ -114,11 +114,10 @@ impl Session {
                 }
                 Intervention::FrameFault(write, action)
             }
-            UserAction::Control(control) if DIRECT_CONTROL => {
+            UserAction::Control(control) => {
                 self.run()?.lab().check_control(&control)?;
                 Intervention::Control(control)
             }
-            UserAction::Control(_) => return Err(ControlError::from("this build has no playground".to_owned()).into()),
         };
         let run = self.run()?;
         let is_live = run.is_live() || matches!(intervention, Intervention::Control(_));

@@ -96,7 +96,6 @@ impl Session {
     }
 
     /// The candidates for the last word of a command line.
-    #[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
     pub fn complete(&self, line: &str) -> Result<Vec<String>, SessionError> {
         Ok(self.run()?.lab().complete(line))
     }

@@ -2,7 +2,6 @@
 
 use super::branches::check_limits;
 use super::{Session, SessionError};
-use crate::experiment::DIRECT_CONTROL;
 use crate::view::Unplayable;
 use crate::view::action::{Entry, UserAction};
 use crate::view::link::Translation;
@@ -44,7 +43,7 @@ impl Session {
                     let experiment = journal.with_setting(target, key, value).experiment(&self.lesson);
                     experiment.and_then(|experiment| experiment.check_configs()).map_err(Unplayable::Config)?;
                 }
-                UserAction::Control(control) if DIRECT_CONTROL => self.run()?.lab().check_control(&control)?,
+                UserAction::Control(control) => self.run()?.lab().check_control(&control)?,
                 _ => {}
             }
             Ok(())

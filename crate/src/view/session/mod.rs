@@ -8,7 +8,6 @@ mod challenge;
 mod checks;
 mod controls;
 mod error;
-#[cfg(any(not(target_arch = "wasm32"), feature = "playground"))]
 mod export;
 mod files;
 mod journal;

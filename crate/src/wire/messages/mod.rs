@@ -3,7 +3,6 @@
 
 pub mod add_offsets_to_txn;
 pub mod add_partitions_to_txn;
-#[cfg(feature = "administration")]
 pub mod administration;
 pub mod alter_partition;
 pub mod api_versions;
@@ -190,12 +189,7 @@ static SCHEMAS: &[&Schema] = &[
     metadata_records::ZkMigrationStateRecord::SCHEMA,
 ];
 
-#[cfg(feature = "administration")]
-use administration::SCHEMAS as ADMINISTRATION;
-#[cfg(not(feature = "administration"))]
-const ADMINISTRATION: &[&Schema] = &[];
-
 /// The schema of a request, a response or a metadata record.
 pub fn schema(kind: Kind) -> Option<&'static Schema> {
-    SCHEMAS.iter().chain(ADMINISTRATION).copied().find(|schema| schema.kind == kind)
+    SCHEMAS.iter().chain(administration::SCHEMAS).copied().find(|schema| schema.kind == kind)
 }

@@ -5,7 +5,7 @@ import { property, query, state } from "lit/decorators.js";
 import { live } from "lit/directives/live.js";
 
 import { customElement } from "../../custom-element.js";
-import type { LessonInfo, SettingKey, SettingKind, Target } from "../../engine/index.js";
+import { settingKeys, type LessonInfo, type SettingKey, type SettingKind, type Target } from "../../engine/index.js";
 import { command } from "../../lab/commands.js";
 import { clusterMessages } from "../../messages/cluster.js";
 import type { Language } from "../../messages/language.js";
@@ -26,8 +26,6 @@ export class StepSettings extends LitElement {
   @property({ attribute: false }) lesson!: LessonInfo;
   /** Selected when the form opens. */
   @property({ attribute: false }) target: Target | undefined;
-  /** From the engine that runs the session. */
-  @property({ attribute: false }) keysOf!: (kind: SettingKind) => SettingKey[];
   /** In the playground: the ids of the nodes. A setting then applies from now on. */
   @property({ attribute: false }) liveNodes: number[] | undefined;
   @property() error = "";
@@ -143,7 +141,7 @@ export class StepSettings extends LitElement {
   }
 
   #keysOf({ kind }: Choice): SettingKey[] {
-    const keys = this.#keys.get(kind) ?? this.keysOf(kind);
+    const keys = this.#keys.get(kind) ?? settingKeys(kind);
     this.#keys.set(kind, keys);
     return keys;
   }

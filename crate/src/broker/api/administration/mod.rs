@@ -1,4 +1,4 @@
-//! Handlers of the `administration` feature: APIs that tools call and no experiment does. Requests that change the
+//! Handlers of the APIs that tools call and no experiment does. Requests that change the
 //! metadata are forwarded to [`crate::controller::administration`].
 
 mod client_quotas;

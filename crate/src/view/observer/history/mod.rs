@@ -17,7 +17,7 @@ use bytes::Bytes;
 use self::clients::ProcessedOffsets;
 use self::sends::Sends;
 use self::terminals::TerminalHistory;
-use crate::experiment::{DIRECT_CONTROL, Lab};
+use crate::experiment::Lab;
 use crate::node::{EffectKind, Input, Note, TopicPartition};
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::sim::{Event, EventKind, Fault, FrameAction, LostWhy, ProcessId, WriteId};
@@ -94,7 +94,7 @@ impl History {
             (EventKind::Handled { process, .. }, None) => {
                 if let Some(node) = node_of(lab, *process) {
                     self.server_event(node, event, recording);
-                } else if DIRECT_CONTROL {
+                } else {
                     self.terminal_event(*process, event);
                 }
             }

@@ -1,0 +1,151 @@
+//! The exports that only the site's build calls: compiling all experiments together, and measuring a finished run.
+
+use std::sync::Arc;
+
+use serde::{Deserialize, Serialize};
+use tsify::{Ts, Tsify};
+use wasm_bindgen::prelude::*;
+
+use super::{Result, list_to_js, to_js};
+use crate::experiment::expression::{self, Value};
+use crate::experiment::reader::{self, Catalog};
+use crate::experiment::{Lab, Lesson, Names, Text};
+use crate::ordered::BTreeMap;
+use crate::sim::NoTrace;
+
+#[derive(Deserialize, Tsify)]
+pub struct CatalogSources {
+    /// The name and text of each built-in experiment.
+    experiments: Vec<(String, String)>,
+    /// The name, path and text of each other file. It replaces the built-in experiment of its name.
+    files: Vec<(String, String, String)>,
+}
+
+#[derive(Serialize, Tsify)]
+#[serde(rename_all = "camelCase")]
+pub struct CompiledExperiment {
+    name: String,
+    title: Text,
+    about: Text,
+    narrated: bool,
+    /// The lesson that offers this experiment as the value of a knob.
+    twin_of: Option<String>,
+    /// The large experiment of which this is a small version.
+    full_size: Option<String>,
+    run_modes: Vec<String>,
+    /// The other run modes, each with the reason.
+    left_out: Vec<(String, Text)>,
+    /// What the page opens under this name. For a twin, that is the lesson that offers it.
+    #[tsify(type = "Uint8Array")]
+    bytes: bytes::Bytes,
+}
+
+#[wasm_bindgen(js_name = compileCatalog)]
+pub fn compile_catalog(sources: Ts<CatalogSources>) -> Result<Vec<Ts<CompiledExperiment>>> {
+    let CatalogSources { experiments, files } = sources.to_rust()?;
+    let catalog = Some(Catalog { experiments: &experiments });
+    let mut lessons = Vec::new();
+    for (name, text) in &experiments {
+        lessons.push(reader::read_lesson(name, &Catalog::file_of(name), text, catalog)?);
+    }
+    let mut twins = twins(&lessons)?;
+    for (name, path, text) in &files {
+        lessons.retain(|other| other.name != *name);
+        twins.remove(name);
+        lessons.push(reader::read_lesson(name, path, text, catalog)?);
+    }
+    let mut compiled = Vec::new();
+    for lesson in &lessons {
+        let offered_by = twins.get(&lesson.name);
+        let served = offered_by.unwrap_or(lesson);
+        let opened = served.variant(&BTreeMap::new())?;
+        let left_out = opened.experiment.left_out.iter();
+        compiled.push(CompiledExperiment {
+            name: lesson.name.clone(),
+            title: lesson.title.clone(),
+            about: lesson.about.clone(),
+            narrated: !opened.presentation.steps.is_empty(),
+            twin_of: offered_by.map(|other| other.name.clone()),
+            full_size: lesson.full_size.clone(),
+            run_modes: opened.experiment.places.iter().map(|mode| mode.name().to_owned()).collect(),
+            left_out: left_out.map(|left| (left.place.name().to_owned(), left.reason.clone())).collect(),
+            bytes: served.to_bytes().into(),
+        });
+    }
+    list_to_js(compiled)
+}
+
+/// By the name of each twin, the lesson that offers it, with the knob value that selects it as the default.
+fn twins(lessons: &[Lesson]) -> Result<BTreeMap<String, Lesson>> {
+    let mut twins = BTreeMap::<String, Lesson>::new();
+    for lesson in lessons {
+        for (index, knob) in lesson.knobs.iter().enumerate() {
+            for value in knob.values.iter().map(|known| &known.value) {
+                let twin = &lesson.variant(&BTreeMap::from([(knob.name.clone(), value.clone())]))?.experiment.name;
+                if *twin == lesson.name {
+                    continue;
+                }
+                let mut opened = lesson.clone();
+                opened.knobs[index].default = value.clone();
+                let first = &twins.entry(twin.clone()).or_insert(opened).name;
+                if *first != lesson.name {
+                    let message = format!("{first} and {} both offer the twin {twin}: keep one", lesson.name);
+                    return Err(JsError::new(&message));
+                }
+            }
+        }
+    }
+    for lesson in lessons.iter().filter(|lesson| lesson.variants.iter().any(|one| !one.presentation.steps.is_empty())) {
+        if let Some(Lesson { name, .. }) = twins.get(&lesson.name) {
+            let message = format!("{} is a twin in {name}, so its steps are never shown: move them there", lesson.name);
+            return Err(JsError::new(&message));
+        }
+    }
+    Ok(twins)
+}
+
+/// The default variant of a lesson, run to its end in one call and without a trace.
+#[wasm_bindgen]
+pub struct FinishedRun(Lab);
+
+/// The value of an expression as text: one item unless it is a list, and none if it has no value.
+#[derive(Serialize, Tsify)]
+pub struct Measured(Vec<String>);
+
+#[wasm_bindgen]
+impl FinishedRun {
+    #[wasm_bindgen(constructor)]
+    pub fn new(compiled: &[u8]) -> Result<FinishedRun> {
+        let experiment = Lesson::from_bytes(compiled)?.variant(&BTreeMap::new())?.experiment.clone();
+        let mut lab = Lab::new(Arc::new(experiment), None).map_err(|error| JsError::new(&error.to_string()))?;
+        lab.warm_up(&mut NoTrace).map_err(|error| JsError::new(&error.0))?;
+        lab.run(None, &mut NoTrace);
+        Ok(FinishedRun(lab))
+    }
+
+    #[wasm_bindgen(js_name = elapsedUs)]
+    pub fn elapsed_us(&self) -> f64 {
+        self.0.elapsed().0 as f64
+    }
+
+    pub fn evaluate(&self, text: &str) -> Result<Ts<Measured>> {
+        let experiment = self.0.experiment();
+        let kept = experiment.programs.iter().flat_map(|program| &program.kept);
+        let names = Names {
+            clients: experiment.clients.iter().map(|client| client.name.as_str()).collect(),
+            topics: experiment.topics.iter().map(|topic| (topic.name.as_str(), topic.partitions)).collect(),
+            kept: kept.map(|(name, asks)| (name.as_str(), *asks)).collect(),
+            ..Names::default()
+        };
+        let expression =
+            expression::parse(text, &names).map_err(|error| JsError::new(&format!("{text}: {}", error.message)))?;
+        to_js(Measured(match expression.value(self.0.programs().measures()) {
+            Some(Value::Int(int)) => vec![int.to_string()],
+            Some(Value::Bool(bool)) => vec![bool.to_string()],
+            Some(Value::Text(text)) => vec![text],
+            Some(Value::List(list)) => list.iter().map(i64::to_string).collect(),
+            Some(Value::Texts(texts)) => texts,
+            None => Vec::new(),
+        }))
+    }
+}

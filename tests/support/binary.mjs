@@ -1,0 +1,24 @@
+// The native binary that the suites test: the `quick` build, unless STEPLOG_BINARY names another.
+import { spawnSync } from "node:child_process";
+import { join, resolve } from "node:path";
+import { root, rust } from "./install.mjs";
+import { executable } from "./platform.mjs";
+
+/** A program of this Cargo profile, such as `examples/codec`. */
+export const built = (profile, program) => join(root, "target", profile, executable(program));
+
+export const steplog = resolve(process.env.STEPLOG_BINARY ?? built("quick", "steplog"));
+
+/** Ends this process if the build fails. */
+export function cargoBuild(...args) {
+  rust();
+  if (spawnSync("cargo", ["build", ...args], { cwd: root, stdio: "inherit" }).status !== 0) process.exit(1);
+}
+
+/** With the examples, the dependencies have the same features as in the tests, so the library is compiled only once. */
+export const buildQuick = () => cargoBuild("--profile", "quick", "--bins", "--examples");
+
+/** Makes sure that `steplog` exists and is current. */
+export function buildSteplog() {
+  if (!process.env.STEPLOG_BINARY) buildQuick();
+}

@@ -1,0 +1,23 @@
+// The book's page on where steplog differs from Apache Kafka, from the list that the tests hold the broker to.
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { z } from "zod";
+
+import { root } from "../../../tests/support/install.mjs";
+import type { Language } from "../../src/messages/language.js";
+import { inContext } from "../toml-file.js";
+import { escape } from "./html.js";
+
+const FILE = "tests/fixtures/broker/differences.json";
+
+const difference = z.object({ case: z.string(), reason: z.string() });
+const file = z.object({ deliberate: z.object({ behaviour: z.array(difference.extend({ zh: difference })) }) });
+
+export function differences(language: Language): string {
+  const { deliberate } = inContext(FILE, () => file.parse(JSON.parse(readFileSync(join(root, FILE), "utf8"))));
+  const paragraphs = deliberate.behaviour.map((en) => {
+    const title = language === "zh" ? en.zh.case : en.case.replace(/^[a-z]/, (initial) => initial.toUpperCase());
+    return `<p><strong>${escape(title)}</strong><br>${escape((language === "zh" ? en.zh : en).reason)}</p>\n`;
+  });
+  return paragraphs.join("");
+}

@@ -1,0 +1,3 @@
+/** Escapes text for use between HTML tags. */
+export const escape = (text: string): string =>
+  text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;");

@@ -1,0 +1,40 @@
+// Skips a build step whose inputs and outputs are as it last left them.
+import { createHash } from "node:crypto";
+import { existsSync, mkdirSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
+
+import { root } from "../../tests/support/install.mjs";
+import { targetDirectory } from "./command.js";
+
+interface Dependencies {
+  /** Files and directories, relative to the repository. */
+  inputs: string[];
+  outputs: string[];
+}
+
+/** A hash of the names, sizes and modification times of these files, and of all files in these directories. */
+function fingerprint(paths: string[]): string {
+  const hash = createHash("sha256");
+  const add = (path: string): void => {
+    const stats = statSync(path, { throwIfNoEntry: false });
+    if (stats?.isDirectory()) for (const name of readdirSync(path).sort()) add(join(path, name));
+    else hash.update(`${path} ${stats?.size} ${stats?.mtimeMs}\n`);
+  };
+  for (const path of paths) add(resolve(root, path));
+  return hash.digest("hex");
+}
+
+export async function unlessUpToDate(
+  name: string,
+  { inputs, outputs }: Dependencies,
+  work: () => Promise<void>,
+): Promise<void> {
+  const stamp = join(targetDirectory, "stamps", name);
+  // Taken first, so that an edit during the work is noticed next time.
+  const before = fingerprint(inputs);
+  if (existsSync(stamp) && readFileSync(stamp, "utf8") === before + fingerprint(outputs)) return;
+  rmSync(stamp, { force: true });
+  await work();
+  mkdirSync(dirname(stamp), { recursive: true });
+  writeFileSync(stamp, before + fingerprint(outputs));
+}
