@@ -132,7 +132,8 @@ impl Slice {
 /// Removing and renaming are durable when the call returns.
 ///
 /// The `_deferred` methods let a disk leave the slow part to another thread. That part is complete before a later flush of
-/// the same directory, or of any file in it, returns.
+/// the same directory, or of any file in it, returns. A replacement does not become durable before a flush that was deferred
+/// earlier in its directory.
 pub trait Disk {
     /// Opens a file, creating it and its directories if `create`. At most one open file per path writes.
     fn open(&mut self, path: &str, create: bool) -> Result<FileId, DiskError>;
@@ -178,9 +179,19 @@ pub trait Disk {
     fn space(&self, _directory: &str) -> Option<(i64, i64)> {
         None
     }
+    /// Whether a flush takes real time. A running broker then asks for those of its partitions by
+    /// [`crate::node::EffectKind::Flush`], even if a response has to wait for it.
+    fn has_slow_flush(&self) -> bool {
+        false
+    }
     /// [`Disk::flush`] without the wait. The file may be closed meanwhile.
     fn flush_deferred(&mut self, file: FileId) -> Result<(), DiskError> {
         self.flush(file)
+    }
+    /// [`Disk::flush_directory`] without the wait. A later flush in a direct subdirectory completes it too. A power cut does
+    /// not keep a later change to the directory's names without the earlier ones.
+    fn flush_directory_deferred(&mut self, directory: &str) -> Result<(), DiskError> {
+        self.flush_directory(directory)
     }
     /// [`Disk::replace`] without the wait. Until it is complete, a crash may keep the old content. A new file survives the
     /// death of the process, but a power cut may lose it or leave it [blank](is_blank).

@@ -2,7 +2,7 @@
 //! `partition.metadata`.
 
 use super::epochs::LEADER_EPOCH_CHECKPOINT;
-use super::file_names::is_log_file;
+use super::file_names::{DELETED_SUFFIX, is_log_file};
 use crate::disk::{Disk, DiskError, is_blank, read_file};
 use crate::wire::Uuid;
 
@@ -142,6 +142,16 @@ pub(crate) fn is_foreign(disk: &dyn Disk, path: &str) -> bool {
     !disk.exists(&format!("{path}/{PARTITION_METADATA}"))
         && (!disk.is_directory(path)
             || disk.list(path).is_ok_and(|names| !names.is_empty() && !names.iter().any(is_ours)))
+}
+
+/// Removes a log's file at once under its name, and leaves freeing its space to the disk. After a crash, opening the log does that.
+pub(super) fn discard_file(disk: &mut dyn Disk, path: &str) -> Result<(), DiskError> {
+    if !disk.exists(path) {
+        return Ok(());
+    }
+    let deleted = format!("{path}{DELETED_SUFFIX}");
+    disk.rename_deferred(path, &deleted)?;
+    disk.discard(&deleted)
 }
 
 /// Defers again the first flush of a log's small files, which a killed process may not have completed.

@@ -5,7 +5,7 @@ use bytes::Bytes;
 use crate::disk::{Disk, DiskError, FileId};
 
 /// An index with more entries than this belongs to a busy log, where a write for each entry would cost 7% of a produce request.
-const WRITTEN_SINGLY_MAX: u64 = 1024;
+const WRITTEN_SINGLY_MAX: u64 = 256;
 /// How many entries such an index collects for one write.
 const ENTRIES_PER_WRITE: u64 = 64;
 /// A binary search reads the rest of its range at once when that is no larger than this.
@@ -135,6 +135,13 @@ impl<const ENTRY_BYTES: usize> EntryFile<ENTRY_BYTES> {
             }
         }
         Ok(if low == high { low } else { low + holding(&self.read(disk, low, high - low)?) })
+    }
+
+    /// Forgets all entries. The new ones overwrite them, which is cheaper than freeing and allocating the file's blocks.
+    /// [`EntryFile::finish`] must follow.
+    pub fn start_over(&mut self) {
+        self.pending.clear();
+        self.entries = 0;
     }
 
     /// Keeps the first `entries`, and cuts the file after them.

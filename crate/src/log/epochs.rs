@@ -90,7 +90,7 @@ impl LeaderEpochs {
 
     pub(super) fn clear(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
         self.entries.clear();
-        disk.replace(&self.path, &self.encode())
+        self.write(disk)
     }
 
     /// The largest known epoch not above `epoch`, and where it ends; `None` if that cannot be told (KIP-101, KIP-279).

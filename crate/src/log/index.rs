@@ -117,10 +117,9 @@ impl OffsetIndex {
     }
 
     /// Forgets all entries, for a rebuild.
-    pub fn reset(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
+    pub fn reset(&mut self) {
         self.last = OffsetPosition { offset: self.base_offset, position: 0 };
-        self.file.truncate(disk, 0)?;
-        self.file.preallocate(disk).map(|_| ())
+        self.file.start_over();
     }
 
     pub fn close(&mut self, disk: &mut dyn Disk) {
@@ -236,10 +235,9 @@ impl TimeIndex {
         self.file.size_in_bytes()
     }
 
-    pub fn reset(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
+    pub fn reset(&mut self) {
         self.last = TimestampOffset { timestamp: -1, offset: self.base_offset };
-        self.file.truncate(disk, 0)?;
-        self.file.preallocate(disk).map(|_| ())
+        self.file.start_over();
     }
 
     pub fn close(&mut self, disk: &mut dyn Disk) {

@@ -109,6 +109,8 @@ pub struct Log {
     pub(super) cleaning: Option<Box<Cleaning>>,
     /// Renamed to `.deleted`, and not yet handed to the log's owner.
     pub(super) deleted_files: Vec<String>,
+    /// See [`Log::leave_flushes_to_owner`].
+    pub(super) is_flushed_by_owner: bool,
 }
 
 impl Log {
@@ -279,6 +281,23 @@ impl Log {
         self.segments.range(from..up_to).flat_map(|(_, segment)| segment.files()).collect()
     }
 
+    /// The same for the whole log. It has at least the active segment's file.
+    pub(crate) fn unflushed_files(&self) -> Vec<FileId> {
+        self.files_to_flush(i64::MAX)
+    }
+
+    /// From now on neither `flush.messages` nor a truncation waits for the disk. The owner must flush
+    /// [`Log::unflushed_files`] before it acknowledges an append that made [`Log::is_flush_due`] true, and between a
+    /// truncation and the next append.
+    pub(crate) fn leave_flushes_to_owner(&mut self) {
+        self.is_flushed_by_owner = true;
+    }
+
+    /// Whether `flush.messages` records are unflushed.
+    pub(crate) fn is_flush_due(&self) -> bool {
+        self.log_end_offset - self.recovery_point >= self.config.flush_messages
+    }
+
     /// All files that [`Log::files_to_flush`] named for `up_to` are flushed.
     pub fn mark_flushed(&mut self, up_to: i64) {
         self.recovery_point = self.recovery_point.max(up_to.min(self.log_end_offset));
@@ -305,7 +324,7 @@ impl Log {
         for pair in bases.windows(2).take_while(|pair| pair[1] <= start && !is_cleaning) {
             if deleted == 0 {
                 // If the next segment's name were lost in a power cut, the log would restart at offset 0.
-                disk.flush_directory(&self.directory)?;
+                disk.flush_directory_deferred(&self.directory)?;
             }
             self.remove_segment(disk, pair[0])?;
             snapshot::remove(disk, &self.directory, pair[0])?;
@@ -315,11 +334,7 @@ impl Log {
     }
 
     pub(super) fn remove_segment(&mut self, disk: &mut dyn Disk, base_offset: i64) -> Result<(), DiskError> {
-        if let Some(mut segment) = self.segments.remove(&base_offset) {
-            segment.close(disk);
-            Segment::remove_files(disk, &self.directory, base_offset, "")?;
-        }
-        Ok(())
+        self.segments.remove(&base_offset).map_or(Ok(()), |segment| segment.discard(disk, &self.directory))
     }
 
     /// Removes all batches that reach `offset` or beyond. Gives false if there are none.
@@ -344,7 +359,7 @@ impl Log {
             active.get_mut().truncate_to(disk, offset, now_ms)?;
             // A power cut must not bring back batches that the epochs' file no longer covers.
             for file in active.get().files() {
-                disk.flush(file)?;
+                disk.flush_deferred(file)?;
             }
         }
         self.log_end_offset = offset;
@@ -352,7 +367,13 @@ impl Log {
         self.log_start_offset = self.log_start_offset.min(offset);
         self.leader_epochs.truncate_from_end(disk, offset)?;
         self.rebuild_producers(disk, now_ms)?;
+        self.finish_truncation(disk)?;
         Ok(true)
+    }
+
+    /// If a power cut undid a truncation but kept a later append, removed batches could follow the new ones.
+    fn finish_truncation(&self, disk: &mut dyn Disk) -> Result<(), DiskError> {
+        if self.is_flushed_by_owner { Ok(()) } else { disk.finish_deferred(&self.directory) }
     }
 
     /// Removes everything and begins anew at `offset`.
@@ -373,7 +394,7 @@ impl Log {
         }
         let mut segment = Segment::create(disk, &self.directory, offset, &self.config, now_ms)?;
         segment.become_active(disk)?;
-        disk.flush_directory(&self.directory)?;
+        disk.flush_directory_deferred(&self.directory)?;
         self.segments.insert(offset, segment);
         self.log_start_offset = offset;
         self.log_end_offset = offset;
@@ -382,7 +403,7 @@ impl Log {
         self.producers = ProducerStates::default();
         self.producers.end_offset = offset;
         self.producers.snapshot_offset = offset;
-        Ok(())
+        Ok(self.finish_truncation(disk)?)
     }
 
     /// The producers' state at the log's end, from the newest snapshot and the batches after it.
@@ -411,6 +432,7 @@ impl Log {
     pub fn inherit(&mut self, disk: &mut dyn Disk, original: &Log) -> Result<(), DiskError> {
         self.leader_epochs.copy_from(disk, &original.leader_epochs)?;
         self.cleanup = original.cleanup.clone();
+        self.is_flushed_by_owner = original.is_flushed_by_owner;
         // The copy may have been read before the original's last pass.
         self.first_dirty_offset = original.first_dirty_offset.map(|_| self.log_start_offset);
         self.producers = original.producers.clone();
@@ -467,7 +489,7 @@ impl Log {
 
     /// Applies `flush.messages`. Called once an append has updated all indexes.
     pub(super) fn flush_if_due(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
-        if self.log_end_offset - self.recovery_point >= self.config.flush_messages {
+        if self.is_flush_due() && !self.is_flushed_by_owner {
             for file in self.files_to_flush(self.log_end_offset) {
                 disk.flush(file)?;
             }

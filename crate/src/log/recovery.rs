@@ -100,6 +100,7 @@ impl Recovery {
             first_dirty_offset: None,
             cleaning: None,
             deleted_files: Vec::new(),
+            is_flushed_by_owner: false,
         };
         if let Some((first, _)) = log.segments.first_key_value() {
             log.log_start_offset = log.log_start_offset.max(*first);
@@ -293,6 +294,7 @@ impl Recovery {
         for base in later.into_iter().rev().filter(|_| next.is_none()) {
             self.loaded.truncated_bytes += log.segments.get(&base).map_or(0, |segment| segment.size);
             log.remove_segment(disk, base)?;
+            disk.finish_deferred(&log.directory)?;
         }
         if let Some(segment) = log.segments.get_mut(&base_offset) {
             self.loaded.truncated_bytes += segment.finish_recovery(disk, valid_bytes)?;

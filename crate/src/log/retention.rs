@@ -1,6 +1,6 @@
 //! Retention: deletes whole segments from the start of a log, by age or by size (`UnifiedLog.deleteOldSegments`).
 
-use super::file_names::{DELETED_SUFFIX, LOG_SUFFIX, SEGMENT_SUFFIXES, SNAPSHOT_SUFFIX, segment_file};
+use super::file_names::{DELETED_SUFFIX, SEGMENT_SUFFIXES, SNAPSHOT_SUFFIX, segment_file};
 use super::partition_log::Log;
 use super::segment::Segment;
 use crate::disk::{Disk, DiskError};
@@ -34,7 +34,7 @@ impl Log {
             deleted.rolled = Some(self.log_end_offset);
         }
         // If the next segment's name were lost in a power cut, the log would restart at offset 0.
-        disk.flush_directory(&self.directory)?;
+        disk.flush_directory_deferred(&self.directory)?;
         for base_offset in &deleted.base_offsets {
             self.retire_segment(disk, *base_offset)?;
             self.retire_file(disk, *base_offset, SNAPSHOT_SUFFIX)?;
@@ -124,11 +124,7 @@ impl Log {
         if disk.exists(&path) {
             let deleted = format!("{path}{DELETED_SUFFIX}");
             // If a power cut brings back the other files without the log, the next start removes them.
-            if suffix == LOG_SUFFIX {
-                disk.rename(&path, &deleted)?
-            } else {
-                disk.rename_deferred(&path, &deleted)?
-            }
+            disk.rename_deferred(&path, &deleted)?;
             self.deleted_files.push(deleted);
         }
         Ok(())

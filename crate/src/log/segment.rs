@@ -1,6 +1,7 @@
 //! One segment: a log file and its indexes (LogSegment).
 
 use super::config::LogConfig;
+use super::directory::discard_file;
 use super::file_names::{
     CLEANED_SUFFIX, INDEX_SUFFIX, LOG_SUFFIX, SEGMENT_SUFFIXES, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX, segment_file,
 };
@@ -248,8 +249,8 @@ impl Segment {
     /// Forgets what the indexes say: a recovery tells it anew by [`Segment::index`].
     pub fn start_recovery(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
         self.recent = RecentBatches::default();
-        self.offset_index.reset(disk)?;
-        self.time_index.reset(disk)?;
+        self.offset_index.reset();
+        self.time_index.reset();
         self.txn_index.truncate_to(disk, i64::MIN)?;
         self.max_timestamp_so_far = TimestampOffset { timestamp: NO_TIMESTAMP, offset: self.base_offset };
         self.first_batch_timestamp = None;
@@ -335,6 +336,14 @@ impl Segment {
         self.time_index.close(disk);
         self.txn_index.close(disk);
         disk.close(self.log);
+    }
+
+    /// Closes and removes its files, without waiting for the disk.
+    pub fn discard(mut self, disk: &mut dyn Disk, directory: &str) -> Result<(), DiskError> {
+        self.close(disk);
+        SEGMENT_SUFFIXES
+            .iter()
+            .try_for_each(|suffix| discard_file(disk, &segment_file(directory, self.base_offset, suffix)))
     }
 
     /// Removes the files of the segment with this base offset. `stage` is empty, `.cleaned` or `.swap`.

@@ -1,6 +1,7 @@
 //! Producer snapshots: `<offset>.snapshot` holds the producers' state at that offset, the newest batch of each, so that
 //! a start need not read the log from its beginning.
 
+use super::directory::discard_file;
 use super::file_names::{SNAPSHOT_SUFFIX, offset_of, segment_file};
 use super::producers::{BatchMetadata, ProducerState, ProducerStates};
 use crate::disk::{Disk, DiskError, read_file};
@@ -20,7 +21,7 @@ pub(super) fn list(disk: &dyn Disk, directory: &str) -> Result<Vec<i64>, DiskErr
 
 /// A snapshot that a power cut brings back is beyond the recovery point or before the log, so the next start removes it again.
 pub(super) fn remove(disk: &mut dyn Disk, directory: &str, offset: i64) -> Result<(), DiskError> {
-    disk.remove_deferred(&segment_file(directory, offset, SNAPSHOT_SUFFIX))
+    discard_file(disk, &segment_file(directory, offset, SNAPSHOT_SUFFIX))
 }
 
 /// Removes the snapshots that no start needs: of those that are not at a segment's base only the newest stays, and that
@@ -52,7 +53,9 @@ impl ProducerStates {
         let path = segment_file(directory, self.end_offset, SNAPSHOT_SUFFIX);
         let bytes = encode(self);
         let file = disk.open(&path, true)?;
-        let written = disk.set_len(file, 0).and_then(|()| disk.append(file, &[&bytes]));
+        // ext4 writes a file out when it is closed after a truncation, even if it was empty.
+        let emptied = disk.len(file).and_then(|len| if len > 0 { disk.set_len(file, 0) } else { Ok(()) });
+        let written = emptied.and_then(|()| disk.append(file, &[&bytes]));
         let written = written.and_then(|()| if durable { disk.flush_deferred(file) } else { Ok(()) });
         disk.close(file);
         written?;

@@ -303,6 +303,10 @@ pub enum Note {
     RecordsPolled {
         records: u32,
     },
+    /// The file system ignores case, and has this directory under another spelling. The replica stays offline.
+    LogNameTaken {
+        directory: String,
+    },
 }
 
 /// Why segments were deleted.

@@ -147,7 +147,7 @@ impl Router {
                     result.map_err(|error| ExitReason::StorageFailed(error.to_string()))?;
                     self.quorum.flushed(cx.disk, &mut cx.out, token).map_err(failed)?;
                 } else if let Some(broker) = &mut self.broker {
-                    broker.replicas.partition_flushed(cx, token, result);
+                    broker.replicas.partition_flushed(cx, &broker.metadata.image, token, result);
                 }
             }
             Input::Slice(NEXT_TURN) => {

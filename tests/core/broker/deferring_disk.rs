@@ -13,6 +13,8 @@ pub struct DeferringDisk {
     /// Outside the metadata log.
     pub blocking_calls: usize,
     pub checkpoint_bytes: usize,
+    /// Affects only `exists`.
+    pub ignores_case: bool,
 }
 
 fn parent(path: &str) -> &str {
@@ -68,7 +70,9 @@ impl Disk for DeferringDisk {
         self.disk.list(directory)
     }
     fn exists(&self, path: &str) -> bool {
-        self.disk.exists(path)
+        let (directory, name) = path.rsplit_once('/').unwrap_or(("", path));
+        let is_listed = || self.disk.list(directory).unwrap().iter().any(|other| other.eq_ignore_ascii_case(name));
+        self.disk.exists(path) || (self.ignores_case && is_listed())
     }
     fn close(&mut self, file: FileId) {
         self.disk.close(file);
@@ -96,6 +100,12 @@ impl Disk for DeferringDisk {
         self.count(path);
         self.deferred.remove(path);
         self.disk.replace(path, bytes)
+    }
+    fn has_slow_flush(&self) -> bool {
+        true
+    }
+    fn flush_directory_deferred(&mut self, directory: &str) -> Result<(), DiskError> {
+        self.disk.flush_directory(directory)
     }
     fn flush_deferred(&mut self, file: FileId) -> Result<(), DiskError> {
         self.disk.flush(file)

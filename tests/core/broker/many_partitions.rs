@@ -196,3 +196,17 @@ fn partitions_beyond_the_limit_of_a_broker_are_refused_until_others_are_deleted(
     delete(&mut shell, "a");
     assert_eq!(grow(&mut shell), ErrorCode::NONE);
 }
+
+#[test]
+fn a_topic_whose_directory_exists_in_another_case_stays_offline() {
+    let mut shell = start_deferring();
+    shell.server.disk_mut().ignores_case = true;
+    create(&mut shell, &[("Orders", 1)]);
+    create(&mut shell, &[("orders", 1)]);
+    assert!(shell.notes.contains(&Note::LogNameTaken { directory: "orders-0".to_owned() }));
+    assert!(!shell.notes.iter().any(|note| matches!(note, Note::StrayLog { .. })));
+    produce(&mut shell, "Orders", 1);
+    delete(&mut shell, "orders");
+    shell.wait(Duration::from_ms(61_000));
+    assert!(shell.server.disk().exists("Orders-0/00000000000000000000.log"));
+}

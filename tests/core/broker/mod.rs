@@ -11,5 +11,6 @@ mod lifecycle;
 mod log_dirs;
 mod many_partitions;
 mod produce_replies;
+mod slow_flushes;
 mod topic_changes;
 mod transactions;

@@ -10,10 +10,10 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use bytes::Bytes;
 use steplog::broker::{Server, ServerConfig};
 use steplog::controller::SUPPORTED_FEATURES;
-use steplog::disk::{Disk, MemoryDisk, Slice};
+use steplog::disk::{Disk, FileId, MemoryDisk, Slice};
 use steplog::node::{
-    Address, At, CallId, CloseReason, Command, ConnId, Duration, Effect, EffectKind, EventId, ExitReason, Input,
-    Instant, ListenerId, Node, Note, Now, OpenedBy,
+    Address, At, CallId, CloseReason, Command, ConnId, Duration, Effect, EffectKind, EventId, ExitReason, FlushToken,
+    Input, Instant, ListenerId, Node, Note, Now, OpenedBy,
 };
 use steplog::wire::messages::broker_lifecycle::{
     BrokerHeartbeatRequest, BrokerHeartbeatResponse, BrokerRegistrationRequest, BrokerRegistrationResponse, Feature,
@@ -36,6 +36,8 @@ pub struct Shell<D: Disk = MemoryDisk> {
     pub stalled: BTreeSet<ConnId>,
     pub closed: BTreeSet<ConnId>,
     pub paused: BTreeSet<ConnId>,
+    /// While this is `Some`, flushes are collected in it instead of being carried out.
+    pub held_flushes: Option<Vec<(FileId, FlushToken)>>,
     pub listening: bool,
     pub notes: Vec<Note>,
     /// Every effect, in order.
@@ -107,6 +109,7 @@ impl<D: Disk> Shell<D> {
             stalled: BTreeSet::new(),
             closed: BTreeSet::new(),
             paused: BTreeSet::new(),
+            held_flushes: None,
             listening: false,
             notes: Vec::new(),
             effects: Vec::new(),
@@ -160,6 +163,9 @@ impl<D: Disk> Shell<D> {
                 self.closed.insert(*conn);
             }
             EffectKind::Flush { file, token } => {
+                if let Some(held) = &mut self.held_flushes {
+                    return held.push((*file, *token));
+                }
                 let result = self.server.disk_mut().flush(*file);
                 inputs.push_back(Input::Flushed { token: *token, result });
             }

@@ -99,6 +99,11 @@ pub(super) fn vacate(cx: &mut Context<'_>, rng: &mut Rng, path: &str) -> Result<
     Ok(())
 }
 
+/// Whether the file system ignores case, and the path leads to a directory that is spelled differently.
+pub(super) fn exists_in_other_case(disk: &dyn Disk, log_dir: &str, path: &str) -> bool {
+    disk.exists(path) && disk.list(log_dir).is_ok_and(|names| names.iter().all(|name| name != log_name(path)))
+}
+
 fn path_aside(rng: &mut Rng, path: &str, suffix: &str) -> Option<String> {
     let name = log_name(path);
     let (topic, index) = parse_log_directory_name(name)?;

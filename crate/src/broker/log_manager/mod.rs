@@ -21,7 +21,7 @@ use crate::ordered::BTreeMap;
 use crate::record::TimestampType;
 use crate::wire::Uuid;
 
-use self::deletion::{Deletions, vacate};
+use self::deletion::{Deletions, exists_in_other_case, vacate};
 use self::loading::Loading;
 use super::replica::PartitionKey;
 
@@ -87,6 +87,11 @@ impl LogManager {
             return Ok(None);
         }
         let directory = log_dir.directory_of(topic, key.1);
+        if exists_in_other_case(cx.disk, log_dir.directory(), &directory) {
+            log_dir.lost.insert(key);
+            cx.out.note(Note::LogNameTaken { directory });
+            return Ok(None);
+        }
         let vacated = vacate(cx, &mut self.rng, &directory).map_err(LogError::from);
         let created = vacated.and_then(|()| {
             let log = Log::create(cx.disk, &directory, log_config, cx.out.at().now.wall_ms)?;

@@ -90,6 +90,7 @@ impl ReplicaManager {
                 let end_offset = appended.last_offset + 1;
                 self.events.push_back(ReplicaEvent::MarkerAppended { key, producer_id, commit, end_offset });
             }
+            self.flush_if_due(cx, key, appended.first_offset);
             self.update_high_watermark(cx, image, key);
             self.purgatory.touch(key);
         }
@@ -134,6 +135,11 @@ impl ReplicaManager {
         } else {
             ErrorCode::NOT_ENOUGH_REPLICAS_AFTER_APPEND
         })
+    }
+
+    /// The same for acks=1, which waits only for `flush.messages`.
+    pub fn flush_result(&self, key: PartitionKey, end_offset: i64) -> Option<ErrorCode> {
+        self.awaited_partition(key).err().or_else(|| (!self.awaits_flush(key, end_offset)).then_some(ErrorCode::NONE))
     }
 
     /// Advances the log start offset and deletes the segments before it. An earlier offset changes nothing.

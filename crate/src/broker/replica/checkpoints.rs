@@ -1,7 +1,7 @@
 //! Decides when the offset checkpoint files are written.
 //!
-//! A write costs time in proportion to the number of partitions, and becomes durable in the background. The broker waits for
-//! that only where an older file would be wrong: after a truncation, and before a deleted log's name is reused.
+//! A write costs time in proportion to the number of partitions, and becomes durable in the background. An older file would
+//! be wrong after a truncation, so the partition then waits, and when a deleted log's name is reused, so the broker does.
 
 use crate::broker::log_manager::Checkpoint;
 use crate::config::broker_key;
@@ -86,14 +86,17 @@ impl ReplicaManager {
     pub(super) fn checkpoint_after_truncation(&mut self, cx: &mut Context<'_>, key: PartitionKey) {
         let Some(Partition { topic, index, log, .. }) = self.partitions.get(&key) else { return };
         let Some(log_dir) = self.logs.dirs.of(log.directory()) else { return };
-        let name = (topic.clone(), *index);
+        let (name, directory) = ((topic.clone(), *index), log_dir.directory().to_owned());
         let is_ahead = |checkpoint: &Checkpoint, offset| checkpoint.get(&name).copied() > offset;
         if is_ahead(&log_dir.recovery_points, Some(log.recovery_point()))
             || is_ahead(&log_dir.log_starts, Some(log.log_start_offset()))
             || is_ahead(&log_dir.first_dirty_offsets, log.first_dirty_offset())
         {
             self.checkpoint_logs(cx);
-            self.flush_checkpoints(cx);
+            // The flush of the truncated log completes it.
+            if let Err(error) = cx.disk.flush_directory_deferred(&directory) {
+                self.logs.dirs.failed(error);
+            }
         }
     }
 

@@ -67,6 +67,10 @@ impl Fetcher {
         self.partitions.is_empty()
     }
 
+    pub fn follows(&self, key: PartitionKey) -> bool {
+        self.partitions.contains_key(&key)
+    }
+
     pub fn next_timeout(&self) -> Option<Instant> {
         self.idle_until.filter(|_| self.in_flight.is_none())
     }

@@ -51,7 +51,7 @@ impl ReplicaManager {
     /// Asks leaders for what comes next, unless they still owe an answer. Tells whether there was anything to do.
     pub fn run_fetchers(&mut self, cx: &mut Context<'_>, metadata: &MetadataCache, peers: &mut Peers) -> bool {
         let now = cx.now();
-        let fetchers = self.fetchers.iter();
+        let fetchers = self.fetchers.iter().filter(|(_, fetcher)| !self.is_waiting_for_flush(fetcher));
         let due = fetchers.filter(|(_, fetcher)| fetcher.is_empty() || fetcher.can_send(now));
         let due: Vec<i32> = due.map(|(leader, _)| *leader).collect();
         let mut sent = false;
@@ -228,7 +228,7 @@ impl ReplicaManager {
     ) -> Result<(), ReplicationError> {
         let now_ms = cx.wall_ms();
         let Some(partition) = self.partitions.get_mut(&key) else { return Ok(()) };
-        let mut rolled = None;
+        let (first_offset, mut rolled) = (partition.log.log_end_offset(), None);
         if let Some(records) = data.records.as_ref().filter(|records| records.size_in_bytes() > 0) {
             let taken = partition.log.append_as_follower(cx.disk, &records.to_bytes()?, leader_epoch, now_ms)?;
             rolled = taken.rolled;
@@ -258,6 +258,7 @@ impl ReplicaManager {
         if let Some(base_offset) = rolled {
             self.flush_up_to(cx, key, base_offset);
         }
+        self.flush_if_due(cx, key, first_offset);
         self.schedule_storage_tasks(cx, key);
         Ok(())
     }
@@ -269,6 +270,7 @@ impl ReplicaManager {
         if partition.truncate_to(cx.disk, offset, now_ms)? {
             cx.out.note(Note::Truncated { partition: partition.name(), from, log_end: offset });
             self.checkpoint_after_truncation(cx, key);
+            self.await_flush(cx, key, offset);
         }
         Ok(())
     }

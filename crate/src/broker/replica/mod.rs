@@ -4,6 +4,7 @@
 //! requests to leaders and the controller. A partition with one replica needs no replication timer or request.
 
 mod append;
+mod awaited_flush;
 mod checkpoints;
 mod cleanup;
 mod directories;
@@ -126,6 +127,7 @@ pub(crate) struct ReplicaManager {
     /// Copies in other log directories that will replace the current logs.
     pub future_logs: BTreeMap<PartitionKey, crate::log::Log>,
     storage: StorageTasks,
+    awaited_flushes: BTreeMap<PartitionKey, awaited_flush::AwaitedFlush>,
     checkpoints: CheckpointTasks,
     cleanup: CleanupTasks,
     next_verification_guard: u64,
@@ -153,6 +155,7 @@ impl ReplicaManager {
             config,
             partitions: BTreeMap::new(),
             future_logs: BTreeMap::new(),
+            awaited_flushes: BTreeMap::new(),
             isr_changes: IsrChanges::new(now),
             assignments: Assignments::default(),
             fetchers: BTreeMap::new(),
@@ -211,7 +214,8 @@ impl ReplicaManager {
             self.cleanup.next_timeout(),
             Some(self.producer_expiry_due),
         ];
-        timers.into_iter().chain(self.fetchers.values().map(Fetcher::next_timeout)).flatten().min()
+        let fetchers = self.fetchers.values().filter(|fetcher| !self.is_waiting_for_flush(fetcher));
+        timers.into_iter().chain(fetchers.map(Fetcher::next_timeout)).flatten().min()
     }
 
     pub fn tick(&mut self, cx: &mut Context<'_>, image: &MetadataImage) {
@@ -229,8 +233,9 @@ impl ReplicaManager {
     /// The only place where a leader's high watermark advances.
     fn update_high_watermark(&mut self, cx: &mut Context<'_>, image: &MetadataImage, key: PartitionKey) {
         let cluster = self.cluster(image, cx.now());
+        let limit = self.awaited_flushes.get(&key).map_or(i64::MAX, |flush| flush.from);
         if let Some(partition) = self.partitions.get_mut(&key)
-            && partition.raise_high_watermark(&cluster)
+            && partition.raise_high_watermark(&cluster, limit)
         {
             let offset = partition.high_watermark();
             cx.out.note(Note::HighWatermark { partition: partition.name(), offset });

@@ -179,16 +179,16 @@ impl Partition {
         self.registration.isr.contains(&id) || self.joining() == Some(id)
     }
 
-    /// Raises the leader's high watermark to what everyone has who is in sync; tells whether it moved. It also waits for
-    /// one outside the ISR that keeps up, or that one would never come to enter it. It stands still while the ISR is
-    /// below its minimum (KIP-966).
-    pub fn raise_high_watermark(&mut self, cluster: &Cluster<'_>) -> bool {
+    /// Raises the leader's high watermark to what everyone has who is in sync, at most to `limit`; tells whether it moved.
+    /// It also waits for one outside the ISR that keeps up, or that one would never come to enter it. It stands still while
+    /// the ISR is below its minimum (KIP-966).
+    pub fn raise_high_watermark(&mut self, cluster: &Cluster<'_>, limit: i64) -> bool {
         let needs_min_isr = cluster.rules.holds(Rule::HighWatermarkNeedsMinIsr);
         if !self.is_leader() || (needs_min_isr && !self.has_enough_replicas()) {
             return false;
         }
         let end = self.log.log_end_offset();
-        let mut high_watermark = end;
+        let mut high_watermark = end.min(limit);
         for (id, follower) in &self.followers {
             let keeps_up = || follower.is_caught_up(end, cluster) && follower.is_eligible(*id, cluster);
             if follower.log_end_offset < high_watermark && (self.may_be_in_sync(*id) || keeps_up()) {

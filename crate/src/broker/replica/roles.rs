@@ -43,6 +43,11 @@ impl ReplicaManager {
             self.partitions.insert(key, partition);
             self.configure_cleanup(cx, image, key);
         }
+        if registration.leader == self.config.node_id
+            && self.partitions.get(&key).is_some_and(|known| !known.is_leader())
+        {
+            self.finish_flush_before_leading(cx, key)?;
+        }
         let cluster = self.cluster(image, cx.now());
         let Some(partition) = self.partitions.get_mut(&key) else { return Ok(()) };
         let was_leader = partition.is_leader();
@@ -97,7 +102,10 @@ impl ReplicaManager {
         self.checkpoint_before_creation(cx, topic, key.1);
         let config = self.logs.topic_config(image, topic);
         let assigned_dir = registration.directory(self.config.node_id);
-        let Some(log) = self.logs.open_log(cx, image, topic, key, assigned_dir, &config)? else { return Ok(None) };
+        let Some(mut log) = self.logs.open_log(cx, image, topic, key, assigned_dir, &config)? else { return Ok(None) };
+        if cx.disk.has_slow_flush() {
+            log.leave_flushes_to_owner();
+        }
         let log_dir = self.logs.dirs.of(log.directory());
         let high_watermark = log_dir.and_then(|log_dir| log_dir.high_watermarks.get(&(topic.to_string(), key.1)));
         let high_watermark = high_watermark.copied().unwrap_or(0);
@@ -152,6 +160,7 @@ impl ReplicaManager {
     fn detach(&mut self, key: PartitionKey) -> Option<Log> {
         let partition = self.partitions.remove(&key)?;
         self.stop_following(key);
+        self.awaited_flushes.remove(&key);
         self.events.push_back(ReplicaEvent::Removed { key });
         Some(partition.log)
     }

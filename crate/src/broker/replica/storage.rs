@@ -4,6 +4,7 @@ use std::collections::VecDeque;
 
 use crate::config::{ServerConfig, broker_key};
 use crate::disk::{DiskError, FileId};
+use crate::metadata::MetadataImage;
 use crate::network::Context;
 use crate::node::{Duration, EffectKind, FlushToken, Instant};
 use crate::ordered::{BTreeMap, BTreeSet};
@@ -22,6 +23,8 @@ pub(super) enum FlushPurpose {
     RecoveryPoint(i64),
     /// The cleaning pass continues.
     Cleaning,
+    /// See [`super::awaited_flush`].
+    Awaited,
 }
 
 #[derive(Debug, Clone)]
@@ -88,14 +91,26 @@ impl ReplicaManager {
         self.storage.start_flushes(cx);
     }
 
-    pub fn partition_flushed(&mut self, cx: &mut Context<'_>, token: FlushToken, result: Result<(), DiskError>) {
+    pub fn partition_flushed(
+        &mut self,
+        cx: &mut Context<'_>,
+        image: &MetadataImage,
+        token: FlushToken,
+        result: Result<(), DiskError>,
+    ) {
         let Some(key) = self.storage.in_flight.remove(&token) else { return };
         self.storage.start_flushes(cx);
         let Some(purpose) = self.storage.flushes.remove(&(key, token)) else { return };
         match result {
             // A segment or log that was deleted meanwhile need not be flushed.
             Ok(()) | Err(DiskError::NotFound { .. }) => {}
-            Err(error) if self.partitions.contains_key(&key) => self.logs.dirs.failed(error),
+            Err(error) if self.partitions.contains_key(&key) => {
+                self.logs.dirs.failed(error);
+                // What waits for it fails when the partition goes offline.
+                if purpose == FlushPurpose::Awaited {
+                    return;
+                }
+            }
             Err(_) => {}
         }
         let mut pending =
@@ -108,8 +123,9 @@ impl ReplicaManager {
                     partition.log.mark_flushed(up_to);
                 }
             }
-            FlushPurpose::Cleaning if pending.any(|other| other == purpose) => {}
+            FlushPurpose::Cleaning | FlushPurpose::Awaited if pending.any(|other| other == purpose) => {}
             FlushPurpose::Cleaning => cx.out.emit(EffectKind::Slice(CLEAN_TURN)),
+            FlushPurpose::Awaited => self.complete_awaited_flush(cx, image, key),
         }
     }
 

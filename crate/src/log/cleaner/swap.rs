@@ -83,7 +83,7 @@ pub(in crate::log) fn complete_swaps(disk: &mut dyn Disk, directory: &str) -> Re
     }
     let is_obsolete = |name: &&String| name.ends_with(CLEANED_SUFFIX) || name.ends_with(DELETED_SUFFIX);
     for name in names.iter().filter(is_obsolete).filter(|name| is_log_file(name)) {
-        disk.remove(&format!("{directory}/{name}"))?;
+        disk.remove_deferred(&format!("{directory}/{name}"))?;
     }
     Ok(disk.list(directory)?)
 }

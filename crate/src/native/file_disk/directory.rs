@@ -93,6 +93,9 @@ struct State {
     named_by: u64,
     deferred: BTreeMap<String, Deferred>,
     next_version: u64,
+    /// Counts the deferred flushes of the whole directory, and how many of them are complete.
+    flushes_requested: u64,
+    flushes_done: u64,
     /// A failed fsync may succeed when it is repeated, although the data is lost. So the error is permanent.
     failure: Option<DiskError>,
 }
@@ -112,6 +115,11 @@ impl State {
 
     fn source_of(&self, name: &str, is_staged: bool) -> String {
         self.path_of(name) + if is_staged { STAGED_SUFFIX } else { "" }
+    }
+
+    /// A file whose fsync must come before a staged file is renamed.
+    fn first_unstaged(&self) -> Option<(&String, &Deferred)> {
+        self.deferred.iter().find(|(_, deferred)| !deferred.is_staged)
     }
 
     fn defer(&mut self, name: &str, is_staged: bool) {
@@ -207,6 +215,21 @@ impl Directory {
         state.defer(name, is_staged);
     }
 
+    pub fn request_flush(&self) {
+        locked(&self.state).flushes_requested += 1;
+    }
+
+    /// Completes [`Directory::request_flush`].
+    fn finish_requested_flush(&self) -> Result<(), DiskError> {
+        let State { flushes_requested, flushes_done, .. } = *locked(&self.state);
+        if flushes_done < flushes_requested {
+            self.finish_all().and_then(|()| self.sync_names())?;
+            let mut state = locked(&self.state);
+            state.flushes_done = state.flushes_done.max(flushes_requested);
+        }
+        Ok(())
+    }
+
     /// Drops the deferred work for a file that is about to be removed, or for all files.
     pub fn cancel(&self, name: Option<&str>) {
         let mut state = locked(&self.state);
@@ -233,6 +256,7 @@ impl Directory {
 
     /// Makes a file durable, and before it everything that was deferred in the directory. Opens the file if none is given.
     pub fn flush_file(&self, name: &str, file: Option<&File>) -> Result<(), DiskError> {
+        self.parent.as_ref().map_or(Ok(()), |parent| parent.finish_requested_flush())?;
         self.finish_all()?;
         let sync = || match file {
             Some(file) => self.environment.sync(file),
@@ -259,26 +283,32 @@ impl Directory {
     fn try_finish(&self, name: &str) -> io::Result<()> {
         loop {
             let state = locked(&self.state);
-            let Some(deferred) = state.deferred.get(name).copied() else { return Ok(()) };
-            let file = self.environment.open(&state.source_of(name, deferred.is_staged), &mut OpenOptions::new())?;
+            let Some(own) = state.deferred.get_key_value(name) else { return Ok(()) };
+            let (next, deferred) = state.first_unstaged().filter(|_| own.1.is_staged).unwrap_or(own);
+            let (next, deferred) = (next.clone(), *deferred);
+            let file = self.environment.open(&state.source_of(&next, deferred.is_staged), &mut OpenOptions::new())?;
             drop(state);
             self.environment.sync(&file)?;
             drop(file);
-            if self.commit(name, deferred)? {
+            if self.commit(&next, deferred)? && next == name {
                 return Ok(());
             }
         }
     }
 
-    /// Called after the fsync. Returns false if the file has been written again since.
+    /// Called after the fsync. Returns false if the file has been written again since, or has to wait for another.
     fn commit(&self, name: &str, deferred: Deferred) -> io::Result<bool> {
+        // Freeing a file's blocks can be slow. If it is open, that happens when it is closed, after the lock is released.
+        let _replaced;
         let mut state = locked(&self.state);
-        if state.deferred.get(name) != Some(&deferred) {
+        if state.deferred.get(name) != Some(&deferred) || (deferred.is_staged && state.first_unstaged().is_some()) {
             return Ok(false);
         }
         if deferred.is_staged {
             let root = &self.environment.root;
-            os::rename(&root.join(state.source_of(name, true)), &root.join(state.path_of(name)))?;
+            let target = root.join(state.path_of(name));
+            _replaced = cfg!(unix).then(|| File::open(&target));
+            os::rename(&root.join(state.source_of(name, true)), &target)?;
             state.changes += 1;
         }
         state.deferred.remove(name);
@@ -328,7 +358,8 @@ impl Directory {
             return;
         }
         for (directory, (changes, deferred)) in directories.iter().zip(before) {
-            for (name, deferred) in deferred {
+            let (staged, unstaged): (Vec<_>, Vec<_>) = deferred.into_iter().partition(|(_, file)| file.is_staged);
+            for (name, deferred) in unstaged.into_iter().chain(staged) {
                 let _ = directory.commit(&name, deferred);
             }
             let mut state = locked(&directory.state);

@@ -248,7 +248,7 @@ impl Disk for FileDisk {
             Ok(len)
         });
         let len = len.map_err(|error| disk_error(path, error))?;
-        self.register(file, OpenFile { location, len, removed: None });
+        self.register(file, OpenFile { location, len, allocated: 0, removed: None });
         Ok(file)
     }
 
@@ -296,7 +296,7 @@ impl Disk for FileDisk {
         let (open, descriptor) = self.handle_mut(file)?;
         // Beyond its end a file grows by a hole, which takes no space.
         descriptor.file.set_len(len).map_err(|error| open.location.error(error))?;
-        open.len = len;
+        (open.len, open.allocated) = (len, 0);
         Ok(())
     }
 
@@ -358,6 +358,16 @@ impl Disk for FileDisk {
     fn space(&self, directory: &str) -> Option<(i64, i64)> {
         let (total, usable) = os::space(&self.environment.root.join(directory)).ok()?;
         Some((total.try_into().ok()?, usable.try_into().ok()?))
+    }
+
+    fn has_slow_flush(&self) -> bool {
+        true
+    }
+
+    /// Journaling file systems keep the changes to one directory in order, as Kafka assumes too.
+    fn flush_directory_deferred(&mut self, directory: &str) -> Result<(), DiskError> {
+        self.directory(directory).request_flush();
+        Ok(())
     }
 
     fn flush_deferred(&mut self, file: FileId) -> Result<(), DiskError> {

@@ -93,6 +93,11 @@ impl NoteLog {
             ),
             Note::CleanupSuspended { topic } => warn!(target: STORAGE, "{}", cleanup_suspended_warning(topic)),
             Note::LogDirFailed { log_dir, error } => error!(target: STORAGE, log_dir, error, "Log directory failed"),
+            Note::LogNameTaken { directory } => error!(
+                target: STORAGE, directory,
+                "The partition is offline: this file system ignores case, and the directory exists in another spelling. \
+                 Delete the topic and choose another name"
+            ),
             Note::StrayLog { directory } => {
                 warn!(target: STORAGE, directory, "Renamed a stray log that is not assigned to this broker");
             }

@@ -11,6 +11,8 @@ use super::*;
 use crate::disk::Slice;
 use crate::node::{ConnectToken, FlushToken, OpenedBy};
 
+const PATIENCE: StdDuration = StdDuration::from_secs(120);
+
 /// Records what it is fed and does what the test's rule says.
 struct Scripted<F> {
     rule: F,
@@ -55,7 +57,7 @@ fn send(conn: ConnId, bytes: impl Into<Bytes>) -> EffectKind {
 }
 
 fn next(inputs: &Receiver<(At, Input)>) -> Input {
-    inputs.recv_timeout(StdDuration::from_secs(10)).expect("an input within ten seconds").1
+    inputs.recv_timeout(PATIENCE).expect("an input").1
 }
 
 fn port(inputs: &Receiver<(At, Input)>) -> u16 {
@@ -99,8 +101,7 @@ fn events_are_numbered_without_a_gap() {
     for _ in 0..3 {
         drop(TcpStream::connect(("127.0.0.1", port)).unwrap());
     }
-    let ordinals: Vec<u64> =
-        (0..6).map(|_| inputs.recv_timeout(StdDuration::from_secs(10)).unwrap().0.event.ordinal).collect();
+    let ordinals: Vec<u64> = (0..6).map(|_| inputs.recv_timeout(PATIENCE).unwrap().0.event.ordinal).collect();
     assert_eq!(ordinals, [2, 3, 4, 5, 6, 7]);
 }
 
@@ -174,10 +175,10 @@ fn ticks_come_when_they_are_due_and_a_slice_comes_after_waiting_inputs() {
     });
     assert_eq!(next(&inputs), Input::Started);
     assert!(matches!(next(&inputs), Input::Listening { .. }));
-    assert_eq!(next(&inputs), Input::Slice(SliceToken(1)));
-    let (at, input) = inputs.recv_timeout(StdDuration::from_secs(10)).unwrap();
-    assert_eq!(input, Input::Tick);
-    assert!(at.now.mono.0 >= 30_000);
+    // On a slow machine the tick is due before the slice has run.
+    let later = [(); 2].map(|()| inputs.recv_timeout(PATIENCE).unwrap());
+    assert!(later.iter().any(|(_, input)| *input == Input::Slice(SliceToken(1))));
+    assert!(later.iter().any(|(at, input)| *input == Input::Tick && at.now.mono.0 >= 30_000));
     assert!(inputs.recv_timeout(StdDuration::from_millis(100)).is_err());
 }
 

@@ -21,11 +21,12 @@ use super::metadata::is_internal;
 
 pub(crate) use verification::Verifications;
 
-/// A Produce with acks=all that waits for the ISR.
+/// A Produce that waits: with acks=all for the ISR, and with acks=1 for `flush.messages`.
 #[derive(Debug, Clone)]
 pub(crate) struct DelayedProduce {
     pub request: RequestId,
     pub deadline: Instant,
+    acks: i16,
     response: ProduceResponse,
     /// For each partition that was appended to: its place in the response, and the offset the high watermark must reach.
     waiting: BTreeMap<PartitionKey, Waiting>,
@@ -79,9 +80,12 @@ impl ProduceHandler<'_> {
         self.add_leader_hints(request, &mut response);
         match produce.acks {
             0 => self.finish_without_response(cx, request, &response),
-            -1 if !waiting.is_empty() => {
+            acks if waiting
+                .iter()
+                .any(|(key, slot)| acks == -1 || self.replicas.awaits_flush(*key, slot.required_offset)) =>
+            {
                 let (deadline, causes) = (cx.now() + produce.timeout, vec![request.cause]);
-                self.wait_for_replicas(cx, DelayedProduce { request, deadline, response, waiting, causes });
+                self.wait_for_replicas(cx, DelayedProduce { request, deadline, acks, response, waiting, causes });
             }
             _ => self.connections.respond(cx, request, &response),
         }
@@ -180,9 +184,13 @@ impl ProduceHandler<'_> {
 
     /// Takes out of `waiting` what has come to its end.
     fn check_replication(&self, produce: &mut DelayedProduce) {
-        let DelayedProduce { response, waiting, causes, .. } = produce;
+        let DelayedProduce { acks, response, waiting, causes, .. } = produce;
         waiting.retain(|key, slot| {
-            let Some(error) = self.replicas.replication_result(*key, slot.required_offset, causes) else { return true };
+            let result = match acks {
+                1 => self.replicas.flush_result(*key, slot.required_offset),
+                _ => self.replicas.replication_result(*key, slot.required_offset, causes),
+            };
+            let Some(error) = result else { return true };
             set_error(response, *slot, error);
             false
         });

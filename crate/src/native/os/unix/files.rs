@@ -2,6 +2,7 @@
 
 use std::fs::{File, TryLockError};
 use std::io::{self, IoSlice};
+use std::ops::Range;
 pub use std::os::unix::fs::FileExt;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
@@ -16,6 +17,17 @@ const MACOS_OPEN_MAX: u64 = 10_240;
 /// Writes a prefix of `slices` at `position`, and returns its length.
 pub fn write_vectored_at(file: &File, slices: &[IoSlice<'_>], position: u64) -> io::Result<usize> {
     Ok(rustix::io::pwritev(file, slices, position)?)
+}
+
+/// Allocates blocks for a range of a file, without changing its length.
+#[cfg(target_os = "linux")]
+pub fn preallocate(file: &File, range: Range<u64>) -> io::Result<()> {
+    Ok(rustix::fs::fallocate(file, rustix::fs::FallocateFlags::KEEP_SIZE, range.start, range.end - range.start)?)
+}
+
+#[cfg(not(target_os = "linux"))]
+pub fn preallocate(_file: &File, _range: Range<u64>) -> io::Result<()> {
+    Err(io::ErrorKind::Unsupported.into())
 }
 
 /// Makes the names in a directory durable.

@@ -69,6 +69,10 @@ pub fn sync_directory(path: &Path) -> io::Result<()> {
     }
 }
 
+pub fn preallocate(_file: &File, _range: std::ops::Range<u64>) -> io::Result<()> {
+    Err(ErrorKind::Unsupported.into())
+}
+
 /// Flushing a whole volume needs an administrator's rights.
 pub fn sync_file_systems(_directories: &[PathBuf]) -> io::Result<()> {
     Err(ErrorKind::Unsupported.into())
