@@ -3,15 +3,20 @@ import type { Row } from "./table.ts";
 import { type Options, Workload, mapPair, pick, startBrokers } from "./workload.ts";
 
 const WINDOW_MS = 4000;
+/** Latency is measured at this share of the slower broker's throughput, so that both keep up with the same load. */
+const LOAD_SHARE = 0.8;
 
 async function measure(workload: Workload, producers: string): Promise<Row[]> {
-  const samples = await workload.measure("transaction", WINDOW_MS);
+  const full = await workload.measure("transaction", WINDOW_MS);
+  const rate = Math.floor(LOAD_SHARE * Math.min(full.ours.perSecond, full.theirs.perSecond));
+  const paced = await workload.measure(`transaction ${rate}`, WINDOW_MS);
   await workload.stop();
   return [
-    { what: `CPU per transaction, ${producers}`, ...pick(samples, "cpuMicros"), unit: "µs", ratio: 0.5 },
-    { what: `commit latency p50, ${producers}`, ...pick(samples, "p50Ms"), unit: "ms", ratio: 0.5 },
-    { what: `commit latency p99, ${producers}`, ...pick(samples, "p99Ms"), unit: "ms", ratio: 0.5 },
-    { what: `transactions per second, ${producers}`, ...pick(samples, "perSecond"), unit: "/s" },
+    { what: `CPU per transaction, ${producers}`, ...pick(full, "cpuMicros"), unit: "µs", ratio: 0.5 },
+    { what: `transactions per second, ${producers}`, ...pick(full, "perSecond"), unit: "/s" },
+    { what: `at equal load, ${producers}: transactions per second`, ...pick(paced, "perSecond"), unit: "/s" },
+    { what: `at equal load, ${producers}: commit latency p50`, ...pick(paced, "p50Ms"), unit: "ms", ratio: 1 },
+    { what: `at equal load, ${producers}: commit latency p99`, ...pick(paced, "p99Ms"), unit: "ms", ratio: 1 },
   ];
 }
 

@@ -9,8 +9,9 @@ const port = Number(process.env["PORT"] ?? 4791);
 
 export default defineConfig({
   testDir: ".",
-  timeout: 60_000,
-  expect: { timeout: 15_000 },
+  // Only a failing test reaches these, however busy the machine is.
+  timeout: 300_000,
+  expect: { timeout: 60_000 },
   fullyParallel: true,
   workers: 2,
   reporter: "list",

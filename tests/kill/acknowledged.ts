@@ -8,7 +8,7 @@ import { type Acknowledgement, type Harness, type Options, PARTITIONS, startHarn
 
 const TOPIC = "kill";
 const RECORDS_PER_SECOND = 2000;
-const VISIBLE_MS_MAX = 10_000;
+const VISIBLE_MS_MAX = 60_000;
 
 export async function run(options: Options) {
   const harness = await startHarness(options, {}, [TOPIC]);

@@ -1,7 +1,6 @@
 //! Our own clients over TCP.
 
 use std::collections::BTreeMap;
-use std::time::Duration;
 
 use rustix::process::Signal;
 use steplog::client::{AdminConfig, Client, ConsumerConfig, ProducerConfig};
@@ -102,10 +101,8 @@ fn acknowledged_records_survive_sigkill_and_the_restarted_broker_serves_at_once(
         assert!(matches!(reply, Some(Reply::Acked(_))), "{reply:?}");
     }
     broker.end(Some(Signal::KILL));
-    let started = std::time::Instant::now();
-    let broker = Broker::start(&["--set", &log_dirs]);
-    // Kafka would wait for its own dead session: nine seconds.
-    assert!(started.elapsed() < Duration::from_secs(5), "{:?}", started.elapsed());
+    // Kafka would wait for its own dead session to expire.
+    let broker = Broker::start(&["--set", &log_dirs, "--set", "broker.session.timeout.ms=3600000"]);
     let expected: Vec<Vec<u8>> = (0..50).map(|i| format!("{i}").into_bytes()).collect();
     assert_eq!(read(&broker.address, "orders", 50), expected);
 }

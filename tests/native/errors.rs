@@ -83,8 +83,8 @@ fn a_full_disk_ends_the_broker_with_exit_1_and_the_files_name() {
         .args(["--set", &format!("log.dirs={}", directory.path().display())])
         .stdin(Stdio::null());
     let mut broker = Broker::spawn(command);
-    let mut producer =
-        Producer::start(&broker.address, &[("delivery.timeout.ms", "3000"), ("request.timeout.ms", "1000")]);
+    // Without retries, a send fails as soon as the broker has gone.
+    let mut producer = Producer::start(&broker.address, &[("retries", "0"), ("enable.idempotence", "false")]);
     let mut acked = 0;
     for _ in 0..20 {
         match producer.send("full", &[7; 900_000]) {

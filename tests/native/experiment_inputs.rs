@@ -78,12 +78,12 @@ fn each_input_file_gives_its_result() {
 #[test]
 fn an_existing_cluster_gets_the_same_reports() {
     let broker = Broker::start(&["--memory"]);
-    let options = format!("--bootstrap {} --time-limit 2s --on kill=true", broker.address);
-    for (name, code, expected) in [
-        ("wait-never-true", 1, "client P did not finish"),
-        ("fault-after-the-end", 0, "fault 1 never began"),
-        ("equal-values", 0, HOLDS),
+    for (name, limit, code, expected) in [
+        ("wait-never-true", "2s", 1, "client P did not finish"),
+        ("fault-after-the-end", "2min", 0, "fault 1 never began"),
+        ("equal-values", "2min", 0, HOLDS),
     ] {
+        let options = format!("--bootstrap {} --time-limit {limit} --on kill=true", broker.address);
         assert_result(run_bytes(input(name).as_bytes(), &options), code, expected);
     }
 }

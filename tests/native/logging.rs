@@ -179,7 +179,6 @@ fn a_restart_reports_recovery_and_a_tail_damaged_after_a_clean_shutdown() {
     let start = || {
         let mut command = Command::new(binary());
         command.args(["broker", "--set", "listeners=PLAINTEXT://127.0.0.1:0", "--log-level=info"]);
-        command.args(["--set", "broker.session.timeout.ms=2000", "--set", "broker.heartbeat.interval.ms=200"]);
         command.args(["--topic", "orders:1", "--set", &format!("log.dirs={}", directory.path().display())]);
         Broker::spawn(command)
     };

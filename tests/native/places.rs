@@ -2,11 +2,10 @@
 
 use std::path::Path;
 use std::process::{Command, Stdio};
-use std::time::{Duration, Instant};
 
 use rustix::process::{Pid, Signal, kill_process};
 
-use super::broker_process::{Broker, PATIENCE, stderr, steplog, wait_until};
+use super::broker_process::{Broker, stderr, steplog, wait_until};
 use crate::support::binary;
 use crate::support::story;
 
@@ -70,15 +69,19 @@ fn a_scenario_exported_from_the_playground_has_the_same_counts_on_real_processes
     }
 }
 
+/// Whether a partition other than the metadata log has a directory at any depth.
+fn has_partition(directory: &Path) -> bool {
+    let mut paths = std::fs::read_dir(directory).into_iter().flatten().flatten().map(|entry| entry.path());
+    paths.any(|path| {
+        !path.ends_with("__cluster_metadata-0") && (path.ends_with("partition.metadata") || has_partition(&path))
+    })
+}
+
 #[test]
 fn an_interrupted_run_ends_its_broker_and_removes_its_files() {
     let directory = tempfile::tempdir().unwrap();
     let child = run_in(directory.path(), &["acks-0", "--real"]).spawn().unwrap();
-    let deadline = Instant::now() + PATIENCE;
-    while entries(directory.path()) == 0 && Instant::now() < deadline {
-        std::thread::sleep(Duration::from_millis(10));
-    }
-    std::thread::sleep(Duration::from_millis(500));
+    wait_until("the topic's directory", || has_partition(directory.path()));
     let pid = i32::try_from(child.id()).ok().and_then(Pid::from_raw).unwrap();
     kill_process(pid, Signal::INT).unwrap();
     let output = child.wait_with_output().unwrap();

@@ -45,7 +45,7 @@ impl Files {
         let text = format!(
             "process.roles={roles}\nnode.id={id}\ncontroller.quorum.voters={}\ncontroller.listener.names=CONTROLLER\n\
              listeners=PLAINTEXT://127.0.0.1:0{listener}\nlog.dirs={}\ndefault.replication.factor=3\n\
-             broker.heartbeat.interval.ms=200\nbroker.session.timeout.ms=1000\n",
+             broker.heartbeat.interval.ms=200\nbroker.session.timeout.ms=5000\n",
             self.voters,
             self.path().join(name).display()
         );

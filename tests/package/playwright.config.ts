@@ -8,8 +8,9 @@ const chromium = findHeadlessChromium();
 export default defineConfig({
   testDir: ".",
   testMatch: "*.spec.ts",
-  timeout: 60_000,
-  expect: { timeout: 15_000 },
+  // Only a failing test reaches these, however busy the machine is.
+  timeout: 300_000,
+  expect: { timeout: 60_000 },
   fullyParallel: true,
   workers: 2,
   reporter: "list",

@@ -9,7 +9,6 @@ const RUNNERS = join(import.meta.dirname, "runners");
 const ORDERS = ["before", "after"];
 
 // Most of it is the installation.
-test.describe.configure({ timeout: 300_000 });
 
 /** A CommonJS project with the files of `RUNNERS`, the package and these others. */
 async function projectWith(...packages: string[]): Promise<string> {

@@ -1,10 +1,12 @@
 // The load of the group and transaction benchmarks (docs/benchmarks.md). Arguments: bootstrap, mode, number of clients.
 //
 // Mode first-record produces one record and prints it once a new group has consumed it. Modes groups and transactions
-// read lines "OPERATION MILLISECONDS", repeat the operation for that long, and print one line of JSON for each.
+// read lines "OPERATION [PER_SECOND] MILLISECONDS", repeat the operation for that long, and print one line of JSON for
+// each. Without a rate, the operations run back to back.
 package main
 
 import (
+	"bufio"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -12,6 +14,7 @@ import (
 	"os"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"time"
 
@@ -36,6 +39,12 @@ func check(err error) {
 	if err != nil {
 		log.Fatal(err)
 	}
+}
+
+func number(text string) int {
+	value, err := strconv.Atoi(text)
+	check(err)
+	return value
 }
 
 // Short back-offs, so that the client's waiting does not hide the broker's.
@@ -90,13 +99,14 @@ func transactionalProducer(id string) operations {
 }
 
 // Repeats an operation on the clients in turn, and prints the count and the latencies of its last step.
-func measure(idle chan operations, operation string, duration time.Duration) {
+func measure(idle chan operations, operation string, interval, duration time.Duration) {
 	latencies := make([][]float64, min(cap(idle), maxInFlight))
 	start := time.Now()
 	var workers sync.WaitGroup
 	for worker := range latencies {
 		workers.Go(func() {
-			for time.Since(start) < duration {
+			for turn := worker; time.Since(start) < duration; turn += len(latencies) {
+				time.Sleep(time.Until(start.Add(time.Duration(turn) * interval)))
 				client := <-idle
 				latencies[worker] = append(latencies[worker], time.Since(client[operation]()).Seconds()*1000)
 				idle <- client
@@ -124,8 +134,7 @@ func main() {
 		return
 	}
 	create := map[string]func(string) operations{"groups": groupMember, "transactions": transactionalProducer}[os.Args[2]]
-	count, err := strconv.Atoi(os.Args[3])
-	check(err)
+	count := number(os.Args[3])
 	idle := make(chan operations, count)
 	var workers sync.WaitGroup
 	for worker := range maxInFlight {
@@ -137,12 +146,12 @@ func main() {
 	}
 	workers.Wait()
 	fmt.Println("ready")
-	for {
-		var operation string
-		var milliseconds time.Duration
-		if _, err := fmt.Scan(&operation, &milliseconds); err != nil {
-			return
+	for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
+		words := strings.Fields(lines.Text())
+		var interval time.Duration
+		if len(words) == 3 {
+			interval = time.Second / time.Duration(number(words[1]))
 		}
-		measure(idle, operation, milliseconds*time.Millisecond)
+		measure(idle, words[0], interval, time.Duration(number(words[len(words)-1]))*time.Millisecond)
 	}
 }
