@@ -35,6 +35,30 @@ const prints = producer(`${never}\n  repeat 1000000:\n    print "line {i}"`);
 const busy = producer(`${never}\n  repeat 1000000:\n    reach here`);
 const waiting = '[[client]]\nname = "q"\nkind = "producer"\nprogram = "wait 9 min"\n';
 const endless = producer(`repeat forever:\n  ${largeValue}`) + waiting;
+function consumer(config: string, program: string): string {
+  return `[[topic]]\nname = "t"\n[[client]]\nname = "c"\nkind = "consumer"\nconfig = { ${config} }\nprogram = """\nassign(t-0, earliest)\n${program}\n"""\n`;
+}
+
+const noLatency = '[links]\ndelay = "0 ms"\njitter = "0 ms"\nbytes_per_second = 0\n';
+const emptyFetches = noLatency + consumer("fetch.max.wait.ms = 0", "poll 1 s");
+/** Every commit stores the group's name, which does not count as the program's data. */
+const largeCommits = noLatency + consumer(`group.id = "${"g".repeat(30_000)}"`, `${never}\n  commit_sync(t-0, 0)`);
+const rollingSegments = `
+[[topic]]
+name = "t"
+partitions = 100
+config = { segment.ms = 1 }
+[[client]]
+name = "p"
+kind = "producer"
+config = { linger.ms = 0, partitioner.class = "org.apache.kafka.clients.producer.RoundRobinPartitioner" }
+program = """
+${never}
+  repeat 100:
+    send(t, v)
+  wait 5 ms
+"""`;
+const fullDisks = /its nodes hold more than 1 GiB or 500,000 files/;
 const stopped = /the run stopped because[^\n.:]*/;
 
 export const cases: Case[] = [
@@ -51,4 +75,7 @@ export const cases: Case[] = [
   refused("prints in a loop without a count", "run", prints, FAILED, stopped),
   refused("a busy loop without a count", "run", busy, FAILED, stopped),
   refused("1 MB values in `repeat forever`", "run", endless, FAILED, stopped),
+  refused("events without end at one instant", "run", emptyFetches, FAILED, /more than 50,000,000 events/),
+  refused("commits that fill the disk", "run", largeCommits, FAILED, fullDisks),
+  refused("a segment for every record", "run", rollingSegments, FAILED, fullDisks),
 ];

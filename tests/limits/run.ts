@@ -8,11 +8,12 @@ import { built, cargoBuild } from "../support/binary.mjs";
 import { requireLinux } from "../support/platform.mjs";
 import { cases as broker } from "./broker.ts";
 import { cases as experiments } from "./experiments.ts";
+import { cases as fsyncs } from "./fsyncs.ts";
 import { type Case, Harness } from "./harness.ts";
 import { cases as partitions } from "./partitions.ts";
 
-const CASES: Case[] = [...broker, ...partitions, ...experiments];
-const CASE_SECONDS_MAX = 180;
+const CASES: Case[] = [...broker, ...partitions, ...fsyncs, ...experiments];
+const CASE_SECONDS_MAX = 600;
 
 const { values, positionals } = parseArgs({ options: { binary: { type: "string" } }, allowPositionals: true });
 const chosen = CASES.filter(({ name }) => positionals.length === 0 || positionals.some((part) => name.includes(part)));

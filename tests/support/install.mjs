@@ -124,6 +124,10 @@ export function kcat() {
     apt("kcat", ["kcat"], "Install it with your package manager, for example `brew install kcat`.");
 }
 
+export function strace() {
+  if (!version("strace", "-V")) apt("strace", ["strace"], "Install it with your package manager.");
+}
+
 /** A JDK and Maven: for Apache Kafka and its Java client. */
 export function java() {
   requireLinux("This suite", "tests/oracle/kafka, the shell script that runs Apache Kafka");

@@ -19,6 +19,9 @@ for (const [signal, code] of [
 ])
   process.once(signal, () => process.exit(code));
 
+// Each directory and process has its own listener.
+process.setMaxListeners(0);
+
 /** A directory that is removed when the program ends, also by a signal. */
 export function temporaryDirectory(name) {
   const path = mkdtempSync(join(tmpdir(), `steplog-${name}-`));
