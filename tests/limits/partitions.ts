@@ -2,14 +2,15 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { readdirSync } from "node:fs";
+import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
+import { Program } from "../clients/harness/program.ts";
 import { cpuMicros } from "../support/processes.mjs";
 import { Connection, type Topic } from "./connection.ts";
 import type { Case, Harness, Process } from "./harness.ts";
 
 const POLL_MS = 50;
-const PING_MS = 5;
 const STALL_MS_MAX = 100;
 const CREATION_SECONDS_MAX = 2;
 /** For four times the partitions. Quadratic growth would be 16. */
@@ -54,18 +55,11 @@ async function cpuSecondsOf(broker: Process, action: () => Promise<unknown>) {
 
 /** The longest wait of another client during an action. */
 async function stallMsOf(broker: Process, action: () => Promise<unknown>) {
-  const other = await Connection.open(broker.address);
-  const state = { isDone: false, longest: 0 };
-  const ping = until(async () => {
-    for (; !state.isDone; await sleep(PING_MS)) {
-      const started = performance.now();
-      await other.apiVersions();
-      state.longest = Math.max(state.longest, performance.now() - started);
-    }
-    return true;
-  });
-  await Promise.all([ping, action().finally(() => (state.isDone = true))]);
-  return state.longest;
+  const ping = new Program([process.execPath, "--import=tsx", join(import.meta.dirname, "ping.ts"), broker.address]);
+  await ping.line(0);
+  await action();
+  await ping.finish();
+  return Number(await ping.line(1));
 }
 
 async function costsInMemory(harness: Harness, topics: Topic[], topicsPerRequest: number) {

@@ -9,7 +9,6 @@ use steplog::node::Reply;
 
 use super::broker_process::{PATIENCE, stderr, steplog, wait_until};
 use super::clients::{Producer, read};
-
 use crate::support::binary;
 
 /// Ended when it is dropped, and its nodes with it.

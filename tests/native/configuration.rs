@@ -8,7 +8,6 @@ use steplog::node::{Address, AdminCommand, ConfigResource, Reply};
 
 use super::broker_process::{Broker, stderr, steplog};
 use super::clients::administer;
-
 use crate::support::binary;
 
 const INPUTS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/inputs");

@@ -6,7 +6,6 @@ use std::process::{Command, Stdio};
 use serde_json::{Value, json};
 
 use super::broker_process::{stderr, steplog};
-
 use crate::support::binary;
 
 /// Recorded between a real client and Apache Kafka 4.3.0: ApiVersions 0 by an aiokafka producer.

@@ -6,7 +6,6 @@ use std::process::Command;
 use rustix::process::Signal;
 
 use super::broker_process::{Broker, stderr};
-
 use crate::support::binary;
 
 /// Examples that need a fixed port, the user's files or many seconds. Other tests cover their options.

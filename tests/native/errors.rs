@@ -7,7 +7,6 @@ use steplog::node::Reply;
 
 use super::broker_process::{Broker, stderr, steplog};
 use super::clients::Producer;
-
 use crate::support::binary;
 
 #[test]

@@ -8,7 +8,6 @@ use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
 
 use super::broker_process::{stderr, steplog, wait_until};
-
 use crate::support::binary;
 
 const EXPERIMENT: &str = include_str!("../experiments/hello/experiment.toml");

@@ -8,7 +8,6 @@ use std::time::Duration;
 use rustix::process::Signal;
 
 use super::broker_process::{Broker, PATIENCE, stderr, steplog};
-
 use crate::support::binary;
 
 const MIB: usize = 1 << 20;

@@ -13,7 +13,6 @@ use steplog::node::{self, AdminCommand, ConfigResource, NewTopic, Reply};
 
 use super::broker_process::{Broker, PATIENCE};
 use super::clients::{Producer, administer};
-
 use crate::support::binary;
 
 fn stop(mut broker: Broker) -> String {

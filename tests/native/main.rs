@@ -24,6 +24,7 @@ mod limits;
 mod log_sizes;
 mod logging;
 mod pasted_text;
+mod pipelined_produce;
 mod places;
 mod run_command;
 mod server_files;

@@ -13,7 +13,6 @@ use tokio::net::TcpSocket;
 use super::broker_process::{Broker, stderr, steplog};
 use super::clients::{Producer, create, leader, read};
 use super::logging::assert_logged;
-
 use crate::support::binary;
 
 /// A directory with `N.properties` for nodes 1 to N, brokers that are controllers too.

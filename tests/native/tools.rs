@@ -6,7 +6,6 @@ use std::process::{Child, Command, Stdio};
 use rustix::process::{Pid, Signal, kill_process};
 
 use super::broker_process::{Broker, stderr, steplog};
-
 use crate::support::binary;
 
 fn broker() -> Broker {

@@ -141,6 +141,11 @@ pub trait Disk {
     /// Appends all of `parts`, one after the other, or nothing: on error the file is cut back to its former length.
     /// Several parts, so that a batch with a patched header is written without copying its records.
     fn append(&mut self, file: FileId, parts: &[&[u8]]) -> Result<(), DiskError>;
+    /// [`Disk::append`] for bytes that nothing else on the disk depends on. The write may wait for further appends, but not
+    /// beyond the node's next send. If it then fails, the node is stopped.
+    fn append_buffered(&mut self, file: FileId, parts: [Bytes; 2]) -> Result<(), DiskError> {
+        self.append(file, &[&parts[0], &parts[1]])
+    }
     /// Overwrites in place, growing the file if need be (index files are preallocated).
     fn write_at(&mut self, file: FileId, position: u64, bytes: &[u8]) -> Result<(), DiskError>;
     /// Reads `len` bytes into memory; fewer only at the end of the file.

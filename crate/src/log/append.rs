@@ -5,7 +5,7 @@ use bytes::Bytes;
 
 use super::partition_log::Log;
 use super::producers::Origin;
-use super::segment::BatchSummary;
+use super::segment::{AppendedBytes, BatchSummary};
 use super::validate::Validated;
 use crate::disk::{Disk, DiskError};
 use crate::record::{Batch, CompressionType, NO_TIMESTAMP, RecordError, TimestampType};
@@ -357,7 +357,13 @@ impl Log {
             self.producers.check(self.name(), batch, first_offset)?;
         }
         let header = batch.stored_header(first_offset, leader_epoch, timestamp_type, max_timestamp);
-        self.append_parts(disk, &[&header, batch.packed_records()], &[summary])?;
+        let parts = [&header, batch.packed_records()];
+        // A coordinator's records and a transaction's must reach the files in order with those of other partitions.
+        let bytes = match origin == Origin::Client && !batch.is_transactional() {
+            true => AppendedBytes::Buffered([Bytes::copy_from_slice(&header), batch.bytes().slice(header.len()..)]),
+            false => AppendedBytes::Parts(&parts),
+        };
+        self.append_bytes(disk, bytes, &[summary])?;
         let aborted = self.producers.update(batch, first_offset, max_timestamp);
         self.index_abort(disk, aborted)?;
         self.flush_if_due(disk)?;
@@ -389,7 +395,7 @@ impl Log {
         let summary = BatchSummary::of(batch);
         self.leader_epochs.assign(disk, batch.partition_leader_epoch(), first_offset)?;
         let rolled = self.maybe_roll(disk, first_offset, summary, now_ms)?.then_some(first_offset);
-        self.append_parts(disk, &[batch.bytes()], &[summary])?;
+        self.append_bytes(disk, AppendedBytes::Parts(&[batch.bytes()]), &[summary])?;
         let aborted = self.producers.replay(batch);
         self.index_abort(disk, aborted)?;
         self.flush_if_due(disk)?;

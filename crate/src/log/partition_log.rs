@@ -7,7 +7,7 @@ use super::epochs::LeaderEpochs;
 use super::file_names::log_name;
 use super::producers::ProducerStates;
 use super::recovery::{OpenOptions, Recovery};
-use super::segment::{BatchSummary, Segment};
+use super::segment::{AppendedBytes, BatchSummary, Segment};
 use super::snapshot;
 use crate::disk::{Disk, DiskError, FileId};
 use crate::node::Rng;
@@ -471,15 +471,14 @@ impl Log {
         self.cleaning.iter_mut().for_each(|cleaning| cleaning.close(disk));
     }
 
-    /// Writes batches that lie one after the other, given in any parts.
-    pub(super) fn append_parts(
+    pub(super) fn append_bytes(
         &mut self,
         disk: &mut dyn Disk,
-        parts: &[&[u8]],
+        bytes: AppendedBytes<'_>,
         batches: &[BatchSummary],
     ) -> Result<(), DiskError> {
         if let Some(mut active) = self.segments.last_entry() {
-            active.get_mut().append(disk, &self.config, parts, batches)?;
+            active.get_mut().append(disk, &self.config, bytes, batches)?;
         }
         if let Some(last) = batches.last() {
             self.log_end_offset = last.last_offset + 1;

@@ -4,7 +4,7 @@ use bytes::Bytes;
 
 use super::file_names::OFFSET_MAX;
 use super::partition_log::{Log, LogError};
-use super::segment::BatchSummary;
+use super::segment::{AppendedBytes, BatchSummary};
 use crate::disk::{Disk, DiskError};
 use crate::record::{Batch, Batches, NO_TIMESTAMP};
 
@@ -83,7 +83,7 @@ impl Log {
         let base_offset = if hides_gap { self.log_end_offset } else { first_offset };
         let rolled = self.maybe_roll(disk, base_offset, all, now_ms)?.then_some(base_offset);
         let bytes = records.get(..usize::try_from(all.size).unwrap_or(usize::MAX)).unwrap_or(records);
-        self.append_parts(disk, &[bytes], &summaries)?;
+        self.append_bytes(disk, AppendedBytes::Parts(&[bytes]), &summaries)?;
         for batch in &batches {
             let aborted = self.producers.replay(batch);
             self.index_abort(disk, aborted)?;

@@ -1,5 +1,7 @@
 //! One segment: a log file and its indexes (LogSegment).
 
+use bytes::Bytes;
+
 use super::config::LogConfig;
 use super::directory::discard_file;
 use super::file_names::{
@@ -42,6 +44,13 @@ pub(super) struct BatchSummary {
     pub last_offset: i64,
     pub max_timestamp: i64,
     pub size: u64,
+}
+
+/// The bytes of batches that lie one after the other.
+pub(super) enum AppendedBytes<'a> {
+    Parts(&'a [&'a [u8]]),
+    /// A header and records for [`Disk::append_buffered`].
+    Buffered([Bytes; 2]),
 }
 
 impl BatchSummary {
@@ -200,20 +209,22 @@ impl Segment {
             || !self.offset_index.can_append(batch.last_offset)
     }
 
-    /// Appends batches, whose bytes are given in any parts, with an index entry before one of them once enough bytes came
-    /// since the last entry.
+    /// Appends batches, with an index entry before one of them once enough bytes came since the last entry.
     pub fn append(
         &mut self,
         disk: &mut dyn Disk,
         config: &LogConfig,
-        parts: &[&[u8]],
+        bytes: AppendedBytes<'_>,
         batches: &[BatchSummary],
     ) -> Result<(), DiskError> {
         if self.torn_bytes > 0 {
             disk.set_len(self.log, self.size)?;
             self.torn_bytes = 0;
         }
-        disk.append(self.log, parts)?;
+        match bytes {
+            AppendedBytes::Parts(parts) => disk.append(self.log, parts)?,
+            AppendedBytes::Buffered(parts) => disk.append_buffered(self.log, parts)?,
+        }
         for batch in batches {
             let position = self.size;
             self.size += batch.size;

@@ -16,7 +16,7 @@ use self::offset_map::OffsetMap;
 use super::file_names::CLEANED_SUFFIX;
 use super::partition_log::{Log, LogError};
 use super::scan::{Next, Scan};
-use super::segment::{BatchSummary, Segment};
+use super::segment::{AppendedBytes, BatchSummary, Segment};
 use crate::disk::{Disk, DiskError, FileId};
 use crate::record::{Batch, Batches, Record};
 
@@ -258,7 +258,7 @@ impl Cleaning {
             self.stats.bytes_after += batch.size_in_bytes();
             summaries.push(BatchSummary::of(&batch));
         }
-        output.append(disk, &log.config, &[&retained], &summaries)?;
+        output.append(disk, &log.config, AppendedBytes::Parts(&[&retained]), &summaries)?;
         Ok(budget > 0)
     }
 

@@ -5,6 +5,7 @@
 use std::collections::BTreeMap;
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use std::time::Duration;
 
 use tokio::sync::{mpsc, oneshot};
@@ -16,6 +17,7 @@ use crate::config::Listener;
 use crate::controller::SUPPORTED_FEATURES;
 use crate::disk::{Disk, DiskError, MemoryDisk};
 use crate::experiment::syntax::did_you_mean;
+use crate::native::file_disk::WriteBuffer;
 use crate::native::logging::{self, LoggedServer, SERVER};
 use crate::native::nodes::choose_port;
 use crate::native::os::{self, StopSignals};
@@ -126,6 +128,7 @@ pub fn execute(arguments: Arguments) -> Outcome {
             server,
             Box::new(|_, _| Box::new(|| Ok(()))),
             Server::apply_memory_limit,
+            None,
             routes,
             arguments.topics,
         );
@@ -146,7 +149,8 @@ pub fn execute(arguments: Arguments) -> Outcome {
         };
     }
     log_start(&config, false);
-    serve(Server::new(config, disk, seed), Box::new(flush_on_file), |_| {}, routes, arguments.topics)
+    let write_buffer = Some(disk.buffer_appends());
+    serve(Server::new(config, disk, seed), Box::new(flush_on_file), |_| {}, write_buffer, routes, arguments.topics)
 }
 
 fn configure(arguments: &Arguments) -> Result<ServerConfig, String> {
@@ -217,6 +221,7 @@ fn serve<D: Disk + 'static>(
     server: Server<D>,
     flusher: Flusher<LoggedServer<D>>,
     configure_disk: fn(&mut Server<D>),
+    write_buffer: Option<Arc<WriteBuffer>>,
     routes: Routes,
     topics: Vec<NewTopic>,
 ) -> Outcome {
@@ -244,7 +249,7 @@ fn serve<D: Disk + 'static>(
         let report = Box::new(report_serving(serving));
         let parts = Parts { node: LoggedServer::new(server), flusher, clock: Clock::starting_now(), routes, report };
         tokio::select! {
-            end = shell::drive_within(Some(limits), parts, receiver) => Ok(end),
+            end = shell::drive_within(Some(shell::Limits { write_buffer, ..limits }), parts, receiver) => Ok(end),
             Err(message) = announce_ready(served, topics) => Err(message),
         }
     });

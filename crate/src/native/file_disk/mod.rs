@@ -8,6 +8,7 @@ mod descriptors;
 mod directory;
 mod lru;
 mod open_file;
+mod write_buffer;
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::fs::{File, OpenOptions};
@@ -19,11 +20,12 @@ use bytes::Bytes;
 
 pub(super) use self::directory::remove_directory;
 pub use self::open_file::SharedFile;
+pub(crate) use self::write_buffer::WriteBuffer;
 
 use self::background::{Background, Job};
 use self::descriptors::{Descriptor, Descriptors};
 use self::directory::{Directory, Environment};
-use self::open_file::{Location, OpenFile};
+use self::open_file::{Location, OpenFile, Preallocated};
 use super::os::{self, FileExt};
 use super::power_cut::FlushLog;
 use crate::disk::{Disk, DiskError, FileId, FileRange, OUT_OF_DESCRIPTORS, Slice};
@@ -44,6 +46,7 @@ pub struct FileDisk {
     next_file: u32,
     /// The directories that were used, by path.
     directories: BTreeMap<String, UsedDirectory>,
+    write_buffer: Option<Arc<WriteBuffer>>,
 }
 
 #[derive(Debug)]
@@ -65,7 +68,15 @@ impl FileDisk {
         let environment = Arc::new(Environment { root: root.to_owned(), descriptors, flush_log: OnceLock::new() });
         let background = Background::start(Arc::clone(&environment));
         let background = background.map_err(|error| disk_error(&root.display().to_string(), error))?;
-        Ok(FileDisk { environment, background, held, open: HashMap::new(), next_file: 0, directories: BTreeMap::new() })
+        Ok(FileDisk {
+            environment,
+            background,
+            held,
+            open: HashMap::new(),
+            next_file: 0,
+            directories: BTreeMap::new(),
+            write_buffer: None,
+        })
     }
 
     /// Locks another log directory, whose files go by their full paths.
@@ -81,15 +92,25 @@ impl FileDisk {
         self
     }
 
+    /// Lets [`Disk::append_buffered`] wait. The caller must write the buffer out before the node's sends take effect.
+    pub(crate) fn buffer_appends(&mut self) -> Arc<WriteBuffer> {
+        Arc::clone(self.write_buffer.get_or_insert_default())
+    }
+
+    fn write_buffered(&self) -> Result<(), DiskError> {
+        self.write_buffer.as_ref().map_or(Ok(()), |buffer| buffer.write())
+    }
+
     /// An open file that another thread may read or flush. It keeps a descriptor open.
     pub fn shared(&self, file: FileId) -> Result<Arc<SharedFile>, DiskError> {
+        self.write_buffered()?;
         let open = self.handle(file)?;
         Ok(open.share(descriptor(&self.environment, file, open)?))
     }
 
     /// A flush for another thread. It needs no descriptor until it runs, and succeeds if the file is gone by then.
     pub fn flush_job(&self, file: FileId) -> impl FnOnce() -> Result<(), DiskError> + Send + use<> {
-        let location = self.handle(file).map(|open| open.location.clone());
+        let location = self.write_buffered().and_then(|()| self.handle(file)).map(|open| open.location.clone());
         let environment = Arc::clone(&self.environment);
         move || {
             let Location { directory, name } = location?;
@@ -165,6 +186,7 @@ impl FileDisk {
 
     /// Lets the open files at and below a path outlive their names.
     fn detach(&mut self, path: &str) -> Result<(), DiskError> {
+        self.write_buffered()?;
         for file in [self.open_at(path), self.open_below(path)].concat() {
             let (open, descriptor) = self.handle_mut(file)?;
             open.removed = Some(descriptor);
@@ -231,6 +253,7 @@ impl FileDisk {
 
 impl Disk for FileDisk {
     fn open(&mut self, path: &str, create: bool) -> Result<FileId, DiskError> {
+        self.write_buffered()?;
         let location = self.locate(path);
         let Location { directory, name } = &location;
         if directory.is_staged(name) {
@@ -248,7 +271,7 @@ impl Disk for FileDisk {
             Ok(len)
         });
         let len = len.map_err(|error| disk_error(path, error))?;
-        self.register(file, OpenFile { location, len, allocated: 0, removed: None });
+        self.register(file, OpenFile { location, len, preallocated: Preallocated::default(), removed: None });
         Ok(file)
     }
 
@@ -257,6 +280,7 @@ impl Disk for FileDisk {
     }
 
     fn append(&mut self, file: FileId, parts: &[&[u8]]) -> Result<(), DiskError> {
+        self.write_buffered()?;
         let (open, descriptor) = self.handle_mut(file)?;
         open.append(&descriptor.file, parts).map_err(|error| {
             // What was written before the error must not look like a batch.
@@ -265,6 +289,20 @@ impl Disk for FileDisk {
         })
     }
 
+    fn append_buffered(&mut self, file: FileId, parts: [Bytes; 2]) -> Result<(), DiskError> {
+        if let Some(buffer) = self.write_buffer.clone().filter(|buffer| !buffer.is_full()) {
+            let (open, descriptor) = self.handle_mut(file)?;
+            let bytes = parts.iter().map(|part| part.len() as u64).sum();
+            if descriptor.can_pin() && open.preallocate(&descriptor.file, bytes) {
+                buffer.push(file, open.len, parts, || open.share(descriptor));
+                open.len += bytes;
+                return Ok(());
+            }
+        }
+        self.append(file, &[&parts[0], &parts[1]])
+    }
+
+    /// It does not wait for buffered appends: after a crash, recovery rebuilds the indexes that it writes.
     fn write_at(&mut self, file: FileId, position: u64, bytes: &[u8]) -> Result<(), DiskError> {
         let (open, descriptor) = self.handle_mut(file)?;
         descriptor.file.write_all_at(bytes, position).map_err(|error| open.location.error(error))?;
@@ -273,6 +311,7 @@ impl Disk for FileDisk {
     }
 
     fn read(&self, file: FileId, position: u64, len: u64) -> Result<Bytes, DiskError> {
+        self.write_buffered()?;
         let open = self.handle(file)?;
         let mut bytes = vec![0; len.min(open.len.saturating_sub(position)) as usize];
         if !bytes.is_empty() {
@@ -283,6 +322,7 @@ impl Disk for FileDisk {
     }
 
     fn slice(&self, file: FileId, position: u64, len: u64) -> Result<Slice, DiskError> {
+        self.write_buffered()?;
         let open = self.handle(file)?;
         let descriptor = descriptor(&self.environment, file, open)?;
         if !descriptor.can_pin() {
@@ -293,10 +333,11 @@ impl Disk for FileDisk {
     }
 
     fn set_len(&mut self, file: FileId, len: u64) -> Result<(), DiskError> {
+        self.write_buffered()?;
         let (open, descriptor) = self.handle_mut(file)?;
         // Beyond its end a file grows by a hole, which takes no space.
         descriptor.file.set_len(len).map_err(|error| open.location.error(error))?;
-        (open.len, open.allocated) = (len, 0);
+        (open.len, open.preallocated) = (len, Preallocated::default());
         Ok(())
     }
 
@@ -371,6 +412,7 @@ impl Disk for FileDisk {
     }
 
     fn flush_deferred(&mut self, file: FileId) -> Result<(), DiskError> {
+        self.write_buffered()?;
         let open = self.handle(file)?;
         if open.removed.is_none() {
             open.location.directory.defer_flush(&open.location.name);

@@ -4,12 +4,14 @@ use std::fs::File;
 use std::io::{self, ErrorKind, IoSlice};
 use std::sync::Arc;
 
+use bytes::Bytes;
+
 use super::descriptors::{Descriptor, Pinned};
 use super::directory::Directory;
 use crate::disk::{DiskError, RangeSource};
 use crate::native::os::{self, FileExt};
 
-/// From this length on, a file gets its blocks ahead of the appends, which makes those a third cheaper on ext4.
+/// From this length on, a file gets its blocks ahead of the appends. That makes those cheaper, and lets them be buffered.
 const PREALLOCATE_FROM_BYTES: u64 = 4 << 20;
 /// The space that a file holds beyond its end is at most this, and at most a sixteenth of its length.
 const PREALLOCATED_BYTES_MAX: u64 = 4 << 20;
@@ -30,10 +32,16 @@ impl Location {
 pub(super) struct OpenFile {
     pub location: Location,
     pub len: u64,
-    /// Where the preallocated space ends, if there is any.
-    pub allocated: u64,
+    pub preallocated: Preallocated,
     /// A file that was removed cannot be reopened, so it keeps its descriptor.
     pub removed: Option<Arc<Descriptor>>,
+}
+
+/// The latest attempt to allocate blocks beyond a file's end.
+#[derive(Debug, Clone, Copy, Default)]
+pub(super) struct Preallocated {
+    end: u64,
+    has_succeeded: bool,
 }
 
 impl OpenFile {
@@ -42,34 +50,40 @@ impl OpenFile {
     }
 
     pub fn append(&mut self, file: &File, parts: &[&[u8]]) -> io::Result<()> {
-        self.preallocate(file, parts.iter().map(|part| part.len() as u64).sum());
-        let mut slices: Vec<IoSlice<'_>> = parts.iter().map(|part| IoSlice::new(part)).collect();
-        let mut left = slices.as_mut_slice();
-        IoSlice::advance_slices(&mut left, 0);
-        let mut written = 0;
-        while !left.is_empty() {
-            match os::write_vectored_at(file, left, self.len + written) {
-                Ok(0) => return Err(ErrorKind::WriteZero.into()),
-                Ok(n) => {
-                    written += n as u64;
-                    IoSlice::advance_slices(&mut left, n);
-                }
-                Err(error) if error.kind() == ErrorKind::Interrupted => {}
-                Err(error) => return Err(error),
-            }
-        }
-        self.len += written;
+        let bytes = parts.iter().map(|part| part.len() as u64).sum();
+        self.preallocate(file, bytes);
+        write_all_at(file, self.len, parts)?;
+        self.len += bytes;
         Ok(())
     }
 
-    fn preallocate(&mut self, file: &File, appended_bytes: u64) {
-        let end = self.len + appended_bytes;
-        if end > self.allocated.max(PREALLOCATE_FROM_BYTES) {
-            self.allocated = end + (end / 16).min(PREALLOCATED_BYTES_MAX);
-            // It only saves time. If the disk is full, the write reports that.
-            let _ = os::preallocate(file, self.len..self.allocated);
+    /// Returns whether there are blocks for so many more bytes.
+    pub fn preallocate(&mut self, file: &File, bytes: u64) -> bool {
+        let needed = self.len + bytes;
+        if needed > self.preallocated.end.max(PREALLOCATE_FROM_BYTES) {
+            let end = needed + (needed / 16).min(PREALLOCATED_BYTES_MAX);
+            self.preallocated = Preallocated { end, has_succeeded: os::preallocate(file, self.len..end).is_ok() };
+        }
+        self.preallocated.has_succeeded
+    }
+}
+
+fn write_all_at(file: &File, mut position: u64, parts: &[impl AsRef<[u8]>]) -> io::Result<()> {
+    let mut slices: Vec<IoSlice<'_>> = parts.iter().map(|part| IoSlice::new(part.as_ref())).collect();
+    let mut left = slices.as_mut_slice();
+    IoSlice::advance_slices(&mut left, 0);
+    while !left.is_empty() {
+        match os::write_vectored_at(file, left, position) {
+            Ok(0) => return Err(ErrorKind::WriteZero.into()),
+            Ok(written) => {
+                position += written as u64;
+                IoSlice::advance_slices(&mut left, written);
+            }
+            Err(error) if error.kind() == ErrorKind::Interrupted => {}
+            Err(error) => return Err(error),
         }
     }
+    Ok(())
 }
 
 /// Keeps a file's descriptor open, for another thread or for a response that is not yet sent.
@@ -83,6 +97,10 @@ impl SharedFile {
     /// The file, for a kernel that copies from it to a socket by itself.
     pub fn file(&self) -> &File {
         self.descriptor.file()
+    }
+
+    pub(super) fn write_at(&self, position: u64, parts: &[Bytes]) -> Result<(), DiskError> {
+        write_all_at(self.file(), position, parts).map_err(|error| self.location.error(error))
     }
 
     /// Blocks until the file's bytes and its name are on stable storage.

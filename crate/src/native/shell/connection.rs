@@ -77,6 +77,8 @@ pub struct Writer {
     pub outbox: RefCell<Outbox>,
     /// A task is waiting for the socket to take more.
     pub waiting: Cell<bool>,
+    /// The node was told that the bytes up to here are written, while they were held.
+    pub promised: Cell<u64>,
     /// The node closed the connection.
     pub closed: Notify,
     /// Its part of [`Usage::unread_bytes`].
@@ -91,6 +93,7 @@ impl Writer {
             half,
             outbox: RefCell::default(),
             waiting: false.into(),
+            promised: 0.into(),
             closed: Notify::new(),
             unread: 0.into(),
             usage,

@@ -2,6 +2,9 @@
 
 use std::collections::HashMap;
 use std::net::IpAddr;
+use std::sync::Arc;
+
+use crate::native::file_disk::WriteBuffer;
 
 /// Applies the node's dynamic configuration.
 pub(crate) type Refresh<N> = Box<dyn FnMut(&mut N, &mut ConnectionLimits)>;
@@ -15,6 +18,8 @@ pub(crate) struct Limits<N> {
     pub unread_bytes_max: u64,
     /// Called before each connection is admitted, and periodically.
     pub refresh: Refresh<N>,
+    /// That of the node's disk. Nothing is sent while it holds appends.
+    pub write_buffer: Option<Arc<WriteBuffer>>,
 }
 
 /// As in Kafka, the broker's listeners and the controller's are counted separately.

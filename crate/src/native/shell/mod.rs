@@ -11,6 +11,7 @@ mod admission;
 mod clock;
 mod connection;
 mod handle;
+mod held_sends;
 mod limits;
 mod outbox;
 mod request_pool;
@@ -24,6 +25,7 @@ use std::cell::RefCell;
 use std::collections::{BTreeMap, HashMap, VecDeque};
 use std::io;
 use std::rc::Rc;
+use std::sync::Arc;
 
 use bytes::BytesMut;
 use tokio::sync::{Notify, mpsc};
@@ -32,12 +34,13 @@ pub use self::clock::Clock;
 pub use self::handle::{Handle, spawn};
 
 use self::admission::Admission;
-use self::connection::{Connection, Usage};
+use self::connection::{Connection, Usage, Writer};
 pub(super) use self::handle::spawn_within;
 pub(super) use self::limits::{ConnectionLimits, Limits, ListenerLimits, Refresh, RequestLimits};
 use self::outbox::SendScratch;
 use self::request_pool::RequestPool;
 pub(super) use self::sockets::socket_for;
+use super::file_disk::WriteBuffer;
 use super::logging::Throttle;
 use crate::disk::{DiskError, FileId};
 use crate::node::{
@@ -126,6 +129,9 @@ struct Core<N> {
     request_pool: Option<Rc<RequestPool>>,
     unread_bytes_max: u64,
     too_much_unread: Throttle,
+    write_buffer: Option<Arc<WriteBuffer>>,
+    /// The connections with sends that wait for `write_buffer`.
+    held: Vec<(ConnId, Rc<Writer>)>,
 }
 
 /// Runs a shell on the calling thread until it ends.
@@ -167,6 +173,8 @@ pub(super) async fn drive_within<N: Node + 'static>(
             request_pool: limits.as_ref().and_then(|limits| limits.requests).map(RequestPool::new).map(Rc::new),
             unread_bytes_max: limits.as_ref().map_or(u64::MAX, |limits| limits.unread_bytes_max),
             too_much_unread: Throttle::once_a_minute(),
+            write_buffer: limits.as_ref().and_then(|limits| limits.write_buffer.clone()),
+            held: Vec::new(),
             refresh: limits.map(|limits| limits.refresh),
         }),
         changed: Notify::new(),
@@ -272,6 +280,9 @@ impl<N: Node + 'static> Shell<N> {
                 if core.end.is_none() {
                     self.carry_out(core, at, effect.kind);
                 }
+            }
+            if core.inputs.is_empty() || core.end.is_some() {
+                self.release_held_sends(core);
             }
         }
         core.effects = effects;

@@ -160,6 +160,8 @@ impl<N: Node + 'static> Shell<N> {
         writer.outbox.borrow_mut().push(chunks);
         if writer.waiting.get() {
             connection.apply_backpressure();
+        } else if core.must_hold_sends() {
+            core.hold(conn, &writer);
         } else {
             self.write(core, conn, &writer);
         }
@@ -167,7 +169,7 @@ impl<N: Node + 'static> Shell<N> {
     }
 
     /// Writes what the socket takes now; a task waits for it to take the rest.
-    fn write(self: &Rc<Self>, core: &mut Core<N>, conn: ConnId, writer: &Rc<Writer>) {
+    pub(super) fn write(self: &Rc<Self>, core: &mut Core<N>, conn: ConnId, writer: &Rc<Writer>) {
         if let Err(why) = writer.flush(core) {
             return core.lose(conn, why);
         }
@@ -219,7 +221,9 @@ impl<N> Core<N> {
                 writer.set_unread(0);
             }
             let up_to = writer.outbox.borrow().sent();
-            self.inputs.push_back(Input::Written { conn, up_to });
+            if up_to > writer.promised.get() {
+                self.inputs.push_back(Input::Written { conn, up_to });
+            }
         }
     }
 }

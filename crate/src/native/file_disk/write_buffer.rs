@@ -1,0 +1,101 @@
+//! Collects appends, so that the requests which a server has read together cost one write for each file.
+//!
+//! The shell writes it out before it sends anything, and the disk before any operation that could notice the difference. So
+//! what is acknowledged still survives the death of the process. Appends are buffered only within preallocated space, where
+//! the disk cannot be full.
+
+use std::sync::{Arc, Mutex};
+
+use bytes::Bytes;
+
+use super::{SharedFile, locked};
+use crate::disk::{DiskError, FileId};
+
+/// Further files are written at once. Each holds a descriptor, and they are searched one by one.
+const FILES_MAX: usize = 64;
+
+#[derive(Debug, Default)]
+pub(crate) struct WriteBuffer(Mutex<State>);
+
+#[derive(Debug, Default)]
+struct State {
+    files: Vec<Unwritten>,
+    /// The node takes the failed appends for done, so the error is permanent.
+    failure: Option<DiskError>,
+}
+
+#[derive(Debug)]
+struct Unwritten {
+    id: FileId,
+    file: Arc<SharedFile>,
+    position: u64,
+    parts: Vec<Bytes>,
+}
+
+impl WriteBuffer {
+    pub(super) fn is_full(&self) -> bool {
+        locked(&self.0).files.len() >= FILES_MAX
+    }
+
+    /// `position` is the file's length, counting what is buffered.
+    pub(super) fn push(&self, id: FileId, position: u64, parts: [Bytes; 2], file: impl FnOnce() -> Arc<SharedFile>) {
+        let files = &mut locked(&self.0).files;
+        match files.iter_mut().find(|unwritten| unwritten.id == id) {
+            Some(unwritten) => unwritten.parts.extend(parts),
+            None => files.push(Unwritten { id, file: file(), position, parts: parts.into() }),
+        }
+    }
+
+    /// Whether every append so far is in its file.
+    pub fn is_written(&self) -> bool {
+        let state = locked(&self.0);
+        state.files.is_empty() && state.failure.is_none()
+    }
+
+    pub fn write(&self) -> Result<(), DiskError> {
+        let State { files, failure } = &mut *locked(&self.0);
+        for Unwritten { file, position, parts, .. } in files.drain(..) {
+            if failure.is_none() {
+                *failure = file.write_at(position, &parts).err();
+            }
+        }
+        failure.clone().map_or(Ok(()), Err)
+    }
+}
+
+#[cfg(all(test, target_os = "linux"))]
+mod tests {
+    use super::super::FileDisk;
+    use super::*;
+    use crate::disk::Disk;
+
+    const LARGE: usize = 5 << 20;
+
+    #[test]
+    fn appends_to_a_large_file_wait_until_they_could_be_noticed() {
+        type Operation = fn(&mut FileDisk, FileId);
+        let operations: [Operation; 7] = [
+            |disk, file| assert_eq!(disk.read(file, LARGE as u64, 9).unwrap(), "abcd"),
+            |disk, file| assert_eq!(disk.slice(file, LARGE as u64, 9).unwrap().to_bytes().unwrap(), "abcd"),
+            |disk, file| disk.flush_job(file)().unwrap(),
+            |disk, file| disk.set_len(file, LARGE as u64 + 4).unwrap(),
+            |disk, _| _ = disk.open("t-0/next", true).unwrap(),
+            |disk, _| disk.replace_deferred("checkpoint", b"4").unwrap(),
+            |disk, _| disk.buffer_appends().write().unwrap(),
+        ];
+        for operation in operations {
+            let root = tempfile::tempdir().unwrap();
+            let tail = || std::fs::read(root.path().join("t-0/log")).unwrap().split_off(LARGE);
+            let mut disk = FileDisk::open(root.path()).unwrap();
+            let buffer = disk.buffer_appends();
+            let file = disk.open("t-0/log", true).unwrap();
+            disk.append(file, &[&vec![0; LARGE]]).unwrap();
+            for parts in [["a", "b"], ["c", "d"]] {
+                disk.append_buffered(file, parts.map(Bytes::from)).unwrap();
+            }
+            assert_eq!((tail().len(), disk.len(file), buffer.is_written()), (0, Ok(LARGE as u64 + 4), false));
+            operation(&mut disk, file);
+            assert_eq!((tail().as_slice(), buffer.is_written()), (&b"abcd"[..], true));
+        }
+    }
+}

@@ -1,0 +1,48 @@
+//! Holds back a server's sends while its disk has buffered appends, until the end of the turn.
+//!
+//! The node hears at once that a small response is written, so it goes on to the connection's next request. The requests of
+//! one read then share their writes to the files and to the socket.
+
+use std::rc::Rc;
+
+use super::connection::Writer;
+use super::{Core, End, Shell};
+use crate::node::{ConnId, ExitReason, Input, Node};
+
+/// With more than this in its outbox, a connection's next request waits for the socket as usual.
+const PROMISED_BYTES_MAX: u64 = 64 * 1024;
+
+impl<N> Core<N> {
+    pub(super) fn must_hold_sends(&self) -> bool {
+        self.write_buffer.as_ref().is_some_and(|buffer| !buffer.is_written())
+    }
+
+    /// Called instead of writing the outbox.
+    pub(super) fn hold(&mut self, conn: ConnId, writer: &Rc<Writer>) {
+        if self.held.last().is_none_or(|(last, _)| *last != conn) {
+            self.held.push((conn, Rc::clone(writer)));
+        }
+        let outbox = writer.outbox.borrow();
+        if outbox.unsent() <= PROMISED_BYTES_MAX {
+            let up_to = outbox.sent() + outbox.unsent();
+            writer.promised.set(up_to);
+            self.inputs.push_back(Input::Written { conn, up_to });
+        }
+    }
+}
+
+impl<N: Node + 'static> Shell<N> {
+    /// Writes the buffered appends, and then what was held. If the first fails, the shell ends and sends nothing more.
+    pub(super) fn release_held_sends(self: &Rc<Self>, core: &mut Core<N>) {
+        if let Some(Err(error)) = core.write_buffer.as_ref().map(|buffer| buffer.write()) {
+            core.end = Some(End::Exited { code: 1, why: ExitReason::StorageFailed(error.to_string()) });
+            core.connections.drain().for_each(|(_, connection)| connection.abandon());
+            core.held.drain(..).for_each(|(_, writer)| writer.outbox.borrow_mut().clear());
+        }
+        for (conn, writer) in std::mem::take(&mut core.held) {
+            if !writer.waiting.get() && !writer.outbox.borrow().is_empty() {
+                self.write(core, conn, &writer);
+            }
+        }
+    }
+}
