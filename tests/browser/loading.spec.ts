@@ -13,8 +13,9 @@ async function respondWith(page: Page, file: RegExp, body: string, contentType =
   await page.route(file, (route) => route.fulfill({ body, contentType }));
 }
 
-/** The browser logs a script that it refuses. */
-function expectRefusedScripts(errors: string[]): void {
+/** The browser logs a script that it refuses, at any time until the page is closed. */
+async function expectRefusedScripts(page: Page, errors: string[]): Promise<void> {
+  await page.close();
   expect(errors.splice(0).filter((error) => !error.includes("Failed to load module script"))).toEqual([]);
 }
 
@@ -37,7 +38,7 @@ for (const { file, body, suffix = "", click } of FILES)
     await host.open(body, { suffix });
     if (click) await button(page, click).click();
     await expect(page.getByRole("alert")).toContainText(new RegExp(`${host.origin}/\\S*${file.source}: ${SENT_HTML}`));
-    expectRefusedScripts(errors);
+    await expectRefusedScripts(page, errors);
   });
 
 test("HTML is recognized whatever its type, in Chinese too, and the lab can try again", async ({
@@ -78,7 +79,7 @@ test("a damaged wasm file, and a script of the wrong type, are reported with the
     /steplog_bg-[\w-]+\.wasm cannot be loaded as WebAssembly/,
     /sent as text\/javascript.*playground-[\w-]+\.js/,
   ]);
-  expectRefusedScripts(errors);
+  await expectRefusedScripts(page, errors);
 });
 
 test("the Files tab says why it cannot open the reader's files", async ({ page, host }) => {

@@ -14,7 +14,7 @@ pub const PATIENCE: Duration = Duration::from_secs(120);
 
 /// Killed when it is dropped.
 pub struct Broker {
-    child: Child,
+    pub child: Child,
     stderr: Option<BufReader<ChildStderr>>,
     /// What has been read from `stderr` so far.
     log: String,

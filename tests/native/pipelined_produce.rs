@@ -2,8 +2,8 @@
 
 use std::io::{Read, Write};
 use std::net::TcpStream;
+use std::ops::Range;
 use std::path::{Path, PathBuf};
-use std::process::Command;
 
 use rustix::process::Signal;
 use steplog::disk::Slice;
@@ -12,7 +12,6 @@ use steplog::wire::decode_response;
 use steplog::wire::messages::produce::{PartitionProduceData, ProduceRequest, ProduceResponse, TopicProduceData};
 
 use super::broker_process::{Broker, PATIENCE};
-use crate::support::binary;
 use crate::support::shell::{WALL_MS, frame};
 
 const VERSION: i16 = 11;
@@ -20,12 +19,8 @@ const IN_FLIGHT: i64 = 5;
 /// Of 16 KB each. Appends are buffered from 4 MiB on.
 const BATCHES: i64 = 1000;
 
-/// `limit` is a shell command.
-fn start(directory: &Path, limit: &str) -> Broker {
-    let mut command = Command::new("bash");
-    command.args(["-c", &format!("{limit}; exec \"$@\""), "bash", binary(), "broker", "--topic=t:2"]);
-    command.args(["--set=listeners=PLAINTEXT://127.0.0.1:0", &format!("--set=log.dirs={}", directory.display())]);
-    Broker::spawn(command)
+fn start(directory: &Path) -> Broker {
+    Broker::start(&["--topic=t:2", &format!("--set=log.dirs={}", directory.display())])
 }
 
 /// One batch for each partition, whose value repeats `number`.
@@ -38,8 +33,8 @@ fn request(number: i64, acks: i16) -> bytes::Bytes {
     frame(VERSION, 1, &ProduceRequest { acks, timeout_ms: 60_000, topic_data: vec![topic], ..Default::default() })
 }
 
-/// Returns how many requests were acknowledged before the first failure.
-fn produce(address: &str, acks: i16) -> i64 {
+/// Returns the first number that was not acknowledged.
+fn produce(address: &str, acks: i16, numbers: Range<i64>) -> i64 {
     let mut stream = TcpStream::connect(address).unwrap();
     stream.set_read_timeout(Some(PATIENCE)).unwrap();
     let mut exchange = |number: i64| {
@@ -55,7 +50,7 @@ fn produce(address: &str, acks: i16) -> i64 {
         let results = &response.responses[0].partition_responses;
         Some(results.iter().all(|result| (result.error_code, result.base_offset) == (0, number)))
     };
-    (0..BATCHES).find(|number| exchange(*number) != Some(true)).unwrap_or(BATCHES)
+    numbers.clone().find(|number| exchange(*number) != Some(true)).unwrap_or(numbers.end)
 }
 
 fn segment(directory: &Path, partition: i32) -> PathBuf {
@@ -80,21 +75,27 @@ fn stored(directory: &Path) -> i64 {
 fn every_acknowledged_batch_is_in_its_segment_after_a_kill() {
     for acks in [1, -1] {
         let directory = tempfile::tempdir().unwrap();
-        let mut broker = start(directory.path(), "true");
-        assert_eq!(produce(&broker.address, acks), BATCHES);
+        let mut broker = start(directory.path());
+        assert_eq!(produce(&broker.address, acks, 0..BATCHES), BATCHES);
         broker.end(Some(Signal::KILL));
         assert_eq!(stored(directory.path()), BATCHES);
     }
 }
 
 #[test]
+#[cfg(target_os = "linux")]
 fn a_shared_write_that_fails_is_not_acknowledged() {
+    use rustix::process::{Pid, Resource, Rlimit, prlimit};
+
     let directory = tempfile::tempdir().unwrap();
-    let mut broker = start(directory.path(), "ulimit -f 12288");
-    let acknowledged = produce(&broker.address, -1);
+    let mut broker = start(directory.path());
+    assert_eq!(produce(&broker.address, -1, 0..BATCHES), BATCHES);
+    // The next appends are within the space that is already preallocated.
+    let limit = Rlimit { current: Some(1 << 20), maximum: Some(1 << 20) };
+    prlimit(Some(Pid::from_child(&broker.child)), Resource::Fsize, limit).unwrap();
+    assert_eq!(produce(&broker.address, -1, BATCHES..2 * BATCHES), BATCHES);
     let (status, log) = broker.end(None);
     assert_eq!(status.code(), Some(1));
-    assert!(log.contains("00000000000000000000.log: no space left"), "{log}");
-    // 12 MiB hold 782 batches.
-    assert!((782 - IN_FLIGHT..=stored(directory.path())).contains(&acknowledged), "{acknowledged}");
+    assert!(log.contains("storage failed") && log.contains("00000000000000000000.log: no space left"), "{log}");
+    assert_eq!(stored(directory.path()), BATCHES);
 }
