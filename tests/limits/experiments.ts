@@ -41,8 +41,10 @@ function consumer(config: string, program: string): string {
 
 const noLatency = '[links]\ndelay = "0 ms"\njitter = "0 ms"\nbytes_per_second = 0\n';
 const emptyFetches = noLatency + consumer("fetch.max.wait.ms = 0", "poll 1 s");
+const withoutCleaning = "[cluster]\nconfig = { log.cleaner.backoff.ms = 3600000 }\n";
 /** Every commit stores the group's name, which does not count as the program's data. */
-const largeCommits = noLatency + consumer(`group.id = "${"g".repeat(30_000)}"`, `${never}\n  commit_sync(t-0, 0)`);
+const largeCommits =
+  withoutCleaning + consumer(`group.id = "${"g".repeat(30_000)}"`, `${never}\n  commit_sync(t-0, 0)`);
 const rollingSegments = `
 [[topic]]
 name = "t"
