@@ -4,11 +4,11 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 
+import { steplog } from "../support/binary.mjs";
 import { root } from "../support/install.mjs";
 import { startCluster, startSteplog } from "../support/processes.mjs";
 import { compileJava, logDirectory, runJava, runShell } from "./book/runner.js";
 import { type Sample, samples } from "./book/samples.js";
-import { binary } from "./programs.js";
 
 const recorded = JSON.parse(readFileSync(join(root, "tests/oracle/facts/claims.json"), "utf8")) as {
   stable: { min_insync_above_replicas: { end_offset: number } };
@@ -81,7 +81,7 @@ const CHECKS: Record<string, (sample: Sample) => Promise<void>> = {
     assert.deepEqual(await java(sample, "transform"), ["stored [paid a, paid b]", "committed 2"]),
   "steplog broker --memory": async (sample) => {
     await server.stop();
-    server = await startSteplog({ binary, directory: undefined, args: options(sample) });
+    server = await startSteplog({ binary: steplog, directory: undefined, args: options(sample) });
     const lines = await runShell("kafka-get-offsets.sh --bootstrap-server localhost:9092", server.address);
     assert.deepEqual(lines, ["orders:0:0", "orders:1:0", "orders:2:0"]);
   },
@@ -91,13 +91,13 @@ const CHECKS: Record<string, (sample: Sample) => Promise<void>> = {
   },
   "steplog cluster 3": async (sample) => {
     await server.stop();
-    server = await startCluster({ binary, nodes: 3, directory: undefined, args: options(sample) });
+    server = await startCluster({ binary: steplog, nodes: 3, directory: undefined, args: options(sample) });
     const lines = await runShell("kafka-topics.sh --bootstrap-server localhost:9092 --describe", server.address);
     assert.match(lines[0] ?? "", /PartitionCount: 3\s+ReplicationFactor: 3\s.*min\.insync\.replicas=2/);
   },
   "steplog run hello": async (sample) => {
     await server.stop();
-    server = await startSteplog({ binary, directory: undefined });
+    server = await startSteplog({ binary: steplog, directory: undefined });
     await shell(sample);
     const lines = await runShell("kafka-get-offsets.sh --bootstrap-server localhost:9092", server.address);
     assert.match(lines.join("\n"), /^hello\S*:0:3$/m);
@@ -140,7 +140,7 @@ describe("the book's samples", { concurrency: true }, () => {
     before(async () => {
       compileJava(inOrder.filter(({ kind }) => kind === "java"));
       const settings = { "group.initial.rebalance.delay.ms": 0 };
-      server = await startSteplog({ binary, directory: logDirectory, settings });
+      server = await startSteplog({ binary: steplog, directory: logDirectory, settings });
     });
     after(() => server.stop());
 

@@ -3,8 +3,9 @@ import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 
+import { steplog } from "../support/binary.mjs";
 import { startCluster, startSteplog, temporaryDirectory } from "../support/processes.mjs";
-import { type Listed, type Program, QUICK_JVM, binary, classPath } from "./programs.js";
+import { type Listed, type Program, QUICK_JVM, classPath } from "./programs.js";
 
 const PROGRAM_MS_MAX = 180_000;
 
@@ -21,7 +22,7 @@ interface Server {
 
 function start(nodes: Listed["nodes"]): Promise<Server> {
   const brokers = nodes.filter(({ roles }) => roles.includes("broker"));
-  const options = { binary, directory: undefined, settings: brokers[0]?.config ?? {} };
+  const options = { binary: steplog, directory: undefined, settings: brokers[0]?.config ?? {} };
   return brokers.length > 1 ? startCluster({ ...options, nodes: brokers.length }) : startSteplog(options);
 }
 

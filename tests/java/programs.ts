@@ -8,8 +8,6 @@ import { steplog } from "../support/binary.mjs";
 import { root } from "../support/install.mjs";
 import { oracle, oracleHome, temporaryDirectory } from "../support/processes.mjs";
 
-export const binary = steplog;
-
 /** The parts of `steplog list --json` that these tests use. */
 export interface Listed {
   name: string;
@@ -28,7 +26,7 @@ export interface Program {
   source: string;
 }
 
-const output = (...args: string[]): string => execFileSync(binary, args, { encoding: "utf8", maxBuffer: 1 << 26 });
+const output = (...args: string[]): string => execFileSync(steplog, args, { encoding: "utf8", maxBuffer: 1 << 26 });
 
 /** An empty playground has no program. */
 export const experiments = (JSON.parse(output("list", "--json")) as Listed[]).filter(

@@ -6,7 +6,8 @@ import { join, resolve } from "node:path";
 import { promisify } from "node:util";
 
 import { temporaryDirectory } from "../../support/processes.mjs";
-import { QUICK_JVM, binary, classPath, compile } from "../programs.js";
+import { steplog } from "../../support/binary.mjs";
+import { QUICK_JVM, classPath, compile } from "../programs.js";
 import type { Sample } from "./samples.js";
 
 /** Ends a sample that hangs. */
@@ -28,7 +29,7 @@ export const logDirectory = join(directory, "kafka-logs");
 const classNames = new Map<Sample, string>();
 
 async function linesOf(command: string, args: string[]): Promise<string[]> {
-  const env = { ...process.env, STEPLOG: resolve(binary) };
+  const env = { ...process.env, STEPLOG: resolve(steplog) };
   const { stdout } = await promisify(execFile)(command, args, { cwd: directory, env, timeout: SAMPLE_MS_MAX });
   return stdout.split("\n").filter((line) => line.trim() !== "");
 }
