@@ -35,11 +35,7 @@ test("a delayed frame arrives a second late", async ({ lab }) => {
   await expect(lab.narration).toContainText("delaying a frame from AcksLab by 1.00 s");
   const { us } = await lab.status();
   const id = await frames(lab, "produce.in-flight").getAttribute("id");
-  const frame = lab.element.locator(`#${id}`);
-  await expect(async () => {
-    await stepFrames(lab, 1);
-    await expect(frame).toHaveClass(/delivered/, { timeout: 1 });
-  }).toPass({ intervals: [0] });
+  await lab.moveUntil(() => stepFrames(lab, 1), lab.element.locator(`#${id}.delivered`));
   expect(((await lab.status()).us - us) / 1e6).toBeCloseTo(1, 1);
 });
 

@@ -92,6 +92,16 @@ export class Lab {
     await this.expectStatus({ atEnd: true });
   }
 
+  /** Repeats a move until `target` exists. Each move is drawn before the next, so none is passed over. */
+  async moveUntil(move: () => Promise<void>, target: Locator): Promise<void> {
+    const changes = (): number => this.#events.filter(({ type }) => type === "step-change").length;
+    while ((await target.count()) === 0) {
+      const before = changes();
+      await move();
+      await expect.poll(changes, { intervals: [10] }).toBeGreaterThan(before);
+    }
+  }
+
   /** Submits the settings form. `target` is the label of a client, a topic or all brokers. */
   async set(target: string, setting: string, submit = "Rerun from the start"): Promise<void> {
     if (!(await this.element.locator("step-settings").isVisible()))

@@ -61,12 +61,10 @@ test("Code marks the current line, and Copy gives a complete program", async ({ 
   await context.grantPermissions(["clipboard-read", "clipboard-write"]);
   await lab.open("acks-and-failover", 'view="code" knobs="acks=all"');
   const current = lab.element.locator("step-code [aria-current=step]");
+  await lab.button("Script").waitFor();
   await lab.button("Step by event").click();
   await lab.press("l");
-  await expect(async () => {
-    await lab.button("Next").click();
-    await expect(current).toContainText(/producer\.send\(.*"d"/, { timeout: 1 });
-  }).toPass({ intervals: [0] });
+  await lab.moveUntil(() => lab.button("Next").click(), current.filter({ hasText: /producer\.send\(.*"d"/ }));
   await lab.button("Script").click();
   await expect(current).toHaveText("send(orders, d)");
   await lab.button("Copy").click();

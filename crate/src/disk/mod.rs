@@ -143,8 +143,8 @@ pub trait Disk {
     fn append(&mut self, file: FileId, parts: &[&[u8]]) -> Result<(), DiskError>;
     /// [`Disk::append`] for bytes that nothing else on the disk depends on. The write may wait for further appends, but not
     /// beyond the node's next send. If it then fails, the node is stopped.
-    fn append_buffered(&mut self, file: FileId, parts: [Bytes; 2]) -> Result<(), DiskError> {
-        self.append(file, &[&parts[0], &parts[1]])
+    fn append_buffered(&mut self, file: FileId, header: &[u8], records: Bytes) -> Result<(), DiskError> {
+        self.append(file, &[header, &records])
     }
     /// Overwrites in place, growing the file if need be (index files are preallocated).
     fn write_at(&mut self, file: FileId, position: u64, bytes: &[u8]) -> Result<(), DiskError>;

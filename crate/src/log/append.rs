@@ -360,7 +360,7 @@ impl Log {
         let parts = [&header, batch.packed_records()];
         // A coordinator's records and a transaction's must reach the files in order with those of other partitions.
         let bytes = match origin == Origin::Client && !batch.is_transactional() {
-            true => AppendedBytes::Buffered([Bytes::copy_from_slice(&header), batch.bytes().slice(header.len()..)]),
+            true => AppendedBytes::Buffered(&header, batch.bytes().slice(header.len()..)),
             false => AppendedBytes::Parts(&parts),
         };
         self.append_bytes(disk, bytes, &[summary])?;

@@ -144,14 +144,19 @@ pub(crate) fn is_foreign(disk: &dyn Disk, path: &str) -> bool {
             || disk.list(path).is_ok_and(|names| !names.is_empty() && !names.iter().any(is_ours)))
 }
 
-/// Removes a log's file at once under its name, and leaves freeing its space to the disk. After a crash, opening the log does that.
-pub(super) fn discard_file(disk: &mut dyn Disk, path: &str) -> Result<(), DiskError> {
+/// Renames a log's file to `.deleted`, and returns the new path if there was such a file. Opening the log removes it.
+pub(super) fn mark_deleted(disk: &mut dyn Disk, path: &str) -> Result<Option<String>, DiskError> {
     if !disk.exists(path) {
-        return Ok(());
+        return Ok(None);
     }
     let deleted = format!("{path}{DELETED_SUFFIX}");
     disk.rename_deferred(path, &deleted)?;
-    disk.discard(&deleted)
+    Ok(Some(deleted))
+}
+
+/// Removes a log's file at once under its name, and leaves freeing its space to the disk.
+pub(super) fn discard_file(disk: &mut dyn Disk, path: &str) -> Result<(), DiskError> {
+    mark_deleted(disk, path)?.map_or(Ok(()), |deleted| disk.discard(&deleted))
 }
 
 /// Defers again the first flush of a log's small files, which a killed process may not have completed.

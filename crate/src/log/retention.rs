@@ -1,6 +1,7 @@
 //! Retention: deletes whole segments from the start of a log, by age or by size (`UnifiedLog.deleteOldSegments`).
 
-use super::file_names::{DELETED_SUFFIX, SEGMENT_SUFFIXES, SNAPSHOT_SUFFIX, segment_file};
+use super::directory::mark_deleted;
+use super::file_names::{SEGMENT_SUFFIXES, SNAPSHOT_SUFFIX, segment_file};
 use super::partition_log::Log;
 use super::segment::Segment;
 use crate::disk::{Disk, DiskError};
@@ -120,13 +121,8 @@ impl Log {
     }
 
     pub(super) fn retire_file(&mut self, disk: &mut dyn Disk, base_offset: i64, suffix: &str) -> Result<(), DiskError> {
-        let path = segment_file(&self.directory, base_offset, suffix);
-        if disk.exists(&path) {
-            let deleted = format!("{path}{DELETED_SUFFIX}");
-            // If a power cut brings back the other files without the log, the next start removes them.
-            disk.rename_deferred(&path, &deleted)?;
-            self.deleted_files.push(deleted);
-        }
+        // If a power cut brings back the other files without the log, the next start removes them.
+        self.deleted_files.extend(mark_deleted(disk, &segment_file(&self.directory, base_offset, suffix))?);
         Ok(())
     }
 }

@@ -50,7 +50,7 @@ pub(super) struct BatchSummary {
 pub(super) enum AppendedBytes<'a> {
     Parts(&'a [&'a [u8]]),
     /// A header and records for [`Disk::append_buffered`].
-    Buffered([Bytes; 2]),
+    Buffered(&'a [u8], Bytes),
 }
 
 impl BatchSummary {
@@ -223,7 +223,7 @@ impl Segment {
         }
         match bytes {
             AppendedBytes::Parts(parts) => disk.append(self.log, parts)?,
-            AppendedBytes::Buffered(parts) => disk.append_buffered(self.log, parts)?,
+            AppendedBytes::Buffered(header, records) => disk.append_buffered(self.log, header, records)?,
         }
         for batch in batches {
             let position = self.size;

@@ -289,17 +289,17 @@ impl Disk for FileDisk {
         })
     }
 
-    fn append_buffered(&mut self, file: FileId, parts: [Bytes; 2]) -> Result<(), DiskError> {
+    fn append_buffered(&mut self, file: FileId, header: &[u8], records: Bytes) -> Result<(), DiskError> {
         if let Some(buffer) = self.write_buffer.clone().filter(|buffer| !buffer.is_full()) {
             let (open, descriptor) = self.handle_mut(file)?;
-            let bytes = parts.iter().map(|part| part.len() as u64).sum();
+            let bytes = (header.len() + records.len()) as u64;
             if descriptor.can_pin() && open.preallocate(&descriptor.file, bytes) {
-                buffer.push(file, open.len, parts, || open.share(descriptor));
+                buffer.push(file, open.len, [Bytes::copy_from_slice(header), records], || open.share(descriptor));
                 open.len += bytes;
                 return Ok(());
             }
         }
-        self.append(file, &[&parts[0], &parts[1]])
+        self.append(file, &[header, &records])
     }
 
     /// It does not wait for buffered appends: after a crash, recovery rebuilds the indexes that it writes.

@@ -90,8 +90,8 @@ mod tests {
             let buffer = disk.buffer_appends();
             let file = disk.open("t-0/log", true).unwrap();
             disk.append(file, &[&vec![0; LARGE]]).unwrap();
-            for parts in [["a", "b"], ["c", "d"]] {
-                disk.append_buffered(file, parts.map(Bytes::from)).unwrap();
+            for (header, records) in [(b"a", "b"), (b"c", "d")] {
+                disk.append_buffered(file, header, records.into()).unwrap();
             }
             assert_eq!((tail().len(), disk.len(file), buffer.is_written()), (0, Ok(LARGE as u64 + 4), false));
             operation(&mut disk, file);
