@@ -2,6 +2,8 @@
 
 type Lab = HTMLElement & { experiment: string };
 
+type Status = { us: number; atEnd: boolean };
+
 declare global {
   var probe: ReturnType<typeof createProbe>;
 }
@@ -16,15 +18,15 @@ export function createProbe() {
       port1.onmessage = resolve;
       port2.postMessage(undefined);
     });
-  const eventOn = (target: EventTarget, type: string): Promise<{ us: number }> =>
+  const eventOn = (target: EventTarget, type: string): Promise<Status> =>
     new Promise((resolve, reject) => {
-      const detailOf = (event: Event) => (event as CustomEvent<{ us: number; message: string }>).detail;
+      const detailOf = (event: Event) => (event as CustomEvent<Status & { message: string }>).detail;
       setTimeout(() => reject(new Error(`no ${type} event in ${TIMEOUT_MS} ms`)), TIMEOUT_MS);
       target.addEventListener(type, (event) => resolve(detailOf(event)), { once: true });
       target.addEventListener("step-error", (event) => reject(new Error(detailOf(event).message)), { once: true });
     });
   const send = (lab: Lab, detail: object): boolean => lab.dispatchEvent(new CustomEvent("step-command", { detail }));
-  const change = (lab: Lab, command: object): Promise<{ us: number }> => {
+  const change = (lab: Lab, command: object): Promise<Status> => {
     const changed = eventOn(lab, "step-change");
     send(lab, command);
     return changed;
@@ -75,10 +77,10 @@ export function createProbe() {
     },
     wasmBytes: (): number => memories.reduce((sum, { buffer }) => sum + buffer.byteLength, 0),
 
-    async ready(lab: Lab, trigger: () => unknown): Promise<void> {
+    ready(lab: Lab, trigger: () => unknown): Promise<Status> {
       const ready = eventOn(lab, "step-ready");
       trigger();
-      await ready;
+      return ready;
     },
 
     /** Resolves to the run's length in µs. */

@@ -108,8 +108,8 @@ async function interactionRows(browser: Browser, url: string, names: string[]): 
     const measured = await page.evaluate(
       async ([name, count]) => {
         const [lab] = probe.labs();
-        await probe.ready(lab, () => (lab.experiment = name));
-        const endUs = await probe.runToEnd(lab);
+        const opening = await probe.ready(lab, () => (lab.experiment = name));
+        const endUs = opening.atEnd ? opening.us : await probe.runToEnd(lab);
         const seeks: number[] = [];
         // Jumps back and forth over the whole run.
         for (let i = 0; i < count; i++)
