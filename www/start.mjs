@@ -1,4 +1,4 @@
-// `npm start -- [experiment.toml…]`: serves the book, the lab and a broker. Ctrl-C ends both.
+// `npm start -- [experiment.toml…]`: serves the site and a broker. Ctrl-C stops both.
 import * as install from "../tests/support/install.mjs";
 import "../tests/support/typescript.mjs";
 

@@ -46,6 +46,8 @@ export default defineConfig({
       resolveDependencies: (_, chunks, { hostType }) => (hostType === "js" ? [] : chunks),
     },
     rolldownOptions: {
+      // On a busy machine it warns that plugins are slow.
+      checks: { bundlerTimings: false },
       input: { "step-lab": inWww("src/main.ts"), index: inWww("index.html"), embed: inWww("embed.html") },
       output: {
         // Hosts name step-lab.js, so it has no hash. engine/assets.ts needs every chunk in the top directory.
