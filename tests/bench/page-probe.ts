@@ -1,8 +1,9 @@
 // The part of the page benchmark that runs in the browser, before the page's own scripts. Times are in ms.
+import type { LabStatus } from "../../www/src/lab/element.js";
 
 type Lab = HTMLElement & { experiment: string };
 
-type Status = { us: number; atEnd: boolean };
+type Status = Pick<LabStatus, "us" | "atEnd">;
 
 declare global {
   var probe: ReturnType<typeof createProbe>;

@@ -41,7 +41,8 @@ export async function buildSite(options: SiteOptions): Promise<void> {
   const profile = options.quick ? "web" : "web-dist";
   await Promise.all([
     step("Compile the engine to wasm", () => compileWasm(profile)),
-    step("Compile the build tools", compileXtask),
+    // The engine takes longest, and for a third of that time it uses one core. The tools then get the other.
+    step("Compile the build tools", () => compileXtask(options.quick)),
   ]);
   await step("Write the wasm's bindings", () => bindWasm(profile));
   await assembleSite(options);

@@ -15,9 +15,10 @@ export type Profile = "web" | "web-dist";
 const TARGET = "wasm32-unknown-unknown";
 const BINDINGS = join(root, "www/pkg");
 
+/** The codecs come first: they use one core, and at the start the build tools use the other. */
 const MODULES = [
-  { name: "steplog", crate: "steplog", features: "" },
   { name: "codecs", crate: "steplog-codecs", features: "web" },
+  { name: "steplog", crate: "steplog", features: "" },
 ];
 
 /** What rustc emits by default. Browsers have supported all of it since 2022. */

@@ -3,6 +3,7 @@ import { join } from "node:path";
 
 import { run, targetDirectory } from "./command.js";
 
-export const compileXtask = (): Promise<void> => run("cargo", ["build", "--package", "xtask", "--profile", "xtask"]);
+export const compileXtask = (lowPriority: boolean): Promise<void> =>
+  run("cargo", ["build", "--package", "xtask", "--profile", "xtask"], { lowPriority });
 
 export const xtask = (...args: string[]): Promise<void> => run(join(targetDirectory, "xtask/xtask"), args);
