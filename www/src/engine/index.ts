@@ -8,7 +8,6 @@ import { initWasm, loadChunk, type InitWasm } from "./load.js";
 import { once } from "./once.js";
 
 export type * from "../../pkg/steplog.js";
-export { diagnose, settingKeys, vocabulary } from "../../pkg/steplog.js";
 
 /** In the bundle, an imported file is its path in the site; see vite.config.ts. Elsewhere `init` takes it as it is. */
 async function loadWasm(init: InitWasm, file: string): Promise<void> {

@@ -11,7 +11,7 @@ import { LitElement, css, html, nothing, type PropertyValues, type TemplateResul
 import { property, state } from "lit/decorators.js";
 
 import { customElement } from "../custom-element.js";
-import { diagnose, vocabulary } from "../engine/index.js";
+import { diagnose, vocabulary } from "../engine/vocabulary.js";
 import type { SavedWork } from "../lab/saved-work.js";
 import type { Language } from "../messages/language.js";
 import { playgroundMessages } from "../messages/playground.js";

@@ -5,7 +5,8 @@ import { property, query, state } from "lit/decorators.js";
 import { live } from "lit/directives/live.js";
 
 import { customElement } from "../../custom-element.js";
-import { settingKeys, type LessonInfo, type SettingKey, type SettingKind, type Target } from "../../engine/index.js";
+import type { LessonInfo, SettingKey, SettingKind, Target } from "../../engine/index.js";
+import { settingKeys } from "../../engine/vocabulary.js";
 import { command } from "../../lab/commands.js";
 import { clusterMessages } from "../../messages/cluster.js";
 import type { Language } from "../../messages/language.js";
