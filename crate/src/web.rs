@@ -24,7 +24,7 @@ use crate::view::session::{
     self, BranchInfo, Checks, CodeView, LessonInfo, MarkView, Position, Progress, SequenceView, SettingKey,
     SettingKind, TimelineInfo, WhyStep,
 };
-use crate::view::{Field, Inspected, Scene, SceneOptions, StepKind, UserAction};
+use crate::view::{Field, Inspected, Scene, SceneOptions, Shot, StepKind, UserAction};
 
 type Result<T = ()> = std::result::Result<T, JsError>;
 
@@ -153,6 +153,11 @@ impl Session {
 
     pub fn scene(&self, options: Ts<SceneOptions>) -> Result<Ts<Scene>> {
         to_js(self.0.scene(&options.to_rust()?)?)
+    }
+
+    /// The scenes that lead to a step that has been reached. It moves to the step.
+    pub fn shots(&mut self, step: usize) -> Result<Vec<Ts<Shot>>> {
+        list_to_js(self.0.shots(step)?)
     }
 
     pub fn sequence(&self, from_us: f64, fold: bool) -> Result<Ts<SequenceView>> {

@@ -88,6 +88,12 @@ impl Controller {
         self.tasks.is_some()
     }
 
+    /// `None` for a broker that is fenced.
+    pub(crate) fn last_heartbeat_of(&self, broker_id: i32) -> Option<Instant> {
+        let broker = self.image.brokers.get(&broker_id).filter(|broker| !broker.fenced)?;
+        self.sessions.last_contact(broker.life())
+    }
+
     pub fn cluster_id(&self) -> &str {
         &self.cluster_id
     }

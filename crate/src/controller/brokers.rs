@@ -60,6 +60,10 @@ impl BrokerSessions {
         self.contacts.get(&life).is_some_and(|contact| now <= *contact + self.timeout)
     }
 
+    pub(super) fn last_contact(&self, life: BrokerLife) -> Option<Instant> {
+        self.contacts.get(&life).copied()
+    }
+
     /// Lives whose sessions are over.
     pub fn expired(&self, now: Instant) -> impl Iterator<Item = BrokerLife> {
         self.contacts.keys().copied().filter(move |life| !self.has_valid_session(*life, now))

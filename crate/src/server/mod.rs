@@ -93,6 +93,12 @@ impl<D: Disk> Server<D> {
         of_broker.into_iter().chain(of_controller).max_by_key(|image| image.end_offset)
     }
 
+    /// When this node, as the active controller, last had a heartbeat of a broker that is not fenced.
+    pub(crate) fn last_heartbeat_of(&self, broker_id: i32) -> Option<Instant> {
+        let Stage::Running(router) = &self.stage else { return None };
+        router.controller.as_ref()?.last_heartbeat_of(broker_id)
+    }
+
     #[cfg(not(target_arch = "wasm32"))]
     pub(crate) fn broker_state(&self) -> Option<crate::broker::lifecycle::BrokerState> {
         Some(self.broker()?.lifecycle.stage)

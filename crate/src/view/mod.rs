@@ -12,6 +12,7 @@
 //! | `observer` | what is true at a snapshot: logs, the outcome of each send, the values of narration expressions |
 //! | `scene` | what the cluster view draws |
 //! | `narration` | finds the event of each step of a lesson, and fills in its text |
+//! | `storyboard` | the scenes that lead from one step to the next, with the messages and waits between them |
 //! | `explanation` | a lesson played to its end, for `steplog explain` |
 //! | `inspect` | the bytes of a frame or segment beside their fields |
 //! | `files` | a partition's directory: segments, indexes and lookups |
@@ -37,6 +38,7 @@ pub mod session;
 mod snapshot;
 mod state;
 mod story;
+mod storyboard;
 mod viewer;
 mod why;
 
@@ -55,6 +57,8 @@ pub use state::{
     TransactionView, TransactionalLogView,
 };
 pub use story::*;
+#[doc(hidden)]
+pub use storyboard::Shot;
 pub use viewer::{Acted, BranchShown, Unplayable, Viewer, ViewerAction};
 pub use why::{WhyKind, WhyLink};
 

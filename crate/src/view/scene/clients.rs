@@ -1,8 +1,10 @@
 //! The clients of a scene, with the records that each has sent, received and processed.
 
 use super::TopicFilter;
-use super::elision::{Interest, elide, shared_mark};
-use super::types::{ClientView, ListItem, NetworkFault, NetworkView, RecordList, RecordMark, RecordView, Status};
+use super::elision::{Interest, elide, narrower, shared_mark};
+use super::types::{
+    ClientView, ListItem, NetworkFault, NetworkView, RecordList, RecordMark, RecordView, SceneOptions, Status,
+};
 use crate::experiment::ClientKind;
 use crate::node::TopicPartition;
 use crate::ordered::BTreeMap;
@@ -18,7 +20,7 @@ pub(super) fn client(
     observer: &Observer<'_>,
     index: usize,
     is_drawn: TopicFilter<'_>,
-    chips: usize,
+    options: &SceneOptions,
 ) -> Option<ClientView> {
     // A client that was just added has no history yet.
     let (lab, empty) = (observer.snapshot.lab, ClientHistory::default());
@@ -30,7 +32,11 @@ pub(super) fn client(
     let is_running = status == Status::Running;
     let room = |count: fn(&OlderRecords) -> usize| {
         let older = history.records.older.iter().filter(|(topic, _)| is_drawn(topic));
-        Room { chips, older: older.map(|(_, older)| count(older)).sum() }
+        Room {
+            chips: options.chips,
+            is_narrowable: options.is_narrowable,
+            older: older.map(|(_, older)| count(older)).sum(),
+        }
     };
     let sends = |states: &[SendState], older| {
         let is_listed =
@@ -84,18 +90,21 @@ fn is_blocked(observer: &Observer<'_>, client: usize) -> bool {
 #[derive(Clone, Copy)]
 struct Room {
     chips: usize,
+    is_narrowable: bool,
     older: usize,
 }
 
 /// Builds a view only for the records that are shown. Those that are only counted are a gap before the others.
 fn list<T>(
     records: &[(T, Option<RecordMark>)],
-    Room { chips, older }: Room,
+    Room { chips, is_narrowable, older }: Room,
     view: impl Fn(&T) -> RecordView,
 ) -> RecordList {
     let mut interest = Interest::default();
     interest.add_marks((0..).zip(records.iter().map(|(_, mark)| *mark)));
-    let ranges = elide(0..records.len() as i64, chips.saturating_sub(usize::from(older > 0)), &interest);
+    let elide_to = |width| elide(0..records.len() as i64, width, &interest);
+    let ranges = elide_to(chips.saturating_sub(usize::from(older > 0)));
+    let narrower = is_narrowable.then(|| narrower(&ranges, elide_to)).flatten();
     let items = ranges.into_iter().map(|range| match &records[range.start as usize..range.end as usize] {
         [(record, mark)] => ListItem::Record { record: Box::new(RecordView { mark: *mark, ..view(record) }) },
         gap => ListItem::Gap { gap: gap.len(), mark: shared_mark(gap.iter().map(|(_, mark)| *mark)) },
@@ -106,7 +115,7 @@ fn list<T>(
         Some(ListItem::Gap { gap, mark: None }) => *gap += older,
         _ => items.insert(0, ListItem::Gap { gap: older, mark: None }),
     }
-    RecordList { total: older + records.len(), items }
+    RecordList { total: older + records.len(), items, narrower }
 }
 
 fn sends(observer: &Observer<'_>, is_listed: &dyn Fn(&Send) -> bool, room: Room) -> RecordList {

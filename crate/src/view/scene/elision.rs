@@ -70,6 +70,16 @@ pub(super) fn elide(all: Range<i64>, width: usize, interest: &Interest) -> Vec<R
     ranges(&all, &cells)
 }
 
+/// For each width below that of `wide`, from the least: the indices of its ranges at which `elide_to` starts a range.
+/// `None` if there is no such width.
+pub(super) fn narrower(wide: &[Range<i64>], elide_to: impl Fn(usize) -> Vec<Range<i64>>) -> Option<Vec<Vec<usize>>> {
+    let starts = |width| {
+        let narrow = elide_to(width);
+        (0..wide.len()).filter(|index| narrow.iter().any(|range| range.start == wide[*index].start)).collect()
+    };
+    (wide.len() > WIDTH_MIN).then(|| (WIDTH_MIN..wide.len()).map(starts).collect())
+}
+
 fn ranges(all: &Range<i64>, cells: &BTreeSet<i64>) -> Vec<Range<i64>> {
     let mut ranges = Vec::new();
     let mut next = all.start;

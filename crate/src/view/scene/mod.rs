@@ -5,16 +5,23 @@ mod elision;
 mod partitions;
 pub(super) mod types;
 
-use self::types::{NodeView, Outcome, OutputLine, Reading, ReadingValue, Scene, SceneOptions, Totals};
+use self::types::{
+    ExpiringSession, NodeView, Outcome, OutputLine, Reading, ReadingValue, Scene, SceneOptions, Status, Totals,
+};
 use super::narration::format_value;
 use super::observer::Observer;
 use super::observer::consumption::Consumed;
 use super::observer::history::{OlderRecords, client_of, node_of};
 use super::{Snapshot, Viewer, state};
+use crate::config::broker_key;
 use crate::experiment::expression::{Expr, Value};
 use crate::experiment::{ClientKind, Presentation, Role, Text};
+use crate::node::Duration;
 
 const OUTPUT_LINES_MAX: usize = 200;
+
+/// A heartbeat that is later than this counts as overdue.
+const HEARTBEAT_DELAY_MAX: Duration = Duration::from_ms(500);
 
 /// Whether a topic is drawn.
 type TopicFilter<'a> = &'a dyn Fn(&str) -> bool;
@@ -47,7 +54,7 @@ impl Snapshot<'_> {
             partitions: partitions::partitions(&observer, &names, &is_drawn, options),
             clients: clients
                 .into_iter()
-                .filter_map(|client| clients::client(&observer, client, &is_drawn, options.chips))
+                .filter_map(|client| clients::client(&observer, client, &is_drawn, options))
                 .collect(),
             cut_links: observer.cut_links(),
             groups: observer.groups().to_vec(),
@@ -92,9 +99,22 @@ impl Observer<'_> {
                 active_controller: self.active_controller() == Some(node.id),
                 status: self.node_status(node.id)?,
                 recovered_from: self.recovered_from(node.id),
+                expiring_session: self.snapshot.is_live().then(|| self.expiring_session(node.id)).flatten(),
             })
         });
         nodes.collect()
+    }
+
+    fn expiring_session(&self, broker: i32) -> Option<ExpiringSession> {
+        let lab = self.snapshot.lab;
+        let (_, controller) = state::servers(lab).find(|(id, _)| self.active_controller() == Some(*id))?;
+        let last_heartbeat = controller.last_heartbeat_of(broker)?;
+        let timeout = controller.config().get(broker_key!("broker.session.timeout.ms" as Duration));
+        let interval = controller.config().get(broker_key!("broker.heartbeat.interval.ms" as Duration));
+        let is_overdue = lab.world().now() > last_heartbeat + interval + HEARTBEAT_DELAY_MAX;
+        let until_us = (last_heartbeat + timeout).since(lab.begun()?).0;
+        (is_overdue || self.node_status(broker)? != Status::Running)
+            .then_some(ExpiringSession { until_us, timeout_ms: timeout.as_ms() })
     }
 
     fn cut_links(&self) -> Vec<(String, String)> {

@@ -5,7 +5,7 @@ use std::ops::Range;
 use bytes::Bytes;
 
 use super::TopicFilter;
-use super::elision::{Interest, elide, shared_mark};
+use super::elision::{Interest, elide, narrower, shared_mark};
 use super::types::{BatchView, Column, PartitionView, RecordMark, RecordView, ReplicaView, SceneOptions};
 use crate::node::TopicPartition;
 use crate::ordered::BTreeMap;
@@ -71,7 +71,8 @@ fn partition(
     }
     let start = log.replicas.iter().map(|replica| replica.start).min()?;
     let end = log.replicas.iter().map(|replica| replica.end).max()?;
-    let columns = columns(start..end, options.columns, &interest);
+    let elide_to = |width| columns(start..end, width, &interest);
+    let columns = elide_to(options.columns);
 
     let mut decoded = DecodedBatches::new();
     let replicas = log.replicas.iter().zip(&entries);
@@ -89,6 +90,7 @@ fn partition(
         columns: columns.iter().map(|column| Column { from: column.start, to: column.end }).collect(),
         last_stable_offset,
         replicas,
+        narrower: options.is_narrowable.then(|| narrower(&columns, elide_to)).flatten(),
     })
 }
 

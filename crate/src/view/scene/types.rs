@@ -22,6 +22,9 @@ pub struct SceneOptions {
     /// A gap that the reader has opened.
     #[serde(default)]
     pub around: Option<Around>,
+    /// Whether the scene says how to draw it with fewer columns and chips.
+    #[serde(skip)]
+    pub(crate) is_narrowable: bool,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
@@ -152,6 +155,21 @@ pub struct NodeView {
     /// How it last went down, once it serves again. A pause does not count.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub recovered_from: Option<Status>,
+    /// In a live run, while its heartbeats are overdue and it is not fenced yet.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub expiring_session: Option<ExpiringSession>,
+}
+
+/// A broker's session at the active controller.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct ExpiringSession {
+    /// When the controller fences the broker, unless a heartbeat arrives.
+    pub until_us: u64,
+    /// `broker.session.timeout.ms`.
+    pub timeout_ms: u64,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -175,6 +193,9 @@ pub struct PartitionView {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_stable_offset: Option<i64>,
     pub replicas: Vec<ReplicaView>,
+    /// In a storyboard, for each smaller number of columns from 4 on: the indices of those that start a cell or a gap.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub narrower: Option<Vec<Vec<usize>>>,
 }
 
 /// A range of offsets. One offset is a cell; more are a gap.
@@ -278,6 +299,9 @@ pub struct RecordList {
     /// How many records the items stand for.
     pub total: usize,
     pub items: Vec<ListItem>,
+    /// As [`PartitionView::narrower`], of the items.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub narrower: Option<Vec<Vec<usize>>>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -372,7 +396,7 @@ pub enum NetworkFault {
 
 impl SceneOptions {
     pub fn new(columns: usize, chips: usize) -> SceneOptions {
-        SceneOptions { columns, chips, topics: Vec::new(), around: None }
+        SceneOptions { columns, chips, topics: Vec::new(), around: None, is_narrowable: false }
     }
 }
 

@@ -37,7 +37,7 @@ use self::journal::Journal;
 use self::replay::Replay;
 use super::link::Translation;
 use super::run::Run;
-use super::{Inspected, Scene, SceneOptions, StepKind};
+use super::{Inspected, Scene, SceneOptions, Shot, StepKind, storyboard};
 use crate::experiment::{Lesson, Variant};
 use crate::ordered::BTreeMap;
 
@@ -213,6 +213,16 @@ impl Session {
     /// The cluster view at the position.
     pub fn scene(&self, options: &SceneOptions) -> Result<Scene, SessionError> {
         Ok(self.run()?.snapshot().scene(&self.variant().presentation, options))
+    }
+
+    /// The scenes that lead to a narration step that has been reached, from the step before. It moves to the step.
+    #[doc(hidden)]
+    pub fn shots(&mut self, step: usize) -> Result<Vec<Shot>, SessionError> {
+        let steps = self.replay.steps();
+        let previous = step.checked_sub(1).and_then(|previous| steps.get(previous)).cloned();
+        let step = steps.get(step).cloned().ok_or(SessionError::NotReady)?;
+        let presentation = self.variant().presentation.clone();
+        Ok(storyboard::shots(self.run_mut()?, &presentation, previous.as_ref(), &step)?)
     }
 
     /// The bytes of a frame of the sequence view, with their fields.

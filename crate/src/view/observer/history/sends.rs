@@ -172,14 +172,17 @@ impl Sends {
 
     /// A frame has arrived or is lost. Returns whether it is a Produce request.
     pub(super) fn leave_network(&mut self, request: WriteId) -> bool {
-        let Some(batches) = self.requests.get(&request) else { return false };
-        let ids: Vec<usize> = batches.iter().flat_map(|batch| &batch.sends).copied().collect();
-        self.update(&ids, |send| send.in_network = false);
-        true
+        self.update(&self.ids_in(request), |send| send.in_network = false);
+        self.requests.contains_key(&request)
     }
 
     pub(super) fn batches_in(&self, request: WriteId) -> &[ProducerBatch] {
         self.requests.get(&request).map_or(&[], Vec::as_slice)
+    }
+
+    /// The sends in a Produce request.
+    pub fn ids_in(&self, request: WriteId) -> Vec<usize> {
+        self.batches_in(request).iter().flat_map(|batch| &batch.sends).copied().collect()
     }
 
     pub(super) fn make_obsolete(&mut self, topic: &str) {

@@ -1,0 +1,216 @@
+//! The requests and responses that travel between the cards.
+
+use std::ops::Range;
+
+use serde::Serialize;
+
+use super::StepEvents;
+use super::changes::Importance;
+use crate::node::{EffectKind, Note, Reply};
+use crate::sim::WriteId;
+use crate::view::observer::display_text;
+use crate::view::story::{DELIVERED, sent_bytes};
+use crate::view::{FrameKind, FrameRow, FrameSource, MarkKind, RecordView};
+use crate::wire::tree::{self, Label, Leaf};
+use crate::wire::{ApiKey, ErrorCode};
+
+/// A message lists its first records, and counts the others.
+const RECORDS_MAX: usize = 3;
+
+/// One frame, or several of the same kind between the same two cards.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct Message {
+    /// A client's name or a node id; likewise `to`.
+    pub from: String,
+    pub to: String,
+    pub api: &'static str,
+    pub is_response: bool,
+    /// Those that it carries or acknowledges.
+    pub records: Vec<RecordView>,
+    pub more_records: usize,
+    /// The first error code of a response.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub error: Option<&'static str>,
+    pub is_lost: bool,
+}
+
+impl Message {
+    fn has_route_of(&self, other: &Message) -> bool {
+        self.from == other.from && self.to == other.to
+    }
+
+    fn add_record(&mut self, record: RecordView) {
+        if self.records.contains(&record) {
+            return;
+        }
+        if self.records.len() < RECORDS_MAX { self.records.push(record) } else { self.more_records += 1 }
+    }
+}
+
+/// A message at the event in which it arrives or is lost.
+pub(super) struct Arrival {
+    pub event: u64,
+    pub message: Message,
+    pub importance: Importance,
+    kind: MessageKind,
+    /// The event that sent it.
+    pub sent: u64,
+    /// Of a Fetch response: the event in which the leader appended its newest record.
+    appended: Option<u64>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+struct MessageKind {
+    api: ApiKey,
+    is_response: bool,
+    error: Option<&'static str>,
+    is_lost: bool,
+    /// A follower's fetch and a consumer's are different stages of a record's way.
+    is_between_brokers: bool,
+}
+
+/// Messages of one kind, which travel together.
+pub(super) struct Round {
+    kind: MessageKind,
+    pub importance: Importance,
+    pub messages: Vec<Message>,
+}
+
+impl Round {
+    pub fn repeats(&self, earlier: &Round) -> bool {
+        let has_route = |message: &Message| earlier.messages.iter().any(|other| other.has_route_of(message));
+        self.kind == earlier.kind && self.messages.iter().all(has_route)
+    }
+}
+
+/// In the order of the events.
+pub(super) fn arrivals(events: &StepEvents<'_>) -> Vec<Arrival> {
+    let mut arrivals: Vec<Arrival> = events.story.frames.iter().filter_map(|frame| arrival(events, frame)).collect();
+    arrivals.sort_by_key(|arrival| arrival.event);
+    arrivals
+}
+
+fn arrival(events: &StepEvents<'_>, frame: &FrameRow) -> Option<Arrival> {
+    let event = frame.ended.filter(|event| events.ordinals.contains(event) && frame.source != FrameSource::Control)?;
+    let (from, to) = (events.card(frame.from)?, events.card(frame.to)?);
+    let (api, is_response) = (ApiKey(frame.api_key), frame.kind == FrameKind::Response);
+    let is_lost = frame.outcome != DELIVERED;
+    let marks = || events.marks(event..event + 1);
+    let has_effect = marks().any(|mark| !mark.background);
+    let is_periodic = [ApiKey::FETCH, ApiKey::HEARTBEAT, ApiKey::CONSUMER_GROUP_HEARTBEAT].contains(&api);
+    let in_focus = events.run.frontier().experiment().focus.apis.iter().any(|name| name == api.name());
+    let fetched = if api == ApiKey::FETCH && is_response { fetched(events, event) } else { None };
+    let importance = match (api, is_response) {
+        _ if is_lost => (in_focus && !is_periodic).then_some(Importance::Disruption),
+        (ApiKey::FETCH, false) => {
+            marks().any(|mark| mark.kind == MarkKind::HighWatermark).then_some(Importance::Progress)
+        }
+        (ApiKey::FETCH, true) if fetched.is_some() => Some(Importance::Progress),
+        // Brokers also fetch metadata and internal topics from each other.
+        (ApiKey::FETCH, true) if !events.is_client(frame.to) => {
+            marks().any(|mark| mark.kind == MarkKind::Truncated).then_some(Importance::Detail)
+        }
+        // Whether such a request is background traffic depends on its response, which may come after the step.
+        (_, false) if is_periodic => has_effect.then_some(Importance::Detail),
+        _ => (has_effect || !frame.background).then_some(Importance::Detail),
+    }?;
+
+    let error = if is_response && !is_lost { error_of(events, frame) } else { None };
+    // Every new member, and the first client of a coordinator, gets one of these and repeats its request.
+    if matches!(error, Some(ErrorCode::MEMBER_ID_REQUIRED | ErrorCode::COORDINATOR_LOAD_IN_PROGRESS)) {
+        return None;
+    }
+    let error = error.map(ErrorCode::name);
+    let (from, to, records) = (from.to_owned(), to.to_owned(), Vec::new());
+    let mut message = Message { from, to, api: api.name(), is_response, records, more_records: 0, error, is_lost };
+    let history = events.run.frontier_snapshot().history;
+    let landings = fetched.iter().flatten().filter_map(|id| history.sends.get(*id)).flat_map(|send| &send.landings);
+    let appended = landings.map(|landing| landing.event).filter(|appended| *appended <= frame.event).max();
+    for send in fetched.unwrap_or_else(|| produced(events, frame)).into_iter().filter_map(|id| history.sends.get(id)) {
+        message.add_record(RecordView {
+            record: Some(send.id),
+            key: send.key.as_deref().map(display_text),
+            value: send.value.as_deref().map(display_text),
+            ..RecordView::default()
+        });
+    }
+    let importance = match error {
+        Some(_) => Importance::Disruption,
+        None if message.records.is_empty() && !has_effect => importance,
+        None => importance.max(Importance::Progress),
+    };
+    let is_between_brokers = !events.is_client(frame.from) && !events.is_client(frame.to);
+    let kind = MessageKind { api, is_response, error, is_lost, is_between_brokers };
+    Some(Arrival { event, message, importance, kind, sent: frame.event, appended })
+}
+
+/// The sends that a follower appends or a poll returns in this event. `None` if there are no records of a drawn topic.
+fn fetched(events: &StepEvents<'_>, event: u64) -> Option<Vec<usize>> {
+    let mut positions = Vec::new();
+    for effect in events.run.event(event)?.effects() {
+        match &effect.kind {
+            EffectKind::Note(Note::Appended { partition, base_offset, last_offset, leader_epoch, .. }) => {
+                positions.extend((*base_offset..=*last_offset).map(|offset| (partition, *leader_epoch, offset)));
+            }
+            EffectKind::Reply(_, Reply::Polled { records, .. }) => {
+                positions.extend(records.iter().map(|record| (&record.partition, record.leader_epoch, record.offset)));
+            }
+            _ => {}
+        }
+    }
+    positions.retain(|(partition, ..)| events.draws(&partition.topic));
+    let history = events.run.frontier_snapshot().history;
+    let sends = positions.iter().filter_map(|(partition, epoch, offset)| history.send_at(partition, *epoch, *offset));
+    (!positions.is_empty()).then(|| sends.collect())
+}
+
+/// The sends in a Produce request, or in the request that a response belongs to.
+fn produced(events: &StepEvents<'_>, frame: &FrameRow) -> Vec<usize> {
+    if ApiKey(frame.api_key) != ApiKey::PRODUCE {
+        return Vec::new();
+    }
+    let is_request = |other: &&FrameRow| {
+        other.kind == FrameKind::Request && (other.conn, other.correlation_id) == (frame.conn, frame.correlation_id)
+    };
+    let request = events.story.frames.iter().find(is_request).and_then(FrameRow::write).and_then(WriteId::of);
+    request.map(|write| events.run.frontier_snapshot().history.sends.ids_in(write)).unwrap_or_default()
+}
+
+fn error_of(events: &StepEvents<'_>, response: &FrameRow) -> Option<ErrorCode> {
+    let FrameSource::Written { bytes: write, .. } = response.source else { return None };
+    let bytes = sent_bytes(events.run.event(write.event.ordinal)?, write)?;
+    let (fields, _) =
+        tree::response(&bytes.slice(4.min(bytes.len())..), ApiKey(response.api_key), response.api_version);
+    let mut codes = fields.nodes.iter().filter_map(|node| match (node.label, &node.value) {
+        (Label::Field("error_code"), Leaf::Int(code)) => Some(ErrorCode(*code as i16)),
+        _ => None,
+    });
+    codes.find(|code| code.is_error())
+}
+
+/// The messages of these events. Each round is placed where its first message arrives.
+pub(super) fn rounds(arrivals: &[Arrival], ordinals: Range<u64>) -> Vec<Round> {
+    let mut rounds: Vec<Round> = Vec::new();
+    for Arrival { message, importance, kind, appended, .. } in arrivals.iter().filter(|of| ordinals.contains(&of.event))
+    {
+        // A record must not leave a broker before it is seen to arrive there.
+        if *appended >= Some(ordinals.start) && !rounds.iter().any(|round| round.kind.api == ApiKey::PRODUCE) {
+            continue;
+        }
+        let Some(round) = rounds.iter_mut().find(|round| round.kind == *kind) else {
+            rounds.push(Round { kind: *kind, importance: *importance, messages: vec![message.clone()] });
+            continue;
+        };
+        match round.messages.iter_mut().find(|other| other.has_route_of(message)) {
+            Some(same) => {
+                message.records.iter().for_each(|record| same.add_record(record.clone()));
+                same.more_records += message.more_records;
+            }
+            None => round.messages.push(message.clone()),
+        }
+    }
+    rounds
+}

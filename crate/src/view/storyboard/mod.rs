@@ -1,0 +1,171 @@
+//! The storyboard of a lesson: for each step, the short list of scenes that leads to it from the step before.
+//!
+//! | file | contents |
+//! |---|---|
+//! | `changes` | the events that change the picture |
+//! | `selection` | which of them get a scene of their own |
+//! | `messages` | the requests and responses that are drawn between two scenes |
+//! | `waits` | the spans in which a timeout runs, each with its setting |
+//!
+//! Nothing here reads the run beyond the step's event, so the result does not depend on how far the run is computed.
+
+mod changes;
+mod messages;
+mod selection;
+mod waits;
+
+use std::ops::Range;
+
+use serde::Serialize;
+
+use self::messages::{Message, Round};
+use self::waits::Wait;
+use super::observer::history::node_of;
+use super::run::Run;
+use super::{Mark, Scene, SceneOptions, StepView, Story};
+use crate::experiment::{Presentation, Role};
+use crate::sim::ReplayDiverged;
+
+/// The widest logs and lists that a shot can be drawn with.
+const COLUMNS_MAX: usize = 24;
+const CHIPS_MAX: usize = 12;
+
+/// In one step. More cannot be followed in five seconds.
+const ROUNDS_MAX: usize = 7;
+
+/// A state of the run, and what is shown on the way there from the previous shot.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[non_exhaustive]
+pub struct Shot {
+    /// The last event that has happened.
+    pub event: u64,
+    pub us: i64,
+    /// Shown first, on the previous scene.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub wait: Option<Wait>,
+    /// What has arrived or was lost since the previous shot. Those of one round travel together.
+    pub rounds: Vec<Vec<Message>>,
+    pub scene: Scene,
+}
+
+/// A shot before its scene is computed.
+struct Transition {
+    event: u64,
+    wait: Option<Wait>,
+    rounds: Vec<Round>,
+}
+
+/// The events of one step, and what the lesson draws of them.
+struct StepEvents<'a> {
+    run: &'a Run,
+    story: &'a Story,
+    presentation: &'a Presentation,
+    /// If empty, all are drawn.
+    topics: &'a [String],
+    ordinals: Range<u64>,
+}
+
+impl StepEvents<'_> {
+    /// The client name or node id of a lane that has a card. A dedicated controller usually has none.
+    fn card(&self, lane: usize) -> Option<&str> {
+        let (lab, lane) = (self.run.frontier(), self.story.lanes.get(lane)?);
+        let is_broker =
+            |id| lab.experiment().cluster.nodes.iter().any(|node| node.id == id && node.roles.contains(&Role::Broker));
+        let has_card = match lane.client {
+            Some(_) => self.presentation.clients.contains(&lane.name),
+            None => node_of(lab, lane.process).is_some_and(is_broker),
+        };
+        has_card.then_some(&lane.name)
+    }
+
+    fn is_client(&self, lane: usize) -> bool {
+        self.story.lanes.get(lane).is_some_and(|lane| lane.client.is_some())
+    }
+
+    fn draws(&self, topic: &str) -> bool {
+        if self.topics.is_empty() { !topic.starts_with("__") } else { self.topics.iter().any(|drawn| drawn == topic) }
+    }
+
+    /// The marks of these events that are about a card, and not about a topic that is not drawn.
+    fn marks(&self, ordinals: Range<u64>) -> impl DoubleEndedIterator<Item = &Mark> {
+        let index = |ordinal| self.story.marks.partition_point(|mark| mark.event < ordinal);
+        (index(ordinals.start)..index(ordinals.end)).filter_map(|index| {
+            let mark = &self.story.marks[index];
+            let is_in_topic = self.story.partition_of(index).is_none_or(|shown| self.draws(&shown.topic));
+            (is_in_topic && self.card(mark.lane).is_some()).then_some(mark)
+        })
+    }
+}
+
+/// The first shot is the state at `previous`, or at t = 0, and the last is the state at `step`. The run's position moves
+/// to the last.
+pub(super) fn shots(
+    run: &mut Run,
+    presentation: &Presentation,
+    previous: Option<&StepView>,
+    step: &StepView,
+) -> Result<Vec<Shot>, ReplayDiverged> {
+    run.seek_event(step.event)?;
+    let last_decisions = waits::committed_decisions(run);
+    run.seek_event(previous.map_or(0, |previous| previous.event))?;
+    let (first, first_us) = (run.ordinal().saturating_sub(1), run.at());
+    let topics = if step.topics.is_empty() { &presentation.topics } else { &step.topics };
+    let events = StepEvents { run, story: run.story(), presentation, topics, ordinals: first + 1..step.event + 1 };
+    let arrivals = messages::arrivals(&events);
+    let changes = changes::of(&events, &arrivals);
+    let waits = waits::of(&events, &changes, &last_decisions, first_us);
+    let transitions = |with_repeats| {
+        let cuts = selection::cuts(&changes, &waits, step.event, with_repeats).into_iter();
+        let mut from = first;
+        let transition = |event: u64| {
+            let span_us = run.at_event(from).max(first_us) + 1..=run.at_event(event);
+            let wait = waits.iter().find(|wait| span_us.contains(&wait.until_us)).cloned();
+            let rounds = messages::rounds(&arrivals, std::mem::replace(&mut from, event) + 1..event + 1);
+            Transition { event, wait, rounds }
+        };
+        cuts.filter(|event| *event > first).map(transition).collect::<Vec<_>>()
+    };
+    let mut plan = transitions(true);
+    if round_count(&plan) > ROUNDS_MAX {
+        plan = transitions(false);
+    }
+    while round_count(&plan) > ROUNDS_MAX {
+        remove_least_round(&mut plan);
+    }
+    plan.insert(0, Transition { event: first, wait: None, rounds: Vec::new() });
+
+    let options =
+        SceneOptions { topics: topics.clone(), is_narrowable: true, ..SceneOptions::new(COLUMNS_MAX, CHIPS_MAX) };
+    let mut shots: Vec<Shot> = Vec::new();
+    for Transition { event, wait, rounds } in plan {
+        let rounds = rounds.into_iter().map(|round| round.messages).collect();
+        run.seek_event(event)?;
+        let shot = Shot { event, us: run.at(), wait, rounds, scene: run.snapshot().scene(presentation, &options) };
+        // Time that passes without a result is shown only if nothing else happens in the step.
+        let is_wait_shown = |wait: &Wait| wait.setting.is_some() || shots.len() == 1;
+        let has_transition = shot.wait.as_ref().is_some_and(is_wait_shown) || !shot.rounds.is_empty();
+        match shots.last_mut() {
+            Some(last) if !has_transition && last.scene == shot.scene => (last.event, last.us) = (shot.event, shot.us),
+            _ => shots.push(shot),
+        }
+    }
+    Ok(shots)
+}
+
+fn round_count(plan: &[Transition]) -> usize {
+    plan.iter().map(|transition| transition.rounds.len()).sum()
+}
+
+/// Removes a repeat of an earlier round if there is one. Of equally important rounds, it removes the last.
+fn remove_least_round(plan: &mut [Transition]) {
+    let rounds: Vec<(usize, usize, &Round)> = (plan.iter().enumerate())
+        .flat_map(|(shot, of)| of.rounds.iter().enumerate().map(move |(index, round)| (shot, index, round)))
+        .collect();
+    let least = rounds.iter().enumerate().rev().min_by_key(|(position, (.., round))| {
+        (!rounds[..*position].iter().any(|(.., earlier)| round.repeats(earlier)), round.importance)
+    });
+    if let Some((_, &(shot, index, _))) = least {
+        plan[shot].rounds.remove(index);
+    }
+}
