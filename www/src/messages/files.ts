@@ -26,6 +26,9 @@ const en = {
   summary: (segments: number, size: string): string => `${plural(segments, "segment")}, ${size}.`,
   summaryUnflushed: (segments: number, size: string, unflushed: string): string =>
     `${plural(segments, "segment")}, ${size}, of which ${unflushed} ${unflushed === "1 B" ? "is" : "are"} not flushed.`,
+  summaryTruncated: (segments: number, size: string, truncated: string): string =>
+    `${plural(segments, "segment")}, ${size}. When the broker started, it truncated ${truncated} after the last valid batch.`,
+  truncated: (size: string): string => `✕ ${size} truncated`,
   otherSegments: (count: number): string => `${plural(count, "more segment")} in the file list`,
   otherBatches: (count: number): string => plural(count, "more batch", "more batches"),
   active: "active",
@@ -108,6 +111,9 @@ const zh: typeof en = {
 
   summary: (segments, size) => `${segments} 个日志段，共 ${size}。`,
   summaryUnflushed: (segments, size, unflushed) => `${segments} 个日志段，共 ${size}，其中 ${unflushed} 未刷盘。`,
+  summaryTruncated: (segments, size, truncated) =>
+    `${segments} 个日志段，共 ${size}。broker 启动时截掉了最后一个有效批次之后的 ${truncated}。`,
+  truncated: (size) => `✕ 已截掉 ${size}`,
   otherSegments: (count) => `另有 ${count} 个日志段，见文件列表`,
   otherBatches: (count) => `另有 ${count} 个批次`,
   active: "活跃",

@@ -39,6 +39,8 @@ const en = {
 
   fields: "Fields",
   bytes: "Bytes",
+  batchHeader: "batch header",
+  record: "record",
   byteCount: (count: string): string => (count === "1" ? "1 byte" : `${count} bytes`),
   byteRange: (first: number, last: number): string => (first === last ? `byte ${first}` : `bytes ${first}–${last}`),
   showMore: "Show more",
@@ -69,6 +71,8 @@ const zh: typeof en = {
 
   fields: "字段",
   bytes: "字节",
+  batchHeader: "批次头",
+  record: "记录",
   byteCount: (count) => `${count} 字节`,
   byteRange: (first, last) => (first === last ? `字节 ${first}` : `字节 ${first}–${last}`),
   showMore: "显示更多",

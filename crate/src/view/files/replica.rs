@@ -9,6 +9,8 @@ use crate::config::topic_key;
 use crate::disk::{Disk, FileId, MemoryDisk};
 use crate::experiment::Lab;
 use crate::log::parse_log_directory_name;
+use crate::node::TopicPartition;
+use crate::view::Snapshot;
 use crate::view::state::servers;
 
 /// Whole entries of both indexes.
@@ -27,12 +29,14 @@ pub struct ReplicaDirectory {
     pub is_leader: bool,
     /// Whether the topic's `cleanup.policy` includes `compact`.
     pub is_compacted: bool,
+    /// What recovery has cut from the end of the log, unless a batch was appended since.
+    pub truncated_bytes: u64,
 }
 
 /// By node, then by name. Includes internal topics and the metadata log.
-pub(in crate::view) fn list(lab: &Lab) -> Vec<ReplicaDirectory> {
+pub(in crate::view) fn list(snapshot: &Snapshot<'_>) -> Vec<ReplicaDirectory> {
     let mut replicas = Vec::new();
-    for (node, server) in servers(lab) {
+    for (node, server) in servers(snapshot.lab) {
         let disk = readable(server);
         for name in log_dirs(server).flat_map(|log_dir| disk.list(log_dir).unwrap_or_default()) {
             let Some((topic, partition)) = parse_log_directory_name(&name) else { continue };
@@ -41,7 +45,9 @@ pub(in crate::view) fn list(lab: &Lab) -> Vec<ReplicaDirectory> {
             let configs = server.metadata().map(|image| image.topic_configs(topic, server.config()));
             let policies = configs.map(|configs| configs.get(topic_key!("cleanup.policy" as Vec<String>)));
             let is_compacted = policies.iter().flatten().any(|policy| policy == "compact");
-            replicas.push(ReplicaDirectory { node, name, is_leader, is_compacted });
+            let history = snapshot.history.partitions.get(&TopicPartition { topic: topic.to_owned(), partition });
+            let truncated_bytes = history.and_then(|of| of.replicas.get(&node)).map_or(0, |of| of.truncated_bytes);
+            replicas.push(ReplicaDirectory { node, name, is_leader, is_compacted, truncated_bytes });
         }
     }
     replicas

@@ -9,7 +9,7 @@ use crate::view::run::Run;
 impl Session {
     /// Every partition directory on every node.
     pub fn replica_directories(&self) -> Result<Vec<ReplicaDirectory>, SessionError> {
-        Ok(replica::list(self.run()?.lab()))
+        Ok(replica::list(&self.run()?.snapshot()))
     }
 
     /// A copy of one of the [`Session::replica_directories`].

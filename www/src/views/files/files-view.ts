@@ -160,7 +160,10 @@ export class StepFiles extends LitElement {
     const { mode } = this;
     if (mode.show === "lookup") return lookupPicture(mode, context);
     // A running log shows its newest batches.
-    if (mode.show !== "compaction") return segmentsPicture(context, this.#local ? 0 : Infinity);
+    if (mode.show !== "compaction")
+      return this.#local
+        ? segmentsPicture(context, 0)
+        : segmentsPicture(context, Infinity, this.#replica?.truncatedBytes);
     if (this.#compaction) return compactionPicture(this.#compaction, context);
     return html`<p class="sentence" role="status">${context.text.notCompacted}</p>`;
   }

@@ -333,6 +333,9 @@ export const filesStyles = css`
   .batch.damaged b {
     border: 1.5px dashed var(--_lost);
   }
+  .batch.truncated {
+    --fill: transparent;
+  }
   .more,
   .nothing {
     flex: none;

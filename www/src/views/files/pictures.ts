@@ -10,7 +10,7 @@ import { PAGE_BATCHES, isUnflushed, segmentCard, type Card } from "./segment.js"
 /** The file list leads to the others. */
 const CARDS_MAX = 6;
 
-export function segmentsPicture(context: Context, position: number): TemplateResult {
+export function segmentsPicture(context: Context, position: number, truncatedBytes = 0): TemplateResult {
   const { files, text } = context;
   const segments = files.filter(isSegment);
   const sum = (of: (file: FileInfo) => number): number => segments.reduce((total, file) => total + of(file), 0);
@@ -20,7 +20,10 @@ export function segmentsPicture(context: Context, position: number): TemplateRes
   // Compaction also leaves .deleted files, but those repeat offsets that the log still has.
   const start = segments[0]?.baseOffset ?? 0;
   const deleted = files.filter(({ name, baseOffset }) => name.endsWith(".log.deleted") && baseOffset < start);
-  const cards = [...deleted, ...segments].slice(-CARDS_MAX).map((file) => card(file, position, context));
+  const cards = [...deleted, ...segments]
+    .slice(-CARDS_MAX)
+    .map((file) => ({ ...card(file, position, context), ...(file === segments.at(-1) && { truncatedBytes }) }));
+  if (truncatedBytes > 0) sentence = text.summaryTruncated(segments.length, size, fileSize(truncatedBytes));
   return html`<p class="sentence">${segments.length > 0 ? sentence : text.noSegments}</p>
     ${picture(cards, context)} ${legend(cards, text)}`;
 }

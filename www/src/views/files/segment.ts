@@ -27,6 +27,8 @@ export interface Card extends Emphasis {
   state?: "active" | "deleted" | undefined;
   /** Whether a lookup has chosen this segment, or another one. */
   chosen?: boolean | undefined;
+  /** What recovery has cut from its end. */
+  truncatedBytes?: number;
 }
 
 export function segmentCard(card: Card, context: Context): TemplateResult {
@@ -67,7 +69,7 @@ export function segmentCard(card: Card, context: Context): TemplateResult {
 
 /** A page of a segment's batches, and the damage that follows the last. */
 export function strip(card: Card, context: Context): TemplateResult {
-  const { file, page, selected } = card;
+  const { file, page, selected, truncatedBytes } = card;
   const { text, go } = context;
   const { batches, total, skipped, previous, next, damage } = page;
   const opens = (position: number) => (): void => go?.({ show: "file", name: file.name, position });
@@ -92,6 +94,16 @@ export function strip(card: Card, context: Context): TemplateResult {
             >
             <span class="position">${damage.position}</span>
           </button>`
+        : nothing
+    }
+    ${
+      truncatedBytes
+        ? html`<span class="batch damaged truncated">
+            <span class="records"
+              ><span class="record"><i></i><b>${text.truncated(fileSize(truncatedBytes))}</b></span></span
+            >
+            <span class="position">${file.size}</span>
+          </span>`
         : nothing
     }
     ${total === 0 && !damage ? html`<span class="nothing">${text.empty}</span>` : nothing}

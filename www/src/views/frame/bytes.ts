@@ -10,6 +10,7 @@ import { grouped } from "../../format.js";
 import { frameMessages } from "../../messages/frame.js";
 import type { Language } from "../../messages/language.js";
 import { shared } from "../../theme.js";
+import { batchMap, batchMapStyles } from "./batch-map.js";
 
 type Field = Bytes["fields"][number];
 
@@ -36,6 +37,7 @@ export class StepBytes extends LitElement {
 
   static override styles = [
     shared,
+    batchMapStyles,
     css`
       :host {
         container-type: inline-size;
@@ -165,6 +167,7 @@ export class StepBytes extends LitElement {
     const status = [text.byteCount(grouped(bytes.length)), range, this.note].filter(Boolean).join(" · ");
     return html`
       ${this.heading ? html`<h3>${this.heading}</h3>` : nothing}
+      ${batchMap(fields, field, (index) => this.#select(index, ".fields", ".bytes"), this.language)}
       <div class="panes">
         <div
           class="fields"

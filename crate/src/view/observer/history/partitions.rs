@@ -56,6 +56,8 @@ pub(in crate::view) struct LastLeader {
 pub(in crate::view) struct ReplicaHistory {
     pub start: i64,
     pub high_watermark: i64,
+    /// What recovery cut from the end of the log at the broker's last start, until the next append.
+    pub truncated_bytes: u64,
     end: i64,
     /// The first offset of each leader epoch in the log, ascending. The epoch is `None` for offsets that the replica
     /// skipped, because its leader had deleted or compacted them.
@@ -114,7 +116,7 @@ impl ReplicaHistory {
             self.set_end(offsets.start);
             self.begin_epoch(Some(leader_epoch));
         }
-        self.end = offsets.end;
+        (self.end, self.truncated_bytes) = (offsets.end, 0);
     }
 }
 
@@ -229,9 +231,9 @@ impl History {
                 replica.start = *offset;
                 replica.set_end(replica.end.max(*offset));
             }
-            Note::LogLoaded { partition, log_start, log_end, .. } => {
+            Note::LogLoaded { partition, log_start, log_end, truncated } => {
                 let replica = self.replica(partition, node)?;
-                replica.start = *log_start;
+                (replica.start, replica.truncated_bytes) = (*log_start, *truncated);
                 replica.set_end(*log_end);
             }
             Note::CleaningStarted { partition, .. } => self.partitions.get_mut(partition)?.is_compacted = true,
