@@ -1,5 +1,5 @@
 // Builds the script and the two pages. All URLs are relative, so the site works under any path.
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
 import { type Plugin, defineConfig } from "vite";
 
@@ -26,6 +26,9 @@ export default defineConfig({
   appType: "mpa",
   define: {
     EXPERIMENTS: JSON.stringify(catalog.experiments.map(({ name }) => name)),
+    // Written by scripts/storyboards.ts.
+    STORYBOARDS: readFileSync(inWww("public/storyboards/index.json"), "utf8"),
+    ENGINE_BYTES: statSync(inWww("pkg/steplog_bg.wasm")).size,
     VERSION_1_EXPERIMENTS: JSON.stringify(version1),
   },
   // Lit's build for Node also works in browsers, and lets a server-rendered host import step-lab.js.

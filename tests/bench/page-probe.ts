@@ -84,6 +84,11 @@ export function createProbe() {
       return ready;
     },
 
+    async playStep(lab: Lab): Promise<void> {
+      await change(lab, { do: "move", direction: 1 });
+      while (lab.shadowRoot?.querySelector(".traffic")) await nextFrame();
+    },
+
     /** Resolves to the run's length in µs. */
     runToEnd: async (lab: Lab): Promise<number> => (await change(lab, { do: "seek", us: Infinity })).us,
 

@@ -57,16 +57,27 @@ async function visitChapter(browser: Browser, url: string) {
   const visit = await page.evaluate(async () => {
     const [picture, interactive] = await Promise.all([probe.firstPicture, probe.firstInteractive]);
     const [first, ...others] = probe.labs();
-    await probe.runToEnd(first);
+    const entries = performance.getEntries().filter((entry) => entry instanceof PerformanceResourceTiming);
+    const bytes = entries.reduce((sum, entry) => sum + (entry.startTime <= interactive ? entry.transferSize : 0), 0);
+    await probe.playStep(first);
     const loadingTask = await probe.longestTask();
     const fetched = performance.getEntriesByType("resource").map(({ name }) => name);
     const offScreen = others.filter((lab) => fetched.some((url) => url.endsWith(`/${lab.experiment}.bin`))).length;
-    for (const lab of others) {
-      // It may have loaded with the lab above it.
+    // A lab may have loaded with the one above it.
+    for (const lab of others)
       if (!lab.shadowRoot?.querySelector(".lab")) await probe.ready(lab, () => lab.scrollIntoView());
-      await probe.runToEnd(lab);
-    }
-    return { picture, interactive, loadingTask, offScreen, laterTask: await probe.longestTask() };
+    const laterTask = await probe.longestTask();
+    first.scrollIntoView();
+    await probe.runToEnd(first);
+    return {
+      picture,
+      interactive,
+      kb: bytes / 1024,
+      loadingTask,
+      offScreen,
+      laterTask,
+      engineTask: await probe.longestTask(),
+    };
   });
   await page.close();
   return visit;
@@ -85,9 +96,11 @@ async function chapterRows(browser: Browser, url: string, runs: number): Promise
   });
   return [
     row("first picture", "picture", 1000),
-    row("first lab interactive", "interactive", 2500),
-    row("longest task until the first lab has run", "loadingTask", 100),
-    row("longest task while the other labs run", "laterTask", 100),
+    row("first lab interactive", "interactive", 1200),
+    row("transferred until then", "kb", 250, "KB"),
+    row("longest task until the first lab has played a step", "loadingTask", 100),
+    row("longest task while the other labs load", "laterTask", 100),
+    row("longest task while the engine takes over", "engineTask", 100),
     row("labs off screen that fetched their experiment", "offScreen", 0, "labs"),
   ];
 }

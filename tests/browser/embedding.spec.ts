@@ -18,7 +18,6 @@ test("every view works under the CSP, a sub-path and a versioned URL, and loads 
   expect(requests.filter((url) => /\.(js|wasm)\b/.test(url)).map((url) => /\/(\w+)[^/]*$/.exec(url)?.[1])).toEqual([
     "step",
     "core",
-    "steplog_bg",
   ]);
   await page.getByRole("tab", { name: "Sequence" }).click();
   await expect(page.locator("step-sequence svg").first()).toBeVisible();

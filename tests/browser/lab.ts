@@ -85,9 +85,15 @@ export class Lab {
     await this.element.locator("section.lab").press(key);
   }
 
+  /** The engine may have to load first. */
+  async leaveNarration(label = "Step by event"): Promise<void> {
+    await this.button(label).click();
+    await expect(this.element.getByRole("slider")).toBeVisible();
+  }
+
   /** Goes to the end of the run, which in a lesson may be after the last step. */
   async goToEnd(): Promise<void> {
-    if ((await this.status()).step !== undefined) await this.button("Step by event").click();
+    if ((await this.status()).step !== undefined) await this.leaveNarration();
     await this.press("End");
     await this.expectStatus({ atEnd: true });
   }

@@ -7,6 +7,9 @@ import { expect, test } from "./lab.js";
 /** Five steps. With acks=1 the leader acknowledges d, e and f, and crashes with the only copy. */
 const LESSON = "acks-and-failover";
 
+// Each Next then moves one step. storyboard.spec.ts has the motion between steps.
+test.use({ reducedMotion: "reduce" });
+
 test("a prediction gets its verdict at the last step, and not before", async ({ lab }) => {
   await lab.open(LESSON, 'step="2"');
   const verdict = lab.narration.locator(".verdict");
@@ -124,15 +127,18 @@ test("keys in a lab do not turn the book's page or open its search", async ({ la
 });
 
 for (const reducedMotion of ["no-preference", "reduce"] as const)
-  test(`records ${reducedMotion === "reduce" ? "do not fly with" : "fly without"} reduced motion`, async ({
+  test(`between events, records ${reducedMotion === "reduce" ? "do not fly with" : "fly without"} reduced motion`, async ({
     lab,
     page,
   }) => {
     await page.emulateMedia({ reducedMotion });
     await lab.open(LESSON, 'step="2"');
+    await lab.leaveNarration();
     const animated = await lab.element.evaluate(async (lab) => {
       const moved = new Promise((resolve) => lab.addEventListener("step-change", resolve, { once: true }));
-      lab.setAttribute("step", "last");
+      lab.shadowRoot
+        ?.querySelector(".lab")
+        ?.dispatchEvent(new KeyboardEvent("keydown", { key: "End", composed: true, bubbles: true }));
       await moved;
       await new Promise((resolve) => setTimeout(resolve));
       const effects = lab.shadowRoot?.getAnimations().map(({ effect }) => effect as KeyframeEffect) ?? [];

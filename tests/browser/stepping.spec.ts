@@ -27,7 +27,7 @@ for (const [lang, leave, story] of [
 ] as const)
   test(`the key events of at-most-once are the commit, the processing and the crash (${lang})`, async ({ lab }) => {
     await lab.open("at-most-once", `lang="${lang}"`);
-    await lab.button(leave).click();
+    await lab.leaveNarration(leave);
     await lab.press("Home");
     await lab.press("m");
     const captions: string[] = [];

@@ -65,7 +65,7 @@ const parts = {
     install.chromium();
     install.chromedriver();
     install.wasmPack();
-    const files = ["memory.test.ts", "panic.test.ts", "reader.test.ts", "size.test.mjs"];
+    const files = ["memory.test.ts", "panic.test.ts", "reader.test.ts", "size.test.mjs", "storyboards.test.ts"];
     return [
       tests("wasm in Chromium", `${typescript} tests/wasm/run.ts`, native, page),
       nodeTests("wasm under Node", files.map((file) => `tests/wasm/${file}`).join(" "), page),

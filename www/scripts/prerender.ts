@@ -1,7 +1,8 @@
 // Fills the book's HTML with what the engine computes: each lab's opening picture, and the value of each fact.
 /// <reference types="vite/client" />
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
+import { gunzipSync } from "node:zlib";
 import { type Plugin, createServer } from "vite";
 
 import { root } from "../../tests/support/install.mjs";
@@ -60,15 +61,12 @@ class Book {
   readonly #labs = new Map<string, Record<Language, StaticLab>>();
   /** The chunks that step-lab.js imports. Preloading them saves a round trip. */
   readonly #chunks: string[];
-  readonly #engine: string;
 
   constructor(site: string, renderer: Renderer) {
     this.#site = site;
     this.#renderer = renderer;
     this.#facts = new renderer.Facts(async (name) => this.#compiled(name));
     const script = readFileSync(join(site, "step-lab.js"), "utf8");
-    const engine = readdirSync(join(site, "assets")).find((file) => file.startsWith("steplog_bg"));
-    this.#engine = `assets/${engine}`;
     this.#chunks = [...script.matchAll(/(?:import|from)\s*"\.\/([^"]+)"/g)].map(([, file]) => file ?? "");
   }
 
@@ -88,17 +86,23 @@ class Book {
         `<link rel="preload" as="style" href="${top}/${STYLESHEET}">`,
         ...this.#chunks.map((chunk) => `<link rel="modulepreload" href="${top}/${chunk}">`),
       ];
+      const first = /<step-lab [^>]*experiment="([^"]+)"/.exec(page);
+      const storyboards = `storyboards/${first?.[1]}.bin`;
+      const isInView = first && first.index - page.indexOf("<main") < FIRST_SCREEN_CHARACTERS;
+      if (isInView && existsSync(join(this.#site, storyboards)))
+        preloads.push(`<link rel="preload" as="fetch" crossorigin href="${top}/${storyboards}">`);
       page = page.replace("</head>", `${preloads.join("")}</head>`);
-      // The engine would otherwise start to load only after mdBook's scripts have run.
-      const engine = `<link rel="preload" as="fetch" crossorigin fetchpriority="low" href="${top}/${this.#engine}">`;
-      if (page.indexOf("<step-lab ") - page.indexOf("<main>") < FIRST_SCREEN_CHARACTERS)
-        page = page.replace("</main>", `${engine}</main>`);
     }
     writeFileSync(file, page);
   }
 
   #compiled(experiment: string): Uint8Array {
     return readFileSync(join(this.#site, `experiments/${experiment}.bin`));
+  }
+
+  #storyboards(experiment: string): string | undefined {
+    const file = join(this.#site, `storyboards/${experiment}.bin`);
+    return existsSync(file) ? gunzipSync(readFileSync(file)).toString() : undefined;
   }
 
   async #fact({ experiment = "", name = "", lang }: Attributes, language: Language): Promise<string> {
@@ -111,7 +115,9 @@ class Book {
     const { experiment, lang, mode, theme } = attributes;
     if (!experiment || mode === "playground") return children;
     const key = JSON.stringify(attributes);
-    const rendered = this.#labs.get(key) ?? (await this.#renderer.staticLab(this.#compiled(experiment), attributes));
+    const rendered =
+      this.#labs.get(key) ??
+      (await this.#renderer.staticLab(this.#compiled(experiment), this.#storyboards(experiment), attributes));
     this.#labs.set(key, rendered);
     const { opening, narration, end } = rendered[ownLanguage(lang) ?? language];
     // Closed, so that a script that searches the lab finds only the live picture.

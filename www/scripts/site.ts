@@ -1,4 +1,4 @@
-// Builds the site into www/dist: the wasm, the compiled experiments, the book in both languages, and the script.
+// Builds the site into www/dist: the wasm, the compiled experiments and their storyboards, the book in both languages, and the script.
 // The npm package is built from it.
 import { appendFileSync, cpSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -51,7 +51,7 @@ export async function buildSite(options: SiteOptions): Promise<void> {
 /** Builds the site and the package from the wasm of an earlier build. */
 export function assembleSite({ quick, files }: SiteOptions): Promise<void> {
   const inputs = [...SOURCES, ...files.map((file) => resolve(file))];
-  const outputs = [siteDirectory, "www/public/experiments", ...(quick ? [] : ["dist"])];
+  const outputs = [siteDirectory, "www/public/experiments", "www/public/storyboards", ...(quick ? [] : ["dist"])];
   return unlessUpToDate("site", { inputs, outputs }, async () => {
     await step("Render the experiments and the book", () => renderContent(files));
     await step("Bundle the page", () => bundlePage(siteDirectory));
@@ -66,8 +66,10 @@ async function renderContent(files: string[]): Promise<void> {
   // These import the wasm's bindings, which do not exist when this module is loaded.
   const { compileExperiments, writeExperiments } = await import("./experiments.js");
   const { renderBook } = await import("./book/index.js");
+  const { writeStoryboards } = await import("./storyboards.js");
   const experiments = compileExperiments(files);
   writeExperiments(experiments);
+  writeStoryboards([...experiments.compiled.values()]);
   await renderBook(experiments);
 }
 

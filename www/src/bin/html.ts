@@ -84,7 +84,7 @@ function inline(page: string): string {
   const icon = `data:image/svg+xml;base64,${Buffer.from(readSite("favicon.svg")).toString("base64")}`;
   // `<!--` and `</script` would change where the element ends. They occur only in strings and regular expressions.
   const script = readSite("../single-file.js").replace(/<(?=!--|\/script)/gi, "\\x3C");
-  const files = dataFiles(packagedSite).map((path) => {
+  const files = dataFiles(packagedSite, { storyboards: false }).map((path) => {
     const base64 = gzipSync(readFileSync(join(packagedSite, decodeURIComponent(path)))).toString("base64");
     return `<script type="application/gzip" data-path="${path}">${base64}</script>`;
   });

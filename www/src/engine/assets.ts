@@ -1,4 +1,4 @@
-// The files that are deployed beside the script: the wasm, compiled experiments, and the tables for version 1 links.
+// The files that are deployed beside the script: the wasm, compiled experiments, storyboards, and the tables for version 1 links.
 
 import { fetchFile } from "./load.js";
 
@@ -48,7 +48,11 @@ export async function compiledExperiment(name: string): Promise<Uint8Array> {
 /** The table that translates share links of release 0.1.0; empty for an experiment that the release did not have. */
 export async function version1LinkTable(name: string): Promise<string> {
   if (!VERSION_1_EXPERIMENTS.includes(name)) return "";
-  // Gzipped, but not called .gz: some servers would then have the browser decompress it first.
-  const response = await fetchSiteFile(`links-v1/${name}.bin`);
+  return fetchGzippedText(`links-v1/${name}.bin`);
+}
+
+/** Such a file is not called .gz: some servers would then have the browser decompress it first. */
+export async function fetchGzippedText(path: string): Promise<string> {
+  const response = await fetchSiteFile(path);
   return new Response(response.body?.pipeThrough(new DecompressionStream("gzip"))).text();
 }

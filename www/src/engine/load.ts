@@ -28,8 +28,8 @@ async function isHtml(response: Response): Promise<boolean> {
 /** The default export of a module that wasm-bindgen has written. */
 export type InitWasm = (options: { module_or_path: Response | string }) => Promise<unknown>;
 
-export async function initWasm(init: InitWasm, url: URL): Promise<void> {
-  await init({ module_or_path: await fetchFile(url) }).catch((error: unknown) => {
+export async function initWasm(init: InitWasm, url: URL, response?: Response): Promise<void> {
+  await init({ module_or_path: response ?? (await fetchFile(url)) }).catch((error: unknown) => {
     throw new LocalizedError((language) => loadMessages[language].wasm(url.href, messageOf(error)), { cause: error });
   });
 }

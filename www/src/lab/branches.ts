@@ -7,7 +7,7 @@ import { labMessages } from "../messages/lab.js";
 import type { Language } from "../messages/language.js";
 import { opens, raises } from "./commands.js";
 import { counter, countersOf } from "./counters.js";
-import type { RunState } from "./run.js";
+import type { RunState } from "./run-state.js";
 
 export function actionText(action: UserAction, language: Language): string {
   const text = labMessages[language];

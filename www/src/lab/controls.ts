@@ -14,7 +14,7 @@ import { icon } from "./icons.js";
 import { selectNeighbour } from "./keyboard.js";
 import { beatAt } from "./playback.js";
 import type { Player } from "./player.js";
-import type { RunState } from "./run.js";
+import type { RunState } from "./run-state.js";
 
 export function tabs<View extends string>(
   views: View[],
@@ -75,8 +75,8 @@ export function knobs(state: RunState, language: Language): TemplateResult {
 export function transport(player: Player, text: LabMessages): TemplateResult {
   const { playback } = player;
   const { step, lesson, position } = player.run.state;
-  const atStart = step === undefined ? position.us <= 0 && !player.run.session.latestMarks().length : step === 0;
-  const atEnd = step === undefined ? position.atEnd : step === lesson.stepCount - 1;
+  const atStart = step === undefined ? position.us <= 0 && !player.run.session?.latestMarks().length : step === 0;
+  const atEnd = step === undefined ? position.atEnd : step === lesson.stepCount - 1 && !playback.phase;
   return html`<div class="transport">
     <button aria-disabled=${atStart} @click=${raises({ do: "move", direction: -1 })}>${text.back}</button>
     <button class="next ${atEnd ? "" : "primary"}" @click=${atEnd ? restart : raises({ do: "move", direction: 1 })}>
@@ -90,7 +90,7 @@ export function transport(player: Player, text: LabMessages): TemplateResult {
       ${icon(playback.playing ? "pause" : "play")}
     </button>
     ${step === undefined ? scrubber(player, text) : stepper(step, lesson.stepCount, text)}
-    <time>${elapsed(position.us)}</time>
+    <time>${elapsed(playback.phase?.shot.us ?? position.us)}</time>
   </div>`;
 }
 

@@ -11,6 +11,8 @@ import { chartStyles, chartView } from "../views/chart/chart-view.js";
 import { clusterView } from "../views/cluster/cluster-view.js";
 import { clusterStyles } from "../views/cluster/cluster.css.js";
 import type { Space } from "../views/cluster/layout.js";
+import { trafficStyles } from "../views/cluster/traffic.css.js";
+import { traffic } from "../views/cluster/traffic.js";
 import { outputStyles, outputView } from "../views/output/output-view.js";
 import { beforeAndAfter } from "./branches.js";
 import { raises } from "./commands.js";
@@ -18,10 +20,20 @@ import { footer, knobs, tabs, transport } from "./controls.js";
 import { counters } from "./counters.js";
 import { icon } from "./icons.js";
 import { frameStyles } from "./lab.css.js";
-import { narration } from "./narration.js";
-import type { Player } from "./player.js";
+import { narration, stepList } from "./narration.js";
+import { isSceneView, type Player } from "./player.js";
+import { printStyles } from "./print.css.js";
 
-export const labStyles = [tokens, shared, frameStyles, clusterStyles, outputStyles, chartStyles];
+export const labStyles = [
+  tokens,
+  shared,
+  frameStyles,
+  clusterStyles,
+  trafficStyles,
+  outputStyles,
+  chartStyles,
+  printStyles,
+];
 
 /** The brokers' room in a 720 px column, until it has been measured. */
 export const DEFAULT_SPACE: Space = { width: 340, height: 350 };
@@ -33,6 +45,8 @@ export interface Surroundings {
   /** Whether there is room for a second view beside the cluster. */
   split?: boolean;
   notice?: string;
+  /** How the engine's loading goes, while something waits for it. */
+  engineStatus?: unknown;
   /** The id of the frame whose details are open. */
   frame?: number;
   popover?: unknown;
@@ -45,6 +59,8 @@ export function labTemplate(player: Player, surroundings: Surroundings): Templat
   const { scene } = player.drawing(space);
   const views = split ? player.tabs.slice(1) : player.tabs;
   const selected = views.includes(player.view) ? player.view : (views[0] ?? "cluster");
+  // The cluster stands in for a view that waits for the engine.
+  const shown = player.run.session || isSceneView(selected) ? selected : "cluster";
   return html`<section
     class="lab ${fullScreen ? "full-screen" : ""}"
     lang=${language}
@@ -67,11 +83,12 @@ export function labTemplate(player: Player, surroundings: Surroundings): Templat
     <div class="stage">
       ${split ? html`<div class="view">${view("cluster", player, surroundings)}</div>` : nothing}
       <div class="view" id="view" role="tabpanel" aria-label=${text.tabs[selected]}>
-        ${view(selected, player, surroundings)}
+        ${split && shown === "cluster" ? nothing : view(shown, player, surroundings)}
       </div>
+      ${surroundings.engineStatus ?? nothing}
     </div>
-    ${counters(scene, language)} ${narration(player, scene, language)} ${transport(player, text)}
-    ${footer(player, language)} ${popover ?? nothing}
+    ${counters(scene, language)} ${narration(player, scene, language, split || shown === "cluster")}
+    ${transport(player, text)} ${footer(player, language)} ${stepList(state.timeline, language)} ${popover ?? nothing}
   </section>`;
 }
 
@@ -81,7 +98,8 @@ function view(tab: Tab, player: Player, { language, space, frame }: Surroundings
   const drawing = player.drawing(space);
   switch (tab) {
     case "cluster":
-      return clusterView({ ...drawing, cells: lesson.cells, text: clusterMessages[language] });
+      return html`${clusterView({ ...drawing, cells: lesson.cells, text: clusterMessages[language] })}
+      ${traffic(player.playback.phase, lesson.cells, language)}`;
     case "output": {
       const previousUs = step === undefined ? position.us - 1 : (timeline.steps[step - 1]?.us ?? Infinity);
       return outputView(drawing.scene, previousUs, labMessages[language]);

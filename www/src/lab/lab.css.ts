@@ -35,6 +35,7 @@ export const frameStyles = css`
     container: lab / inline-size;
   }
   .waiting {
+    position: relative;
     overflow: hidden;
     color: var(--_soft);
   }
@@ -189,7 +190,45 @@ export const frameStyles = css`
     margin-left: auto;
   }
 
+  .engine-status {
+    position: absolute;
+    z-index: 1;
+    inset: 8px 0 auto;
+    display: flex;
+    flex-wrap: wrap;
+    align-items: center;
+    gap: 2px 10px;
+    width: fit-content;
+    max-width: calc(100% - 16px);
+    margin: 0 auto;
+    padding: 6px 14px;
+    border: 1px solid var(--_lane);
+    border-radius: 10px;
+    background: var(--_bg);
+    box-shadow: 0 4px 16px #0002;
+    color: var(--_ink);
+    font-size: 13px;
+    overflow-wrap: anywhere;
+  }
+  /* An engine that is in the cache is not worth a message. */
+  .engine-status[role="status"] {
+    animation: delayed 0.3s step-end;
+  }
+  @keyframes delayed {
+    from {
+      visibility: hidden;
+    }
+  }
+  .engine-status progress {
+    width: 110px;
+    accent-color: var(--_accent);
+  }
+  .waiting .engine-status {
+    top: 100px;
+  }
+
   .lab > .stage {
+    position: relative;
     display: flex;
     flex: 1;
     min-height: 0;
@@ -221,6 +260,7 @@ export const frameStyles = css`
     font-size: 13px;
   }
   .counters b {
+    display: inline-block;
     font-size: 20px;
     font-variant-numeric: tabular-nums;
   }
@@ -242,6 +282,15 @@ export const frameStyles = css`
   .narration p {
     margin: 0;
     overflow-wrap: anywhere;
+  }
+  .name {
+    color: var(--tone, inherit);
+    text-decoration: underline dotted var(--tone, var(--_soft));
+    text-underline-offset: 3px;
+    cursor: default;
+  }
+  .name:hover {
+    background: var(--tone-fill, var(--_panel));
   }
   .narration .about {
     font-size: 14px;

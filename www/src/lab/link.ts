@@ -3,7 +3,7 @@
 
 import { version1LinkTable } from "../engine/assets.js";
 import { loadCodecsFor, type Session, type Tab } from "../engine/index.js";
-import type { Destination, OpenRun } from "./run.js";
+import type { Destination, RunState } from "./run-state.js";
 import { tabNamed } from "./source.js";
 
 export interface Link {
@@ -27,6 +27,12 @@ export interface Link {
   text: string;
 }
 
+/** Without a session, the reader has only changed knobs. */
+interface LinkedRun {
+  session: Session | undefined;
+  state: RunState;
+}
+
 const VERSION = "3";
 /** The last parameter of a complete link. */
 const END = "end";
@@ -34,20 +40,24 @@ const END = "end";
 const QUERY = "steplog";
 
 /** `extra` holds further parameters; empty ones are left out. */
-export function linkParameters(name: string, run: OpenRun, extra: Record<string, string | undefined>): string {
+export function linkParameters(name: string, run: LinkedRun, extra: Record<string, string | undefined>): string {
   const { lesson, position, step } = run.state;
   const parameters = new URLSearchParams({ lab: name, v: VERSION, seed: lesson.seed });
   if (lesson.knobs.length > 0) parameters.set("knobs", lesson.knobs.map((k) => `${k.name}=${k.value}`).join(","));
   if (step === undefined) parameters.set("at", position.atEnd ? "end" : String(position.us));
   else parameters.set("step", String(step + 1));
   for (const [key, value] of Object.entries(extra)) if (value) parameters.set(key, value);
-  for (const action of run.session.linkActions()) parameters.append("act", action);
+  for (const action of run.session?.linkActions() ?? []) parameters.append("act", action);
   parameters.set(END, "1");
   return parameters.toString();
 }
 
 /** A link that continues a run in the playground, at its position. */
-export function playgroundParameters(name: string, run: OpenRun, base: Partial<Pick<Link, "preset" | "file">>): string {
+export function playgroundParameters(
+  name: string,
+  run: LinkedRun,
+  base: Partial<Pick<Link, "preset" | "file">>,
+): string {
   const { position } = run.state;
   const state = { ...run.state, step: undefined, position: { ...position, atEnd: false } };
   return linkParameters(name, { session: run.session, state }, { mode: "playground", ...base });

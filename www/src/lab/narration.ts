@@ -3,7 +3,7 @@
 import { html, nothing, type TemplateResult } from "lit";
 
 import { caption } from "../captions.js";
-import type { RecordView, Scene, StepView } from "../engine/index.js";
+import type { RecordView, Scene, StepView, TimelineInfo } from "../engine/index.js";
 import { renderMarkup } from "../markup.js";
 import { labMessages } from "../messages/lab.js";
 import type { Language } from "../messages/language.js";
@@ -12,26 +12,55 @@ import { shortLabel } from "../views/cluster/labels.js";
 import { undoChanges } from "./branches.js";
 import { opens, raises } from "./commands.js";
 import { valueText } from "./counters.js";
+import { nameMarker } from "./names.js";
 import type { Player } from "./player.js";
 import { areRecorded } from "./recorded.js";
 
-export function markup(text: string): (TemplateResult | string)[] {
-  return renderMarkup(text, { bold: (parts) => html`<b>${parts}</b>`, code: (code) => html`<code>${code}</code>` });
+type Parts = (TemplateResult | string)[];
+
+/** `plain` is applied to the text outside code. */
+export function markup(text: string, plain = (part: string): Parts => [part]): Parts {
+  const marked = (parts: Parts): Parts => parts.flatMap((part) => (typeof part === "string" ? plain(part) : part));
+  return marked(
+    renderMarkup(text, {
+      bold: (parts: Parts) => html`<b>${marked(parts)}</b>`,
+      code: (code) => html`<code>${code}</code>`,
+    }),
+  );
 }
 
-export function narration(player: Player, scene: Scene, language: Language): TemplateResult {
+/** `namesShapes` says whether the cluster is in view. */
+export function narration(player: Player, scene: Scene, language: Language, namesShapes: boolean): TemplateResult {
   const { step, playback } = player;
+  const { shots, lesson } = player.run.state;
+  const stepScene = namesShapes ? shots?.at(-1)?.scene : undefined;
+  const text = step && markup(step.text[language], stepScene && nameMarker(stepScene, lesson.cells));
   return html`<div class="narration" aria-live=${playback.playing && !step ? "off" : "polite"}>
-    ${step ? stepText(step, player, scene, language) : eventText(player, scene, language)}
+    ${step && text ? stepText(text, step, player, scene, language) : eventText(player, scene, language)}
   </div>`;
 }
 
-function stepText({ text, question }: StepView, player: Player, scene: Scene, language: Language): TemplateResult {
+/** All steps, for paper and for readers without script. */
+export function stepList({ steps }: TimelineInfo, language: Language): TemplateResult | typeof nothing {
+  if (steps.length === 0) return nothing;
+  return html`<ol class="step-list">
+    ${steps.map(({ text, question }) => html`<li>${markup(text[language])} ${question ? markup(question.text[language]) : nothing}</li>`)}
+  </ol>`;
+}
+
+function stepText(
+  text: Parts,
+  { question }: StepView,
+  player: Player,
+  scene: Scene,
+  language: Language,
+): TemplateResult {
   const { step, lesson } = player.run.state;
+  const hasArrived = !player.playback.phase;
   if (!question)
-    return html`<p>${markup(text[language])} ${whyLost(player, scene, language)}</p>
-      ${step === lesson.stepCount - 1 ? verdict(player, language) : nothing}`;
-  return html`<p>${markup(text[language])}</p>
+    return html`<p>${text} ${hasArrived ? whyLost(player, scene, language) : nothing}</p>
+      ${step === lesson.stepCount - 1 && hasArrived ? verdict(player, language) : nothing}`;
+  return html`<p>${text}</p>
     <div class="question" role="group" aria-labelledby="question">
       <p id="question">${markup(question.text[language])}</p>
       <span class="choices">
@@ -77,7 +106,7 @@ function eventText(player: Player, scene: Scene, language: Language): TemplateRe
   const isAsWritten = isPlain && lesson.knobs.every(({ value, default: usual }) => value === usual);
   if (opening && isAsWritten) return html`<p>${(lesson.opening?.question ?? lesson.about)[language]}</p>`;
   if (position.atEnd && isAsWritten) return conclusion(player, scene, language);
-  const latest = position.atEnd ? text.runEnds : caption(session.latestMarks(), timeline, language);
+  const latest = position.atEnd ? text.runEnds : caption(session?.latestMarks() ?? [], timeline, language);
   return html`<p>${latest || text.runStarts} ${whyLost(player, scene, language)}</p>
     ${position.atEnd && isPlain ? failedFacts(player, language) : nothing}
     ${
@@ -92,7 +121,7 @@ function eventText(player: Player, scene: Scene, language: Language): TemplateRe
 
 /** Only for an author's own file. */
 function failedFacts({ run }: Player, language: Language): TemplateResult | typeof nothing {
-  const { facts } = run.session.checks();
+  const facts = run.session?.checks().facts ?? [];
   const count = facts.filter(({ holds }) => holds === false).length;
   if (count === 0 || areRecorded(run.state.lesson, facts)) return nothing;
   return html`<p class="verdict">
@@ -103,7 +132,7 @@ function failedFacts({ run }: Player, language: Language): TemplateResult | type
 /** The end of an experiment without steps: its summary, and the answers to its opening question. */
 function conclusion(player: Player, scene: Scene, language: Language): TemplateResult {
   const { about, opening } = player.run.state.lesson;
-  const { facts } = player.run.session.checks();
+  const facts = player.run.session?.checks().facts ?? [];
   return html`${failedFacts(player, language)}
     <p class="about">${about[language]} ${whyLost(player, scene, language)}</p>
     <p class="aside">

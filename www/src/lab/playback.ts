@@ -1,24 +1,37 @@
-// Plays a run: a lesson step by step with time to read each, anything else evenly through its events.
+// Plays a run: a lesson's steps through their storyboard, anything else evenly through its events.
 
-import { START, type Run } from "./run.js";
+import { START } from "./run-state.js";
+import type { Run } from "./run.js";
+import type { Phase } from "./step-animation.js";
+import type { StoredRun } from "./stored-run.js";
 
 const SPEEDS = [1, 4, 0.25];
-const READING_MS = { base: 1500, perCharacter: 30 };
+/** Counted from the start of a step's animation. At least `min` remains after it. */
+const READING_MS = { base: 1500, perCharacter: 30, min: 2500 };
 /** A run plays in about this time, but never slower than the minimum rate. */
 const RUN_SECONDS = 30;
 const BEATS_PER_SECOND_MIN = 4;
 /** After a hidden tab or a slow frame, playback continues instead of jumping ahead. */
 const FRAME_MS_MAX = 100;
 
+interface Played {
+  readonly run: Run | StoredRun;
+  /** The way to the current step. Empty if it is not to be shown. */
+  phases(): Phase[];
+}
+
 export class Playback {
   speed = 1;
-  readonly #run: Run;
+  readonly #played: Played;
   readonly #changed: () => void;
   #playing: AbortController | undefined;
   #frameTime = 0;
+  /** What remains of the way to the current step. */
+  #phases: Phase[] = [];
+  #phaseElapsedMs = 0;
 
-  constructor(run: Run, changed: () => void) {
-    this.#run = run;
+  constructor(played: Played, changed: () => void) {
+    this.#played = played;
     this.#changed = changed;
   }
 
@@ -26,26 +39,53 @@ export class Playback {
     return this.#playing !== undefined;
   }
 
+  /** Undefined once the step's own scene is reached. */
+  get phase(): Phase | undefined {
+    return this.#phases[0];
+  }
+
   changeSpeed(): void {
     this.speed = SPEEDS[(SPEEDS.indexOf(this.speed) + 1) % SPEEDS.length] ?? 1;
   }
 
+  /** The picture stays as it is. */
   pause(): void {
     this.#playing?.abort();
     this.#playing = undefined;
   }
 
+  /** The picture moves to the end of the step. */
+  stop(): void {
+    this.pause();
+    this.#phases = [];
+  }
+
+  playStep(step: number): void {
+    void this.#play(async (signal) => {
+      await this.#enter(step, signal);
+      await this.#animate(signal);
+    });
+  }
+
+  /** From the current step, or from the first if the lesson has ended. */
   playSteps(): void {
     void this.#play(async (signal) => {
-      const run = this.#run;
-      const last = run.state.lesson.stepCount - 1;
-      if (run.state.step === last) await run.go("first");
-      for (let step = run.state.step ?? 0; step < last && !signal.aborted; step++) {
-        const { text, question } = run.state.timeline.steps[step] ?? {};
+      const { step: current = 0, lesson } = this.#played.run.state;
+      const hasEnded = !this.phase && current === lesson.stepCount - 1;
+      if (hasEnded) await this.#enter(0, signal);
+      else if (!this.phase) this.#begin();
+      for (let step = hasEnded ? 0 : current; !signal.aborted;) {
+        const { text, question } = this.#played.run.state.timeline.steps[step] ?? {};
         const characters = (text?.en.length ?? 0) + (question?.text.en.length ?? 0);
-        let remainingMs = READING_MS.base + characters * READING_MS.perCharacter;
+        const animationMs = this.#phases.reduce((sum, { ms }) => sum + ms, 0);
+        await this.#animate(signal);
+        if (++step >= lesson.stepCount) return;
+        let remainingMs = Math.max(
+          READING_MS.min,
+          READING_MS.base + characters * READING_MS.perCharacter - animationMs,
+        );
         while (remainingMs > 0 && !signal.aborted) remainingMs -= await this.#nextFrame();
-        if (!signal.aborted) await run.go({ step: step + 1 });
+        if (!signal.aborted) await this.#enter(step, signal);
       }
     });
   }
@@ -53,7 +93,7 @@ export class Playback {
   /** `beats` gives the instants at which something is drawn. */
   playEvents(beats: () => Float64Array): void {
     void this.#play(async (signal) => {
-      const run = this.#run;
+      const { run } = this.#played;
       if (run.state.position.atEnd) await run.go(START);
       if (signal.aborted) return;
       let beat = beatAt(beats(), run.state.position.us);
@@ -65,6 +105,27 @@ export class Playback {
         if (Math.floor(beat) > before) await run.go({ us: beats()[Math.floor(beat)] ?? Infinity });
       }
     });
+  }
+
+  /** The step's own scene is not drawn before its animation. */
+  #enter(step: number, signal: AbortSignal): Promise<boolean> {
+    return this.#played.run.go({ step }, () => signal.aborted || this.#begin());
+  }
+
+  #begin(): void {
+    [this.#phases, this.#phaseElapsedMs] = [this.#played.phases(), 0];
+  }
+
+  async #animate(signal: AbortSignal): Promise<void> {
+    this.#frameTime = performance.now();
+    while (this.phase) {
+      const elapsedMs = await this.#nextFrame();
+      if (signal.aborted) return;
+      this.#phaseElapsedMs += elapsedMs;
+      if (this.#phaseElapsedMs < this.phase.ms) continue;
+      [this.#phases, this.#phaseElapsedMs] = [this.#phases.slice(1), 0];
+      this.#changed();
+    }
   }
 
   /** Resolves at the next animation frame, to the milliseconds since the previous one. */

@@ -1,14 +1,24 @@
 // What a reader has chosen in an open lab, and what each command does. It touches no DOM, so it also runs at build time.
 
-import type { StepKind, StepView, Tab, TimelineInfo } from "../engine/index.js";
+import type { LessonInfo, Scene, StepKind, StepView, Tab, TimelineInfo } from "../engine/index.js";
+import { application } from "../views/cluster/excerpt.js";
 import type { Space } from "../views/cluster/layout.js";
 import type { Command } from "./commands.js";
 import { Drawer, type Drawing } from "./drawer.js";
 import { Playback } from "./playback.js";
-import { START, type Run } from "./run.js";
+import { START } from "./run-state.js";
+import type { Run } from "./run.js";
+import { phasesOf, type Phase } from "./step-animation.js";
+import type { StoredRun } from "./stored-run.js";
+
+/** These are drawn from a scene. The others read the session. */
+const SCENE_VIEWS: readonly Tab[] = ["cluster", "output", "chart"];
+
+export const isSceneView = (view: Tab): boolean => SCENE_VIEWS.includes(view);
 
 export class Player {
-  readonly run: Run;
+  /** A stored run is replaced once the engine has caught up with it. */
+  run: Run | StoredRun;
   readonly playback: Playback;
   stepBy: StepKind = "moment";
   /** Whether background traffic is hidden. */
@@ -18,11 +28,15 @@ export class Player {
   /** The tab that the reader or the host page chose; otherwise the lesson decides. */
   chosenView: Tab | undefined;
   readonly #drawer = new Drawer();
+  readonly #animates: () => boolean;
+  #program: { lesson: LessonInfo; client: string; lines: string[] } | undefined;
   #beats: { timeline: TimelineInfo; fold: boolean; instants: Float64Array } | undefined;
 
-  constructor(run: Run, changed: () => void) {
+  /** `animates` says whether the way to a step is to be shown now. */
+  constructor(run: Run | StoredRun, changed: () => void, animates = (): boolean => false) {
     this.run = run;
-    this.playback = new Playback(run, changed);
+    this.#animates = animates;
+    this.playback = new Playback(this, changed);
   }
 
   /** The narration step at the position. */
@@ -46,17 +60,45 @@ export class Player {
   get beats(): Float64Array {
     const { timeline } = this.run.state;
     if (this.#beats?.timeline !== timeline || this.#beats.fold !== this.fold) {
-      const instants = this.run.session.beats(this.fold).filter((us) => us > 0 && us < timeline.endUs);
+      const instants = this.run.session?.beats(this.fold).filter((us) => us > 0 && us < timeline.endUs) ?? [];
       this.#beats = { timeline, fold: this.fold, instants: Float64Array.of(0, ...instants, timeline.endUs) };
     }
     return this.#beats.instants;
   }
 
-  /** The scene at the position, laid out for this much room. */
-  drawing(space: Space): Drawing {
-    const { timeline, position, step } = this.run.state;
-    const reached = step === undefined ? timeline.steps.findLast(({ event }) => event <= position.event) : this.step;
-    return this.#drawer.draw(this.run, space, reached?.topics ?? []);
+  /** The scene that is shown now, laid out for this much room. */
+  drawing(space: Space): Drawing & { program: string[] } {
+    const drawing = this.#draw(space);
+    return { ...drawing, program: this.#programOf(drawing.scene) };
+  }
+
+  #draw(space: Space): Drawing {
+    const { run } = this;
+    const { lesson, timeline, position, shots = [] } = run.state;
+    const shot = this.playback.phase?.shot ?? shots.at(-1);
+    if (shot && !this.#drawer.hasOpenGap) return this.#drawer.drawShot(shot, shots, lesson, space);
+    if (!run.session) throw new Error("a stored run is always at a step");
+    const reached = this.step ?? timeline.steps.findLast(({ event }) => event <= position.event);
+    return this.#drawer.draw(run, space, reached?.topics ?? []);
+  }
+
+  #programOf(scene: Scene): string[] {
+    const [client, { lesson }] = [application(scene)?.name, this.run.state];
+    if (client === undefined) return [];
+    if (this.#program?.lesson !== lesson || this.#program.client !== client)
+      this.#program = { lesson, client, lines: this.run.program(client) };
+    return this.#program.lines;
+  }
+
+  phases(): Phase[] {
+    return this.#animates() ? phasesOf(this.run.state.shots ?? []) : [];
+  }
+
+  /** Whether the engine must be loaded before the command is handled. */
+  needsEngine(command: Command): boolean {
+    if (this.run.session) return false;
+    if (command.do === "apply") return !this.run.canApply(command.action);
+    return ["seek", "seek-event", "toggle-events", "open-gap", "open", "open-playground"].includes(command.do);
   }
 
   /** Rejects if Kafka refuses a setting. */
@@ -78,17 +120,21 @@ export class Player {
         return;
       case "predict":
         this.prediction = command.choice;
-        return this.playback.pause();
+        return this.playback.stop();
       case "open-gap":
+        this.playback.stop();
         return this.#drawer.openGap(command);
-      default:
-        this.playback.pause();
+      default: {
+        const skips = command.do === "move" && command.direction > 0 && this.playback.phase !== undefined;
+        this.playback.stop();
         this.#drawer.closeGap();
-        await this.#navigate(command);
+        if (!skips) await this.#navigate(command);
+      }
     }
   }
 
   #playOrPause(): void {
+    this.#drawer.closeGap();
     if (this.playback.playing) this.playback.pause();
     else if (this.step) this.playback.playSteps();
     else this.playback.playEvents(() => this.beats);
@@ -100,8 +146,11 @@ export class Player {
     const inEvents = step === undefined && lesson.stepCount > 0;
     switch (command.do) {
       case "move":
-        if (step === undefined) return run.stepBy(this.stepBy, command.direction, this.fold);
-        return this.#goToStep(Math.max(0, step + command.direction));
+        if (step === undefined) return run.session && run.stepBy(this.stepBy, command.direction, this.fold);
+        if (command.direction < 0 || step + 1 >= lesson.stepCount)
+          return this.#goToStep(Math.max(0, step + command.direction));
+        this.#followViewOf(step + 1);
+        return this.playback.playStep(step + 1);
       case "first":
         return run.go(inEvents ? START : "first");
       case "last":
@@ -129,8 +178,12 @@ export class Player {
   }
 
   async #goToStep(step: number): Promise<void> {
-    // A step that names a tab is about what that tab shows.
-    if (this.run.state.timeline.steps[step]?.view) this.chosenView = undefined;
+    this.#followViewOf(step);
     await this.run.go({ step });
+  }
+
+  /** A step that names a tab is about what that tab shows. */
+  #followViewOf(step: number): void {
+    if (this.run.state.timeline.steps[step]?.view) this.chosenView = undefined;
   }
 }

@@ -5,36 +5,16 @@ import {
   loadCodecsFor,
   type BranchInfo,
   type LessonInfo,
-  type Position,
   type Session,
+  type Shot,
   type StepKind,
   type TimelineInfo,
   type UserAction,
 } from "../engine/index.js";
 import { freeAfterRender, workUntil } from "../engine/scheduler.js";
-
-/** `here` is where the engine stands after an action. */
-export type Destination = "first" | "last" | "here" | { step: number } | { us: number } | { event: number };
-
-/** Before the first event. `{ us: 0 }` is after all events of that instant. */
-export const START = { event: 0 };
-
-export interface RunState {
-  lesson: LessonInfo;
-  timeline: TimelineInfo;
-  position: Position;
-  branches: BranchInfo[];
-  /** The narration step at the position, from 0. */
-  step: number | undefined;
-  /** Whether the reader is at the opening of an experiment without narration. */
-  opening: boolean;
-}
-
-/** A session, and what is drawn at its position. */
-export interface OpenRun {
-  readonly session: Session;
-  readonly state: RunState;
-}
+import { START, counterpart, type Destination, type OpenRun, type RunState } from "./run-state.js";
+import type { StoredRun } from "./stored-run.js";
+import { knobsOf, type Storyboards } from "./storyboards.js";
 
 interface RunListener {
   changed(): void;
@@ -48,13 +28,16 @@ export class Run implements OpenRun {
   /** While true, the session is between two branches and cannot be read. */
   replaying = true;
   readonly #listener: RunListener;
+  /** They save computing what the build has computed. */
+  readonly #storyboards: Storyboards | undefined;
   #state: RunState | undefined;
   #move = new AbortController();
   #computed = false;
   #closed = false;
 
-  constructor(session: Session, listener: RunListener) {
+  constructor(session: Session, listener: RunListener, storyboards?: Storyboards) {
     this.session = session;
+    this.#storyboards = storyboards;
     this.#listener = listener;
   }
 
@@ -70,17 +53,35 @@ export class Run implements OpenRun {
     freeAfterRender(this.session);
   }
 
-  /** Resolves to false if the move was cancelled or failed. */
-  async go(destination: Destination): Promise<boolean> {
+  program(client: string): string[] {
+    return this.session.code(client).program;
+  }
+
+  /** Repeats what the reader has done without the engine, also meanwhile. Resolves to false if the run was closed. */
+  async catchUpWith(stored: StoredRun): Promise<boolean> {
+    for (let repeated = 0, reached: RunState | undefined; reached !== stored.state;) {
+      for (const change of stored.changes.slice(repeated)) {
+        if ("action" in change) this.session.apply(change.action);
+        else this.session.switchTo(change.branch);
+        this.replaying = true;
+      }
+      [repeated, reached] = [stored.changes.length, stored.state];
+      if (!(await this.go({ step: reached.step ?? 0 }))) return false;
+    }
+    return true;
+  }
+
+  /** Resolves to false if the move was cancelled or failed. `arrived` is called before the new state is reported. */
+  async go(destination: Destination, arrived?: () => void): Promise<boolean> {
     try {
-      return await this.#go(destination);
+      return await this.#go(destination, arrived);
     } catch (error) {
       this.#listener.failed(error);
       return false;
     }
   }
 
-  async #go(destination: Destination): Promise<boolean> {
+  async #go(destination: Destination, arrived?: () => void): Promise<boolean> {
     if (this.#closed) return false;
     const { session } = this;
     const signal = this.#restart();
@@ -92,13 +93,15 @@ export class Run implements OpenRun {
     if (!progress || signal.aborted) return false;
     const isUnchanged = this.#computed && !this.replaying;
     const timeline = isUnchanged ? this.state.timeline : session.timeline();
-    const branches = isUnchanged ? this.state.branches : session.branches();
+    const branches = isUnchanged ? this.state.branches : this.#branches();
     const step = this.#seek(target, timeline);
     const opening = step === undefined && isOpening(destination);
-    this.#state = { lesson, timeline, branches, step, opening, position: session.position() };
+    const shots = step === undefined ? undefined : this.#shots(lesson, step);
+    this.#state = { lesson, timeline, branches, step, shots, opening, position: session.position() };
     this.unapplied = progress.unapplied;
     this.replaying = false;
     this.#computed = progress.done;
+    arrived?.();
     this.#listener.changed();
     if (!progress.done) void this.#computeRest(signal);
     return true;
@@ -122,7 +125,7 @@ export class Run implements OpenRun {
   async apply(action: UserAction): Promise<void> {
     if ("value" in action && action.value) await loadCodecsFor([action.value]);
     if (this.#closed) return;
-    const here = this.#counterpart();
+    const here = counterpart(this.state);
     this.session.apply(action);
     this.replaying = true;
     try {
@@ -135,18 +138,23 @@ export class Run implements OpenRun {
   }
 
   async switchTo(branch: number): Promise<void> {
-    const destination = this.#counterpart();
+    const destination = counterpart(this.state);
     this.session.switchTo(branch);
     this.replaying = true;
     await this.go(destination);
   }
 
-  /** Where the reader's position lies on another branch. */
-  #counterpart(): Destination {
-    const { lesson, position, step, opening } = this.state;
-    if (position.atEnd || step === lesson.stepCount - 1) return "last";
-    if (opening) return "first";
-    return step === undefined ? { us: position.us } : { step };
+  #shots(lesson: LessonInfo, step: number): Shot[] {
+    return this.#storyboards?.find(knobsOf(lesson))?.steps[step]?.shots ?? this.session.shots(step);
+  }
+
+  /** The session has no outcome for a branch that the reader left before the engine arrived. */
+  #branches(): BranchInfo[] {
+    return this.session.branches().map((branch) => {
+      const outcome =
+        branch.outcome ?? (branch.actions.length > 0 ? undefined : this.#storyboards?.find(branch.knobs)?.outcome);
+      return { ...branch, ...(outcome && { outcome }) };
+    });
   }
 
   #restart(): AbortSignal {
@@ -183,7 +191,7 @@ export class Run implements OpenRun {
       this.#state = {
         ...this.state,
         timeline: session.timeline(),
-        branches: session.branches(),
+        branches: this.#branches(),
         position: session.position(),
       };
       this.#listener.changed();

@@ -21,6 +21,7 @@ const TABS: readonly Tab[] = ["cluster", "sequence", "files", "code", "output", 
 export interface Source {
   /** What links call it. */
   name: string;
+  isBuiltIn: boolean;
   load(): Promise<Uint8Array>;
 }
 
@@ -52,20 +53,24 @@ export function sourceOf(lab: SourceAttributes, text: LabMessages): Source {
       if (!hasMarkdownOutput(script) || !messageOf(error).startsWith(SCRIPT_NAME)) throw error;
       throw new Error(`${text.errors.markdown}\n\n${messageOf(error)}`, { cause: error });
     };
-    return { name, load: async () => compiled(name, script ? SCRIPT_NAME : CODE_BLOCK_NAME, inline).catch(explain) };
+    return {
+      name,
+      isBuiltIn: false,
+      load: async () => compiled(name, script ? SCRIPT_NAME : CODE_BLOCK_NAME, inline).catch(explain),
+    };
   }
   if (src) {
     const url = new URL(src, lab.baseURI);
     const name = /([^/]+?)(\/experiment)?(\.toml)?$/.exec(url.pathname)?.[1] ?? "experiment";
     // embed.html sets it for a watched file, whose URL is not the name that its author knows.
     const file = lab.getAttribute("data-file-name") ?? src;
-    return { name, load: async () => compiled(name, file, await (await fetchFile(url)).text()) };
+    return { name, isBuiltIn: false, load: async () => compiled(name, file, await (await fetchFile(url)).text()) };
   }
   return builtIn(experiment, text);
 }
 
 export function builtIn(name: string, text: LabMessages): Source {
-  if (experimentNames.includes(name)) return { name, load: () => compiledExperiment(name) };
+  if (experimentNames.includes(name)) return { name, isBuiltIn: true, load: () => compiledExperiment(name) };
   const typed = name.slice(0, NAME_CHARACTERS_MAX);
   const nearest = closest(typed, experimentNames);
   const near = distance(typed, nearest) <= 1 + typed.length / 3 ? nearest : undefined;

@@ -7,24 +7,29 @@ import { property, state } from "lit/decorators.js";
 import { customElement } from "../custom-element.js";
 import { openSession, type Tab } from "../engine/index.js";
 import { loadChunk } from "../engine/load.js";
+import { once } from "../engine/once.js";
 import { nextTask } from "../engine/scheduler.js";
 import { messageOf } from "../error-message.js";
 import { labMessages } from "../messages/lab.js";
 import { languageOf, type Language } from "../messages/language.js";
 import type { Opening } from "../playground/scenario.js";
-import { Motion } from "../views/cluster/motion.js";
 import { COMMAND, type Command, type Details } from "./commands.js";
 import type { DetailsView } from "./details.js";
 import type { LabStatus, StepLabElement } from "./element.js";
+import { EngineStatus } from "./engine-status.js";
 import { shortcut } from "./keyboard.js";
 import { labStyles, labTemplate } from "./lab-template.js";
 import { applyLink, linkParameters, linkTo, parseLink, playgroundParameters, shareUrl, type Link } from "./link.js";
-import { Player } from "./player.js";
+import { PictureMotion, isSamePlace } from "./picture-motion.js";
+import { Player, isSceneView } from "./player.js";
 import { Popover } from "./popover.js";
 import { Room } from "./room.js";
-import { Run, type Destination, type RunState } from "./run.js";
+import type { Destination, RunState } from "./run-state.js";
+import { Run } from "./run.js";
 import { SavedWork } from "./saved-work.js";
 import { parseKnobs, parseSeed, parseStep, parseView, sourceOf } from "./source.js";
+import { StoredRun } from "./stored-run.js";
+import { Storyboards, knobsOf } from "./storyboards.js";
 
 /** A lab starts to load this far before it scrolls into view. */
 const PRELOAD_MARGIN = "200px";
@@ -36,6 +41,8 @@ const VIEW_MODULES: Partial<Record<Tab, () => Promise<unknown>>> = {
 };
 
 export type { LabStatus };
+
+const prefersReducedMotion = (): boolean => matchMedia("(prefers-reduced-motion: reduce)").matches;
 
 const TEXT_PROPERTIES = ["experiment", "src", "seed", "knobs", "step", "view", "mode"] as const;
 
@@ -59,7 +66,11 @@ export class StepLab extends LitElement implements StepLabElement {
   @state() private seen = false;
   readonly #room = new Room(this);
   readonly #popover = new Popover<DetailsView>(this);
-  readonly #motion = new Motion();
+  readonly #motion = new PictureMotion();
+  readonly #engine = new EngineStatus(this);
+  /** Replaces a stored run with one of the engine. */
+  #startEngine: (() => Promise<void>) | undefined;
+  #latestCommand: Command | undefined;
   #name = "";
   #linkProblem: { truncated: boolean; unread: string[] } | undefined;
   #loading = new AbortController();
@@ -72,7 +83,7 @@ export class StepLab extends LitElement implements StepLabElement {
     super();
     this.addEventListener(COMMAND, (event) => {
       event.stopPropagation();
-      this.#handle((event as CustomEvent<Command>).detail).catch(this.#fail);
+      this.#act((event as CustomEvent<Command>).detail);
     });
     this.addEventListener("keydown", this.#keydown);
   }
@@ -85,7 +96,7 @@ export class StepLab extends LitElement implements StepLabElement {
         // Entries that were queued before a removal may still be delivered.
         if (signal.aborted) return;
         if (entries.at(-1)?.isIntersecting) this.seen = true;
-        else this.player?.playback.pause();
+        else this.player?.playback.stop();
         this.requestUpdate();
       },
       { rootMargin: PRELOAD_MARGIN },
@@ -116,7 +127,9 @@ export class StepLab extends LitElement implements StepLabElement {
 
   async #followAttributes(player: Player, changed: PropertyValues): Promise<void> {
     if (changed.has("view")) player.chosenView = parseView(this.view, labMessages[this.#language]);
-    if (changed.has("step")) await player.run.go(this.#start());
+    if (!changed.has("step")) return;
+    player.playback.stop();
+    await player.run.go(this.#start());
   }
 
   #start(): Destination {
@@ -137,26 +150,63 @@ export class StepLab extends LitElement implements StepLabElement {
         return await this.#openPlayground(saved, saved.link ?? link, signal);
       const [start, view] = [link?.destination ?? this.#start(), link?.view ?? parseView(this.view, text)];
       const [seed, knobs] = [parseSeed(link?.seed || this.seed, text), parseKnobs(link?.knobs || this.knobs, text)];
-      const session = await openSession(source.load(), seed, knobs);
+      const storyboards = source.isBuiltIn ? await Storyboards.load(source.name, seed) : undefined;
+      if (signal.aborted) return;
       const changed = (): void => this.requestUpdate();
-      const run = new Run(session, { changed, failed: this.#fail });
-      if (signal.aborted) return run.close();
-      signal.addEventListener("abort", () => run.close());
-      this.#linkProblem = link && { truncated: link.truncated, unread: await applyLink(session, source.name, link) };
+      const openRun = async (): Promise<Run> => {
+        const run = new Run(
+          await openSession(source.load(), seed, knobs),
+          { changed, failed: this.#fail },
+          storyboards,
+        );
+        if (signal.aborted) run.close();
+        else signal.addEventListener("abort", () => run.close());
+        return run;
+      };
+      const storyboard = !link?.actions.length && StoredRun.canReach(start) ? storyboards?.find(knobs) : undefined;
+      const run =
+        storyboards && storyboard
+          ? new StoredRun(storyboards, storyboard, changed)
+          : await this.#engine.during(openRun());
+      if (signal.aborted) return;
+      const unread = link && run.session ? await applyLink(run.session, source.name, link) : [];
+      this.#linkProblem = link && { truncated: link.truncated, unread };
       if (!(await run.go(start))) return;
-      const player = new Player(run, changed);
+      const player: Player = new Player(run, changed, () => this.#animates(player));
       player.chosenView = view;
-      // The first scene also compiles its part of the wasm, so it gets a task of its own.
-      await nextTask();
-      if (!signal.aborted) player.drawing(this.#room.space);
-      await nextTask();
+      if (run.session) {
+        // The first scene also compiles its part of the wasm, so it gets a task of its own.
+        await nextTask();
+        if (!signal.aborted) player.drawing(this.#room.space);
+        await nextTask();
+      } else {
+        this.#startEngine = once(async () => {
+          const live = await openRun();
+          if (await live.catchUpWith(run)) player.run = live;
+        });
+      }
       if (signal.aborted) return;
       this.player = player;
-      if (this.autoplay && !link && !matchMedia("(prefers-reduced-motion: reduce)").matches)
-        await this.#handle({ do: "play-or-pause" });
+      if (this.autoplay && !link && !prefersReducedMotion()) await player.handle({ do: "play-or-pause" });
     } catch (error) {
       if (!signal.aborted) this.#fail(error);
     }
+  }
+
+  /** The other views read the session, which is at the step from the start. */
+  #animates({ view, run }: Player): boolean {
+    return !prefersReducedMotion() && (isSceneView(view) || this.#room.split || !run.session);
+  }
+
+  /** Resolves to whether the player has a session. If the engine does not load, the lesson goes on without it. */
+  async #needEngine(player: Player): Promise<boolean> {
+    try {
+      if (!player.run.session && this.#startEngine) await this.#engine.during(this.#startEngine());
+    } catch (error) {
+      if (this.player === player) this.#engine.failure = { error };
+      this.requestUpdate();
+    }
+    return this.player === player && player.run.session !== undefined;
   }
 
   async #openPlayground(saved: SavedWork, link: Link | undefined, signal: AbortSignal): Promise<void> {
@@ -174,10 +224,10 @@ export class StepLab extends LitElement implements StepLabElement {
   }
 
   #unload(): void {
-    this.player?.playback.pause();
+    this.player?.playback.stop();
     this.#loading.abort();
     this.#popover.close();
-    this.player = this.playground = this.#shown = undefined;
+    this.player = this.playground = this.#shown = this.#startEngine = this.#engine.failure = undefined;
     this.failure = "";
   }
 
@@ -191,10 +241,18 @@ export class StepLab extends LitElement implements StepLabElement {
 
   // ---- commands ----
 
+  #act(command: Command): void {
+    this.#engine.readerActed();
+    this.#handle(command).catch(this.#fail);
+  }
+
   async #handle(command: Command): Promise<void> {
     const { player } = this;
+    this.#latestCommand = command;
     if (command.do === "leave-playground") return this.#leavePlayground();
     if (!player) return;
+    // The reader may go on while the engine loads. A command that has waited for it is then out of date.
+    if (player.needsEngine(command) && !((await this.#needEngine(player)) && this.#latestCommand === command)) return;
     if (command.do === "open") await this.#open(player, command.details, command.anchor);
     else if (command.do === "inspect-frame")
       await this.#open(player, { show: "frame", frame: command.frame }, command.anchor);
@@ -222,15 +280,16 @@ export class StepLab extends LitElement implements StepLabElement {
   }
 
   async #open(player: Player, details: Details, anchor?: Element): Promise<void> {
-    player.playback.pause();
+    player.playback.stop();
     const { DetailsView } = await loadChunk(import("./details.js"));
-    if (this.player !== player || player.run.replaying) return;
-    await this.#popover.open(new DetailsView(details, player.run, shareUrl(this.#link(player))), anchor);
+    const { run } = player;
+    if (this.player !== player || run.replaying || !run.session) return;
+    await this.#popover.open(new DetailsView(details, run, shareUrl(this.#link(player))), anchor);
   }
 
   async #continueInPlayground(player: Player): Promise<void> {
     if (player.run.replaying) return;
-    player.playback.pause();
+    player.playback.stop();
     this.#popover.close();
     if (this.#room.fullScreen) this.#room.toggleFullScreen();
     const link = parseLink(playgroundParameters(this.#name, player.run, {}));
@@ -249,7 +308,7 @@ export class StepLab extends LitElement implements StepLabElement {
     event.stopPropagation();
     if (!command) return;
     event.preventDefault();
-    this.#handle(command).catch(this.#fail);
+    this.#act(command);
   };
 
   // ---- rendering ----
@@ -270,14 +329,20 @@ export class StepLab extends LitElement implements StepLabElement {
         <button @click=${() => void this.#load()}>${text.retry}</button>
       </div>`;
     if (playground) return html`<step-playground .opening=${playground} .language=${language}></step-playground>`;
-    if (!player) return html`<div class="waiting" lang=${language} aria-busy="true"><slot>${text.loading}</slot></div>`;
+    const engineStatus = this.#engine.render(language, () => void (player && this.#needEngine(player)));
+    if (!player)
+      return html`<div class="waiting" lang=${language} aria-busy="true">
+        <slot>${text.loading}</slot>${engineStatus}
+      </div>`;
     const { space, fullScreen, split } = this.#room;
-    for (const tab of split ? player.tabs : [player.view]) VIEW_MODULES[tab]?.().catch(this.#fail);
+    if (player.run.session)
+      for (const tab of split ? player.tabs : [player.view]) VIEW_MODULES[tab]?.().catch(this.#fail);
     return labTemplate(player, {
       language,
       space,
       fullScreen,
       split,
+      engineStatus,
       notice: this.#notice(player.run),
       popover: this.#popover.render(text, (view) => [
         view.details.show,
@@ -288,7 +353,7 @@ export class StepLab extends LitElement implements StepLabElement {
   }
 
   /** What is wrong with the link or the lesson's file, if anything. */
-  #notice({ unapplied, state }: Run): string {
+  #notice({ unapplied, state }: Run | StoredRun): string {
     const text = labMessages[this.#language];
     const skipped = [...(this.#linkProblem?.unread ?? []), ...unapplied];
     if (this.#linkProblem?.truncated) return text.linkTruncated;
@@ -308,17 +373,16 @@ export class StepLab extends LitElement implements StepLabElement {
   }
 
   protected override updated(): void {
-    if (!this.player || this.playground) return;
-    const { run } = this.player;
-    const [before, now] = [this.#shown, run.state];
+    const { player } = this;
+    if (!player || this.playground) return;
+    const [before, now] = [this.#shown, player.run.state];
     this.#room.measure(now);
     this.#shown = now;
-    if (before?.lesson === now.lesson && before.position.event === now.position.event && before.step === now.step)
-      return;
-    const forward = before ? before.lesson === now.lesson && before.position.event < now.position.event : this.autoplay;
-    // After the render that the measurement may have asked for.
-    void this.updateComplete.then(() => this.updateComplete).then(() => this.#motion.update(this.renderRoot, forward));
-    this.#emit(before ? "step-change" : "step-ready", this.#status(this.player));
+    const needsEngine = !player.run.session && (this.#room.split || !isSceneView(player.view));
+    if (needsEngine && this.#engine.isIdle) void this.#needEngine(player);
+    // A measurement may have asked for another render.
+    if (!this.isUpdatePending) this.#motion.update(this.renderRoot, player);
+    if (!before || !isSamePlace(before, now)) this.#emit(before ? "step-change" : "step-ready", this.#status(player));
   }
 
   #status(player: Player): LabStatus {
@@ -330,7 +394,7 @@ export class StepLab extends LitElement implements StepLabElement {
       stepCount: lesson.stepCount,
       us: position.us,
       atEnd: position.atEnd,
-      knobs: Object.fromEntries(lesson.knobs.map(({ name, value }) => [name, value])),
+      knobs: knobsOf(lesson),
       changed: branches.length > 1,
       link: this.#link(player),
     };

@@ -24,6 +24,8 @@ const en = {
   restarted: "restarted",
   recovered: (from: Status): string =>
     from === "power-cut" ? "back after power loss" : from === "disk-lost" ? "back with an empty disk" : "restarted",
+  expiringSession: (seconds: number): string =>
+    `The controller waits ${seconds} s more for a heartbeat, then elects new leaders.`,
   cutOff: (peers: string): string => `no link to ${peers}`,
   roles: { leader: "leader", inSync: "in sync", eligible: "eligible", outOfSync: "out of sync" },
   leader: (id: number | undefined): string => (id === undefined ? "no leader" : `leader ${id}`),
@@ -62,8 +64,9 @@ const en = {
     skipped: "never processed",
     compacted: "removed by compaction",
     unreplicated: "above the high watermark",
+    unread: "waits for a consumer",
     missing: "not copied yet",
-  } satisfies Record<RecordMark | "unreplicated" | "missing", string>,
+  } satisfies Record<RecordMark | "unreplicated" | "unread" | "missing", string>,
   lists: {
     buffered: "waiting to be sent",
     inFlight: "in flight",
@@ -75,6 +78,7 @@ const en = {
   reportedAsSent: "reported as sent",
   nothingYet: "nothing yet",
   noPartitions: "no partitions",
+  noReader: "no reader",
   network: (api: string, response: boolean, fault: "held" | "lost"): string =>
     `${api} ${response ? "response" : "request"} ${fault === "held" ? "delayed" : "lost"}`,
   group: (id: string): string => `Group ${id}`,
@@ -123,6 +127,7 @@ const zh: ClusterMessages = {
   },
   restarted: "已重启",
   recovered: (from) => (from === "power-cut" ? "断电后重启" : from === "disk-lost" ? "换空盘后重启" : "已重启"),
+  expiringSession: (seconds) => `controller 再等 ${seconds} 秒心跳，超时后重新选举 leader。`,
   cutOff: (peers) => `与 ${peers} 断连`,
   roles: { leader: "leader", inSync: "在 ISR 中", eligible: "可当选", outOfSync: "不在 ISR" },
   leader: (id) => (id === undefined ? "没有 leader" : `leader ${id}`),
@@ -160,6 +165,7 @@ const zh: ClusterMessages = {
     skipped: "从未处理",
     compacted: "已被日志压实清除",
     unreplicated: "在高水位之上",
+    unread: "等待消费者",
     missing: "尚未复制",
   },
   lists: {
@@ -173,6 +179,7 @@ const zh: ClusterMessages = {
   reportedAsSent: "报告成功",
   nothingYet: "暂无",
   noPartitions: "未分到分区",
+  noReader: "无人读取",
   network: (api, response, fault) => `${api} ${response ? "响应" : "请求"}${fault === "held" ? "被延迟" : "丢失"}`,
   group: (id) => `消费组 ${id}`,
   lag: (lag) => `lag ${lag}`,

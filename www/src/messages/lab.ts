@@ -7,6 +7,8 @@ const en = {
   loading: "Loading the experiment…",
   failed: "This experiment cannot be shown.",
   retry: "Try again",
+  loadingEngine: "Loading the simulator…",
+  engineFailed: "The simulator did not load. The steps and knobs work without it.",
   errors: {
     source:
       'Give <step-lab> exactly one of: experiment="NAME", src="FILE.toml", or an inline file: a <script type="application/toml"> child, or in Markdown a ```toml code block.',
@@ -62,7 +64,7 @@ const en = {
   eventMode: "Step by event",
   lessonMode: "Back to the lesson",
   checks: "How this is checked",
-  fullSize: "Full size",
+  fullSize: "Larger experiment",
   playground: "Playground",
   takeControl: "Kill a broker or send a record: continue in the playground",
   share: "Share",
@@ -115,6 +117,8 @@ const zh: LabMessages = {
   loading: "正在加载实验…",
   failed: "无法显示这个实验。",
   retry: "重试",
+  loadingEngine: "正在加载模拟器…",
+  engineFailed: "模拟器加载失败，讲解步骤和选项仍可使用。",
   errors: {
     source:
       '<step-lab> 需要且只能指定以下一项：experiment="名称"、src="文件.toml"，或内联文件（<script type="application/toml"> 子元素；在 Markdown 中用 ```toml 代码块）。',

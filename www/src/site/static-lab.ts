@@ -2,15 +2,17 @@
 
 import { render } from "@lit-labs/ssr";
 import { collectResultSync } from "@lit-labs/ssr/lib/render-result.js";
-import { css, html, nothing, type TemplateResult } from "lit";
+import { css, html, type TemplateResult } from "lit";
 
 import { openSession } from "../engine/index.js";
 import { workUntil } from "../engine/scheduler.js";
 import { DEFAULT_SPACE, labStyles, labTemplate } from "../lab/lab-template.js";
-import { markup } from "../lab/narration.js";
-import { Player } from "../lab/player.js";
+import { stepList } from "../lab/narration.js";
+import { Player, isSceneView } from "../lab/player.js";
 import { Run } from "../lab/run.js";
 import { parseKnobs, parseSeed, parseStep, parseView } from "../lab/source.js";
+import { StoredRun } from "../lab/stored-run.js";
+import { Storyboards, type Knobs } from "../lab/storyboards.js";
 import { labMessages } from "../messages/lab.js";
 import type { Language } from "../messages/language.js";
 import { siteMessages } from "../messages/site.js";
@@ -63,20 +65,17 @@ export const stylesheet = [
   .map(({ cssText }) => cssText.replace(/\s+/g, " "))
   .join("\n");
 
+/** `storyboards` is the text of the lesson's file, if it has one. */
 export async function staticLab(
   compiled: Uint8Array,
-  { seed = "", knobs = "", step = "", view = "" }: Record<string, string>,
+  storyboards: string | undefined,
+  attributes: Record<string, string>,
 ): Promise<Record<Language, StaticLab>> {
   const text = labMessages.en;
-  const session = await openSession(Promise.resolve(compiled), parseSeed(seed, text), parseKnobs(knobs, text));
-  const changed = (): void => undefined;
-  const failed = (error: unknown): never => {
-    throw error;
-  };
-  const run = new Run(session, { changed, failed });
+  const { seed = "", knobs = "", step = "", view = "" } = attributes;
+  const run = await openRun(compiled, storyboards, parseSeed(seed, text), parseKnobs(knobs, text));
   try {
-    await workUntil(session, () => false);
-    const player = new Player(run, changed);
+    const player = new Player(run, ignore);
     player.chosenView = parseView(view, text);
     const start = parseStep(step, text) ?? "first";
     await run.go(typeof start === "number" ? { step: start } : start);
@@ -90,13 +89,32 @@ export async function staticLab(
     });
     return { en: inLanguage("en"), zh: inLanguage("zh") };
   } finally {
-    run.close();
+    if (run.session) run.close();
   }
+}
+
+const ignore = (): void => undefined;
+
+async function openRun(
+  compiled: Uint8Array,
+  text: string | undefined,
+  seed: bigint | undefined,
+  knobs: Knobs,
+): Promise<Run | StoredRun> {
+  const storyboards = text === undefined ? undefined : new Storyboards(text, seed);
+  const storyboard = storyboards?.find(knobs);
+  if (storyboards && storyboard) return new StoredRun(storyboards, storyboard, ignore);
+  const session = await openSession(Promise.resolve(compiled), seed, knobs);
+  await workUntil(session, () => false);
+  const failed = (error: unknown): never => {
+    throw error;
+  };
+  return new Run(session, { changed: ignore, failed });
 }
 
 function pictures(player: Player): Record<Language, string> {
   // These views need script.
-  if (["sequence", "files", "code"].includes(player.view)) player.chosenView = "cluster";
+  if (!isSceneView(player.view)) player.chosenView = "cluster";
   const { scene } = player.drawing(DEFAULT_SPACE);
   const hasLeft = scene.clients.some(({ role }) => role !== "consumer");
   const hasRight = scene.clients.some(({ role }) => role === "consumer") || scene.database.length > 0;
@@ -115,12 +133,7 @@ function narration({ run }: Player, language: Language): TemplateResult {
   const { timeline, lesson } = run.state;
   if (timeline.steps.length === 0) return html`<p>${lesson.about[language]}</p>`;
   return html`<p>${siteMessages[language].withoutScript}</p>
-    <ol>
-      ${timeline.steps.map(
-        ({ text, question }) =>
-          html`<li>${markup(text[language])} ${question ? markup(question.text[language]) : nothing}</li>`,
-      )}
-    </ol>`;
+    ${stepList(timeline, language)}`;
 }
 
 /** Without Lit's markers, because the live lab replaces the picture instead of hydrating it. */

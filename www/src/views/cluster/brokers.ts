@@ -7,6 +7,8 @@ import { cardHeader, cutPill, memberTone, pill, statusPill, troubleOf, type Tone
 import type { Picture } from "./cluster-view.js";
 import { partitionName } from "./labels.js";
 import { logStrip } from "./log-strip.js";
+import { pausedAt, readersOf } from "./readers.js";
+import { shape } from "./shapes.js";
 
 type Role = "leader" | "inSync" | "eligible" | "outOfSync";
 const ROLE_TONES: Record<Role, Tone> = { leader: "accent", inSync: "good", eligible: "warn", outOfSync: "warn" };
@@ -38,7 +40,7 @@ function summary(partition: PartitionView, { text }: Picture): TemplateResult {
   return html`<p class="summary">
     <b>${partitionName(partition)}</b>
     ${leader === undefined ? html`<span class="bad">${text.leader(leader)}</span>` : nothing}
-    <span class=${isr.length < minIsr ? "bad" : ""} title=${text.terms.isr}
+    <span class=${isr.length < minIsr ? "bad" : ""} title=${text.terms.isr} data-shape=${shape.isr}
       >ISR [${isr.toSorted((a, b) => a - b).join(", ")}]</span
     >
     ${elr.length > 0 ? html`<span title=${text.terms.elr}>ELR [${elr.join(", ")}]</span>` : nothing}
@@ -72,8 +74,11 @@ function nodeCard(node: NodeView, hasQuorum: boolean, picture: Picture): Templat
     ${hasQuorum && node.activeController ? pill(text.activeController, "plain") : nothing}
     ${cutPill(String(node.id), picture)}
   `;
-  return html`<div class="card broker ${troubleOf(node.status)} ${only?.role === "leader" ? "leads" : ""}">
-    ${cardHeader(name, pills, { node: node.id }, picture)}
+  return html`<div
+    class="card broker ${troubleOf(node.status)} ${only?.role === "leader" ? "leads" : ""}"
+    data-shape=${shape.card(node.id)}
+  >
+    ${cardHeader(name, pills, { node: node.id }, picture)} ${expiringSession(node, picture)}
     ${
       layout.tiles
         ? html`<div class="tiles ${onlyTopic(picture) ? "short" : ""}">
@@ -84,6 +89,25 @@ function nodeCard(node: NodeView, hasQuorum: boolean, picture: Picture): Templat
           )
     }
   </div>`;
+}
+
+/** Until the controller fences a broker, that broker stays the leader and in the ISR. */
+function expiringSession({ expiringSession }: NodeView, { us, text }: Picture): TemplateResult | typeof nothing {
+  if (!expiringSession) return nothing;
+  const { untilUs, timeoutMs } = expiringSession;
+  return html`<p class="session">
+    ${text.expiringSession(Math.ceil(Math.max(0, untilUs - us) / 1e6))}
+    <code>broker.session.timeout.ms=${timeoutMs}</code>
+  </p>`;
+}
+
+/** The colour of a node's card, or of its only role. */
+export function nodeTone(node: NodeView, partitions: PartitionView[]): Tone {
+  const trouble = troubleOf(node.status);
+  if (trouble) return trouble === "down" ? "bad" : "warn";
+  const own = partitions.filter(({ replicas }) => replicas.some((replica) => replica.node === node.id));
+  const [role, ...others] = new Set(own.map((partition) => roleOf(partition, node)));
+  return role && others.length === 0 ? ROLE_TONES[role] : "plain";
 }
 
 function onlyTopic({ scene: { partitions } }: Picture): string | undefined {
@@ -118,11 +142,11 @@ function namedLog(
 ): TemplateResult {
   const { scene, text } = picture;
   const name = partitionName(partition);
-  const members = scene.clients.filter(({ group, status }) => group !== undefined && status === "running");
-  const owners = members.filter(({ assignment }) => assignment.some((owned) => partitionName(owned) === name));
+  const owners = readersOf(partition, scene);
   const owner = partition.replicas.length === 1 ? owners[0] : undefined;
-  const note = role ? text.roles[role] : owner && `→ ${owners.map((member) => member.name).join(", ")}`;
-  const tone = role ? ROLE_TONES[role] : owner && memberTone(owner, picture);
+  let note = role ? text.roles[role] : owner && `→ ${owners.map((member) => member.name).join(", ")}`;
+  let tone = role ? ROLE_TONES[role] : owner && memberTone(owner, scene);
+  if (!role && pausedAt(partition, scene) !== undefined) [note, tone] = [text.noReader, "bad"];
   // Where no record is sent, the assignment is all there is to see.
   const isTinted =
     owner && !picture.live && scene.totals.sent === 0 && scene.clients.every((client) => client.role === "consumer");

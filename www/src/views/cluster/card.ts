@@ -2,7 +2,7 @@
 
 import { html, nothing, type TemplateResult } from "lit";
 
-import type { ClientView, Status, Target } from "../../engine/index.js";
+import type { ClientView, Scene, Status, Target } from "../../engine/index.js";
 import { opens } from "../../lab/commands.js";
 import { icon } from "../../lab/icons.js";
 import type { Picture } from "./cluster-view.js";
@@ -12,7 +12,7 @@ export type Tone = "plain" | "accent" | "good" | "warn" | "bad" | "violet";
 const MEMBER_TONES: Tone[] = ["accent", "violet", "warn", "good"];
 
 /** The colour that links a group member to its partitions. */
-export function memberTone(member: ClientView, { scene }: Picture): Tone {
+export function memberTone(member: ClientView, scene: Scene): Tone {
   const members = scene.clients.filter(({ group }) => group !== undefined);
   return MEMBER_TONES[members.indexOf(member) % MEMBER_TONES.length] ?? "accent";
 }

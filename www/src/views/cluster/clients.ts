@@ -9,6 +9,7 @@ import { cardHeader, cutPeers, cutPill, memberTone, pill, statusPill, troubleOf 
 import type { Picture } from "./cluster-view.js";
 import { identity, partitionName, recordLabel, shortLabel } from "./labels.js";
 import { Hop } from "./motion.js";
+import { shape } from "./shapes.js";
 
 type ListName = keyof Picture["text"]["lists"];
 
@@ -87,7 +88,7 @@ function clientCard(client: ClientView, picture: Picture): TemplateResult {
     ${statusPill(status, picture)}
     ${client.restarts > 0 && !troubleOf(status) ? pill(text.restarted, "accent") : nothing} ${cutPill(name, picture)}
   `;
-  return html`<div class="card client ${troubleOf(status)} ${status}">
+  return html`<div class="card client ${troubleOf(status)} ${status}" data-shape=${shape.card(name)}>
     <span class="wire ${isBroken ? "broken" : network ? "held" : isOff ? "off" : ""}">
       ${icon(isBroken ? "close" : "arrow")}
     </span>
@@ -95,7 +96,7 @@ function clientCard(client: ClientView, picture: Picture): TemplateResult {
     ${client.readCommitted ? html`<p class="note mono">read_committed</p>` : nothing}
     ${
       group !== undefined && status === "running"
-        ? html`<p class="assignment ${assignment.length === 0 ? "none" : memberTone(client, picture)}">
+        ? html`<p class="assignment ${assignment.length === 0 ? "none" : memberTone(client, picture.scene)}">
             ${assignmentText(assignment) || text.noPartitions}
           </p>`
         : nothing
@@ -147,6 +148,7 @@ function chip(record: RecordView, place: string, hop: Hop, { cells, text }: Pict
     class="record chip ${record.mark ?? ""}"
     tabindex="-1"
     aria-label=${record.mark ? `${label}, ${text.marks[record.mark]}` : label}
+    data-shape=${shape.record(record)}
     data-record=${identity(record)}
     data-place=${place}
     data-hop=${hop}

@@ -3,7 +3,7 @@
 
 import { html, nothing, type TemplateResult } from "lit";
 
-import type { CellText, ClientView, CodeView, Scene } from "../../engine/index.js";
+import type { CellText, ClientView, Scene } from "../../engine/index.js";
 import type { ClusterMessages } from "../../messages/cluster.js";
 import { boundariesOf } from "./boundaries.js";
 import { brokers } from "./brokers.js";
@@ -19,8 +19,10 @@ export interface Picture {
   layout: Layout;
   cells: CellText;
   text: ClusterMessages;
+  /** The scene's instant. */
+  us: number;
   /** The program of the scene's one application, if it has one. */
-  code: CodeView | undefined;
+  program?: string[];
   /** The controls that the playground adds to the cards. */
   live?: {
     openMenu(card: Card): (event: Event) => void;
@@ -54,7 +56,7 @@ function legend({ scene, layout, text }: Picture): TemplateResult {
   const drawn = layout.tiles ? [] : scene.partitions;
   const logs = drawn.flatMap((partition) => partition.replicas.map((replica) => ({ partition, replica })));
   const inLogs = logs.flatMap(({ partition, replica }) =>
-    replica.cells.map((record) => record && cellState(record, partition, replica)),
+    replica.cells.map((record) => record && cellState(record, partition, replica, scene)),
   );
   const inClients = scene.clients
     .flatMap(listsOf)

@@ -271,6 +271,11 @@ export const clusterStyles = css`
     --fill: var(--_bg);
     --edge: var(--_data);
   }
+  .cell.unread,
+  .chip.unread {
+    --fill: var(--_lost-fill);
+    --edge: var(--_lost);
+  }
   .buffered .chip,
   .inFlight .chip,
   .failed .chip {
@@ -497,6 +502,23 @@ export const clusterStyles = css`
     font-weight: 600;
     line-height: 1.25;
     overflow-wrap: anywhere;
+  }
+  .session {
+    color: var(--_warn);
+    font-size: 12px;
+    font-weight: 600;
+    overflow-wrap: anywhere;
+  }
+  .session code {
+    font-weight: 400;
+  }
+  .cluster .highlighted {
+    outline: 3px solid var(--_ink);
+    outline-offset: 1px;
+    border-radius: 5px;
+  }
+  .cluster .card.highlighted {
+    border-radius: 10px;
   }
   .excerpt {
     padding-block: 6px;

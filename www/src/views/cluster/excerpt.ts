@@ -18,13 +18,13 @@ export function application({ clients }: Scene): ClientView | undefined {
   return found.length === 1 && found[0]?.group !== undefined ? found[0] : undefined;
 }
 
-export function excerpt({ scene, layout, code, text }: Picture): TemplateResult | typeof nothing {
+export function excerpt({ scene, layout, program = [], text }: Picture): TemplateResult | typeof nothing {
   const room = Math.min(LINES.max, Math.floor((layout.spare - FRAME_HEIGHT) / LINE_HEIGHT));
   const client = application(scene);
-  if (!client || !code?.program.some((line) => /commit|crash/.test(line)) || room < LINES.min) return nothing;
+  if (!client || !program.some((line) => /commit|crash/.test(line)) || room < LINES.min) return nothing;
   // What follows a restart repeats what precedes it.
-  const restart = code.program.findIndex((line) => line.startsWith("restart"));
-  const lines = code.program
+  const restart = program.findIndex((line) => line.startsWith("restart"));
+  const lines = program
     .map((line, number) => ({ line, number }))
     .filter(({ line, number }) => (restart < 0 || number <= restart) && !BOOKKEEPING.test(line));
   const current = lines.findLastIndex(({ number }) => number <= (client.line ?? -1));

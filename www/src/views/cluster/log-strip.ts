@@ -2,13 +2,15 @@
 
 import { html, nothing, svg, type SVGTemplateResult, type TemplateResult } from "lit";
 
-import type { PartitionView, RecordView, ReplicaView } from "../../engine/index.js";
+import type { PartitionView, RecordView, ReplicaView, Scene } from "../../engine/index.js";
 import { opens, raises } from "../../lab/commands.js";
 import { boundariesOf, placeBoundaries, type PlacedBoundary } from "./boundaries.js";
 import type { Picture } from "./cluster-view.js";
 import { identity, partitionName, recordLabel, shortLabel } from "./labels.js";
 import { CELL_GAP, LABEL_LINE, type Layout } from "./layout.js";
 import { Hop } from "./motion.js";
+import { pausedAt } from "./readers.js";
+import { shape } from "./shapes.js";
 
 /** A short log is followed by empty slots up to this many columns, so that it looks like a log. */
 const SLOTS = 8;
@@ -18,11 +20,18 @@ export const MARKER_SYMBOLS: Partial<Record<string, string>> = { "commit-marker"
 const CROSSED_OUT: (CellState | undefined)[] = ["lost", "diverged", "aborted"];
 
 /** How a cell is drawn, which is also its entry in the legend. */
-export function cellState(record: RecordView, partition: PartitionView, replica: ReplicaView): CellState | undefined {
-  const above = partition.replicas.length > 1 && (record.offset ?? 0) >= replica.highWatermark;
-  return record.mark ?? (above ? "unreplicated" : undefined);
+export function cellState(
+  record: RecordView,
+  partition: PartitionView,
+  replica: ReplicaView,
+  scene: Scene,
+): CellState | undefined {
+  const { mark, offset = 0 } = record;
+  if (mark) return mark;
+  if (partition.replicas.length > 1) return offset >= replica.highWatermark ? "unreplicated" : undefined;
+  return offset >= (pausedAt(partition, scene) ?? Infinity) ? "unread" : undefined;
 }
-export type CellState = NonNullable<RecordView["mark"]> | "unreplicated";
+export type CellState = NonNullable<RecordView["mark"]> | "unreplicated" | "unread";
 
 export function leaderLogEnd({ replicas, leader }: PartitionView): number {
   return replicas.find(({ node }) => node === leader)?.logEnd ?? 0;
@@ -62,6 +71,7 @@ export function logStrip(partition: PartitionView, replica: ReplicaView, picture
   };
   return html`<svg
     class="strip"
+    data-shape=${shape.partition(partition)}
     font-size=${layout.fontSize}
     width=${stripWidth}
     height=${height}
@@ -76,7 +86,7 @@ export function logStrip(partition: PartitionView, replica: ReplicaView, picture
 function cell(record: RecordView, partition: PartitionView, replica: ReplicaView, picture: Picture): SVGTemplateResult {
   const { layout, cells, text } = picture;
   const { cellWidth: width, cellHeight: height } = layout;
-  const state = cellState(record, partition, replica);
+  const state = cellState(record, partition, replica, picture.scene);
   const name = text.cell(record.offset ?? 0, recordLabel(record, cells));
   const symbol = width >= MARKER_WORD_WIDTH ? undefined : MARKER_SYMBOLS[record.mark ?? ""];
   return svg`<g
@@ -84,6 +94,7 @@ function cell(record: RecordView, partition: PartitionView, replica: ReplicaView
     role="button"
     tabindex="-1"
     aria-label=${state ? `${name}, ${text.marks[state]}` : name}
+    data-shape=${shape.record(record)}
     data-record=${identity(record)}
     data-place="${replica.node} ${partition.index} ${record.offset}"
     data-hop=${replica.node === partition.leader ? Hop.Leader : Hop.Follower}
@@ -121,7 +132,7 @@ function boundary({ kind, label, x, line, left, width }: PlacedBoundary, layout:
   const isBefore = left + width <= x;
   // A bar reaches down to its label only if it cannot cross a label on the way.
   const reachesLabel = layout.labelLines > 0 && line === 0 && (isBefore || left >= x);
-  return svg`<g class="boundary ${kind}">
+  return svg`<g class="boundary ${kind}" data-shape=${shape.boundary(kind)}>
     <title .textContent=${label}></title>
     <line x1=${x} x2=${x} y1=${layout.rulerHeight - 3} y2=${reachesLabel ? baseline + 1 : bottom + 2} />
     ${

@@ -1,0 +1,90 @@
+// When a lab fetches the engine, and what it shows while the reader waits for it.
+
+import { html, nothing, type ReactiveController, type ReactiveElement, type TemplateResult } from "lit";
+
+import { engineDownload } from "../engine/download.js";
+import { loadEngine } from "../engine/index.js";
+import { messageOf } from "../error-message.js";
+import { labMessages } from "../messages/lab.js";
+import type { Language } from "../messages/language.js";
+
+/** The controls that work from a storyboard. Every other one, and every record, needs the engine. */
+const WITHOUT_ENGINE = ".transport, .knob, .question, .expand, [aria-selected=true]";
+/** A reader who has acted and then does nothing for this long is reading. */
+const IDLE_MS = 1500;
+
+export class EngineStatus implements ReactiveController {
+  /** Why the last attempt failed. */
+  failure: { error: unknown } | undefined;
+  readonly #host: ReactiveElement;
+  #waiting = 0;
+  #idle: ReturnType<typeof setTimeout> | undefined;
+
+  constructor(host: ReactiveElement) {
+    this.#host = host;
+    host.addController(this);
+  }
+
+  /** Whether nothing waits for the engine, and no attempt has failed. */
+  get isIdle(): boolean {
+    return this.#waiting === 0 && !this.failure;
+  }
+
+  hostConnected(): void {
+    engineDownload.addEventListener("progress", this.#progressed);
+    // On the host, a move from one control to another is no event.
+    for (const type of ["pointerover", "focusin"]) this.#host.renderRoot.addEventListener(type, this.#pointed);
+  }
+
+  hostDisconnected(): void {
+    engineDownload.removeEventListener("progress", this.#progressed);
+    clearTimeout(this.#idle);
+  }
+
+  /** Dismisses a failure, and fetches the engine once the reader is idle. */
+  readerActed(): void {
+    this.failure = undefined;
+    clearTimeout(this.#idle);
+    this.#idle = setTimeout(prefetch, IDLE_MS);
+  }
+
+  /** Shows progress until the work is done. */
+  async during<T>(work: Promise<T>): Promise<T> {
+    [this.failure, this.#waiting] = [undefined, this.#waiting + 1];
+    this.#host.requestUpdate();
+    try {
+      return await work;
+    } finally {
+      this.#waiting--;
+      this.#host.requestUpdate();
+    }
+  }
+
+  render(language: Language, retry: () => void): TemplateResult | typeof nothing {
+    const text = labMessages[language];
+    if (this.failure)
+      return html`<p class="engine-status" role="alert">
+        <span>${text.engineFailed} ${messageOf(this.failure.error, language)}</span>
+        <button @click=${retry}>${text.retry}</button>
+      </p>`;
+    if (this.#waiting === 0) return nothing;
+    return html`<p class="engine-status" role="status">
+      ${text.loadingEngine}
+      <progress max="100" value=${engineDownload.percent} aria-label=${text.loadingEngine}></progress>
+    </p>`;
+  }
+
+  readonly #progressed = (): void => {
+    const bar = this.#host.renderRoot.querySelector(".engine-status progress");
+    bar?.setAttribute("value", String(engineDownload.percent));
+  };
+
+  readonly #pointed = ({ target }: Event): void => {
+    if (target instanceof Element && target.closest("button, .record") && !target.closest(WITHOUT_ENGINE)) prefetch();
+  };
+}
+
+/** A failure is reported when something needs the engine, which tries again. */
+function prefetch(): void {
+  loadEngine().catch(() => undefined);
+}

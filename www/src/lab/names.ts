@@ -1,0 +1,164 @@
+// Finds the names of shapes in a caption, gives each the colour of its shape, and highlights the shape on pointing.
+
+import { html, type TemplateResult } from "lit";
+
+import type { CellText, ClientView, RecordView, Scene } from "../engine/index.js";
+import type { BoundaryKind } from "../views/cluster/boundaries.js";
+import { nodeTone } from "../views/cluster/brokers.js";
+import { memberTone, troubleOf, type Tone } from "../views/cluster/card.js";
+import { listsOf } from "../views/cluster/clients.js";
+import { isMarker, partitionName, recordLabel } from "../views/cluster/labels.js";
+import { shape, shapesIn } from "../views/cluster/shapes.js";
+
+interface Name {
+  /** A regular expression without groups that capture. */
+  pattern: string;
+  shapes: string[];
+  tone: Tone;
+}
+
+const BOUNDARIES: [BoundaryKind, Tone, string][] = [
+  ["highWatermark", "accent", "[Hh]igh watermarks?|高水位"],
+  ["lastStableOffset", "warn", "[Ll]ast stable offset|LSO|最后稳定位移"],
+  ["committedOffset", "violet", "[Cc]ommitted offsets?|已提交位移"],
+];
+
+const MARK_TONES: Partial<Record<string, Tone>> = {
+  lost: "bad",
+  skipped: "bad",
+  duplicate: "warn",
+  written: "warn",
+  open: "warn",
+  reordered: "violet",
+  aborted: "plain",
+  diverged: "plain",
+};
+
+/** An English article is followed by a noun. A record or client called "a" is followed by punctuation or one of these. */
+const AFTER_NAME =
+  "and|or|to|is|was|has|had|in|at|on|from|again|first|twice|before|after|now|still|[a-z]+s(?= (?:the|an?|all|only|its|two|four)\\b)";
+
+function literal(text: string): string {
+  const escaped = text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
+  return /^[aA]$/.test(text) ? `${escaped}(?! +[\\w\`]| *$)|${escaped}(?= (?:${AFTER_NAME})\\b)` : escaped;
+}
+
+function nodeNames({ nodes, partitions }: Scene): Name[] {
+  const names = nodes.map((node) => ({
+    // Also the numbers in "brokers 2 and 3".
+    pattern: `[Bb]rokers? ${node.id}|(?<=[Bb]rokers? \\d+(?:, \\d+|、\\d+)*(?:, |、| and | 和 ))${node.id}`,
+    shapes: [shape.card(node.id)],
+    tone: nodeTone(node, partitions),
+  }));
+  const [partition, ...others] = partitions.filter(({ replicas }) => replicas.length > 1);
+  if (!partition || others.length > 0) return names;
+  const { leader, replicas } = partition;
+  const followers = replicas.filter(({ node }) => node !== leader).map(({ node }) => shape.card(node));
+  return [
+    ...names,
+    // The old leader, a leader epoch and a leader election are something else.
+    {
+      pattern: "(?<![Oo]ld |former |旧 |原 )[Ll]eader(?! epoch| election| 纪元| 选举)",
+      shapes: leader === undefined ? [] : [shape.card(leader)],
+      tone: "accent",
+    },
+    { pattern: "ISR", shapes: [shape.isr], tone: "good" },
+    { pattern: "[Ff]ollowers?", shapes: leader === undefined ? [] : followers, tone: "plain" },
+  ];
+}
+
+function clientNames(scene: Scene): Name[] {
+  const tone = (client: ClientView): Tone =>
+    troubleOf(client.status) === "down"
+      ? "bad"
+      : client.assignment.length > 0 && client.group
+        ? memberTone(client, scene)
+        : "plain";
+  const name = (pattern: string, client: ClientView): Name => ({
+    pattern,
+    shapes: [shape.card(client.name)],
+    tone: tone(client),
+  });
+  const only = (pattern: string, role: ClientView["role"]): Name[] => {
+    const [client, ...others] = scene.clients.filter((client) => client.role === role);
+    return client && others.length === 0 ? [name(pattern, client)] : [];
+  };
+  return [
+    ...scene.clients.map((client) => name(literal(client.name), client)),
+    ...only("(?<=[Tt]he )producer(?! id| epoch)|生产者(?!纪元| ID)", "producer"),
+    ...only("(?<=[Tt]he )consumer(?! group)|消费者", "consumer"),
+  ];
+}
+
+function recordNames({ partitions, clients }: Scene, cells: CellText): Name[] {
+  const items = clients.flatMap(listsOf).flatMap(([, { items }]) => items);
+  const records: RecordView[] = [
+    ...partitions.flatMap(({ replicas }) => replicas.flatMap((replica) => replica.cells.flatMap((cell) => cell ?? []))),
+    ...items.flatMap((item) => ("record" in item ? item.record : [])),
+  ];
+  const names = new Map<string, Name>();
+  for (const record of records.filter((record) => !isMarker(record))) {
+    const label = recordLabel(record, cells);
+    // A number in a caption is as likely to be a count or an offset.
+    if (/^[\d\s]*$|^null$/.test(label)) continue;
+    const name = names.get(label) ?? { pattern: literal(label), shapes: [], tone: "good" };
+    names.set(label, {
+      ...name,
+      shapes: [...name.shapes, shape.record(record)],
+      tone: MARK_TONES[record.mark ?? ""] ?? name.tone,
+    });
+  }
+  return [...names.values()];
+}
+
+/** Returns a function that marks the names in a piece of a caption. */
+export function nameMarker(scene: Scene, cells: CellText): (text: string) => (TemplateResult | string)[] {
+  const names = [
+    ...BOUNDARIES.map(([kind, tone, pattern]) => ({ pattern, tone, shapes: [shape.boundary(kind)] })),
+    ...scene.partitions.map((partition): Name => ({
+      pattern: literal(partitionName(partition)),
+      shapes: [shape.partition(partition)],
+      tone: "plain",
+    })),
+    ...nodeNames(scene),
+    ...clientNames(scene),
+    ...recordNames(scene, cells),
+  ].filter(({ shapes }) => shapes.length > 0);
+  const any = new RegExp(
+    `(?<![\\w'’.=-])(?:${names.map(({ pattern }) => `(${pattern})`).join("|")})(?![\\w-]|\\.\\w)`,
+    "g",
+  );
+  return (text) => {
+    const parts: (TemplateResult | string)[] = [];
+    let end = 0;
+    for (const match of text.matchAll(any)) {
+      const name = names[match.findIndex((group, index) => index > 0 && group !== undefined) - 1];
+      if (!name) continue;
+      parts.push(
+        text.slice(end, match.index),
+        html`<span
+          class="name ${name.tone}"
+          @pointerenter=${highlights(name.shapes, true)}
+          @pointerleave=${highlights(name.shapes, false)}
+          >${match[0]}</span
+        >`,
+      );
+      end = match.index + match[0].length;
+    }
+    return [...parts, text.slice(end)];
+  };
+}
+
+function highlights(shapes: string[], on: boolean): (event: Event) => void {
+  return ({ currentTarget }) => {
+    const lab = (currentTarget as Element).closest(".lab");
+    if (!lab) return;
+    clearHighlights(lab);
+    if (on) for (const element of shapes.flatMap((name) => shapesIn(lab, name))) element.classList.add("highlighted");
+  };
+}
+
+/** A name that is removed under the pointer gets no `pointerleave`. */
+export function clearHighlights(root: ParentNode): void {
+  for (const element of root.querySelectorAll(".highlighted")) element.classList.remove("highlighted");
+}

@@ -1,0 +1,41 @@
+import { css } from "lit";
+
+/** On paper a lab is its picture and the text of all its steps. */
+export const printStyles = css`
+  .step-list {
+    display: none;
+  }
+  @media print {
+    .lab:not(.full-screen),
+    .waiting:not(.full-screen) {
+      height: auto;
+      break-inside: avoid;
+      print-color-adjust: exact;
+    }
+    .lab > .stage {
+      flex: none;
+      height: 390px;
+    }
+    .tabs,
+    .expand,
+    .more,
+    .knobs > .link,
+    .transport,
+    .footer,
+    .popover,
+    .engine-status,
+    .narration:has(~ .step-list) {
+      display: none;
+    }
+    .step-list {
+      display: block;
+      margin: 0;
+      padding: 8px 14px 8px 34px;
+      border-top: 1px solid var(--_line);
+      font-size: 13px;
+    }
+    .step-list li + li {
+      margin-top: 3px;
+    }
+  }
+`;

@@ -1,0 +1,35 @@
+// Where the reader is in a run, and where a move can lead.
+
+import type { BranchInfo, LessonInfo, Position, Session, Shot, TimelineInfo } from "../engine/index.js";
+
+/** `here` is where the engine stands after an action. */
+export type Destination = "first" | "last" | "here" | { step: number } | { us: number } | { event: number };
+
+/** Before the first event. `{ us: 0 }` is after all events of that instant. */
+export const START = { event: 0 };
+
+export interface RunState {
+  lesson: LessonInfo;
+  timeline: TimelineInfo;
+  position: Position;
+  branches: BranchInfo[];
+  /** The narration step at the position, from 0. */
+  step: number | undefined;
+  /** At a step: the scenes that lead to it. The last is its own. */
+  shots?: Shot[] | undefined;
+  /** Whether the reader is at the opening of an experiment without narration. */
+  opening: boolean;
+}
+
+/** A session, and what is drawn at its position. */
+export interface OpenRun {
+  readonly session: Session;
+  readonly state: RunState;
+}
+
+/** Where the reader's position lies on another branch. */
+export function counterpart({ lesson, position, step, opening }: RunState): Destination {
+  if (position.atEnd || step === lesson.stepCount - 1) return "last";
+  if (opening) return "first";
+  return step === undefined ? { us: position.us } : { step };
+}

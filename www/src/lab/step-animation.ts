@@ -1,0 +1,44 @@
+// The way from one step of a lesson to the next, as a sequence of phases. Each is drawn on a scene of the storyboard.
+
+import type { Message, Shot, Wait } from "../engine/index.js";
+
+/** Before they are scaled to the length of the step. */
+const PHASE_MS = { round: 620, failedRound: 1300, wait: 1500, idle: 700, afterMessages: 260, otherChange: 560 };
+const STEP_MS = { min: 2000, max: 5000 };
+/** A step with few changes is not slowed down by more than this. */
+const SLOWDOWN_MAX = 1.6;
+
+export interface Phase {
+  shot: Shot;
+  ms: number;
+  /** In flight. */
+  messages?: Message[];
+  wait?: Wait;
+}
+
+export const fails = ({ isLost, error }: Message): boolean => isLost || error !== undefined;
+
+/** Empty if nothing changes. The last shot has no phase: it is what the step shows afterwards. */
+export function phasesOf(shots: Shot[]): Phase[] {
+  const stay = (shot: Shot, index: number, afterMessages: boolean): Phase[] =>
+    index < shots.length - 1 ? [{ shot, ms: afterMessages ? PHASE_MS.afterMessages : PHASE_MS.otherChange }] : [];
+  const phases = shots.flatMap((shot, index): Phase[] => {
+    const before = shots[index - 1];
+    if (!before) return [];
+    const travels = shot.rounds.map((messages) => ({
+      shot: before,
+      messages,
+      ms: messages.some(fails) ? PHASE_MS.failedRound : PHASE_MS.round,
+    }));
+    const { wait } = shot;
+    const waits = wait ? [{ shot: before, wait, ms: wait.setting ? PHASE_MS.wait : PHASE_MS.idle }] : [];
+    const way = [...waits, ...travels];
+    // A change without a visible cause is easy to miss, so the scene before it is shown for a moment.
+    if (index === 1 && way.length === 0)
+      return [{ shot: before, ms: PHASE_MS.otherChange }, ...stay(shot, index, false)];
+    return [...way, ...stay(shot, index, travels.length > 0)];
+  });
+  const naturalMs = phases.reduce((sum, { ms }) => sum + ms, 0);
+  const scale = Math.min(SLOWDOWN_MAX, Math.max(STEP_MS.min, Math.min(STEP_MS.max, naturalMs)) / naturalMs);
+  return phases.map((phase) => ({ ...phase, ms: phase.ms * scale }));
+}

@@ -1,0 +1,56 @@
+// The text of messages and waits between two scenes. A wait's text is followed by its duration.
+
+import type { WaitKind } from "../engine/index.js";
+import type { Language } from "./language.js";
+
+interface TrafficMessages {
+  response: (api: string) => string;
+  lost: string;
+  waits: Record<WaitKind, (subject: string) => string>;
+}
+
+const en: TrafficMessages = {
+  response: (api) => `${api} response`,
+  lost: "lost",
+  waits: {
+    "broker-heartbeat": (broker) => `The controller waits for a heartbeat from broker ${broker}:`,
+    follower: (broker) => `The leader waits for broker ${broker} to catch up:`,
+    linger: (client) => `${client} waits for more records:`,
+    response: (client) => `${client} waits for a response:`,
+    delivery: (client) => `${client} waits for an acknowledgement:`,
+    metadata: (client) => `${client} waits for the topic’s metadata:`,
+    "long-poll": (client) => `The broker holds the fetch of ${client}:`,
+    "member-heartbeat": (client) => `The coordinator waits for a heartbeat from ${client}:`,
+    "next-heartbeat": (client) => `Until the next heartbeat of ${client}:`,
+    poll: (client) => `${client} does not call poll():`,
+    "more-members": () => "The coordinator waits for more members:",
+    "auto-commit": (client) => `Until the next automatic commit of ${client}:`,
+    transaction: (id) => `The coordinator waits for transaction ${id} to end:`,
+    retention: (topic) => `The oldest segment of ${topic} is retained:`,
+    idle: () => "Time passes:",
+  },
+};
+
+const zh: TrafficMessages = {
+  response: (api) => `${api} 响应`,
+  lost: "丢失",
+  waits: {
+    "broker-heartbeat": (broker) => `controller 等待 broker ${broker} 的心跳：`,
+    follower: (broker) => `leader 等待 broker ${broker} 追上进度：`,
+    linger: (client) => `${client} 等待更多记录凑成批次：`,
+    response: (client) => `${client} 等待响应：`,
+    delivery: (client) => `${client} 等待确认：`,
+    metadata: (client) => `${client} 等待 topic 的元数据：`,
+    "long-poll": (client) => `broker 挂起 ${client} 的拉取请求：`,
+    "member-heartbeat": (client) => `协调器等待 ${client} 的心跳：`,
+    "next-heartbeat": (client) => `等待 ${client} 的下一次心跳：`,
+    poll: (client) => `${client} 一直没有调用 poll()：`,
+    "more-members": () => "协调器等待更多成员加入：",
+    "auto-commit": (client) => `等待 ${client} 的下一次自动提交：`,
+    transaction: (id) => `协调器等待事务 ${id} 结束：`,
+    retention: (topic) => `${topic} 最早的日志段仍在保留期内：`,
+    idle: () => "经过",
+  },
+};
+
+export const trafficMessages: Record<Language, TrafficMessages> = { en, zh };

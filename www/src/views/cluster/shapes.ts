@@ -1,0 +1,18 @@
+// Names for the shapes of the picture. An element's `data-shape` is one, and captions and messages refer to it.
+
+import type { RecordView, TopicPartition } from "../../engine/index.js";
+import type { BoundaryKind } from "./boundaries.js";
+import { identity, partitionName } from "./labels.js";
+
+export const shape = {
+  /** Of a client's name or a node id. */
+  card: (name: string | number): string => `card ${name}`,
+  record: (record: RecordView): string => `record ${identity(record)}`,
+  partition: (partition: TopicPartition): string => `partition ${partitionName(partition)}`,
+  boundary: (kind: BoundaryKind): string => `boundary ${kind}`,
+  isr: "isr",
+};
+
+export function shapesIn(root: ParentNode, name: string): Element[] {
+  return [...root.querySelectorAll(`[data-shape="${CSS.escape(name)}"]`)];
+}
