@@ -5,7 +5,9 @@ import { join } from "node:path";
 import { test } from "node:test";
 
 import { Session, compileCatalog } from "../../www/pkg/steplog.js";
-import { compileExperiments, entries, readGroups } from "../../www/scripts/experiments.ts";
+import { compileExperiments, entries } from "../../www/scripts/experiments.ts";
+import { readGroups } from "../../www/scripts/lesson-groups.ts";
+import { narration } from "../../www/scripts/narration.ts";
 import { temporaryDirectory } from "../support/processes.mjs";
 
 const CLUSTER = 'cluster = { node = [{ id = 1, roles = ["broker", "controller"] }] }';
@@ -49,6 +51,13 @@ test("only one lesson can offer a twin", () => {
   );
 });
 
+const group = (lessons: string | undefined, cells: string): string => `
+  [[group]]
+  title = { en = "A", zh = "甲" }
+  question = { en = "B?", zh = "乙？" }
+  picture = { cards = [{ name = "t-0", cells = "${cells}" }], caption = { en = "C", zh = "丙" } }
+  lessons = [${lessons}]`;
+
 test("a mistake in the groups is reported with its group", () => {
   for (const [listed, message] of [
     ['"smal"', "there is no experiment `smal` that runs in a page (did you mean `small`?)"],
@@ -56,8 +65,22 @@ test("a mistake in the groups is reported with its group", () => {
     ['"fixed"', "`fixed` is a twin: list its lesson `small` instead"],
     ["", "it has no lessons: add one, or remove the group"],
   ]) {
-    const text = `[[group]]\ntitle = { en = "A", zh = "甲" }\nlessons = [${listed}]`;
+    const text = group(listed, "a b:lost");
     assert.throws(() => readGroups(text, entries(small)), { message: `the group "A": ${message}` });
   }
+  assert.throws(() => readGroups(group('"small"', "a b:lots"), entries(small)), /"lost".*cards\[0\]\.cells\[1\]/s);
   assert.throws(() => readGroups('[[group]]\ntitel = "A"', []), /Unrecognized key: "titel"\s+→ at group\[0\]/);
+});
+
+test("the narration has each sentence once, for every knob value, without placeholders or markup", () => {
+  const source = `
+    [[step]]
+    text.knob = "acks"
+    text.0 = { en = "**Lost:** {values(lost)}, with \`acks=0\`.", zh = "丢失 {count(lost)} 条" }
+    text.1 = { en = "{{braces}}", zh = "丢失 {count(lost)} 条" }
+    question = { text = { en = "Why?", zh = "为什么？" }, choices = [{ value = 1, label = { en = "Yes", zh = "是" } }] }`;
+  assert.deepEqual(narration(source), {
+    en: ["Lost: …, with acks=0.", "{braces}", "Why?"],
+    zh: ["丢失 … 条", "为什么？"],
+  });
 });

@@ -1,9 +1,11 @@
-// The book: pictures and facts that are rendered at build time, the lab's place on the page, the list of lessons, and search.
+// The book: pictures and facts that are rendered at build time, the lab's place on the page, navigation, and printing.
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import type { Page } from "@playwright/test";
 
+import type { BookSections } from "../../www/src/site/book-files.js";
 import type { Catalog } from "../../www/src/site/catalog.js";
 import { SITE, button, expect, test } from "./host.js";
+import { axeViolations } from "./lab.js";
 
 /** The static pictures are in closed shadow roots, which locators cannot enter. */
 async function openPictures(page: Page): Promise<void> {
@@ -66,7 +68,7 @@ for (const width of [1400, 390])
     await expect.poll(boxes).toEqual(before);
   });
 
-test("the lab is as wide as the text, and no page-turn area covers it", async ({ page }) => {
+test("the lab is as wide as the text, and the contents do not cover it", async ({ page }) => {
   await page.goto("/book/en/acks.html");
   const lab = page.locator("step-lab").first();
   await expect(button(lab, "Next")).toBeVisible();
@@ -174,18 +176,88 @@ test("the example of leader epochs has the offsets that were recorded for its la
   }
 });
 
-for (const [language, label, query, section] of [
-  ["en", "Search", "sparse index", "Finding a record"],
-  ["zh", "搜索", "稀疏索引", "查找记录"],
-] as const)
-  test(`search loads on demand and finds a section under a sub-path: ${language}`, async ({ page, host }) => {
-    const fetched: string[] = [];
-    page.on("request", (request) => fetched.push(request.url()));
-    await page.goto(`${host.origin}${SITE}book/${language}/index.html`);
-    expect(fetched.filter((url) => url.includes("pagefind"))).toEqual([]);
-    await page.getByRole("button", { name: label }).click();
-    const dialog = page.getByRole("dialog", { name: label });
-    await dialog.locator("input").fill(query);
-    await dialog.getByRole("link", { name: section }).click();
-    await expect(page).toHaveURL(new RegExp(`${SITE}book/${language}/log.html#.`));
+test("every lesson and challenge has a section, and every link within the book has a target", async ({ request }) => {
+  const { groups, experiments } = (await (await request.get("/experiments/index.json")).json()) as Catalog;
+  const sections = (await (await request.get("/book/sections.json")).json()) as BookSections;
+  const challenges = experiments.map(({ name }) => name).filter((name) => name.startsWith("challenge-"));
+  const broken: string[] = [];
+  for (const language of ["en", "zh"] as const) {
+    const names = [...groups.flatMap(({ lessons }) => lessons), ...challenges];
+    expect(names.filter((name) => !sections[language][name])).toEqual([]);
+    const book = new URL(`../../www/dist/book/${language}/`, import.meta.url);
+    const pages = readdirSync(book, { recursive: true, encoding: "utf8" }).filter((page) => page.endsWith(".html"));
+    const texts = new Map(pages.map((page) => [new URL(page, book).href, readFileSync(new URL(page, book), "utf8")]));
+    for (const [page, text] of texts)
+      for (const [, href = ""] of text.matchAll(/<a [^>]*href="(?!https?:)([^"]+)"/g)) {
+        const [file = "", id] = new URL(href, page).href.split("#");
+        const exists = id ? texts.get(file)?.includes(`id="${decodeURIComponent(id)}"`) : existsSync(new URL(file));
+        if (!exists) broken.push(`${page}: ${href}`);
+      }
+  }
+  expect(broken).toEqual([]);
+  expect(sections.en["acks-and-failover"]?.url).toBe("acks.html#when-the-leader-fails");
+});
+
+test("only one stylesheet blocks a chapter's rendering, and its own script is small", async ({ page, request }) => {
+  await page.goto("/book/en/acks.html");
+  await expect(page.locator('head link[rel="stylesheet"]')).toHaveCount(1);
+  await expect(page.locator('script:not([type="module"])')).toHaveCount(0);
+  const script = await page.locator('script[src*="book-"]').evaluate((script: HTMLScriptElement) => script.src);
+  expect((await (await request.get(script)).body()).length).toBeLessThan(6000);
+});
+
+test("a code block is coloured, and its button copies it", async ({ page, context }) => {
+  await context.grantPermissions(["clipboard-read", "clipboard-write"]);
+  await page.goto("/book/en/consumer-groups.html");
+  const block = page.locator("main > pre").first();
+  await expect(block.locator(".keyword").first()).toBeVisible();
+  await button(block, "Copy").click();
+  await expect(button(block, "Copied")).toBeVisible();
+  const sample = /```java\n(.*?)\n```/s.exec(
+    readFileSync(new URL("../../book/en/src/consumer-groups.md", import.meta.url), "utf8"),
+  );
+  expect(await page.evaluate(() => navigator.clipboard.readText())).toBe(sample?.[1]);
+});
+
+test("on a phone, the contents open from the header and lead to a section", async ({ page }) => {
+  await page.setViewportSize({ width: 360, height: 740 });
+  await page.goto("/book/en/replication.html");
+  const contents = page.getByRole("navigation", { name: "Contents" });
+  await expect(contents).toBeHidden();
+  await button(page, "Contents").click();
+  await contents.getByRole("link", { name: "Leader epochs" }).click();
+  await expect(contents).toBeHidden();
+  await expect(page.getByRole("heading", { name: "Leader epochs", exact: true })).toBeInViewport();
+  expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(360);
+});
+
+for (const colorScheme of ["light", "dark"] as const)
+  test(`axe finds no violation in a page with its search open, ${colorScheme}`, async ({ page }) => {
+    await page.emulateMedia({ colorScheme });
+    await page.goto("/book/en/index.html");
+    expect(await axeViolations(page, "html")).toEqual([]);
+    await button(page, "Search").click();
+    await page.getByRole("searchbox").fill("retry");
+    await expect(page.locator("dialog mark").first()).toBeVisible();
+    expect(await axeViolations(page, "dialog")).toEqual([]);
   });
+
+test("on paper a chapter has its answers, dark text and no navigation, and nothing is cut off", async ({ page }) => {
+  // The width of A4 within the margins.
+  await page.setViewportSize({ width: 672, height: 986 });
+  await page.goto("/book/en/delivery.html");
+  const answers = page.locator("main details > p");
+  const task = page.locator(".on-paper", { hasText: "Make the group billing process the same record" });
+  for (const part of [answers.first(), task]) await expect(part).toBeHidden();
+  await page.emulateMedia({ media: "print", colorScheme: "dark" });
+  for (const part of [...(await answers.all()), task]) await expect(part).toBeVisible();
+  await expect(page.locator("body > header, body > nav, .turn, pre button").filter({ visible: true })).toHaveCount(0);
+  await expect(page.locator("main")).toHaveCSS("color", "rgb(27, 34, 48)");
+  for (const chapter of ["running", "transactions", "failures", "listings"]) {
+    await page.goto(`/book/en/${chapter}.html`);
+    const clipped = await page
+      .locator("html, pre code, .table-wrapper")
+      .evaluateAll((all) => all.filter((part) => part.scrollWidth > part.clientWidth).map((part) => part.localName));
+    expect(clipped, chapter).toEqual([]);
+  }
+});

@@ -96,7 +96,7 @@ test("every experiment of the list has a page with its lab, in both languages", 
   }
   await page.goto("/book/en/experiments/hello.html");
   await expect(lab.button("Play")).toBeVisible();
-  await page.locator(".languages a").click();
+  await page.locator("header a[hreflang]").click();
   await expect(page.locator("html")).toHaveAttribute("lang", "zh");
   await expect(page.getByRole("heading", { level: 1 }).first()).not.toHaveText("");
 });

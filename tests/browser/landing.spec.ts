@@ -24,31 +24,44 @@ test("a lesson plays by itself above the lessons in learning order", async ({ pa
 
   const lessons = catalog.groups.flatMap((group) => group.lessons);
   const others = catalog.experiments.filter(({ name, twinOf }) => !twinOf && !lessons.includes(name));
-  await expect(page.locator(".catalog h3")).toHaveText(catalog.groups.map(({ title }) => title.en));
-  await expect(page.locator(".catalog ol .title")).toHaveText(lessons.map((name) => titleOf(catalog, name)));
-  await expect(page.locator(".more code")).toHaveText(others.map(({ name }) => name));
-  await expect(page.locator(".catalog small")).toHaveCount(0);
+  const challenges = others.filter(({ name }) => name.startsWith("challenge-"));
+  await expect(page.locator(".topic h3")).toHaveText(catalog.groups.map(({ title }) => title.en));
+  await expect(page.locator(".topic .question")).toHaveText(catalog.groups.map(({ question }) => question.en));
+  await expect(page.locator(".topic figure:has(.card i)")).toHaveCount(catalog.groups.length);
+  await expect(page.locator(".topic .title")).toHaveText(lessons.map((name) => titleOf(catalog, name)));
+  await expect(page.locator(".challenges small")).toHaveText(challenges.map(({ about }) => about.en));
+  const folded = page.locator("details.more code");
+  await expect(folded).toHaveText(others.filter((entry) => !challenges.includes(entry)).map(({ name }) => name));
+  await expect(folded.first()).toBeHidden();
+  await page.getByText("More experiments").click();
+  await expect(folded.first()).toBeVisible();
 });
 
-test("search finds names, twins, summaries and the other language, or says that it found nothing", async ({
-  page,
-  catalog,
-  landing,
-}) => {
-  await page.goto(landing);
-  const search = page.getByRole("searchbox");
-  const result = (name: string | undefined) => page.locator(`.catalog a[href$="experiment=${name}"]`);
-  const twin = catalog.experiments.find(({ twinOf }) => twinOf)?.name ?? "no twin";
-  await search.fill(twin.toUpperCase());
-  await expect(result(twin)).toBeVisible();
-  await search.fill(catalog.experiments.find(({ name }) => name === "acks-0")?.title.zh ?? "");
-  await expect(result("acks-0")).toBeVisible();
-  await expect(result("hello")).toHaveCount(0);
-  await search.fill("acks=0 socket");
-  await expect(result("acks-0").locator("mark")).toHaveText("socket");
-  await search.fill("<b>zebra");
-  await expect(page.locator(".catalog").getByRole("status")).toContainText("Nothing matches “<b>zebra”");
-  await expect(page.locator(".catalog a")).toHaveCount(0);
+test("a host page fetches the lists only if it has <step-index>", async ({ page, host }) => {
+  const fetched: string[] = [];
+  page.on("request", (request) => fetched.push(request.url()));
+  await host.open('<step-lab experiment="hello"></step-lab>');
+  await expect(button(page, "Next")).toBeVisible();
+  expect(fetched.filter((url) => /step-catalog|index\.json/.test(url))).toEqual([]);
+  await host.open("<step-index></step-index>");
+  await expect(page.locator(".topic").first()).toBeVisible();
+  expect(fetched.filter((url) => /step-catalog|index\.json/.test(url))).toHaveLength(2);
+});
+
+test("without a book, nothing links to it", async ({ page, host }) => {
+  await host.open("<step-index></step-index>", { suffix: "?experiment=retention" });
+  await expect(page.locator(".features h3")).toHaveCount(3);
+  await expect(page.locator('a[href*="book/"]')).toHaveCount(0);
+  await page.getByRole("searchbox").fill("kraft");
+  await expect(page.locator(".results h3")).toHaveText(["Lessons and experiments"]);
+});
+
+test("a lesson links to its section of the book, and the section links back", async ({ page, landing }) => {
+  await page.goto(`${landing}?lang=zh&experiment=retention`);
+  await page.getByRole("link", { name: "阅读书中的讲解" }).click();
+  await expect(page.getByRole("heading", { name: "保留策略", exact: true })).toBeInViewport();
+  await page.locator('step-lab[experiment="retention"] + p a').click();
+  await expect(page).toHaveURL(`${landing}?lang=zh&experiment=retention`);
 });
 
 test("a lesson links to the next one, and a full-size run to its lesson", async ({ page, catalog, landing }) => {
@@ -105,8 +118,14 @@ for (const [width, colorScheme, language] of [
     await page.emulateMedia({ colorScheme, reducedMotion: "reduce" });
     await page.goto(`/?lang=${language}`);
     await expect(page.locator(".lab")).toHaveAttribute("lang", language);
-    await page.getByRole("searchbox").fill("acks=1");
-    expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(width);
-    const { violations } = await new AxeBuilder({ page }).analyze();
-    expect(violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html ?? ""}`)).toEqual([]);
+    for (const [query, shown] of [
+      ["", ".features"],
+      ["acks=1", ".results"],
+    ] as const) {
+      await page.getByRole("searchbox").fill(query);
+      await expect(page.locator(shown)).toBeVisible();
+      expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(width);
+      const { violations } = await new AxeBuilder({ page }).analyze();
+      expect(violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html ?? ""}`)).toEqual([]);
+    }
   });

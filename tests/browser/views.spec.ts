@@ -126,7 +126,7 @@ test("the lab follows the book's theme", async ({ lab, page }) => {
   await page.goto("/book/en/experiments/hello.html");
   const frame = lab.element.locator("section.lab");
   await expect(frame).toHaveCSS("background-color", BACKGROUND.dark);
-  await page.evaluate(() => document.documentElement.classList.replace("navy", "light"));
+  await page.emulateMedia({ colorScheme: "light" });
   await expect(frame).toHaveCSS("background-color", BACKGROUND.light);
 });
 

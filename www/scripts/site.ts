@@ -22,6 +22,7 @@ const SOURCES = [
   ...["pkg", "src", "scripts", "public/favicon.svg", "public/links-v1"].map((path) => `www/${path}`),
   ...["index.html", "embed.html", "vite.config.ts", "tsconfig.json"].map((path) => `www/${path}`),
   ...["en", "zh", "theme", "lessons.toml", "listings.toml", "misconceptions.toml"].map((path) => `book/${path}`),
+  "book/search.toml",
   ...["experiments", "oracle/facts", "fixtures/broker/differences.json"].map((path) => `tests/${path}`),
   // The book includes these.
   ...["junit/src", "node/failover.test.mjs", "pytest/test_failover.py", "rust/tests"].map(

@@ -30,8 +30,8 @@ for (const [name, start] of Object.entries({ Firefox: firefox, WebKitGTK: webKit
       await test.step("the landing page loads", async () => {
         await browser.open(`${baseURL}/`);
         await expectText(browser, ".cluster", "Broker 1");
-        const list = await browser.evaluate(`document.querySelector("step-index").shadowRoot.textContent`);
-        expect(list).toContain("acks and leader failover");
+        const list = `document.querySelector("step-index").shadowRoot.querySelector("step-catalog")?.shadowRoot.textContent`;
+        await expect.poll(() => browser.evaluate(list)).toContain("acks and leader failover");
       });
 
       await test.step("every step is reached and fits", async () => {

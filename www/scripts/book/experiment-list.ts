@@ -12,27 +12,30 @@ interface Page {
   text: string;
 }
 
+/** The names of the lessons in learning order, and then of all other experiments. */
+export function listedExperiments({ groups, compiled }: Experiments): string[] {
+  return [...new Set([...groups.flatMap(({ lessons }) => lessons), ...compiled.keys()])];
+}
+
 /** The groups of lessons, numbered in learning order as on the landing page, then all other experiments. */
 export function experimentList(experiments: Experiments, language: Language): { text: string; pages: Page[] } {
   const lessons = experiments.groups.flatMap(({ lessons }) => lessons);
-  const others = [...experiments.compiled.keys()].filter((name) => !lessons.includes(name));
+  const others = listedExperiments(experiments).slice(lessons.length);
   const sections = [...experiments.groups, { title: { en: "More experiments", zh: "更多实验" }, lessons: others }];
   const pages = [...lessons, ...others].map((name) => page(findExperiment(experiments, name), language));
   const item = (name: string): string => {
     const marker = lessons.includes(name) ? `${lessons.indexOf(name) + 1}.` : "-";
     const title = escape(findExperiment(experiments, name).title[language]);
-    return `${marker} [${title}](experiments/${name}.md) · \`${name}\`\n`;
+    const link = `<a href="experiments/${name}.html"${lessons.includes(name) ? ` data-lesson="${name}"` : ""}>${title}</a>`;
+    return `${marker} ${link} · \`${name}\`\n`;
   };
   const text = sections.map(({ title, lessons }) => `\n## ${title[language]}\n\n${lessons.map(item).join("")}`);
   return { text: text.join(""), pages };
 }
 
 function page({ name, title, about, runModes, leftOut }: CompiledExperiment, language: Language): Page {
-  const [other, label] = language === "zh" ? ["en", "English"] : ["zh", "中文"];
-  const translation = `<a href="../../${other}/experiments/${name}.html" lang="${other}" hreflang="${other}">${label}</a>`;
   const commands = Object.entries(OPTIONS).filter(([mode]) => runModes.includes(mode));
   const blocks = [
-    `<p class="languages">${translation}</p>`,
     `# ${escape(title[language])}`,
     // prerender.ts adds the picture, and the text for readers without script.
     runModes.includes("page") ? `<step-lab experiment="${name}">\n</step-lab>` : about[language].trim(),

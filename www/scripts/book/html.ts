@@ -1,3 +1,19 @@
 /** Escapes text for use between HTML tags. */
 export const escape = (text: string): string =>
   text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;");
+
+/** Escapes text for use between the double quotes of an attribute. */
+export const escapeAttribute = (text: string): string => escape(text).replaceAll('"', "&quot;");
+
+/** The entities that mdBook and `escape` write. */
+const ENTITIES: Record<string, string> = { amp: "&", lt: "<", gt: ">", quot: '"', nbsp: "\u00a0", "#39": "'" };
+
+/** The characters of some HTML, without its tags. */
+export const textContent = (html: string): string =>
+  html.replace(/<[^>]*>/g, "").replace(/&([#\w]+);/g, (entity, name: string) => ENTITIES[name] ?? entity);
+
+/** As one line, with a space between table cells. */
+export const plainText = (html: string): string =>
+  textContent(html.replace(/<\/t[dh]>|<br>/g, " "))
+    .replace(/\s+/g, " ")
+    .trim();

@@ -1,4 +1,5 @@
-// index.html: the language switch, the title and the URL. An element must not change these in a host page.
+// index.html: the language switch, the title, the URL and the reader's progress. An element must not change these in a
+// host page.
 
 import { keepLabToken } from "../lab/lab-token.js";
 import { DEFAULT_PLAYGROUND } from "../lab/source.js";
@@ -6,7 +7,9 @@ import { languageOf } from "../messages/language.js";
 import { siteMessages } from "../messages/site.js";
 import { loadCatalog } from "./catalog.js";
 import { experimentUrl, linkedExperiment, requestedExperiment } from "./location.js";
+import { trackProgress } from "./progress.js";
 import "./step-index.js";
+import type { StepIndex } from "./step-index.js";
 
 /** Safari throws after 100 history changes in 30 s, and playback moves more often than that. */
 const MIRROR_INTERVAL_MS = 400;
@@ -14,6 +17,13 @@ const MIRROR_INTERVAL_MS = 400;
 keepLabToken();
 
 const page = document.documentElement;
+const index = document.querySelector<StepIndex>("step-index");
+
+if (index) {
+  // The npm package and the single file have no book, and their index.html lacks these links.
+  index.hasBook = document.querySelector("[data-book]") !== null;
+  trackProgress((finished) => (index.finished = finished));
+}
 
 function changeUrl(change: (url: URL) => void): void {
   const url = new URL(location.href);
@@ -24,7 +34,7 @@ function changeUrl(change: (url: URL) => void): void {
 async function showLanguage(tag: string): Promise<void> {
   page.lang = tag;
   const language = (page.lang = languageOf(page));
-  document.querySelector("step-index")?.setAttribute("lang", language);
+  index?.setAttribute("lang", language);
   document.querySelector("h1 a")?.setAttribute("href", `?lang=${language}`);
   document.querySelector("#playground")?.setAttribute("href", experimentUrl(DEFAULT_PLAYGROUND, language));
   document.title = siteMessages[language].pageTitle;

@@ -18,5 +18,9 @@ export function experimentUrl(experiment: string, language: Language): string {
 
 /** Whether a built-in experiment opens in the playground. */
 export function isPlayground(experiment: string): boolean {
-  return /^(playground|challenge-)/.test(experiment);
+  return experiment.startsWith("playground") || isChallenge(experiment);
+}
+
+export function isChallenge(experiment: string): boolean {
+  return experiment.startsWith("challenge-");
 }

@@ -1,21 +1,24 @@
 // <step-index>: the experiment that the URL names, or a lesson that plays by itself, above the list of all lessons.
-// Its children appear beside the lesson that plays by itself.
+// Its children appear beside the lesson that plays by itself. Every host loads this file, so the lists load on demand.
 
 import { LitElement, html, nothing, type TemplateResult } from "lit";
 import { property, state } from "lit/decorators.js";
 
 import { customElement } from "../custom-element.js";
 import { experimentNames } from "../engine/assets.js";
+import { loadChunk } from "../engine/load.js";
 import { messageOf } from "../error-message.js";
+import type { LabStatus } from "../lab/element.js";
 import { DEFAULT_PLAYGROUND } from "../lab/source.js";
 import "../lab/step-lab.js";
 import { labMessages } from "../messages/lab.js";
 import { languageOf, type Language } from "../messages/language.js";
 import { siteMessages } from "../messages/site.js";
 import { shared, tokens } from "../theme.js";
-import { lessonsOf, loadCatalog, type Catalog, type Entry, type ListedLesson } from "./catalog.js";
-import { lessonList } from "./lesson-list.js";
+import { lessonsOf, loadCatalog, type Catalog } from "./catalog.js";
+import type { Listing } from "./lesson-link.js";
 import { experimentUrl, isPlayground, requestedExperiment } from "./location.js";
+import type { StepCatalog } from "./step-catalog.js";
 import { indexStyles } from "./step-index.css.js";
 
 const FEATURED = "acks-and-failover";
@@ -24,19 +27,29 @@ const FEATURED = "acks-and-failover";
 export class StepIndex extends LitElement {
   /** Only triggers a render. The built-in `lang` property sets the attribute. */
   @property({ attribute: "lang" }) protected ownLanguage = "";
+  /** The landing page sets these two. */
+  @state() hasBook = false;
+  @state() finished: string[] = [];
   @state() private catalog: Catalog | undefined;
   @state() private failure = "";
   @state() private opened: string | undefined;
-  @state() private query = "";
+  /** A lesson can continue in the playground, which needs more room. */
+  @state() private mode: LabStatus["mode"] = "lesson";
 
   static override styles = [tokens, shared, indexStyles];
+
+  constructor() {
+    super();
+    for (const type of ["step-ready", "step-change"] as const)
+      this.addEventListener(type, ({ detail }) => (this.mode = detail.mode));
+  }
 
   override connectedCallback(): void {
     super.connectedCallback();
     this.#followUrl();
     addEventListener("hashchange", this.#followUrl);
-    loadCatalog().then(
-      (catalog) => (this.catalog = catalog),
+    Promise.all([loadCatalog(), loadChunk(import("./step-catalog.js"))]).then(
+      ([catalog]) => (this.catalog = catalog),
       (error: unknown) => (this.failure = messageOf(error, languageOf(this))),
     );
   }
@@ -52,33 +65,29 @@ export class StepIndex extends LitElement {
 
   override render(): TemplateResult {
     const language = languageOf(this);
-    const text = siteMessages[language];
-    const { catalog, opened, query } = this;
-    const lessons = catalog ? lessonsOf(catalog) : [];
-    return html`${opened ? this.#opened(opened, lessons, language) : this.#featured(lessons[0], language)}
-      <section class="catalog">
-        <div class="bar">
-          <h2>${text.lessons}</h2>
-          <input
-            type="search"
-            aria-label=${text.search}
-            placeholder=${text.search}
-            @input=${(event: Event) => (this.query = (event.target as HTMLInputElement).value)}
-          />
-        </div>
-        ${catalog ? lessonList(catalog, { language, query, current: opened }) : nothing}
-        ${this.failure ? html`<p role="alert">${text.catalogFailed} ${this.failure}</p>` : nothing}
-      </section>`;
+    const { catalog, opened, finished, hasBook } = this;
+    const listing: Listing | undefined = catalog && { catalog, language, opened, finished, hasBook };
+    return html`${opened ? this.#opened(opened, listing, language) : this.#featured(language)}
+    ${listing ? html`<step-catalog class="catalog" .listing=${listing}></step-catalog>` : nothing}
+    ${this.failure ? html`<p role="alert">${siteMessages[language].catalogFailed} ${this.failure}</p>` : nothing}`;
   }
 
-  #featured(first: Entry | undefined, language: Language): TemplateResult {
+  #featured(language: Language): TemplateResult {
     const text = siteMessages[language];
-    const name = experimentNames.includes(FEATURED) ? FEATURED : first?.name;
-    return html`<div class="featured">
+    const lessons = this.catalog ? lessonsOf(this.catalog) : [];
+    // The first unfinished lesson after the one that was finished last.
+    const last = this.finished
+      .map((name) => lessons.findIndex((lesson) => lesson.name === name))
+      .findLast((at) => at >= 0);
+    const open = [...lessons.slice(last), ...lessons].find(({ name }) => !this.finished.includes(name)) ?? lessons[0];
+    const name = experimentNames.includes(FEATURED) ? FEATURED : lessons[0]?.name;
+    return html`<div class="featured ${this.mode}">
       <div class="introduction">
         <slot></slot>
         <p class="actions">
-          <a class="start" href=${first ? experimentUrl(first.name, language) : nothing}>${text.start}</a>
+          <a class="start" href=${open ? experimentUrl(open.name, language) : nothing}>
+            ${open && open.number > 1 ? text.resume(open.number) : text.start}
+          </a>
           <a href=${experimentUrl(DEFAULT_PLAYGROUND, language)}>${text.playground}</a>
           <button @click=${this.#browse}>${text.browse}</button>
         </p>
@@ -87,39 +96,26 @@ export class StepIndex extends LitElement {
     </div>`;
   }
 
-  #opened(name: string, lessons: ListedLesson[], language: Language): TemplateResult {
-    const text = siteMessages[language];
-    const entry = this.catalog?.experiments.find((entry) => entry.name === name);
-    const lesson = lessons.find((lesson) => lesson.name === (entry?.twinOf ?? name));
-    const link = (kind: "previous" | "next" | "lessonOfRun", to: Entry | undefined): TemplateResult | typeof nothing =>
-      to
-        ? html`<a class=${kind} href=${experimentUrl(to.name, language)}>
-            <small>${text[kind]}</small> ${to.title[language]}
-          </a>`
-        : nothing;
-    const small = this.catalog?.experiments.find((other) => other.name === entry?.lesson);
-    if (isPlayground(name))
-      return html`<step-lab class="wide" mode="playground" experiment=${name} lang=${language}></step-lab>`;
-    return html`<div class="opened">
-      <p class="position">
-        <span>
-          ${lesson ? html`<b>${lesson.group[language]}</b> ${text.position(lesson.number, lessons.length)}` : nothing}
-          ${entry && !lesson ? html`<b>${text.more}</b> <code>${name}</code>` : nothing}
-        </span>
-        <button class="link" @click=${this.#browse}>${text.browse}</button>
-      </p>
-      ${lab(name, language, false)}
-      <nav aria-label=${text.related}>
-        ${lesson ? [link("previous", lessons[lesson.number - 2]), link("next", lessons[lesson.number])] : nothing}
-        ${link("lessonOfRun", small)}
-      </nav>
+  #opened(name: string, listing: Listing | undefined, language: Language): TemplateResult {
+    return html`<div class="opened ${isPlayground(name) ? "playground" : this.mode}">
+      ${
+        isPlayground(name)
+          ? html`<step-lab mode="playground" experiment=${name} lang=${language}></step-lab>`
+          : lab(name, language, false)
+      }
+      ${
+        listing
+          ? html`<step-related .listing=${listing}>
+              <button class="link" @click=${this.#browse}>${siteMessages[language].browse}</button>
+            </step-related>`
+          : nothing
+      }
     </div>`;
   }
 
   /** A link to a fragment would replace the host's route or the reader's share link. */
   readonly #browse = (): void => {
-    this.renderRoot.querySelector<HTMLElement>(".catalog a")?.focus({ preventScroll: true });
-    this.renderRoot.querySelector(".catalog")?.scrollIntoView();
+    this.renderRoot.querySelector<StepCatalog>("step-catalog")?.reveal();
   };
 }
 

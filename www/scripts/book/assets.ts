@@ -1,0 +1,38 @@
+// Bundles the book's own script and stylesheet. They are apart from the site's, which the npm package includes.
+import { join } from "node:path";
+import { type Rolldown, build } from "vite";
+
+import { root } from "../../../tests/support/install.mjs";
+
+/** File names in the directory above the two books. */
+export interface Assets {
+  script: string;
+  stylesheet: string;
+}
+
+export async function bundleAssets(outDir: string): Promise<Assets> {
+  const source = join(root, "www/src/site/book");
+  const { output } = (await build({
+    configFile: false,
+    root: source,
+    base: "./",
+    logLevel: "warn",
+    build: {
+      outDir,
+      emptyOutDir: false,
+      assetsDir: "",
+      target: "es2022",
+      modulePreload: false,
+      rolldownOptions: {
+        checks: { bundlerTimings: false },
+        input: [join(source, "book.ts"), join(source, "styles.css")],
+      },
+    },
+  })) as Rolldown.RolldownOutput;
+  const named = (pattern: RegExp): string => {
+    const file = output.find(({ fileName }) => pattern.test(fileName));
+    if (!file) throw new Error(`The book's bundle has no file like ${pattern}`);
+    return file.fileName;
+  };
+  return { script: named(/^book-.*\.js$/), stylesheet: named(/\.css$/) };
+}

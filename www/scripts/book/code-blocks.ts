@@ -1,0 +1,40 @@
+// Colours the book's code blocks, so that a page needs no script for it.
+import { StreamLanguage, type StreamParser } from "@codemirror/language";
+import { java } from "@codemirror/legacy-modes/mode/clike";
+import { javascript } from "@codemirror/legacy-modes/mode/javascript";
+import { python } from "@codemirror/legacy-modes/mode/python";
+import { rust } from "@codemirror/legacy-modes/mode/rust";
+import { shell } from "@codemirror/legacy-modes/mode/shell";
+import { toml } from "@codemirror/legacy-modes/mode/toml";
+import { html } from "@codemirror/legacy-modes/mode/xml";
+import { highlightCode, tagHighlighter, tags } from "@lezer/highlight";
+
+import { escape, textContent } from "./html.js";
+
+const MODES: Record<string, StreamParser<unknown>> = {
+  ...{ html, java, js: javascript, python, sh: shell, toml },
+  // This mode tags a character literal with `special` alone, about which CodeMirror would warn.
+  rust: { ...rust, tokenTable: { special: tags.string } },
+};
+const PARSERS = new Map(Object.entries(MODES).map(([name, mode]) => [name, StreamLanguage.define(mode).parser]));
+
+const CLASSES = tagHighlighter([
+  { tag: tags.comment, class: "comment" },
+  { tag: tags.string, class: "string" },
+  { tag: [tags.keyword, tags.tagName], class: "keyword" },
+]);
+
+export function highlightBlocks(page: string): string {
+  const block = /(<pre><code class="language-(\w+)[^"]*">)(.*?)(?=<\/code>)/gs;
+  return page.replace(block, (whole, start: string, language: string, content: string) => {
+    const parser = PARSERS.get(language);
+    if (!parser) return whole;
+    const code = textContent(content);
+    let coloured = "";
+    const put = (text: string, kind: string): void => {
+      coloured += kind ? `<span class="${kind}">${escape(text)}</span>` : escape(text);
+    };
+    highlightCode(code, parser.parse(code), CLASSES, put, () => put("\n", ""));
+    return start + coloured;
+  });
+}

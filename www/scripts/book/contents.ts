@@ -1,0 +1,54 @@
+// The book's table of contents, from SUMMARY.md.
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+
+import { root } from "../../../tests/support/install.mjs";
+import type { Language } from "../../src/messages/language.js";
+import { escape } from "./html.js";
+
+export interface Link {
+  /** Relative to the book of its language. */
+  url: string;
+  title: string;
+}
+
+export interface Part {
+  /** Empty for the first part, whose heading names the file. */
+  title: string;
+  pages: Link[];
+}
+
+export function readContents(language: Language): Part[] {
+  const summary = readFileSync(join(root, "book", language, "src/SUMMARY.md"), "utf8");
+  return summary
+    .split(/^# /m)
+    .slice(1)
+    .map((part, index) => ({
+      title: index === 0 ? "" : part.slice(0, part.indexOf("\n")),
+      pages: [...part.matchAll(/\[(.+)\]\((.+)\.md\)/g)].map(([, title = "", name]) => ({
+        url: `${name}.html`,
+        title,
+      })),
+    }));
+}
+
+interface Position {
+  /** The page that is shown. */
+  url: string;
+  /** The way from there to the top of the book. */
+  up: string;
+  /** The entry that is expanded, and the links below it. */
+  expanded: string;
+  children: Link[];
+}
+
+export function contents(parts: Part[], position: Position): string {
+  const item = ({ url, title }: Link): string => {
+    const current = url === position.url ? ' aria-current="page"' : "";
+    const children = url === position.expanded && position.children.length > 0 ? list(position.children) : "";
+    const href = url.startsWith(`${position.url}#`) ? url.slice(position.url.length) : position.up + url;
+    return `<li><a href="${href}"${current}>${escape(title)}</a>${children}</li>`;
+  };
+  const list = (links: Link[]): string => `<ol>${links.map(item).join("")}</ol>`;
+  return parts.map(({ title, pages }) => `${title && `<p>${escape(title)}</p>`}${list(pages)}`).join("");
+}

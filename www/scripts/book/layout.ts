@@ -1,0 +1,71 @@
+// The page around a text of the book: the site's header, the contents, and the links to the adjacent pages.
+import { bookMessages } from "../../src/messages/book.js";
+import type { Language } from "../../src/messages/language.js";
+import { experimentUrl } from "../../src/site/location.js";
+import type { Assets } from "./assets.js";
+import { type Link, type Part, contents } from "./contents.js";
+import { escape } from "./html.js";
+
+export interface Page extends Link {
+  html: string;
+  /** Its entry in the contents, and the links below that entry. */
+  expanded: string;
+  children: Link[];
+  previous: Link | undefined;
+  next: Link | undefined;
+}
+
+export interface Book {
+  language: Language;
+  parts: Part[];
+  assets: Assets;
+}
+
+const icon = (path: string): string => `<svg viewBox="0 0 16 16" aria-hidden="true"><path d="${path}"/></svg>`;
+const MENU_ICON = icon("M2 3.5h12M2 8h12M2 12.5h12");
+const SEARCH_ICON = icon("M11 11l3.5 3.5M12 7A5 5 0 1 1 2 7a5 5 0 0 1 10 0");
+
+/** prerender.ts looks for `</head>` and `<main>`. Only the stylesheet blocks rendering. */
+export function layout(page: Page, { language, parts, assets }: Book): string {
+  const text = bookMessages[language];
+  const other = language === "en" ? "zh" : "en";
+  const up = "../".repeat(page.url.split("/").length - 1);
+  const site = `${up}../../`;
+  const turn = (rel: "prev" | "next", to: Link | undefined): string =>
+    to ? `<a rel="${rel}" href="${up}${to.url}"><small>${text[rel]}</small> ${escape(to.title)}</a>` : "";
+  return `<!doctype html>
+<html lang="${language}">
+<head>
+<meta charset="utf-8">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<meta name="color-scheme" content="light dark">
+<meta name="generator" content="mdBook">
+<title>${escape(page.title)} - ${text.title}</title>
+<link rel="icon" href="${site}favicon.svg">
+<link rel="stylesheet" href="${up}../${assets.stylesheet}">
+<script type="module" src="${site}step-lab.js"></script>
+<script type="module" src="${up}../${assets.script}" fetchpriority="low"></script>
+</head>
+<body${page.url === page.expanded ? "" : ' class="experiment"'}>
+<a class="skip" href="#text">${text.skip}</a>
+<header>
+<button class="menu" popovertarget="contents" aria-label="${text.contents}">${MENU_ICON}</button>
+<a class="brand" href="${site}?lang=${language}"><img src="${site}favicon.svg" alt="" width="24" height="24">steplog</a>
+<button class="search" data-book="${up || "./"}">${SEARCH_ICON}<span>${text.search}</span><kbd aria-hidden="true">/</kbd></button>
+<nav aria-label="${text.site}">
+<a href="${site}${escape(experimentUrl("playground", language))}">${text.playground}</a>
+<a href="${up}index.html" aria-current="true">${text.book}</a>
+<a href="${up}../${other}/${page.url}" lang="${other}" hreflang="${other}">${bookMessages[other].language}</a>
+</nav>
+</header>
+<nav id="contents" popover aria-label="${text.contents}"><p>${text.title}</p>${contents(parts, { ...page, up })}</nav>
+<div id="text">
+<main>
+${page.html}
+</main>
+<nav class="turn" aria-label="${text.adjacent}">${turn("prev", page.previous)}${turn("next", page.next)}</nav>
+</div>
+</body>
+</html>
+`;
+}

@@ -1,0 +1,96 @@
+// Turns the texts that mdBook has rendered into the book's pages, with the links between chapters and lessons.
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+
+import { catalogMessages } from "../../src/messages/catalog.js";
+import type { Language } from "../../src/messages/language.js";
+import type { BookSection } from "../../src/site/book-files.js";
+import { experimentUrl } from "../../src/site/location.js";
+import { type Experiments, findExperiment } from "../experiments.js";
+import { narration } from "../narration.js";
+import { highlightBlocks } from "./code-blocks.js";
+import type { Link, Part } from "./contents.js";
+import { listedExperiments } from "./experiment-list.js";
+import { escape } from "./html.js";
+import type { Page } from "./layout.js";
+import { labelProseTables } from "./prose-tables.js";
+import { explainingSections, sectionsOf } from "./sections.js";
+
+const EXPERIMENT_LIST = "experiments.html";
+
+interface Sources {
+  experiments: Experiments;
+  language: Language;
+  parts: Part[];
+  /** Where mdBook has written the texts. */
+  directory: string;
+}
+
+type Text = Omit<Page, "previous" | "next">;
+
+/** The pages in reading order, and the section that explains each experiment. */
+export function readPages(sources: Sources): { pages: Page[]; sections: Record<string, BookSection> } {
+  const { experiments, parts, directory } = sources;
+  const read = (url: string): string => readFileSync(join(directory, url), "utf8");
+  // The appendices embed and link experiments only as examples.
+  const explaining = (parts[0]?.pages ?? []).flatMap(({ url }) => sectionsOf(url, read(url)));
+  const sections = explainingSections([...experiments.compiled.values()], explaining);
+  const texts = [
+    ...parts.flatMap(({ pages }) => pages.map((link) => chapter(link, read(link.url), sources))),
+    ...listedExperiments(experiments).map((name) =>
+      experimentPage(name, read(`experiments/${name}.html`), sections[name], sources),
+    ),
+  ];
+  return { pages: texts.map((text, at) => ({ ...text, previous: texts[at - 1], next: texts[at + 1] })), sections };
+}
+
+function chapter(link: Link, text: string, sources: Sources): Text {
+  const html = labelProseTables(highlightBlocks(text), sources.language).replace(
+    /<step-lab [^>]*experiment="([^"]+)".*?<\/step-lab>/gs,
+    (lab, name: string) =>
+      lab + (lab.includes('mode="playground"') ? onPaper(name, sources) : lessonLink(name, "../../", sources)),
+  );
+  const children = sectionsOf(link.url, text).filter(({ level }) => level === 2);
+  return { ...link, html, expanded: link.url, children };
+}
+
+function experimentPage(name: string, text: string, section: BookSection | undefined, sources: Sources): Text {
+  const { experiments, language } = sources;
+  const linkTo = (name: string): Link => ({
+    url: `experiments/${name}.html`,
+    title: findExperiment(experiments, name).title[language],
+  });
+  const place = section && [...new Set([section.chapter, section.title])].join(" › ");
+  const links = [
+    place ? captioned(catalogMessages[language].readInBook, `../${section.url}`, place) : "",
+    lessonLink(name, "../../../", sources),
+  ];
+  const siblings = experiments.groups.find(({ lessons }) => lessons.includes(name))?.lessons ?? [name];
+  const html = text.replace("<pre>", () => `${links.join("")}<pre>`);
+  return { ...linkTo(name), html, expanded: EXPERIMENT_LIST, children: siblings.map(linkTo) };
+}
+
+/** What a printed chapter has in place of a playground: its title and summary, and a challenge's task. */
+function onPaper(name: string, { experiments, language }: Sources): string {
+  const { title, about } = findExperiment(experiments, name);
+  const text = [about[language], ...narration(experiments.sources.get(name) ?? "")[language]].join(" ");
+  return `\n<p class="on-paper"><b>${escape(title[language])}</b><br>${escape(text)}</p>\n`;
+}
+
+/** A link to the landing page, for a lesson or a lesson's full-size run. */
+function lessonLink(experiment: string, site: string, { experiments, language }: Sources): string {
+  const lessons = experiments.groups.flatMap(({ lessons }) => lessons).map((name) => findExperiment(experiments, name));
+  const lesson =
+    lessons.find(({ name }) => name === experiment) ?? lessons.find(({ fullSize }) => fullSize === experiment);
+  if (!lesson) return "";
+  const text = catalogMessages[language];
+  const caption =
+    lesson.name === experiment ? text.position(lessons.indexOf(lesson) + 1, lessons.length) : text.lessonOfRun;
+  return captioned(caption, site + experimentUrl(lesson.name, language), lesson.title[language], lesson.name);
+}
+
+/** The book's script marks a link with `data-lesson` once the reader has finished that lesson. */
+function captioned(caption: string, url: string, title: string, lesson?: string): string {
+  const data = lesson ? ` data-lesson="${lesson}"` : "";
+  return `\n<p class="lesson-link">${caption} · <a href="${escape(url)}"${data}>${escape(title)}</a></p>\n`;
+}

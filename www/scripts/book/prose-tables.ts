@@ -1,0 +1,21 @@
+// On a phone, a table of prose shows each row as a block, so its cells need labels. Markdown cannot write those.
+import type { Language } from "../../src/messages/language.js";
+import { escapeAttribute, plainText } from "./html.js";
+
+/** A table whose cells are no longer than this has figures, and keeps its columns. */
+const FIGURE_LENGTH_MAX = 14;
+
+const cellsOf = (row: string): string[] => (row.match(/<t[dh]\b.*?<\/t[dh]>/gs) ?? []).map(plainText);
+
+export function labelProseTables(page: string, language: Language): string {
+  const colon = language === "zh" ? "：" : ":";
+  return page.replace(/<table>.*?<\/table>/gs, (table) => {
+    const [header = [], ...rows] = (table.match(/<tr>.*?<\/tr>/gs) ?? []).map(cellsOf);
+    if (rows.every((row) => row.slice(1).every((cell) => cell.length <= FIGURE_LENGTH_MAX))) return table;
+    let cells = 0;
+    return table.replace("<table>", '<table class="prose">').replace(/<td\b/g, (start) => {
+      const column = cells++ % header.length;
+      return column === 0 ? start : `${start} data-label="${escapeAttribute(`${header[column]}${colon}`)}"`;
+    });
+  });
+}

@@ -1,0 +1,50 @@
+// Splits a page of the book at its headings, and finds the section that explains each experiment.
+import type { CompiledExperiment } from "../../pkg/steplog.js";
+import type { BookSection } from "../../src/site/book-files.js";
+import { plainText } from "./html.js";
+
+export interface Section extends BookSection {
+  /** Of its heading, from 1 to 3. */
+  level: number;
+  /** Between its heading and the next one. */
+  html: string;
+}
+
+/** As mdBook writes it. The headings in a lab's picture have no link. */
+const HEADING = /<h([1-3]) id="([^"]+)"><a class="header"[^>]*>(.*?)<\/a><\/h\1>/gs;
+
+/** `html` is the page's text, or the whole page. */
+export function sectionsOf(page: string, html: string): Section[] {
+  const headings = [...html.matchAll(HEADING)];
+  const end = html.includes("</main>") ? html.indexOf("</main>") : undefined;
+  const chapter = plainText(headings[0]?.[3] ?? "");
+  return headings.map(({ 0: heading, 1: level, 2: id, 3: title = "", index }, number) => ({
+    url: number === 0 ? page : `${page}#${id}`,
+    chapter,
+    title: plainText(title),
+    level: Number(level),
+    html: html.slice(index + heading.length, headings[number + 1]?.index ?? end),
+  }));
+}
+
+/**
+ * For each experiment, the first of `sections` that embeds it. Failing that, the first that embeds its full-size run or
+ * its lesson, or else the first that links to it.
+ */
+export function explainingSections(
+  experiments: CompiledExperiment[],
+  sections: Section[],
+): Record<string, BookSection> {
+  const embedding = (name: string | undefined): Section | undefined =>
+    sections.find(({ html }) => embeddedExperiments(html).some((embedded) => embedded === name));
+  const found = experiments.flatMap(({ name, fullSize, twinOf }) => {
+    const section =
+      embedding(name) ??
+      embedding(fullSize ?? twinOf ?? experiments.find((lesson) => lesson.fullSize === name)?.name) ??
+      sections.find(({ html }) => html.includes(`href="experiments/${name}.html"`));
+    return section ? [[name, { url: section.url, chapter: section.chapter, title: section.title }] as const] : [];
+  });
+  return Object.fromEntries(found);
+}
+
+const embeddedExperiments = (html: string): string[] => html.match(/(?<=<step-lab [^>]*experiment=")[^"]+/g) ?? [];

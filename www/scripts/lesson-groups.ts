@@ -1,0 +1,46 @@
+// Reads book/lessons.toml: the topics of the landing page, each with its question, picture and lessons.
+import { z } from "zod";
+
+import { didYouMean } from "../src/bin/command.js";
+import type { Entry, Group } from "../src/site/catalog.js";
+import { bilingual, inContext, parseToml } from "./toml-file.js";
+
+/** src/site/topic-picture.ts has a style for each. */
+const MARKS = [
+  ...["pending", "missing", "selected", "lost", "duplicate"],
+  ...["aborted", "commit-marker", "abort-marker", "high-watermark"],
+];
+
+const cells = z
+  .string()
+  .transform((cells) => cells.split(" ").map((cell) => ({ text: cell.split(":")[0], mark: cell.split(":")[1] })))
+  .pipe(z.array(z.object({ text: z.string(), mark: z.enum(MARKS).or(z.undefined()) })));
+
+const name = z.union([bilingual, z.string().transform((name) => ({ en: name, zh: name }))]);
+
+const picture = z.strictObject({
+  cards: z.array(z.strictObject({ name, state: z.enum(["leads", "down"]).optional(), cells })),
+  caption: bilingual,
+});
+
+const file = z.strictObject({
+  group: z.array(z.strictObject({ title: bilingual, question: bilingual, picture, lessons: z.array(z.string()) })),
+});
+
+export function readGroups(text: string, experiments: Entry[]): Group[] {
+  const groups = parseToml(text, file).group;
+  const known = experiments.map(({ name }) => name);
+  const listed = new Set<string>();
+  for (const { title, lessons } of groups)
+    inContext(`the group "${title.en}"`, () => {
+      if (lessons.length === 0) throw new Error("it has no lessons: add one, or remove the group");
+      for (const name of lessons) {
+        const entry = experiments.find((entry) => entry.name === name);
+        if (!entry) throw new Error(`there is no experiment \`${name}\` that runs in a page${didYouMean(name, known)}`);
+        if (entry.twinOf) throw new Error(`\`${name}\` is a twin: list its lesson \`${entry.twinOf}\` instead`);
+        if (listed.has(name)) throw new Error(`\`${name}\` is listed twice: remove one`);
+        listed.add(name);
+      }
+    });
+  return groups;
+}

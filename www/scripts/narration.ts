@@ -1,0 +1,31 @@
+// The sentences of a lesson's steps for every knob value, or a challenge's task, as plain text. They are read from the
+// experiment's file, not from a run.
+import { parse } from "smol-toml";
+
+import { renderMarkup } from "../src/markup.js";
+import type { Language } from "../src/messages/language.js";
+
+/** Every text of a language below `value`. A text that depends on a knob is one table deeper. */
+function texts(value: unknown, language: Language): string[] {
+  if (typeof value !== "object" || value === null) return [];
+  return Object.entries(value).flatMap(([key, inner]) =>
+    key === language && typeof inner === "string" ? [inner] : texts(inner, language),
+  );
+}
+
+/** An ellipsis stands for each `{expression}`, whose value only a run has. */
+function plain(text: string): string {
+  const filled = text.replace(/\{\{|\}\}|\{[^}]*\}/g, (part) => (/^(\{\{|\}\})$/.test(part) ? part.slice(1) : "…"));
+  return renderMarkup<string>(filled, { bold: (parts) => parts.join(""), code: (code) => code }).join("");
+}
+
+export function narration(source: string): Record<Language, string[]> {
+  const { step, challenge } = parse(source, { integersAsBigInt: "asNeeded" }) as {
+    step?: { text?: unknown; question?: { text?: unknown } }[];
+    challenge?: { task?: unknown };
+  };
+  // A challenge's hint and explanation would give its solution away.
+  const parts = [...(step ?? []).flatMap(({ text, question }) => [text, question?.text]), challenge?.task];
+  const sentences = (language: Language): string[] => [...new Set(texts(parts, language).map(plain))];
+  return { en: sentences("en"), zh: sentences("zh") };
+}

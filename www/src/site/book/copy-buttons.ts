@@ -1,0 +1,20 @@
+// A button on each code block that copies it, for the console or a terminal.
+
+import { copyText } from "../../clipboard.js";
+import { bookMessages } from "../../messages/book.js";
+import type { Language } from "../../messages/language.js";
+
+const CONFIRMATION_MS = 1500;
+
+export function addCopyButtons(language: Language): void {
+  const text = bookMessages[language];
+  for (const block of document.querySelectorAll("main > pre, details > pre")) {
+    const code = block.textContent.trimEnd();
+    const button = Object.assign(document.createElement("button"), { textContent: text.copy });
+    button.addEventListener("click", async () => {
+      if (await copyText(code, block)) button.textContent = text.copied;
+      setTimeout(() => (button.textContent = text.copy), CONFIRMATION_MS);
+    });
+    block.append(button);
+  }
+}

@@ -1,0 +1,73 @@
+// The book's search. This file and the index load when the reader first opens it.
+
+import { once } from "../../engine/once.js";
+import { bookMessages } from "../../messages/book.js";
+import { catalogMessages } from "../../messages/catalog.js";
+import type { Language } from "../../messages/language.js";
+import { Search, type Match, type SearchIndex } from "../search.js";
+
+const RESULTS_MAX = 20;
+
+let dialog: HTMLDialogElement | undefined;
+
+/** `book` is the directory of the book in this language. */
+export function openSearch(book: URL, language: Language): void {
+  dialog ??= document.body.appendChild(createDialog(book, language));
+  dialog.showModal();
+  dialog.querySelector("input")?.select();
+}
+
+function create<Tag extends keyof HTMLElementTagNameMap>(
+  tag: Tag,
+  properties: Partial<HTMLElementTagNameMap[Tag]>,
+  ...children: (Node | string)[]
+): HTMLElementTagNameMap[Tag] {
+  const element = Object.assign(document.createElement(tag), properties);
+  element.append(...children);
+  return element;
+}
+
+function createDialog(book: URL, language: Language): HTMLDialogElement {
+  const text = bookMessages[language];
+  const input = create("input", { type: "search", placeholder: text.searchHint, ariaLabel: text.searchHint });
+  const close = create("button", {}, text.close);
+  const status = create("p", { role: "status" });
+  const list = create("ol", {});
+  const dialog = create("dialog", { ariaLabel: text.search }, create("div", {}, input, close), status, list);
+  const load = once(async () => new Search((await (await fetch(new URL("search.json", book))).json()) as SearchIndex));
+
+  const show = (search: Search): void => {
+    const query = input.value.trim();
+    const matches = search.find(query);
+    const shown = matches.slice(0, RESULTS_MAX);
+    const { found, nothingFound } = catalogMessages[language];
+    status.textContent = query && (matches.length > 0 ? found(shown.length, matches.length) : nothingFound(query));
+    list.replaceChildren(...shown.map((match) => result(match, book)));
+  };
+  const update = (): void => void load().then(show, () => (status.textContent = text.searchFailed));
+  input.addEventListener("input", update);
+  update();
+
+  dialog.addEventListener("click", ({ target }) => {
+    if (target === dialog || target === close || (target instanceof Element && target.closest("a"))) dialog.close();
+  });
+  dialog.addEventListener("keydown", (event) => {
+    // An input method uses these keys to choose characters.
+    if (event.isComposing) return;
+    const stops = [input, ...list.querySelectorAll("a")];
+    const at = stops.findIndex((stop) => stop === event.target);
+    if (event.key === "Escape") dialog.close();
+    else if (event.key === "Enter" && at === 0) stops[1]?.click();
+    else if (event.key === "ArrowDown") stops[at + 1]?.focus();
+    else if (event.key === "ArrowUp") stops[at - 1]?.focus();
+    else return;
+    event.preventDefault();
+  });
+  return dialog;
+}
+
+function result({ id, title, context, excerpt }: Match, book: URL): HTMLLIElement {
+  const link = create("a", { href: new URL(id, book).href }, create("small", {}, context), " ", create("b", {}, title));
+  if (excerpt) link.append(create("p", {}, excerpt[0], create("mark", {}, excerpt[1]), excerpt[2]));
+  return create("li", {}, link);
+}

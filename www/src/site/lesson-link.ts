@@ -1,0 +1,90 @@
+// A lesson in a list: its number or check mark, and its title.
+
+import { css, html, nothing, type TemplateResult } from "lit";
+
+import { catalogMessages } from "../messages/catalog.js";
+import type { Language } from "../messages/language.js";
+import type { Catalog, ListedLesson } from "./catalog.js";
+import { experimentUrl } from "./location.js";
+
+/** What the landing page's lists are drawn from. */
+export interface Listing {
+  catalog: Catalog;
+  language: Language;
+  /** The experiment that is open. */
+  opened: string | undefined;
+  finished: string[];
+  hasBook: boolean;
+}
+
+export function lessonLinks(lessons: ListedLesson[], { language, opened, finished }: Listing): TemplateResult {
+  const mark = html`<span class="number finished" role="img" aria-label=${catalogMessages[language].finished}>✓</span>`;
+  return html`<ol class="lessons">
+    ${lessons.map(
+      ({ name, number, title }) =>
+        html`<li>
+          <a href=${experimentUrl(name, language)} aria-current=${name === opened ? "page" : nothing}>
+            ${finished.includes(name) ? mark : html`<span class="number">${number}</span>`}
+            <span class="title">${title[language]}</span>
+          </a>
+        </li>`,
+    )}
+  </ol>`;
+}
+
+/** Also the defaults of the elements that list lessons. */
+export const listStyles = css`
+  p,
+  h2,
+  ol,
+  ul,
+  pre,
+  figure {
+    margin: 0;
+    padding: 0;
+    list-style: none;
+  }
+  a {
+    color: inherit;
+    text-decoration: none;
+  }
+  small {
+    display: block;
+    color: var(--_soft);
+    font-size: 13px;
+    font-weight: 400;
+  }
+  .lessons a {
+    display: flex;
+    align-items: start;
+    gap: 10px;
+    padding: 5px 8px;
+    border-radius: 8px;
+    line-height: 22px;
+    overflow-wrap: anywhere;
+  }
+  .lessons a:is(:hover, [aria-current]) {
+    background: var(--_accent-fill);
+    color: var(--_accent);
+  }
+  .number {
+    flex: none;
+    width: 22px;
+    height: 22px;
+    border: 1px solid var(--_lane);
+    border-radius: 50%;
+    color: var(--_soft);
+    font: 11px/20px var(--_sans);
+    text-align: center;
+  }
+  [aria-current] .number {
+    border-color: var(--_accent);
+    background: var(--_accent);
+    color: var(--_on-accent);
+  }
+  .number.finished {
+    border-color: var(--_data);
+    background: var(--_data);
+    color: var(--_bg);
+  }
+`;

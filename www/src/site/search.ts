@@ -1,0 +1,162 @@
+// Full-text search, for the landing page and for the book. An index is the text itself: it is small enough to scan for
+// each query, and Chinese then needs no dictionary.
+
+export interface SearchDocument {
+  /** An experiment's name, or a URL within the book. */
+  id: string;
+  title: string;
+  /** Shown with the title, and not searched. */
+  context: string;
+  /** Searched like the title, and not shown. */
+  keywords: string[];
+  text: string;
+  /** Multiplies the score. */
+  weight: number;
+}
+
+/** Written by scripts/search.ts. book/search.toml explains the words. */
+export interface SearchIndex {
+  ignored: string[];
+  synonyms: string[][];
+  documents: SearchDocument[];
+}
+
+export interface Match extends Pick<SearchDocument, "id" | "title" | "context"> {
+  /** The text before a word of the query, the word, and the text after it. Only for a word that the title lacks. */
+  excerpt: [string, string, string] | undefined;
+}
+
+/**
+ * What a term adds to the score.
+ * `text` is reached with many occurrences; `wholeQuery` is for a title or keyword that is the query.
+ */
+const SCORE = { title: 3, keyword: 3, text: 2, wholeQuery: 4 };
+/** In a text of this length, one occurrence gives half of `SCORE.text`. */
+const USUAL_TEXT_LENGTH = 800;
+/** Characters that are shown before and after a match. Chinese ones are twice as wide. */
+const EXCERPT = { en: { before: 40, after: 90 }, zh: { before: 20, after: 45 } };
+
+const HAN = String.raw`\p{sc=Han}`;
+/** With the punctuation inside `min.insync.replicas` or `acks=all`. */
+const WORD = String.raw`\w+(?:[.='-]\w+)*`;
+const SUFFIX = /(?<=^[a-z]{4,})(ies|ing|ion|ions|ence|ent|ed|es|e|s|y)$/;
+
+const normalize = (text: string): string => text.normalize("NFKC").toLowerCase().replaceAll("’", "'");
+
+const escaped = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
+
+/** Matches Chinese anywhere, and English words by their beginning, so that "retries" finds "retry". */
+function pattern(words: string[]): RegExp {
+  const alternatives = words.map((word) => {
+    const stem = escaped(word.replace(SUFFIX, "")).replace(/[ -]/g, "[ _-]?");
+    return /^[a-z\d]/.test(word) ? `(?<![a-z\\d])${stem}[a-z]*` : stem;
+  });
+  return new RegExp(alternatives.join("|"), "gi");
+}
+
+const occurrences = (text: string, term: RegExp): number => text.match(term)?.length ?? 0;
+
+export class Search {
+  readonly #index: SearchIndex;
+  /** Splits a query into listed words, which it captures, other English words, and single Chinese characters. */
+  readonly #token: RegExp;
+  readonly #allText: string;
+
+  constructor(index: SearchIndex) {
+    this.#index = index;
+    const listed = [...index.ignored, ...index.synonyms.flat()].sort((a, b) => b.length - a.length);
+    const whole = listed.map((word) => (/\w$/.test(word) ? `${escaped(word)}(?![.='-]?\\w)` : escaped(word)));
+    this.#token = new RegExp(`(${whole.join("|")})|${WORD}|${HAN}`, "gu");
+    this.#allText = index.documents.flatMap(({ title, keywords, text }) => [title, ...keywords, text]).join("\n");
+  }
+
+  /** The documents that have every term, best first. If none has, those that have most, and more than half. */
+  find(query: string): Match[] {
+    const typed = normalize(query)
+      .replace(/[\s\p{Cc}]+/gu, " ")
+      .trim();
+    const terms = this.#terms(typed).map(pattern);
+    const { documents } = this.#index;
+    const scores = documents.map((document) => terms.map((term) => termScore(document, term)));
+    // A term that few documents have says more.
+    const rarity = terms.map((_, term) =>
+      Math.log(1 + documents.length / (1 + scores.filter((all) => all[term]).length)),
+    );
+    const totalRarity = sum(rarity);
+    const rated = documents.map((document, index) => {
+      const own = scores[index] ?? [];
+      const score = sum(own.map((score, term) => score * (rarity[term] ?? 0))) / totalRarity;
+      const found = own.filter(Boolean).length;
+      const named =
+        found === terms.length &&
+        [document.title, ...document.keywords].map(normalize).some((name) => name === typed || consistsOf(name, terms));
+      return { document, found, score: (score + (named ? SCORE.wholeQuery : 0)) * document.weight };
+    });
+    const most = Math.max(0, ...rated.map(({ found }) => found));
+    return rated
+      .filter(({ found }) => found === most && found > terms.length / 2)
+      .sort((a, b) => b.score - a.score)
+      .map(({ document: { id, title, context, text } }) => {
+        const unexplained = terms.filter((term) => occurrences(title, term) === 0);
+        return { id, title, context, excerpt: excerpt(text, unexplained) };
+      });
+  }
+
+  /** Each term with its synonyms. Ignored words count only if there is no other. */
+  #terms(query: string): string[][] {
+    const { ignored, synonyms } = this.#index;
+    const spaced = query.replace(this.#token, (token, listed?: string) =>
+      listed || /^\w/.test(token) ? `\0${token}\0` : token,
+    );
+    const words = spaced.split("\0").flatMap((part, index) => {
+      if (index % 2 === 1) return [part];
+      return (part.match(new RegExp(`${HAN}+`, "gu")) ?? []).flatMap((run) => this.#chineseWords(run));
+    });
+    const meaningful = words.filter((word) => !ignored.includes(word));
+    const terms = (meaningful.length > 0 ? meaningful : words).map(
+      (word) => synonyms.find((group) => group.includes(word) || group.includes(word.replace(/s$/, ""))) ?? [word],
+    );
+    return [...new Set(terms)];
+  }
+
+  /** Splits at the longest pieces that some document has. Single characters that are left over say too little. */
+  #chineseWords(run: string): string[] {
+    const words: string[] = [];
+    for (let start = 0, end = 1; start < run.length; start = end++) {
+      while (end < run.length && this.#allText.includes(run.slice(start, end + 1))) end += 1;
+      if (end - start > 1) words.push(run.slice(start, end));
+    }
+    return words.length > 0 ? words : [run];
+  }
+}
+
+const sum = (values: number[]): number => values.reduce((a, b) => a + b, 0);
+
+/** Whether a title or keyword has all terms, in any order, and no other word. */
+function consistsOf(name: string, terms: RegExp[]): boolean {
+  const rest = terms.reduce((rest, term) => rest.replace(term, " "), name);
+  return rest.trim() === "" && terms.every((term) => occurrences(name, term) > 0);
+}
+
+function termScore({ title, keywords, text }: SearchDocument, term: RegExp): number {
+  const count = occurrences(text, term);
+  return (
+    (occurrences(title, term) > 0 ? SCORE.title : 0) +
+    (occurrences(keywords.join("\n"), term) > 0 ? SCORE.keyword : 0) +
+    (SCORE.text * count) / (count + 0.5 + (0.5 * text.length) / USUAL_TEXT_LENGTH)
+  );
+}
+
+function excerpt(text: string, terms: RegExp[]): Match["excerpt"] {
+  const [match] = terms.flatMap((term) => [...text.matchAll(term)].slice(0, 1));
+  if (!match) return undefined;
+  const end = match.index + match[0].length;
+  const length = EXCERPT[new RegExp(HAN, "u").test(text) ? "zh" : "en"];
+  const before = text.slice(Math.max(0, match.index - length.before), match.index);
+  const after = text.slice(end, end + length.after);
+  return [
+    before.length < match.index ? `…${before.replace(/^[!-~]*\s/, "")}` : before,
+    match[0],
+    end + after.length < text.length ? `${after.replace(/\s[!-~]*$/, "")}…` : after,
+  ];
+}

@@ -1,0 +1,115 @@
+// <step-catalog>: the landing page below its lab. It lists the topics with their lessons, the challenges and the other
+// experiments, or the results of a search.
+
+import { LitElement, html, nothing, type TemplateResult } from "lit";
+import { property } from "lit/decorators.js";
+
+import { customElement } from "../custom-element.js";
+import { catalogMessages } from "../messages/catalog.js";
+import { shared } from "../theme.js";
+import { CatalogSearch } from "./catalog-search.js";
+import { lessonsOf, type Entry, type ListedLesson } from "./catalog.js";
+import { features } from "./features.js";
+import { lessonLinks, listStyles, type Listing } from "./lesson-link.js";
+import { experimentUrl, isChallenge } from "./location.js";
+import { catalogStyles } from "./step-catalog.css.js";
+import "./step-related.js";
+import { pictureStyles, topicPicture } from "./topic-picture.js";
+
+@customElement("step-catalog")
+export class StepCatalog extends LitElement {
+  @property({ attribute: false }) listing!: Listing;
+  readonly #search = new CatalogSearch(this);
+
+  static override styles = [shared, listStyles, pictureStyles, catalogStyles];
+
+  reveal(): void {
+    this.renderRoot.querySelector("a")?.focus({ preventScroll: true });
+    this.scrollIntoView();
+  }
+
+  override render(): TemplateResult {
+    const { listing } = this;
+    const text = catalogMessages[listing.language];
+    const lessons = lessonsOf(listing.catalog);
+    const finished = lessons.filter(({ name }) => listing.finished.includes(name)).length;
+    const results = this.#search.results(listing);
+    const note = finished > 0 ? text.progress(finished, lessons.length) : text.lessonsNote(lessons.length);
+    return html`<div class="bar">
+        <div>
+          <h2>${text.lessons}</h2>
+          <p class="note" role="status">${results?.status ?? note}</p>
+        </div>
+        <input
+          type="search"
+          aria-label=${text.search}
+          placeholder=${text.search}
+          @input=${(event: Event) => this.#search.find((event.target as HTMLInputElement).value)}
+        />
+      </div>
+      ${
+        results?.lists ??
+        html`${topics(lessons, listing)} ${challenges(listing)} ${features(listing)} ${experiments(lessons, listing)}`
+      }`;
+  }
+}
+
+function topics(lessons: ListedLesson[], listing: Listing): TemplateResult {
+  const { catalog, language } = listing;
+  return html`<div class="tiles">
+    ${catalog.groups.map(
+      (group) =>
+        html`<section class="tile topic">
+          ${topicPicture(group.picture, language)}
+          <hgroup>
+            <h3>${group.title[language]}</h3>
+            <p class="question">${group.question[language]}</p>
+          </hgroup>
+          ${lessonLinks(
+            lessons.filter((lesson) => lesson.group === group),
+            listing,
+          )}
+        </section>`,
+    )}
+  </div>`;
+}
+
+function link({ name }: Entry, { language, opened }: Listing, content: TemplateResult): TemplateResult {
+  return html`<li>
+    <a href=${experimentUrl(name, language)} aria-current=${name === opened ? "page" : nothing}>${content}</a>
+  </li>`;
+}
+
+function challenges(listing: Listing): TemplateResult {
+  const { catalog, language } = listing;
+  const text = catalogMessages[language];
+  // The heading already says "Challenge:".
+  const card = ({ title, about }: Entry, index: number): TemplateResult =>
+    html`<span class="number">${index + 1}</span> <b>${title[language].replace(/^.*?[:：]\s*/, "")}</b>
+      <small>${about[language]}</small>`;
+  return html`<section class="challenges">
+    <h2>${text.challenges}</h2>
+    <p class="note">${text.challengesNote}</p>
+    <ul>
+      ${catalog.experiments
+        .filter(({ name }) => isChallenge(name))
+        .map((entry, index) => link(entry, listing, card(entry, index)))}
+    </ul>
+  </section>`;
+}
+
+function experiments(lessons: ListedLesson[], listing: Listing): TemplateResult {
+  const { catalog, language } = listing;
+  const text = catalogMessages[language];
+  const others = catalog.experiments.filter(
+    ({ name, twinOf }) => !twinOf && !isChallenge(name) && !lessons.some((lesson) => lesson.name === name),
+  );
+  const row = ({ name, title, lesson }: Entry): TemplateResult =>
+    html`${title[language]}${lesson ? text.fullSize : ""} <code>${name}</code>`;
+  return html`<details class="more">
+    <summary><b>${text.more}</b> <span class="note">${text.moreNote(others.length)}</span></summary>
+    <ul>
+      ${others.map((entry) => link(entry, listing, row(entry)))}
+    </ul>
+  </details>`;
+}

@@ -1,0 +1,107 @@
+// <step-related>: beside an open experiment, the other lessons of its topic and its section of the book.
+
+import { LitElement, css, html, nothing, type TemplateResult } from "lit";
+import { property, state } from "lit/decorators.js";
+
+import { customElement } from "../custom-element.js";
+import { catalogMessages } from "../messages/catalog.js";
+import { shared } from "../theme.js";
+import { bookUrl, loadBookSections, type BookSections } from "./book-files.js";
+import { lessonsOf, type Entry } from "./catalog.js";
+import { lessonLinks, listStyles, type Listing } from "./lesson-link.js";
+import { experimentUrl } from "./location.js";
+
+const styles = css`
+  nav {
+    display: grid;
+    grid-template-columns: repeat(auto-fit, minmax(min(100%, 240px), 1fr));
+    align-items: start;
+    gap: 14px 24px;
+  }
+  header {
+    padding: 6px 8px;
+  }
+  h2 {
+    font-size: 16px;
+    font-weight: 650;
+  }
+  .links {
+    display: grid;
+    gap: 8px;
+  }
+  .links a {
+    padding: 8px 12px;
+    border: 1px solid var(--_line);
+    border-radius: 10px;
+    background: var(--_bg);
+    font-weight: 550;
+  }
+  .links a:hover {
+    border-color: var(--_accent);
+  }
+  .links .next {
+    color: var(--_accent);
+  }
+  .links p {
+    padding: 4px 13px;
+  }
+`;
+
+@customElement("step-related")
+export class StepRelated extends LitElement {
+  @property({ attribute: false }) listing!: Listing;
+  @state() private sections: BookSections | undefined;
+
+  static override styles = [shared, listStyles, styles];
+
+  protected override firstUpdated(): void {
+    if (!this.listing.hasBook) return;
+    loadBookSections().then(
+      (sections) => (this.sections = sections),
+      // The header still links to the book.
+      () => undefined,
+    );
+  }
+
+  override render(): TemplateResult {
+    const { catalog, language, opened } = this.listing;
+    const text = catalogMessages[language];
+    const lessons = lessonsOf(catalog);
+    const entry = catalog.experiments.find(({ name }) => name === opened);
+    const lesson = lessons.find(({ name }) => name === (entry?.twinOf ?? opened));
+    const small = lessons.find(({ name }) => name === entry?.lesson);
+    const section = entry && this.sections?.[language][entry.name];
+    const link = (kind: "previous" | "next" | "lessonOfRun", to: Entry | undefined): TemplateResult | typeof nothing =>
+      to
+        ? html`<a class=${kind} href=${experimentUrl(to.name, language)}>
+            <small>${text[kind]}</small> ${to.title[language]}
+          </a>`
+        : nothing;
+    return html`<nav aria-label=${text.related}>
+      ${
+        lesson
+          ? html`<div>
+              <header>
+                <small>${text.position(lesson.number, lessons.length)}</small>
+                <h2>${lesson.group.title[language]}</h2>
+              </header>
+              ${lessonLinks(
+                lessons.filter(({ group }) => group === lesson.group),
+                { ...this.listing, opened: lesson.name },
+              )}
+            </div>`
+          : nothing
+      }
+      <div class="links">
+        ${link("next", lesson && lessons[lesson.number])} ${link("lessonOfRun", small)}
+        ${
+          section
+            ? html`<a href=${bookUrl(section.url, language)}><small>${text.readInBook}</small> ${section.title}</a>`
+            : nothing
+        }
+        ${link("previous", lesson && lessons[lesson.number - 2])}
+        <p><slot></slot></p>
+      </div>
+    </nav>`;
+  }
+}
