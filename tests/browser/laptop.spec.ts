@@ -1,0 +1,49 @@
+// The site's labs fit the window of a small laptop.
+import type { Locator } from "@playwright/test";
+
+import { button, expect, test } from "./host.js";
+
+test.use({ viewport: { width: 1366, height: 650 }, contextOptions: { reducedMotion: "reduce" } });
+
+const HEIGHT_MIN = 580;
+
+/** The whole lab is in the window, below the header. */
+async function expectInView(lab: Locator): Promise<void> {
+  await expect(lab.locator("section.lab")).toBeInViewport({ ratio: 1 });
+  await expect(lab.locator(".transport")).toBeInViewport({ ratio: 1 });
+  const [box, header] = [await lab.boundingBox(), await lab.page().locator("body > header").boundingBox()];
+  expect(box?.height).toBeGreaterThanOrEqual(HEIGHT_MIN);
+  expect(box?.y).toBeGreaterThanOrEqual((header?.y ?? 0) + (header?.height ?? 0));
+  expect(await lab.page().evaluate(() => document.documentElement.scrollWidth)).toBe(1366);
+}
+
+for (const language of ["en", "zh"])
+  for (const [name, url] of Object.entries({
+    "the landing page": `/?lang=${language}`,
+    "a lesson's page": `/?lang=${language}&experiment=retention`,
+    "the playground's page": `/?lang=${language}&experiment=playground`,
+    "the book's page of a lesson": `/book/${language}/experiments/acks-and-failover.html`,
+  }))
+    test(`${name} shows its whole lab without scrolling: ${language}`, async ({ page }) => {
+      await page.goto(url);
+      await expectInView(page.locator("step-lab"));
+    });
+
+test("a lesson that continues in the playground gets room for the console beside the cluster", async ({ page }) => {
+  for (const url of ["/", "/?experiment=acks-and-failover", "/book/en/experiments/acks-and-failover.html"]) {
+    await page.goto(url);
+    const lab = page.locator("step-lab");
+    await button(lab, "Playground").click();
+    await expect(lab.locator("step-playground .stage")).toHaveCSS("flex-direction", "row");
+    await expectInView(lab);
+    await page.evaluate(() => localStorage.clear());
+  }
+});
+
+test("a chapter's lesson and playground each fit below the header", async ({ page }) => {
+  await page.goto("/book/en/first-steps.html");
+  for (const lab of [page.locator("step-lab").first(), page.locator('step-lab[mode="playground"]')]) {
+    await lab.evaluate((lab) => lab.scrollIntoView());
+    await expectInView(lab);
+  }
+});
