@@ -11,10 +11,15 @@ const MARKS = [
   ...["aborted", "commit-marker", "abort-marker", "high-watermark"],
 ];
 
+function splitCell(cell: string): { text: string; mark?: string | undefined } {
+  const [text = "", mark] = cell.split(":");
+  return { text, mark };
+}
+
 const cells = z
   .string()
-  .transform((cells) => cells.split(" ").map((cell) => ({ text: cell.split(":")[0], mark: cell.split(":")[1] })))
-  .pipe(z.array(z.object({ text: z.string(), mark: z.enum(MARKS).or(z.undefined()) })));
+  .transform((cells) => cells.split(" ").map(splitCell))
+  .pipe(z.array(z.object({ text: z.string(), mark: z.enum(MARKS).optional() })));
 
 const name = z.union([bilingual, z.string().transform((name) => ({ en: name, zh: name }))]);
 
