@@ -20,8 +20,17 @@ const noPreloadHelper: Plugin = {
   },
 };
 
+/** Lit's DOM shim copies every global on load, and reading `localStorage` throws where the browser blocks storage. */
+const noCopyOfGlobals: Plugin = {
+  name: "no-copy-of-globals",
+  transform: {
+    filter: { id: /ssr-dom-shim\/index\.js$/ },
+    handler: (code) => code.replace("Object.assign(this, globalThis, {", "Object.assign(this, {"),
+  },
+};
+
 export default defineConfig({
-  plugins: [noPreloadHelper],
+  plugins: [noPreloadHelper, noCopyOfGlobals],
   base: "./",
   appType: "mpa",
   define: {

@@ -15,7 +15,7 @@ const TYPES: Record<string, string> = { ".html": "text/html", ".css": "text/css"
 
 interface Host {
   origin: string;
-  /** The policy of every response except the book's, since mdBook has inline scripts. */
+  /** The policy of every response. */
   policy: string;
   files: Map<string, string>;
   /** Serves and opens a page that includes the script and has this body. */
@@ -52,7 +52,7 @@ export const test = base.extend<{ errors: string[]; events: LabEvent[]; host: Ho
   host: async ({ page, baseURL }, use) => {
     const server = createServer((request, response) => {
       const path = new URL(request.url ?? "", host.origin).pathname;
-      if (!path.startsWith(`${SITE}book/`)) response.setHeader("Content-Security-Policy", host.policy);
+      response.setHeader("Content-Security-Policy", host.policy);
       if (path.startsWith(SITE))
         return void forward(`${baseURL}/${path.slice(SITE.length)}`, (file) =>
           file.pipe(response.writeHead(file.statusCode ?? 502, file.headers)),

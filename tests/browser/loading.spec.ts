@@ -110,3 +110,12 @@ test("a bundled copy that loads later does not redirect the first copy to its fi
   }, LESSON);
   await expect(button(page, "Next")).toBeVisible();
 });
+
+test("a lesson works where the browser blocks storage", async ({ page, host }) => {
+  await page.addInitScript(`Object.defineProperty(window, "localStorage", {
+    enumerable: true,
+    get() { throw new DOMException("Access is denied", "SecurityError"); },
+  })`);
+  await host.open('<step-lab experiment="acks-and-failover"></step-lab>');
+  await expect(button(page, "Next")).toBeVisible();
+});

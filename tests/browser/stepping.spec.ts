@@ -41,7 +41,7 @@ for (const [lang, leave, story] of [
 test("leaving the narration keeps the position, and returning finds the step", async ({ lab }) => {
   await lab.open("acks-and-failover", 'step="3"');
   const { us } = await lab.status();
-  await lab.button("Step by event").click();
+  await lab.leaveNarration();
   await lab.expectStatus({ step: undefined, us });
   await lab.button("Next").click();
   await lab.button("Back to the lesson").click();

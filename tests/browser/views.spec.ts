@@ -62,7 +62,7 @@ test("Code marks the current line, and Copy gives a complete program", async ({ 
   await lab.open("acks-and-failover", 'view="code" knobs="acks=all"');
   const current = lab.element.locator("step-code [aria-current=step]");
   await lab.button("Script").waitFor();
-  await lab.button("Step by event").click();
+  await lab.leaveNarration();
   await lab.press("l");
   await lab.moveUntil(() => lab.button("Next").click(), current.filter({ hasText: /producer\.send\(.*"d"/ }));
   await lab.button("Script").click();

@@ -55,6 +55,12 @@ export const stylesheet = [
         display: block;
       }
     }
+    /* The book makes a lab lower in such a window, and only the live lab can lay itself out for that. */
+    @media screen and (max-height: 720px) {
+      .wide-lab .flow {
+        zoom: 0.78;
+      }
+    }
     @container lab (max-width: 560px) {
       .narrow-lab {
         display: block;
