@@ -3,6 +3,7 @@
 use bytes::Bytes;
 
 use super::offset_set::OffsetSet;
+use super::partitions::is_user_topic;
 use super::sends::ProducerBatch;
 use super::{History, Send, SendState, kept};
 use crate::experiment::program::StatementKind;
@@ -279,7 +280,13 @@ impl History {
             let insert = |offsets: &mut ProcessedOffsets| {
                 offsets.entry(record.partition.clone()).or_default().insert(record.offset)
             };
-            let is_new = insert(&mut records.processed_offsets) & of_group.as_deref_mut().is_none_or(insert);
+            let is_new = if self.partitions.contains_key(&record.partition) || !is_user_topic(&record.partition.topic) {
+                insert(&mut records.processed_offsets) & of_group.as_deref_mut().is_none_or(insert)
+            } else {
+                // The offset of a database row is its place in one select, which changes when another row is deleted.
+                let row = (&record.partition, &record.key, &record.value);
+                !records.processed.iter().any(|Processed { record: of, .. }| (&of.partition, &of.key, &of.value) == row)
+            };
             let source = records.unprocessed.iter().chain(&records.received).rfind(|source| {
                 source.offset == record.offset && source.partition == record.partition && source.value == record.value
             });
