@@ -275,7 +275,9 @@ impl<T: AsRef<[u8]>> Batch<T> {
 
     /// In bounds by construction: every field ends before [`RECORD_BATCH_OVERHEAD`].
     fn field<const N: usize>(&self, at: usize) -> [u8; N] {
-        std::array::from_fn(|i| self.0.as_ref()[at + i])
+        let mut field = [0; N];
+        field.copy_from_slice(&self.0.as_ref()[at..at + N]);
+        field
     }
 }
 
