@@ -35,6 +35,10 @@ const KEYFRAME_BYTES_PER_REPLICA: usize = 16_000;
 /// A send in a keyframe's producer and in a checkpoint's history and story.
 const CHECKPOINT_BYTES_PER_SEND: usize = 300;
 
+/// The programs' lists grow with the run, and each keyframe copies them. That copy may be this many times as large as
+/// the events since the previous keyframe, so the memory and time of all keyframes are linear in the run's length.
+const PROGRAM_BYTES_PER_EVENT_BYTE: usize = 2;
+
 /// The folds over the events before some ordinal.
 #[derive(Clone)]
 pub(super) struct Checkpoint {
@@ -60,10 +64,13 @@ impl Run {
     /// Call this after each event that is added to the story.
     pub(super) fn update_checkpoints(&mut self) {
         let ordinal = self.history.events;
+        let event_bytes = self.event(ordinal - 1).map_or(0, Event::estimated_bytes);
+        self.unweighed_bytes += event_bytes;
         if !self.is_live() {
-            self.scripted_bytes += self.event(ordinal - 1).map_or(0, Event::estimated_bytes);
-            if ordinal.is_multiple_of(KEYFRAME_EVERY) && self.recording.add_keyframe(ordinal) {
+            self.scripted_bytes += event_bytes;
+            if self.is_keyframe_due(KEYFRAME_EVERY) && self.recording.add_keyframe(ordinal) {
                 let lab = self.recording.frontier();
+                self.unweighed_bytes = 0;
                 self.scripted_bytes += lab.disk_usage().0 * KEYFRAME_BYTES_PER_FILE + lab.programs().clone_bytes();
             }
             if self.is_story_current() {
@@ -76,12 +83,17 @@ impl Run {
             }
             return;
         }
-        self.unweighed_bytes += self.event(ordinal - 1).map_or(0, Event::estimated_bytes);
-        let is_due = ordinal.is_multiple_of(CHECKPOINT_EVERY) || self.unweighed_bytes > CHECKPOINT_BYTES_MAX;
+        let is_due = self.is_keyframe_due(CHECKPOINT_EVERY) || self.unweighed_bytes > CHECKPOINT_BYTES_MAX;
         if is_due && self.is_story_current() && self.recording.add_keyframe(ordinal) {
             self.add_live_checkpoint();
             self.shrink_window();
         }
+    }
+
+    /// Whether the story's length is a multiple of `every`, and enough has happened since the last keyframe.
+    fn is_keyframe_due(&self, every: u64) -> bool {
+        self.history.events.is_multiple_of(every)
+            && self.unweighed_bytes * PROGRAM_BYTES_PER_EVENT_BYTE >= self.frontier().programs().clone_bytes()
     }
 
     fn add_live_checkpoint(&mut self) {
@@ -91,6 +103,7 @@ impl Run {
         let (files, disk_bytes) = lab.disk_usage();
         let replicas: usize = self.history.partitions.values().map(|partition| partition.replicas.len()).sum();
         let bytes = std::mem::take(&mut self.unweighed_bytes)
+            + lab.programs().clone_bytes()
             + files * KEYFRAME_BYTES_PER_FILE
             + replicas * KEYFRAME_BYTES_PER_REPLICA
             + self.history.sends.recent().len() * CHECKPOINT_BYTES_PER_SEND;

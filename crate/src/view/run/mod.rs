@@ -83,7 +83,7 @@ pub(super) struct Run {
     history_at_position: OnceCell<History>,
     /// Oldest first. There is at least one.
     checkpoints: Vec<Checkpoint>,
-    /// The estimated memory of the events and keyframes since the last checkpoint.
+    /// The estimated memory of the events since the last keyframe.
     unweighed_bytes: usize,
     /// The estimated memory of all events and keyframes, unless the run is live.
     scripted_bytes: usize,
