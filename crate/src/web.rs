@@ -22,7 +22,7 @@ use crate::experiment::Lesson;
 use crate::ordered::BTreeMap;
 use crate::view::session::{
     self, BranchInfo, Checks, CodeView, LessonInfo, MarkView, Position, Progress, SequenceView, SettingKey,
-    SettingKind, TimelineInfo, WhyStep,
+    SettingKind, TimelineInfo, Why, WhyQuery,
 };
 use crate::view::{Field, Inspected, Scene, SceneOptions, StepKind, UserAction};
 
@@ -189,8 +189,8 @@ impl Session {
         bytes_to_js(self.0.segment(partition)?)
     }
 
-    pub fn why(&self, record: usize) -> Result<Vec<Ts<WhyStep>>> {
-        list_to_js(self.0.why(record)?)
+    pub fn why(&self, query: Ts<WhyQuery>) -> Result<Ts<Why>> {
+        to_js(self.0.why(&query.to_rust()?)?)
     }
 
     /// The trace hash at the position. At the end it is the one that `steplog run --json` prints.

@@ -6,6 +6,7 @@ test("a lost record says why, and each link goes to its instant", async ({ lab }
   await lab.open("acks-and-failover", 'step="last"');
   await lab.button("Why was d lost?").click();
   const why = lab.popover.locator("step-why");
+  await expect(why.locator("p")).toContainText(/“d” is lost because Broker 1 crashed .* acks=1 /);
   await expect(why).toContainText(/Broker 2 became the leader in epoch 1 without “d”.*because\s+Broker 1 crashed/s);
   await expect(why).toContainText("Producer called send() for “d”");
   const links = await why.getByRole("button").all();
@@ -15,6 +16,18 @@ test("a lost record says why, and each link goes to its instant", async ({ lab }
     await expect(link.locator(".time")).toHaveText(seconds((await lab.status()).us));
   }
   await expect(why.getByRole("button")).toHaveCount(links.length);
+});
+
+test("a record that two consumers skipped has the cause of the one whose chip is clicked", async ({ lab }) => {
+  await lab.open("auto-commit-hazards", 'step="last"');
+  for (const [client, fault] of [
+    ["Closing", "closed"],
+    ["Early", "crashed"],
+  ]) {
+    await lab.element.locator(`.record.skipped[data-place^="${client} "]`).last().click();
+    await expect(lab.popover.locator("step-why p")).toContainText(`was skipped because ${client} ${fault}`);
+    await lab.press("Escape");
+  }
 });
 
 test("a record that acks=0 lost leads to a frame that ends in a cross", async ({ lab }) => {

@@ -26,7 +26,7 @@ fn what_acks_1_loses_is_lost_when_a_leader_comes_that_does_not_have_it() {
     let state = |viewer: &Viewer| viewer.story().records[record].state(viewer.ordinal());
     assert_eq!(state(&viewer), Some(RecordState::Lost));
     let why: Vec<WhyKind> = viewer.why(record).iter().map(|link| link.kind).collect();
-    assert_eq!(why.first(), Some(&WhyKind::NewLeader), "{why:?}");
+    assert!(why.starts_with(&[WhyKind::Truncated, WhyKind::NewLeader]), "{why:?}");
     assert!(why.contains(&WhyKind::Killed) && why.contains(&WhyKind::SendCalled), "{why:?}");
 
     // Up to that very event it is in the log of the leader that said so.

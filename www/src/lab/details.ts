@@ -3,7 +3,7 @@
 import { html, type TemplateResult } from "lit";
 
 import { copyText } from "../clipboard.js";
-import type { Bytes, Scene, WhyStep } from "../engine/index.js";
+import type { Bytes, Scene, Why } from "../engine/index.js";
 import { clusterMessages } from "../messages/cluster.js";
 import { labMessages, type LabMessages } from "../messages/lab.js";
 import type { Language } from "../messages/language.js";
@@ -12,6 +12,7 @@ import "../views/frame/bytes.js";
 import "../views/frame/frame-details.js";
 import { recordDetails } from "../views/record/record-details.js";
 import "../views/settings/settings-form.js";
+import { whyQuery } from "../views/why/why-query.js";
 import { history } from "./branches.js";
 import { raises, type Details } from "./commands.js";
 import { fullSizeLink } from "./controls.js";
@@ -24,15 +25,13 @@ export class DetailsView {
   readonly #run: OpenRun;
   readonly #link: string;
   /** Read once: following a link of the chain moves back in time, and must not shorten the chain. */
-  readonly #why: WhyStep[];
+  #why: Why | undefined;
   readonly #segment: Bytes | undefined;
 
   constructor(details: Details, run: OpenRun, link: string) {
     this.details = details;
     this.#run = run;
     this.#link = link;
-    const record = details.show === "record" ? details.record.record : undefined;
-    this.#why = record === undefined ? [] : run.session.why(record);
     this.#segment = details.show === "segment" ? run.session.segment(details.partition) : undefined;
   }
 
@@ -42,6 +41,7 @@ export class DetailsView {
     const { lesson, timeline, position } = state;
     switch (details.show) {
       case "record":
+        this.#why ??= session.why(whyQuery(details.record, scene));
         return recordDetails(details.record, this.#why, scene, state, language);
       case "frame":
         return html`<step-frame

@@ -1,20 +1,30 @@
-// One clause for each link of a "why" chain. A connective joins it to the clause before.
+// The text of a "why": a sentence for each reason, and a clause for each link of the chain below it.
 
-import type { WhyStep } from "../engine/index.js";
+import type { WhyReason, WhyStep } from "../engine/index.js";
 import { duration } from "../format.js";
 import type { Language } from "./language.js";
 
 interface Link extends Pick<WhyStep, "a" | "b" | "detail"> {
   /** The lane's name. */
   who: string;
+  /** The name of lane `a`: the other end of a cut link. */
+  peer: string;
   /** A frame that arrives at a client is the Produce response. One that arrives at a broker is the request. */
   isClient: boolean;
   /** The record's quoted value. Empty if it has none. */
   value: string;
 }
 
+/** What every sentence is built from, besides its reason. */
+export interface Facts extends Pick<Link, "value"> {
+  /** The clause of the link that is the fault. */
+  fault: string;
+  faultKind: WhyStep["kind"];
+}
+
 interface WhyMessages {
-  empty: string;
+  /** With `code` as in a narration. */
+  cause: { [Reason in WhyReason as Reason["kind"]]: (facts: Facts & Reason) => string };
   because: string;
   /** Before the outcome that the producer reported, which starts a chain of its own. */
   meanwhile: string;
@@ -25,10 +35,71 @@ interface WhyMessages {
 }
 
 const frameEn = ({ isClient }: Link): string => (isClient ? "the response" : "the request");
-const recordEn = ({ value }: Link): string => value || "the record";
+const recordEn = ({ value }: Pick<Link, "value">): string => value || "the record";
+const becauseEn =
+  (outcome: string) =>
+  ({ value, fault }: Facts): string =>
+    `${value || "The record"} ${outcome} because ${fault}`;
+const [lostEn, twiceEn] = [becauseEn("is lost"), becauseEn("is in the log twice")];
+const repeatedEn = becauseEn("was delivered again");
+const unflushedEn = ({ faultKind }: Facts): string =>
+  faultKind === "power-cut" ? " before `flush.messages` required a flush" : "";
+const resentEn = (facts: Facts): string =>
+  twiceEn(facts) + (facts.faultKind === "sent-by-application" ? "" : " and sent it again after its restart");
 
 const en: WhyMessages = {
-  empty: "This record has not been written, acknowledged or rejected yet.",
+  cause: {
+    "never-appended": (facts) =>
+      `${lostEn(facts)}, and with \`acks=0\` the producer reports a record as sent without a response and never retries.`,
+    "not-replicated": (facts) =>
+      `${lostEn(facts)} before ${facts.leader == null ? "any follower" : `the next leader, broker ${facts.leader},`} had copied it, and with \`acks=${facts.acks}\` the producer did not wait for the followers.`,
+    "alone-in-isr": (facts) =>
+      `${lostEn(facts)} with the only copy, and \`min.insync.replicas=1\` had let it acknowledge the record alone.`,
+    "single-replica": (facts) =>
+      `${lostEn(facts)}${unflushedEn(facts)}, and with \`replication.factor=1\` no other broker had a copy.`,
+    "all-copies-lost": (facts) =>
+      `${lostEn(facts)}${unflushedEn(facts)}, and the other copies that \`replication.factor\` provides were gone too.`,
+    "unclean-election": (facts) =>
+      `${lostEn(facts)}${facts.wasAlone ? " with the only copy, which `min.insync.replicas=1` allows" : ""}, and ${facts.isRequested ? "an administrator's `UNCLEAN` election" : "`unclean.leader.election.enable=true`"} let broker ${facts.leader} become the leader from outside the ISR, without the record.`,
+    "no-eligible-follower": (facts) => {
+      const { isElrOff, isMinIsr1 } = facts;
+      const elected = `${lostEn(facts)}${unflushedEn(facts)} and was then elected without the record`;
+      const settings = [isMinIsr1 && "`min.insync.replicas=1`", isElrOff && "`eligible.leader.replicas.version=0`"];
+      if (isElrOff || isMinIsr1)
+        return `${elected}: with ${settings.filter(Boolean).join(" and ")}, no follower outside the ISR was eligible.`;
+      return `${elected}: no replica was eligible after an unclean shutdown, so the controller chose the last known leader.`;
+    },
+    "truncated-to-high-watermark": (facts) =>
+      `${lostEn(facts)}, and with \`truncation-by-leader-epoch\` off, the next leader, broker ${facts.leader}, had truncated its log to its high watermark.`,
+    "rule-off": (facts) =>
+      `${lostEn(facts)}, and with \`${facts.rule}\` off, broker ${facts.leader} became the leader without the record.`,
+    "batch-repeated": (facts) =>
+      `${twiceEn(facts)}${facts.faultKind === "cut" ? " before the response arrived" : ""}, and ${facts.isIdempotent ? "despite `enable.idempotence=true` the broker no longer recognized the second copy" : `with \`enable.idempotence=false\` the broker took ${facts.faultKind === "sent-again" ? "the copy" : "the retry"} for a new batch`}.`,
+    "sent-twice": (facts) => `${resentEn(facts)}, and \`enable.idempotence\` covers only a producer's own retries.`,
+    "sent-twice-without-transaction": (facts) =>
+      `${resentEn(facts)}, and without a \`transactional.id\` its output and its input offset are not committed together.`,
+    "not-fenced": (facts) =>
+      `${twiceEn(facts)}, and with a different \`transactional.id\` it did not fence ${facts.first}, which had sent the first copy.`,
+    overtaken: (facts) =>
+      `${becauseEn("is out of order")(facts)} and a later batch was appended ${facts.wasRetried ? "before the retry" : "first"}, which ${facts.isIdempotent ? "`enable.idempotence=true` allows across producer ids and epochs" : "`enable.idempotence=false` allows"}${facts.wasRetried && !facts.isIdempotent ? " when `max.in.flight.requests.per.connection` is above 1" : ""}.`,
+    "not-committed": (facts) =>
+      `${repeatedEn(facts)} before the record's offset was committed, which ${facts.isAutomatic ? "`enable.auto.commit=true` does only every `auto.commit.interval.ms`" : "`enable.auto.commit=false` leaves to the application"}.`,
+    "transaction-not-committed": (facts) =>
+      `${repeatedEn(facts)} before the transaction with the record's offset was committed, and a \`transactional.id\` prevents repeated output in Kafka, not repeated processing.`,
+    "poll-interval-exceeded": (facts) =>
+      `${repeatedEn(facts)} before it committed the record's offset: it had not polled within \`max.poll.interval.ms=${facts.intervalMs}\`.`,
+    "no-committed-offset": (facts) =>
+      `${repeatedEn(facts)}, and without an offset committed under its \`group.id\` it started at \`auto.offset.reset\`.`,
+    sought: (facts) =>
+      `${repeatedEn(facts)}${facts.faultKind === "sought" ? "" : " and then resumed at a position of its own choice"}, and \`seek()\` overrides any committed offset.`,
+    "offset-reset": (facts) => `${repeatedEn(facts)}, and a consumer resumes at the offset of its \`group.id\`.`,
+    "processed-twice": (facts) =>
+      facts.faultKind === "processed"
+        ? `${facts.value || "The record"} was processed twice because the program has two \`handle\` statements for it, or runs one twice.`
+        : `${becauseEn("was processed twice")(facts)} and read the row again after its restart, and no \`transactional.id\` covers a database.`,
+    "committed-early": (facts) =>
+      `${becauseEn("was skipped")(facts)} before processing it, and ${facts.isAutomatic ? "`enable.auto.commit=true` commits whatever `poll()` has returned" : `the application committed its offset first, with \`enable.auto.commit=${facts.isAutoCommitOn}\``}.`,
+  },
   because: "because",
   meanwhile: "meanwhile,",
   earlier: "earlier,",
@@ -54,14 +125,99 @@ const en: WhyMessages = {
     "sent-again": () => "the request was delivered twice",
     timeout: ({ who, b }) => `the batch expired in ${who} after ${duration(b * 1e3)}`,
     "waiting-for-metadata": ({ who }) => `${who} was waiting for the topic's metadata`,
+    paused: ({ who }) => `${who} paused`,
+    "shut-down": ({ who }) => `${who} shut down`,
+    "power-cut": ({ who }) => `${who} lost power`,
+    "disk-lost": ({ who }) => `${who} lost its disk`,
+    "log-dir-failed": ({ who }) => `${who} lost a log directory`,
+    "link-cut": ({ who, peer }) => `the link between ${who} and ${peer} was cut`,
+    disconnected: ({ who }) => `the connection of ${who} was closed`,
+    "request-failed": ({ detail }) => `the request failed with ${detail}`,
+    "isr-shrank": ({ who, a }) => `the ISR shrank to ${a === 1 ? `${who} alone` : `${a} replicas`}`,
+    "leader-moved": ({ who }) => `the controller moved the leadership away from ${who}`,
+    recovered: ({ who, a, b }) =>
+      b > 0
+        ? `${who} restarted and truncated a torn batch of ${b} bytes, so its log ends at offset ${a}`
+        : `${who} restarted with ${a === 0 ? "an empty log" : `a log that ends at offset ${a}`}`,
+    truncated: (link) => `${link.who} truncated its log to offset ${link.a} and removed ${recordEn(link)}`,
+    "will-truncate": (link) => `${link.who} will truncate its log to offset ${link.a} and remove ${recordEn(link)}`,
+    "sent-by-application": ({ who }) => `${who} called send() with the same key and value`,
+    polled: (link) => `poll() returned ${recordEn(link)} to ${link.who}`,
+    processed: (link) => `${link.who} processed ${recordEn(link)}`,
+    committed: ({ who, a }) => `${who} stored ${a} as the group's committed offset`,
+    "offset-reset": ({ a }) => `the group's committed offset was ${a < 0 ? "deleted" : `set back to ${a}`}`,
+    sought: ({ who }) => `${who} moved its position back`,
+    closed: ({ who }) => `${who} closed`,
+    "left-group": ({ who }) => `${who} left its group`,
+    "session-expired": ({ who }) => `the session of ${who} expired`,
+    rebalanced: ({ who }) => `a rebalance gave the partition to ${who}`,
   },
 };
 
 const frameZh = ({ isClient }: Link): string => (isClient ? "响应" : "请求");
-const recordZh = ({ value }: Link): string => (value ? `记录${value}` : "这条记录");
+const recordZh = ({ value }: Pick<Link, "value">): string => (value ? `记录${value}` : "这条记录");
+const becauseZh =
+  (outcome: string) =>
+  (facts: Facts): string =>
+    `${recordZh(facts)}${outcome}，是因为${/^[A-Za-z]/.test(facts.fault) ? " " : ""}${facts.fault}`;
+const [lostZh, twiceZh, repeatedZh] = [becauseZh("丢失"), becauseZh("在日志中重复"), becauseZh("被重复消费")];
+const unflushedZh = ({ faultKind }: Facts): string =>
+  faultKind === "power-cut" ? "时还没有达到 `flush.messages` 的刷盘条件" : "";
+const resentZh = (facts: Facts): string =>
+  twiceZh(facts) + (facts.faultKind === "sent-by-application" ? "" : "，重启后又发送了一次");
 
 const zh: WhyMessages = {
-  empty: "这条记录还没有写入日志，也还没有发送结果。",
+  cause: {
+    "never-appended": (facts) => `${lostZh(facts)}，而 \`acks=0\` 的生产者不等响应就报告成功，也不会重试。`,
+    "not-replicated": (facts) =>
+      `${lostZh(facts)}时，${facts.leader == null ? "还没有任何 follower 复制它" : `下一任 leader（broker ${facts.leader}）还没有复制它`}，而 \`acks=${facts.acks}\` 的生产者不等待 follower。`,
+    "alone-in-isr": (facts) =>
+      `${lostZh(facts)}，而 \`min.insync.replicas=1\` 允许它在只有自己这一份数据时就确认写入。`,
+    "single-replica": (facts) =>
+      `${lostZh(facts)}${unflushedZh(facts)}，而 \`replication.factor=1\` 意味着没有其他副本。`,
+    "all-copies-lost": (facts) =>
+      `${lostZh(facts)}${unflushedZh(facts)}，而 \`replication.factor\` 提供的其他副本也都已丢失这条记录。`,
+    "unclean-election": (facts) =>
+      `${lostZh(facts)}${facts.wasAlone ? "时只有它有这条记录（`min.insync.replicas=1` 允许这样确认）" : ""}，而${facts.isRequested ? "管理员发起的 `UNCLEAN` 选举" : " `unclean.leader.election.enable=true` "}让不在 ISR 中、也没有这条记录的 broker ${facts.leader} 成为 leader。`,
+    "no-eligible-follower": (facts) => {
+      const { isElrOff, isMinIsr1 } = facts;
+      const elected = `${lostZh(facts)}${unflushedZh(facts)}，重启后缺少这条记录却仍当选 leader`;
+      const settings = [isMinIsr1 && "`min.insync.replicas=1`", isElrOff && "`eligible.leader.replicas.version=0`"];
+      if (isElrOff || isMinIsr1)
+        return `${elected}：在 ${settings.filter(Boolean).join(" 且 ")} 时，ISR 之外的 follower 没有当选资格。`;
+      return `${elected}：副本在非正常关闭后都失去了当选资格，controller 只能选择最后已知的 leader。`;
+    },
+    "truncated-to-high-watermark": (facts) =>
+      `${lostZh(facts)}，而 \`truncation-by-leader-epoch\` 已关闭，下一任 leader（broker ${facts.leader}）此前把日志截断到了自己的高水位。`,
+    "rule-off": (facts) =>
+      `${lostZh(facts)}，而 \`${facts.rule}\` 已关闭，没有这条记录的 broker ${facts.leader} 得以成为 leader。`,
+    "batch-repeated": (facts) =>
+      `${twiceZh(facts)}${facts.faultKind === "cut" ? "，响应丢失" : ""}${facts.faultKind === "sent-again" ? "" : "，生产者随后重试"}，而${facts.isIdempotent ? "即使 `enable.idempotence=true`，broker 也已无法识别这个批次" : " `enable.idempotence=false` 时 broker 无法识别已经写入的批次"}。`,
+    "sent-twice": (facts) => `${resentZh(facts)}，而 \`enable.idempotence\` 只对生产者自身的重试去重。`,
+    "sent-twice-without-transaction": (facts) =>
+      `${resentZh(facts)}，而没有 \`transactional.id\` 时，输出和输入位移不会一起提交。`,
+    "not-fenced": (facts) =>
+      `${twiceZh(facts)}，而它的 \`transactional.id\` 不同，没有隔离先发送这条记录的 ${facts.first}。`,
+    overtaken: (facts) =>
+      `${becauseZh("乱序")(facts)}，后面的批次先写入了日志，而${facts.isIdempotent ? " `enable.idempotence=true` 在不同的生产者 ID 或纪元之间" : " `enable.idempotence=false` "}${facts.wasRetried && !facts.isIdempotent ? "在 `max.in.flight.requests.per.connection` 大于 1 时" : ""}不保证顺序。`,
+    "not-committed": (facts) =>
+      `${repeatedZh(facts)}时位移还没有提交，而 ${facts.isAutomatic ? "`enable.auto.commit=true` 每隔 `auto.commit.interval.ms` 才提交一次" : "`enable.auto.commit=false` 时提交由应用负责"}。`,
+    "transaction-not-committed": (facts) =>
+      `${repeatedZh(facts)}时，包含其位移的事务还没有提交，而 \`transactional.id\` 只避免 Kafka 中的输出重复，不避免重复处理。`,
+    "poll-interval-exceeded": (facts) =>
+      `${repeatedZh(facts)}时位移还没有提交：它没有在 \`max.poll.interval.ms=${facts.intervalMs}\` 之内再次调用 poll()。`,
+    "no-committed-offset": (facts) =>
+      `${repeatedZh(facts)}，而它的 \`group.id\` 下没有已提交的位移，起点由 \`auto.offset.reset\` 决定。`,
+    sought: (facts) =>
+      `${repeatedZh(facts)}${facts.faultKind === "sought" ? "" : "，之后应用自行指定了消费位置"}，而 \`seek()\` 优先于已提交的位移。`,
+    "offset-reset": (facts) => `${repeatedZh(facts)}，而消费者总是从 \`group.id\` 对应的位移继续消费。`,
+    "processed-twice": (facts) =>
+      facts.faultKind === "processed"
+        ? `${recordZh(facts)}被重复处理，是因为程序对它执行了两次 \`handle\`。`
+        : `${becauseZh("被重复处理")(facts)}，重启后又读到了这一行，而 \`transactional.id\` 的事务不包含数据库。`,
+    "committed-early": (facts) =>
+      `${becauseZh("被跳过")(facts)}时还没有处理它，而${facts.isAutomatic ? " `enable.auto.commit=true` 会提交 `poll()` 已返回的所有记录的位移" : `应用（\`enable.auto.commit=${facts.isAutoCommitOn}\`）先提交了它的位移`}。`,
+  },
   because: "因为",
   meanwhile: "另一方面，",
   earlier: "此前，",
@@ -84,6 +240,32 @@ const zh: WhyMessages = {
     "sent-again": () => "请求被重复送达",
     timeout: ({ who, b }) => `${who} 的批次等待 ${duration(b * 1e3)} 后过期`,
     "waiting-for-metadata": ({ who }) => `${who} 在等待 topic 的元数据`,
+    paused: ({ who }) => `${who} 暂停`,
+    "shut-down": ({ who }) => `${who} 正常关闭`,
+    "power-cut": ({ who }) => `${who} 断电`,
+    "disk-lost": ({ who }) => `${who} 磁盘损坏`,
+    "log-dir-failed": ({ who }) => `${who} 的日志目录发生故障`,
+    "link-cut": ({ who, peer }) => `${who} 与 ${peer} 之间的网络中断`,
+    disconnected: ({ who }) => `${who} 的连接被关闭`,
+    "request-failed": ({ detail }) => `请求因 ${detail} 失败`,
+    "isr-shrank": ({ who, a }) => `ISR 收缩到${a === 1 ? `只剩 ${who}` : ` ${a} 个副本`}`,
+    "leader-moved": ({ who }) => `controller 把 leader 从 ${who} 切换到其他副本`,
+    recovered: ({ who, a, b }) =>
+      b > 0
+        ? `${who} 重启并截断了 ${b} 字节的不完整批次，日志末端位移为 ${a}`
+        : `${who} 重启后${a === 0 ? "日志为空" : `日志末端位移为 ${a}`}`,
+    truncated: (link) => `${link.who} 把日志截断到位移 ${link.a}，删除了${recordZh(link)}`,
+    "will-truncate": (link) => `${link.who} 随后会把日志截断到位移 ${link.a}，删除${recordZh(link)}`,
+    "sent-by-application": ({ who }) => `${who} 用相同的 key 和 value 调用了 send()`,
+    polled: (link) => `${link.who} 的 poll() 返回了${recordZh(link)}`,
+    processed: (link) => `${link.who} 处理了${recordZh(link)}`,
+    committed: ({ who, a }) => `${who} 保存了消费组提交的位移 ${a}`,
+    "offset-reset": ({ a }) => `消费组已提交的位移被${a < 0 ? "删除" : `重置为 ${a}`}`,
+    sought: ({ who }) => `${who} 回退了消费位置`,
+    closed: ({ who }) => `${who} 关闭`,
+    "left-group": ({ who }) => `${who} 离开消费组`,
+    "session-expired": ({ who }) => `${who} 的会话超时`,
+    rebalanced: ({ who }) => `再均衡把分区分配给 ${who}`,
   },
 };
 

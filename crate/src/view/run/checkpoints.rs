@@ -150,6 +150,11 @@ impl Run {
         self.names.take();
     }
 
+    /// The history before the events that a seek can reach; before the warm-up, unless a live run has discarded it.
+    pub fn oldest_history(&self) -> &History {
+        &self.checkpoints[0].history
+    }
+
     /// The last one at or before `ordinal`.
     fn checkpoint_at(&self, ordinal: u64) -> &Checkpoint {
         let after = self.checkpoints.partition_point(|checkpoint| checkpoint.ordinal() <= ordinal);

@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 
-use super::Run;
+use super::{Processing, Run};
 use crate::broker::PartitionEnds;
 use crate::controller::PartitionRegistration;
 use crate::disk::read_file;
@@ -58,8 +58,11 @@ impl Run {
 
     /// The chain of causes of what is known of a record at the position.
     pub fn why(&self, record: usize) -> Vec<WhyLink> {
-        let Some(story) = self.story().record(record) else { return Vec::new() };
-        let id_of = |ordinal| self.event(ordinal).map(|event| event.id);
-        why::of_record(&self.recording, self.story(), story, record, self.begun, self.ordinal(), id_of)
+        why::explain(self, &why::WhyQuery::of_send(record)).links
+    }
+
+    /// The records that programs processed during an event.
+    pub fn processing(&self, ordinal: u64) -> &[Processing] {
+        self.recording.processing(ordinal)
     }
 }

@@ -18,6 +18,7 @@ mod sequence;
 mod series;
 mod setting_keys;
 mod timeline;
+mod why;
 
 pub use branches::BranchInfo;
 pub use challenge::{ChallengeState, ChallengeView};
@@ -25,10 +26,11 @@ pub use checks::{Checks, FactUnit, FactValue, FactView, Violation, ViolationKind
 pub use controls::{ClientControls, Controls, JournalEntry, NodeControls};
 pub use error::SessionError;
 pub use lesson_info::{ClientInfo, CodeView, JavaView, KnobInfo, KnobValueInfo, LessonInfo, OpeningInfo, TopicInfo};
-pub use sequence::{FrameOutcome, FrameView, MarkView, SequenceView, WhyStep};
+pub use sequence::{FrameOutcome, FrameView, MarkView, SequenceView};
 pub use series::{GroupLag, Series};
 pub use setting_keys::{SettingKey, SettingKind, setting_keys};
 pub use timeline::{LaneInfo, LaneKind, OutageInfo, TimelineInfo};
+pub use why::{Anomaly, Why, WhyCause, WhyQuery, WhyReason, WhyStep};
 
 use serde::Serialize;
 

@@ -1,4 +1,4 @@
-//! The sequence view: frames and marks up to the position, and the causes of a record's state.
+//! The sequence view: frames and marks up to the position.
 
 use serde::Serialize;
 
@@ -8,7 +8,7 @@ use crate::sim::{EventKind, WriteId};
 use crate::view::observer::display_text;
 use crate::view::run::Run;
 use crate::view::story::{DELIVERED, IN_FLIGHT};
-use crate::view::{FrameKind, FrameRow, FrameSource, MarkKind, WhyKind};
+use crate::view::{FrameKind, FrameRow, FrameSource, MarkKind};
 use crate::wire::{ApiKey, ErrorCode};
 
 #[derive(Debug, Clone, PartialEq, Serialize)]
@@ -85,26 +85,6 @@ pub struct MarkView {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub partition: Option<String>,
     pub background: bool,
-}
-
-/// One link of a chain of causes. An effect comes before its causes.
-#[derive(Debug, Clone, PartialEq, Serialize)]
-#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
-#[serde(rename_all = "camelCase")]
-#[non_exhaustive]
-pub struct WhyStep {
-    pub event: u64,
-    pub us: i64,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub lane: Option<usize>,
-    pub kind: WhyKind,
-    /// As for the mark of the same name; likewise `b`.
-    pub a: i64,
-    pub b: i64,
-    /// The exception of a failed send.
-    pub detail: String,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub frame: Option<usize>,
 }
 
 /// The value that a program passed to `send`.
@@ -203,24 +183,5 @@ impl Session {
         };
         let latest = marks.partition_point(|mark| mark.event < last.event)..marks.len();
         Ok(latest.filter(|index| !marks[*index].background).map(|index| mark_view(run, index)).collect())
-    }
-
-    /// The causes of a record's state at the position. Empty if nothing is known yet.
-    pub fn why(&self, record: usize) -> Result<Vec<WhyStep>, SessionError> {
-        let run = self.run()?;
-        let steps = run.why(record).into_iter().map(|link| {
-            let exception = run.story().string(link.b).filter(|_| link.kind == WhyKind::Failed);
-            WhyStep {
-                event: link.event,
-                us: link.at,
-                lane: link.lane,
-                kind: link.kind,
-                a: link.a,
-                b: link.b,
-                detail: exception.unwrap_or_default().to_owned(),
-                frame: link.frame,
-            }
-        });
-        Ok(steps.collect())
     }
 }

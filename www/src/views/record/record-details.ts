@@ -2,7 +2,7 @@
 
 import { html, nothing, type TemplateResult } from "lit";
 
-import type { RecordView, Scene, WhyStep } from "../../engine/index.js";
+import type { RecordView, Scene, Why } from "../../engine/index.js";
 import { command } from "../../lab/commands.js";
 import type { RunState } from "../../lab/run.js";
 import { clusterMessages } from "../../messages/cluster.js";
@@ -12,7 +12,7 @@ import "../why/why-chain.js";
 
 export function recordDetails(
   record: RecordView,
-  why: WhyStep[],
+  why: Why,
   scene: Scene,
   { timeline, position }: RunState,
   language: Language,
@@ -51,11 +51,11 @@ export function recordDetails(
       )}
     </dl>
     ${
-      why.length > 0
+      why.steps.length > 0
         ? html`<h3>${details.why}</h3>
             <step-why
               .language=${language}
-              .steps=${why}
+              .why=${why}
               .timeline=${timeline}
               .label=${label}
               .event=${position.event}

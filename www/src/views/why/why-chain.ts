@@ -1,32 +1,22 @@
-// The chain of causes behind a record's state, effect first. Each link seeks to its event.
+// The cause of a record's state in one sentence, and the chain of events behind it, effect first.
+// Each link seeks to its event.
 
 import { LitElement, css, html, nothing, type TemplateResult } from "lit";
 import { property } from "lit/decorators.js";
 
-import { laneName, quoted } from "../../captions.js";
 import { customElement } from "../../custom-element.js";
-import type { TimelineInfo, WhyStep } from "../../engine/index.js";
+import type { TimelineInfo, Why, WhyStep } from "../../engine/index.js";
 import { seconds } from "../../format.js";
 import { command } from "../../lab/commands.js";
+import { renderMarkup } from "../../markup.js";
 import type { Language } from "../../messages/language.js";
 import { whyMessages } from "../../messages/why.js";
 import { shared } from "../../theme.js";
-
-/** The experiment or the application did these, so the link below one is not its cause. */
-const ROOT_CAUSES: readonly WhyStep["kind"][] = ["killed", "dying", "held", "cut", "sent-again", "send-called"];
-
-function connective(previous: WhyStep, step: WhyStep): "because" | "meanwhile" | "earlier" | "later" {
-  if (step.kind === "ok" || step.kind === "failed") return "meanwhile";
-  if (step.event > previous.event) return "later";
-  if (previous.kind === "new-leader") return ROOT_CAUSES.includes(step.kind) ? "because" : "earlier";
-  // What else precedes a request, such as an earlier attempt or a crash, only decided when it was sent.
-  if (previous.kind === "frame-sent") return step.kind === "send-called" ? "because" : "earlier";
-  return ROOT_CAUSES.includes(previous.kind) ? "earlier" : "because";
-}
+import { causeSentence, connective, linkText } from "./why-text.js";
 
 @customElement("step-why")
 export class StepWhy extends LitElement {
-  @property({ attribute: false }) steps: WhyStep[] = [];
+  @property({ attribute: false }) why!: Why;
   @property({ attribute: false }) timeline!: TimelineInfo;
   /** The record's value. */
   @property() label: string | undefined;
@@ -38,8 +28,16 @@ export class StepWhy extends LitElement {
     shared,
     css`
       p {
-        margin: 0;
-        color: var(--_soft);
+        margin: 0 0 8px;
+        padding: 6px 9px;
+        border-radius: 6px;
+        background: var(--_warn-fill);
+        font-size: 13.5px;
+        line-height: 1.45;
+        overflow-wrap: anywhere;
+      }
+      code {
+        font: 12px var(--_mono);
       }
       ol {
         margin: 0;
@@ -88,28 +86,26 @@ export class StepWhy extends LitElement {
   ];
 
   override render(): TemplateResult {
-    if (this.steps.length === 0) return html`<p>${whyMessages[this.language].empty}</p>`;
-    const { steps } = this;
-    return html`<ol>
-      ${steps.map((step, index) => this.#link(step, steps[index - 1]))}
-    </ol>`;
+    const { cause, steps } = this.why;
+    const styles = {
+      bold: (parts: unknown[]) => html`<b>${parts}</b>`,
+      code: (code: string) => html`<code>${code}</code>`,
+    };
+    return html`${cause ? html`<p>${renderMarkup(causeSentence(cause, this), styles)}</p>` : nothing}
+      <ol>
+        ${steps.map((step, index) => this.#link(step, steps[index - 1]))}
+      </ol>`;
   }
 
   #link(step: WhyStep, previous: WhyStep | undefined): TemplateResult {
-    const text = whyMessages[this.language];
-    const lane = step.lane ?? -1;
-    const who = laneName(this.timeline, lane, this.language);
-    const isClient = this.timeline.lanes[lane]?.kind === "client";
+    const word = previous && whyMessages[this.language][connective(previous, step, this.why.cause)];
     return html`<li>
       <button
         aria-current=${step.event === this.event ? "step" : nothing}
         @click=${() => command(this, { do: "seek-event", event: step.event })}
       >
         <span class="time">${seconds(step.us)}</span>
-        <span>
-          ${previous ? html`<span class="connective">${text[connective(previous, step)]}</span>` : nothing}
-          ${text.link[step.kind]({ ...step, who, isClient, value: quoted(this.label) })}
-        </span>
+        <span>${word ? html`<span class="connective">${word}</span>` : nothing} ${linkText(step, this)}</span>
       </button>
     </li>`;
   }

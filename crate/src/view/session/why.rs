@@ -1,0 +1,69 @@
+//! Why a record is in its state at the position.
+
+use serde::Serialize;
+
+use super::{Session, SessionError};
+use crate::view::why::explain;
+pub use crate::view::why::{Anomaly, WhyQuery, WhyReason};
+use crate::view::{Story, WhyKind, WhyLink};
+use crate::wire::ErrorCode;
+
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[non_exhaustive]
+pub struct Why {
+    /// Only for a record that is lost, duplicated, reordered or skipped.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub cause: Option<WhyCause>,
+    /// Empty if nothing is known yet.
+    pub steps: Vec<WhyStep>,
+}
+
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[non_exhaustive]
+pub struct WhyCause {
+    /// One of the steps: a fault, or without any what the application or the cluster did.
+    pub fault: WhyStep,
+    pub reason: WhyReason,
+}
+
+/// One link of a chain of causes. An effect comes before its causes.
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct WhyStep {
+    pub event: u64,
+    pub us: i64,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub lane: Option<usize>,
+    pub kind: WhyKind,
+    /// As for the mark of the same name; likewise `b`.
+    pub a: i64,
+    pub b: i64,
+    /// The exception of a failed send, or the error of a failed request.
+    pub detail: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub frame: Option<usize>,
+}
+
+fn step(story: &Story, WhyLink { event, at, lane, kind, a, b, frame }: WhyLink) -> WhyStep {
+    let detail = match kind {
+        WhyKind::Failed => story.string(b).unwrap_or_default(),
+        WhyKind::RequestFailed => ErrorCode(a as i16).name(),
+        _ => "",
+    };
+    WhyStep { event, us: at, lane, kind, a, b, detail: detail.to_owned(), frame }
+}
+
+impl Session {
+    pub fn why(&self, query: &WhyQuery) -> Result<Why, SessionError> {
+        let run = self.run()?;
+        let finding = explain(run, query);
+        Ok(Why {
+            cause: finding.cause.map(|(fault, reason)| WhyCause { fault: step(run.story(), fault), reason }),
+            steps: finding.links.into_iter().map(|link| step(run.story(), link)).collect(),
+        })
+    }
+}

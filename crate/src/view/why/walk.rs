@@ -1,0 +1,156 @@
+//! The walk along the causes of a record's append, callback or lost request.
+
+use super::past::Past;
+use super::{WhyKind, WhyLink};
+use crate::node::{EffectKind, EventId, Input, Note, Reply};
+use crate::ordered::BTreeSet;
+use crate::sim::{Event, EventKind, Events, LostWhy, causes};
+use crate::view::story::{FrameRow, RecordStory, Story};
+
+/// How many causes that say nothing of the record are followed in a row before a path is given up.
+const SILENT_MAX: u32 = 8;
+
+struct Walk<'b, 'a> {
+    past: &'b Past<'a>,
+    story: &'a Story,
+    record: &'a RecordStory,
+    index: usize,
+    seen: BTreeSet<EventId>,
+    links: Vec<WhyLink>,
+}
+
+/// The causes of a record's appends and of its callback, or before that of the loss of its last request.
+pub(super) fn of_record(past: &Past<'_>, index: usize) -> Vec<WhyLink> {
+    let story = past.story();
+    let Some(record) = story.record(index) else { return Vec::new() };
+    let lost = record.lost.filter(|_| record.landings.is_empty());
+    let landed = record.landings.iter().rev().map(|landing| landing.event);
+    let callback = [record.failed.map(|(event, _)| event), record.ok.map(|(event, _)| event)];
+    let mut walk = Walk { past, story, record, index, seen: BTreeSet::new(), links: Vec::new() };
+    for start in lost.into_iter().chain(landed).chain(callback.into_iter().flatten()) {
+        if let Some(event) = past.event(start) {
+            walk.from(event.id, 0);
+        }
+    }
+    walk.links
+}
+
+impl Walk<'_, '_> {
+    fn from(&mut self, id: EventId, silent: u32) {
+        if !self.seen.insert(id) {
+            return;
+        }
+        let past = self.past;
+        let Some(event) = past.get(id) else { return };
+        let before = self.links.len();
+        self.tell(event);
+        let told = self.links.get(before..).unwrap_or_default();
+        if told.iter().any(|link| link.kind == WhyKind::SendCalled) {
+            return;
+        }
+        let silent = if told.is_empty() { silent + 1 } else { 0 };
+        if silent > SILENT_MAX {
+            return;
+        }
+        let is_fault = |event: &Event| matches!(event.what, EventKind::Fault(_));
+        for cause in causes(past, event, |effect| self.is_ours(effect)) {
+            // A fault of the experiment has no further cause, and the warm-up explains nothing.
+            if past.get(cause).is_some_and(|cause| past.at(cause) >= 0 && (!is_fault(event) || is_fault(cause))) {
+                self.from(cause, silent);
+            }
+        }
+    }
+
+    /// Whether an effect is about the record: its callback, or the batch that brought it into the log.
+    fn is_ours(&self, effect: &EffectKind) -> bool {
+        match effect {
+            EffectKind::Reply(call, Reply::Acked(_) | Reply::Failed(_) | Reply::Threw(_)) => *call == self.record.call,
+            EffectKind::Note(Note::Appended { base_offset, last_offset, .. }) => {
+                let mut offsets = self.record.landings.iter().map(|landing| landing.offset);
+                offsets.any(|offset| (*base_offset..=*last_offset).contains(&offset))
+            }
+            _ => false,
+        }
+    }
+
+    fn tell(&mut self, event: &Event) {
+        let (record, ordinal) = (self.index as i64, event.id.ordinal);
+        let lane = event.process().and_then(|process| self.past.lane(process));
+        let sender = lane == Some(self.record.lane);
+        if let Some((ok, offset)) = self.record.ok
+            && ok == ordinal
+        {
+            self.link(event, lane, WhyKind::Ok, (record, offset), None);
+        }
+        if let Some((failed, text)) = self.record.failed
+            && failed == ordinal
+        {
+            self.link(event, lane, WhyKind::Failed, (record, text as i64), None);
+        }
+        match &event.what {
+            EventKind::Lost { write, why, .. } => {
+                let kind = if *why == LostWhy::Cut { WhyKind::FrameCut } else { WhyKind::FrameLost };
+                self.link(event, lane, kind, (-1, -1), self.story.frame_written(*write));
+            }
+            EventKind::Fault(_) => self.links.extend(self.past.fault(event)),
+            EventKind::Handled { input, effects, .. } => {
+                for effect in effects {
+                    match &effect.kind {
+                        note @ EffectKind::Note(Note::Appended { base_offset, .. }) if self.is_ours(note) => {
+                            self.link(event, lane, WhyKind::Appended, (*base_offset, -1), None);
+                        }
+                        EffectKind::Note(Note::BatchExpired { records, age_ms, .. }) if sender => {
+                            self.link(event, lane, WhyKind::Timeout, (i64::from(*records), *age_ms), None);
+                        }
+                        EffectKind::Note(Note::WaitingForMetadata { call, .. }) if *call == self.record.call => {
+                            self.link(event, lane, WhyKind::WaitingForMetadata, (record, -1), None);
+                        }
+                        _ => {}
+                    }
+                }
+                self.sent(event, lane);
+                if ordinal == self.record.sent {
+                    self.link(event, lane, WhyKind::SendCalled, (record, -1), None);
+                }
+                // The input comes last, because it caused the event's effects.
+                let kind = match input {
+                    Input::Written { .. } => WhyKind::Written,
+                    Input::Bytes { .. } => WhyKind::FrameDelivered,
+                    _ => return,
+                };
+                let frame = event.cause.and_then(|write| self.story.frame_written(write));
+                if let Some(frame) = frame.filter(|frame| self.concerns(*frame)) {
+                    self.link(event, lane, kind, (-1, -1), Some(frame));
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn carries(&self, frame: &FrameRow) -> bool {
+        let record = self.index as i64;
+        frame.records.0 <= record && record <= frame.records.1
+    }
+
+    /// Whether a frame carries the record, or is the answer to one that does.
+    fn concerns(&self, frame: usize) -> bool {
+        let Some(frame) = self.story.frame(frame) else { return false };
+        let asked = |other: &FrameRow| (other.conn, other.correlation_id) == (frame.conn, frame.correlation_id);
+        self.carries(frame) || self.story.frames.iter().any(|other| asked(other) && self.carries(other))
+    }
+
+    /// The frame that this event sent with the record in it.
+    fn sent(&mut self, event: &Event, lane: Option<usize>) {
+        let carries = |frame: &FrameRow| frame.event == event.id.ordinal && self.carries(frame);
+        let frame = self.story.numbered_frames().find(|(_, frame)| carries(frame)).map(|(id, _)| id);
+        if frame.is_some() {
+            self.link(event, lane, WhyKind::FrameSent, (-1, -1), frame);
+        }
+    }
+
+    /// Where nobody handled the event (a loss), the link's lane is the one that the frame was bound for.
+    fn link(&mut self, event: &Event, lane: Option<usize>, kind: WhyKind, (a, b): (i64, i64), frame: Option<usize>) {
+        let lane = lane.or_else(|| Some(self.story.frame(frame?)?.to));
+        self.links.push(WhyLink { lane, a, b, frame, ..self.past.link(event, kind) });
+    }
+}

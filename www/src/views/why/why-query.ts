@@ -1,0 +1,14 @@
+// Names a record of a scene for the engine's "why".
+
+import type { Anomaly, ClientView, RecordView, Scene, WhyQuery } from "../../engine/index.js";
+
+const ANOMALIES: readonly Anomaly[] = ["lost", "duplicate", "reordered", "skipped"];
+
+/** `view` is an object of `scene`, which tells whose list it is in. */
+export function whyQuery(view: RecordView, scene: Scene): WhyQuery {
+  const { record, partition, offset, value, mark } = view;
+  const lists = ({ received, processed }: ClientView): boolean =>
+    [...received.items, ...(processed?.items ?? [])].some((item) => "record" in item && item.record === view);
+  const anomaly = ANOMALIES.find((candidate) => candidate === mark);
+  return { record, partition, offset, value, anomaly, client: scene.clients.find(lists)?.name };
+}

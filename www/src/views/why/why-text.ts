@@ -1,0 +1,65 @@
+// The text of a "why": its first sentence, and each link with the word that joins it to the one above.
+
+import { laneName, quoted } from "../../captions.js";
+import type { TimelineInfo, WhyCause, WhyStep } from "../../engine/index.js";
+import type { Language } from "../../messages/language.js";
+import { whyMessages, type Facts } from "../../messages/why.js";
+
+type Kind = WhyStep["kind"];
+
+export interface Context {
+  timeline: TimelineInfo;
+  /** The record's value. */
+  label: string | undefined;
+  language: Language;
+}
+
+/** The kinds of link that can cause a link. It only follows any other in time. */
+const CAUSES: Partial<Record<Kind, readonly Kind[]>> = {
+  ok: ["frame-delivered", "written"],
+  failed: ["frame-delivered", "timeout", "waiting-for-metadata"],
+  written: ["frame-sent"],
+  "frame-sent": ["send-called", "sent-by-application"],
+  "frame-delivered": ["frame-sent", "appended", "sent-again"],
+  "frame-lost": ["killed", "power-cut", "disk-lost", "shut-down"],
+  "frame-cut": ["cut"],
+  appended: ["frame-delivered"],
+  "waiting-for-metadata": ["send-called"],
+  recovered: ["power-cut", "disk-lost", "log-dir-failed"],
+  truncated: ["new-leader"],
+  "will-truncate": ["new-leader"],
+  polled: ["sought", "offset-reset"],
+};
+
+export function connective(
+  previous: WhyStep,
+  step: WhyStep,
+  cause: WhyCause | undefined,
+): "because" | "meanwhile" | "earlier" | "later" {
+  if (step.event > previous.event) return step.kind === "ok" || step.kind === "failed" ? "meanwhile" : "later";
+  const isElectionsFault = previous.kind === "new-leader" && step.event === cause?.fault.event;
+  // A broker's own disk decides what it recovers.
+  const isElsewhere = previous.kind === "recovered" && previous.lane !== step.lane;
+  return isElectionsFault || (CAUSES[previous.kind]?.includes(step.kind) && !isElsewhere) ? "because" : "earlier";
+}
+
+export function linkText(step: WhyStep, { timeline, label, language }: Context): string {
+  const lane = step.lane ?? -1;
+  return whyMessages[language].link[step.kind]({
+    ...step,
+    who: laneName(timeline, lane, language),
+    peer: laneName(timeline, step.a, language),
+    isClient: timeline.lanes[lane]?.kind === "client",
+    value: quoted(label),
+  });
+}
+
+const escapeMarkup = (text: string): string => text.replace(/[\\*`]/g, "\\$&");
+
+/** In the markup of a narration. */
+export function causeSentence({ fault, reason }: WhyCause, context: Context): string {
+  // TypeScript cannot relate the kind of a reason to the parameter of its message.
+  const sentence = whyMessages[context.language].cause[reason.kind] as (facts: Facts & typeof reason) => string;
+  const [value, clause] = [escapeMarkup(quoted(context.label)), escapeMarkup(linkText(fault, context))];
+  return sentence({ ...reason, value, fault: clause, faultKind: fault.kind });
+}
