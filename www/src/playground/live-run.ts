@@ -7,12 +7,13 @@ import { messageOf } from "../error-message.js";
 import type { OpenRun, RunState } from "../lab/run.js";
 
 export const SPEEDS = [0.01, 0.1, 1, 10, 60];
-/** The picture is drawn this often while time runs. */
+/** The picture is drawn this often while time runs. Every frame simulates, so that no frame has all of the work. */
 const REFRESH_MS = 80;
 /** After a hidden tab or a slow frame, time continues instead of jumping ahead. */
 const ELAPSED_MS_MAX = 250;
-/** A run that needs more than this for one refresh falls behind the chosen speed. */
-const TICK_WORK_MS = 40;
+/** A run that needs more than this share of the time, or this long for one frame, falls behind the chosen speed. */
+const WORK_SHARE = 0.5;
+const FRAME_WORK_MS_MAX = 40;
 const SLICE_MS = 20;
 /** Time moves on by this much after an action, so that its first effect shows even while paused. */
 const SETTLE_US = 1000;
@@ -68,6 +69,8 @@ export class LiveRun implements OpenRun {
   readonly #listener: Listener;
   #queue: Promise<unknown> = Promise.resolve();
   #wantedUs: number | undefined;
+  /** The session's position. While time runs, it is ahead of the picture until the next refresh. */
+  #us = 0;
   #drawnUs: number | undefined;
   #frame = 0;
   #closed = false;
@@ -77,13 +80,9 @@ export class LiveRun implements OpenRun {
     this.#listener = listener;
   }
 
-  get #us(): number {
-    return this.state.position.us;
-  }
-
   close(): void {
     if (this.#closed) return;
-    this.pause();
+    this.#halt();
     this.#closed = true;
     freeAfterRender(this.session);
   }
@@ -92,17 +91,26 @@ export class LiveRun implements OpenRun {
     if (this.playing || this.#closed) return;
     [this.playing, this.problem] = [true, ""];
     let last = performance.now();
+    let refreshed = last;
     const frame = (now: number): void => {
       this.#frame = requestAnimationFrame(frame);
-      if (now - last < REFRESH_MS || this.progress !== undefined) return;
-      const elapsedMs = Math.min(now - last, ELAPSED_MS_MAX);
+      if (now <= last || this.progress !== undefined) return;
+      this.#advance(Math.min(now - last, ELAPSED_MS_MAX));
       last = now;
-      this.#tick(Math.round(elapsedMs * 1000 * this.speed));
+      if (this.playing && now - refreshed < REFRESH_MS) return;
+      refreshed = now;
+      this.#refresh(true);
     };
     this.#frame = requestAnimationFrame(frame);
   }
 
   pause(): void {
+    const isAhead = this.playing && this.#us !== this.#drawnUs;
+    this.#halt();
+    if (isAhead && this.progress === undefined) this.#refresh(true);
+  }
+
+  #halt(): void {
     this.playing = false;
     cancelAnimationFrame(this.#frame);
   }
@@ -166,17 +174,17 @@ export class LiveRun implements OpenRun {
     return done;
   }
 
-  #tick(spanUs: number): void {
-    const target = this.#us + spanUs;
+  #advance(elapsedMs: number): void {
+    const target = this.#us + Math.round(elapsedMs * 1000 * this.speed);
     try {
       this.session.runUntil(target);
-      const { done, computedUs, stopped } = this.session.work(TICK_WORK_MS);
+      const { done, computedUs, stopped } = this.session.work(Math.min(elapsedMs * WORK_SHARE, FRAME_WORK_MS_MAX));
       if (stopped) this.#stop(stopped);
       this.session.seek(done ? target : Math.max(this.#us, Math.min(target, computedUs)));
+      this.#us = this.session.position().us;
     } catch (error) {
       this.#stop(error);
     }
-    this.#refresh(true);
   }
 
   async #reach(us: number, continuous: boolean): Promise<void> {
@@ -207,7 +215,7 @@ export class LiveRun implements OpenRun {
   }
 
   #stop(error: unknown): void {
-    this.pause();
+    this.#halt();
     this.problem = messageOf(error);
   }
 
@@ -220,7 +228,7 @@ export class LiveRun implements OpenRun {
     const fromUs = isForward
       ? Math.max(previousUs, position.us - SKIPPED_US_MAX)
       : Math.max(0, position.us - CAPTION_US);
-    this.#drawnUs = position.us;
+    this.#us = this.#drawnUs = position.us;
     const [lesson, timeline, branches] = [session.lesson(), session.timeline(), session.branches()];
     this.state = { lesson, timeline, branches, position, step: undefined, opening: false };
     [this.controls, this.journal] = [session.controls(), session.journal()];
