@@ -63,17 +63,23 @@ export const consoleStyles = css`
     margin: 0;
     font: inherit;
   }
-  /* Tables keep their columns and scroll sideways. */
   pre {
     min-height: 1.55em;
     tab-size: 8;
   }
-  .command,
-  .input,
-  .stderr,
+  /* The stripes tell the rest of a long row from the next row. */
+  .stdout:nth-child(even) {
+    background: #1c2432;
+  }
+  pre,
   .candidates {
     white-space: pre-wrap;
     overflow-wrap: anywhere;
+  }
+  /* All rows wrap at the same column, so a value stays below its heading. */
+  .columns {
+    white-space: break-spaces;
+    line-break: anywhere;
   }
   .command,
   .entry {

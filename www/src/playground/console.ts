@@ -17,6 +17,8 @@ const BOOTSTRAP = "--bootstrap-server localhost:9092";
 /** Within this distance of the end, the view follows new output. */
 const FOLLOW_PX = 24;
 const CONTINUED = /[\\^]\s*$/;
+/** A row of a table that is aligned with spaces. */
+const COLUMNS = /\S {2,}\S.* {2,}\S/;
 
 @customElement("step-console")
 export class StepConsole extends LitElement {
@@ -82,7 +84,7 @@ export class StepConsole extends LitElement {
       <div class="screen" @click=${this.#focusField} @scroll=${this.#scrolled}>
         ${lines.length === 0 ? this.#welcome() : nothing}
         <div role="log" aria-label=${text.output}>
-          ${lines.map((line) => html`<pre class=${line.kind}>${line.text}</pre>`)}
+          ${lines.map(({ kind, text }) => html`<pre class="${kind} ${COLUMNS.test(text) ? "columns" : ""}">${text}</pre>`)}
         </div>
         <label class="entry">
           <span aria-hidden="true">${running ? prompt : "$"}</span>
