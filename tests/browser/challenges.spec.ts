@@ -26,3 +26,13 @@ test("a challenge is solved by the reader, and the next one by its solution", as
   await lab.button("+10 s").click();
   await expect(status).toContainText("last stable offset");
 });
+
+test("a timed challenge opens paused and says so", async ({ lab }) => {
+  await lab.open("challenge-6-loss-with-acks-1", 'mode="playground"');
+  await expect(lab.button("Pause")).toBeVisible();
+  await lab.button("Next challenge").click();
+  const status = lab.element.locator(".challenge").getByRole("status");
+  await expect(status).toContainText("time is paused");
+  await lab.button("Play").click();
+  await expect(status).toBeEmpty();
+});

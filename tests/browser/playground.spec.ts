@@ -2,7 +2,7 @@
 import { readFile } from "node:fs/promises";
 import type { Locator } from "@playwright/test";
 
-import { PHONE, axeViolations, expect, test, type Lab } from "./lab.js";
+import { COLUMN, PHONE, axeViolations, expect, test, type Lab } from "./lab.js";
 
 const PLAYGROUND = 'mode="playground"';
 
@@ -158,10 +158,39 @@ test("the editor marks errors and runs a file, which a link then carries", async
   await expect(lab.element.getByRole("alert")).toContainText("damaged");
 });
 
+test("another scenario replaces the editor's file and its draft, after a warning", async ({ lab }) => {
+  await lab.open("playground", PLAYGROUND);
+  await lab.button("Edit as file").click();
+  const editor = lab.element.locator(".cm-content");
+  await replaceText(editor, "# my draft");
+  await lab.button("Scenarios").click();
+  const warning = lab.popover.getByText("This replaces the current scenario");
+  await expect(warning).toBeInViewport({ ratio: 1 });
+  await lab.popover.locator(".items button").last().scrollIntoViewIfNeeded();
+  await expect(warning).toBeInViewport({ ratio: 1 });
+  await lab.popover.getByRole("button", { name: "Five brokers under load" }).click();
+  await expect(editor).toContainText("Five brokers under load");
+  await expect(lab.button("Discard my edits")).toBeHidden();
+});
+
+for (const width of [1280, COLUMN.width])
+  test(`at ${width} × 580 px it shows the caption, the clock and whole lines of output`, async ({ lab, page }) => {
+    await page.setViewportSize({ width, height: 650 });
+    await lab.open("playground", PLAYGROUND);
+    await lab.element.evaluate((element) => element.style.setProperty("--step-height", "580px"));
+    await type(lab, "kafka-topics.sh --bootstrap-server localhost:9092 --describe");
+    await expect(output(lab)).toContainText("LastKnownElr");
+    for (const part of [lab.element.locator(".activity"), lab.button("Pause"), lab.element.getByRole("slider")])
+      await expect(part).toBeInViewport({ ratio: 1 });
+    expect(await lab.element.locator(".screen").evaluate((of) => of.scrollWidth - of.clientWidth)).toBe(0);
+  });
+
 test("it fits a phone, works by keyboard and passes axe", async ({ lab, page }) => {
   await page.setViewportSize(PHONE);
   await page.emulateMedia({ reducedMotion: "reduce", colorScheme: "dark" });
   await lab.open("playground", `${PLAYGROUND} theme="dark"`);
+  const top = async (part: Locator): Promise<number> => (await part.boundingBox())?.y ?? NaN;
+  expect(await top(lab.button("Play"))).toBeLessThan(await top(lab.tab("Console")));
   await lab.button("Actions for Broker 2").press("Enter");
   await expect(lab.popover).toBeVisible();
   expect(await axeViolations(page, "step-lab")).toEqual([]);

@@ -91,6 +91,8 @@ pub struct Challenge {
     pub goal: Expr,
     /// While this holds, the goal does not count.
     pub failed: Option<Expr>,
+    /// The challenge fails if the reader acts too late, so it opens paused.
+    pub timed: bool,
     /// Actions that reach the goal, as a share link holds them.
     pub solution: Vec<String>,
 }

@@ -28,10 +28,10 @@ export class ChallengeBanner {
     const challenge = this.#read(run);
     if (!challenge) return nothing;
     const text = playgroundMessages[language].challenge;
-    const { state, solution } = challenge;
+    const { state, solution, timed } = challenge;
     const next = nextChallenge(run.state.lesson.name, catalog);
     const status = {
-      open: nothing,
+      open: timed && !run.playing && run.journal.length === 0 ? text.paused : nothing,
       solved: html`<b>${text.solved}</b> ${challenge.explanation[language]}`,
       failed: text.failed,
     };

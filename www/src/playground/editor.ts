@@ -18,7 +18,7 @@ import { playgroundMessages } from "../messages/playground.js";
 import { shared } from "../theme.js";
 import { request } from "./commands.js";
 import { download } from "./downloads.js";
-import { FILE_NAME } from "./scenario.js";
+import { FILE_NAME, type Scenario } from "./scenario.js";
 
 const LINT_DELAY_MS = 300;
 
@@ -43,6 +43,8 @@ const theme = EditorView.theme({
 
 @customElement("step-editor")
 export class StepEditor extends LitElement {
+  /** Another scenario replaces the text. */
+  @property({ attribute: false }) scenario!: Scenario;
   /** The file of the scenario as it is now. */
   @property({ attribute: false }) currentFile!: () => Promise<string>;
   @property({ attribute: false }) saved!: SavedWork;
@@ -101,9 +103,12 @@ export class StepEditor extends LitElement {
     this.#view?.destroy();
   }
 
-  protected override firstUpdated(changed: PropertyValues): void {
-    super.firstUpdated(changed);
+  protected override firstUpdated(): void {
     void this.#open();
+  }
+
+  protected override updated(changed: PropertyValues): void {
+    if (changed.get("scenario")) void this.#reload();
   }
 
   async #open(): Promise<void> {
@@ -177,7 +182,8 @@ export class StepEditor extends LitElement {
 
   async #reload(): Promise<void> {
     const insert = (this.#original = await this.currentFile());
-    this.#view?.dispatch({ changes: { from: 0, to: this.#text.length, insert } });
+    if (insert === this.#text) this.#keepDraft();
+    else this.#view?.dispatch({ changes: { from: 0, to: this.#text.length, insert } });
   }
 
   override render(): TemplateResult {

@@ -64,7 +64,7 @@ export function panelPane(panel: Panel, enlarged: boolean, context: Context): Te
   </div>`;
 }
 
-function panelBody(panel: Panel, { run, saved, language, currentFile }: Context): unknown {
+function panelBody(panel: Panel, { run, scenario, saved, language, currentFile }: Context): unknown {
   const { session, state } = run;
   switch (panel) {
     case "console":
@@ -89,6 +89,11 @@ function panelBody(panel: Panel, { run, saved, language, currentFile }: Context)
         .playing=${run.playing}
       ></step-sequence>`;
     case "editor":
-      return html`<step-editor .currentFile=${currentFile} .saved=${saved} .language=${language}></step-editor>`;
+      return html`<step-editor
+        .scenario=${scenario}
+        .currentFile=${currentFile}
+        .saved=${saved}
+        .language=${language}
+      ></step-editor>`;
   }
 }

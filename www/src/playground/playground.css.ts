@@ -5,6 +5,12 @@ export const playgroundStyles = css`
   .waiting {
     height: var(--step-height, 720px);
   }
+  .lab {
+    container: frame / size;
+  }
+  .lab.full-screen {
+    container: lab frame / size;
+  }
   .waiting {
     display: grid;
     place-content: center;
@@ -205,6 +211,14 @@ export const playgroundStyles = css`
     margin: 6px 0 0;
     overflow-wrap: anywhere;
   }
+  .popover .warning {
+    position: sticky;
+    top: -10px;
+    margin: -10px -14px 8px;
+    padding: 8px 40px 8px 14px;
+    background: var(--_warn-fill);
+    font-size: 12.5px;
+  }
   .items {
     display: grid;
     margin: 4px -8px;
@@ -352,13 +366,49 @@ export const playgroundStyles = css`
     .waiting {
       height: var(--step-height, 960px);
     }
-    .stage {
-      flex-direction: column;
+  }
+  @container frame (max-height: 640px) {
+    .heading {
+      min-height: 34px;
+    }
+    .toolbar,
+    .lab > .clock {
+      padding-block: 4px;
+    }
+  }
+  @container frame (min-width: 661px) and (max-width: 938px) and (max-height: 759px) {
+    .toolbar button {
+      padding-inline: 7px;
+      font-size: 12px;
+    }
+    .pane-heading .expand {
+      position: sticky;
+      right: -2px;
+      padding-inline: 3px;
+      background: var(--_bg);
+    }
+    .pane .tabs button {
+      padding-inline: 3px;
+      font-size: 12px;
+    }
+  }
+  /* The panes are stacked only if there is height for both, or no width. The clock then stays with the picture. */
+  @container frame (max-width: 660px) or ((max-width: 938px) and (min-height: 760px)) {
+    .lab > .stage {
+      display: contents;
+    }
+    .pane:not(.picture) {
+      order: 1;
+      overflow: hidden;
+      border-radius: 0 0 11px 11px;
+    }
+    .lab > .clock {
+      border-bottom: 1px solid var(--_line);
+      border-radius: 0;
     }
     .pane.picture {
       flex: 1.9;
       border-right: 0;
-      border-bottom: 1px solid var(--_line);
     }
   }
   @container lab (max-width: 560px) {

@@ -10,7 +10,7 @@ import { messageOf } from "../error-message.js";
 import { COMMAND, raises, type Command, type Details } from "../lab/commands.js";
 import { counters } from "../lab/counters.js";
 import { DetailsView } from "../lab/details.js";
-import { Drawer } from "../lab/drawer.js";
+import { Drawer, type Drawing } from "../lab/drawer.js";
 import { icon } from "../lab/icons.js";
 import { frameStyles } from "../lab/lab.css.js";
 import { playgroundParameters, shareUrl } from "../lab/link.js";
@@ -172,10 +172,14 @@ export class StepPlayground extends LitElement {
         : skipped.length > 0
           ? `${run.session.linkError() ?? ""}\n${text.linkUnapplied(skipped.slice(0, SKIPPED_SHOWN))}`.trim()
           : "";
-    // A link or a lesson shows one instant, so time waits for the reader.
+    // A link or a lesson shows one instant, and a timed challenge would fail by itself, so time waits for the reader.
     const isInstant = !isNew && link !== undefined && saved.link?.text !== link.text;
-    if (!isInstant && !matchMedia("(prefers-reduced-motion: reduce)").matches) run.play();
-    if (isNew) this.#acted();
+    const waits = isInstant || run.session.challenge()?.timed;
+    if (!waits && !matchMedia("(prefers-reduced-motion: reduce)").matches) run.play();
+    if (isNew) {
+      saved.draft = "";
+      this.#acted();
+    }
     if (isFirst) this.#emit("step-ready", this.#status(run));
   }
 
@@ -189,7 +193,15 @@ export class StepPlayground extends LitElement {
     const errors = this.open?.run.journal.flatMap(({ error }) => error ?? []) ?? [];
     if (errors.length > this.#reportedErrors) this.notice = errors.at(-1) ?? "";
     this.#reportedErrors = errors.length;
-    this.requestUpdate();
+    if (!continuous || !this.open?.run.playing) return this.requestUpdate();
+    // Reading a large scene and laying it out each take most of a frame. The drawer keeps the scene until the next one.
+    this.#draw(this.open.run);
+    requestAnimationFrame(() => this.requestUpdate());
+  }
+
+  #draw(run: LiveRun): Drawing {
+    const topics = run.controls.topics.some(({ name }) => name === this.shownTopic) ? [this.shownTopic] : [];
+    return this.#drawer.draw(run, this.#room.space, topics);
   }
 
   #acted(): void {
@@ -333,7 +345,6 @@ export class StepPlayground extends LitElement {
   async #replace(base: Base): Promise<void> {
     this.#popover.close();
     await this.#load(base);
-    if (base.file && this.open?.scenario.base.file === base.file) this.opening.saved.draft = "";
   }
 
   async #openDetails(run: LiveRun, details: Details, anchor: Element | undefined): Promise<void> {
@@ -400,8 +411,7 @@ export class StepPlayground extends LitElement {
       </div>`;
     const { run, scenario } = this.open;
     const { saved } = this.opening;
-    const topics = run.controls.topics.some(({ name }) => name === this.shownTopic) ? [this.shownTopic] : [];
-    const drawing = this.#drawer.draw(run, this.#room.space, topics);
+    const drawing = this.#draw(run);
     const { scene } = drawing;
     const notice = run.problem || this.notice;
     const [link, currentFile] = [(): string => shareUrl(this.#link()), this.#currentFile];

@@ -94,7 +94,7 @@ function presets({ catalog, language }: Context): TemplateResult {
       .filter(({ name }) => name.startsWith(prefix))
       .map(({ name, title }) => item(title[language], requests({ do: "open-preset", preset: name })));
   const challenges = named(CHALLENGE_PREFIX);
-  return html`${itemList(text.presets, [item(text.startOver, requests({ do: "start-over" })), named("playground")])}
-    ${challenges.length > 0 ? itemList(text.challenges, challenges) : nothing}
-    <p class="note">${text.presetsHint}</p>`;
+  return html`<p class="warning">${text.presetsHint}</p>
+    ${itemList(text.presets, [item(text.startOver, requests({ do: "start-over" })), named("playground")])}
+    ${challenges.length > 0 ? itemList(text.challenges, challenges) : nothing}`;
 }

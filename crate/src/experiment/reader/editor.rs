@@ -62,7 +62,7 @@ const TABLES: [(&str, &str); 21] = [
     ("step", "when check text topics view files question only"),
     ("step.files", "partition broker file batch field offset timestamp steps compaction"),
     ("step.question", "text answer choices"),
-    ("challenge", "task hint explanation goal failed solution"),
+    ("challenge", "task hint explanation goal failed timed solution"),
 ];
 
 /// The keys, statements and functions of the experiment format.

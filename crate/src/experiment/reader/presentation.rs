@@ -133,6 +133,7 @@ impl Reader<'_> {
             explanation: section.localized("explanation")?,
             goal: self.typed(&mut section, "goal", Type::Truth, "`goal`")?,
             failed: section.optional("failed", |section, key| self.typed(section, key, Type::Truth, "`failed`"))?,
+            timed: section.truth("timed", false)?,
             solution: section.texts("solution")?.into_iter().map(|action| action.value.to_string()).collect(),
         };
         section.finish();

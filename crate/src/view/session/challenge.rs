@@ -15,6 +15,8 @@ pub struct ChallengeView {
     pub hint: Text,
     pub explanation: Text,
     pub state: ChallengeState,
+    /// It fails if the reader acts too late.
+    pub timed: bool,
     /// The actions of a share link that solves it.
     pub solution: Vec<String>,
 }
@@ -48,6 +50,7 @@ impl Session {
             hint: challenge.hint.clone(),
             explanation: challenge.explanation.clone(),
             state,
+            timed: challenge.timed,
             solution: challenge.solution.clone(),
         }))
     }
