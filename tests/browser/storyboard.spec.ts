@@ -116,6 +116,8 @@ test("steps, the question and the knobs work where the engine never loads", asyn
   await lab.button("Back").click();
   await lab.expectStatus({ step: 4, knobs: { acks: "all" } });
 
+  await lab.button("Share").click();
+  await expect(lab.popover.getByRole("textbox")).toHaveValue(/knobs=acks%3Dall&step=4/);
   await lab.tab("Sequence").click();
   await expect(lab.element.getByRole("alert")).toBeVisible();
   await page.unrouteAll();

@@ -65,7 +65,7 @@ const parts = {
     install.chromium();
     install.chromedriver();
     install.wasmPack();
-    const files = ["memory.test.ts", "panic.test.ts", "reader.test.ts", "size.test.mjs", "storyboards.test.ts"];
+    const files = [...["memory", "panic", "playground", "reader", "storyboards", "why"].map((name) => `${name}.test.ts`), "size.test.mjs"];
     return [
       tests("wasm in Chromium", `${typescript} tests/wasm/run.ts`, native, page),
       nodeTests("wasm under Node", files.map((file) => `tests/wasm/${file}`).join(" "), page),

@@ -16,29 +16,33 @@ import { whyQuery } from "../views/why/why-query.js";
 import { history } from "./branches.js";
 import { raises, type Details } from "./commands.js";
 import { fullSizeLink } from "./controls.js";
-import type { OpenRun } from "./run.js";
+import type { ShownRun } from "./run-state.js";
+import { knobsOf } from "./storyboards.js";
 
 export class DetailsView {
   readonly details: Details;
   /** Why Kafka refused the setting that was entered. */
   error = "";
-  readonly #run: OpenRun;
+  readonly #run: ShownRun;
   readonly #link: string;
   /** Read once: following a link of the chain moves back in time, and must not shorten the chain. */
   #why: Why | undefined;
   readonly #segment: Bytes | undefined;
 
-  constructor(details: Details, run: OpenRun, link: string) {
+  constructor(details: Details, run: ShownRun, link: string) {
     this.details = details;
     this.#run = run;
     this.#link = link;
-    this.#segment = details.show === "segment" ? run.session.segment(details.partition) : undefined;
+    this.#segment = details.show === "segment" ? run.session?.segment(details.partition) : undefined;
   }
 
   render(scene: Scene, language: Language): TemplateResult {
     const { details } = this;
     const { session, state } = this.#run;
     const { lesson, timeline, position } = state;
+    if (details.show === "history") return history(state, language);
+    if (details.show === "share") return shareForm(this.#link, labMessages[language]);
+    if (!session) return html``;
     switch (details.show) {
       case "record":
         this.#why ??= session.why(whyQuery(details.record, scene));
@@ -76,13 +80,9 @@ export class DetailsView {
           .lesson=${lesson}
           .seed=${lesson.seed}
           .hash=${session.hash()}
-          .knobs=${Object.fromEntries(lesson.knobs.map(({ name, value }) => [name, value]))}
+          .knobs=${knobsOf(lesson)}
           >${fullSizeLink(lesson, language)}</step-checks
         >`;
-      case "history":
-        return history(state, language);
-      case "share":
-        return shareForm(this.#link, labMessages[language]);
     }
   }
 }

@@ -85,7 +85,7 @@ export function labTemplate(player: Player, surroundings: Surroundings): Templat
       <div class="view" id="view" role="tabpanel" aria-label=${text.tabs[selected]}>
         ${split && shown === "cluster" ? nothing : view(shown, player, surroundings)}
       </div>
-      ${surroundings.engineStatus ?? nothing}
+      ${traffic(player.playback.phase, state.lesson.cells, language)} ${surroundings.engineStatus ?? nothing}
     </div>
     ${counters(scene, language)} ${narration(player, scene, language, split || shown === "cluster")}
     ${transport(player, text)} ${footer(player, language)} ${stepList(state.timeline, language)} ${popover ?? nothing}
@@ -98,8 +98,7 @@ function view(tab: Tab, player: Player, { language, space, frame }: Surroundings
   const drawing = player.drawing(space);
   switch (tab) {
     case "cluster":
-      return html`${clusterView({ ...drawing, cells: lesson.cells, text: clusterMessages[language] })}
-      ${traffic(player.playback.phase, lesson.cells, language)}`;
+      return clusterView({ ...drawing, cells: lesson.cells, text: clusterMessages[language] });
     case "output": {
       const previousUs = step === undefined ? position.us - 1 : (timeline.steps[step - 1]?.us ?? Infinity);
       return outputView(drawing.scene, previousUs, labMessages[language]);

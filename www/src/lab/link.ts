@@ -3,7 +3,7 @@
 
 import { version1LinkTable } from "../engine/assets.js";
 import { loadCodecsFor, type Session, type Tab } from "../engine/index.js";
-import type { Destination, RunState } from "./run-state.js";
+import type { Destination, ShownRun } from "./run-state.js";
 import { tabNamed } from "./source.js";
 
 export interface Link {
@@ -27,12 +27,6 @@ export interface Link {
   text: string;
 }
 
-/** Without a session, the reader has only changed knobs. */
-interface LinkedRun {
-  session: Session | undefined;
-  state: RunState;
-}
-
 const VERSION = "3";
 /** The last parameter of a complete link. */
 const END = "end";
@@ -40,7 +34,7 @@ const END = "end";
 const QUERY = "steplog";
 
 /** `extra` holds further parameters; empty ones are left out. */
-export function linkParameters(name: string, run: LinkedRun, extra: Record<string, string | undefined>): string {
+export function linkParameters(name: string, run: ShownRun, extra: Record<string, string | undefined>): string {
   const { lesson, position, step } = run.state;
   const parameters = new URLSearchParams({ lab: name, v: VERSION, seed: lesson.seed });
   if (lesson.knobs.length > 0) parameters.set("knobs", lesson.knobs.map((k) => `${k.name}=${k.value}`).join(","));
@@ -55,7 +49,7 @@ export function linkParameters(name: string, run: LinkedRun, extra: Record<strin
 /** A link that continues a run in the playground, at its position. */
 export function playgroundParameters(
   name: string,
-  run: LinkedRun,
+  run: ShownRun,
   base: Partial<Pick<Link, "preset" | "file">>,
 ): string {
   const { position } = run.state;

@@ -40,6 +40,8 @@ const AFTER_NAME =
 
 function literal(text: string): string {
   const escaped = text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
+  // In "the first" and "too small", a word is not the record with that value.
+  if (/^[a-z]{2,}$/.test(text)) return `(?<!\\b(?:[Tt]he|an?|its|too|is) )${escaped}`;
   return /^[aA]$/.test(text) ? `${escaped}(?! +[\\w\`]| *$)|${escaped}(?= (?:${AFTER_NAME})\\b)` : escaped;
 }
 
@@ -98,15 +100,12 @@ function recordNames({ partitions, clients }: Scene, cells: CellText): Name[] {
   ];
   const names = new Map<string, Name>();
   for (const record of records.filter((record) => !isMarker(record))) {
-    const label = recordLabel(record, cells);
     // A number in a caption is as likely to be a count or an offset.
-    if (/^[\d\s]*$|^null$/.test(label)) continue;
-    const name = names.get(label) ?? { pattern: literal(label), shapes: [], tone: "good" };
-    names.set(label, {
-      ...name,
-      shapes: [...name.shapes, shape.record(record)],
-      tone: MARK_TONES[record.mark ?? ""] ?? name.tone,
-    });
+    const labels = cells === "both" ? [record.key, record.value] : [recordLabel(record, cells)];
+    for (const label of labels.flatMap((label) => (label && !/^[\d\s]*$|^null$/.test(label) ? label : []))) {
+      const { shapes = [], tone = "good" } = names.get(label) ?? {};
+      names.set(label, { pattern: literal(label), shapes: [...shapes, shape.record(record)], tone: MARK_TONES[record.mark ?? ""] ?? tone });
+    }
   }
   return [...names.values()];
 }

@@ -18,13 +18,13 @@ import { areRecorded } from "./recorded.js";
 
 type Parts = (TemplateResult | string)[];
 
-/** `plain` is applied to the text outside code. */
+/** `plain` is applied to the text outside code, and to code that is one word. */
 export function markup(text: string, plain = (part: string): Parts => [part]): Parts {
   const marked = (parts: Parts): Parts => parts.flatMap((part) => (typeof part === "string" ? plain(part) : part));
   return marked(
     renderMarkup(text, {
       bold: (parts: Parts) => html`<b>${marked(parts)}</b>`,
-      code: (code) => html`<code>${code}</code>`,
+      code: (code) => html`<code>${/^[\w-]+$/.test(code) ? plain(code) : code}</code>`,
     }),
   );
 }

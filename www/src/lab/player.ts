@@ -8,7 +8,7 @@ import { Drawer, type Drawing } from "./drawer.js";
 import { Playback } from "./playback.js";
 import { START } from "./run-state.js";
 import type { Run } from "./run.js";
-import { phasesOf, type Phase } from "./step-animation.js";
+import { phasesOf, withoutMessages, type Phase } from "./step-animation.js";
 import type { StoredRun } from "./stored-run.js";
 
 /** These are drawn from a scene. The others read the session. */
@@ -28,14 +28,14 @@ export class Player {
   /** The tab that the reader or the host page chose; otherwise the lesson decides. */
   chosenView: Tab | undefined;
   readonly #drawer = new Drawer();
-  readonly #animates: () => boolean;
+  readonly #animatedView: () => Tab | undefined;
   #program: { lesson: LessonInfo; client: string; lines: string[] } | undefined;
   #beats: { timeline: TimelineInfo; fold: boolean; instants: Float64Array } | undefined;
 
-  /** `animates` says whether the way to a step is to be shown now. */
-  constructor(run: Run | StoredRun, changed: () => void, animates = (): boolean => false) {
+  /** `animatedView` is the view that shows the way to a step now, if any does. */
+  constructor(run: Run | StoredRun, changed: () => void, animatedView = (): Tab | undefined => undefined) {
     this.run = run;
-    this.#animates = animates;
+    this.#animatedView = animatedView;
     this.playback = new Playback(this, changed);
   }
 
@@ -91,14 +91,18 @@ export class Player {
   }
 
   phases(): Phase[] {
-    return this.#animates() ? phasesOf(this.run.state.shots ?? []) : [];
+    const { shots = [] } = this.run.state;
+    const view = this.#animatedView();
+    if (!view) return [];
+    return phasesOf(view === "cluster" ? shots : withoutMessages(shots));
   }
 
   /** Whether the engine must be loaded before the command is handled. */
   needsEngine(command: Command): boolean {
     if (this.run.session) return false;
     if (command.do === "apply") return !this.run.canApply(command.action);
-    return ["seek", "seek-event", "toggle-events", "open-gap", "open", "open-playground"].includes(command.do);
+    if (command.do === "open") return !["history", "share"].includes(command.details.show);
+    return ["seek", "seek-event", "toggle-events", "open-gap", "open-playground"].includes(command.do);
   }
 
   /** Rejects if Kafka refuses a setting. */

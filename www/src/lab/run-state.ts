@@ -21,10 +21,14 @@ export interface RunState {
   opening: boolean;
 }
 
-/** A session, and what is drawn at its position. */
-export interface OpenRun {
-  readonly session: Session;
+/** What is drawn, and the session behind it. Without a session, the reader has only changed knobs. */
+export interface ShownRun {
+  readonly session: Session | undefined;
   readonly state: RunState;
+}
+
+export interface OpenRun extends ShownRun {
+  readonly session: Session;
 }
 
 /** Where the reader's position lies on another branch. */

@@ -3,7 +3,7 @@
 import type { Message, Shot, Wait } from "../engine/index.js";
 
 /** Before they are scaled to the length of the step. */
-const PHASE_MS = { round: 620, failedRound: 1300, wait: 1500, idle: 700, afterMessages: 260, otherChange: 560 };
+const PHASE_MS = { round: 620, failedRound: 1300, wait: 1500, idle: 700, afterMessages: 260, otherChange: 560, leadIn: 250 };
 const STEP_MS = { min: 2000, max: 5000 };
 /** A step with few changes is not slowed down by more than this. */
 const SLOWDOWN_MAX = 1.6;
@@ -28,17 +28,28 @@ export function phasesOf(shots: Shot[]): Phase[] {
     const travels = shot.rounds.map((messages) => ({
       shot: before,
       messages,
-      ms: messages.some(fails) ? PHASE_MS.failedRound : PHASE_MS.round,
+      ms: messages.some((message) => fails(message) || message.isUnread) ? PHASE_MS.failedRound : PHASE_MS.round,
     }));
     const { wait } = shot;
     const waits = wait ? [{ shot: before, wait, ms: wait.setting ? PHASE_MS.wait : PHASE_MS.idle }] : [];
     const way = [...waits, ...travels];
     // A change without a visible cause is easy to miss, so the scene before it is shown for a moment.
     if (index === 1 && way.length === 0)
-      return [{ shot: before, ms: PHASE_MS.otherChange }, ...stay(shot, index, false)];
+      return [{ shot: before, ms: PHASE_MS.leadIn }, ...stay(shot, index, false)];
     return [...way, ...stay(shot, index, travels.length > 0)];
   });
   const naturalMs = phases.reduce((sum, { ms }) => sum + ms, 0);
   const scale = Math.min(SLOWDOWN_MAX, Math.max(STEP_MS.min, Math.min(STEP_MS.max, naturalMs)) / naturalMs);
   return phases.map((phase) => ({ ...phase, ms: phase.ms * scale }));
+}
+
+/** For the tabs Output and Chart, which have no cards: the shots in which a line, a bar or a counter changes. */
+export function withoutMessages(shots: Shot[]): Shot[] {
+  const shown = ({ scene: { output, bars, counters, totals } }: Shot): string =>
+    JSON.stringify([output, bars, counters.length > 0 ? counters : totals]);
+  const changes = (shot: Shot, index: number): boolean => {
+    const before = shots[index - 1];
+    return !before || shot.wait !== undefined || shown(before) !== shown(shot);
+  };
+  return shots.filter(changes).map((shot) => ({ ...shot, rounds: [] }));
 }

@@ -172,7 +172,7 @@ export class StepLab extends LitElement implements StepLabElement {
       const unread = link && run.session ? await applyLink(run.session, source.name, link) : [];
       this.#linkProblem = link && { truncated: link.truncated, unread };
       if (!(await run.go(start))) return;
-      const player: Player = new Player(run, changed, () => this.#animates(player));
+      const player: Player = new Player(run, changed, () => this.#animatedView(player));
       player.chosenView = view;
       if (run.session) {
         // The first scene also compiles its part of the wasm, so it gets a task of its own.
@@ -193,9 +193,11 @@ export class StepLab extends LitElement implements StepLabElement {
     }
   }
 
-  /** The other views read the session, which is at the step from the start. */
-  #animates({ view, run }: Player): boolean {
-    return !prefersReducedMotion() && (isSceneView(view) || this.#room.split || !run.session);
+  /** Sequence, Files and Code read the session, which is at the step from the start. */
+  #animatedView({ view, run }: Player): Tab | undefined {
+    if (prefersReducedMotion()) return undefined;
+    if (isSceneView(view) && !this.#room.split) return view;
+    return this.#room.split || !run.session ? "cluster" : undefined;
   }
 
   /** Resolves to whether the player has a session. If the engine does not load, the lesson goes on without it. */
@@ -283,7 +285,7 @@ export class StepLab extends LitElement implements StepLabElement {
     player.playback.stop();
     const { DetailsView } = await loadChunk(import("./details.js"));
     const { run } = player;
-    if (this.player !== player || run.replaying || !run.session) return;
+    if (this.player !== player || run.replaying) return;
     await this.#popover.open(new DetailsView(details, run, shareUrl(this.#link(player))), anchor);
   }
 

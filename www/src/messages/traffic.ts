@@ -6,12 +6,14 @@ import type { Language } from "./language.js";
 interface TrafficMessages {
   response: (api: string) => string;
   lost: string;
+  unread: string;
   waits: Record<WaitKind, (subject: string) => string>;
 }
 
 const en: TrafficMessages = {
   response: (api) => `${api} response`,
   lost: "lost",
+  unread: "not read yet",
   waits: {
     "broker-heartbeat": (broker) => `The controller waits for a heartbeat from broker ${broker}:`,
     follower: (broker) => `The leader waits for broker ${broker} to catch up:`,
@@ -34,6 +36,7 @@ const en: TrafficMessages = {
 const zh: TrafficMessages = {
   response: (api) => `${api} 响应`,
   lost: "丢失",
+  unread: "尚未读取",
   waits: {
     "broker-heartbeat": (broker) => `controller 等待 broker ${broker} 的心跳：`,
     follower: (broker) => `leader 等待 broker ${broker} 追上进度：`,

@@ -7,10 +7,11 @@ use serde::Serialize;
 use super::StepEvents;
 use super::changes::Importance;
 use crate::node::{EffectKind, Note, Reply};
-use crate::sim::WriteId;
+use crate::sim::{EventKind, WriteId};
 use crate::view::observer::display_text;
+use crate::view::observer::history::Send;
 use crate::view::story::{DELIVERED, sent_bytes};
-use crate::view::{FrameKind, FrameRow, FrameSource, MarkKind, RecordView};
+use crate::view::{FrameKind, FrameRow, FrameSource, Mark, MarkKind, RecordView};
 use crate::wire::tree::{self, Label, Leaf};
 use crate::wire::{ApiKey, ErrorCode};
 
@@ -35,6 +36,8 @@ pub struct Message {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub error: Option<&'static str>,
     pub is_lost: bool,
+    /// It has reached the socket of a paused broker.
+    pub is_unread: bool,
 }
 
 impl Message {
@@ -58,7 +61,7 @@ pub(super) struct Arrival {
     kind: MessageKind,
     /// The event that sent it.
     pub sent: u64,
-    /// Of a Fetch response: the event in which the leader appended its newest record.
+    /// Of a successful response: the event in which the leader appended its first record.
     appended: Option<u64>,
 }
 
@@ -94,10 +97,11 @@ pub(super) fn arrivals(events: &StepEvents<'_>) -> Vec<Arrival> {
 }
 
 fn arrival(events: &StepEvents<'_>, frame: &FrameRow) -> Option<Arrival> {
-    let event = frame.ended.filter(|event| events.ordinals.contains(event) && frame.source != FrameSource::Control)?;
+    let is_lost = frame.ended.is_some_and(|event| events.ordinals.contains(&event)) && frame.outcome != DELIVERED;
+    let buffered = if is_lost { None } else { buffered_while_paused(events, frame) };
+    let event = buffered.or(frame.ended).filter(|event| events.ordinals.contains(event) && frame.write().is_some())?;
     let (from, to) = (events.card(frame.from)?, events.card(frame.to)?);
     let (api, is_response) = (ApiKey(frame.api_key), frame.kind == FrameKind::Response);
-    let is_lost = frame.outcome != DELIVERED;
     let marks = || events.marks(event..event + 1);
     let has_effect = marks().any(|mark| !mark.background);
     let is_periodic = [ApiKey::FETCH, ApiKey::HEARTBEAT, ApiKey::CONSUMER_GROUP_HEARTBEAT].contains(&api);
@@ -106,7 +110,15 @@ fn arrival(events: &StepEvents<'_>, frame: &FrameRow) -> Option<Arrival> {
     let importance = match (api, is_response) {
         _ if is_lost => (in_focus && !is_periodic).then_some(Importance::Disruption),
         (ApiKey::FETCH, false) => {
-            marks().any(|mark| mark.kind == MarkKind::HighWatermark).then_some(Importance::Progress)
+            {
+                // A fetch of an internal topic can complete a coordinator's write, and thereby an append.
+                let is_append = |mark: &Mark| {
+                    matches!(mark.kind, MarkKind::Appended | MarkKind::CommitMarker | MarkKind::AbortMarker)
+                };
+                let moves_watermark =
+                    marks().any(|mark| mark.kind == MarkKind::HighWatermark) && !marks().any(is_append);
+                moves_watermark.then_some(Importance::Progress)
+            }
         }
         (ApiKey::FETCH, true) if fetched.is_some() => Some(Importance::Progress),
         // Brokers also fetch metadata and internal topics from each other.
@@ -125,15 +137,29 @@ fn arrival(events: &StepEvents<'_>, frame: &FrameRow) -> Option<Arrival> {
     }
     let error = error.map(ErrorCode::name);
     let (from, to, records) = (from.to_owned(), to.to_owned(), Vec::new());
-    let mut message = Message { from, to, api: api.name(), is_response, records, more_records: 0, error, is_lost };
+    let mut message = Message {
+        from,
+        to,
+        api: api.name(),
+        is_response,
+        records,
+        more_records: 0,
+        error,
+        is_lost,
+        is_unread: buffered.is_some(),
+    };
     let history = events.run.frontier_snapshot().history;
-    let landings = fetched.iter().flatten().filter_map(|id| history.sends.get(*id)).flat_map(|send| &send.landings);
-    let appended = landings.map(|landing| landing.event).filter(|appended| *appended <= frame.event).max();
-    for send in fetched.unwrap_or_else(|| produced(events, frame)).into_iter().filter_map(|id| history.sends.get(id)) {
+    let sends = fetched.unwrap_or_else(|| produced(events, frame));
+    let sends = || sends.iter().filter_map(|id| history.sends.get(*id));
+    let last_landing =
+        |send: &Send| send.landings.iter().map(|landing| landing.event).rfind(|event| *event <= frame.event);
+    let appended = sends().filter_map(last_landing).min().filter(|_| is_response && !is_lost && error.is_none());
+    for send in sends() {
         message.add_record(RecordView {
             record: Some(send.id),
             key: send.key.as_deref().map(display_text),
             value: send.value.as_deref().map(display_text),
+            partition: send.partition.clone(),
             ..RecordView::default()
         });
     }
@@ -145,6 +171,24 @@ fn arrival(events: &StepEvents<'_>, frame: &FrameRow) -> Option<Arrival> {
     let is_between_brokers = !events.is_client(frame.from) && !events.is_client(frame.to);
     let kind = MessageKind { api, is_response, error, is_lost, is_between_brokers };
     Some(Arrival { event, message, importance, kind, sent: frame.event, appended })
+}
+
+/// The event in which a Produce request reaches a paused broker, which reads it only when it resumes.
+fn buffered_while_paused(events: &StepEvents<'_>, frame: &FrameRow) -> Option<u64> {
+    let write =
+        frame.write().filter(|_| frame.kind == FrameKind::Request && ApiKey(frame.api_key) == ApiKey::PRODUCE)?;
+    let until = frame.ended.unwrap_or(u64::MAX).min(events.ordinals.end);
+    if until < events.ordinals.start {
+        return None;
+    }
+    let is_buffered = |ordinal: &u64| {
+        let what = events.run.event(*ordinal).map(|event| &event.what);
+        matches!(what, Some(EventKind::Buffered { write: buffered, .. }) if *buffered == write)
+    };
+    let event = (frame.event..until).find(is_buffered)?;
+    let mut own = events.marks(0..event).filter(|mark| mark.lane == frame.to).map(|mark| mark.kind);
+    let last = own.rfind(|kind| matches!(kind, MarkKind::Dying | MarkKind::Continued | MarkKind::Started))?;
+    (last == MarkKind::Dying).then_some(event)
 }
 
 /// The sends that a follower appends or a poll returns in this event. `None` if there are no records of a drawn topic.
@@ -196,8 +240,8 @@ pub(super) fn rounds(arrivals: &[Arrival], ordinals: Range<u64>) -> Vec<Round> {
     let mut rounds: Vec<Round> = Vec::new();
     for Arrival { message, importance, kind, appended, .. } in arrivals.iter().filter(|of| ordinals.contains(&of.event))
     {
-        // A record must not leave a broker before it is seen to arrive there.
-        if *appended >= Some(ordinals.start) && !rounds.iter().any(|round| round.kind.api == ApiKey::PRODUCE) {
+        // The scene that it would be drawn on does not have its records yet.
+        if *appended >= Some(ordinals.start) {
             continue;
         }
         let Some(round) = rounds.iter_mut().find(|round| round.kind == *kind) else {

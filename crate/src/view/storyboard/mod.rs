@@ -67,16 +67,17 @@ struct StepEvents<'a> {
 }
 
 impl StepEvents<'_> {
-    /// The client name or node id of a lane that has a card. A dedicated controller usually has none.
+    /// The client name or node id of the card that stands for a lane. A dedicated controller usually has none, and a
+    /// producer that a consumer's program uses has that consumer's.
     fn card(&self, lane: usize) -> Option<&str> {
         let (lab, lane) = (self.run.frontier(), self.story.lanes.get(lane)?);
-        let is_broker =
-            |id| lab.experiment().cluster.nodes.iter().any(|node| node.id == id && node.roles.contains(&Role::Broker));
-        let has_card = match lane.client {
-            Some(_) => self.presentation.clients.contains(&lane.name),
-            None => node_of(lab, lane.process).is_some_and(is_broker),
+        let Some(client) = lane.client else {
+            let id = node_of(lab, lane.process)?;
+            let node = lab.experiment().cluster.nodes.iter().find(|node| node.id == id)?;
+            return node.roles.contains(&Role::Broker).then_some(&lane.name);
         };
-        has_card.then_some(&lane.name)
+        let owner = &lab.experiment().clients.get(lab.programs().owner_of(client))?.name;
+        [&lane.name, owner].into_iter().find(|name| self.presentation.clients.contains(name)).map(String::as_str)
     }
 
     fn is_client(&self, lane: usize) -> bool {
@@ -146,11 +147,23 @@ pub(super) fn shots(
         let is_wait_shown = |wait: &Wait| wait.setting.is_some() || shots.len() == 1;
         let has_transition = shot.wait.as_ref().is_some_and(is_wait_shown) || !shot.rounds.is_empty();
         match shots.last_mut() {
-            Some(last) if !has_transition && last.scene == shot.scene => (last.event, last.us) = (shot.event, shot.us),
+            Some(last) if !has_transition && visible(&last.scene) == visible(&shot.scene) => {
+                (last.event, last.us, last.scene) = (shot.event, shot.us, shot.scene);
+            }
             _ => shots.push(shot),
         }
     }
     Ok(shots)
+}
+
+/// The scene without what only the Code tab shows.
+fn visible(scene: &Scene) -> Scene {
+    let mut scene = scene.clone();
+    for client in &mut scene.clients {
+        // The cluster view quotes the program of a consumer that processes records.
+        (client.blocked, client.line) = (false, client.line.filter(|_| client.processed.is_some()));
+    }
+    scene
 }
 
 fn round_count(plan: &[Transition]) -> usize {

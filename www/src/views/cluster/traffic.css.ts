@@ -1,9 +1,6 @@
 import { css } from "lit";
 
 export const trafficStyles = css`
-  .view {
-    position: relative;
-  }
   .traffic {
     position: absolute;
     inset: 0;

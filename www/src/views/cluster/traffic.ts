@@ -20,13 +20,14 @@ export function traffic(phase: Phase | undefined, cells: CellText, language: Lan
   if (!phase) return nothing;
   const text = trafficMessages[language];
   const message = (shown: Message): TemplateResult => {
-    const { api, isResponse, records, moreRecords, error, isLost } = shown;
+    const { api, isResponse, records, moreRecords, error, isLost, isUnread } = shown;
     return html`<i class="path ${fails(shown) ? "failed" : ""}"></i>
       <p class="message ${isResponse ? "response" : ""} ${fails(shown) ? "failed" : ""}">
         ${isResponse ? text.response(api) : api}
         ${records.map((record) => html`<span class="chip">${shortLabel(record, cells)}</span>`)}
         ${moreRecords > 0 ? `+${moreRecords}` : nothing}
         ${fails(shown) ? html`<b>✕ ${isLost ? text.lost : error}</b>` : nothing}
+        ${isUnread ? html`<b>${text.unread}</b>` : nothing}
       </p>`;
   };
   const { messages = [], wait } = phase;
@@ -57,7 +58,7 @@ export function moveTraffic(root: ParentNode, { messages = [], wait, ms }: Phase
   const [paths, labels] = [layer.querySelectorAll(".path"), layer.querySelectorAll(".message")];
   return messages.flatMap((message, index) => {
     const [path, label] = [paths[index], labels[index]];
-    const [from, to] = [message.from, message.to].map((name) => shapesIn(root, shape.card(name))[0]);
+    const [from, to] = [message.from, message.to].map((name) => endOf(root, name, message));
     if (!path || !label || !from || !to) return [];
     const size = label.getBoundingClientRect();
     const [start, end] = route(from.getBoundingClientRect(), to.getBoundingClientRect(), index, messages.length);
@@ -84,6 +85,14 @@ export function moveTraffic(root: ParentNode, { messages = [], wait, ms }: Phase
       ),
     ];
   });
+}
+
+/** The log of the message's partition if the card has several, or else the card. */
+function endOf(root: ParentNode, name: string, { records }: Message): Element | undefined {
+  const [card] = shapesIn(root, shape.card(name));
+  const [only, ...others] = new Set(records.map(({ partition }) => partition && shape.partition(partition)));
+  if (!card || !only || others.length > 0 || card.querySelectorAll(".strip").length < 2) return card;
+  return shapesIn(card, only)[0] ?? card;
 }
 
 const clamp = (value: number, most: number): number => Math.max(0, Math.min(most, value));

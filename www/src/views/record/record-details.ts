@@ -4,7 +4,7 @@ import { html, nothing, type TemplateResult } from "lit";
 
 import type { RecordView, Scene, Why } from "../../engine/index.js";
 import { command } from "../../lab/commands.js";
-import type { RunState } from "../../lab/run.js";
+import type { RunState } from "../../lab/run-state.js";
 import { clusterMessages } from "../../messages/cluster.js";
 import type { Language } from "../../messages/language.js";
 import { isMarker, partitionName, recordLabel } from "../cluster/labels.js";
