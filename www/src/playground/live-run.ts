@@ -107,7 +107,10 @@ export class LiveRun implements OpenRun {
   pause(): void {
     const isAhead = this.playing && this.#us !== this.#drawnUs;
     this.#halt();
-    if (isAhead && this.progress === undefined) this.#refresh(true);
+    if (!isAhead || this.progress !== undefined) return;
+    this.#refresh(true);
+    // The views read the session when they render, and a move can make it unreadable.
+    void this.#enqueue(nextTask);
   }
 
   #halt(): void {
@@ -156,6 +159,14 @@ export class LiveRun implements OpenRun {
       this.problem = "";
       await this.#reach(last.us, false);
       if (!this.#closed) this.#listener.acted();
+    });
+  }
+
+  /** Starts a branch with a link's actions, at t = 0. */
+  openLink(actions: string[]): Promise<void> {
+    return this.#enqueue(() => {
+      this.session.openLink(actions);
+      return this.#reach(0, false);
     });
   }
 

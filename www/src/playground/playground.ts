@@ -334,8 +334,7 @@ export class StepPlayground extends LitElement {
     if (run.progress !== undefined) return;
     run.pause();
     this.#drawer.closeGap();
-    run.session.openLink(actions);
-    await run.seek(0);
+    await run.openLink(actions);
     this.notice = run.unapplied.length > 0 ? labMessages[this.language].linkUnapplied(run.unapplied) : "";
     this.panel = "history";
     this.#acted();
