@@ -83,7 +83,7 @@ const en: WhyMessages = {
     overtaken: (facts) =>
       `${becauseEn("is out of order")(facts)} and a later batch was appended ${facts.wasRetried ? "before the retry" : "first"}, which ${facts.isIdempotent ? "`enable.idempotence=true` allows across producer ids and epochs" : "`enable.idempotence=false` allows"}${facts.wasRetried && !facts.isIdempotent ? " when `max.in.flight.requests.per.connection` is above 1" : ""}.`,
     "not-committed": (facts) =>
-      `${repeatedEn(facts)} before the record's offset was committed, which ${facts.isAutomatic ? "`enable.auto.commit=true` does only every `auto.commit.interval.ms`" : "`enable.auto.commit=false` leaves to the application"}.`,
+      `${repeatedEn(facts)} before the record's offset was committed, which ${facts.isAutomatic ? "`enable.auto.commit=true` does in a later `poll()`, once `auto.commit.interval.ms` has passed" : "`enable.auto.commit=false` leaves to the application"}.`,
     "transaction-not-committed": (facts) =>
       `${repeatedEn(facts)} before the transaction with the record's offset was committed, and a \`transactional.id\` prevents repeated output in Kafka, not repeated processing.`,
     "poll-interval-exceeded": (facts) =>
@@ -201,7 +201,7 @@ const zh: WhyMessages = {
     overtaken: (facts) =>
       `${becauseZh("乱序")(facts)}，后面的批次先写入了日志，而${facts.isIdempotent ? " `enable.idempotence=true` 在不同的生产者 ID 或纪元之间" : " `enable.idempotence=false` "}${facts.wasRetried && !facts.isIdempotent ? "在 `max.in.flight.requests.per.connection` 大于 1 时" : ""}不保证顺序。`,
     "not-committed": (facts) =>
-      `${repeatedZh(facts)}时位移还没有提交，而 ${facts.isAutomatic ? "`enable.auto.commit=true` 每隔 `auto.commit.interval.ms` 才提交一次" : "`enable.auto.commit=false` 时提交由应用负责"}。`,
+      `${repeatedZh(facts)}时位移还没有提交，而 ${facts.isAutomatic ? "`enable.auto.commit=true` 要等 `auto.commit.interval.ms` 过后的下一次 `poll()` 才提交" : "`enable.auto.commit=false` 时提交由应用负责"}。`,
     "transaction-not-committed": (facts) =>
       `${repeatedZh(facts)}时，包含其位移的事务还没有提交，而 \`transactional.id\` 只避免 Kafka 中的输出重复，不避免重复处理。`,
     "poll-interval-exceeded": (facts) =>
