@@ -195,7 +195,7 @@ impl Session {
     }
 
     pub fn why(&self, query: Ts<WhyQuery>) -> Result<Ts<Why>> {
-        to_js(self.0.why(&query.to_rust()?)?)
+        to_js(self.0.explain(&query.to_rust()?)?)
     }
 
     /// The trace hash at the position. At the end it is the one that `steplog run --json` prints.

@@ -65,7 +65,10 @@ const parts = {
     install.chromium();
     install.chromedriver();
     install.wasmPack();
-    const files = [...["memory", "panic", "playground", "reader", "storyboards", "why"].map((name) => `${name}.test.ts`), "size.test.mjs"];
+    const files = [
+      ...["memory", "panic", "playground", "reader", "storyboards", "why"].map((name) => `${name}.test.ts`),
+      "size.test.mjs",
+    ];
     return [
       tests("wasm in Chromium", `${typescript} tests/wasm/run.ts`, native, page),
       nodeTests("wasm under Node", files.map((file) => `tests/wasm/${file}`).join(" "), page),

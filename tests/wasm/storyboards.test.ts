@@ -37,8 +37,7 @@ function shotsOf(lesson: string, knobs: Record<string, string> = {}): Shot[][] {
 
 /** The brokers whose log is longer than in the shot before, although they have not just started. */
 function appending(before: Shot, { scene }: Shot): string[] {
-  const isServing = (id: number) =>
-    before.scene.nodes.some((node) => node.id === id && node.status === "running");
+  const isServing = (id: number) => before.scene.nodes.some((node) => node.id === id && node.status === "running");
   return scene.partitions.flatMap(({ index, replicas }) => {
     const old = before.scene.partitions.find((partition) => partition.index === index)?.replicas ?? [];
     const isSent = (offset: number, replica: (typeof replicas)[number]) =>
@@ -79,7 +78,9 @@ for (const lesson of lessons)
           // Repeats are merged, so a log may grow again without a message of its own.
           const receivers = shots.slice(0, index + 1).flatMap(({ rounds }) => rounds.flat().map(({ to }) => to));
           // A paused broker got its requests in an earlier step.
-          receivers.push(...(shots[0]?.scene.nodes ?? []).flatMap(({ id, status }) => (status === "paused" ? `${id}` : [])));
+          receivers.push(
+            ...(shots[0]?.scene.nodes ?? []).flatMap(({ id, status }) => (status === "paused" ? `${id}` : [])),
+          );
           const drawsProducers = info.clients.every(({ kind, drawn }) => drawn || kind !== "producer");
           if (drawsProducers)
             assert.deepEqual(

@@ -17,7 +17,7 @@ use crate::ordered::BTreeMap;
 const MAGIC: &[u8; 8] = b"STEPLOG\0";
 
 /// Increase this whenever the serialized form of [`Lesson`], or of a type in it, changes after a release.
-const FORMAT_VERSION: u16 = 1;
+const FORMAT_VERSION: u16 = 2;
 
 /// Everything in one `experiment.toml`. A file without knobs has one variant.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

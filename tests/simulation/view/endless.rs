@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 use steplog::native::experiment;
-use steplog::view::session::{Progress, Session, WhyQuery};
+use steplog::view::session::{Progress, Session};
 use steplog::view::{Around, FrameFaultKind, ListItem, RecordMark, Scene, SceneOptions, UserAction, WhyKind};
 
 use super::session::finish;
@@ -191,8 +191,7 @@ fn a_long_run_discards_old_events_and_keeps_its_totals() {
     assert_eq!((totals.lost, totals.duplicates, totals.repeated, totals.skipped), (0, 0, 0, 0));
     assert_eq!(session.checks().unwrap().violations, []);
     let ListItem::Record { record } = now.clients[0].acknowledged.items.last().unwrap() else { panic!() };
-    let steps = |send| session.why(&WhyQuery::of_send(send)).unwrap().steps;
-    assert!(!steps(record.record.unwrap()).is_empty() && steps(0).is_empty());
+    assert!(!session.why(record.record.unwrap()).unwrap().is_empty() && session.why(0).unwrap().is_empty());
 
     let series = session.series(0, us, 6).unwrap();
     assert_eq!((series.us.len(), series.lag[0].group.as_str()), (6, "analytics"));
@@ -264,7 +263,7 @@ fn the_records_and_groups_of_console_tools_are_shown() {
     assert_eq!(groups[0].id, "readers");
     let cell = partitions[0].replicas[0].cells[1].clone().unwrap();
     assert_eq!((cell.record, cell.value.as_deref()), (Some(1), Some("same")));
-    let why: Vec<WhyKind> = session.why(&WhyQuery::of_send(1)).unwrap().steps.iter().map(|step| step.kind).collect();
+    let why: Vec<WhyKind> = session.why(1).unwrap().iter().map(|step| step.kind).collect();
     assert!(why[0] == WhyKind::Ok && why.contains(&WhyKind::Appended), "{why:?}");
     let frames = session.sequence(0, true).unwrap().frames;
     assert!(frames.iter().any(|frame| frame.api == "CreateTopics") && session.timeline().unwrap().outages.is_empty());

@@ -43,7 +43,7 @@ export function layout(page: Page, { language, parts, assets }: Book): string {
 <title>${escape(page.title)} - ${text.title}</title>
 <link rel="icon" href="${site}favicon.svg">
 <link rel="stylesheet" href="${up}../${assets.stylesheet}">
-<script type="module" src="${site}step-lab.js"></script>
+<script type="module" src="${site}step-lab.js" async></script>
 <script type="module" src="${up}../${assets.script}" fetchpriority="low"></script>
 </head>
 <body${page.url === page.expanded ? "" : ' class="experiment"'}>

@@ -19,6 +19,7 @@ export class Drawer {
   #around: Around | undefined;
   #labelColumns = 1;
   #columns = FIRST_COLUMNS;
+  #withoutCells = false;
   #drawn: { inputs: unknown[]; drawing: Drawing } | undefined;
 
   get hasOpenGap(): boolean {
@@ -60,12 +61,17 @@ export class Drawer {
     const clients = lesson.clients.filter((client) => client.drawn);
     const consumers = clients.filter(({ kind }) => kind === "consumer").length;
     const crowd = Math.max(consumers, clients.length - consumers);
-    const first = { columns: this.#columns, chips: chipsPerList(crowd, this.#labelColumns) };
+    const width = (): Width => ({
+      columns: this.#columns,
+      chips: chipsPerList(crowd, this.#labelColumns),
+      withoutCells: this.#withoutCells,
+    });
+    const first = width();
     const scene = sceneOf(first);
     // Cells only grow, so that they do not jump back and forth between steps.
     this.#labelColumns = Math.max(this.#labelColumns, longestLabel(scene, lesson.cells));
     const layout = layoutOf(scene, space, this.#labelColumns);
-    const [columns, chips] = [(this.#columns = layout.columns), chipsPerList(crowd, this.#labelColumns)];
-    return { layout, scene: columns === first.columns && chips === first.chips ? scene : sceneOf({ columns, chips }) };
+    [this.#columns, this.#withoutCells] = [layout.columns, layout.tiles];
+    return { layout, scene: JSON.stringify(width()) === JSON.stringify(first) ? scene : sceneOf(width()) };
   }
 }

@@ -104,7 +104,11 @@ function recordNames({ partitions, clients }: Scene, cells: CellText): Name[] {
     const labels = cells === "both" ? [record.key, record.value] : [recordLabel(record, cells)];
     for (const label of labels.flatMap((label) => (label && !/^[\d\s]*$|^null$/.test(label) ? label : []))) {
       const { shapes = [], tone = "good" } = names.get(label) ?? {};
-      names.set(label, { pattern: literal(label), shapes: [...shapes, shape.record(record)], tone: MARK_TONES[record.mark ?? ""] ?? tone });
+      names.set(label, {
+        pattern: literal(label),
+        shapes: [...shapes, shape.record(record)],
+        tone: MARK_TONES[record.mark ?? ""] ?? tone,
+      });
     }
   }
   return [...names.values()];

@@ -1,11 +1,8 @@
 // Draws a storyboard's scene with fewer columns and chips. The engine has chosen which stay; the others become gaps.
 
-import type { ListItem, PartitionView, RecordList, RecordMark, Scene } from "../engine/index.js";
+import type { ListItem, PartitionView, RecordList, RecordMark, Scene, SceneOptions } from "../engine/index.js";
 
-export interface Width {
-  columns: number;
-  chips: number;
-}
+export type Width = Pick<SceneOptions, "columns" | "chips" | "withoutCells">;
 
 /** The width of the first entry of `narrower`. */
 const WIDTH_MIN = 4;

@@ -3,7 +3,15 @@
 import type { Message, Shot, Wait } from "../engine/index.js";
 
 /** Before they are scaled to the length of the step. */
-const PHASE_MS = { round: 620, failedRound: 1300, wait: 1500, idle: 700, afterMessages: 260, otherChange: 560, leadIn: 250 };
+const PHASE_MS = {
+  round: 620,
+  failedRound: 1300,
+  wait: 1500,
+  idle: 700,
+  afterMessages: 260,
+  otherChange: 560,
+  leadIn: 250,
+};
 const STEP_MS = { min: 2000, max: 5000 };
 /** A step with few changes is not slowed down by more than this. */
 const SLOWDOWN_MAX = 1.6;
@@ -34,8 +42,7 @@ export function phasesOf(shots: Shot[]): Phase[] {
     const waits = wait ? [{ shot: before, wait, ms: wait.setting ? PHASE_MS.wait : PHASE_MS.idle }] : [];
     const way = [...waits, ...travels];
     // A change without a visible cause is easy to miss, so the scene before it is shown for a moment.
-    if (index === 1 && way.length === 0)
-      return [{ shot: before, ms: PHASE_MS.leadIn }, ...stay(shot, index, false)];
+    if (index === 1 && way.length === 0) return [{ shot: before, ms: PHASE_MS.leadIn }, ...stay(shot, index, false)];
     return [...way, ...stay(shot, index, travels.length > 0)];
   });
   const naturalMs = phases.reduce((sum, { ms }) => sum + ms, 0);

@@ -142,6 +142,11 @@ export class StepLab extends LitElement implements StepLabElement {
     const { signal } = (this.#loading = new AbortController());
     const text = labMessages[this.#language];
     try {
+      // With an async script, the parser may not have reached the end of an inline file.
+      if (!this.experiment && !this.src && document.readyState === "loading") {
+        await new Promise((resolve) => document.addEventListener("DOMContentLoaded", resolve, { once: true }));
+        if (signal.aborted) return;
+      }
       const source = sourceOf(this, text);
       this.#name = source.name;
       const link = asLesson ? undefined : linkTo(source.name);
@@ -174,18 +179,17 @@ export class StepLab extends LitElement implements StepLabElement {
       if (!(await run.go(start))) return;
       const player: Player = new Player(run, changed, () => this.#animatedView(player));
       player.chosenView = view;
-      if (run.session) {
-        // The first scene also compiles its part of the wasm, so it gets a task of its own.
-        await nextTask();
-        if (!signal.aborted) player.drawing(this.#room.space);
-        await nextTask();
-      } else {
+      // The first scene and the first render each get a task of their own.
+      await nextTask();
+      if (!signal.aborted) player.drawing(this.#room.space);
+      await nextTask();
+      if (signal.aborted) return;
+      if (!run.session) {
         this.#startEngine = once(async () => {
           const live = await openRun();
           if (await live.catchUpWith(run)) player.run = live;
         });
       }
-      if (signal.aborted) return;
       this.player = player;
       if (this.autoplay && !link && !prefersReducedMotion()) await player.handle({ do: "play-or-pause" });
     } catch (error) {

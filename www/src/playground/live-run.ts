@@ -4,7 +4,7 @@
 import type { Controls, JournalEntry, MarkView, Session, UserAction } from "../engine/index.js";
 import { freeAfterRender, nextTask } from "../engine/scheduler.js";
 import { messageOf } from "../error-message.js";
-import type { OpenRun, RunState } from "../lab/run.js";
+import type { OpenRun, RunState } from "../lab/run-state.js";
 
 export const SPEEDS = [0.01, 0.1, 1, 10, 60];
 /** The picture is drawn this often while time runs. Every frame simulates, so that no frame has all of the work. */

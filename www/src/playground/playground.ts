@@ -59,7 +59,7 @@ export class StepPlayground extends LitElement {
   readonly #room = new Room(this);
   readonly #popover = new Popover<Content>(this);
   readonly #motion = new Motion();
-  #drawer = new Drawer(false);
+  #drawer = new Drawer();
   #challenge = new ChallengeBanner();
   #loading = new AbortController();
   #connection = new AbortController();
@@ -162,7 +162,7 @@ export class StepPlayground extends LitElement {
     this.#popover.close();
     this.open?.run.close();
     this.open = { run, scenario };
-    [this.failure, this.shownTopic, this.#drawer] = ["", "", new Drawer(false)];
+    [this.failure, this.shownTopic, this.#drawer] = ["", "", new Drawer()];
     this.#challenge = new ChallengeBanner();
     this.#reportedErrors = run.journal.filter(({ error }) => error).length;
     const skipped = [...scenario.unread, ...run.unapplied];

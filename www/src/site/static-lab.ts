@@ -142,7 +142,9 @@ function narration({ run }: Player, language: Language): TemplateResult {
     ${stepList(timeline, language)}`;
 }
 
-/** Without Lit's markers, because the live lab replaces the picture instead of hydrating it. */
+/** Without indentation, and without Lit's markers, because the live lab replaces the picture instead of hydrating it. */
 function toHtml(template: TemplateResult): string {
-  return collectResultSync(render(template)).replace(/<!--\/?lit-(part|node)[^>]*-->|<\?>/g, "");
+  return collectResultSync(render(template))
+    .replace(/<!--\/?lit-(part|node)[^>]*-->|<\?>/g, "")
+    .replace(/\s*\n\s*/g, "\n");
 }

@@ -51,7 +51,8 @@ fn partition(
 ) -> Option<PartitionView> {
     let (logs, history) = (observer.logs(), observer.history.partitions.get(name)?);
     let log = logs.partitions.get(name)?;
-    let entries: Vec<_> = log.replicas.iter().map(|replica| log.entries_of(logs, replica, history)).collect();
+    let entries_of = |replica| if options.without_cells { Vec::new() } else { log.entries_of(logs, replica, history) };
+    let entries: Vec<_> = log.replicas.iter().map(entries_of).collect();
     let last_stable_offset = last_stable_offset(observer, name, log, history);
 
     let offsets = observer.groups().iter().flat_map(|group| &group.offsets);
@@ -72,7 +73,7 @@ fn partition(
     let start = log.replicas.iter().map(|replica| replica.start).min()?;
     let end = log.replicas.iter().map(|replica| replica.end).max()?;
     let elide_to = |width| columns(start..end, width, &interest);
-    let columns = elide_to(options.columns);
+    let columns = if options.without_cells { Vec::new() } else { elide_to(options.columns) };
 
     let mut decoded = DecodedBatches::new();
     let replicas = log.replicas.iter().zip(&entries);

@@ -22,6 +22,9 @@ pub struct SceneOptions {
     /// A gap that the reader has opened.
     #[serde(default)]
     pub around: Option<Around>,
+    /// Partitions have no columns. Many replicas are drawn without their records.
+    #[serde(default)]
+    pub(crate) without_cells: bool,
     /// Whether the scene says how to draw it with fewer columns and chips.
     #[serde(skip)]
     pub(crate) is_narrowable: bool,
@@ -396,7 +399,7 @@ pub enum NetworkFault {
 
 impl SceneOptions {
     pub fn new(columns: usize, chips: usize) -> SceneOptions {
-        SceneOptions { columns, chips, topics: Vec::new(), around: None, is_narrowable: false }
+        SceneOptions { columns, chips, topics: Vec::new(), around: None, without_cells: false, is_narrowable: false }
     }
 }
 

@@ -58,7 +58,15 @@ fn step(story: &Story, WhyLink { event, at, lane, kind, a, b, frame }: WhyLink) 
 }
 
 impl Session {
-    pub fn why(&self, query: &WhyQuery) -> Result<Why, SessionError> {
+    /// The causes of a record's state at the position. Empty if nothing is known yet.
+    pub fn why(&self, record: usize) -> Result<Vec<WhyStep>, SessionError> {
+        let run = self.run()?;
+        Ok(run.why(record).into_iter().map(|link| step(run.story(), link)).collect())
+    }
+
+    /// As [`Session::why`] for one copy of a record, and with the cause of its anomaly.
+    #[doc(hidden)]
+    pub fn explain(&self, query: &WhyQuery) -> Result<Why, SessionError> {
         let run = self.run()?;
         let finding = explain(run, query);
         Ok(Why {

@@ -21,7 +21,7 @@ pub struct WhyQuery {
 
 impl WhyQuery {
     /// The record of a send, by its id.
-    pub fn of_send(record: usize) -> WhyQuery {
+    pub(in crate::view) fn of_send(record: usize) -> WhyQuery {
         WhyQuery { record: Some(record), ..WhyQuery::default() }
     }
 }
