@@ -17,12 +17,6 @@ interface Name {
   tone: Tone;
 }
 
-const BOUNDARIES: [BoundaryKind, Tone, string][] = [
-  ["highWatermark", "accent", "[Hh]igh watermarks?|高水位"],
-  ["lastStableOffset", "warn", "[Ll]ast stable offset|LSO|最后稳定位移"],
-  ["committedOffset", "violet", "[Cc]ommitted offsets?|已提交位移"],
-];
-
 const MARK_TONES: Partial<Record<string, Tone>> = {
   lost: "bad",
   skipped: "bad",
@@ -45,6 +39,22 @@ function literal(text: string): string {
   return /^[aA]$/.test(text) ? `${escaped}(?! +[\\w\`]| *$)|${escaped}(?= (?:${AFTER_NAME})\\b)` : escaped;
 }
 
+function boundaryNames({ partitions, groups }: Scene): Name[] {
+  const name = (kind: BoundaryKind, tone: Tone, pattern: string, isDrawn: boolean): Name => ({
+    pattern,
+    tone,
+    shapes: isDrawn ? [shape.boundary(kind)] : [],
+  });
+  const isReplicated = partitions.some(({ replicas }) => replicas.length > 1);
+  const hasTransactions = partitions.some(({ lastStableOffset }) => lastStableOffset !== undefined);
+  const hasCommit = groups.some(({ offsets }) => offsets.some(({ committed }) => committed !== undefined));
+  return [
+    name("highWatermark", "accent", "[Hh]igh watermarks?|高水位", isReplicated),
+    name("lastStableOffset", "warn", "[Ll]ast stable offset|LSO|最后稳定位移", hasTransactions),
+    name("committedOffset", "violet", "[Cc]ommitted offsets?|已提交位移", hasCommit),
+  ];
+}
+
 function nodeNames({ nodes, partitions }: Scene): Name[] {
   const names = nodes.map((node) => ({
     // Also the numbers in "brokers 2 and 3".
@@ -60,7 +70,7 @@ function nodeNames({ nodes, partitions }: Scene): Name[] {
     ...names,
     // The old leader, a leader epoch and a leader election are something else.
     {
-      pattern: "(?<![Oo]ld |former |旧 |原 )[Ll]eader(?! epoch| election| 纪元| 选举)",
+      pattern: "(?<![Oo]ld |former |[Ee]ligible |[Uu]nclean |旧 |原 )[Ll]eader(?! epoch| election| 纪元| 选举)",
       shapes: leader === undefined ? [] : [shape.card(leader)],
       tone: "accent",
     },
@@ -117,7 +127,7 @@ function recordNames({ partitions, clients }: Scene, cells: CellText): Name[] {
 /** Returns a function that marks the names in a piece of a caption. */
 export function nameMarker(scene: Scene, cells: CellText): (text: string) => (TemplateResult | string)[] {
   const names = [
-    ...BOUNDARIES.map(([kind, tone, pattern]) => ({ pattern, tone, shapes: [shape.boundary(kind)] })),
+    ...boundaryNames(scene),
     ...scene.partitions.map((partition): Name => ({
       pattern: literal(partitionName(partition)),
       shapes: [shape.partition(partition)],

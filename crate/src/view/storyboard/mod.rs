@@ -19,7 +19,7 @@ use std::ops::Range;
 use serde::Serialize;
 
 use self::messages::{Message, Round};
-use self::waits::Wait;
+use self::waits::{Wait, WaitKind};
 use super::observer::history::node_of;
 use super::run::Run;
 use super::{Mark, Scene, SceneOptions, StepView, Story};
@@ -153,7 +153,20 @@ pub(super) fn shots(
             _ => shots.push(shot),
         }
     }
+    place_session_waits(&mut shots);
     Ok(shots)
+}
+
+/// While no broker runs, none hears of a fencing, but the scene shows it at once. Its wait belongs before that scene.
+fn place_session_waits(shots: &mut [Shot]) {
+    let leaders = |shot: &Shot| shot.scene.partitions.iter().map(|of| (of.leader, of.isr.clone())).collect::<Vec<_>>();
+    for index in 1..shots.len() {
+        if shots[index].wait.as_ref().is_some_and(|wait| wait.kind == WaitKind::BrokerHeartbeat)
+            && let Some(shown) = (1..=index).rfind(|at| leaders(&shots[*at]) != leaders(&shots[at - 1]))
+        {
+            shots[shown].wait = shots[index].wait.take();
+        }
+    }
 }
 
 /// The scene without what only the Code tab shows.
