@@ -34,6 +34,7 @@ const DENSITIES = [
   { name: "large", cell: 38, ruler: 16, font: 14, labels: true },
   { name: "roomy", cell: 30, ruler: 14, font: 13, labels: true },
   { name: "normal", cell: 23, ruler: 12, font: 12, labels: true },
+  { name: "compact", cell: 23, ruler: 12, font: 12, labels: false },
   { name: "dense", cell: 18, ruler: 12, font: 11, labels: false },
 ] as const;
 type Density = (typeof DENSITIES)[number];
@@ -103,7 +104,7 @@ export function layoutOf(scene: Scene, space: Space, labelColumns: number): Layo
   const spare = (density: Density): number => space.height - fixed - rows * rowHeight(density);
   const fits = (candidate: Density): boolean => spare(candidate) >= (candidate.name === "huge" ? HUGE_SPARE_MIN : 0);
   const crowded = clients.length > HUGE_CLIENTS_MAX || transactional > 0;
-  const density = DENSITIES.slice(crowded ? 1 : 0).find(fits) ?? DENSITIES[4];
+  const density = DENSITIES.slice(crowded ? 1 : 0).find(fits) ?? DENSITIES[5];
   const widest = Math.floor((stripWidth - CELL_GAP) / COLUMNS_MIN) - CELL_GAP;
   const labelRoom = Math.min(labelColumns, Math.floor((widest - CELL_PADDING) / (DENSITIES[3].font * CHARACTER_EM)));
   const widthOf = ({ cell, font }: Density): number =>
