@@ -261,3 +261,16 @@ test("on paper a chapter has its answers, dark text and no navigation, and nothi
     expect(clipped, chapter).toEqual([]);
   }
 });
+
+test("a lab prints as its result with all its steps, also if it has not loaded", async ({ page }) => {
+  await page.goto("/book/en/acks.html");
+  await expect(button(page, "Next")).toBeVisible();
+  await page.emulateMedia({ media: "print" });
+  await page.evaluate(() => dispatchEvent(new Event("beforeprint")));
+  const printed = page.locator('.printed:has(+ [experiment="acks-and-failover"])');
+  await expect(printed.locator(".producers .record.lost")).toHaveText(["d", "e", "f"]);
+  await expect(printed.getByRole("listitem")).toHaveCount(5);
+  await expect(page.locator('[experiment="acks-and-failover"]')).toBeHidden();
+  await page.evaluate(() => dispatchEvent(new Event("afterprint")));
+  await expect(printed).toHaveCount(0);
+});

@@ -162,8 +162,10 @@ export function nameMarker(scene: Scene, cells: CellText): (text: string) => (Te
   };
 }
 
-function highlights(shapes: string[], on: boolean): (event: Event) => void {
-  return ({ currentTarget }) => {
+/** A finger leaves as soon as it is lifted, so its highlight stays until the next one. */
+function highlights(shapes: string[], on: boolean): (event: PointerEvent) => void {
+  return ({ currentTarget, pointerType }) => {
+    if (!on && pointerType === "touch") return;
     const lab = (currentTarget as Element).closest(".lab");
     if (!lab) return;
     clearHighlights(lab);

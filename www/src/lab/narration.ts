@@ -58,7 +58,7 @@ function stepText(
   const { step, lesson } = player.run.state;
   const hasArrived = !player.playback.phase;
   if (!question)
-    return html`<p>${text} ${hasArrived ? whyLost(player, scene, language) : nothing}</p>
+    return html`<p>${text} ${hasArrived ? whyLink(player, scene, language) : nothing}</p>
       ${step === lesson.stepCount - 1 && hasArrived ? verdict(player, language) : nothing}`;
   return html`<p>${text}</p>
     <div class="question" role="group" aria-labelledby="question">
@@ -88,14 +88,21 @@ function verdict({ prediction, run }: Player, language: Language): TemplateResul
   </p>`;
 }
 
-function whyLost({ run }: Player, scene: Scene, language: Language): TemplateResult | typeof nothing {
+function whyLink({ run }: Player, scene: Scene, language: Language): TemplateResult | typeof nothing {
+  const { why } = labMessages[language];
   const items = scene.clients.flatMap(listsOf).flatMap(([, list]) => list.items);
-  const records: RecordView[] = items.flatMap((item) => ("record" in item ? item.record : []));
-  const record = records.find(({ mark }) => mark === "lost");
-  if (!record) return nothing;
-  return html`<button class="link" @click=${opens({ show: "record", record })}>
-    ${labMessages[language].whyLost(shortLabel(record, run.state.lesson.cells))}
-  </button>`;
+  const records: RecordView[] = [
+    ...items.flatMap((item) => ("record" in item ? item.record : [])),
+    ...scene.partitions.flatMap(({ replicas }) => replicas.flatMap(({ cells }) => cells.flatMap((cell) => cell ?? []))),
+  ];
+  for (const anomaly of ["lost", "skipped", "duplicate", "reordered"] as const) {
+    const record = records.find(({ mark }) => mark === anomaly);
+    if (record)
+      return html`<button class="link" @click=${opens({ show: "record", record })}>
+        ${why[anomaly](shortLabel(record, run.state.lesson.cells))}
+      </button>`;
+  }
+  return nothing;
 }
 
 function eventText(player: Player, scene: Scene, language: Language): TemplateResult {
@@ -107,7 +114,7 @@ function eventText(player: Player, scene: Scene, language: Language): TemplateRe
   if (opening && isAsWritten) return html`<p>${(lesson.opening?.question ?? lesson.about)[language]}</p>`;
   if (position.atEnd && isAsWritten) return conclusion(player, scene, language);
   const latest = position.atEnd ? text.runEnds : caption(session?.latestMarks() ?? [], timeline, language);
-  return html`<p>${latest || text.runStarts} ${whyLost(player, scene, language)}</p>
+  return html`<p>${latest || text.runStarts} ${whyLink(player, scene, language)}</p>
     ${position.atEnd && isPlain ? failedFacts(player, language) : nothing}
     ${
       !lesson.scripted
@@ -134,7 +141,7 @@ function conclusion(player: Player, scene: Scene, language: Language): TemplateR
   const { about, opening } = player.run.state.lesson;
   const facts = player.run.session?.checks().facts ?? [];
   return html`${failedFacts(player, language)}
-    <p class="about">${about[language]} ${whyLost(player, scene, language)}</p>
+    <p class="about">${about[language]} ${whyLink(player, scene, language)}</p>
     <p class="aside">
       ${opening?.asks.map(
         ({ label, fact }) =>

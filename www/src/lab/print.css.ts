@@ -8,12 +8,21 @@ export const printStyles = css`
   @media print {
     .lab:not(.full-screen),
     .waiting:not(.full-screen) {
+      display: block;
       height: auto;
-      break-inside: avoid;
       print-color-adjust: exact;
     }
+    .heading,
+    .knobs,
     .lab > .stage {
-      flex: none;
+      break-after: avoid;
+      break-inside: avoid;
+    }
+    /* The cluster takes only the height that it needs. */
+    .view {
+      container-type: inline-size;
+    }
+    .view:has(step-sequence, step-files, step-code) {
       height: 390px;
     }
     .tabs,
@@ -36,6 +45,7 @@ export const printStyles = css`
     }
     .step-list li + li {
       margin-top: 3px;
+      break-inside: avoid;
     }
   }
 `;

@@ -8,7 +8,7 @@ const en = {
   failed: "This experiment cannot be shown.",
   retry: "Try again",
   loadingEngine: "Loading the simulator…",
-  engineFailed: "The simulator did not load. The steps and knobs work without it.",
+  engineFailed: "The simulator did not load. You can still step through the lesson.",
   errors: {
     source:
       'Give <step-lab> exactly one of: experiment="NAME", src="FILE.toml", or an inline file: a <script type="application/toml"> child, or in Markdown a ```toml code block.',
@@ -78,7 +78,12 @@ const en = {
   factsFail: (count: number): string => (count === 1 ? "1 fact does not hold" : `${count} facts do not hold`),
   changed: "This run has your changes.",
   reset: "Undo them",
-  whyLost: (record: string): string => `Why was ${record} lost?`,
+  why: {
+    lost: (record: string): string => `Why was ${record} lost?`,
+    skipped: (record: string): string => `Why was ${record} skipped?`,
+    duplicate: (record: string): string => `Why ${record} twice?`,
+    reordered: (record: string): string => `Why is ${record} out of order?`,
+  },
   predictionNoted: "Press Next to find out.",
   predictionRight: (answer: string): string => `Your prediction was right: ${answer}.`,
   predictionWrong: (guess: string, answer: string): string => `You predicted ${guess}. The answer is ${answer}.`,
@@ -118,7 +123,7 @@ const zh: LabMessages = {
   failed: "无法显示这个实验。",
   retry: "重试",
   loadingEngine: "正在加载模拟器…",
-  engineFailed: "模拟器加载失败，讲解步骤和选项仍可使用。",
+  engineFailed: "模拟器加载失败，仍然可以逐步查看讲解。",
   errors: {
     source:
       '<step-lab> 需要且只能指定以下一项：experiment="名称"、src="文件.toml"，或内联文件（<script type="application/toml"> 子元素；在 Markdown 中用 ```toml 代码块）。',
@@ -174,7 +179,12 @@ const zh: LabMessages = {
   factsFail: (count) => `${count} 项结果与预期不一致`,
   changed: "这次运行包含你的修改。",
   reset: "撤销修改",
-  whyLost: (record) => `${record} 为什么丢了？`,
+  why: {
+    lost: (record) => `${record} 为什么丢了？`,
+    skipped: (record) => `${record} 为什么没有处理？`,
+    duplicate: (record) => `${record} 为什么重复？`,
+    reordered: (record) => `${record} 为什么乱序？`,
+  },
   predictionNoted: "点“下一步”看结果。",
   predictionRight: (answer) => `你猜对了：${answer}。`,
   predictionWrong: (guess, answer) => `你选的是 ${guess}，正确答案是 ${answer}。`,

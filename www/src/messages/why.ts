@@ -52,7 +52,7 @@ const en: WhyMessages = {
     "never-appended": (facts) =>
       `${lostEn(facts)}, and with \`acks=0\` the producer reports a record as sent without a response and never retries.`,
     "not-replicated": (facts) =>
-      `${lostEn(facts)} before ${facts.leader == null ? "any follower" : `the next leader, broker ${facts.leader},`} had copied it, and with \`acks=${facts.acks}\` the producer did not wait for the followers.`,
+      `${lostEn(facts)} before ${facts.leader == null ? "any follower" : `the next leader, broker ${facts.leader},`} had copied it, and with \`acks=${facts.acks}\` the acknowledgement did not wait for the followers.`,
     "alone-in-isr": (facts) =>
       `${lostEn(facts)} with the only copy, and \`min.insync.replicas=1\` had let it acknowledge the record alone.`,
     "single-replica": (facts) =>
@@ -83,7 +83,7 @@ const en: WhyMessages = {
     overtaken: (facts) =>
       `${becauseEn("is out of order")(facts)} and a later batch was appended ${facts.wasRetried ? "before the retry" : "first"}, which ${facts.isIdempotent ? "`enable.idempotence=true` allows across producer ids and epochs" : "`enable.idempotence=false` allows"}${facts.wasRetried && !facts.isIdempotent ? " when `max.in.flight.requests.per.connection` is above 1" : ""}.`,
     "not-committed": (facts) =>
-      `${repeatedEn(facts)} before the record's offset was committed, which ${facts.isAutomatic ? "`enable.auto.commit=true` does in a later `poll()`, once `auto.commit.interval.ms` has passed" : "`enable.auto.commit=false` leaves to the application"}.`,
+      `${repeatedEn(facts)} before the record's offset was committed: with ${facts.isAutomatic ? "`enable.auto.commit=true`, a later `poll()` commits once `auto.commit.interval.ms` has passed" : "`enable.auto.commit=false`, the application decides when to commit"}.`,
     "transaction-not-committed": (facts) =>
       `${repeatedEn(facts)} before the transaction with the record's offset was committed, and a \`transactional.id\` prevents repeated output in Kafka, not repeated processing.`,
     "poll-interval-exceeded": (facts) =>
@@ -170,7 +170,7 @@ const zh: WhyMessages = {
   cause: {
     "never-appended": (facts) => `${lostZh(facts)}，而 \`acks=0\` 的生产者不等响应就报告成功，也不会重试。`,
     "not-replicated": (facts) =>
-      `${lostZh(facts)}时，${facts.leader == null ? "还没有任何 follower 复制它" : `下一任 leader（broker ${facts.leader}）还没有复制它`}，而 \`acks=${facts.acks}\` 的生产者不等待 follower。`,
+      `${lostZh(facts)}时，${facts.leader == null ? "还没有任何 follower 复制它" : `下一任 leader（broker ${facts.leader}）还没有复制它`}，而 \`acks=${facts.acks}\` 时确认不等待 follower 复制。`,
     "alone-in-isr": (facts) =>
       `${lostZh(facts)}，而 \`min.insync.replicas=1\` 允许它在只有自己这一份数据时就确认写入。`,
     "single-replica": (facts) =>

@@ -275,7 +275,8 @@ export class StepPlayground extends LitElement {
       case "panel":
         await PANEL_MODULES[command.panel]?.();
         this.panel = command.panel;
-        return;
+        // On a phone the toolbar's button is a screen above the panel.
+        return this.renderRoot.querySelector("#view")?.scrollIntoView({ block: "nearest" });
       case "enlarge":
         this.enlarged = !this.enlarged;
         return;

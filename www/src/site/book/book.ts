@@ -5,6 +5,7 @@ import { languageOf } from "../../messages/language.js";
 import { trackProgress } from "../progress.js";
 import { addCopyButtons } from "./copy-buttons.js";
 import { manageLabs } from "./labs.js";
+import { printResults } from "./printed-labs.js";
 
 const language = languageOf(document.documentElement);
 const text = bookMessages[language];
@@ -12,6 +13,7 @@ const searchButton = document.querySelector<HTMLButtonElement>("button.search");
 const contents = document.querySelector<HTMLElement>("#contents");
 
 manageLabs();
+printResults();
 addCopyButtons(language);
 
 trackProgress((finished) => {

@@ -1,0 +1,24 @@
+// On paper, the text around a lab describes its result. So a lab prints as its last picture, with all its steps.
+
+import type { CSSResult } from "lit";
+
+export function printResults(): void {
+  addEventListener("beforeprint", () => {
+    const lab = customElements.get("step-lab") as { elementStyles?: CSSResult[] } | undefined;
+    // A link to a stylesheet would not load in time.
+    const sheets = lab?.elementStyles?.flatMap(({ styleSheet }) => styleSheet ?? []);
+    if (!sheets) return;
+    for (const noscript of document.querySelectorAll("step-lab:not(.printed + step-lab) > noscript")) {
+      const fallback = document.createElement("template");
+      fallback.innerHTML = noscript.textContent;
+      const picture = fallback.content.querySelector("template")?.content.querySelector(".wide-lab > *");
+      if (!picture) continue;
+      const printed = Object.assign(document.createElement("div"), { className: "printed" });
+      const root = printed.attachShadow({ mode: "open" });
+      root.adoptedStyleSheets = sheets;
+      root.append(picture);
+      noscript.parentElement?.before(printed);
+    }
+  });
+  addEventListener("afterprint", () => document.querySelectorAll(".printed").forEach((printed) => printed.remove()));
+}
