@@ -108,7 +108,7 @@ test("the list has the lessons in learning order, then every other experiment", 
   await page.goto("/book/zh/experiments.html");
   await expect(page.locator("main h2")).toHaveText([...groups.map(({ title }) => title.zh), "更多实验"]);
   await expect(page.locator("main ol li > code")).toHaveText(lessons);
-  const others = await page.locator("main ul li > code").allInnerTexts();
+  const others = await page.locator("main ul li > code").allTextContents();
   expect([...lessons, ...others]).toEqual(expect.arrayContaining(experiments.map(({ name }) => name)));
 });
 
