@@ -4,7 +4,7 @@ use std::io::{ErrorKind, Read, Write};
 use std::net::TcpStream;
 use std::time::Duration;
 
-use super::broker_process::{Broker, PATIENCE};
+use super::broker_process::{Broker, PATIENCE, uninterrupted};
 
 /// How a connection ended up after a request.
 #[derive(Debug, PartialEq, Eq)]
@@ -28,7 +28,7 @@ fn send(address: &str, request: &[u8]) -> Ending {
 fn ending(stream: &mut TcpStream, patience: Duration) -> Ending {
     stream.set_read_timeout(Some(patience)).expect("a timeout can be set");
     let mut buffer = vec![0; 64 * 1024];
-    match stream.read(&mut buffer) {
+    match uninterrupted(|| stream.read(&mut buffer)) {
         Ok(0) => Ending::Closed,
         Ok(read) => Ending::Answered(buffer[..read].to_vec()),
         Err(error) if matches!(error.kind(), ErrorKind::WouldBlock | ErrorKind::TimedOut) => Ending::Waiting,

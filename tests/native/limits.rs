@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use rustix::process::Signal;
 
-use super::broker_process::{Broker, PATIENCE, stderr, steplog};
+use super::broker_process::{Broker, PATIENCE, stderr, steplog, uninterrupted};
 use crate::support::binary;
 
 const MIB: usize = 1 << 20;
@@ -78,7 +78,8 @@ fn served(address: &str) -> TcpStream {
 
 fn is_waiting(stream: &TcpStream) -> bool {
     stream.set_read_timeout(Some(Duration::from_millis(200))).unwrap();
-    stream.peek(&mut [0]).is_err_and(|error| matches!(error.kind(), ErrorKind::WouldBlock | ErrorKind::TimedOut))
+    uninterrupted(|| stream.peek(&mut [0]))
+        .is_err_and(|error| matches!(error.kind(), ErrorKind::WouldBlock | ErrorKind::TimedOut))
 }
 
 #[test]
@@ -184,7 +185,7 @@ fn unread_responses_above_their_limit_cost_a_connection() {
     let mut streams = [(); 2].map(|()| {
         let stream = send(&broker.address, &request(1, 4, &body));
         stream.set_read_timeout(Some(PATIENCE)).unwrap();
-        stream.peek(&mut [0]).unwrap();
+        uninterrupted(|| stream.peek(&mut [0])).unwrap();
         stream
     });
     assert_eq!(streams.iter_mut().map(gets_response).filter(|is_complete| *is_complete).count(), 1);

@@ -8,6 +8,7 @@ use std::time::Duration;
 use steplog::node::{AdminCommand, ConfigResource, Reply};
 use steplog::testing::{Cluster, Error, NewTopic};
 
+use super::broker_process::uninterrupted;
 use super::clients::administer;
 
 fn values(cluster: &Cluster, topic: &str) -> Vec<String> {
@@ -49,7 +50,10 @@ fn a_paused_leader_does_not_respond_and_is_replaced() -> Result<(), Error> {
     cluster.produce("t", 0, "a")?;
     let mut response = [0; 8];
     stream.set_read_timeout(Some(Duration::from_millis(1))).unwrap();
-    assert!(matches!(stream.read(&mut response).unwrap_err().kind(), ErrorKind::WouldBlock | ErrorKind::TimedOut));
+    assert!(matches!(
+        uninterrupted(|| stream.read(&mut response)).unwrap_err().kind(),
+        ErrorKind::WouldBlock | ErrorKind::TimedOut
+    ));
 
     cluster.resume(leader)?;
     stream.set_read_timeout(Some(Duration::from_secs(60))).unwrap();
@@ -116,5 +120,8 @@ fn connection_limits_apply() {
     let mut streams: Vec<_> = (0..11).map(|_| TcpStream::connect(cluster.bootstrap_servers()).unwrap()).collect();
     let mut last = streams.pop().unwrap();
     last.set_read_timeout(Some(Duration::from_secs(60))).unwrap();
-    assert!(matches!(last.read(&mut [0]).map_err(|error| error.kind()), Ok(0) | Err(ErrorKind::ConnectionReset)));
+    assert!(matches!(
+        uninterrupted(|| last.read(&mut [0])).map_err(|error| error.kind()),
+        Ok(0) | Err(ErrorKind::ConnectionReset)
+    ));
 }
