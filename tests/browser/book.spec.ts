@@ -53,8 +53,8 @@ for (const width of [1400, 390])
     await openPictures(page);
     let release = (): void => undefined;
     const released = new Promise<void>((resolve) => (release = resolve));
-    await page.route(/\.wasm$/, (route) => released.then(() => route.continue()));
-    await page.goto("/book/en/experiments/acks-and-failover.html");
+    await page.route(/storyboards\//, (route) => released.then(() => route.continue()));
+    await page.goto("/book/en/experiments/acks-and-failover.html", { waitUntil: "domcontentloaded" });
     const boxes = (): Promise<unknown[]> =>
       Promise.all(
         ["main > pre", ".lab", ".brokers", ".narration"].map((part) =>

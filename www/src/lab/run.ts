@@ -16,8 +16,8 @@ import { START, counterpart, type Destination, type OpenRun, type RunState } fro
 import type { StoredRun } from "./stored-run.js";
 import { knobsOf, type Storyboards } from "./storyboards.js";
 
-interface RunListener {
-  changed(): void;
+export interface RunListener {
+  changed: () => void;
   failed(error: unknown): void;
 }
 

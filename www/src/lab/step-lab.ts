@@ -5,9 +5,8 @@ import { LitElement, html, type PropertyValues, type TemplateResult } from "lit"
 import { property, state } from "lit/decorators.js";
 
 import { customElement } from "../custom-element.js";
-import { openSession, type Tab } from "../engine/index.js";
+import type { Tab } from "../engine/index.js";
 import { loadChunk } from "../engine/load.js";
-import { once } from "../engine/once.js";
 import { nextTask } from "../engine/scheduler.js";
 import { messageOf } from "../error-message.js";
 import { labMessages } from "../messages/lab.js";
@@ -19,17 +18,16 @@ import type { LabStatus, StepLabElement } from "./element.js";
 import { EngineStatus } from "./engine-status.js";
 import { shortcut } from "./keyboard.js";
 import { labStyles, labTemplate } from "./lab-template.js";
-import { applyLink, linkParameters, linkTo, parseLink, playgroundParameters, shareUrl, type Link } from "./link.js";
+import { linkParameters, linkTo, parseLink, playgroundParameters, shareUrl, type Link } from "./link.js";
+import { openLesson, type OpenLesson } from "./open-lesson.js";
 import { PictureMotion, isSamePlace } from "./picture-motion.js";
 import { Player, isSceneView } from "./player.js";
 import { Popover } from "./popover.js";
 import { Room } from "./room.js";
 import type { Destination, RunState } from "./run-state.js";
-import { Run } from "./run.js";
 import { SavedWork } from "./saved-work.js";
 import { parseKnobs, parseSeed, parseStep, parseView, sourceOf } from "./source.js";
-import { StoredRun } from "./stored-run.js";
-import { Storyboards, knobsOf } from "./storyboards.js";
+import { knobsOf } from "./storyboards.js";
 
 /** A lab starts to load this far before it scrolls into view. */
 const PRELOAD_MARGIN = "200px";
@@ -68,8 +66,7 @@ export class StepLab extends LitElement implements StepLabElement {
   readonly #popover = new Popover<DetailsView>(this);
   readonly #motion = new PictureMotion();
   readonly #engine = new EngineStatus(this);
-  /** Replaces a stored run with one of the engine. */
-  #startEngine: (() => Promise<void>) | undefined;
+  #startEngine: OpenLesson["startEngine"];
   #latestCommand: Command | undefined;
   #name = "";
   #linkProblem: { truncated: boolean; unread: string[] } | undefined;
@@ -155,41 +152,21 @@ export class StepLab extends LitElement implements StepLabElement {
         return await this.#openPlayground(saved, saved.link ?? link, signal);
       const [start, view] = [link?.destination ?? this.#start(), link?.view ?? parseView(this.view, text)];
       const [seed, knobs] = [parseSeed(link?.seed || this.seed, text), parseKnobs(link?.knobs || this.knobs, text)];
-      const storyboards = source.isBuiltIn ? await Storyboards.load(source.name, seed) : undefined;
-      if (signal.aborted) return;
       const changed = (): void => this.requestUpdate();
-      const openRun = async (): Promise<Run> => {
-        const run = new Run(
-          await openSession(source.load(), seed, knobs),
-          { changed, failed: this.#fail },
-          storyboards,
-        );
-        if (signal.aborted) run.close();
-        else signal.addEventListener("abort", () => run.close());
-        return run;
-      };
-      const storyboard = !link?.actions.length && StoredRun.canReach(start) ? storyboards?.find(knobs) : undefined;
-      const run =
-        storyboards && storyboard
-          ? new StoredRun(storyboards, storyboard, changed)
-          : await this.#engine.during(openRun());
-      if (signal.aborted) return;
-      const unread = link && run.session ? await applyLink(run.session, source.name, link) : [];
-      this.#linkProblem = link && { truncated: link.truncated, unread };
-      if (!(await run.go(start))) return;
-      const player: Player = new Player(run, changed, () => this.#animatedView(player));
+      const opened = await openLesson(
+        { source, seed, knobs, link, start },
+        { signal, changed, failed: this.#fail, whileLoading: (work) => this.#engine.during(work) },
+      );
+      if (!opened || signal.aborted) return;
+      this.#linkProblem = link && { truncated: link.truncated, unread: opened.unread };
+      const player: Player = new Player(opened.run, changed, () => this.#animatedView(player));
       player.chosenView = view;
       // The first scene and the first render each get a task of their own.
       await nextTask();
       if (!signal.aborted) player.drawing(this.#room.space);
       await nextTask();
       if (signal.aborted) return;
-      if (!run.session) {
-        this.#startEngine = once(async () => {
-          const live = await openRun();
-          if (await live.catchUpWith(run)) player.run = live;
-        });
-      }
+      this.#startEngine = opened.startEngine;
       this.player = player;
       if (this.autoplay && !link && !prefersReducedMotion()) await player.handle({ do: "play-or-pause" });
     } catch (error) {
@@ -207,11 +184,12 @@ export class StepLab extends LitElement implements StepLabElement {
   /** Resolves to whether the player has a session. If the engine does not load, the lesson goes on without it. */
   async #needEngine(player: Player): Promise<boolean> {
     try {
-      if (!player.run.session && this.#startEngine) await this.#engine.during(this.#startEngine());
+      // The progress stays in view while the engine catches up.
+      if (this.#startEngine) player.run = (await this.#engine.during(this.#startEngine())) ?? player.run;
     } catch (error) {
       if (this.player === player) this.#engine.failure = { error };
-      this.requestUpdate();
     }
+    this.requestUpdate();
     return this.player === player && player.run.session !== undefined;
   }
 
@@ -359,7 +337,7 @@ export class StepLab extends LitElement implements StepLabElement {
   }
 
   /** What is wrong with the link or the lesson's file, if anything. */
-  #notice({ unapplied, state }: Run | StoredRun): string {
+  #notice({ unapplied, state }: Player["run"]): string {
     const text = labMessages[this.#language];
     const skipped = [...(this.#linkProblem?.unread ?? []), ...unapplied];
     if (this.#linkProblem?.truncated) return text.linkTruncated;

@@ -1,0 +1,62 @@
+// Opens a lesson at its first position: from a stored storyboard if one fits, and otherwise in the engine.
+
+import { openSession } from "../engine/index.js";
+import { once } from "../engine/once.js";
+import { applyLink, type Link } from "./link.js";
+import type { Destination } from "./run-state.js";
+import { Run, type RunListener } from "./run.js";
+import type { Source } from "./source.js";
+import { StoredRun } from "./stored-run.js";
+import { Storyboards, type Knobs } from "./storyboards.js";
+
+interface Wanted {
+  source: Source;
+  seed: bigint | undefined;
+  knobs: Knobs;
+  link: Link | undefined;
+  start: Destination;
+}
+
+interface Opener extends RunListener {
+  /** Closes the run. */
+  signal: AbortSignal;
+  /** Shows progress until the engine has loaded. */
+  whileLoading<T>(work: Promise<T>): Promise<T>;
+}
+
+export interface OpenLesson {
+  run: Run | StoredRun;
+  /** Actions of the link that this version cannot read. */
+  unread: string[];
+  /** For a stored run: loads the engine, and resolves to a run that has caught up with it, unless it is closed. */
+  startEngine?: () => Promise<Run | undefined>;
+}
+
+/** Resolves to undefined if it is closed meanwhile, or if the run has reported a failure. */
+export async function openLesson(wanted: Wanted, opener: Opener): Promise<OpenLesson | undefined> {
+  const { source, seed, knobs, link, start } = wanted;
+  const { signal } = opener;
+  const storyboards = source.isBuiltIn ? await Storyboards.load(source.name, seed) : undefined;
+  if (signal.aborted) return undefined;
+  const openRun = async (): Promise<Run | undefined> => {
+    const run = new Run(await opener.whileLoading(openSession(source.load(), seed, knobs)), opener, storyboards);
+    if (signal.aborted) return void run.close();
+    signal.addEventListener("abort", () => run.close());
+    return run;
+  };
+
+  const storyboard = !link?.actions.length && StoredRun.canReach(start) ? storyboards?.find(knobs) : undefined;
+  if (storyboards && storyboard) {
+    const stored = new StoredRun(storyboards, storyboard, opener.changed);
+    await stored.go(start);
+    const startEngine = once(async () => {
+      const run = await openRun();
+      return (await run?.catchUpWith(stored)) ? run : undefined;
+    });
+    return { run: stored, unread: [], startEngine };
+  }
+  const run = await openRun();
+  if (!run) return undefined;
+  const unread = link ? await applyLink(run.session, source.name, link) : [];
+  return (await run.go(start)) ? { run, unread } : undefined;
+}
