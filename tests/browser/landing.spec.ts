@@ -82,6 +82,7 @@ test("a lesson links to the next one, and a full-size run to its lesson", async 
 test("switching language and reloading keep the experiment, step and knobs", async ({ page, landing }) => {
   await page.goto(`${landing}?experiment=acks-and-failover`);
   await button(page, "Next").click();
+  await expect(page, "Back from the book returns to the step").toHaveURL(/#lab=acks-and-failover.*step=2/);
   await page.getByRole("radio", { name: "all" }).click();
   await expect(page).toHaveURL(/#lab=acks-and-failover.*acks%3Dall.*step=2/);
   await page.getByRole("link", { name: "中文" }).click();

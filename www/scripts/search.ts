@@ -73,6 +73,7 @@ export async function indexBook(site: string): Promise<void> {
       sectionsOf(page, read(`book/${language}/${page}`)).map(({ url, title, chapter, html }): SearchDocument => {
         const explained = experiments.filter(({ id }) => homes[language][id]?.url === url);
         const lessons = explained.filter(({ weight }) => weight === WEIGHT.explanation);
+        const isChallenge = explained.length > 0 && explained.every(({ id }) => id.startsWith("challenge-"));
         return {
           id: url,
           title,
@@ -83,7 +84,7 @@ export async function indexBook(site: string): Promise<void> {
             ...lessons.flatMap(({ title, keywords }) => [title, ...keywords]),
           ],
           text: [prose(html), ...lessons.map(({ text }) => text)].join(" "),
-          weight: REFERENCES.includes(page) ? WEIGHT.other : WEIGHT.explanation,
+          weight: REFERENCES.includes(page) || isChallenge ? WEIGHT.other : WEIGHT.explanation,
         };
       }),
     );

@@ -6,7 +6,7 @@ import { DEFAULT_PLAYGROUND } from "../lab/source.js";
 import { languageOf } from "../messages/language.js";
 import { siteMessages } from "../messages/site.js";
 import { loadCatalog } from "./catalog.js";
-import { experimentUrl, linkedExperiment, requestedExperiment } from "./location.js";
+import { experimentUrl, requestedExperiment } from "./location.js";
 import { trackProgress } from "./progress.js";
 import "./step-index.js";
 import type { StepIndex } from "./step-index.js";
@@ -67,7 +67,7 @@ function mirror(): void {
 document.addEventListener("step-change", (event) => {
   const { changed, link, mode } = event.detail;
   // The playground saves its work in the browser, and its links can be too long for the address bar.
-  if (mode === "playground" || (!changed && !linkedExperiment())) return;
+  if (mode === "playground" || (!changed && !requestedExperiment())) return;
   if (pendingLink === undefined) setTimeout(mirror, MIRROR_INTERVAL_MS);
   pendingLink = link;
 });

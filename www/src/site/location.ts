@@ -3,7 +3,7 @@
 import type { Language } from "../messages/language.js";
 
 /** The experiment of a share link, in the fragment or in the `steplog` parameter. */
-export function linkedExperiment(): string | undefined {
+function linkedExperiment(): string | undefined {
   const links = [location.hash.slice(1), new URLSearchParams(location.search).get("steplog") ?? ""];
   return links.map((link) => new URLSearchParams(link).get("lab") ?? undefined).find(Boolean);
 }
