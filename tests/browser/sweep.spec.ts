@@ -56,7 +56,8 @@ async function visit(lab: Lab, name: string, screen: (typeof SCREENS)[number]): 
   const report = (where: string, found: string[]): number =>
     faults.push(...found.map((fault) => `${name}, ${where}: ${fault}`));
   const check = async (where: string): Promise<void> => {
-    // Views other than the cluster load on demand.
+    // Views other than the cluster load on demand, and the cluster stands in for those that wait for the engine.
+    await expect(element.locator(".engine-status")).toHaveCount(0);
     await expect(element.locator("section.lab :not(:defined)")).toHaveCount(0);
     report(where, await element.evaluate(layoutFaults, ownView));
     if ((await element.locator(".cluster").count()) > 0) return;
