@@ -3,6 +3,7 @@
 import { html, type TemplateResult } from "lit";
 
 import type { CellText, ClientView, RecordView, Scene } from "../engine/index.js";
+import { escapeRegExp } from "../escape-regexp.js";
 import type { BoundaryKind } from "../views/cluster/boundaries.js";
 import { nodeTone } from "../views/cluster/brokers.js";
 import { memberTone, troubleOf, type Tone } from "../views/cluster/card.js";
@@ -33,7 +34,7 @@ const AFTER_NAME =
   "and|or|to|is|was|has|had|in|at|on|from|again|first|twice|before|after|now|still|[a-z]+s(?= (?:the|an?|all|only|its|two|four)\\b)";
 
 function literal(text: string): string {
-  const escaped = text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
+  const escaped = escapeRegExp(text);
   // In "the first" and "too small", a word is not the record with that value.
   if (/^[a-z]{2,}$/.test(text)) return `(?<!\\b(?:[Tt]he|an?|its|too|is) )${escaped}`;
   return /^[aA]$/.test(text) ? `${escaped}(?! +[\\w\`]| *$)|${escaped}(?= (?:${AFTER_NAME})\\b)` : escaped;

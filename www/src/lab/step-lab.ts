@@ -12,6 +12,7 @@ import { messageOf } from "../error-message.js";
 import { labMessages } from "../messages/lab.js";
 import { languageOf, type Language } from "../messages/language.js";
 import type { Opening } from "../playground/scenario.js";
+import { prefersReducedMotion } from "../views/cluster/motion.js";
 import { COMMAND, type Command, type Details } from "./commands.js";
 import type { DetailsView } from "./details.js";
 import type { LabStatus, StepLabElement } from "./element.js";
@@ -39,8 +40,6 @@ const VIEW_MODULES: Partial<Record<Tab, () => Promise<unknown>>> = {
 };
 
 export type { LabStatus };
-
-const prefersReducedMotion = (): boolean => matchMedia("(prefers-reduced-motion: reduce)").matches;
 
 const TEXT_PROPERTIES = ["experiment", "src", "seed", "knobs", "step", "view", "mode"] as const;
 

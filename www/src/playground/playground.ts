@@ -25,7 +25,7 @@ import { loadCatalog, type Catalog } from "../site/catalog.js";
 import { shared } from "../theme.js";
 import { clusterView } from "../views/cluster/cluster-view.js";
 import { clusterStyles } from "../views/cluster/cluster.css.js";
-import { Motion } from "../views/cluster/motion.js";
+import { Motion, prefersReducedMotion } from "../views/cluster/motion.js";
 import { clockBar, toolbar } from "./bars.js";
 import { CHALLENGE_PREFIX, ChallengeBanner, challengeStyles } from "./challenge.js";
 import { PLAYGROUND_COMMAND, opensMenu, requests, type Menu, type Panel, type PlaygroundCommand } from "./commands.js";
@@ -175,7 +175,7 @@ export class StepPlayground extends LitElement {
     // A link or a lesson shows one instant, and a timed challenge would fail by itself, so time waits for the reader.
     const isInstant = !isNew && link !== undefined && saved.link?.text !== link.text;
     const waits = isInstant || run.session.challenge()?.timed;
-    if (!waits && !matchMedia("(prefers-reduced-motion: reduce)").matches) run.play();
+    if (!waits && !prefersReducedMotion()) run.play();
     if (isNew) {
       saved.draft = "";
       this.#acted();

@@ -1,6 +1,8 @@
 // Full-text search, for the landing page and for the book. An index is the text itself: it is small enough to scan for
 // each query, and Chinese then needs no dictionary.
 
+import { escapeRegExp } from "../escape-regexp.js";
+
 export interface SearchDocument {
   /** An experiment's name, or a URL within the book. */
   id: string;
@@ -43,12 +45,10 @@ const SUFFIX = /(?<=^[a-z]{4,})(ies|ing|ion|ions|ence|ent|ed|es|e|s|y)$/;
 
 const normalize = (text: string): string => text.normalize("NFKC").toLowerCase().replaceAll("’", "'");
 
-const escaped = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
-
 /** Matches Chinese anywhere, and English words by their beginning, so that "retries" finds "retry". */
 function pattern(words: string[]): RegExp {
   const alternatives = words.map((word) => {
-    const stem = escaped(word.replace(SUFFIX, "")).replace(/[ -]/g, "[ _-]?");
+    const stem = escapeRegExp(word.replace(SUFFIX, "")).replace(/[ -]/g, "[ _-]?");
     return /^[a-z\d]/.test(word) ? `(?<![a-z\\d])${stem}[a-z]*` : stem;
   });
   return new RegExp(alternatives.join("|"), "gi");
@@ -65,7 +65,7 @@ export class Search {
   constructor(index: SearchIndex) {
     this.#index = index;
     const listed = [...index.ignored, ...index.synonyms.flat()].sort((a, b) => b.length - a.length);
-    const whole = listed.map((word) => (/\w$/.test(word) ? `${escaped(word)}(?![.='-]?\\w)` : escaped(word)));
+    const whole = listed.map((word) => (/\w$/.test(word) ? `${escapeRegExp(word)}(?![.='-]?\\w)` : escapeRegExp(word)));
     this.#token = new RegExp(`(${whole.join("|")})|${WORD}|${HAN}`, "gu");
     this.#allText = index.documents.flatMap(({ title, keywords, text }) => [title, ...keywords, text]).join("\n");
   }

@@ -1,5 +1,7 @@
 // Moves records through the picture: one that is new in a log or a consumer flies in from where it came from.
 
+export const prefersReducedMotion = (): boolean => matchMedia("(prefers-reduced-motion: reduce)").matches;
+
 /** A record's stations, in order. */
 export enum Hop {
   Producer,
@@ -34,7 +36,7 @@ export class Motion {
     const records = [...root.querySelectorAll<Drawn>("[data-record]")];
     const arrived = records.filter((record) => hopOf(record) > Hop.Producer && !this.#drawn.has(keyOf(record)));
     this.#drawn = new Set(records.map(keyOf));
-    const moves = forward && !matchMedia("(prefers-reduced-motion: reduce)").matches;
+    const moves = forward && !prefersReducedMotion();
     this.#flights = moves ? fly(arrived, records) : [];
   }
 }
