@@ -110,15 +110,11 @@ fn arrival(events: &StepEvents<'_>, frame: &FrameRow) -> Option<Arrival> {
     let importance = match (api, is_response) {
         _ if is_lost => (in_focus && !is_periodic).then_some(Importance::Disruption),
         (ApiKey::FETCH, false) => {
-            {
-                // A fetch of an internal topic can complete a coordinator's write, and thereby an append.
-                let is_append = |mark: &Mark| {
-                    matches!(mark.kind, MarkKind::Appended | MarkKind::CommitMarker | MarkKind::AbortMarker)
-                };
-                let moves_watermark =
-                    marks().any(|mark| mark.kind == MarkKind::HighWatermark) && !marks().any(is_append);
-                moves_watermark.then_some(Importance::Progress)
-            }
+            // A fetch of an internal topic can complete a coordinator's write, and thereby an append.
+            let is_append =
+                |mark: &Mark| matches!(mark.kind, MarkKind::Appended | MarkKind::CommitMarker | MarkKind::AbortMarker);
+            let moves_watermark = marks().any(|mark| mark.kind == MarkKind::HighWatermark) && !marks().any(is_append);
+            moves_watermark.then_some(Importance::Progress)
         }
         (ApiKey::FETCH, true) if fetched.is_some() => Some(Importance::Progress),
         // Brokers also fetch metadata and internal topics from each other.
@@ -216,10 +212,7 @@ fn produced(events: &StepEvents<'_>, frame: &FrameRow) -> Vec<usize> {
     if ApiKey(frame.api_key) != ApiKey::PRODUCE {
         return Vec::new();
     }
-    let is_request = |other: &&FrameRow| {
-        other.kind == FrameKind::Request && (other.conn, other.correlation_id) == (frame.conn, frame.correlation_id)
-    };
-    let request = events.story.frames.iter().find(is_request).and_then(FrameRow::write).and_then(WriteId::of);
+    let request = events.request_of(frame).and_then(FrameRow::write).and_then(WriteId::of);
     request.map(|write| events.run.frontier_snapshot().history.sends.ids_in(write)).unwrap_or_default()
 }
 

@@ -22,7 +22,7 @@ use self::messages::{Message, Round};
 use self::waits::{Wait, WaitKind};
 use super::observer::history::node_of;
 use super::run::Run;
-use super::{Mark, Scene, SceneOptions, StepView, Story};
+use super::{FrameKind, FrameRow, Mark, Scene, SceneOptions, StepView, Story};
 use crate::experiment::{Presentation, Role};
 use crate::sim::ReplayDiverged;
 
@@ -86,6 +86,13 @@ impl StepEvents<'_> {
 
     fn draws(&self, topic: &str) -> bool {
         if self.topics.is_empty() { !topic.starts_with("__") } else { self.topics.iter().any(|drawn| drawn == topic) }
+    }
+
+    /// The request that a response belongs to. A request is its own.
+    fn request_of(&self, frame: &FrameRow) -> Option<&FrameRow> {
+        self.story.frames.iter().find(|other| {
+            other.kind == FrameKind::Request && (other.conn, other.correlation_id) == (frame.conn, frame.correlation_id)
+        })
     }
 
     /// The marks of these events that are about a card, and not about a topic that is not drawn.

@@ -260,11 +260,7 @@ impl StepEvents<'_> {
                 has_lingered.then(|| limit.wait(WaitKind::Linger, name, from_us, frame.sent))
             }
             (ApiKey::FETCH, false) if self.configures(client, &["fetch.max.wait.ms", "fetch.min.bytes"]) => {
-                let is_its_request = |other: &&FrameRow| {
-                    other.kind == FrameKind::Request
-                        && (other.conn, other.correlation_id) == (frame.conn, frame.correlation_id)
-                };
-                let request = self.story.frames.iter().find(is_its_request)?;
+                let request = self.request_of(frame)?;
                 Some(self.client_limit(client, "fetch.max.wait.ms")?.wait(
                     WaitKind::LongPoll,
                     name,

@@ -114,22 +114,10 @@ impl<'a> Replicas<'_, 'a> {
                     self.copies.insert(node, RecordCopy::Truncated);
                     self.links.push(WhyLink { a: *log_end, ..self.past.link(event, WhyKind::Truncated) });
                 }
-                Note::PartitionChanged {
-                    partition,
-                    leader,
-                    leader_epoch,
-                    partition_epoch,
-                    in_sync_replicas,
-                    eligible_leader_replicas,
-                } if partition == name => {
-                    let leadership = Leadership {
-                        leader: (*leader >= 0).then_some(*leader),
-                        leader_epoch: *leader_epoch,
-                        partition_epoch: *partition_epoch,
-                        isr: in_sync_replicas.clone(),
-                        elr: eligible_leader_replicas.clone(),
-                    };
-                    self.change(event, leadership);
+                Note::PartitionChanged { partition, .. } if partition == name => {
+                    if let Some(leadership) = Leadership::of(note) {
+                        self.change(event, leadership);
+                    }
                 }
                 Note::BecameLeader { partition, leader_epoch, .. } if partition == name => {
                     let is_current = self.leadership.as_ref().is_some_and(|known| known.leader_epoch == *leader_epoch);

@@ -43,6 +43,29 @@ pub(in crate::view) struct Leadership {
     pub elr: Vec<i32>,
 }
 
+impl Leadership {
+    /// What a [`Note::PartitionChanged`] states.
+    pub fn of(note: &Note) -> Option<Self> {
+        match note {
+            Note::PartitionChanged {
+                leader,
+                leader_epoch,
+                partition_epoch,
+                in_sync_replicas,
+                eligible_leader_replicas,
+                ..
+            } => Some(Self {
+                leader: (*leader >= 0).then_some(*leader),
+                leader_epoch: *leader_epoch,
+                partition_epoch: *partition_epoch,
+                isr: in_sync_replicas.clone(),
+                elr: eligible_leader_replicas.clone(),
+            }),
+            _ => None,
+        }
+    }
+}
+
 #[derive(Debug, Clone, Copy)]
 pub(in crate::view) struct LastLeader {
     pub node: i32,
@@ -194,24 +217,11 @@ impl History {
         match note {
             Note::MetadataCommitted { offset } => _ = self.metadata_ends.insert(node, *offset),
             Note::TopicCreated { topic, .. } => self.create_topic(node, topic),
-            Note::PartitionChanged {
-                partition,
-                leader,
-                leader_epoch,
-                partition_epoch,
-                in_sync_replicas,
-                eligible_leader_replicas,
-            } => {
+            Note::PartitionChanged { partition, partition_epoch, .. } => {
                 let partition = user_partition(&mut self.partitions, partition)?;
                 if partition.leadership.as_ref().is_none_or(|known| known.partition_epoch < *partition_epoch) {
                     partition.listed_at = self.metadata_ends.get(&node).copied().unwrap_or(i64::MAX);
-                    partition.leadership = Some(Leadership {
-                        leader: (*leader >= 0).then_some(*leader),
-                        leader_epoch: *leader_epoch,
-                        partition_epoch: *partition_epoch,
-                        isr: in_sync_replicas.clone(),
-                        elr: eligible_leader_replicas.clone(),
-                    });
+                    partition.leadership = Leadership::of(note);
                 }
             }
             Note::BecameLeader { partition, leader_epoch, .. } => {
