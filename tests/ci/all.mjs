@@ -55,6 +55,15 @@ const parts = {
     install.chromium();
     return [tests("npm package", `${typescript} tests/package/run.ts`, page)];
   },
+  lint: () => [
+    check("clippy", "cargo clippy --workspace --all-targets -- -D warnings"),
+    check("tsc", "npm run typecheck", page),
+    check("prettier", "npx prettier --check ."),
+    check("eslint", "npx eslint ."),
+    check("rustfmt", "cargo fmt --all --check"),
+    // Not next to the first clippy: it would wait for Cargo's lock, and keep a core idle.
+    check("clippy for the page", `cargo clippy ${wasmPackages} --lib --target wasm32-unknown-unknown -- -D warnings`),
+  ],
   java: () => {
     install.java();
     // One file at a time: the first run fetches the jars.
@@ -74,14 +83,6 @@ const parts = {
       nodeTests("wasm under Node", files.map((file) => `tests/wasm/${file}`).join(" "), page),
     ];
   },
-  lint: () => [
-    check("clippy", "cargo clippy --workspace --all-targets -- -D warnings"),
-    check("clippy for the page", `cargo clippy ${wasmPackages} --lib --target wasm32-unknown-unknown -- -D warnings`),
-    check("tsc", "npm run typecheck", page),
-    check("prettier", "npx prettier --check ."),
-    check("eslint", "npx eslint ."),
-    check("rustfmt", "cargo fmt --all --check"),
-  ],
   simulation: () => quick.simulation,
   codecs: () => {
     install.referenceCodecs();
