@@ -7,9 +7,9 @@ import { type Plugin, createServer } from "vite";
 
 import { root } from "../../tests/support/install.mjs";
 import { messageOf } from "../src/error-message.js";
+import { escape } from "../src/escape-html.js";
 import type { Language } from "../src/messages/language.js";
 import type { StaticLab } from "../src/site/static-lab.js";
-import { escape } from "./book/html.js";
 
 type Renderer = typeof import("../src/site/static-lab.js");
 type Attributes = Record<string, string>;

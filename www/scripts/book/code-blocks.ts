@@ -9,7 +9,8 @@ import { toml } from "@codemirror/legacy-modes/mode/toml";
 import { html } from "@codemirror/legacy-modes/mode/xml";
 import { highlightCode, tagHighlighter, tags } from "@lezer/highlight";
 
-import { escape, textContent } from "./html.js";
+import { escape } from "../../src/escape-html.js";
+import { textContent } from "./html.js";
 
 const MODES: Record<string, StreamParser<unknown>> = {
   ...{ html, java, js: javascript, python, sh: shell, toml },

@@ -3,8 +3,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { root } from "../../../tests/support/install.mjs";
+import { escape } from "../../src/escape-html.js";
 import type { Language } from "../../src/messages/language.js";
-import { escape } from "./html.js";
 
 export interface Link {
   /** Relative to the book of its language. */

@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { z } from "zod";
 
 import { root } from "../../../tests/support/install.mjs";
+import { escape } from "../../src/escape-html.js";
 import type { Language } from "../../src/messages/language.js";
 import { inContext } from "../toml-file.js";
-import { escape } from "./html.js";
 
 const FILE = "tests/fixtures/broker/differences.json";
 

@@ -1,8 +1,8 @@
 // The book's list of experiments, and a page for each.
 import type { CompiledExperiment } from "../../pkg/steplog.js";
+import { escape } from "../../src/escape-html.js";
 import type { Language } from "../../src/messages/language.js";
 import { type Experiments, findExperiment } from "../experiments.js";
-import { escape } from "./html.js";
 
 const OPTIONS = { run: "", real: " --real", bootstrap: " --bootstrap HOST:PORT" };
 

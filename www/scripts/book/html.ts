@@ -1,10 +1,3 @@
-/** Escapes text for use between HTML tags. */
-export const escape = (text: string): string =>
-  text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;");
-
-/** Escapes text for use between the double quotes of an attribute. */
-export const escapeAttribute = (text: string): string => escape(text).replaceAll('"', "&quot;");
-
 /** The entities that mdBook and `escape` write. */
 const ENTITIES: Record<string, string> = { amp: "&", lt: "<", gt: ">", quot: '"', nbsp: "\u00a0", "#39": "'" };
 

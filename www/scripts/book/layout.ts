@@ -1,10 +1,10 @@
 // The page around a text of the book: the site's header, the contents, and the links to the adjacent pages.
+import { escape } from "../../src/escape-html.js";
 import { bookMessages } from "../../src/messages/book.js";
 import type { Language } from "../../src/messages/language.js";
 import { experimentUrl } from "../../src/site/location.js";
 import type { Assets } from "./assets.js";
 import { type Link, type Part, contents } from "./contents.js";
-import { escape } from "./html.js";
 
 export interface Page extends Link {
   html: string;

@@ -1,7 +1,7 @@
 // The output listings as an HTML table. It has no blank lines, so Markdown leaves it alone. book/theme/head.hbs has
 // its styles.
+import { escape } from "../../src/escape-html.js";
 import type { Language } from "../../src/messages/language.js";
-import { escape } from "./html.js";
 import type { Compared } from "./listings.js";
 
 /** On a phone, a row with a longer cell shows its cells one below the other. */

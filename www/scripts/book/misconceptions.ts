@@ -5,10 +5,10 @@ import { join } from "node:path";
 import { z } from "zod";
 
 import { root } from "../../../tests/support/install.mjs";
+import { escape } from "../../src/escape-html.js";
 import type { Language } from "../../src/messages/language.js";
 import { type Experiments, findExperiment } from "../experiments.js";
 import { bilingual, inContext, parseToml } from "../toml-file.js";
-import { escape } from "./html.js";
 import { recorded } from "./recordings.js";
 
 const FILE = "book/misconceptions.toml";

@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
+import { escape } from "../../src/escape-html.js";
 import { catalogMessages } from "../../src/messages/catalog.js";
 import type { Language } from "../../src/messages/language.js";
 import type { BookSection } from "../../src/site/book-files.js";
@@ -11,7 +12,6 @@ import { narration } from "../narration.js";
 import { highlightBlocks } from "./code-blocks.js";
 import type { Link, Part } from "./contents.js";
 import { listedExperiments } from "./experiment-list.js";
-import { escape } from "./html.js";
 import type { Page } from "./layout.js";
 import { labelProseTables } from "./prose-tables.js";
 import { explainingSections, sectionsOf } from "./sections.js";

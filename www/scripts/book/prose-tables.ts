@@ -1,6 +1,7 @@
 // On a phone, a table of prose shows each row as a block, so its cells need labels. Markdown cannot write those.
+import { escapeAttribute } from "../../src/escape-html.js";
 import type { Language } from "../../src/messages/language.js";
-import { escapeAttribute, plainText } from "./html.js";
+import { plainText } from "./html.js";
 
 /** A table whose cells are no longer than this has figures, and keeps its columns. */
 const FIGURE_LENGTH_MAX = 14;

@@ -4,6 +4,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, extname, join } from "node:path";
 import { gzipSync } from "node:zlib";
 
+import { escape, escapeAttribute } from "../escape-html.js";
 import { messageOf } from "../error-message.js";
 import { FILE_CHARACTERS_MAX } from "../lab/file-limit.js";
 import { isPlayground } from "../site/location.js";
@@ -60,8 +61,6 @@ ${EXPERIMENT_HELP}
 
 const readSite = (path: string): string => readFileSync(join(packagedSite, path), "utf8");
 
-const escaped = (text: string): string => text.replace(/[&<>"]/g, (character) => `&#${character.charCodeAt(0)};`);
-
 /** embed.html with the lab in its markup. */
 function labPage({ session, toml }: Experiment, lang: "en" | "zh", playground: boolean): string {
   if (toml !== undefined && toml.length > FILE_CHARACTERS_MAX)
@@ -72,10 +71,10 @@ function labPage({ session, toml }: Experiment, lang: "en" | "zh", playground: b
     mode: playground || (toml === undefined && isPlayground(name)) ? "playground" : "lesson",
     knobs: knobs.flatMap((knob) => (knob.value === knob.default ? [] : `${knob.name}=${knob.value}`)).join(","),
     seed,
-  }).map(([key, value]) => `${key}="${escaped(value)}"`);
+  }).map(([key, value]) => `${key}="${escapeAttribute(value)}"`);
   return readSite("embed.html")
     .replace('<html lang="en">', `<html lang="${lang}">`)
-    .replace(/(?<=<title>).*(?=<\/title>)/, () => escaped(title[lang]))
+    .replace(/(?<=<title>).*(?=<\/title>)/, () => escape(title[lang]))
     .replace("<body>", () => `<body><step-lab ${attributes.join(" ")}></step-lab>`);
 }
 
@@ -88,7 +87,7 @@ function inline(page: string): string {
     const base64 = gzipSync(readFileSync(join(packagedSite, decodeURIComponent(path)))).toString("base64");
     return `<script type="application/gzip" data-path="${path}">${base64}</script>`;
   });
-  const licenses = `<template id="licenses">${escaped(readSite("third-party-licenses.txt"))}</template>`;
+  const licenses = `<template id="licenses">${escape(readSite("third-party-licenses.txt"))}</template>`;
   const end = [...files, licenses, `<script type="module">${script}</script>`, "</body>"].join("\n");
   return page
     .replace(/\s*(<script [^>]*><\/script>|<link rel="modulepreload"[^>]*>)/g, "")

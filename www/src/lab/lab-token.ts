@@ -1,5 +1,7 @@
 // The token with which `steplog lab` lets its own pages start a run. It arrives in the URL that the command prints.
 
+import { readStored, store } from "../storage.js";
+
 const KEY = "steplog:lab-token";
 
 /** For the site's own pages. It removes the token from the URL, so that no share link has it. */
@@ -9,13 +11,8 @@ export function keepLabToken(): void {
   if (!token) return;
   url.searchParams.delete("token");
   history.replaceState(null, "", url);
-  localStorage.setItem(KEY, token);
+  store(KEY, token);
 }
 
-export function labToken(): string | null {
-  try {
-    return localStorage.getItem(KEY);
-  } catch {
-    return null;
-  }
-}
+/** Empty if there is none. */
+export const labToken = (): string => readStored(KEY);

@@ -1,5 +1,6 @@
 // Keeps a playground's scenario in the browser, as a share link, so that it survives a reload.
 
+import { readStored, store } from "../storage.js";
 import { parseLink, type Link } from "./link.js";
 
 export class SavedWork {
@@ -36,20 +37,10 @@ export class SavedWork {
   }
 
   #read(part: string): string {
-    try {
-      return localStorage.getItem(this.#key + part) ?? "";
-    } catch {
-      return "";
-    }
+    return readStored(this.#key + part);
   }
 
   #write(part: string, value: string): boolean {
-    try {
-      if (value) localStorage.setItem(this.#key + part, value);
-      else localStorage.removeItem(this.#key + part);
-      return true;
-    } catch {
-      return false;
-    }
+    return store(this.#key + part, value);
   }
 }

@@ -1,35 +1,21 @@
 // Remembers which lessons the reader has finished. Only the site's own pages do this: the elements store nothing.
 
 import type { StepLabElement } from "../lab/element.js";
+import { readStored, store } from "../storage.js";
 
 const KEY = "steplog:finished";
 
-function stored(): string[] {
-  try {
-    return localStorage.getItem(KEY)?.split("\n") ?? [];
-  } catch {
-    return [];
-  }
-}
-
-function store(names: string[]): void {
-  try {
-    localStorage.setItem(KEY, names.join("\n"));
-  } catch {
-    // Without storage, progress lasts until the reader leaves the page.
-  }
-}
-
 /** Calls `show` with the names of the finished lessons, now and whenever they may have changed. */
 export function trackProgress(show: (finished: string[]) => void): void {
+  // Without storage, progress lasts until the reader leaves the page.
   const finishedHere = new Set<string>();
-  const finished = (): string[] => [...new Set([...stored(), ...finishedHere])];
+  const finished = (): string[] => [...new Set([...readStored(KEY).split("\n"), ...finishedHere])].filter(Boolean);
   document.addEventListener("step-change", (event) => {
     const { experiment, step, stepCount } = event.detail;
     const lab = event.composedPath()[0] as StepLabElement;
     if (step !== stepCount || lab.autoplay) return;
     finishedHere.add(experiment);
-    store(finished());
+    store(KEY, finished().join("\n"));
     show(finished());
   });
   // In another tab, or in the page from which the reader comes back.

@@ -1,0 +1,21 @@
+// The browser's local storage, which may be full, or blocked so that any access throws.
+
+/** Empty if there is none. */
+export function readStored(key: string): string {
+  try {
+    return localStorage.getItem(key) ?? "";
+  } catch {
+    return "";
+  }
+}
+
+/** An empty value removes the key. Returns whether the browser has stored it. */
+export function store(key: string, value: string): boolean {
+  try {
+    if (value) localStorage.setItem(key, value);
+    else localStorage.removeItem(key);
+    return true;
+  } catch {
+    return false;
+  }
+}
