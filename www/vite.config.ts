@@ -3,6 +3,7 @@ import { readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
 import { type Plugin, defineConfig } from "vite";
 
+import { noPreloadHelper } from "./scripts/no-preload-helper.js";
 import type { Catalog } from "./src/site/catalog.js";
 
 const inWww = (path: string): string => join(import.meta.dirname, path);
@@ -10,15 +11,6 @@ const inWww = (path: string): string => join(import.meta.dirname, path);
 /** Written by scripts/experiments.ts. */
 const catalog = JSON.parse(readFileSync(inWww("public/experiments/index.json"), "utf8")) as Catalog;
 const version1 = readdirSync(inWww("public/links-v1")).map((file) => basename(file, ".bin"));
-
-/** Vite wraps each `import()` in a helper that has nothing to preload here, and whose URL handling makes webpack warn. */
-const noPreloadHelper: Plugin = {
-  name: "no-preload-helper",
-  transform: {
-    filter: { id: /vite\/preload-helper/ },
-    handler: () => "export const __vitePreload = (load) => load();",
-  },
-};
 
 /** Lit's DOM shim copies every global on load, and reading `localStorage` throws where the browser blocks storage. */
 const noCopyOfGlobals: Plugin = {

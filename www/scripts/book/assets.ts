@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { type Rolldown, build } from "vite";
 
 import { root } from "../../../tests/support/install.mjs";
+import { noPreloadHelper } from "../no-preload-helper.js";
 
 /** File names in the directory above the two books. */
 export interface Assets {
@@ -14,6 +15,7 @@ export async function bundleAssets(outDir: string): Promise<Assets> {
   const source = join(root, "www/src/site/book");
   const { output } = (await build({
     configFile: false,
+    plugins: [noPreloadHelper],
     root: source,
     base: "./",
     logLevel: "warn",
