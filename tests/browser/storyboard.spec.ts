@@ -184,3 +184,40 @@ test("on paper a lab has its picture and all steps, and no controls", async ({ l
   await expect(lab.element.locator(".card.broker").last()).toBeVisible();
   await expect(lab.button("Next")).toBeHidden();
 });
+
+test("the Files tab plays a step too", async ({ lab }) => {
+  await lab.open("flush-and-power-cut");
+  await expect(lab.element.locator("step-files .picture")).toBeVisible();
+  const counts = await lab.element.evaluate(async (lab) => {
+    const root = lab.shadowRoot as ShadowRoot;
+    const counts = new Set<number | undefined>();
+    root.querySelector<HTMLElement>(".next")?.click();
+    do {
+      await new Promise(requestAnimationFrame);
+      counts.add(root.querySelector("step-files")?.shadowRoot?.textContent?.match(/val-\d/g)?.length);
+    } while (root.querySelector(".traffic"));
+    return [...counts] as number[];
+  });
+  expect(counts).toEqual(counts.toSorted((a, b) => a - b));
+  expect(counts.filter((count) => count > 1 && count < 10)).not.toEqual([]);
+  await expect(lab.element.locator("step-files")).toContainText("val-9");
+});
+
+test("on a phone, the messages of a round do not cover each other", async ({ lab, page }) => {
+  await page.setViewportSize({ width: 390, height: 800 });
+  await lab.open("partition-assignment", 'step="2"');
+  const overlaps = await lab.element.evaluate(async (lab) => {
+    const root = lab.shadowRoot as ShadowRoot;
+    const overlaps = new Set<boolean>();
+    root.querySelector<HTMLElement>(".next")?.click();
+    do {
+      await new Promise(requestAnimationFrame);
+      const boxes = [...root.querySelectorAll(".message")].map((label) => label.getBoundingClientRect());
+      for (const [index, one] of boxes.entries())
+        for (const { left, right, top, bottom } of boxes.slice(0, index))
+          overlaps.add(one.left < right && left < one.right && one.top < bottom && top < one.bottom);
+    } while (root.querySelector(".traffic"));
+    return [...overlaps];
+  });
+  expect(overlaps).toEqual([false]);
+});

@@ -121,6 +121,7 @@ function view(tab: Tab, player: Player, { language, space, frame }: Surroundings
         .session=${session}
         .lesson=${lesson}
         .position=${position}
+        .earlierEvent=${player.playback.phase?.shot.event}
         .step=${player.step}
       ></step-files>`;
     case "code":

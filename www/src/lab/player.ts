@@ -8,7 +8,7 @@ import { Drawer, type Drawing } from "./drawer.js";
 import { Playback } from "./playback.js";
 import { START } from "./run-state.js";
 import type { Run } from "./run.js";
-import { phasesOf, withoutMessages, type Phase } from "./step-animation.js";
+import { phasesOf, shotsFor, type Phase } from "./step-animation.js";
 import type { StoredRun } from "./stored-run.js";
 
 /** These are drawn from a scene. The others read the session. */
@@ -93,8 +93,7 @@ export class Player {
   phases(): Phase[] {
     const { shots = [] } = this.run.state;
     const view = this.#animatedView();
-    if (!view) return [];
-    return phasesOf(view === "cluster" ? shots : withoutMessages(shots));
+    return view ? phasesOf(shotsFor(view, shots)) : [];
   }
 
   /** Whether the engine must be loaded before the command is handled. */

@@ -1,6 +1,6 @@
 // The way from one step of a lesson to the next, as a sequence of phases. Each is drawn on a scene of the storyboard.
 
-import type { Message, Shot, Wait } from "../engine/index.js";
+import type { Message, Scene, Shot, Tab, Wait } from "../engine/index.js";
 
 /** Before they are scaled to the length of the step. */
 const PHASE_MS = {
@@ -50,10 +50,20 @@ export function phasesOf(shots: Shot[]): Phase[] {
   return phases.map((phase) => ({ ...phase, ms: phase.ms * scale }));
 }
 
-/** For the tabs Output and Chart, which have no cards: the shots in which a line, a bar or a counter changes. */
-export function withoutMessages(shots: Shot[]): Shot[] {
-  const shown = ({ scene: { output, bars, counters, totals } }: Shot): string =>
-    JSON.stringify([output, bars, counters.length > 0 ? counters : totals]);
+/** What a tab without cards draws of a scene, besides the counters. */
+const DRAWN: Partial<Record<Tab, (scene: Scene) => unknown>> = {
+  output: ({ output }) => output,
+  chart: ({ bars }) => bars,
+  files: ({ partitions }) => partitions.map(({ replicas }) => replicas.map((log) => [log.logStart, log.logEnd])),
+};
+
+/** A tab without cards shows no messages, and only the shots in which it changes. Sequence and Code show none. */
+export function shotsFor(view: Tab, shots: Shot[]): Shot[] {
+  if (view === "cluster") return shots;
+  const drawn = DRAWN[view];
+  if (!drawn) return [];
+  const shown = ({ scene }: Shot): string =>
+    JSON.stringify([drawn(scene), scene.counters.length > 0 ? scene.counters : scene.totals]);
   const changes = (shot: Shot, index: number): boolean => {
     const before = shots[index - 1];
     return !before || shot.wait !== undefined || shown(before) !== shown(shot);

@@ -173,15 +173,16 @@ export class StepLab extends LitElement implements StepLabElement {
     }
   }
 
-  /** Sequence, Files and Code read the session, which is at the step from the start. */
+  /** The cluster stands in for a view that waits for the engine. */
   #animatedView({ view, run }: Player): Tab | undefined {
     if (prefersReducedMotion()) return undefined;
-    if (isSceneView(view) && !this.#room.split) return view;
-    return this.#room.split || !run.session ? "cluster" : undefined;
+    return !this.#room.split && (run.session || isSceneView(view)) ? view : "cluster";
   }
 
   /** Resolves to whether the player has a session. If the engine does not load, the lesson goes on without it. */
   async #needEngine(player: Player): Promise<boolean> {
+    // The views' scripts arrive before the engine. A failure is reported when a view is drawn.
+    this.#loadViews(player).catch(() => undefined);
     try {
       // The progress stays in view while the engine catches up.
       if (this.#startEngine) player.run = (await this.#engine.during(this.#startEngine())) ?? player.run;
@@ -190,6 +191,10 @@ export class StepLab extends LitElement implements StepLabElement {
     }
     this.requestUpdate();
     return this.player === player && player.run.session !== undefined;
+  }
+
+  async #loadViews({ tabs, view }: Player): Promise<void> {
+    await Promise.all((this.#room.split ? tabs : [view]).map((tab) => VIEW_MODULES[tab]?.()));
   }
 
   async #openPlayground(saved: SavedWork, link: Link | undefined, signal: AbortSignal): Promise<void> {
@@ -318,8 +323,7 @@ export class StepLab extends LitElement implements StepLabElement {
         <slot>${text.loading}</slot>${engineStatus}
       </div>`;
     const { space, fullScreen, split } = this.#room;
-    if (player.run.session)
-      for (const tab of split ? player.tabs : [player.view]) VIEW_MODULES[tab]?.().catch(this.#fail);
+    if (player.run.session) this.#loadViews(player).catch(this.#fail);
     return labTemplate(player, {
       language,
       space,

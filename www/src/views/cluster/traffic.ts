@@ -15,6 +15,8 @@ import { shape, shapesIn } from "./shapes.js";
 const FAILED_TRAVEL = 0.45;
 /** Between messages that start or end at one card. */
 const SPREAD_PX = 150;
+/** How far a label moves at a time to make way for another. */
+const LABEL_STEP_PX = 7;
 
 export function traffic(phase: Phase | undefined, cells: CellText, language: Language): unknown {
   if (!phase) return nothing;
@@ -56,16 +58,14 @@ export function moveTraffic(root: ParentNode, { messages = [], wait, ms }: Phase
 
   const bounds = layer.getBoundingClientRect();
   const [paths, labels] = [layer.querySelectorAll(".path"), layer.querySelectorAll(".message")];
+  const place = labelPlacer(bounds);
   return messages.flatMap((message, index) => {
     const [path, label] = [paths[index], labels[index]];
     const [from, to] = [message.from, message.to].map((name) => endOf(root, name, message));
     if (!path || !label || !from || !to) return [];
     const size = label.getBoundingClientRect();
     const [start, end] = route(from.getBoundingClientRect(), to.getBoundingClientRect(), index, messages.length);
-    // The label stays inside the picture, also where a card is scrolled out of it.
-    const place = ({ x, y }: DOMPoint): string =>
-      `${clamp(x - bounds.x - size.width / 2, bounds.width - size.width)}px ${clamp(y - bounds.y - size.height / 2, bounds.height - size.height)}px`;
-    const stop = message.isLost ? new DOMPoint((start.x + end.x) / 2, (start.y + end.y) / 2) : end;
+    const stop = message.isLost ? halfway(start, end) : end;
     const arrival = fails(message) ? FAILED_TRAVEL : 0.88;
     const line = {
       opacity: 1,
@@ -73,13 +73,14 @@ export function moveTraffic(root: ParentNode, { messages = [], wait, ms }: Phase
       translate: `${start.x - bounds.x}px ${start.y - bounds.y}px`,
       rotate: `${Math.atan2(end.y - start.y, end.x - start.x)}rad`,
     };
+    const [first, last] = place(size, start, stop);
     return [
       path.animate([line, line], timing),
       label.animate(
         [
-          { opacity: 1, translate: place(start), easing: "ease-in-out" },
-          { opacity: 1, translate: place(stop), offset: arrival },
-          { opacity: 1, translate: place(stop) },
+          { opacity: 1, translate: first, easing: "ease-in-out" },
+          { opacity: 1, translate: last, offset: arrival },
+          { opacity: 1, translate: last },
         ],
         timing,
       ),
@@ -97,12 +98,39 @@ function endOf(root: ParentNode, name: string, { records }: Message): Element | 
 
 const clamp = (value: number, most: number): number => Math.max(0, Math.min(most, value));
 
-/** From centre to centre. Between cards that are above each other, the messages of a round travel side by side. */
+const halfway = (from: DOMPoint, to: DOMPoint): DOMPoint => new DOMPoint((from.x + to.x) / 2, (from.y + to.y) / 2);
+
+const overlap = (one: DOMRect, other: DOMRect | undefined): boolean =>
+  other !== undefined &&
+  one.left < other.right &&
+  other.left < one.right &&
+  one.top < other.bottom &&
+  other.top < one.bottom;
+
+/** Gives each label its first and last `translate`: inside the picture, and on its way clear of the labels before it. */
+function labelPlacer(picture: DOMRect): (size: DOMRect, start: DOMPoint, stop: DOMPoint) => [string, string] {
+  const placed: DOMRect[][] = [];
+  return ({ width, height }, start, stop) => {
+    const boxAt = ({ x, y }: DOMPoint): DOMRect => {
+      const left = clamp(x - picture.x - width / 2, picture.width - width);
+      return new DOMRect(left, clamp(y - picture.y - height / 2, picture.height - height), width, height);
+    };
+    const way = [boxAt(start), boxAt(halfway(start, stop)), boxAt(stop)] as const;
+    const towardsMiddle = way[1].y < picture.height / 2 ? LABEL_STEP_PX : -LABEL_STEP_PX;
+    while (placed.some((other) => way.some((box, at) => overlap(box, other[at]))))
+      for (const box of way) box.y += towardsMiddle;
+    placed.push([...way]);
+    return [`${way[0].x}px ${way[0].y}px`, `${way[2].x}px ${way[2].y}px`];
+  };
+}
+
+/** From centre to centre, or straight up or down at the narrower card. Messages to cards of one width travel side by side. */
 function route(from: DOMRect, to: DOMRect, index: number, count: number): [DOMPoint, DOMPoint] {
-  const isVertical = from.left < to.right && to.left < from.right;
-  const shift = isVertical
-    ? (index - (count - 1) / 2) * Math.min(SPREAD_PX, Math.min(from.width, to.width) / count)
-    : 0;
-  const centre = ({ x, y, width, height }: DOMRect): DOMPoint => new DOMPoint(x + width / 2 + shift, y + height / 2);
-  return [centre(from), centre(to)];
+  const centre = ({ x, y, width, height }: DOMRect): DOMPoint => new DOMPoint(x + width / 2, y + height / 2);
+  const [start, end] = [centre(from), centre(to)];
+  if (from.right <= to.left || to.right <= from.left) return [start, end];
+  const [narrow, wide] = from.width < to.width ? [from, to] : [to, from];
+  const spread = narrow.width > wide.width / 2 ? Math.min(SPREAD_PX, narrow.width / count) : 0;
+  start.x = end.x = centre(narrow).x + (index - (count - 1) / 2) * spread;
+  return [start, end];
 }

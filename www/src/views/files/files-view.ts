@@ -27,6 +27,8 @@ export class StepFiles extends LitElement {
   @property({ attribute: false }) session!: Session;
   @property({ attribute: false }) lesson!: LessonInfo;
   @property({ attribute: false }) position!: Position;
+  /** While a step plays: the event that is shown instead of the position. */
+  @property({ attribute: false }) earlierEvent: number | undefined;
   /** The narration step at the position. */
   @property({ attribute: false }) step: StepView | undefined;
   @property() language: Language = "en";
@@ -77,18 +79,32 @@ export class StepFiles extends LitElement {
   }
 
   protected override willUpdate(changed: PropertyValues): void {
+    const { session, earlierEvent, position } = this;
+    if (earlierEvent === undefined) return this.#readSession(changed);
+    session.seekEvent(earlierEvent);
+    try {
+      this.#readSession(changed);
+    } finally {
+      session.seekEvent(position.event);
+    }
+  }
+
+  #readSession(changed: PropertyValues): void {
     const { session, step } = this;
-    const identity = step ? JSON.stringify([step.event, step.files]) : this.#followed;
+    // A step's focus is about its result, so it applies once the step has played.
+    const focus = this.earlierEvent === undefined ? step?.files : undefined;
+    const identity = step ? JSON.stringify([step.event, focus]) : this.#followed;
     const isNewStep = identity !== this.#followed;
     this.#followed = identity;
     if (isNewStep && (step?.files || this.chosen === LOCAL)) this.chosen = undefined;
-    if (isNewStep || !this.#simulated || ["session", "position", "chosen"].some((name) => changed.has(name))) {
+    const hasMoved = ["session", "position", "earlierEvent", "chosen"].some((name) => changed.has(name));
+    if (isNewStep || hasMoved || !this.#simulated) {
       this.#replicas = session.replicaDirectories();
       this.#replica = this.#replicas.find((replica) => keyOf(replica) === this.chosen) ?? this.#defaultReplica();
       this.#simulated?.free();
       this.#simulated = this.#replica && session.directory(this.#replica.node, this.#replica.name);
     }
-    if (isNewStep) this.mode = modeOf(step?.files, this.#simulated);
+    if (isNewStep) this.mode = modeOf(focus, this.#simulated);
     if (this.mode.show === "lookup") this.lookupKey = this.mode.by;
     // Finding a compaction replays part of the run, so it is not repeated while time passes.
     if (isNewStep || changed.has("mode") || changed.has("chosen")) {
@@ -274,7 +290,7 @@ export class StepFiles extends LitElement {
 
   /** Scrolls the picture, but not the host page, to what is selected or newest. */
   protected override updated(changed: PropertyValues): void {
-    if (!["mode", "chosen", "step"].some((name) => changed.has(name))) return;
+    if (!["mode", "chosen", "step", "earlierEvent"].some((name) => changed.has(name))) return;
     const pane = this.renderRoot.querySelector(".picture:not(.compaction), .strip");
     const target = [".selected", ".chosen", ".pill.active"]
       .map((selector) => pane?.querySelector(selector))

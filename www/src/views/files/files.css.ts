@@ -395,6 +395,14 @@ export const filesStyles = css`
     min-height: 0;
   }
 
+  @container view (height < 330px) {
+    .compaction {
+      row-gap: 4px;
+    }
+    .compaction footer {
+      display: none;
+    }
+  }
   @container (width < 480px) {
     .directory {
       flex: 1 1 14em;
