@@ -1,4 +1,4 @@
-// The site's labs fit the window of a small laptop.
+// The site's labs fit the window of a small laptop, and of a phone.
 import type { Locator } from "@playwright/test";
 
 import { button, expect, test } from "./host.js";
@@ -46,4 +46,26 @@ test("a chapter's lesson and playground each fit below the header", async ({ pag
     await lab.evaluate((lab) => lab.scrollIntoView());
     await expectInView(lab);
   }
+});
+
+test("on a phone, Pause and the timeline stay in view with the playground's picture", async ({ page }) => {
+  await page.setViewportSize({ width: 390, height: 700 });
+  await page.goto("/?experiment=playground");
+  await expect(page.locator("step-playground .clock")).toBeInViewport({ ratio: 0.99 });
+});
+
+test("on a phone, a lesson's page shows the caption and Next without scrolling", async ({ page }) => {
+  await page.setViewportSize({ width: 390, height: 740 });
+  await page.goto("/?lang=zh&experiment=topics-and-offsets");
+  await expect(page.locator("section.lab")).toBeInViewport({ ratio: 0.99 });
+});
+
+test("the settings form offers a common setting, and all of it is in view", async ({ page }) => {
+  await page.goto("/?lang=en&experiment=challenge-7-exactly-once");
+  const lab = page.locator("step-lab");
+  await button(lab, "Actions for Shipping").click();
+  await lab.getByRole("button", { name: /^Settings/ }).click();
+  await button(lab, "+ isolation.level").click();
+  await expect(lab.locator("step-settings")).toContainText("Default: read_uncommitted");
+  await expect(button(lab, "From here on")).toBeInViewport({ ratio: 1 });
 });

@@ -3,13 +3,14 @@
 import { computePosition, flip, offset, shift, size } from "@floating-ui/dom";
 
 const MARGIN = 8;
-const HEIGHT = { min: 260, max: 440 };
+/** With less room beside its anchor than the settings form needs, the popover covers the anchor. */
+const HEIGHT = { min: 390, max: 440 };
 
-/** Puts an element above or below `anchor`, which is relative to the lab, and keeps it inside the lab. */
+/** Puts an element above or below `anchor`, which is relative to the lab, and keeps it in the visible part of the lab. */
 export async function place(element: HTMLElement, anchor: DOMRect, lab: Element): Promise<void> {
   const origin = lab.getBoundingClientRect();
   const bounds = new DOMRect(anchor.x + origin.x, anchor.y + origin.y, anchor.width, anchor.height);
-  const inside = { boundary: lab, rootBoundary: "document", padding: MARGIN } as const;
+  const inside = { boundary: lab, padding: MARGIN } as const;
   const position = await computePosition({ getBoundingClientRect: () => bounds }, element, {
     middleware: [
       offset(6),

@@ -103,14 +103,15 @@ export const playgroundStyles = css`
     .flow {
       align-items: flex-start;
     }
+  }
+  @container view (min-width: 561px) and (min-height: 420px) {
     .side {
       padding-top: 42px;
     }
   }
   @container view (max-width: 560px) {
     .card .quick-send {
-      flex: 1;
-      flex-wrap: nowrap;
+      flex: 1 1 200px;
       margin-block: 3px;
     }
     .card .quick-send :is(button, .note) {
@@ -403,6 +404,10 @@ export const playgroundStyles = css`
       border-radius: 0 0 11px 11px;
     }
     .lab > .clock {
+      position: sticky;
+      bottom: 0;
+      z-index: 1;
+      background: var(--_bg);
       border-bottom: 1px solid var(--_line);
       border-radius: 0;
     }

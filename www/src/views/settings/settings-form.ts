@@ -22,6 +22,13 @@ interface Choice {
   config: [string, string][];
 }
 
+/** Offered where they are not set, since a reader may not know which name to type. */
+const COMMON_KEYS: Partial<Record<SettingKind, string[]>> = {
+  producer: ["acks", "enable.idempotence", "linger.ms"],
+  consumer: ["auto.offset.reset", "enable.auto.commit", "isolation.level"],
+  topic: ["min.insync.replicas", "retention.ms", "unclean.leader.election.enable"],
+};
+
 @customElement("step-settings")
 export class StepSettings extends LitElement {
   @property({ attribute: false }) lesson!: LessonInfo;
@@ -82,7 +89,7 @@ export class StepSettings extends LitElement {
       .fields {
         display: grid;
         gap: 6px;
-        grid-template-columns: minmax(0, 2fr) minmax(0, 1fr);
+        grid-template-columns: minmax(0, 3fr) minmax(0, 2fr);
       }
       ul,
       .actions {
@@ -101,6 +108,10 @@ export class StepSettings extends LitElement {
         text-align: start;
         white-space: normal;
         overflow-wrap: anywhere;
+      }
+      .common button {
+        border-style: dashed;
+        background: none;
       }
       [role="alert"] {
         font-size: 13px;
@@ -155,7 +166,7 @@ export class StepSettings extends LitElement {
     return html`
       <h3>${text.heading}</h3>
       <form @submit=${(event: SubmitEvent) => this.#submit(event, choice.target)} @keydown=${keepTypedKeys}>
-        ${this.#targets(choices, choice)} ${this.#current(choice)} ${this.#fields(choice)}
+        ${this.#targets(choices, choice)} ${this.#current(choice)} ${this.#common(choice)} ${this.#fields(choice)}
         ${this.error ? html`<p role="alert">${this.error}</p>` : nothing}
         <div class="actions">
           <button class="primary">${this.liveNodes ? text.fromHere : text.rerun}</button>
@@ -191,6 +202,14 @@ export class StepSettings extends LitElement {
             <button type="button" @click=${() => this.#edit(key, value, true)}>${key}=<b>${value}</b></button>
           </li>`,
       )}
+    </ul>`;
+  }
+
+  #common({ kind, config }: Choice): TemplateResult | typeof nothing {
+    const unset = COMMON_KEYS[kind]?.filter((common) => !config.some(([key]) => key === common)) ?? [];
+    if (unset.length === 0) return nothing;
+    return html`<ul class="common" aria-label=${settingsMessages[this.language].common}>
+      ${unset.map((key) => html`<li><button type="button" @click=${() => this.#edit(key, "", false)}>+ ${key}</button></li>`)}
     </ul>`;
   }
 
