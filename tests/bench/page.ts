@@ -10,6 +10,8 @@ import { createProbe } from "./page-probe.js";
 import type { Row } from "./table.js";
 
 const THROTTLE = { cpu: 4, bytesPerSecond: 9e6 / 8, latencyMs: 60 };
+/** A new page starts browser processes, which would compete with the load for the core that throttling leaves. */
+const SETTLE_MS = 1500;
 const SEEKS_PER_EXPERIMENT = 11;
 const SETTING_CHANGES = 50;
 
@@ -53,6 +55,7 @@ async function visitChapter(browser: Browser, url: string) {
     downloadThroughput: THROTTLE.bytesPerSecond,
     uploadThroughput: THROTTLE.bytesPerSecond,
   });
+  await page.waitForTimeout(SETTLE_MS);
   await page.goto(`${url}book/en/acks.html`, { waitUntil: "commit" });
   const visit = await page.evaluate(async () => {
     const [picture, interactive] = await Promise.all([probe.firstPicture, probe.firstInteractive]);
