@@ -81,7 +81,7 @@ const en = {
   why: {
     lost: (record: string): string => `Why was ${record} lost?`,
     skipped: (record: string): string => `Why was ${record} skipped?`,
-    duplicate: (record: string): string => `Why ${record} twice?`,
+    duplicate: (record: string): string => `Why does ${record} appear twice?`,
     reordered: (record: string): string => `Why is ${record} out of order?`,
   },
   predictionNoted: "Press Next to find out.",

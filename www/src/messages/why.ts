@@ -70,9 +70,9 @@ const en: WhyMessages = {
       return `${elected}: no replica was eligible after an unclean shutdown, so the controller chose the last known leader.`;
     },
     "truncated-to-high-watermark": (facts) =>
-      `${lostEn(facts)}, and with \`truncation-by-leader-epoch\` off, the next leader, broker ${facts.leader}, had truncated its log to its high watermark.`,
+      `${lostEn(facts)}, and with the protocol rule \`truncation-by-leader-epoch\` off, the next leader, broker ${facts.leader}, had truncated its log to its high watermark.`,
     "rule-off": (facts) =>
-      `${lostEn(facts)}, and with \`${facts.rule}\` off, broker ${facts.leader} became the leader without the record.`,
+      `${lostEn(facts)}, and with the protocol rule \`${facts.rule}\` off, broker ${facts.leader} became the leader without the record.`,
     "batch-repeated": (facts) =>
       `${twiceEn(facts)}${facts.faultKind === "cut" ? " before the response arrived" : ""}, and ${facts.isIdempotent ? "despite `enable.idempotence=true` the broker no longer recognized the second copy" : `with \`enable.idempotence=false\` the broker took ${facts.faultKind === "sent-again" ? "the copy" : "the retry"} for a new batch`}.`,
     "sent-twice": (facts) => `${resentEn(facts)}, and \`enable.idempotence\` covers only a producer's own retries.`,
@@ -188,9 +188,9 @@ const zh: WhyMessages = {
       return `${elected}：副本在非正常关闭后都失去了当选资格，controller 只能选择最后已知的 leader。`;
     },
     "truncated-to-high-watermark": (facts) =>
-      `${lostZh(facts)}，而 \`truncation-by-leader-epoch\` 已关闭，下一任 leader（broker ${facts.leader}）此前把日志截断到了自己的高水位。`,
+      `${lostZh(facts)}，而协议规则 \`truncation-by-leader-epoch\` 已关闭，下一任 leader（broker ${facts.leader}）此前把日志截断到了自己的高水位。`,
     "rule-off": (facts) =>
-      `${lostZh(facts)}，而 \`${facts.rule}\` 已关闭，没有这条记录的 broker ${facts.leader} 得以成为 leader。`,
+      `${lostZh(facts)}，而协议规则 \`${facts.rule}\` 已关闭，没有这条记录的 broker ${facts.leader} 得以成为 leader。`,
     "batch-repeated": (facts) =>
       `${twiceZh(facts)}${facts.faultKind === "cut" ? "，响应丢失" : ""}${facts.faultKind === "sent-again" ? "" : "，生产者随后重试"}，而${facts.isIdempotent ? "即使 `enable.idempotence=true`，broker 也已无法识别这个批次" : " `enable.idempotence=false` 时 broker 无法识别已经写入的批次"}。`,
     "sent-twice": (facts) => `${resentZh(facts)}，而 \`enable.idempotence\` 只对生产者自身的重试去重。`,

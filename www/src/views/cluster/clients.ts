@@ -123,8 +123,10 @@ function breakable(name: string): TemplateResult[] {
 
 function recordList(client: ClientView, name: ListName, list: RecordList, picture: Picture): TemplateResult {
   const { text } = picture;
-  const label = name === "acknowledged" && client.acks === "0" ? text.reportedAsSent : text.lists[name];
-  const isMarked = list.items.some((item) => ("gap" in item ? item.mark : item.record.mark));
+  const marks = list.items.map((item) => ("gap" in item ? item.mark : item.record.mark));
+  const isMarked = marks.some(Boolean);
+  let label = name === "acknowledged" && client.acks === "0" ? text.reportedAsSent : text.lists[name];
+  if (marks.includes("skipped")) label = text.processedOrSkipped;
   const side = picture.scene.clients.filter(({ role }) => (role === "consumer") === (client.role === "consumer"));
   if (side.length > CLIENTS_WITH_RECORDS_MAX && !isMarked)
     return html`<p class="note">${label} <b>${list.total}</b></p>`;
