@@ -124,11 +124,14 @@ test("the layout check finds each kind of fault", async ({ lab }) => {
   ] as const) {
     if (part.startsWith("step-sequence")) await showView(lab, "sequence");
     const target = lab.element.locator(part).first();
-    await target.evaluate(({ style }, [property, value]) => style.setProperty(property, value), [
-      property,
-      value,
-    ] as const);
-    expect((await lab.element.evaluate(layoutFaults, rules)).join("\n")).toContain(fault);
+    // A view that is still being drawn may replace the element.
+    await expect(async () => {
+      await target.evaluate(({ style }, [property, value]) => style.setProperty(property, value), [
+        property,
+        value,
+      ] as const);
+      expect((await lab.element.evaluate(layoutFaults, rules)).join("\n")).toContain(fault);
+    }).toPass();
     await target.evaluate(({ style }, property) => style.removeProperty(property), property);
   }
 });
