@@ -38,7 +38,7 @@ pub enum Value {
     Texts(Vec<String>),
 }
 
-/// A checked expression: its operands have the types that its operators want.
+/// A type-checked expression.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Expr {
     Value(Value),
@@ -50,12 +50,12 @@ pub enum Expr {
     Codecs(Option<String>),
     Answers(String, AnswerField),
     Counter(String),
-    /// A field of what an admin client keeps under this name.
+    /// A field of the result that is stored under this name.
     Kept(String, Field),
-    /// What the cluster says now.
+    /// A field of a query that `wait until` repeats.
     Asked(Question, Field),
     Rows(String),
-    /// What has become of a client's n-th send.
+    /// Whether a client's n-th send has reached this state.
     Fate(Fate, String, u64),
     Reached(String),
     ReachedAt(String),
@@ -128,14 +128,14 @@ pub enum AnswerField {
     Closed,
 }
 
-/// What a program has heard of a send.
+/// The state of a send, as its program sees it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Fate {
     /// `send()` was called.
     Sent,
-    /// The callback said ok.
+    /// The callback reported success.
     Acked,
-    /// The callback said failed.
+    /// The send failed with an exception.
     Failed,
 }
 
@@ -303,7 +303,7 @@ impl Expr {
             Expr::FaultAt(fault) => measures.fault_at.get(fault).map(|at| ms(*at)),
             Expr::Ended(client) => measures.ended.get(client).map(|at| ms(*at)),
             Expr::Said(ids, text) => {
-                let said = |id: &i64| measures.exception_of(*id).is_some_and(|exception| reads(&exception, text));
+                let said = |id: &i64| measures.exception_of(*id).is_some_and(|error| matches_pattern(&error, text));
                 Some(Value::List(list(ids.evaluate(context)?)?.into_iter().filter(said).collect()))
             }
             Expr::By(ids, client) => {
@@ -327,7 +327,7 @@ impl Expr {
         }
     }
 
-    /// Whether a condition has come true. What it needs may not have been measured yet: then it has not.
+    /// Whether a condition is true. It is false if it needs something that has not been measured yet.
     pub fn holds(&self, measures: &Measures) -> bool {
         self.value(measures) == Some(Value::Bool(true))
     }
@@ -385,7 +385,7 @@ impl Expr {
         }
     }
 
-    /// What the cluster must be asked before this can be worked out, in the order in which it is needed.
+    /// Collects the queries that evaluating this needs, in order of first use.
     pub fn questions(&self, found: &mut Vec<Question>) {
         match self {
             Expr::Asked(question, _) if !found.contains(question) => found.push(question.clone()),
@@ -442,8 +442,8 @@ fn binary(operator: Operator, a: Value, b: Value) -> Option<Value> {
     })
 }
 
-/// Whether `text` reads as `pattern`, in which `{n}` is any number.
-fn reads(text: &str, pattern: &str) -> bool {
+/// Whether `text` matches `pattern`, in which `{n}` is any number.
+fn matches_pattern(text: &str, pattern: &str) -> bool {
     let mut rest = text;
     for (n, literal) in pattern.split("{n}").enumerate() {
         if n > 0 {
@@ -461,7 +461,7 @@ fn reads(text: &str, pattern: &str) -> bool {
     rest.is_empty()
 }
 
-/// Up to so many numbers are written out: most such lists are sets of replicas, which Kafka writes as `1, 2, 3`.
+/// Lists up to this length are not shown as ranges: most are sets of replicas, which Kafka prints as `1, 2, 3`.
 const WRITTEN_OUT_MAX: usize = 5;
 
 impl std::fmt::Display for Value {
@@ -501,16 +501,16 @@ mod tests {
     use crate::experiment::Names;
 
     #[test]
-    fn a_pattern_holds_any_number_at_its_gaps_and_nothing_else() {
+    fn a_placeholder_in_a_pattern_matches_only_a_number() {
         let pattern = "Expiring {n} record(s) for t-0:{n} ms has passed";
-        assert!(reads("Expiring 14 record(s) for t-0:8003 ms has passed", pattern));
-        assert!(!reads("Expiring record(s) for t-0:8003 ms has passed", pattern));
-        assert!(!reads("Expiring 14 record(s) for t-0:8003 ms has passed.", pattern));
-        assert!(reads("t 7", "t {n}"));
+        assert!(matches_pattern("Expiring 14 record(s) for t-0:8003 ms has passed", pattern));
+        assert!(!matches_pattern("Expiring record(s) for t-0:8003 ms has passed", pattern));
+        assert!(!matches_pattern("Expiring 14 record(s) for t-0:8003 ms has passed.", pattern));
+        assert!(matches_pattern("t 7", "t {n}"));
     }
 
     #[test]
-    fn what_callbacks_told_can_be_counted_by_partition_and_read_as_text() {
+    fn send_outcomes_can_be_counted_by_partition_and_read_as_text() {
         use crate::experiment::{Acked, Outcome, Sent, Thrown};
         use crate::node::Duration;
         let sent = |result| Sent {
@@ -522,15 +522,15 @@ mod tests {
             threw: false,
             outcome: Some(Outcome { at: Duration::from_ms(8), result }),
         };
-        let told = |partition| Ok(Acked { partition, offset: 9, timestamp: 7 });
+        let acked = |partition| Ok(Acked { partition, offset: 9, timestamp: 7 });
         let thrown = Thrown { class: "TimeoutException".to_string(), message: "after 5 ms".to_string() };
         let measures = Measures {
-            sends: [told(2), told(2), told(0), Err(thrown)].into_iter().map(sent).collect(),
+            sends: [acked(2), acked(2), acked(0), Err(thrown)].into_iter().map(sent).collect(),
             printed: vec!["sent 0".into(), "ok".into(), "sent 1".into()],
             ..Measures::default()
         };
         let names = Names::default();
-        for law in [
+        for text in [
             "partitions(ok) == [2, 2, 0] and runs(partitions(ok)) == [2, 1]",
             "count(in_partition(ok, 2)) == 2 and in_partition(sent, 0) == [2]",
             "min(all_but_last(runs(partitions(ok)))) == 2 and max(offsets(ok)) == 9",
@@ -540,7 +540,7 @@ mod tests {
             "matching(printed, \"sent {n}\") == [\"sent 0\", \"sent 1\"] and at(printed, 1) == \"ok\"",
             "count(printed) == 3 and count(thrown) == 0",
         ] {
-            assert_eq!(parse(law, &names).unwrap().value(&measures), Some(Value::Bool(true)), "{law}");
+            assert_eq!(parse(text, &names).unwrap().value(&measures), Some(Value::Bool(true)), "{text}");
         }
     }
 

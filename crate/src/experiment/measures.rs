@@ -1,6 +1,6 @@
 //! What a run measured, in any run mode: each send and its outcome, the drained records, and when nodes were down.
 //!
-//! Filled by [`super::Programs`]; read by fact expressions. Instants are spans since t = 0.
+//! Filled by [`super::Programs`]; read by fact expressions. Times are durations since t = 0.
 
 use std::sync::Arc;
 
@@ -15,24 +15,24 @@ use crate::record::{Batch, Record};
 pub struct Measures {
     /// By id: sends are numbered from 0 in the order of their calls.
     pub sends: Vec<Sent>,
-    /// What a `drain` read, in log order; `None` until one has come to its end.
+    /// What `drain` read, in log order; `None` until one has finished.
     pub drained: Option<Drained>,
     /// Ids of the sends whose records a `poll` returned, in that order.
     pub polled: Vec<i64>,
-    /// When a node's process first died.
+    /// When a node's process first stopped.
     pub dead_at: BTreeMap<i32, Duration>,
     /// When it first served again after that.
     pub serving_at: BTreeMap<i32, Duration>,
-    /// When a fault of the file, by its index, began; for a frame's, when it met the frame.
+    /// When each fault started, by its index. For a frame fault, when it matched its frame.
     pub fault_at: BTreeMap<usize, Duration>,
     /// When a client's program ended.
     pub ended: BTreeMap<String, Duration>,
     pub counters: BTreeMap<String, i64>,
-    /// Answers to raw requests, by the name under which the program keeps them.
+    /// Responses to raw requests, by the name that stores them.
     pub answers: BTreeMap<String, Vec<RawAnswer>>,
-    /// What admin clients keep of what they were told, by name.
+    /// The results of queries and of `handle`, by name.
     pub kept: BTreeMap<String, Answer>,
-    /// What the cluster said last, while a program waits for it to say something else.
+    /// The latest result of each query of a `wait until`.
     pub asked: BTreeMap<Question, Answer>,
     /// When a program first reached a label.
     pub reached: BTreeMap<String, Duration>,
@@ -40,7 +40,7 @@ pub struct Measures {
     pub tables: BTreeMap<String, Vec<(String, String)>>,
     /// What programs, callbacks and interceptors printed, in the order of their prints.
     pub printed: Vec<Arc<str>>,
-    /// Programs that could not go on: whose, and why. No fact holds over such a run.
+    /// The programs that failed. A run with a failure is not `ok`.
     pub failures: Vec<Failure>,
 }
 
@@ -51,15 +51,15 @@ pub struct Sent {
     pub topic: Arc<str>,
     pub value: Arc<str>,
     pub sent_at: Duration,
-    /// When `send()` gave its caller the program back.
+    /// When `send()` returned or threw.
     pub returned_at: Option<Duration>,
-    /// It did so by throwing.
+    /// Whether `send()` itself threw.
     pub threw: bool,
     pub outcome: Option<Outcome>,
 }
 
 impl Sent {
-    pub(super) fn told(&self) -> Option<&Acked> {
+    pub(super) fn acked(&self) -> Option<&Acked> {
         self.outcome.as_ref()?.result.as_ref().ok()
     }
 
@@ -71,10 +71,10 @@ impl Sent {
     pub(super) fn is_in(&self, ids: Ids) -> bool {
         match ids {
             Ids::Sent => true,
-            Ids::Ok => self.told().is_some(),
+            Ids::Ok => self.acked().is_some(),
             Ids::Failed => self.thrown().is_some(),
             Ids::Thrown => self.threw,
-            Ids::OffsetMinusOne => self.told().is_some_and(|acked| acked.offset == -1),
+            Ids::OffsetMinusOne => self.acked().is_some_and(|acked| acked.offset == -1),
             _ => false,
         }
     }
@@ -87,7 +87,7 @@ impl Sent {
         })
     }
 
-    /// How long `send()` kept its caller.
+    /// How long `send()` blocked.
     pub(super) fn blocked(&self) -> Option<Duration> {
         Some(Duration(self.returned_at?.0.saturating_sub(self.sent_at.0)))
     }
@@ -98,14 +98,14 @@ impl Sent {
     }
 }
 
-/// What the callback said, and when.
+/// The result of a send, and when it completed.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Outcome {
     pub at: Duration,
     pub result: Result<Acked, Thrown>,
 }
 
-/// The numbers of a RecordMetadata.
+/// The numeric fields of a `RecordMetadata`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Acked {
     pub partition: i32,
@@ -213,14 +213,14 @@ impl Measures {
         }
     }
 
-    /// What every drained record says.
+    /// One field of every drained record, as text.
     fn drained_records(&self, what: for<'r> fn(&Record<'r>) -> Option<&'r [u8]>) -> Option<Vec<String>> {
         let mut texts = Vec::new();
         for batch in &self.drained.as_ref()?.batches {
             let batch = Batch::new(&batch.bytes).ok()?;
-            // The consumer that read it has unpacked it before.
-            let unpacked = batch.unpacked_records(i32::MAX as usize).ok()?;
-            for record in batch.records_in(&unpacked) {
+            // No size limit is needed: the consumer has already decompressed this batch.
+            let decompressed = batch.unpacked_records(i32::MAX as usize).ok()?;
+            for record in batch.records_in(&decompressed) {
                 let bytes = what(&record.ok()?);
                 texts.push(bytes.map_or_else(|| "null".to_string(), |b| String::from_utf8_lossy(b).into_owned()));
             }
@@ -228,8 +228,8 @@ impl Measures {
         Some(texts)
     }
 
-    pub(super) fn told(&self, id: i64) -> Option<&Acked> {
-        self.sends.get(usize::try_from(id).ok()?)?.told()
+    pub(super) fn acked(&self, id: i64) -> Option<&Acked> {
+        self.sends.get(usize::try_from(id).ok()?)?.acked()
     }
 
     /// `Class: message` of a send that failed.
@@ -242,7 +242,7 @@ impl Measures {
         usize::try_from(id).ok().and_then(|id| self.sends.get(id)).is_some_and(|sent| sent.client.as_ref() == client)
     }
 
-    /// One field of each answer that is kept under this name.
+    /// One field of each response that is stored under this name.
     pub(super) fn answers(&self, name: &str, field: AnswerField) -> Option<Vec<i64>> {
         let of = |answer: &RawAnswer| match (field, *answer) {
             (AnswerField::ErrorCode, RawAnswer::Answered { error_code, .. }) => Some(error_code.into()),
@@ -260,7 +260,7 @@ pub(super) fn batch_fields(batches: &[FetchedBatch], field: BatchField, topic: O
     of_topic(batches, topic).map(|batch| batch_field(batch, field)).collect()
 }
 
-/// The name of the codec of each.
+/// The name of each batch's compression codec.
 pub(super) fn codecs(batches: &[FetchedBatch], topic: Option<&str>) -> Option<Vec<String>> {
     let name = |batch: &FetchedBatch| Some(Batch::new(&batch.bytes).ok()?.compression_type().name().to_owned());
     of_topic(batches, topic).map(name).collect()
@@ -270,10 +270,10 @@ fn of_topic<'a>(batches: &'a [FetchedBatch], topic: Option<&str>) -> impl Iterat
     batches.iter().filter(move |batch| topic.is_none_or(|topic| batch.partition.topic == topic))
 }
 
-/// What two batches of the same records differ in between two runs: CRC, both timestamps, producer id.
+/// The header bytes that differ between runs for the same records: CRC, both timestamps, producer id.
 const DIFFERS_BY_RUN: [std::ops::Range<usize>; 3] = [17..21, 27..43, 43..51];
 
-/// `None` for bytes that are no batch.
+/// `None` if the bytes are not a valid batch.
 fn batch_field(fetched: &FetchedBatch, field: BatchField) -> Option<i64> {
     let batch = Batch::new(&fetched.bytes).ok()?;
     Some(match field {

@@ -1,4 +1,4 @@
-//! What runs in a process of an experiment's simulated cluster: a server over its disk, or a client.
+//! A process of an experiment's simulated cluster: a server with its disk, a client, or a tool.
 
 use std::sync::Arc;
 
@@ -16,7 +16,7 @@ use crate::ordered::BTreeMap;
 use crate::record::without_last_batches;
 use crate::sim::{DiskLoss, Machine};
 
-/// Where every simulated broker's clients connect; each node has a host of its own.
+/// All simulated brokers use the same port, because each node has its own host.
 const BROKER_PORT: u16 = 9092;
 const CONTROLLER_PORT: u16 = 9093;
 
@@ -34,7 +34,7 @@ pub enum Member {
     Tool(Box<super::tool_process::ToolProcess>),
 }
 
-/// A client with what makes it anew.
+/// A client, with the configuration to recreate it after a restart.
 #[derive(Clone)]
 pub struct ClientProcess {
     name: Arc<str>,
@@ -42,7 +42,7 @@ pub struct ClientProcess {
     client: Client,
 }
 
-/// What a client's process is made of: its settings, and what its program adds.
+/// A client's settings, and the plugins that its program defines.
 #[derive(Debug, Clone)]
 pub enum ClientConfig {
     Producer(ProducerConfig, ProducerPlugins),
@@ -55,7 +55,7 @@ pub enum ClientConfig {
     ExtendedConsumer(ConsumerSettings, ConsumerPlugins),
 }
 
-/// A configuration that Kafka would refuse: whose, and why.
+/// A configuration that Kafka would reject.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct BadConfig {
     /// The client's name, or `node 1`.
@@ -72,7 +72,7 @@ impl std::fmt::Display for BadConfig {
 impl std::error::Error for BadConfig {}
 
 impl ServerNode {
-    /// How the node is called in the cluster, which is its host name in the simulated network.
+    /// The node's name, which is also its host name in the simulated network.
     pub fn host(&self) -> String {
         let role = if self.roles.contains(&Role::Broker) { "broker" } else { "controller" };
         format!("{role}-{}", self.id)
@@ -130,7 +130,7 @@ impl Experiment {
         brokers.join(",")
     }
 
-    /// Reads every configuration as the processes will.
+    /// Validates the configuration of every node and client.
     pub fn check_configs(&self) -> Result<(), BadConfig> {
         self.cluster.nodes.iter().try_for_each(|node| Member::server(self, node).map(|_| ()))?;
         self.clients.iter().try_for_each(|client| Member::client(self, client).map(|_| ()))
@@ -169,7 +169,7 @@ impl Member {
 }
 
 impl ClientProcess {
-    /// Whether its client would be made of these keys.
+    /// Checks that the client accepts these settings, without applying them.
     pub(super) fn accepts(&self, keys: &BTreeMap<String, String>) -> Result<(), ConfigError> {
         self.client.clone().configure(keys)
     }
@@ -196,7 +196,7 @@ impl ClientConfig {
                 }
             }
             ClientKind::Admin => {
-                // Kafka's 30 s are long when somebody watches: a node that stands still would answer for all that time.
+                // With Kafka's default of 30 s, a request to a paused node would stall the program that long.
                 given.entry("request.timeout.ms".to_string()).or_insert_with(|| "2000".to_string());
                 ClientConfig::Admin(AdminConfig::parse(&given)?)
             }
@@ -246,7 +246,7 @@ impl Machine for Member {
     fn boot(&mut self, seed: u64) {
         match self {
             Member::Server(server) => {
-                // The old process's open files died with it; what it had written has not.
+                // A crash closes the open files, but keeps the written data.
                 let mut disk = server.disk().clone();
                 disk.process_kill();
                 **server = Server::new(server.config().clone(), disk, seed);
@@ -278,7 +278,7 @@ impl Machine for Member {
             DiskLoss::LogDir(number) => {
                 let config = server.config();
                 let log_dir = config.log_dirs.get(number as usize);
-                // All that the disk holds lies below the one with the metadata log.
+                // The directory of the metadata log is the root of the disk, whose path is empty.
                 let log_dir = log_dir.filter(|log_dir| **log_dir != config.metadata_log_dir).cloned();
                 server.disk_mut().fail(&log_dir.unwrap_or_default());
             }

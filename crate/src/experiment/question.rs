@@ -1,23 +1,23 @@
-//! What an admin client's program can ask the cluster, and what the answers are called.
+//! The queries that a program can run, and the fields of their results.
 //!
-//! One table for all three who need it: programs keep answers by name, `wait until` asks for single fields until an
-//! expression is true, and facts read the fields of what was kept.
+//! The field tables are shared: programs store results by name, `wait until` queries single fields until its condition
+//! holds, and facts read the fields of stored results.
 
 use serde::{Deserialize, Serialize};
 
 use super::expression::{Type, Value};
 use crate::node::TopicPartition;
 
-/// A kind of question.
+/// A kind of query.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Asks {
-    /// Who leads a partition, and who is in sync (DescribeTopicPartitions).
+    /// A partition's leader, replicas and ISR (DescribeTopicPartitions).
     Describe,
-    /// Which offsets a consumer can read (ListOffsets, asked of the leader).
+    /// A partition's earliest and latest offsets (ListOffsets, sent to the leader).
     Offsets,
-    /// What every replica has, asked of each of them.
+    /// The log of each replica, read from that replica.
     Logs,
-    /// Who is the active controller (DescribeQuorum).
+    /// The active controller, the voters and the observers (DescribeQuorum).
     Quorum,
     /// The records that `handle` has processed.
     Records,
@@ -32,7 +32,7 @@ pub enum Asks {
 }
 
 impl Asks {
-    /// As a program spells it.
+    /// The keyword of each query in a program.
     pub const ALL: [(&'static str, Asks); 4] =
         [("describe", Asks::Describe), ("offsets", Asks::Offsets), ("logs", Asks::Logs), ("quorum", Asks::Quorum)];
 
@@ -50,11 +50,11 @@ impl Asks {
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Question {
     pub asks: Asks,
-    /// By the topic's plain name; absent if it is about the quorum.
+    /// Without the run's suffix; `None` for a query about the quorum.
     pub of: Option<TopicPartition>,
 }
 
-/// One thing that an answer tells.
+/// A field of a query's result.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Field {
     Leader,
@@ -102,7 +102,7 @@ impl Field {
         Field::ALL.iter().chain(STORED_FIELDS).find(|(_, field, ..)| *field == self).map_or("", |(name, ..)| name)
     }
 
-    /// Its name, which answer has it, and what it is.
+    /// Each field's name, identifier, query and type.
     #[rustfmt::skip]
     pub const ALL: [(&'static str, Field, Asks, Type); 17] = [
         ("leader", Field::Leader, Asks::Describe, Type::Number),
@@ -157,5 +157,5 @@ const STORED_FIELDS: &[(&str, Field, Asks, Type)] = &[
     ("generation", Field::Generation, Asks::GroupMetadata, Type::Number),
 ];
 
-/// What the cluster said, field by field.
+/// The result of a query.
 pub type Answer = Vec<(Field, Value)>;

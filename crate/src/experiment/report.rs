@@ -1,4 +1,4 @@
-//! Judges a run: every fact with its value, what was expected, and whether it holds.
+//! The result of a run: each fact's value, its expected value, and whether it holds.
 
 use super::expression::Value;
 use super::{Expected, Experiment, FactKind, Measures, RunMode};
@@ -10,9 +10,9 @@ pub struct Report {
     pub experiment: String,
     pub seed: u64,
     pub place: RunMode,
-    /// Every structural fact holds, as far as they were judged.
+    /// No program failed, and every structural fact that was checked holds.
     pub ok: bool,
-    /// The same in page and run for the same seed; 0 where no trace is kept.
+    /// Equal in the `page` and `run` modes for the same seed; 0 if no trace is kept.
     pub trace_hash: u64,
     pub elapsed: Duration,
     /// In the experiment's order.
@@ -31,14 +31,14 @@ pub struct Judged {
     pub book: Option<Value>,
 }
 
-/// Who ran what, for the head of a [`Report`].
+/// The properties of a run that a [`Report`] includes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Ran {
     pub seed: u64,
     pub place: RunMode,
     pub trace_hash: u64,
     pub elapsed: Duration,
-    /// False for a run that was stopped on purpose before its end: then nothing is judged.
+    /// False for a run that was stopped early on purpose. Its facts are not checked.
     pub judged: bool,
 }
 

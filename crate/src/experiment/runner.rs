@@ -1,11 +1,11 @@
-//! Runs an experiment's client programs above any shell.
+//! Runs an experiment's client programs, without I/O.
 //!
-//! In: the instant, replies of the clients, and what the place saw happen to nodes. Out: commands for clients, and
-//! when to be woken. The same machine drives the simulator, real processes and a foreign cluster, so a program means
-//! the same in all four places; it sees replies only, never a note.
+//! In: the time, client replies, and node crashes and restarts. Out: commands for clients, and the next timeout. All
+//! four run modes use this state machine, and it sees only what a client sees, never a simulator note, so a program
+//! behaves the same in each.
 //!
-//! A place calls [`Programs::warm_up`] once the cluster serves, hands in replies until [`Programs::is_warm`], and then
-//! [`Programs::begin`], which is t = 0.
+//! The caller invokes [`Programs::warm_up`] once the cluster is ready, passes in replies until [`Programs::is_warm`],
+//! and then calls [`Programs::begin`], which is t = 0.
 
 use std::sync::Arc;
 
@@ -15,8 +15,9 @@ use super::{ADMIN, Asks, Client, ClientKind, Experiment, Failure, FaultKind, Mea
 use crate::node::{AdminCommand, CallId, Command, ConsumerRecord, Duration, Exception, Instant, NewTopic, Reply};
 use crate::ordered::{BTreeMap, BTreeSet};
 
-mod asking;
+mod callbacks;
 mod calls;
+mod cluster_query;
 mod config;
 mod consumer;
 mod control;
@@ -33,7 +34,6 @@ mod running;
 mod tally;
 #[cfg(test)]
 mod tests;
-mod told;
 #[cfg(not(target_arch = "wasm32"))]
 pub(super) mod unfinished;
 
@@ -48,33 +48,33 @@ pub struct Order {
     pub client: usize,
     pub call: CallId,
     pub command: Command,
-    /// The line that gives it; `None` during the warm-up, and for what follows from an answer on the same line.
+    /// The program line that issued it; `None` during the warm-up, and for follow-up commands of the same line.
     pub line: Option<u32>,
 }
 
-/// Which send a record came from, by topic and value.
-type SentAs = BTreeMap<Arc<str>, BTreeMap<Arc<str>, usize>>;
+/// Send ids by topic and value.
+type SendIds = BTreeMap<Arc<str>, BTreeMap<Arc<str>, usize>>;
 
-/// The programs of an experiment, each somewhere in its lines.
+/// The execution state of an experiment's programs.
 #[derive(Debug, Clone)]
 pub struct Programs {
     experiment: Arc<Experiment>,
     suffix: Suffix,
     begun: Option<Instant>,
-    /// Calls of the warm-up that have not been answered; `None` before it.
+    /// Pending calls of the warm-up; `None` before it starts.
     warming: Option<BTreeSet<(usize, CallId)>>,
     /// Parallel to [`Experiment::clients`].
     clients: Vec<Running>,
     measures: Measures,
     /// Parallel to [`Measures::printed`].
     printed_at: Vec<Duration>,
-    sent_as: Arc<SentAs>,
+    send_ids: Arc<SendIds>,
     tally: tally::Tally,
     lines_run: u64,
-    /// Faults by their index that wait for a condition, to begin or to end.
+    /// The indexes of the faults whose start or end waits for a condition.
     waiting_faults: Vec<(usize, Turn)>,
-    /// Whom faults befall that had to work it out.
-    struck: BTreeMap<usize, i32>,
+    /// By fault index, the node that its selector expression resolved to.
+    fault_targets: BTreeMap<usize, i32>,
     /// By the number of the reader's control.
     action_errors: Arc<BTreeMap<usize, String>>,
     streams_started: usize,
@@ -85,11 +85,11 @@ pub struct Programs {
     is_stopped: bool,
 }
 
-/// What a fault comes to.
+/// The start or the end of a fault.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Turn {
     Begins,
-    /// It is over, or the node that it felled comes back.
+    /// The fault ends, or the node that it stopped restarts.
     Ends,
 }
 
@@ -116,11 +116,11 @@ impl Programs {
             begun: None,
             warming: None,
             printed_at: Vec::new(),
-            sent_as: Arc::default(),
+            send_ids: Arc::default(),
             tally: tally::Tally::default(),
             lines_run: 0,
             waiting_faults: Vec::new(),
-            struck: BTreeMap::new(),
+            fault_targets: BTreeMap::new(),
             action_errors: Arc::default(),
             streams_started: 0,
             usage: limits::Usage::default(),
@@ -153,7 +153,7 @@ impl Programs {
         self.printed_at.resize(self.measures.printed.len(), self.since_begin(now));
     }
 
-    /// t = 0 on the place's clock.
+    /// t = 0 on the caller's clock.
     pub fn begun(&self) -> Option<Instant> {
         self.begun
     }
@@ -163,12 +163,12 @@ impl Programs {
         self.clients.get(client).and_then(|running| running.line)
     }
 
-    /// The turn of the innermost `repeat` that a client's program is in.
+    /// The iteration of the innermost loop that a client's program is in.
     pub fn turn_of(&self, client: usize) -> Option<u64> {
-        self.clients.get(client).and_then(|running| running.turns.last().copied())
+        self.clients.get(client).and_then(|running| running.iterations.last().copied())
     }
 
-    /// How many lines were run: a reader's step by program line ends when it grows.
+    /// The number of lines run so far. Stepping by program line stops when it increases.
     pub fn lines_run(&self) -> u64 {
         self.lines_run
     }
@@ -183,11 +183,11 @@ impl Programs {
         self.clients.iter().any(|running| running.endless_loop.is_some())
     }
 
-    /// Creates the topics, then lets every producer learn of those that it sends to.
+    /// Creates the topics, then makes every producer fetch the metadata of those that it sends to.
     pub fn warm_up(&mut self, out: &mut Vec<Order>) {
         self.warming = Some(BTreeSet::new());
         let Some(admin) = self.experiment.clients.iter().position(|client| client.name == ADMIN) else {
-            return self.learn_topics(out);
+            return self.fetch_metadata(out);
         };
         let topics = self.experiment.topics.iter().map(|topic| NewTopic {
             name: self.suffix.topic(&topic.name),
@@ -197,15 +197,15 @@ impl Programs {
             configs: topic.config.iter().map(|(key, value)| (key.clone(), value.clone())).collect(),
         });
         let topics = topics.collect();
-        self.warm(admin, Command::Admin(AdminCommand::CreateTopics { topics }), out);
+        self.order_warm_up(admin, Command::Admin(AdminCommand::CreateTopics { topics }), out);
     }
 
-    /// The warm-up is over: nothing is left that the first send would have to wait for.
+    /// Whether the warm-up is complete, so that the first send does not wait for metadata.
     pub fn is_warm(&self) -> bool {
         self.warming.as_ref().is_some_and(BTreeSet::is_empty)
     }
 
-    fn learn_topics(&mut self, out: &mut Vec<Order>) {
+    fn fetch_metadata(&mut self, out: &mut Vec<Order>) {
         for client in 0..self.clients.len() {
             let Some(program) = self.program_of(client) else { continue };
             let sent_to = program.steps.iter().filter_map(|step| match &step.what {
@@ -214,29 +214,29 @@ impl Programs {
                 _ => None,
             });
             for topic in sent_to.collect::<BTreeSet<String>>() {
-                self.warm(self.producer_of(client), Command::PartitionsFor { topic }, out);
+                self.order_warm_up(self.producer_of(client), Command::PartitionsFor { topic }, out);
             }
         }
     }
 
-    fn warm(&mut self, client: usize, command: Command, out: &mut Vec<Order>) {
+    fn order_warm_up(&mut self, client: usize, command: Command, out: &mut Vec<Order>) {
         let call = self.order_to(client, command, out);
         self.warming.get_or_insert_default().insert((client, call));
     }
 
-    fn warmed(&mut self, client: usize, call: CallId, reply: &Reply, out: &mut Vec<Order>) {
+    fn handle_warm_up_reply(&mut self, client: usize, call: CallId, reply: &Reply, out: &mut Vec<Order>) {
         if !self.warming.get_or_insert_default().remove(&(client, call)) {
             return;
         }
         match reply {
-            // Only an earlier try of the same request can have made them: their names are this run's own.
-            Reply::Failed(exception) if exception.class == "TopicExistsException" => self.learn_topics(out),
+            // Topic names are unique to this run, so an earlier attempt of this request created them.
+            Reply::Failed(exception) if exception.class == "TopicExistsException" => self.fetch_metadata(out),
             Reply::Failed(exception) => {
                 let what = format!("the warm-up failed: {}: {}", exception.class, self.text_of(exception));
                 self.fail(client, what);
             }
             _ if self.experiment.clients.get(client).is_some_and(|client| client.kind == ClientKind::Admin) => {
-                self.learn_topics(out);
+                self.fetch_metadata(out);
             }
             _ => {}
         }
@@ -254,21 +254,21 @@ impl Programs {
         self.run_all(now, out);
     }
 
-    /// A client's answer.
+    /// Handles a client's reply.
     pub fn reply(&mut self, now: Instant, client: usize, call: CallId, reply: &Reply, out: &mut Vec<Order>) {
         if let Reply::Printed(line) = reply {
             self.print(self.plain(line.clone()));
             return self.timestamp_output(now);
         }
         if self.begun.is_none() {
-            return self.warmed(client, call, reply, out);
+            return self.handle_warm_up_reply(client, call, reply, out);
         }
         self.complete_direct_call(client, call, reply);
         let client = self.owner_of(client);
         if let Reply::Rebalance { event, partitions } = reply {
             self.start_listener(client, *event, partitions, out);
         } else {
-            self.called_back(now, client, call, reply);
+            self.complete_send(now, client, call, reply);
             self.complete_async_commit(client, call, reply);
             self.resume_listener(client, call, out);
             self.advance(now, client, call, reply, out);
@@ -276,30 +276,30 @@ impl Programs {
         self.run_all(now, out);
     }
 
-    /// Wakes programs that were waiting for an instant.
+    /// Resumes the programs whose timers have expired.
     pub fn tick(&mut self, now: Instant, out: &mut Vec<Order>) {
         self.run_all(now, out);
     }
 
-    /// When [`Programs::tick`] is wanted.
+    /// When to call [`Programs::tick`] next.
     pub fn next_timeout(&self) -> Option<Instant> {
         let untils = self.clients.iter().filter_map(|running| match &running.state {
             State::Waiting { until } | State::Down { until } => Some(*until),
-            State::Asking(asking) => Some(asking.until()),
+            State::Querying(query) => Some(query.until()),
             _ => None,
         });
         let streams = (0..self.clients.len()).filter_map(|client| self.stream_timeout(client));
         untils.chain(streams).min()
     }
 
-    /// The process of a node is gone.
+    /// Records that a node's process has stopped.
     pub fn node_died(&mut self, now: Instant, node: i32) {
         if let Some(begun) = self.begun {
             self.measures.dead_at.entry(node).or_insert(now.since(begun));
         }
     }
 
-    /// A node serves: counts if it had died before.
+    /// Records that a node is serving again. Ignored unless it had stopped.
     pub fn node_serves(&mut self, now: Instant, node: i32) {
         if let Some(begun) = self.begun
             && self.measures.dead_at.contains_key(&node)
@@ -308,7 +308,7 @@ impl Programs {
         }
     }
 
-    /// Which node a fault befalls, by its index. Once that is worked out it stays.
+    /// The node that the fault with this index affects. A selector keeps the first node that it resolves to.
     pub fn whom(&mut self, index: usize) -> Option<i32> {
         let (FaultKind::Down { node, .. } | FaultKind::Pause { node, .. } | FaultKind::LogDir { node, .. }) =
             &self.experiment.faults.get(index)?.what
@@ -318,12 +318,12 @@ impl Programs {
         if let NodeSelector::Node(node) = node {
             return Some(*node);
         }
-        let node = self.struck.get(&index).copied().or_else(|| node.node(&self.measures))?;
-        self.struck.insert(index, node);
+        let node = self.fault_targets.get(&index).copied().or_else(|| node.node(&self.measures))?;
+        self.fault_targets.insert(index, node);
         Some(node)
     }
 
-    /// The faults, by their index, of which a condition has come true since this was last asked.
+    /// The indexes of the faults whose start or end condition has become true since the last call.
     pub fn faults_due(&mut self) -> Vec<(usize, Turn)> {
         let (experiment, measures) = (&self.experiment, &self.measures);
         let due = |(index, turn): &(usize, Turn)| {
@@ -342,7 +342,7 @@ impl Programs {
         due
     }
 
-    /// A fault of the experiment, by its index, has begun or met its frame.
+    /// Records that the fault with this index has started, or has matched its frame.
     pub fn fault_began(&mut self, now: Instant, index: usize) {
         let Some(begun) = self.begun else { return };
         if self.measures.fault_at.contains_key(&index) {
@@ -358,12 +358,12 @@ impl Programs {
         self.experiment.programs.get(self.clients.get(client)?.program?)
     }
 
-    /// An exception's message with the plain names of the topics.
+    /// An exception's message without the run's suffix.
     fn text_of(&self, exception: &Exception) -> String {
         self.plain(exception.message.clone())
     }
 
-    /// A text with the plain names of the topics.
+    /// Removes the run's suffix from the topics and ids in a text.
     fn plain(&self, mut text: String) -> String {
         if !self.suffix.0.is_empty() && text.contains(&self.suffix.0) {
             for id in ID_KEYS.iter().flat_map(|key| self.experiment.client_values(key)) {
@@ -380,11 +380,11 @@ impl Programs {
         self.begun.map_or(Duration::ZERO, |begun| now.since(begun))
     }
 
-    /// Which send a record came from.
+    /// The id of the first send with this record's topic and value.
     fn id_of(&self, record: &ConsumerRecord) -> Option<i64> {
         let topic = self.suffix.strip(&record.partition.topic);
-        let known_by = running::known_by("", record.key.as_deref(), record.value.as_deref());
-        i64::try_from(*self.sent_as.get(topic)?.get(known_by.as_str())?).ok()
+        let value = running::identifying_value("", record.key.as_deref(), record.value.as_deref());
+        i64::try_from(*self.send_ids.get(topic)?.get(value.as_str())?).ok()
     }
 
     pub(super) fn fail(&mut self, client: usize, what: String) {

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{Context, Expr, Value, reads, whole_ms};
+use super::{Context, Expr, Value, matches_pattern, whole_ms};
 use crate::experiment::measures::{Acked, Measures, Sent};
 use crate::ordered::BTreeSet;
 
@@ -62,10 +62,10 @@ pub enum Function {
     Sum,
 }
 
-/// A name, what it takes and what it gives.
+/// Name, function, parameter types and result type.
 type Signature = (&'static str, Function, &'static [Type], Type);
 
-/// One name may stand here for several types of its first argument.
+/// A name may be overloaded on the type of its first argument.
 #[rustfmt::skip]
 pub(in crate::experiment) const FUNCTIONS: [Signature; 35] = {
     use Type::*;
@@ -129,7 +129,7 @@ fn of_list(function: Function, list: Vec<i64>, second: Option<Value>, measures: 
         _ => None,
     };
     let sends = || list.iter().filter_map(|id| measures.sends.get(usize::try_from(*id).ok()?));
-    let told = |what: fn(&Acked) -> i64| Value::List(sends().filter_map(Sent::told).map(what).collect());
+    let acked_field = |what: fn(&Acked) -> i64| Value::List(sends().filter_map(Sent::acked).map(what).collect());
     let thrown = || sends().filter_map(Sent::thrown);
     let times = |when: fn(&Sent) -> Option<crate::node::Duration>| {
         Value::List(sends().filter_map(when).map(whole_ms).collect())
@@ -167,12 +167,12 @@ fn of_list(function: Function, list: Vec<i64>, second: Option<Value>, measures: 
         }
         Function::Distinct => Value::List(list.into_iter().collect::<BTreeSet<i64>>().into_iter().collect()),
         Function::Runs => Value::List(list.chunk_by(|a, b| a == b).map(|run| run.len() as i64).collect()),
-        Function::Offsets => told(|told| told.offset),
-        Function::Partitions => told(|told| told.partition.into()),
-        Function::Timestamps => told(|told| told.timestamp),
+        Function::Offsets => acked_field(|acked| acked.offset),
+        Function::Partitions => acked_field(|acked| acked.partition.into()),
+        Function::Timestamps => acked_field(|acked| acked.timestamp),
         Function::InPartition => {
             let partition = number()?;
-            let fits = |id: &i64| measures.told(*id).is_some_and(|told| i64::from(told.partition) == partition);
+            let fits = |id: &i64| measures.acked(*id).is_some_and(|acked| i64::from(acked.partition) == partition);
             Value::List(list.iter().copied().filter(fits).collect())
         }
         Function::Classes => Value::Texts(thrown().map(|thrown| thrown.class.clone()).collect()),
@@ -201,7 +201,7 @@ fn of_texts(function: Function, texts: Vec<String>, second: Option<Value>) -> Op
             Value::Texts(texts.iter().filter_map(|text| text.strip_prefix(&prefix)).map(str::to_string).collect())
         }
         (Function::Matching, Some(Value::Text(pattern))) => {
-            Value::Texts(texts.into_iter().filter(|text| reads(text, &pattern)).collect())
+            Value::Texts(texts.into_iter().filter(|text| matches_pattern(text, &pattern)).collect())
         }
         _ => return None,
     })

@@ -10,7 +10,7 @@ use crate::node::TopicPartition;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum Observation {
-    /// What an admin client would be told, such as `leader(t-0)`.
+    /// A field that an admin client could query, such as `leader(t-0)`.
     Cluster(Field),
     Now,
     Status,
@@ -117,7 +117,7 @@ pub enum SendObservation {
     Keys,
     /// Known as soon as the record is in a batch.
     Partitions,
-    /// In the leader's log, whatever the callback said.
+    /// In the leader's log, regardless of what the callback reported.
     Offsets,
     Reordered,
     Aborted,

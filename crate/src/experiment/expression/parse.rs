@@ -76,7 +76,7 @@ const CODEC: &str = "codec";
 /// The level of `==` and `<` in [`LEVELS`].
 const COMPARISON: usize = 2;
 
-/// Whether a name is measured already, so that no program may count in it.
+/// Whether a name is a built-in measure, which a counter cannot use.
 pub fn is_measured(name: &str) -> bool {
     measures().any(|measure| measure == name)
 }
@@ -110,7 +110,7 @@ pub fn parse(text: &str, names: &Names<'_>) -> Result<Expr, SyntaxError> {
     whole(&mut cursor, names, Scope::Measures, None)
 }
 
-/// Reads an expression that tells a node's id.
+/// Parses an expression that evaluates to a node id.
 pub fn node(text: &str, names: &Names<'_>) -> Result<Expr, SyntaxError> {
     whole(&mut Cursor::new(1, text), names, Scope::Measures, Some((Type::Number, "a node")))
 }
@@ -120,7 +120,7 @@ pub fn condition(text: &str, names: &Names<'_>) -> Result<Expr, SyntaxError> {
     condition_in(&mut Cursor::new(1, text), names)
 }
 
-/// The same, up to the end of a line that has begun with something else.
+/// As [`condition`], for the rest of a line.
 pub fn condition_in(cursor: &mut Cursor<'_>, names: &Names<'_>) -> Result<Expr, SyntaxError> {
     whole(cursor, names, Scope::Measures, Some(CONDITION))
 }
@@ -375,7 +375,7 @@ impl<'t, 'n> Parser<'t, 'n> {
                 (Expr::Fate(*fate, client, send), Type::Truth)
             }
             name if let Some((_, field, asks, found)) = Field::ALL.iter().find(|(spelt, ..)| *spelt == name) => {
-                (self.asked(place, name, *field, *asks)?, *found)
+                (self.cluster_field(place, name, *field, *asks)?, *found)
             }
             name if signatures().any(|(spelt, ..)| spelt == name) => {
                 let message = format!("`{name}` reads the simulator: use it only in [[step]], [[counter]] and [[bar]]");
@@ -425,7 +425,7 @@ impl<'t, 'n> Parser<'t, 'n> {
         Ok((Expr::Said(Box::new(ids), self.text()?), Type::List))
     }
 
-    /// A list and the comma behind it.
+    /// A list argument and the comma after it.
     fn ids_of(&mut self, function: &str) -> Result<Expr, SyntaxError> {
         let place = self.cursor.place();
         let (ids, found) = self.level(0)?;
@@ -452,7 +452,7 @@ impl<'t, 'n> Parser<'t, 'n> {
         self.names.label(&mut self.cursor).map(str::to_string)
     }
 
-    /// A node's id, or an expression that tells one.
+    /// A node id, or an expression that evaluates to one.
     fn node(&mut self) -> Result<Expr, SyntaxError> {
         let place = self.cursor.place();
         if self.cursor.rest().starts_with(|c: char| c.is_ascii_digit()) {
@@ -463,8 +463,8 @@ impl<'t, 'n> Parser<'t, 'n> {
         Ok(node)
     }
 
-    /// A field that the cluster is asked for while a program waits.
-    fn asked(&mut self, place: usize, name: &str, field: Field, asks: Asks) -> Result<Expr, SyntaxError> {
+    /// A field that `wait until` queries from the cluster.
+    fn cluster_field(&mut self, place: usize, name: &str, field: Field, asks: Asks) -> Result<Expr, SyntaxError> {
         if !self.names.asks {
             let message = format!(
                 "`{name}(…)` queries the cluster, so only `wait until` in an admin client can use it: store a result, e.g. \
@@ -476,7 +476,6 @@ impl<'t, 'n> Parser<'t, 'n> {
         Ok(Expr::Asked(Question { asks, of }, field))
     }
 
-    /// A text in quotes.
     fn text(&mut self) -> Result<String, SyntaxError> {
         self.cursor.string()?.ok_or_else(|| self.cursor.error("expected a string in quotes"))
     }
@@ -496,7 +495,7 @@ impl<'t, 'n> Parser<'t, 'n> {
         })
     }
 
-    /// One of the experiment's, and the bracket behind it.
+    /// A topic of the experiment and the closing parenthesis.
     fn topic(&mut self) -> Result<String, SyntaxError> {
         let topic = self.names.topic(&mut self.cursor)?.to_string();
         self.close(")")?;
@@ -617,7 +616,7 @@ mod tests {
     }
 
     #[test]
-    fn a_condition_is_true_or_false_and_may_ask_the_cluster_where_that_can_be_done() {
+    fn a_condition_is_boolean_and_may_query_the_cluster() {
         let names = Names { topics: vec![("t", 2)], asks: true, ..Names::default() };
         let waits = condition("isr(t-0) == [1, 2] and leader(t-0) != 3 and controller() == 1", &names).unwrap();
         let mut questions = Vec::new();

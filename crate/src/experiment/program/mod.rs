@@ -34,15 +34,15 @@ pub struct Program {
     pub client: String,
     pub lines: Vec<String>,
     pub steps: Vec<Step>,
-    /// The names that callbacks count in, in order of first use.
+    /// The counters that callbacks increment, in order of first use.
     pub counters: Vec<String>,
-    /// The names under which answers to raw requests are kept, in order of first use.
+    /// The names that store responses to raw requests, in order of first use.
     pub answers: Vec<String>,
-    /// The names under which an admin client keeps what it is told, in order of first use.
+    /// The names that store the results of queries and of `handle`, in order of first use.
     pub kept: Vec<(String, Asks)>,
     /// The tables of the toy database, in order of first use.
     pub tables: Vec<String>,
-    /// What it adds to its client.
+    /// The plugins that the program defines for its client.
     pub partitioner: Option<PartitionerRules>,
     pub interceptors: Vec<Interceptor>,
 }
@@ -60,7 +60,6 @@ impl Program {
         self.tables.get(index as usize).map_or("", String::as_str)
     }
 
-    /// What a producer is made with.
     pub fn producer_plugins(&self) -> ProducerPlugins {
         let interceptor = |one: &Interceptor| Box::new(one.clone()) as Box<dyn ProducerInterceptor>;
         ProducerPlugins {
@@ -69,7 +68,6 @@ impl Program {
         }
     }
 
-    /// What a consumer is made with.
     pub fn consumer_plugins(&self) -> ConsumerPlugins {
         let interceptor = |one: &Interceptor| Box::new(one.clone()) as Box<dyn ConsumerInterceptor>;
         ConsumerPlugins { interceptors: self.interceptors.iter().map(interceptor).collect() }
@@ -94,7 +92,7 @@ pub enum StatementKind {
         every: Duration,
         end: u32,
     },
-    /// As [`StatementKind::Repeat`], once for each record that came last.
+    /// As [`StatementKind::Repeat`], once for each record of the last poll, drain or select.
     ForEachRecord {
         end: u32,
     },
@@ -110,7 +108,7 @@ pub enum StatementKind {
     PrintConfig {
         key: String,
     },
-    /// Makes a client of these keys and closes it. A key without a value is not set.
+    /// Creates a client with these settings and closes it. A key without a value is not set.
     Construct {
         kind: ClientKind,
         config: BTreeMap<String, Option<String>>,
@@ -122,7 +120,7 @@ pub enum StatementKind {
         client: String,
     },
     WaitUntil(Expr),
-    /// Tells everybody that it has come so far.
+    /// Marks a label as reached, for the conditions of other programs and of faults.
     Reach {
         label: String,
     },
@@ -147,7 +145,7 @@ pub enum StatementKind {
         /// Index into [`Program::kept`].
         kept: u32,
     },
-    /// By the topics' plain names.
+    /// Its topics do not have the run's suffix.
     Admin(AdminCommand),
     RepeatUntil {
         condition: Expr,
@@ -200,11 +198,11 @@ pub struct SendRecord {
     pub topic: String,
     pub key: Option<Datum>,
     pub value: Option<Datum>,
-    /// As written: it may be one that does not exist.
+    /// Not validated: the partition may not exist.
     pub partition: Option<i32>,
     /// Milliseconds since the epoch.
     pub timestamp: Option<i64>,
-    /// Whether each turn's is a millisecond after the last one's.
+    /// Whether the loop's iteration is added to the timestamp: `timestamp 5 + {i}`.
     pub timestamp_counts: bool,
     pub headers: Vec<(String, Option<Datum>)>,
     /// Whether the program waits for the callback.
@@ -215,12 +213,12 @@ pub struct SendRecord {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Datum {
     pub text: Template,
-    /// Filled up with dots to so many bytes.
+    /// The size in bytes to pad it to, with dots.
     pub size: Option<u32>,
 }
 
 impl Datum {
-    /// The text, filled up.
+    /// Pads `text` to the size.
     pub fn padded(&self, mut text: String) -> String {
         let size = self.size.map_or(0, |size| size as usize);
         text.push_str(&".".repeat(size.saturating_sub(text.len())));
@@ -266,10 +264,10 @@ pub enum Action {
 /// A raw client's request.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RawSend {
-    /// One of the experiment's.
+    /// A topic of the experiment.
     pub topic: String,
     pub partition: i32,
-    /// Any topic, which the request names instead.
+    /// A topic name to send instead of `topic`. It need not exist.
     pub instead: Option<String>,
     pub fields: Vec<(RawField, Number)>,
     /// Index into [`Program::answers`].
@@ -293,14 +291,14 @@ pub struct Row {
     pub value: Template,
 }
 
-/// What happens to a row whose key is there already.
+/// What an insert does if its key already exists.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Insert {
-    /// There is another beside it: the table has no unique key.
+    /// Adds a second row: the table has no unique key.
     Always,
-    /// It stays as it is.
+    /// Keeps the existing row.
     Once,
-    /// It is replaced.
+    /// Replaces the existing row.
     Upsert,
 }
 
@@ -312,7 +310,7 @@ pub struct Template(pub String);
 /// The placeholder that stands for a literal `{`.
 const BRACE: &str = "{";
 
-/// What a record's fields are called.
+/// The placeholders for a record's fields.
 pub(super) const RECORD: [&str; 5] = ["key", "value", "offset", "partition", "topic"];
 
 /// The value of each word of [`RECORD`]; a null key or value is empty.
@@ -325,25 +323,25 @@ pub(super) fn record_words(record: &ConsumerRecord) -> Vec<(&'static str, String
 }
 
 impl Template {
-    /// What the words stand for is not looked into again.
-    pub fn fill(&self, turn: u64, words: &[(&str, String)]) -> String {
+    /// Replaces the placeholders. Their values are not expanded again.
+    pub fn fill(&self, iteration: u64, words: &[(&str, String)]) -> String {
         let mut filled = String::new();
         let mut rest = self.0.as_str();
         while let Some((before, word, after)) = next_word(rest) {
             filled += before;
             match words.iter().find(|(name, _)| *name == word) {
-                Some((_, told)) => filled += told,
+                Some((_, value)) => filled += value,
                 None if word == BRACE => filled += BRACE,
-                None => filled += &modulus(word).map_or(turn, |modulus| turn % modulus).to_string(),
+                None => filled += &modulus(word).map_or(iteration, |modulus| iteration % modulus).to_string(),
             }
             rest = after;
         }
         filled + rest
     }
 
-    /// With what a record has; no key reads as none.
-    pub fn fill_for(&self, turn: u64, record: &ConsumerRecord) -> String {
-        self.fill(turn, &record_words(record))
+    /// As [`Template::fill`], with a record's fields. A null key or value is empty.
+    pub fn fill_for(&self, iteration: u64, record: &ConsumerRecord) -> String {
+        self.fill(iteration, &record_words(record))
     }
 }
 

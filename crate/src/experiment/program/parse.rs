@@ -134,7 +134,6 @@ pub(crate) fn parse_all(client: &str, kind: ClientKind, text: &str, names: &Name
 
 struct Parser<'a> {
     names: &'a Names<'a>,
-    /// What the client is.
     kind: ClientKind,
     /// The block of a partitioner or interceptor that the line before belongs to.
     plugin: Option<Plugin>,
@@ -258,7 +257,7 @@ impl Parser<'_> {
             "flush" => Ok(StatementKind::Flush),
             "close" => Ok(StatementKind::Close),
             "wait" => self.wait(cursor),
-            // It has been announced, so it is a name.
+            // [`Announced`] has already collected this label.
             "reach" => Ok(StatementKind::Reach { label: self.names.label(cursor)?.to_string() }),
             "poll" if cursor.take_word("until") => self.consumer_call(cursor, place, word),
             "poll" => Ok(StatementKind::Poll(span(cursor)?)),
@@ -342,7 +341,7 @@ impl Parser<'_> {
     }
 
     /// The statement right above an `on` line, if it accepts that kind of callback.
-    fn answered(&mut self, on: On, depth: usize) -> Option<&mut Step> {
+    fn callback_target(&mut self, on: On, depth: usize) -> Option<&mut Step> {
         let (of, step) = self.last?;
         let step = self.program.steps.get_mut(step as usize)?;
         let fits = match step.what {
@@ -389,7 +388,7 @@ pub(super) fn without_comment(text: &str) -> &str {
     text[..comment.map_or(text.len(), |(at, _)| at)].trim_end()
 }
 
-/// Where `name` is in `names`, at their end if it is new.
+/// The index of `name` in `names`. A new name is appended.
 fn index_of(names: &mut Vec<String>, name: &str) -> u32 {
     let at = names.iter().position(|known| known == name).unwrap_or(names.len());
     if at == names.len() {

@@ -1,4 +1,4 @@
-//! What a program adds to its client: the rules of a partitioner, and interceptors.
+//! The client plugins that a program can define: a partitioner and interceptors.
 
 use serde::{Deserialize, Serialize};
 
@@ -10,7 +10,7 @@ use crate::node::{ConsumerRecord, Exception, ProducerRecord, RecordMetadata};
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct PartitionerRules {
     pub rules: Vec<(Key, To)>,
-    /// Index into the program's lines; a rule's is so much further down as it stands in the list.
+    /// Index into the program's lines. The rules are on the lines that follow.
     pub line: u32,
 }
 
@@ -51,7 +51,7 @@ impl Partitioner for PartitionerRules {
                 let at = usize::try_from(partition_for_key(key.unwrap_or_default(), count)).ok();
                 at.and_then(|at| over.get(at)).copied().unwrap_or(0)
             }
-            // The last rule fits every key.
+            // Unreachable for a parsed program: its last rule matches every key.
             None => 0,
         }
     }
@@ -69,7 +69,7 @@ pub struct Interceptor {
     pub calls: Calls,
 }
 
-/// How often it was called for what.
+/// How often each of an interceptor's methods was called.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Calls {
     pub sends: u64,
@@ -107,7 +107,7 @@ impl Interceptor {
         self.hooks.iter().filter(move |hook| hook.when == when).map(|hook| &hook.does)
     }
 
-    /// Prints, up to a throw.
+    /// Runs an event's `print` hooks, up to the first `throw`.
     fn run(&self, when: When, words: &[(&str, String)], console: &mut Console) -> Result<(), Exception> {
         for does in self.hooks(when) {
             match does {
@@ -119,14 +119,14 @@ impl Interceptor {
         Ok(())
     }
 
-    fn begin_or_end(&self, when: When, console: &mut Console) {
+    fn run_lifecycle_hooks(&self, when: When, console: &mut Console) {
         let Calls { sends, acks, errors } = self.calls;
         let words = [("sends", sends.to_string()), ("acks", acks.to_string()), ("errors", errors.to_string())];
-        // Nothing of these throws.
+        // The parser allows no `throw` in these hooks.
         let _ = self.run(when, &words, console);
     }
 
-    /// What is in front of a value after this interceptor; nothing if it throws.
+    /// The prefix that this interceptor adds to a value; empty if it throws.
     fn prefix(&self) -> String {
         let throws = self.hooks(When::Send).any(|does| matches!(does, Does::Throw(_)));
         let prefixes = self.hooks(When::Send).filter_map(|does| match does {
@@ -137,7 +137,7 @@ impl Interceptor {
     }
 }
 
-/// What all interceptors together put in front of every value.
+/// The combined prefix that the interceptors add to every value.
 pub fn prefix_of(interceptors: &[Interceptor]) -> String {
     interceptors.iter().rev().map(Interceptor::prefix).collect()
 }
@@ -148,7 +148,7 @@ fn text(bytes: Option<&bytes::Bytes>) -> String {
 
 impl ProducerInterceptor for Interceptor {
     fn configure(&mut self, console: &mut Console) {
-        self.begin_or_end(When::Configure, console);
+        self.run_lifecycle_hooks(When::Configure, console);
     }
 
     fn on_send(&mut self, mut record: ProducerRecord, console: &mut Console) -> Result<ProducerRecord, Exception> {
@@ -196,7 +196,7 @@ impl ProducerInterceptor for Interceptor {
     }
 
     fn close(&mut self, console: &mut Console) {
-        self.begin_or_end(When::Close, console);
+        self.run_lifecycle_hooks(When::Close, console);
     }
 
     fn boxed(&self) -> Box<dyn ProducerInterceptor> {
@@ -206,7 +206,7 @@ impl ProducerInterceptor for Interceptor {
 
 impl ConsumerInterceptor for Interceptor {
     fn configure(&mut self, console: &mut Console) {
-        self.begin_or_end(When::Configure, console);
+        self.run_lifecycle_hooks(When::Configure, console);
     }
 
     fn on_consume(
@@ -218,7 +218,7 @@ impl ConsumerInterceptor for Interceptor {
     }
 
     fn close(&mut self, console: &mut Console) {
-        self.begin_or_end(When::Close, console);
+        self.run_lifecycle_hooks(When::Close, console);
     }
 
     fn boxed(&self) -> Box<dyn ConsumerInterceptor> {

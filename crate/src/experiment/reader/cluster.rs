@@ -174,7 +174,7 @@ impl<'a> Reader<'a> {
         Ok(assignment)
     }
 
-    /// Reads every setting as the processes will.
+    /// Validates every setting with the parser of the process that uses it.
     pub(super) fn check_settings(&self, experiment: &Experiment, settings: &Settings) {
         // Nodes share the keys of `[cluster]`; an error in one of those is reported once.
         let mut reported = BTreeSet::new();

@@ -42,7 +42,7 @@ struct Twins {
     by_value: BTreeMap<String, At<String>>,
 }
 
-/// For some knobs, the values that are meant.
+/// The accepted values of some knobs.
 pub(super) type Condition = BTreeMap<String, Vec<String>>;
 
 impl Knobs {

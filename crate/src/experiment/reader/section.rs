@@ -86,7 +86,7 @@ impl<'a> Section<'a> {
         }
     }
 
-    /// What `read` makes of `key`. If that is an error, it is reported and reading continues.
+    /// Reads `key` with `read`. An error is reported, and reading continues.
     pub fn checked<T>(
         &mut self,
         key: &'static str,
@@ -122,7 +122,7 @@ impl<'a> Section<'a> {
         self.table.get(key)
     }
 
-    /// What `read` makes of `key`, if the table has it.
+    /// Reads `key` with `read`, if the table has it.
     pub fn optional<T>(
         &mut self,
         key: &'static str,
@@ -183,7 +183,7 @@ impl<'a> Section<'a> {
         party_of(value).ok_or_else(|| self.wrong(key, value, what))
     }
 
-    /// Several of them, and where their list begins.
+    /// A list of node ids and client names, and its position.
     pub fn parties(&mut self, key: &'static str) -> Read<(Vec<At<Party>>, usize)> {
         let what = "a list of node ids and client names";
         let value = self.needed(key, what)?;

@@ -82,18 +82,18 @@ impl Programs {
             }
         };
         let error = result.map(|answer| self.store_result(client, answer)).err();
-        if let Some(StatementKind::Query { until: Some(condition), .. }) = self.what_at(client)
+        if let Some(StatementKind::Query { until: Some(condition), .. }) = self.current_statement(client)
             && (error.is_some() || !self.holds(client, condition))
             && let Some(running) = self.clients.get_mut(client)
         {
             running.next_step = running.current_step();
             return State::Waiting { until: now + QUERY_INTERVAL };
         }
-        self.called(client, error)
+        self.complete_call(client, error)
     }
 
     fn evaluate(&self, client: usize, calls: &mut Calls<'_>) -> Result<Answer, Interrupt> {
-        match self.what_at(client) {
+        match self.current_statement(client) {
             Some(StatementKind::Query { query, .. }) => return super::query::run(query, &self.suffix, calls),
             Some(StatementKind::Consumer(call)) => self.consumer_calls(client, call, calls)?,
             Some(StatementKind::Transaction(call)) => self.transaction_calls(client, call, calls)?,
@@ -103,7 +103,7 @@ impl Programs {
     }
 
     fn store_result(&mut self, client: usize, answer: Answer) {
-        if let Some(name) = self.kept_by(client) {
+        if let Some(name) = self.result_name(client) {
             self.measures.kept.insert(name, answer);
         }
     }

@@ -6,7 +6,7 @@ use crate::experiment::{Client, ClientKind};
 use crate::node::Exception;
 use crate::ordered::BTreeMap;
 
-/// The value of a key, given or by default.
+/// The configured or default value of a key.
 pub(super) fn setting(client: &Client, key: &str) -> Option<String> {
     if let Some(given) = client.config.get(key) {
         return Some(given.clone());
@@ -22,7 +22,7 @@ fn known(kind: ClientKind) -> Vec<KnownKey> {
     }
 }
 
-/// What the constructor of a client throws, if it does. What only this client refuses has no class of Kafka's.
+/// The exception that a client's constructor throws. An error that Kafka does not have gets the class `Refused`.
 pub(super) fn construct(kind: ClientKind, config: &BTreeMap<String, Option<String>>) -> Option<Exception> {
     let mut given = BTreeMap::from([("bootstrap.servers".to_string(), "localhost:9092".to_string())]);
     for (key, value) in config {

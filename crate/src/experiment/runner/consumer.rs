@@ -129,9 +129,9 @@ impl Programs {
             return;
         };
         match reply {
-            Reply::Offsets(_) => self.act(client, at.step, at.iteration, On::Ok, &[]),
+            Reply::Offsets(_) => self.run_actions(client, at.step, at.iteration, On::Ok, &[]),
             Reply::Failed(exception) => {
-                self.act(client, at.step, at.iteration, On::Error, &self.exception_words(exception))
+                self.run_actions(client, at.step, at.iteration, On::Error, &self.exception_words(exception))
             }
             _ => {}
         }

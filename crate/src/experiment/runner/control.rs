@@ -10,7 +10,7 @@ impl Running {
     /// Continues at `target`, leaving the loops that do not contain it.
     pub(super) fn jump(&mut self, program: &Program, target: usize) {
         let depth = program.blocks_around(target).filter(|(_, head)| head.is_loop()).count();
-        self.turns.truncate(depth);
+        self.iterations.truncate(depth);
         self.for_each = self.for_each.filter(|level| *level < depth);
         self.endless_loop = self.endless_loop.filter(|endless| endless.level < depth);
         self.next_step = target;
@@ -38,13 +38,14 @@ impl Programs {
             running.next_step = head.block_end().map_or(running.next_step, |end| end + 1);
         } else if head.is_loop() {
             if matches!(head, StatementKind::ForEachRecord { .. }) {
-                running.for_each = Some(running.turns.len());
+                running.for_each = Some(running.iterations.len());
             }
             if head.is_endless() && running.endless_loop.is_none() {
                 self.may_be_endless = true;
-                running.endless_loop = Some(EndlessLoop { head: running.current_step(), level: running.turns.len() });
+                running.endless_loop =
+                    Some(EndlessLoop { head: running.current_step(), level: running.iterations.len() });
             }
-            running.turns.push(0);
+            running.iterations.push(0);
         }
         State::Ready
     }
@@ -58,7 +59,7 @@ impl Programs {
         if let Some(StatementKind::If { .. } | StatementKind::Else { .. }) = what {
             running.next_step = program.statement_end(head) + 1;
         }
-        let Some(iteration) = running.turns.last_mut() else { return State::Ready };
+        let Some(iteration) = running.iterations.last_mut() else { return State::Ready };
         let (repeats, pause) = match what {
             Some(StatementKind::Repeat { times, every, .. }) => (*iteration + 1 < *times, *every),
             Some(StatementKind::RepeatUntil { every, .. }) => (!is_done, *every),

@@ -41,7 +41,7 @@ pub(super) struct Direct {
     process: ProcessStatus,
 }
 
-/// What the calls so far, the program's included, have made of the client.
+/// The client's state after the calls so far, including the program's.
 #[derive(Debug, Clone, Copy, Default)]
 struct ProcessStatus {
     /// The `Restart` call, until the client has booted.
@@ -316,7 +316,7 @@ impl Programs {
         let Some(running) = self.clients.get_mut(client) else { return };
         (running.state, running.line, running.next_step) = (State::Ended, None, 0);
         (running.for_each, running.endless_loop) = (None, None);
-        running.turns.clear();
+        running.iterations.clear();
     }
 
     fn start(&mut self, client: usize, action: usize, out: &mut Vec<Order>) {
@@ -370,7 +370,7 @@ impl Programs {
             self.exit_if_failed(client, out);
         }
         for client in 0..self.clients.len() {
-            let is_streamed = self.stream_timeout(client).is_some_and(|at| at <= now) && self.stream_on(now, client);
+            let is_streamed = self.stream_timeout(client).is_some_and(|at| at <= now) && self.queue_record(now, client);
             let Some(direct) = self.direct(client) else { continue };
             let is_free = direct.current.is_none() && direct.process.starting.is_none();
             let Some((action, command)) = direct.queue.front().filter(|_| is_free).cloned() else { continue };
@@ -384,7 +384,7 @@ impl Programs {
     }
 
     /// Queues the stream's next record. A record that is due while another call blocks is skipped.
-    fn stream_on(&mut self, now: Instant, client: usize) -> bool {
+    fn queue_record(&mut self, now: Instant, client: usize) -> bool {
         let Some(Direct { stream: Some(streaming), queue, .. }) = self.direct_mut(client) else { return false };
         streaming.next_at = now + streaming.stream.interval();
         let is_free = queue.is_empty();

@@ -1,5 +1,5 @@
-//! `drain(topic)`: reads every partition from its beginning to the end offset it had at the start. What it reads is
-//! what has landed, in all four places.
+//! `drain(topic)`: reads every partition from its beginning to the end offset it had at the start. In every run mode,
+//! this is how a run measures which records are in the log.
 
 use super::running::State;
 use super::{Order, Programs};
@@ -8,27 +8,25 @@ use crate::node::{CallId, Command, ConsumerRecord, Duration, FetchedBatch, Insta
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::record::Batch;
 
-/// As long as a poll of the reader waits.
 const POLL_TIMEOUT: Duration = Duration::from_ms(500);
 
-/// A reader that has not come forward for so long gives up: the cluster is not there.
-const PATIENCE: Duration = Duration::from_ms(20_000);
+/// The drain fails if no batch arrives for this long.
+const IDLE_TIMEOUT: Duration = Duration::from_ms(20_000);
 
 #[derive(Debug, Clone)]
 pub(super) struct Drain {
-    /// As the program calls it.
+    /// The topic's name in the experiment.
     name: String,
-    /// As the cluster does.
+    /// Its name on the cluster.
     topic: String,
     call: CallId,
     phase: Phase,
     partitions: Vec<TopicPartition>,
-    /// How far each partition is to be read, until it is.
+    /// The end offset of each unfinished partition.
     missing: BTreeMap<TopicPartition, i64>,
-    /// Where the batch ends in which that offset lies, once it has come.
+    /// The offset after the batch that reaches that end offset, once it is fetched.
     last_batches: BTreeMap<TopicPartition, i64>,
-    /// When something last came.
-    came_at: Instant,
+    last_batch_at: Instant,
     read: Drained,
     records: Vec<ConsumerRecord>,
 }
@@ -37,7 +35,7 @@ pub(super) struct Drain {
 enum Phase {
     Partitions,
     Assign,
-    /// Of so many partitions the position is set.
+    /// Seeking in the partition with this index.
     Seek(usize),
     EndOffsets,
     Poll,
@@ -56,7 +54,7 @@ impl Drain {
             partitions,
             missing,
             last_batches: BTreeMap::new(),
-            came_at: Instant::ZERO,
+            last_batch_at: Instant::ZERO,
             read,
             records: Vec::new(),
         }
@@ -75,9 +73,9 @@ impl Drain {
         Command::Position { partition: partition.clone() }
     }
 
-    /// How far each partition has been read. The records of one batch may come in several polls, and a batch may end in
-    /// offsets that have none.
-    fn passed(&mut self, records: &[ConsumerRecord], batches: &[FetchedBatch]) {
+    /// Removes the finished partitions from `missing`. The records of one batch may span several polls, and the last
+    /// offsets of a batch may have no records.
+    fn remove_finished(&mut self, records: &[ConsumerRecord], batches: &[FetchedBatch]) {
         for batch in batches {
             let next = Batch::new(&batch.bytes).map(|batch| batch.next_offset());
             if let Some(next) =
@@ -96,7 +94,7 @@ impl Drain {
 }
 
 impl Programs {
-    pub(super) fn drain_on(
+    pub(super) fn continue_drain(
         &mut self,
         now: Instant,
         client: usize,
@@ -116,7 +114,7 @@ impl Programs {
             (Phase::Seek(done), Reply::Done) => self.seek_next(&mut drain, done + 1),
             (Phase::EndOffsets, Reply::Offsets(ends)) => {
                 drain.missing = ends.iter().filter(|(_, end)| *end > 0).cloned().collect();
-                drain.came_at = now;
+                drain.last_batch_at = now;
                 drain.phase = Phase::Poll;
                 if drain.missing.is_empty() {
                     return self.drained(client, drain);
@@ -124,7 +122,7 @@ impl Programs {
                 Command::Poll { timeout: POLL_TIMEOUT }
             }
             (Phase::Poll, Reply::Polled { records, batches }) => {
-                // Beyond its end offset a partition is not read: what came there came later.
+                // Records at or after the end offset were written after the drain started.
                 let wanted: BTreeSet<TopicPartition> = drain.missing.keys().cloned().collect();
                 for record in records
                     .iter()
@@ -143,14 +141,14 @@ impl Programs {
                     FetchedBatch { partition, bytes: batch.bytes.clone() }
                 }));
                 if !batches.is_empty() {
-                    drain.came_at = now;
+                    drain.last_batch_at = now;
                 }
-                drain.passed(records, batches);
+                drain.remove_finished(records, batches);
                 if drain.missing.is_empty() {
                     return self.drained(client, drain);
                 }
-                if now.since(drain.came_at) >= PATIENCE {
-                    let what = format!("drain({}): nothing came for {} s", drain.topic, PATIENCE.as_ms() / 1000);
+                if now.since(drain.last_batch_at) >= IDLE_TIMEOUT {
+                    let what = format!("drain({}): no records for {} s", drain.topic, IDLE_TIMEOUT.as_ms() / 1000);
                     self.fail(client, what);
                     return State::Ended;
                 }
@@ -168,7 +166,7 @@ impl Programs {
                     drain.check_position()
                 }
             }
-            // A reply of another kind answers nothing here.
+            // Other replies do not advance the drain.
             _ => return State::Draining(drain),
         };
         drain.call = self.order(client, command, out);

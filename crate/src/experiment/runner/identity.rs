@@ -3,7 +3,7 @@
 //! The runner looks a record up by topic and value. If several sends share those, the partition, offset and timestamp
 //! of their acknowledgements decide. Where these do not suffice, the result is [`Ambiguous`] and not a guess.
 
-use super::running::known_by;
+use super::running::identifying_value;
 use crate::experiment::{Drained, Measures, Sent};
 use crate::ordered::BTreeMap;
 use crate::record::Batch;
@@ -101,7 +101,7 @@ fn copies(drained: &Drained, groups: &BTreeMap<Content<'_>, Vec<usize>>) -> BTre
         let Ok(batch) = Batch::new(&fetched.bytes) else { continue };
         let Ok(bytes) = batch.unpacked_records(i32::MAX as usize) else { continue };
         for record in batch.records_in(&bytes).flatten().filter(|_| !batch.is_control_batch()) {
-            let value = known_by("", record.key, record.value);
+            let value = identifying_value("", record.key, record.value);
             let group = groups.get(&(fetched.partition.topic.as_str(), value.as_str()));
             let Some(first_send) = group.and_then(|group| group.first()) else { continue };
             copies.entry(*first_send).or_default().push(Found {
@@ -123,7 +123,7 @@ fn writers(sends: &[Sent], group: &[usize], copies: &[Found]) -> Option<Vec<usiz
     let mut unacknowledged = Vec::new();
     for &id in group {
         let sent = sends.get(id)?;
-        match sent.told() {
+        match sent.acked() {
             Some(acked) => {
                 // After a truncation, a later record can have the same offset, but not the same timestamp.
                 at_offset.insert((acked.partition, acked.offset, acked.timestamp), id);

@@ -62,7 +62,7 @@ impl Programs {
         {
             return;
         }
-        let overrides = match self.what_at(client) {
+        let overrides = match self.current_statement(client) {
             Some(StatementKind::Restart { config, .. }) => config.clone(),
             _ => BTreeMap::new(),
         };

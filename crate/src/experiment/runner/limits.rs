@@ -17,7 +17,7 @@ pub(super) const LINE_BYTES: usize = 64;
 pub(super) struct Usage {
     bytes: u64,
     statements: u64,
-    /// Whose program ran last.
+    /// The client whose program ran last.
     client: usize,
 }
 

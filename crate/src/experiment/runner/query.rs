@@ -2,8 +2,8 @@
 
 use bytes::Bytes;
 
-use super::asking::{EARLIEST, LATEST};
 use super::calls::{Calls, Interrupt, call};
+use super::cluster_query::{EARLIEST, LATEST};
 use crate::coordinator::partition_for;
 use crate::experiment::expression::Value;
 use crate::experiment::program::Query;

@@ -98,7 +98,7 @@ impl Programs {
 
     pub(super) fn current_record(&self, client: usize) -> Option<&ConsumerRecord> {
         let running = self.clients.get(client)?;
-        running.records.get(usize::try_from(*running.turns.get(running.for_each?)?).ok()?)
+        running.records.get(usize::try_from(*running.iterations.get(running.for_each?)?).ok()?)
     }
 
     pub(super) fn set_records(&mut self, client: usize, records: Vec<ConsumerRecord>) {
@@ -127,7 +127,7 @@ impl Programs {
             if all { self.records(client).to_vec() } else { Vec::from_iter(self.current_record(client).cloned()) };
         self.usage.add_records(&records);
         let at = self.since_begin(now);
-        let (Some(list), Some(running)) = (self.kept_by(client), self.clients.get_mut(client)) else {
+        let (Some(list), Some(running)) = (self.result_name(client), self.clients.get_mut(client)) else {
             return State::Ready;
         };
         let result = self.measures.kept.entry(list.clone()).or_insert_with(no_records);

@@ -1,10 +1,10 @@
-//! One client's program: which line it is at, what that line waits for, and how it goes on.
+//! Executes one client's program: its current statement, what that waits for, and how a reply resumes it.
 
 use std::sync::Arc;
 
 use bytes::Bytes;
 
-use super::asking::Asking;
+use super::cluster_query::ClusterQuery;
 use super::direct::Direct;
 use super::drain::Drain;
 use super::lifecycle::CLOSE;
@@ -28,9 +28,9 @@ pub(super) struct Running {
     /// Index into the experiment's programs.
     pub(super) program: Option<usize>,
     pub(super) next_step: usize,
-    /// The loops that it is in, outermost first, each with its turn.
-    pub(super) turns: Vec<u64>,
-    /// Which of them is the innermost `for each record`.
+    /// The current iteration of each enclosing loop, outermost first.
+    pub(super) iterations: Vec<u64>,
+    /// The index in `iterations` of the innermost `for each record`.
     pub(super) for_each: Option<usize>,
     /// The outermost `repeat forever` that it is in.
     pub(super) endless_loop: Option<EndlessLoop>,
@@ -69,7 +69,7 @@ pub(super) struct Running {
 pub(super) struct EndlessLoop {
     /// Index of its first step.
     pub(super) head: usize,
-    /// Index into [`Running::turns`].
+    /// Index into [`Running::iterations`].
     pub(super) level: usize,
 }
 
@@ -86,8 +86,8 @@ pub(super) struct InFlight {
     pub(super) id: usize,
     /// Index of its step.
     pub(super) step: usize,
-    /// The turn of the repeat that it was sent in.
-    pub(super) turn: u64,
+    /// Of the innermost loop.
+    pub(super) iteration: u64,
 }
 
 #[derive(Debug, Clone, Default)]
@@ -118,9 +118,9 @@ pub(super) enum State {
         from: StartAt,
     },
     Draining(Drain),
-    /// A `wait until` that needs to ask nobody.
+    /// A `wait until` that does not query the cluster.
     WaitingUntil,
-    Asking(Asking),
+    Querying(ClusterQuery),
     /// A statement of several calls; see [`super::calls`].
     InSequence {
         call: CallId,
@@ -151,7 +151,7 @@ impl Running {
     }
 
     pub(super) fn location(&self) -> Location {
-        Location { step: self.current_step(), iteration: self.turns.last().copied().unwrap_or(0) }
+        Location { step: self.current_step(), iteration: self.iterations.last().copied().unwrap_or(0) }
     }
 
     pub(super) fn new_call(&mut self) -> CallId {
@@ -161,14 +161,14 @@ impl Running {
 }
 
 impl Programs {
-    /// Runs every program until each waits for something; one that ends may be what another waits for.
+    /// Runs the programs until all are blocked. It loops because one program may unblock another.
     pub(super) fn run_all(&mut self, now: Instant, out: &mut Vec<Order>) {
         // Without an end, only what the programs do at one instant is limited.
         let start = if self.may_be_endless { self.usage } else { Usage::default() };
         loop {
             let before = self.lines_run;
             for client in 0..self.clients.len() {
-                self.ask_on(now, client, out);
+                self.retry_query_if_due(now, client, out);
                 self.start_if_due(now, client, out);
                 while self.is_ready(client, now) && !self.close_if_due(client) {
                     self.run_line(now, client, out);
@@ -190,7 +190,7 @@ impl Programs {
             Some(State::WaitingFor { client }) => {
                 self.clients.get(*client).is_none_or(|other| matches!(other.state, State::Ended))
             }
-            Some(State::WaitingUntil) => self.has_come_true(client),
+            Some(State::WaitingUntil) => self.is_wait_over(client),
             _ => false,
         }
     }
@@ -278,7 +278,7 @@ impl Programs {
                 condition.questions(&mut questions);
                 match questions.is_empty() {
                     true => State::WaitingUntil,
-                    false => self.ask(now, client, questions, out),
+                    false => self.start_query(now, client, questions, out),
                 }
             }
             StatementKind::Reach { label } => {
@@ -286,7 +286,7 @@ impl Programs {
                 self.measures.reached.entry(label.clone()).or_insert(at);
                 State::Ready
             }
-            StatementKind::Ask { question, .. } => self.ask(now, client, vec![question.clone()], out),
+            StatementKind::Ask { question, .. } => self.start_query(now, client, vec![question.clone()], out),
             StatementKind::Admin(command) => {
                 let command = self.for_cluster(command.clone());
                 State::Calling(self.order(client, Command::Admin(command), out))
@@ -323,7 +323,7 @@ impl Programs {
         TopicPartition { topic: self.suffix.topic(topic), partition }
     }
 
-    /// With the names that the topics have on the cluster.
+    /// Adds the run's suffix to the command's topics.
     fn for_cluster(&self, mut command: AdminCommand) -> AdminCommand {
         match &mut command {
             AdminCommand::CreateTopics { topics } => {
@@ -342,14 +342,13 @@ impl Programs {
         command
     }
 
-    /// What the line says that the client's program is at.
-    pub(super) fn what_at(&self, client: usize) -> Option<&StatementKind> {
+    pub(super) fn current_statement(&self, client: usize) -> Option<&StatementKind> {
         let step = self.clients.get(client)?.next_step.checked_sub(1)?;
         self.program_of(client)?.steps.get(step).map(|step| &step.what)
     }
 
     fn send(&mut self, now: Instant, client: usize, step: usize, send: &SendRecord, out: &mut Vec<Order>) -> State {
-        let turn = self.turn_of(client).unwrap_or(0);
+        let iteration = self.turn_of(client).unwrap_or(0);
         let bytes = |datum: &Option<Datum>| {
             datum.as_ref().map(|datum| Bytes::from(datum.padded(self.fill(client, &datum.text))))
         };
@@ -357,7 +356,7 @@ impl Programs {
             topic: self.suffix.topic(&send.topic),
             partition: send.partition,
             timestamp: send.timestamp.map(|timestamp| match send.timestamp_counts {
-                true => timestamp.saturating_add_unsigned(turn),
+                true => timestamp.saturating_add_unsigned(iteration),
                 false => timestamp,
             }),
             key: bytes(&send.key),
@@ -369,13 +368,13 @@ impl Programs {
         let topic = self.experiment.topics.iter().find(|topic| topic.name == send.topic);
         let replicas = topic.map_or(1, |topic| usize::from(topic.replication_factor.unsigned_abs()));
         self.usage.add_bytes(size.saturating_mul(replicas).saturating_add(ITEM_BYTES));
-        // What the client's interceptors put in front is what will be read.
+        // A consumer will read the value with the interceptors' prefixes.
         let prefix = self.program_of(client).map_or_else(String::new, |program| prefix_of(&program.interceptors));
-        let value = known_by(&prefix, record.key.as_deref(), record.value.as_deref());
+        let value = identifying_value(&prefix, record.key.as_deref(), record.value.as_deref());
         let call = self.order(client, Command::Send(record), out);
         let is_endless = self.clients.get(client).is_some_and(|running| running.endless_loop.is_some());
         let id = if is_endless { UNMEASURED } else { self.measure_send(now, client, &send.topic, value) };
-        let sent = InFlight { id, step, turn };
+        let sent = InFlight { id, step, iteration };
         if let Some(running) = self.clients.get_mut(client) {
             running.sends.insert(call, sent);
             running.last_send = Some((call, sent));
@@ -388,7 +387,7 @@ impl Programs {
         let id = self.measures.sends.len();
         self.usage.add_bytes(ITEM_BYTES + value.len());
         let (topic, value): (Arc<str>, Arc<str>) = (topic.into(), value.into());
-        let sent_to = Arc::make_mut(&mut self.sent_as).entry(topic.clone()).or_default();
+        let sent_to = Arc::make_mut(&mut self.send_ids).entry(topic.clone()).or_default();
         sent_to.entry(value.clone()).or_insert(id);
         let name = self.experiment.clients.get(self.producer_of(client)).map_or("", |client| &client.name);
         self.tally.sent(name, id);
@@ -405,11 +404,11 @@ impl Programs {
     }
 
     fn produce_raw(&mut self, client: usize, raw: &RawSend, out: &mut Vec<Order>) -> State {
-        let turn = self.turn_of(client).and_then(|turn| i64::try_from(turn).ok()).unwrap_or(0);
+        let iteration = self.turn_of(client).and_then(|iteration| i64::try_from(iteration).ok()).unwrap_or(0);
         let partition = self.partition(raw.instead.as_ref().unwrap_or(&raw.topic), raw.partition);
         let number = |number: &Number| match number {
             Number::Is(value) => *value,
-            Number::Turn => turn,
+            Number::Turn => iteration,
         };
         let fields = raw.fields.iter().map(|(field, value)| (*field, number(value))).collect();
         let size = raw.fields.iter().find(|(field, _)| *field == RawField::Size).map_or(0, |(_, size)| number(size));
@@ -417,10 +416,10 @@ impl Programs {
         State::Calling(self.order(client, Command::ProduceRaw(RawProduce { partition, fields }), out))
     }
 
-    /// Keeps a raw request's answer under the name that its line gives it.
-    fn keep_answer(&mut self, client: usize, answer: crate::node::RawAnswer) {
+    /// Stores the response to a raw request under the name that the statement assigns.
+    fn store_raw_response(&mut self, client: usize, answer: crate::node::RawAnswer) {
         let name = self.program_of(client).and_then(|program| {
-            let StatementKind::ProduceRaw(raw) = self.what_at(client)? else { return None };
+            let StatementKind::ProduceRaw(raw) = self.current_statement(client)? else { return None };
             program.answers.get(raw.answer? as usize).cloned()
         });
         if let Some(name) = name {
@@ -428,10 +427,10 @@ impl Programs {
         }
     }
 
-    /// What a reply means for the line that waits for it.
+    /// Resumes the current statement if it was waiting for this reply.
     pub(super) fn advance(&mut self, now: Instant, client: usize, call: CallId, reply: &Reply, out: &mut Vec<Order>) {
         let Some(running) = self.clients.get_mut(client) else { return };
-        let called_back = !running.sends.contains_key(&call);
+        let is_complete = !running.sends.contains_key(&call);
         let state = match std::mem::replace(&mut running.state, State::Ready) {
             State::Sending { call: waited, sent, awaited }
                 if waited == call && matches!(reply, Reply::Returned | Reply::Threw(_)) =>
@@ -444,30 +443,30 @@ impl Programs {
                     Reply::Threw(exception) if !self.handles(client, sent.step, On::Throw) => {
                         self.throw(client, exception.clone())
                     }
-                    Reply::Returned if awaited && called_back => self.awaited(client, sent),
+                    Reply::Returned if awaited && is_complete => self.awaited(client, sent),
                     Reply::Returned if awaited => State::Awaiting(call, sent),
                     _ => State::Ready,
                 }
             }
-            State::Awaiting(waited, sent) if waited == call && called_back => self.awaited(client, sent),
+            State::Awaiting(waited, sent) if waited == call && is_complete => self.awaited(client, sent),
             State::Calling(waited) if waited == call => match reply {
-                Reply::Failed(exception) => self.called(client, Some(exception.clone())),
+                Reply::Failed(exception) => self.complete_call(client, Some(exception.clone())),
                 Reply::Polled { records, .. } => {
                     self.polled(client, records);
-                    self.called(client, None)
+                    self.complete_call(client, None)
                 }
                 Reply::Produced(answer) => {
-                    self.keep_answer(client, *answer);
+                    self.store_raw_response(client, *answer);
                     State::Ready
                 }
-                _ => self.called(client, None),
+                _ => self.complete_call(client, None),
             },
             State::Assigning { call: waited, partition, from } if waited == call => match reply {
                 Reply::Failed(exception) => self.throw(client, exception.clone()),
                 _ => State::Calling(self.order(client, Command::Seek { partition, to: seek_to(from) }, out)),
             },
-            State::Draining(drain) if drain.waits_for(call) => self.drain_on(now, client, drain, reply, out),
-            State::Asking(asking) if asking.waits_for(call) => self.answered(now, client, asking, reply, out),
+            State::Draining(drain) if drain.waits_for(call) => self.continue_drain(now, client, drain, reply, out),
+            State::Querying(query) if query.waits_for(call) => self.handle_query_reply(now, client, query, reply, out),
             State::InSequence { call: waited, mut replies } if waited == call => {
                 if let Reply::Polled { records, .. } = reply {
                     self.polled(client, records);
@@ -486,17 +485,17 @@ impl Programs {
     }
 }
 
-/// What a record is recognised by when it is read again: its value without what fills it up, or its key.
-pub(super) fn known_by(prefix: &str, key: Option<&[u8]>, value: Option<&[u8]>) -> String {
+/// What identifies a record when it is read back: its value without padding, or its key if the value is null.
+pub(super) fn identifying_value(prefix: &str, key: Option<&[u8]>, value: Option<&[u8]>) -> String {
     let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
     match value {
-        Some(value) => prefix.to_string() + &text(value.get(..value.len() - filling(value)).unwrap_or(value)),
+        Some(value) => prefix.to_string() + &text(value.get(..value.len() - padding_len(value)).unwrap_or(value)),
         None => format!("null of {}", key.map_or_else(String::new, text)),
     }
 }
 
-/// How many dots a value ends in; all of it, if it is nothing else.
-fn filling(value: &[u8]) -> usize {
+/// The number of trailing dots.
+fn padding_len(value: &[u8]) -> usize {
     value.iter().rev().take_while(|byte| **byte == b'.').count()
 }
 

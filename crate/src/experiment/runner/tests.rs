@@ -1,4 +1,4 @@
-//! A made-up client answers by hand.
+//! Drives the runner with scripted client replies.
 
 use std::sync::Arc;
 
@@ -53,7 +53,7 @@ fn acked(offset: i64) -> Reply {
 }
 
 #[test]
-fn the_next_turn_starts_so_long_after_the_last_send_returned() {
+fn the_repeat_interval_starts_when_the_last_send_returns() {
     let mut programs = Programs::new(experiment("repeat 2 every 20 ms:\n  send(t, v{i})\n    on ok: told += 1"));
     let mut out = Vec::new();
     programs.begin(Instant(1_000), &mut out);
@@ -93,7 +93,7 @@ fn an_awaited_send_waits_for_its_callback_and_a_waiting_program_for_the_end_of_t
 }
 
 #[test]
-fn a_topic_suffix_stays_between_the_programs_and_the_cluster() {
+fn a_topic_suffix_is_hidden_from_the_programs() {
     let mut programs = Programs::new(experiment("send(t, v)\nclose")).with_topic_suffix("-x1");
     let mut out = Vec::new();
     programs.begin(Instant(0), &mut out);
@@ -103,8 +103,8 @@ fn a_topic_suffix_stays_between_the_programs_and_the_cluster() {
     let call = out[0].call;
     let thrown = Reply::Failed(Exception::new("TimeoutException", message));
     programs.reply(Instant(1), 0, call, &thrown, &mut out);
-    let said = programs.measures().exception_of(0).unwrap();
-    assert_eq!(said, "TimeoutException: Topic t not present in metadata after 5000 ms.");
+    let exception = programs.measures().exception_of(0).unwrap();
+    assert_eq!(exception, "TimeoutException: Topic t not present in metadata after 5000 ms.");
     assert_eq!(programs.line_of(0), Some(0), "the callback comes first: send() has not returned");
 }
 
@@ -134,7 +134,7 @@ fn record(offset: i64, key: &str, value: &str) -> ConsumerRecord {
 }
 
 #[test]
-fn a_unique_key_leaves_one_row_of_a_record_that_came_twice() {
+fn a_unique_key_deduplicates_rows() {
     let program = "poll 5 ms\nfor each record:\n  db.insert(all, {key}, {value})\n  db.insert_once(once, {key}, {value})\n  \
                    db.upsert(last, {key}, {value})\nflush";
     let mut programs = Programs::new(experiment(program));
@@ -152,7 +152,7 @@ fn a_unique_key_leaves_one_row_of_a_record_that_came_twice() {
 }
 
 #[test]
-fn for_no_record_nothing_is_run() {
+fn for_each_record_is_skipped_without_records() {
     let mut programs = Programs::new(experiment("for each record:\n  db.insert(all, {key}, {value})\nflush"));
     let mut out = Vec::new();
     programs.begin(Instant(0), &mut out);
@@ -161,7 +161,7 @@ fn for_no_record_nothing_is_run() {
 }
 
 #[test]
-fn answers_to_raw_requests_are_kept_by_name() {
+fn responses_to_raw_requests_are_stored_by_name() {
     let program = "repeat 2:\n  gap = produce_raw(t-0, {pid: 7, sequence: {i}})\nproduce_raw(t-0)";
     let mut programs = Programs::new(experiment(program));
     let mut out = Vec::new();
@@ -171,9 +171,9 @@ fn answers_to_raw_requests_are_kept_by_name() {
         RawAnswer::Closed,
         RawAnswer::Silent,
     ];
-    for (turn, answer) in (0..).zip(answers) {
+    for (iteration, answer) in (0..).zip(answers) {
         let Order { call, command: Command::ProduceRaw(raw), .. } = out.remove(0) else { panic!("{out:?}") };
-        assert_eq!(raw.get(RawField::Sequence), (turn < 2).then_some(turn));
+        assert_eq!(raw.get(RawField::Sequence), (iteration < 2).then_some(iteration));
         programs.reply(Instant(1), 0, call, &Reply::Produced(answer), &mut out);
     }
     assert_eq!(programs.measures().answers["gap"], answers[..2]);
@@ -194,7 +194,7 @@ fn answer(programs: &mut Programs, orders: Vec<Order>, callback: &Reply) -> Vec<
 }
 
 #[test]
-fn prints_of_program_and_callbacks_stand_in_their_order() {
+fn output_of_a_program_and_its_callbacks_is_in_order() {
     let text = "repeat 2:\n  send(t, v{i})\n    on ok: print \"{metadata} in turn {i}\"\n  print \"sent {i}\"\n  await";
     let mut programs = Programs::new(experiment(text));
     let mut out = Vec::new();
@@ -207,7 +207,7 @@ fn prints_of_program_and_callbacks_stand_in_their_order() {
 }
 
 #[test]
-fn a_record_is_sent_with_all_that_its_line_says() {
+fn a_record_is_sent_with_all_its_options() {
     let text = "send(t, null, v of 4 bytes, partition 7, timestamp 5, header a=b, header c=null)\nsend(t, k, null)";
     let mut programs = Programs::new(experiment(text));
     let mut out = Vec::new();
@@ -222,35 +222,35 @@ fn a_record_is_sent_with_all_that_its_line_says() {
 }
 
 #[test]
-fn an_awaited_send_that_fails_ends_a_program_that_does_not_say_on_error() {
-    for (line, goes_on) in [("", false), ("\n  on error: print \"{class}\"", true)] {
+fn a_failed_awaited_send_ends_a_program_without_on_error() {
+    for (line, continues) in [("", false), ("\n  on error: print \"{class}\"", true)] {
         let mut programs = Programs::new(experiment(&format!("await send(t, v){line}\nflush")));
         let mut out = Vec::new();
         programs.begin(Instant(0), &mut out);
         let next = answer(&mut programs, out, &failed("TimeoutException"));
-        assert_eq!(next.iter().filter(|order| order.client == 0).count(), usize::from(goes_on));
+        assert_eq!(next.iter().filter(|order| order.client == 0).count(), usize::from(continues));
         let failures = &programs.measures().failures;
-        assert_eq!(failures.is_empty(), goes_on, "{failures:?}");
+        assert_eq!(failures.is_empty(), continues, "{failures:?}");
         assert!(failures.iter().all(|failure| failure.what == "ExecutionException: TimeoutException: no"));
     }
 }
 
 #[test]
-fn what_send_itself_throws_reaches_no_callback() {
+fn an_exception_from_send_itself_skips_the_callback() {
     let text = "send(t, v)\n  on error: print \"callback\"\n  on throw: print \"{class}: {message}\"\nflush";
     let mut programs = Programs::new(experiment(text));
     let (mut out, mut next) = (Vec::new(), Vec::new());
     programs.begin(Instant(0), &mut out);
     let thrown = Exception::new("IllegalStateException", "closed".to_string());
     programs.reply(Instant(1), 0, out[0].call, &Reply::Threw(thrown), &mut next);
-    assert_eq!(next.len(), 1, "the program goes on");
+    assert_eq!(next.len(), 1, "the program continues");
     let measures = programs.measures();
     assert_eq!(measures.printed, ["IllegalStateException: closed".into()]);
     assert!(measures.sends[0].threw);
 }
 
 #[test]
-fn a_constructor_that_throws_is_told_with_its_cause() {
+fn a_constructor_exception_includes_its_cause() {
     let text = "construct producer(acks=1, enable.idempotence=true)\n  on error: print \"{class} {cause}\"\n\
                 construct producer(delivery.timeout.ms=1)\n  on error: print \"{message}; {cause}\"\n\
                 construct consumer(bootstrap.servers=null)\n  on error: print \"{message}\"\n\
@@ -270,7 +270,7 @@ fn a_constructor_that_throws_is_told_with_its_cause() {
 }
 
 #[test]
-fn what_plugins_print_is_measured_and_what_they_put_in_front_is_recognised() {
+fn plugin_output_is_measured_and_prefixed_values_are_identified() {
     let text = "interceptor A:\n  on send: prefix \"a-\"\ninterceptor B:\n  on send: prefix \"b-\"\n  on send: throw \"no\"\n\
                 interceptor C:\n  on send: prefix \"c-\"\nsend(t, v)";
     let mut programs = Programs::new(experiment(text));
@@ -283,8 +283,8 @@ fn what_plugins_print_is_measured_and_what_they_put_in_front_is_recognised() {
     assert_eq!(programs.id_of(&record(0, "k", "v")), None);
 }
 
-/// The one order that is given, with what it asks of the cluster.
-fn asked(out: &mut Vec<Order>) -> (CallId, AdminCommand) {
+/// Takes the only order, which must be an admin command.
+fn take_admin_call(out: &mut Vec<Order>) -> (CallId, AdminCommand) {
     let Order { call, command: Command::Admin(command), .. } = out.remove(0) else { panic!("{out:?}") };
     assert!(out.is_empty(), "{out:?}");
     (call, command)
@@ -306,47 +306,47 @@ fn led_by(leader: i32, isr: &[i32]) -> Reply {
 const MS: u64 = 1_000;
 
 #[test]
-fn a_program_asks_the_cluster_until_it_says_what_it_should() {
+fn wait_until_queries_the_cluster_until_its_condition_holds() {
     let mut programs =
         admin_program("wait until isr(t-0) == [1, 2] and leader(t-0) == 1\nreach alone\nx = describe(t-0)");
     let mut out = Vec::new();
     programs.begin(Instant(0), &mut out);
-    let (call, command) = asked(&mut out);
-    assert!(matches!(command, AdminCommand::DescribePartition { .. }), "both fields come in one answer");
+    let (call, command) = take_admin_call(&mut out);
+    assert!(matches!(command, AdminCommand::DescribePartition { .. }), "both fields come in one response");
     programs.reply(Instant(5 * MS), 2, call, &led_by(2, &[2, 1]), &mut out);
     assert_eq!((out.len(), programs.next_timeout()), (0, Some(Instant(105 * MS))));
     programs.tick(Instant(105 * MS), &mut out);
-    let (silent, _) = asked(&mut out);
-    // Whoever was asked says nothing: somebody else is asked, and a late answer means nothing any more.
+    let (timed_out, _) = take_admin_call(&mut out);
+    // The request times out and is retried. Its late response is ignored.
     programs.tick(Instant(1_105 * MS), &mut out);
-    let (call, _) = asked(&mut out);
-    programs.reply(Instant(1_106 * MS), 2, silent, &led_by(1, &[1, 2]), &mut out);
+    let (call, _) = take_admin_call(&mut out);
+    programs.reply(Instant(1_106 * MS), 2, timed_out, &led_by(1, &[1, 2]), &mut out);
     assert!(out.is_empty());
     programs.reply(Instant(1_107 * MS), 2, call, &led_by(1, &[2, 1]), &mut out);
     assert_eq!(programs.measures().reached["alone"], Duration(1_107 * MS));
-    let (call, _) = asked(&mut out);
+    let (call, _) = take_admin_call(&mut out);
     programs.reply(Instant(1_108 * MS), 2, call, &led_by(1, &[2, 1]), &mut out);
     assert_eq!(programs.measures().kept["x"][3], (Field::Isr, Value::List(vec![1, 2])));
     assert!(programs.ended());
 }
 
 #[test]
-fn every_replica_is_asked_for_its_own_log_and_a_silent_one_leaves_the_others() {
+fn logs_reads_each_replica_and_tolerates_an_unavailable_one() {
     let mut programs = admin_program("x = logs(t-0)");
     let mut out = Vec::new();
     programs.begin(Instant(0), &mut out);
-    let (call, _) = asked(&mut out);
+    let (call, _) = take_admin_call(&mut out);
     programs.reply(Instant(1), 2, call, &led_by(2, &[2]), &mut out);
     for offset in [3, 5] {
-        let (call, command) = asked(&mut out);
+        let (call, command) = take_admin_call(&mut out);
         assert!(matches!(command, AdminCommand::ListOffset { of: Some(2), .. }), "{command:?}");
         programs.reply(Instant(2), 2, call, &Reply::Offset(offset), &mut out);
     }
-    let (call, command) = asked(&mut out);
+    let (call, command) = take_admin_call(&mut out);
     assert!(matches!(command, AdminCommand::FetchReplica { of: 2, offset: 3, .. }), "{command:?}");
     let read = ReplicaRead { high_watermark: 4, records: Bytes::new() };
     programs.reply(Instant(3), 2, call, &Reply::Replica(read), &mut out);
-    let (_, command) = asked(&mut out);
+    let (_, command) = take_admin_call(&mut out);
     assert!(matches!(command, AdminCommand::ListOffset { of: Some(1), .. }), "{command:?}");
     programs.tick(Instant(2_000 * MS), &mut out);
     let list = |numbers: [i64; 2]| Value::List(numbers.to_vec());
@@ -358,13 +358,13 @@ fn every_replica_is_asked_for_its_own_log_and_a_silent_one_leaves_the_others() {
 }
 
 #[test]
-fn what_the_cluster_refuses_is_caught_below_the_line_or_ends_the_program() {
+fn an_admin_error_runs_on_error_or_ends_the_program() {
     let text = "elect(t-0, preferred)\n  on error: print \"{class}: {message}\"\nelect(t-0, unclean)";
     let mut programs = admin_program(text);
     let mut out = Vec::new();
     programs.begin(Instant(0), &mut out);
     for _ in 0..2 {
-        let (call, _) = asked(&mut out);
+        let (call, _) = take_admin_call(&mut out);
         programs.reply(Instant(1), 2, call, &failed("ElectionNotNeededException"), &mut out);
     }
     assert_eq!(programs.measures().printed, ["ElectionNotNeededException: no".into()]);

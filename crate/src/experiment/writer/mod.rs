@@ -196,7 +196,7 @@ impl Writer {
         self.table("[[fault]]");
         match what {
             FaultKind::Down { node, how, restart } => {
-                self.death(how, node);
+                self.stop_node(how, node);
                 if let Some(restart) = restart {
                     self.until("start_after", "start_when", &restart.when);
                     if restart.boot != Duration::ZERO {
@@ -236,7 +236,7 @@ impl Writer {
         }
     }
 
-    fn death(&mut self, how: &Death, node: &NodeSelector) {
+    fn stop_node(&mut self, how: &Death, node: &NodeSelector) {
         match how {
             Death::Kill { dying } => {
                 self.on_node("kill", node);

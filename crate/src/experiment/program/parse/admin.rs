@@ -7,11 +7,10 @@ use crate::node::{AdminCommand, ConfigResource, NewTopic};
 
 type Read<T> = Result<T, SyntaxError>;
 
-/// A key and its value; none deletes it.
+/// A key and its value; `None` deletes the key.
 type Change = (String, Option<String>);
 
 impl Parser<'_> {
-    /// What changes the cluster.
     pub(super) fn admin(&self, cursor: &mut Cursor<'_>, place: usize, word: &str) -> Read<AdminCommand> {
         self.require_kind(ClientKind::Admin, cursor, place, word)?;
         expect(cursor, "(")?;

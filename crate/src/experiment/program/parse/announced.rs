@@ -1,5 +1,5 @@
-//! What a program makes for others to use: labels, and topics that it creates. They are known before any program is
-//! read, so that the order of the clients in a file means nothing.
+//! The labels and topics that programs declare. They are collected before any program is parsed, so that the order of
+//! the clients in a file does not matter.
 
 use super::consumer::handle_arguments;
 use super::query::result_type;
@@ -14,7 +14,7 @@ pub struct Announced<'a> {
 }
 
 impl<'a> Announced<'a> {
-    /// Adds what the lines of one program announce. What is wrong with them is said when the program is read.
+    /// Adds the declarations of one program. Syntax errors are reported when the program is parsed.
     pub fn read(&mut self, program: &'a str) {
         for line in program.lines() {
             let mut cursor = Cursor::new(1, line);
@@ -42,7 +42,7 @@ fn topic<'a>(cursor: &mut Cursor<'a>) -> &'a str {
     cursor.raw_string().ok().flatten().map_or_else(|| cursor.run(is_bare), |quoted| quoted.text)
 }
 
-/// How many partitions the rest of a `create_topic` asks for.
+/// The partition count in the remaining arguments of a `create_topic`.
 fn partitions(rest: &str) -> i32 {
     if let Some((_, after)) = rest.split_once("assignment") {
         return after.matches('[').count().saturating_sub(1) as i32;

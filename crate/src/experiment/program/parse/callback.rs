@@ -26,7 +26,7 @@ impl Parser<'_> {
             }
         };
         expect(cursor, ":")?;
-        let Some(step) = self.answered(on, depth) else {
+        let Some(step) = self.callback_target(on, depth) else {
             let of = match on {
                 On::Throw => "a send",
                 On::Ok | On::Error => "a client call that can fail",
@@ -51,7 +51,7 @@ impl Parser<'_> {
             false => Action::Count(self.counter(cursor)?),
         };
         expect_end(cursor)?;
-        if let Some(step) = self.answered(on, depth) {
+        if let Some(step) = self.callback_target(on, depth) {
             step.callbacks.push(Callback { on, action, line });
         }
         Ok(())

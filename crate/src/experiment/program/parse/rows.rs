@@ -18,7 +18,6 @@ impl Parser<'_> {
         Ok(StatementKind::ForEachRecord { end: 0 })
     }
 
-    /// Whether this line is run for a record.
     pub(super) fn is_for_each_record(&self) -> bool {
         self.is_inside(|head| matches!(head, StatementKind::ForEachRecord { .. }))
     }

@@ -1,4 +1,4 @@
-//! What a program may say, and what is answered to what it may not.
+//! Valid programs, and the errors for invalid ones.
 
 use super::*;
 use crate::experiment::Asks;
@@ -16,7 +16,7 @@ fn read(text: &str) -> Result<Program, SyntaxError> {
 }
 
 #[test]
-fn a_program_becomes_steps_that_know_their_lines() {
+fn each_step_records_its_line() {
     let text = "# the chapter's\nrepeat 400 every 20 ms:\n  send(a2.acks0, v{i})\n    on ok: told_ok += 1\nclose";
     let program = read(text).unwrap();
     assert_eq!(program.lines.len(), 5);
@@ -28,7 +28,7 @@ fn a_program_becomes_steps_that_know_their_lines() {
 }
 
 #[test]
-fn a_record_may_say_everything_that_kafkas_can() {
+fn a_send_accepts_every_field_of_a_producer_record() {
     let text = "send(a2.acks0, null, \"a # b\" of 9 bytes, partition 3, timestamp -5, header h=null) # that";
     let StatementKind::Send(send) = read(text).unwrap().steps.remove(0).what else { panic!("a send") };
     let value = send.value.unwrap();
@@ -42,7 +42,7 @@ fn a_record_may_say_everything_that_kafkas_can() {
 }
 
 #[test]
-fn what_a_callback_is_told_is_filled_in_once() {
+fn placeholder_values_are_not_expanded_again() {
     let template = Template("{class}: {message} in turn {i}".to_string());
     let words = [("class", "E".to_string()), ("message", "{class}".to_string())];
     assert_eq!(template.fill(7, &words), "E: {class} in turn 7");
@@ -164,7 +164,7 @@ fn read_admin(text: &str) -> Result<Program, SyntaxError> {
 }
 
 #[test]
-fn an_admin_asks_by_name_and_changes_what_it_names() {
+fn admin_statements_parse_to_queries_and_commands() {
     let program = read_admin("x = describe(t-1)\ny = quorum()\nx = describe(t-0)").unwrap();
     assert_eq!(program.kept, [("x".to_string(), Asks::Describe), ("y".to_string(), Asks::Quorum)]);
     let StatementKind::Ask { question, kept } = &program.steps[2].what else { panic!("{program:?}") };
@@ -197,7 +197,7 @@ fn an_admin_asks_by_name_and_changes_what_it_names() {
 }
 
 #[test]
-fn what_an_admin_cannot_say_is_answered_with_what_would_be_right() {
+fn errors_in_admin_statements_have_a_position_and_a_fix() {
     let cases = [
         ("x = describe(t-0)\nx = quorum()", "line 2, column 1: `x` already stores another kind of result"),
         ("x = describe(t-2)", "line 1, column 14: there is no partition `t-2` (did you mean `t-0`?)"),

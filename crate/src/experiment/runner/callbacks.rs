@@ -1,4 +1,4 @@
-//! What a program hears: callbacks, exceptions, and what it prints of them.
+//! Completes calls: runs their `on` lines, throws their exceptions, and collects printed output.
 
 use super::running::{InFlight, State};
 use super::{Programs, config};
@@ -13,8 +13,8 @@ impl Programs {
         self.measures.printed.push(text.into());
     }
 
-    /// If the reply tells a send's fate: records it, and does what the program says below that send.
-    pub(super) fn called_back(&mut self, now: Instant, client: usize, call: CallId, reply: &Reply) {
+    /// If the reply completes a send, records the outcome and runs the send's `on` lines.
+    pub(super) fn complete_send(&mut self, now: Instant, client: usize, call: CallId, reply: &Reply) {
         let (on, result) = match reply {
             Reply::Acked(metadata) => {
                 let (partition, offset) = (metadata.partition.partition, metadata.offset);
@@ -45,23 +45,22 @@ impl Programs {
             sent.outcome = Some(Outcome { at, result });
             self.tally.completed(sent);
         }
-        self.act(client, sent.step, sent.turn, on, &words);
+        self.run_actions(client, sent.step, sent.iteration, on, &words);
     }
 
     fn thrown(&self, exception: &Exception) -> Thrown {
         Thrown { class: exception.class.to_string(), message: self.text_of(exception) }
     }
 
-    /// Whether the program says what to do then.
+    /// Whether a step has an `on` line of this kind.
     pub(super) fn handles(&self, client: usize, step: usize, on: On) -> bool {
         let step = self.program_of(client).and_then(|program| program.steps.get(step));
         step.is_some_and(|step| step.callbacks.iter().any(|callback| callback.on == on))
     }
 
-    /// Does what the `on` lines of a step say.
-    pub(super) fn act(&mut self, client: usize, step: usize, turn: u64, on: On, words: &[(&str, String)]) {
+    pub(super) fn run_actions(&mut self, client: usize, step: usize, iteration: u64, on: On, words: &[(&str, String)]) {
         for action in self.actions(client, step, on) {
-            self.print_or_count(client, &action, turn, words);
+            self.print_or_count(client, &action, iteration, words);
         }
     }
 
@@ -71,9 +70,9 @@ impl Programs {
         callbacks.filter(|callback| callback.on == on).map(|callback| callback.action.clone()).collect()
     }
 
-    pub(super) fn print_or_count(&mut self, client: usize, action: &Action, turn: u64, words: &[(&str, String)]) {
+    pub(super) fn print_or_count(&mut self, client: usize, action: &Action, iteration: u64, words: &[(&str, String)]) {
         match action {
-            Action::Print(text) => self.print(text.fill(turn, words)),
+            Action::Print(text) => self.print(text.fill(iteration, words)),
             Action::Count(counter) => {
                 let name = self.program_of(client).and_then(|program| program.counters.get(*counter as usize)).cloned();
                 if let Some(count) = name.and_then(|name| self.measures.counters.get_mut(&name)) {
@@ -85,7 +84,7 @@ impl Programs {
         }
     }
 
-    /// A send's callback has fired, and the program has waited for it: get() throws what the callback was told.
+    /// Completes an `await`. Like `Future.get()`, it throws if the send failed, unless `on error` handles that.
     pub(super) fn awaited(&mut self, client: usize, sent: InFlight) -> State {
         let thrown = self.measures.sends.get(sent.id).and_then(|sent| sent.thrown());
         match thrown {
@@ -97,7 +96,7 @@ impl Programs {
         }
     }
 
-    /// One of the client's own settings, given or by default.
+    /// Prints the configured or default value of one of the client's settings.
     pub(super) fn print_config(&mut self, client: usize, key: &str) {
         let Some(of) = self.configured_client(client) else { return };
         let value = config::setting(&of, key).unwrap_or_else(|| "null".to_string());
@@ -111,26 +110,26 @@ impl Programs {
         kind: ClientKind,
         config: &BTreeMap<String, Option<String>>,
     ) -> State {
-        self.come_to(client, step, config::construct(kind, config))
+        self.complete_step(client, step, config::construct(kind, config))
     }
 
-    /// The call of the client's line has returned, or thrown.
-    pub(super) fn called(&mut self, client: usize, thrown: Option<Exception>) -> State {
+    /// Completes the current statement after its call has returned or thrown.
+    pub(super) fn complete_call(&mut self, client: usize, thrown: Option<Exception>) -> State {
         let step = self.clients.get(client).map_or(0, |running| running.current_step());
-        self.come_to(client, step, thrown)
+        self.complete_step(client, step, thrown)
     }
 
-    /// Does what the `on` lines of a step say; what nothing catches ends the program.
-    fn come_to(&mut self, client: usize, step: usize, thrown: Option<Exception>) -> State {
-        let turn = self.turn_of(client).unwrap_or(0);
+    /// Runs a step's `on ok` or `on error` lines. An exception without an `on error` is thrown.
+    fn complete_step(&mut self, client: usize, step: usize, thrown: Option<Exception>) -> State {
+        let iteration = self.turn_of(client).unwrap_or(0);
         let Some(thrown) = thrown else {
-            self.act(client, step, turn, On::Ok, &[]);
+            self.run_actions(client, step, iteration, On::Ok, &[]);
             return State::Ready;
         };
         if !self.handles(client, step, On::Error) {
             return self.throw(client, thrown);
         }
-        self.act(client, step, turn, On::Error, &self.exception_words(&thrown));
+        self.run_actions(client, step, iteration, On::Error, &self.exception_words(&thrown));
         State::Ready
     }
 }

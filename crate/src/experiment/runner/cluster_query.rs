@@ -1,5 +1,5 @@
-//! What an admin client's program asks the cluster: one question whose answer is kept, or several again and again until
-//! a condition is true. Some questions take several requests, for every replica is asked by itself.
+//! An admin client's queries: one whose result is stored, or those of a `wait until`, repeated until its condition
+//! holds. A query may take several requests: `logs` reads each replica separately.
 
 use super::running::State;
 use super::{Order, Programs};
@@ -10,32 +10,32 @@ use crate::experiment::question::{Answer, Asks, Field, Question};
 use crate::node::{AdminCommand, CallId, Command, Duration, Exception, Instant, ReplicaRead, Reply, TopicPartition};
 use crate::record::Batches;
 
-/// A node that has not answered by then may be dead or stopped: another one is asked, and a replica counts as silent.
-const PATIENCE: Duration = Duration::from_ms(1_000);
+/// A node may be down or paused. After this long, the request is retried, or the replica counts as unavailable.
+const REQUEST_TIMEOUT: Duration = Duration::from_ms(1_000);
 
-/// `ListOffsetsRequest`'s names for offsets.
+/// The special timestamps of `ListOffsetsRequest`.
 pub(super) const LATEST: i64 = -1;
 pub(super) const EARLIEST: i64 = -2;
 
 #[derive(Debug, Clone)]
-pub(super) struct Asking {
-    /// Asked one after the other.
+pub(super) struct ClusterQuery {
+    /// Run in order; `at` is the index of the current one.
     questions: Vec<Question>,
     at: usize,
-    inquiry: Inquiry,
-    asked: AdminCommand,
-    /// Whose answer is awaited; none while it rests.
+    progress: Progress,
+    command: AdminCommand,
+    /// The call in flight; `None` during the backoff.
     call: Option<CallId>,
-    /// When it loses patience, or has rested.
+    /// When the request times out, or the backoff ends.
     until: Instant,
 }
 
-/// How far one question has been answered.
+/// The partial result of one query.
 #[derive(Debug, Clone, Default)]
-struct Inquiry {
-    told: Answer,
+struct Progress {
+    result: Answer,
     replicas: Vec<i32>,
-    /// Of the first so many replicas; the last may not be whole.
+    /// Parallel to the start of `replicas`. The last one may be incomplete.
     logs: Vec<ReplicaLog>,
 }
 
@@ -45,21 +45,21 @@ struct ReplicaLog {
     log_end: i64,
     high_watermark: i64,
     digest: u32,
-    /// Each with its first offset.
+    /// Each leader epoch with its first offset.
     epochs: Vec<(i32, i64)>,
     next_offset: i64,
 }
 
-const SILENT: ReplicaLog =
+const UNAVAILABLE: ReplicaLog =
     ReplicaLog { log_start: -1, log_end: -1, high_watermark: -1, digest: 0, epochs: Vec::new(), next_offset: -1 };
 
 enum Next {
-    Ask(AdminCommand),
-    Told,
+    Request(AdminCommand),
+    Done,
     Failed(Exception),
 }
 
-impl Asking {
+impl ClusterQuery {
     pub(super) fn waits_for(&self, call: CallId) -> bool {
         self.call == Some(call)
     }
@@ -70,82 +70,89 @@ impl Asking {
 }
 
 impl Programs {
-    /// Begins to ask for a line of a program.
-    pub(super) fn ask(&mut self, now: Instant, client: usize, questions: Vec<Question>, out: &mut Vec<Order>) -> State {
+    pub(super) fn start_query(
+        &mut self,
+        now: Instant,
+        client: usize,
+        questions: Vec<Question>,
+        out: &mut Vec<Order>,
+    ) -> State {
         let Some(first) = questions.first().map(|question| self.first_command(question)) else { return State::Ready };
         let call = Some(self.order(client, Command::Admin(first.clone()), out));
-        let until = now + PATIENCE;
-        State::Asking(Asking { questions, at: 0, inquiry: Inquiry::default(), asked: first, call, until })
+        let until = now + REQUEST_TIMEOUT;
+        State::Querying(ClusterQuery { questions, at: 0, progress: Progress::default(), command: first, call, until })
     }
 
-    /// It has rested, or somebody keeps it waiting for too long.
-    pub(super) fn ask_on(&mut self, now: Instant, client: usize, out: &mut Vec<Order>) {
-        let Some(State::Asking(asking)) = self.clients.get(client).map(|running| &running.state) else { return };
-        if asking.until > now {
+    /// Handles the end of the backoff, or a request timeout.
+    pub(super) fn retry_query_if_due(&mut self, now: Instant, client: usize, out: &mut Vec<Order>) {
+        let Some(State::Querying(query)) = self.clients.get(client).map(|running| &running.state) else { return };
+        if query.until > now {
             return;
         }
-        let mut asking = asking.clone();
-        let state = match (asking.call, &asking.asked) {
+        let mut query = query.clone();
+        let state = match (query.call, &query.command) {
             (Some(_), AdminCommand::ListOffset { of: Some(_), .. } | AdminCommand::FetchReplica { .. }) => {
-                let silent = Exception::new("TimeoutException", String::new());
-                self.answered(now, client, asking, &Reply::Failed(silent), out)
+                let timeout = Exception::new("TimeoutException", String::new());
+                self.handle_query_reply(now, client, query, &Reply::Failed(timeout), out)
             }
             _ => {
-                asking.call = Some(self.follow_up(client, Command::Admin(asking.asked.clone()), out));
-                asking.until = now + PATIENCE;
-                State::Asking(asking)
+                query.call = Some(self.follow_up(client, Command::Admin(query.command.clone()), out));
+                query.until = now + REQUEST_TIMEOUT;
+                State::Querying(query)
             }
         };
         self.set_state(client, state);
     }
 
-    /// An answer has come; the line goes on, or is done.
-    pub(super) fn answered(
+    /// Sends the next request, or completes the statement.
+    pub(super) fn handle_query_reply(
         &mut self,
         now: Instant,
         client: usize,
-        mut asking: Asking,
+        mut query: ClusterQuery,
         reply: &Reply,
         out: &mut Vec<Order>,
     ) -> State {
-        let Some(question) = asking.questions.get(asking.at) else { return State::Ready };
+        let Some(question) = query.questions.get(query.at) else { return State::Ready };
         let of = question.of.as_ref().map(|partition| self.partition(&partition.topic, partition.partition));
-        let next = match asking.inquiry.next(question.asks, of, reply) {
-            Next::Ask(command) => command,
-            Next::Told => {
-                let told = std::mem::take(&mut asking.inquiry).told;
-                if let Some(kept) = self.kept_by(client) {
-                    self.measures.kept.insert(kept, told);
-                    return self.called(client, None);
+        let next = match query.progress.next(question.asks, of, reply) {
+            Next::Request(command) => command,
+            Next::Done => {
+                let result = std::mem::take(&mut query.progress).result;
+                if let Some(kept) = self.result_name(client) {
+                    self.measures.kept.insert(kept, result);
+                    return self.complete_call(client, None);
                 }
-                self.measures.asked.insert(question.clone(), told);
-                asking.at += 1;
-                match asking.questions.get(asking.at) {
+                self.measures.asked.insert(question.clone(), result);
+                query.at += 1;
+                match query.questions.get(query.at) {
                     Some(question) => self.first_command(question),
-                    None if self.has_come_true(client) => return State::Ready,
-                    None => return self.rest(now, asking),
+                    None if self.is_wait_over(client) => return State::Ready,
+                    None => return self.back_off(now, query),
                 }
             }
-            Next::Failed(exception) if self.kept_by(client).is_some() => return self.called(client, Some(exception)),
-            // Who waits does not care why there is no answer yet.
+            Next::Failed(exception) if self.result_name(client).is_some() => {
+                return self.complete_call(client, Some(exception));
+            }
+            // `wait until` retries after any error.
             Next::Failed(_) => {
                 self.measures.asked.remove(question);
-                return self.rest(now, asking);
+                return self.back_off(now, query);
             }
         };
-        asking.call = Some(self.follow_up(client, Command::Admin(next.clone()), out));
-        asking.asked = next;
-        asking.until = now + PATIENCE;
-        State::Asking(asking)
+        query.call = Some(self.follow_up(client, Command::Admin(next.clone()), out));
+        query.command = next;
+        query.until = now + REQUEST_TIMEOUT;
+        State::Querying(query)
     }
 
-    /// All is asked once more after a while.
-    fn rest(&self, now: Instant, asking: Asking) -> State {
-        let Some(first) = asking.questions.first().map(|question| self.first_command(question)) else {
+    /// Starts again with the first query after [`QUERY_INTERVAL`].
+    fn back_off(&self, now: Instant, query: ClusterQuery) -> State {
+        let Some(first) = query.questions.first().map(|question| self.first_command(question)) else {
             return State::Ready;
         };
-        let (inquiry, until) = (Inquiry::default(), now + QUERY_INTERVAL);
-        State::Asking(Asking { at: 0, inquiry, asked: first, call: None, until, ..asking })
+        let (progress, until) = (Progress::default(), now + QUERY_INTERVAL);
+        State::Querying(ClusterQuery { at: 0, progress, command: first, call: None, until, ..query })
     }
 
     fn first_command(&self, question: &Question) -> AdminCommand {
@@ -157,24 +164,25 @@ impl Programs {
         }
     }
 
-    /// The name under which the client's line keeps the answer, if it does.
-    pub(super) fn kept_by(&self, client: usize) -> Option<String> {
+    /// The name under which the current statement stores its result, if any.
+    pub(super) fn result_name(&self, client: usize) -> Option<String> {
         let (StatementKind::Ask { kept, .. } | StatementKind::Query { kept, .. } | StatementKind::Handle { kept, .. }) =
-            self.what_at(client)?
+            self.current_statement(client)?
         else {
             return None;
         };
         self.program_of(client)?.kept.get(*kept as usize).map(|(name, _)| name.clone())
     }
 
-    /// Whether what the client's line waits for is so.
-    pub(super) fn has_come_true(&self, client: usize) -> bool {
-        matches!(self.what_at(client), Some(StatementKind::WaitUntil(condition)) if self.holds(client, condition))
+    /// Whether the current statement is a `wait until` whose condition holds.
+    pub(super) fn is_wait_over(&self, client: usize) -> bool {
+        let statement = self.current_statement(client);
+        matches!(statement, Some(StatementKind::WaitUntil(condition)) if self.holds(client, condition))
     }
 }
 
-impl Inquiry {
-    /// Takes in one reply. `of` is the partition as the cluster calls it.
+impl Progress {
+    /// Handles one reply. `of` is the partition, with the run's suffix.
     fn next(&mut self, asks: Asks, of: Option<TopicPartition>, reply: &Reply) -> Next {
         let list = |nodes: &[i32]| Value::List(nodes.iter().map(|node| i64::from(*node)).collect());
         let set = |nodes: &[i32]| {
@@ -188,7 +196,7 @@ impl Inquiry {
                 self.next_replica(of)
             }
             (_, Reply::Partition(state)) => {
-                self.told = vec![
+                self.result = vec![
                     (Field::Leader, Value::Int(state.leader.into())),
                     (Field::LeaderEpoch, Value::Int(state.leader_epoch.into())),
                     (Field::Replicas, list(&state.replicas)),
@@ -196,38 +204,37 @@ impl Inquiry {
                     (Field::Elr, set(&state.eligible_leader_replicas)),
                     (Field::LastKnownElr, set(&state.last_known_elr)),
                 ];
-                Next::Told
+                Next::Done
             }
             (_, Reply::Quorum(state)) => {
-                self.told = vec![
+                self.result = vec![
                     (Field::Controller, Value::Int(state.leader.into())),
                     (Field::ControllerEpoch, Value::Int(state.leader_epoch.into())),
                     (Field::Voters, set(&state.voters)),
                     (Field::Observers, set(&state.observers)),
                 ];
-                Next::Told
+                Next::Done
             }
             (Asks::Offsets, Reply::Offset(offset)) => {
-                let is_first = self.told.is_empty();
-                self.told.push((if is_first { Field::Earliest } else { Field::Latest }, Value::Int(*offset)));
+                let is_first = self.result.is_empty();
+                self.result.push((if is_first { Field::Earliest } else { Field::Latest }, Value::Int(*offset)));
                 match of {
                     Some(partition) if is_first => {
-                        Next::Ask(AdminCommand::ListOffset { partition, timestamp: LATEST, of: None })
+                        Next::Request(AdminCommand::ListOffset { partition, timestamp: LATEST, of: None })
                     }
-                    _ => Next::Told,
+                    _ => Next::Done,
                 }
             }
             (Asks::Logs, Reply::Offset(offset)) => self.offset(of, *offset),
             (_, Reply::Replica(read)) => self.read(of, read),
-            // One replica that is silent leaves the others.
+            // An unavailable replica does not fail the query.
             (Asks::Logs, Reply::Failed(_)) if !self.logs.is_empty() => {
                 if let Some(log) = self.logs.last_mut() {
-                    *log = SILENT;
+                    *log = UNAVAILABLE;
                 }
                 self.next_replica(of)
             }
             (_, Reply::Failed(exception)) => Next::Failed(exception.clone()),
-            // A reply of another kind answers nothing here.
             _ => Next::Failed(Exception::new("IllegalStateException", String::new())),
         }
     }
@@ -235,8 +242,8 @@ impl Inquiry {
     fn next_replica(&mut self, of: Option<TopicPartition>) -> Next {
         match (self.replicas.get(self.logs.len()), of) {
             (Some(node), Some(partition)) => {
-                self.logs.push(SILENT);
-                Next::Ask(AdminCommand::ListOffset { partition, timestamp: EARLIEST, of: Some(*node) })
+                self.logs.push(UNAVAILABLE);
+                Next::Request(AdminCommand::ListOffset { partition, timestamp: EARLIEST, of: Some(*node) })
             }
             _ => {
                 let each = |what: fn(&ReplicaLog) -> i64| Value::List(self.logs.iter().map(what).collect());
@@ -244,19 +251,19 @@ impl Inquiry {
                     let each = log.epochs.iter().map(|(epoch, start)| format!("{epoch}@{start}"));
                     each.collect::<Vec<String>>().join(" ")
                 };
-                self.told = vec![
+                self.result = vec![
                     (Field::LogStart, each(|log| log.log_start)),
                     (Field::LogEnd, each(|log| log.log_end)),
                     (Field::HighWatermark, each(|log| log.high_watermark)),
                     (Field::Digest, each(|log| log.digest.into())),
                     (Field::Epochs, Value::Texts(self.logs.iter().map(epochs).collect())),
                 ];
-                Next::Told
+                Next::Done
             }
         }
     }
 
-    /// The start of a replica's log, then its end.
+    /// Records a replica's log start offset, or on the second call its log end offset.
     fn offset(&mut self, of: Option<TopicPartition>, offset: i64) -> Next {
         let node = self.logs.len().checked_sub(1).and_then(|at| self.replicas.get(at)).copied();
         let (Some(log), Some(of_node), Some(partition)) = (self.logs.last_mut(), node, of.clone()) else {
@@ -264,14 +271,14 @@ impl Inquiry {
         };
         if log.log_start < 0 {
             log.log_start = offset;
-            return Next::Ask(AdminCommand::ListOffset { partition, timestamp: LATEST, of: Some(of_node) });
+            return Next::Request(AdminCommand::ListOffset { partition, timestamp: LATEST, of: Some(of_node) });
         }
         log.log_end = offset;
         log.next_offset = log.log_start;
-        Next::Ask(AdminCommand::FetchReplica { partition, offset: log.next_offset, of: of_node })
+        Next::Request(AdminCommand::FetchReplica { partition, offset: log.next_offset, of: of_node })
     }
 
-    /// A part of what a replica gives consumers.
+    /// Adds one fetch response to the replica's digest and leader epochs.
     fn read(&mut self, of: Option<TopicPartition>, read: &ReplicaRead) -> Next {
         let node = self.logs.len().checked_sub(1).and_then(|at| self.replicas.get(at)).copied();
         let (Some(log), Some(node), Some(partition)) = (self.logs.last_mut(), node, of.clone()) else {
@@ -288,7 +295,7 @@ impl Inquiry {
         }
         match read.records.is_empty() || log.next_offset >= log.high_watermark {
             true => self.next_replica(of),
-            false => Next::Ask(AdminCommand::FetchReplica { partition, offset: log.next_offset, of: node }),
+            false => Next::Request(AdminCommand::FetchReplica { partition, offset: log.next_offset, of: node }),
         }
     }
 }
