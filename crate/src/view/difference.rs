@@ -12,29 +12,29 @@ pub struct Difference {
 }
 
 impl Difference {
-    /// Compares what is told from event `from` on. `acted` is where the reader's own deed stands, which is no news.
-    pub(super) fn first(new: &Story, old: &Story, from: u64, acted: u64) -> Option<Difference> {
-        let told = |story: &Story| -> Vec<Mark> {
+    /// Compares the marks from event `from` on. It ignores those of `action_event`, the action that began the branch.
+    pub(super) fn first(new: &Story, old: &Story, from: u64, action_event: u64) -> Option<Difference> {
+        let foreground_marks = |story: &Story| -> Vec<Mark> {
             let marks = story.marks.iter().filter(|mark| mark.event >= from && mark.at >= 0 && !mark.background);
             marks.copied().collect()
         };
-        let (mut here, there) = (told(new), told(old));
-        here.retain(|mark| mark.event != acted);
-        // Texts are numbered by each story for itself.
+        let (mut here, there) = (foreground_marks(new), foreground_marks(old));
+        here.retain(|mark| mark.event != action_event);
+        // String ids are local to a story, so the texts are compared.
         let text = |story: &Story, mark: &Mark| match mark.kind {
             kind if kind.has_text() => story.strings.get(mark.b as usize).cloned(),
             _ => Some(mark.b.to_string()),
         };
         let same = |a: &Mark, b: &Mark| (a.lane, a.kind, a.a) == (b.lane, b.kind, b.a) && text(new, a) == text(old, b);
-        let parted = here.iter().zip(&there).take_while(|(a, b)| a.at == b.at && same(a, b)).count();
-        let (a, b) = (here.get(parted), there.get(parted));
+        let common = here.iter().zip(&there).take_while(|(a, b)| a.at == b.at && same(a, b)).count();
+        let (a, b) = (here.get(common), there.get(common));
         match (a, b) {
             (Some(mark), other) if other.is_none_or(|other| mark.at < other.at) => {
-                let other = there.iter().skip(parted).find(|other| same(mark, other));
+                let other = there.iter().skip(common).find(|other| same(mark, other));
                 Some(Difference { mark: *mark, here: true, other_at: other.map(|other| other.at) })
             }
             (_, Some(mark)) => {
-                let other = here.iter().skip(parted).find(|other| same(other, mark));
+                let other = here.iter().skip(common).find(|other| same(other, mark));
                 Some(Difference { mark: *mark, here: false, other_at: other.map(|other| other.at) })
             }
             _ => None,

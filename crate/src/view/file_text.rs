@@ -1,4 +1,4 @@
-//! What a log's bytes say, as text: for each batch the line that Kafka's dump-log prints, and below it the bytes.
+//! A log as text: for each batch, the line that Kafka's dump-log prints, followed by a hex dump.
 
 use std::fmt::Write;
 
@@ -7,7 +7,7 @@ use crate::tools::dump_log::BatchLine;
 
 const BYTES_PER_ROW: usize = 16;
 
-/// Batches in the order of the file, from position 0. What is no batch is shown as bytes alone.
+/// `batches` are in file order, from position 0. An invalid batch gets only the hex dump.
 pub fn file_text<'a>(batches: impl IntoIterator<Item = &'a [u8]>) -> String {
     let mut text = String::new();
     let mut position = 0;

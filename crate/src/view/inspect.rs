@@ -1,4 +1,4 @@
-//! Bytes beside their fields: a frame from its size prefix to the last record, or a segment batch by batch.
+//! Maps the bytes of a frame or a segment to named fields, down to the fields of each record.
 
 use bytes::Bytes;
 
@@ -7,7 +7,7 @@ use crate::record::{Batch, Batches, CompressionType, read_varint, read_varlong};
 use crate::wire::tree::{Label, Leaf, Node, Tree};
 use crate::wire::{self, ApiKey};
 
-/// A field and where it is in the bytes; a parent stands before its children.
+/// A field and its byte range. In a list, a parent comes before its children.
 #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 pub struct Field {
@@ -24,8 +24,8 @@ pub struct Inspected {
     pub fields: Vec<Field>,
 }
 
-/// The size prefix, which the wire's trees do not count.
-const SIZE: usize = 4;
+/// Positions in a [`Tree`] exclude the size prefix.
+const SIZE_PREFIX_BYTES: usize = 4;
 
 /// The header of a batch, field by field: name, offset, length.
 pub const BATCH_HEADER: [(&str, usize, usize); 13] = [
@@ -46,7 +46,7 @@ pub const BATCH_HEADER: [(&str, usize, usize); 13] = [
 const BATCH_OVERHEAD: usize = 61;
 
 pub(super) fn frame(bytes: Bytes, row: &FrameRow) -> Inspected {
-    let body = bytes.slice(SIZE.min(bytes.len())..);
+    let body = bytes.slice(SIZE_PREFIX_BYTES.min(bytes.len())..);
     let (tree, _) = match row.kind {
         FrameKind::Response => wire::tree::response(&body, ApiKey(row.api_key), row.api_version),
         _ => wire::tree::request(&body),
@@ -55,10 +55,10 @@ pub(super) fn frame(bytes: Bytes, row: &FrameRow) -> Inspected {
         name: "size".to_owned(),
         value: body.len().to_string(),
         start: 0,
-        end: SIZE.min(bytes.len()),
+        end: SIZE_PREFIX_BYTES.min(bytes.len()),
         depth: 0,
     }];
-    add_tree(&mut fields, &bytes, &tree, SIZE);
+    add_tree(&mut fields, &bytes, &tree, SIZE_PREFIX_BYTES);
     Inspected { bytes, fields }
 }
 
@@ -104,7 +104,7 @@ fn value(node: &Node) -> String {
         Leaf::Null => "null".to_owned(),
         Leaf::Bool(value) => value.to_string(),
         Leaf::Int(value) => value.to_string(),
-        // Only quota messages hold one, as bits they are at least exact.
+        // Only quota messages have floats. The bit pattern is exact.
         Leaf::Float64(value) => format!("0x{:016x}", value.to_bits()),
         Leaf::Uuid(value) => value.to_string(),
         Leaf::Text(value) => format!("\"{value}\""),
@@ -112,7 +112,7 @@ fn value(node: &Node) -> String {
     }
 }
 
-/// The batches in a range of the bytes, as far as they are whole.
+/// Adds the batches in a byte range, up to the first incomplete or invalid one.
 fn add_batches(fields: &mut Vec<Field>, bytes: &Bytes, start: usize, end: usize, depth: u8) {
     let mut at = start;
     for batch in Batches::new(bytes.slice(start.min(end)..end.min(bytes.len()))) {
@@ -175,61 +175,61 @@ pub(super) fn signed(bytes: &[u8]) -> i64 {
     bytes.iter().fold(if negative { -1 } else { 0 }, |value: i64, byte| value << 8 | i64::from(*byte))
 }
 
-/// Reads the fields of one record, each varint with the bytes that it takes.
-struct Fields<'a, 'f> {
+/// Reads the fields of one record with their byte ranges.
+struct RecordReader<'a, 'f> {
     rest: &'a [u8],
     at: usize,
     depth: u8,
     fields: &'f mut Vec<Field>,
 }
 
-impl<'a> Fields<'a, '_> {
-    fn push(&mut self, name: &str, value: String, left: usize) {
-        let end = self.at + left - self.rest.len();
+impl<'a> RecordReader<'a, '_> {
+    fn push(&mut self, name: &str, value: String, remaining: usize) {
+        let end = self.at + remaining - self.rest.len();
         self.fields.push(Field { name: name.to_owned(), value, start: self.at, end, depth: self.depth });
         self.at = end;
     }
 
     fn varint(&mut self, name: &str) -> Option<i32> {
-        let left = self.rest.len();
+        let remaining = self.rest.len();
         let value = read_varint(&mut self.rest)?;
-        self.push(name, value.to_string(), left);
+        self.push(name, value.to_string(), remaining);
         Some(value)
     }
 
     fn varlong(&mut self, name: &str) -> Option<i64> {
-        let left = self.rest.len();
+        let remaining = self.rest.len();
         let value = read_varlong(&mut self.rest)?;
-        self.push(name, value.to_string(), left);
+        self.push(name, value.to_string(), remaining);
         Some(value)
     }
 
-    /// A length and as many bytes; −1 is null.
+    /// Reads a length-prefixed field. A length of −1 means null.
     fn data(&mut self, length: &str, name: &str) -> Option<()> {
         let Ok(size) = usize::try_from(self.varint(length)?) else { return Some(()) };
         let (data, rest) = self.rest.split_at_checked(size)?;
-        let left = self.rest.len();
+        let remaining = self.rest.len();
         self.rest = rest;
-        self.push(name, text(data), left);
+        self.push(name, text(data), remaining);
         Some(())
     }
 }
 
 fn add_record(fields: &mut Vec<Field>, rest: &mut &[u8], start: usize, index: i32, depth: u8) -> Option<()> {
-    let left = rest.len();
+    let remaining = rest.len();
     let mut head = *rest;
     let length = usize::try_from(read_varint(&mut head)?).ok()?;
-    let size = (left - head.len()).checked_add(length)?;
+    let size = (remaining - head.len()).checked_add(length)?;
     let (record, after) = rest.split_at_checked(size)?;
     *rest = after;
     let name = format!("record [{index}]");
     fields.push(Field { name, value: format!("{size} B"), start, end: start + size, depth });
-    let mut reader = Fields { rest: record, at: start, depth: depth + 1, fields };
+    let mut reader = RecordReader { rest: record, at: start, depth: depth + 1, fields };
     reader.varint("length")?;
-    let left = reader.rest.len();
+    let remaining = reader.rest.len();
     let (attributes, rest) = reader.rest.split_first()?;
     reader.rest = rest;
-    reader.push("attributes", attributes.to_string(), left);
+    reader.push("attributes", attributes.to_string(), remaining);
     reader.varlong("timestamp_delta")?;
     reader.varint("offset_delta")?;
     reader.data("key_length", "key")?;
@@ -241,7 +241,7 @@ fn add_record(fields: &mut Vec<Field>, rest: &mut &[u8], start: usize, index: i3
     Some(())
 }
 
-/// Text in quotes, or hex where it is none.
+/// Quoted if it is printable UTF-8, otherwise hex.
 fn text(data: &[u8]) -> String {
     match std::str::from_utf8(data) {
         Ok(text) if !text.chars().any(char::is_control) => format!("\"{text}\""),

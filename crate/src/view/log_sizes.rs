@@ -1,8 +1,8 @@
-//! How many bytes each field of a batch's records takes. In: a batch. Out: sums over its records, field by field.
+//! The encoded size of each record field, summed over a batch.
 
 use crate::record::{Batch, CompressionType, RecordError, read_varint, read_varlong, unpacked_bytes_max};
 
-/// The fields of a record in their order; the last four once for each of its headers.
+/// The fields of a record in wire order. The last four are repeated for each header.
 pub const RECORD_FIELDS: [&str; 13] = [
     "length",
     "attributes",
@@ -24,12 +24,12 @@ const HEADER_KEY_LENGTH: usize = 9;
 const HEADER_KEY: usize = 10;
 const HEADER_VALUE: usize = 12;
 
-/// The bytes of one field, over all places where it occurs.
+/// Size statistics over all occurrences of one field.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct FieldSize {
     pub times: u64,
     pub bytes: u64,
-    /// The smallest and the largest of them.
+    /// The minimum and maximum size of one occurrence.
     pub least: u64,
     pub most: u64,
 }
@@ -42,7 +42,7 @@ impl FieldSize {
         self.bytes += size;
     }
 
-    /// Joins the sizes of another batch's field.
+    /// Merges the statistics of another batch.
     pub fn join(&mut self, other: FieldSize) {
         if other.times > 0 {
             self.least = if self.times == 0 { other.least } else { self.least.min(other.least) };
@@ -53,7 +53,7 @@ impl FieldSize {
     }
 }
 
-/// A batch's size in parts. Its header always takes 61 bytes, those of [`super::BATCH_HEADER`].
+/// A breakdown of a batch's size. The header is always 61 bytes; see [`super::BATCH_HEADER`].
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct BatchSizes {
     pub base_offset: i64,
@@ -62,17 +62,17 @@ pub struct BatchSizes {
     pub compression: CompressionType,
     /// The whole batch, as it is stored.
     pub bytes: u64,
-    /// The records as they are stored, packed if a codec packed them.
+    /// The size of the records as stored, after any compression.
     pub packed: u64,
-    /// By the order of [`RECORD_FIELDS`], of the records as they were before they were packed.
+    /// Parallel to [`RECORD_FIELDS`]. Sizes are before compression.
     pub fields: [FieldSize; RECORD_FIELDS.len()],
 }
 
 impl BatchSizes {
     /// Reads the whole batch; an error names the record that cannot be read.
     pub fn of<T: AsRef<[u8]>>(batch: &Batch<T>) -> Result<BatchSizes, RecordError> {
-        let unpacked = batch.unpacked_records(unpacked_bytes_max(batch.size_in_bytes()))?;
-        for record in batch.records_in(&unpacked) {
+        let decompressed = batch.unpacked_records(unpacked_bytes_max(batch.size_in_bytes()))?;
+        for record in batch.records_in(&decompressed) {
             record?;
         }
         let mut sizes = BatchSizes {
@@ -84,20 +84,20 @@ impl BatchSizes {
             packed: batch.packed_records().len() as u64,
             fields: [FieldSize::default(); RECORD_FIELDS.len()],
         };
-        let mut rest = unpacked.as_ref();
-        // All records were read above, so none ends this early.
+        let mut rest = decompressed.as_ref();
+        // The records were validated above, so this stops only at the end.
         while let Some(after) = (Reader { rest, fields: &mut sizes.fields }).record() {
             rest = after;
         }
         Ok(sizes)
     }
 
-    /// The records before they were packed.
+    /// The size of the records before compression.
     pub fn unpacked(&self) -> u64 {
         self.fields.iter().map(|field| field.bytes).sum()
     }
 
-    /// What the application gave: keys, values, headers' keys and values.
+    /// The payload size: the keys and values of the records and their headers.
     pub fn data(&self) -> u64 {
         [KEY, VALUE, HEADER_KEY, HEADER_VALUE].iter().map(|&field| self.fields[field].bytes).sum()
     }
@@ -109,23 +109,23 @@ impl BatchSizes {
     }
 }
 
-/// Reads records and counts what each field takes.
+/// Reads records and adds up the size of each field.
 struct Reader<'a, 'f> {
     rest: &'a [u8],
     fields: &'f mut [FieldSize; RECORD_FIELDS.len()],
 }
 
 impl<'a> Reader<'a, '_> {
-    /// One record; what comes after it.
+    /// Reads one record and returns the bytes after it.
     fn record(&mut self) -> Option<&'a [u8]> {
         let length = usize::try_from(self.varint(0)?).ok()?;
         let (record, after) = self.rest.split_at_checked(length)?;
         let (_, rest) = record.split_first()?;
         self.fields[1].add(1);
         self.rest = rest;
-        let left = self.rest.len();
+        let remaining = self.rest.len();
         read_varlong(&mut self.rest)?;
-        self.fields[2].add((left - self.rest.len()) as u64);
+        self.fields[2].add((remaining - self.rest.len()) as u64);
         self.varint(3)?;
         self.data(4)?;
         self.data(6)?;
@@ -137,13 +137,13 @@ impl<'a> Reader<'a, '_> {
     }
 
     fn varint(&mut self, field: usize) -> Option<i32> {
-        let left = self.rest.len();
+        let remaining = self.rest.len();
         let value = read_varint(&mut self.rest)?;
-        self.fields[field].add((left - self.rest.len()) as u64);
+        self.fields[field].add((remaining - self.rest.len()) as u64);
         Some(value)
     }
 
-    /// A length at `field` and, unless it says null, the bytes at the field after it.
+    /// Counts a length prefix as `field` and, unless it is −1 (null), the data as `field + 1`.
     fn data(&mut self, field: usize) -> Option<()> {
         let Ok(size) = usize::try_from(self.varint(field)?) else { return Some(()) };
         let (_, rest) = self.rest.split_at_checked(size)?;

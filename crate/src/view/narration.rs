@@ -188,7 +188,7 @@ fn holds(condition: &Expr, observer: &Observer<'_>) -> bool {
     }
 }
 
-/// Says which part of a check does not hold, with the values that it compares.
+/// Describes the first false conjunct of a check, with the values that it compares.
 fn check_problem(check: &Expr, observer: &Observer<'_>) -> Option<String> {
     let value = |side: &Expr| side.evaluate(observer).map_or("no value".to_string(), |value| value.to_string());
     let conjuncts = check.conjuncts();

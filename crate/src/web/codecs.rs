@@ -1,4 +1,4 @@
-//! The codecs in the page: two functions of the second wasm, which the page registers before a run that names a codec.
+//! Compression through a separate codec wasm, whose functions the page registers before a run that uses a codec.
 //! Calls pass through JavaScript synchronously.
 
 use std::cell::RefCell;
@@ -16,7 +16,7 @@ thread_local! {
     static FUNCTIONS: RefCell<Option<(Function, Function)>> = const { RefCell::new(None) };
 }
 
-/// Takes the `compress` and `decompress` of the second wasm.
+/// Takes the `compress` and `decompress` exports of the codec wasm.
 #[wasm_bindgen(js_name = setCodecs)]
 pub fn set_codecs(compress: Function, decompress: Function) {
     FUNCTIONS.set(Some((compress, decompress)));
@@ -29,18 +29,18 @@ pub fn text_names_codec(text: &str) -> bool {
     Codec::ALL.iter().any(|codec| text.contains(codec.name()))
 }
 
-/// What the function gives, or what it throws.
+/// Calls the selected function. The error is the value that it throws.
 fn call(
-    which: impl Fn(&(Function, Function)) -> &Function,
+    select: impl Fn(&(Function, Function)) -> &Function,
     codec: Codec,
     bytes: &[u8],
     number: f64,
 ) -> Result<Vec<u8>, JsValue> {
     FUNCTIONS.with_borrow(|functions| {
         // Returning an error here would look like a corrupt batch, and the run would show records as lost.
-        let function = which(functions.as_ref().expect("the codec wasm is loaded before a run that uses a codec"));
+        let function = select(functions.as_ref().expect("the codec wasm is loaded before a run that uses a codec"));
         let (codec, bytes) = (JsValue::from(codec as u8), JsValue::from(Uint8Array::from(bytes)));
-        function.call3(&JsValue::NULL, &codec, &bytes, &number.into()).map(|made| Uint8Array::new(&made).to_vec())
+        function.call3(&JsValue::NULL, &codec, &bytes, &number.into()).map(|output| Uint8Array::new(&output).to_vec())
     })
 }
 

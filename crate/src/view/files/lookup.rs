@@ -48,7 +48,7 @@ pub struct Lookup {
 pub struct Found {
     /// Of the batch.
     pub position: usize,
-    /// Larger than the offset that was asked for if compaction has removed that one.
+    /// Larger than the requested offset if compaction has removed that one.
     pub offset: i64,
 }
 

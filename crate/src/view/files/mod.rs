@@ -59,7 +59,7 @@ pub struct FileInfo {
 #[derive(Debug, Clone)]
 struct File {
     info: FileInfo,
-    /// Fewer than `size` for a large file of the reader's, and for an index without its preallocated zeros.
+    /// Fewer than `size` for a large file that the reader has opened, and for an index without its preallocated zeros.
     bytes: Bytes,
 }
 

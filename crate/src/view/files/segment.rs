@@ -1,4 +1,4 @@
-//! The batches of a `.log` file. Only headers are read, except for the page that is asked for.
+//! The batches of a `.log` file. Only headers are read, except for the requested page.
 
 use std::num::NonZeroUsize;
 
@@ -89,7 +89,7 @@ pub enum DamageKind {
     OldFormat,
 }
 
-/// Iterates over whole batches with their positions, and then knows why it stopped.
+/// Iterates over whole batches with their positions. Sets `damage` if it stops at invalid bytes.
 pub(super) struct Scan<'a> {
     file: &'a File,
     position: usize,

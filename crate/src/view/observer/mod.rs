@@ -1,8 +1,8 @@
-//! What is true at one position of a run. Scenes and narration expressions both read it here, so they agree.
+//! The observable state at one position of a run. Scenes and narration expressions both read it here, so they agree.
 //!
 //! | file | contents |
 //! |---|---|
-//! | `history` | what only past events can tell |
+//! | `history` | state accumulated from past events |
 //! | `logs` | the replicas' logs, and which records are lost, duplicated, reordered or aborted |
 //! | `consumption` | which records are processed, repeated or skipped |
 //! | `functions` | the values of narration functions |
@@ -66,13 +66,13 @@ impl<'a> Observer<'a> {
 
     pub fn node_status(&self, node: i32) -> Option<Status> {
         let (world, process) = (self.snapshot.lab.world(), *self.snapshot.lab.servers().get(&node)?);
-        let life = world.lives(process).last();
+        let last_run = world.lives(process).last();
         Some(match world.state(process) {
-            ProcessState::Running if life.is_some_and(|life| life.serving_at.is_some()) => Status::Running,
+            ProcessState::Running if last_run.is_some_and(|last_run| last_run.serving_at.is_some()) => Status::Running,
             ProcessState::Running | ProcessState::Booting => Status::Starting,
             ProcessState::Stopped => Status::Paused,
-            // It ended by itself, after an error.
-            ProcessState::Down if life.is_some_and(|life| life.exit_code.is_some_and(|code| code != 0)) => {
+            // The process exited with an error.
+            ProcessState::Down if last_run.is_some_and(|last_run| last_run.exit_code.is_some_and(|code| code != 0)) => {
                 Status::Crashed
             }
             ProcessState::Down => self.history.went_down.get(&process).copied().unwrap_or(Status::Crashed),

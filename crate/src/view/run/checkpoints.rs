@@ -65,12 +65,12 @@ impl Run {
     pub(super) fn update_checkpoints(&mut self) {
         let ordinal = self.history.events;
         let event_bytes = self.event(ordinal - 1).map_or(0, Event::estimated_bytes);
-        self.unweighed_bytes += event_bytes;
+        self.bytes_since_keyframe += event_bytes;
         if !self.is_live() {
             self.scripted_bytes += event_bytes;
             if self.is_keyframe_due(KEYFRAME_EVERY) && self.recording.add_keyframe(ordinal) {
                 let lab = self.recording.frontier();
-                self.unweighed_bytes = 0;
+                self.bytes_since_keyframe = 0;
                 self.scripted_bytes += lab.disk_usage().0 * KEYFRAME_BYTES_PER_FILE + lab.programs().clone_bytes();
             }
             if self.is_story_current() {
@@ -83,7 +83,7 @@ impl Run {
             }
             return;
         }
-        let is_due = self.is_keyframe_due(CHECKPOINT_EVERY) || self.unweighed_bytes > CHECKPOINT_BYTES_MAX;
+        let is_due = self.is_keyframe_due(CHECKPOINT_EVERY) || self.bytes_since_keyframe > CHECKPOINT_BYTES_MAX;
         if is_due && self.is_story_current() && self.recording.add_keyframe(ordinal) {
             self.add_live_checkpoint();
             self.shrink_window();
@@ -93,7 +93,7 @@ impl Run {
     /// Whether the story's length is a multiple of `every`, and enough has happened since the last keyframe.
     fn is_keyframe_due(&self, every: u64) -> bool {
         self.history.events.is_multiple_of(every)
-            && self.unweighed_bytes * PROGRAM_BYTES_PER_EVENT_BYTE >= self.frontier().programs().clone_bytes()
+            && self.bytes_since_keyframe * PROGRAM_BYTES_PER_EVENT_BYTE >= self.frontier().programs().clone_bytes()
     }
 
     fn add_live_checkpoint(&mut self) {
@@ -102,7 +102,7 @@ impl Run {
         self.builder.prune();
         let (files, disk_bytes) = lab.disk_usage();
         let replicas: usize = self.history.partitions.values().map(|partition| partition.replicas.len()).sum();
-        let bytes = std::mem::take(&mut self.unweighed_bytes)
+        let bytes = std::mem::take(&mut self.bytes_since_keyframe)
             + lab.programs().clone_bytes()
             + files * KEYFRAME_BYTES_PER_FILE
             + replicas * KEYFRAME_BYTES_PER_REPLICA
@@ -145,7 +145,7 @@ impl Run {
             self.builder.restore(story);
             self.history = history.clone();
         }
-        (self.unweighed_bytes, self.scripted_bytes) = (0, 0);
+        (self.bytes_since_keyframe, self.scripted_bytes) = (0, 0);
         self.history_at_position.take();
         self.names.take();
     }

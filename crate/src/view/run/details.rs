@@ -24,11 +24,11 @@ impl Run {
         Some(inspect::frame(frame_bytes(frame, &self.recording)?, frame))
     }
 
-    /// The active segment of a shown partition as it lies on its leader's disk at the position.
+    /// The active segment of a shown partition on its leader's disk at the position.
     pub fn segment(&self, partition: usize) -> Option<Inspected> {
         let shown = self.story().partitions.get(partition)?;
         let (ends, process) = self.leader(partition)?;
-        // A copy shares its chunks; reading leaves the run's own disk as it is.
+        // Reading mutates the disk, so it uses a clone. The clone shares the file contents.
         let mut disk = self.lab().world().machine(process)?.as_server()?.disk().clone();
         let base_offset = ends.active_segment?;
         let directory = log_directory_name(&shown.topic, shown.partition);
@@ -56,7 +56,7 @@ impl Run {
         self.replica(partition, self.decided(partition)?.leader)
     }
 
-    /// The chain of causes of what is known of a record at the position.
+    /// The causes of a record's state at the position.
     pub fn why(&self, record: usize) -> Vec<WhyLink> {
         why::explain(self, &why::WhyQuery::of_send(record)).links
     }

@@ -33,7 +33,7 @@ use crate::sim::{Event, ReplayDiverged, Replayable};
 /// One year. It keeps arithmetic on instants from overflowing.
 const HORIZON_US_MAX: i64 = 365 * 24 * 3_600_000_000;
 
-/// A cluster on its way to t = 0.
+/// Simulates the cluster's startup, up to t = 0.
 pub(super) struct WarmUp {
     lab: Lab,
     events: Vec<Event>,
@@ -65,7 +65,7 @@ impl WarmUp {
             builder,
             history,
             history_at_position: OnceCell::new(),
-            unweighed_bytes: 0,
+            bytes_since_keyframe: 0,
             scripted_bytes: 0,
             names: RefCell::default(),
             samples: Samples::default(),
@@ -90,7 +90,7 @@ pub(super) struct Run {
     /// Oldest first. There is at least one.
     checkpoints: Vec<Checkpoint>,
     /// The estimated memory of the events since the last keyframe.
-    unweighed_bytes: usize,
+    bytes_since_keyframe: usize,
     /// The estimated memory of all events and keyframes, unless the run is live.
     scripted_bytes: usize,
     /// Updated on demand.

@@ -30,9 +30,9 @@ pub(super) fn client(
     let owner = lab.programs().owner_of(index);
     let acks = (client.kind == ClientKind::Producer).then(|| acks(&config));
     let is_running = status == Status::Running;
-    let room = |count: fn(&OlderRecords) -> usize| {
+    let limits = |count: fn(&OlderRecords) -> usize| {
         let older = history.records.older.iter().filter(|(topic, _)| is_drawn(topic));
-        Room {
+        ListLimits {
             chips: options.chips,
             is_narrowable: options.is_narrowable,
             older: older.map(|(_, older)| count(older)).sum(),
@@ -41,7 +41,7 @@ pub(super) fn client(
     let sends = |states: &[SendState], older| {
         let is_listed =
             |send: &Send| send.client == Some(index) && states.contains(&send.state) && is_drawn(&send.topic);
-        sends(observer, &is_listed, room(older))
+        sends(observer, &is_listed, limits(older))
     };
     let polled = history.records.received.iter().filter(|record| is_drawn(&record.partition.topic));
     Some(ClientView {
@@ -64,13 +64,13 @@ pub(super) fn client(
         in_flight: sends(&[SendState::InFlight], |_| 0),
         acknowledged: sends(&[SendState::Acknowledged], |older| older.acknowledged),
         failed: sends(&[SendState::Failed, SendState::Abandoned], |older| older.failed),
-        received: received(observer, polled.collect(), room(|older| older.received)),
+        received: received(observer, polled.collect(), limits(|older| older.received)),
         processed: observer.consumed(index).map(|mut records| {
             // A row that the program has selected from its database is in no topic.
             records.retain(|record| {
                 is_drawn(&record.partition().topic) || !observer.history.partitions.contains_key(record.partition())
             });
-            processed(observer, records, room(|older| older.processed))
+            processed(observer, records, limits(|older| older.processed))
         }),
         assignment: observer.assignment(index),
         uncommitted_rows: state::uncommitted_rows(lab, index),
@@ -88,7 +88,7 @@ fn is_blocked(observer: &Observer<'_>, client: usize) -> bool {
 
 /// How many items a list may have, and how many of its records are only counted.
 #[derive(Clone, Copy)]
-struct Room {
+struct ListLimits {
     chips: usize,
     is_narrowable: bool,
     older: usize,
@@ -97,7 +97,7 @@ struct Room {
 /// Builds a view only for the records that are shown. Those that are only counted are a gap before the others.
 fn list<T>(
     records: &[(T, Option<RecordMark>)],
-    Room { chips, is_narrowable, older }: Room,
+    ListLimits { chips, is_narrowable, older }: ListLimits,
     view: impl Fn(&T) -> RecordView,
 ) -> RecordList {
     let mut interest = Interest::default();
@@ -118,7 +118,7 @@ fn list<T>(
     RecordList { total: older + records.len(), items, narrower }
 }
 
-fn sends(observer: &Observer<'_>, is_listed: &dyn Fn(&Send) -> bool, room: Room) -> RecordList {
+fn sends(observer: &Observer<'_>, is_listed: &dyn Fn(&Send) -> bool, limits: ListLimits) -> RecordList {
     let logs = observer.logs();
     let mark = |send: &Send| match logs.presence(send.id)? {
         Presence::Lost => Some(RecordMark::Lost),
@@ -133,12 +133,12 @@ fn sends(observer: &Observer<'_>, is_listed: &dyn Fn(&Send) -> bool, room: Room)
     };
     let sends = observer.history.sends.recent().iter().filter(|send| is_listed(send));
     let records: Vec<_> = sends.map(|send| (send, mark(send))).collect();
-    list(&records, room, |send| RecordView {
+    list(&records, limits, |send| RecordView {
         record: Some(send.id),
         key: send.key.as_deref().map(display_text),
         value: send.value.as_deref().map(display_text),
         partition: send.partition.clone(),
-        offset: send.landings.last().map(|landing| landing.offset),
+        offset: send.appends.last().map(|append| append.offset),
         ..RecordView::default()
     })
 }
@@ -168,15 +168,15 @@ fn received_view(observer: &Observer<'_>, record: &Received) -> RecordView {
     }
 }
 
-fn received(observer: &Observer<'_>, received: Vec<&Received>, room: Room) -> RecordList {
+fn received(observer: &Observer<'_>, received: Vec<&Received>, limits: ListLimits) -> RecordList {
     let marked = received.into_iter().map(|record| match record.is_repeated {
         true => (record, Some(RecordMark::Duplicate)),
         false => (record, mark_in_log(observer, &record.partition, record.leader_epoch, record.offset)),
     });
-    list(&marked.collect::<Vec<_>>(), room, |record| received_view(observer, record))
+    list(&marked.collect::<Vec<_>>(), limits, |record| received_view(observer, record))
 }
 
-fn processed(observer: &Observer<'_>, consumed: Vec<Consumed<'_>>, room: Room) -> RecordList {
+fn processed(observer: &Observer<'_>, consumed: Vec<Consumed<'_>>, limits: ListLimits) -> RecordList {
     let mark = |consumed: Consumed<'_>| match consumed {
         Consumed::Skipped(_) => Some(RecordMark::Skipped),
         Consumed::Processed(Processed { is_repeated: true, .. }) => Some(RecordMark::Duplicate),
@@ -185,7 +185,7 @@ fn processed(observer: &Observer<'_>, consumed: Vec<Consumed<'_>>, room: Room) -
         }
     };
     let marked: Vec<_> = consumed.into_iter().map(|consumed| (consumed, mark(consumed))).collect();
-    list(&marked, room, |consumed| match *consumed {
+    list(&marked, limits, |consumed| match *consumed {
         Consumed::Skipped(record) => received_view(observer, record),
         Consumed::Processed(Processed { record, leader_epoch, .. }) => RecordView {
             record: leader_epoch.and_then(|epoch| observer.history.send_at(&record.partition, epoch, record.offset)),

@@ -111,7 +111,7 @@ fn last_stable_offset(
     if log.read_from == log.start {
         return in_batches;
     }
-    // Only the broker knows of a transaction that began before the batches that were read.
+    // A transaction that began before the batches that were read is only in the broker's state.
     let server = servers(observer.snapshot.lab).find(|(node, _)| *node == log.node);
     let Some(known) = server.and_then(|(_, server)| server.partition_transactions(&name.topic, name.partition)) else {
         return in_batches;

@@ -25,7 +25,7 @@ pub struct SceneOptions {
     /// Partitions have no columns. Many replicas are drawn without their records.
     #[serde(default)]
     pub(crate) without_cells: bool,
-    /// Whether the scene says how to draw it with fewer columns and chips.
+    /// Whether the scene includes layouts for fewer columns and chips.
     #[serde(skip)]
     pub(crate) is_narrowable: bool,
 }

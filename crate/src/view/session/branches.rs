@@ -11,7 +11,7 @@ use crate::view::action::{ACTION_US_MAX, Entry, JOURNAL_MAX, UserAction};
 use crate::view::run::{Intervention, Placement};
 use crate::view::{Outcome, Unplayable};
 
-/// Beyond this the oldest branch is forgotten, except for the first, the previous and the newest scripted one.
+/// Beyond this the oldest branch is discarded, except for the first, the previous and the newest scripted one.
 const BRANCHES_MAX: usize = 20;
 
 pub(super) struct Branch {
@@ -58,7 +58,7 @@ impl Session {
         let was_scripted = journal.is_scripted();
         journal.timed = taken.into_iter().map(Placement::Named).collect();
         if self.link_error.is_none() {
-            self.link_error = self.unapplied.first().map(|text| self.refusal(text));
+            self.link_error = self.unapplied.first().map(|text| self.rejection_reason(text));
         }
         let journal = self.journal();
         if journal.is_scripted() && !was_scripted {
@@ -71,7 +71,7 @@ impl Session {
         Ok(())
     }
 
-    /// Forgets the current branch, unless it is the first, and returns to the previous one.
+    /// Discards the current branch, unless it is the first, and returns to the previous one.
     pub(super) fn abandon_branch(&mut self) -> Result<(), SessionError> {
         if self.current > 0 {
             self.branches.remove(self.current);

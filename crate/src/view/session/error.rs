@@ -1,4 +1,4 @@
-//! Why a session refuses a call.
+//! The errors of a session.
 
 use std::fmt;
 
@@ -13,7 +13,7 @@ pub enum SessionError {
     /// The run is still warming up or replaying its journal.
     NotReady,
     Knob(UnknownChoice),
-    /// Kafka refuses a setting, or the cluster does not start.
+    /// A setting is invalid, or the cluster does not start.
     Run(Unplayable),
     UnknownBranch(u32),
     UnknownClient(String),

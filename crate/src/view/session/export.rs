@@ -16,9 +16,9 @@ impl Session {
         experiment.seed = run.lab().seed();
         let mut entries = run.entries();
         entries.retain(|entry| entry.position.us <= run.at());
-        let is_judged = |fact: &String| journal.settings.is_empty() && !self.variant().unjudged.contains(fact);
-        experiment.facts.retain(|fact| is_judged(&fact.name));
-        experiment.opening.asks.retain(|ask| is_judged(&ask.fact));
+        let is_checked = |fact: &String| journal.settings.is_empty() && !self.variant().unjudged.contains(fact);
+        experiment.facts.retain(|fact| is_checked(&fact.name));
+        experiment.opening.asks.retain(|ask| is_checked(&ask.fact));
         let is_lesson = !self.variant().experiment.facts.is_empty();
         let console = self.variant().presentation.console.to_toml();
         if entries.is_empty() && (is_lesson || run.at() == 0) {

@@ -31,7 +31,7 @@ impl Session {
     }
 
     /// Why a link's action does not apply where its replay has stopped.
-    pub(super) fn refusal(&self, text: &str) -> String {
+    pub(super) fn rejection_reason(&self, text: &str) -> String {
         let journal = self.journal();
         let Some(Entry { position, action }) = Entry::parse(text, &self.variant().experiment) else {
             return "it is not an action that this version knows for this experiment".to_owned();

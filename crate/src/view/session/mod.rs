@@ -114,7 +114,7 @@ impl Session {
         })
     }
 
-    /// Warms up, replays the journal and computes ahead. Before each event it stops if `should_pause` says so.
+    /// Warms up, replays the journal and computes ahead. Before each event it stops if `should_pause` returns true.
     ///
     /// If an action keeps the cluster from starting, this returns the error and goes back to the previous branch.
     pub fn work(&mut self, should_pause: &mut dyn FnMut() -> bool) -> Result<Progress, SessionError> {

@@ -1,4 +1,4 @@
-//! The extent of a run and what stands out in it. All of it grows while the run is computed.
+//! A run's time range, steps, lanes and outages. They grow while the run is computed.
 
 use serde::Serialize;
 
@@ -37,7 +37,7 @@ pub struct LaneInfo {
     pub drawn: bool,
     /// When it was added to the cluster; 0 if it is part of the experiment.
     pub added_us: i64,
-    /// From when to when it takes part: with background traffic, and without.
+    /// Its first and last activity: with background traffic, and without.
     pub spans: [Option<(i64, i64)>; 2],
 }
 

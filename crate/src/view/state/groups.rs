@@ -9,7 +9,7 @@ use crate::experiment::Lab;
 use crate::node::{GroupState, TopicPartition};
 use crate::ordered::BTreeSet;
 
-/// A group as its coordinator has it, including changes that are not replicated yet.
+/// A group's state at its coordinator, including changes that are not replicated yet.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[non_exhaustive]

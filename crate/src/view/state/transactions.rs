@@ -15,7 +15,7 @@ use crate::view::{ShownPartition, Viewer};
 /// The size of a transaction marker: a batch header of 61 bytes and a control record of 17.
 pub(in crate::view) const MARKER_BYTES: u32 = 78;
 
-/// A transactional id as its coordinator has it.
+/// A transactional id's state at its coordinator.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]

@@ -1,4 +1,4 @@
-//! Which frames are background traffic, folded unless the reader asks for them.
+//! Which frames are background traffic, which is hidden by default.
 
 use super::StoryBuilder;
 use super::frames::payload;
@@ -10,14 +10,14 @@ use crate::wire::messages::heartbeat::HeartbeatResponse;
 use crate::wire::{self, ApiKey, Message, RequestFrame};
 
 impl StoryBuilder {
-    /// APIs outside the experiment's focus, unless a console tool calls them, and fetches and heartbeats that change nothing. A request and its response
-    /// are folded together.
+    /// APIs outside the experiment's focus, unless a console tool calls them, and fetches and heartbeats that change
+    /// nothing. A request and its response are classified together.
     pub(super) fn is_background(&self, request: &Frame, response: Option<&Frame>, events: &dyn Events) -> bool {
         let Some(header) = request.header else { return false };
         let is_from_tool = self.is_terminal(request.from);
         let in_focus = |key: ApiKey| is_from_tool || self.experiment.focus.apis.iter().any(|api| api == key.name());
         match ApiKey(header.api_key) {
-            // A failed heartbeat is how a member learns that it must rejoin.
+            // A heartbeat error makes the member rejoin, so it is shown.
             ApiKey::HEARTBEAT if in_focus(ApiKey::HEARTBEAT) || in_focus(ApiKey::JOIN_GROUP) => {
                 decode::<HeartbeatResponse>(response, events).is_some_and(|response| response.error_code == 0)
             }
@@ -31,7 +31,7 @@ impl StoryBuilder {
     }
 
     fn is_idle_fetch(&self, request: &Frame, response: Option<&Frame>, events: &dyn Events) -> bool {
-        // For a consumer that tunes its long poll, empty responses are the point.
+        // An experiment that configures long polling needs its empty responses shown.
         if ["fetch.max.wait.ms", "fetch.min.bytes"].iter().any(|key| self.sets(request.from, key)) {
             return false;
         }

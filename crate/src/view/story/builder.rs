@@ -87,9 +87,9 @@ impl StoryBuilder {
         (self.story.events.end, self.story.end) = (ordinal + 1, at);
         self.frames.absorb(event);
         self.invariants.observe(event);
-        for broken in self.invariants.take_broken().into_iter().take(VIOLATIONS_MAX - self.story.broken.len()) {
-            self.story.broken.push(broken);
-            self.story.broken_at.push(at);
+        for violation in self.invariants.take_broken().into_iter().take(VIOLATIONS_MAX - self.story.broken.len()) {
+            self.story.broken.push(violation);
+            self.story.violation_times.push(at);
         }
         self.observe_process(event, lab);
         self.observe_partitions(event);

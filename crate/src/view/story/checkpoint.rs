@@ -1,8 +1,8 @@
-//! Takes a story back to an earlier event, and discards its oldest rows.
+//! Restores a story to an earlier event, and discards its oldest rows.
 
 use super::{FrameRow, RowCounts, Story, StoryBuilder};
 
-/// What is over stays in the builder for so many events, for replies and notes that follow it closely.
+/// Completed calls and frames are kept for this many events, because later replies and notes may refer to them.
 const RECENT_EVENTS: u64 = 256;
 
 /// A builder without the rows of its story that can be recovered from a later version of it.
@@ -16,7 +16,7 @@ pub(in crate::view) struct StoryCheckpoint {
 }
 
 impl StoryBuilder {
-    /// Forgets the calls, frames and batches that are over, so that the builder's size does not depend on the run's length.
+    /// Drops completed calls, frames and batches, so that the builder's size does not depend on the run's length.
     pub(in crate::view) fn prune(&mut self) {
         let recent = self.story.events.end.saturating_sub(RECENT_EVENTS);
         self.frames.prune(recent);
@@ -77,8 +77,8 @@ impl Story {
         self.writes.retain(|(_, frame)| *frame < counts.frames);
         self.mark_partitions.retain(|(mark, _)| *mark < counts.marks);
         self.decisions.retain(|decision| decision.event < ordinal);
-        self.broken.retain(|broken| broken.event.ordinal < ordinal);
-        self.broken_at.truncate(self.broken.len());
+        self.broken.retain(|violation| violation.event.ordinal < ordinal);
+        self.violation_times.truncate(self.broken.len());
         self.lines.retain(|_, lines| {
             lines.retain(|change| change.event < ordinal);
             !lines.is_empty()

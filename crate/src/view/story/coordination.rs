@@ -27,7 +27,7 @@ impl Label {
 #[derive(Clone, Copy)]
 struct MarkedReplies {
     failure: bool,
-    /// `Reply::Done` does not say what was done.
+    /// The mark for `Reply::Done`, which does not identify the command.
     completion: Option<MarkKind>,
 }
 

@@ -1,4 +1,4 @@
-//! The arrows of the diagram: Kafka's frames, and how connections came and went.
+//! The arrows of the diagram: Kafka frames, and the TCP segments that open and close connections.
 
 use bytes::Bytes;
 
@@ -22,9 +22,9 @@ pub enum FrameKind {
 /// Where a row's bytes are.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum FrameSource {
-    /// Written by `write`, or by the network's own hand because of it; its bytes are those of `bytes`.
+    /// Sent by `write`. `bytes` is the same, except for a duplicated frame, where it is the original write.
     Written { write: Cause, bytes: Cause },
-    /// A segment of TCP's own, without a payload.
+    /// A TCP control segment, without a payload.
     Control,
 }
 
@@ -33,7 +33,7 @@ pub struct FrameRow {
     pub source: FrameSource,
     /// The event that sent it.
     pub event: u64,
-    /// The event at which it arrived or was lost; the run's end if it is still on its way then.
+    /// The event at which it arrived or was lost. `None` while it is in flight.
     pub ended: Option<u64>,
     pub conn: u64,
     pub from: usize,
@@ -47,7 +47,7 @@ pub struct FrameRow {
     pub api_version: i16,
     pub correlation_id: i32,
     pub size: u64,
-    /// First and last record of the program that it carries, or −1.
+    /// The ids of the first and last record that it carries, or −1.
     pub records: (i64, i64),
     pub background: bool,
 }
@@ -58,7 +58,7 @@ impl FrameRow {
         self.ended.filter(|_| self.outcome == DELIVERED)
     }
 
-    /// What wrote it; nothing for a segment of TCP's own.
+    /// The effect that sent it. `None` for a TCP control segment.
     pub fn write(&self) -> Option<Cause> {
         match self.source {
             FrameSource::Written { write, .. } => Some(write),
@@ -78,16 +78,16 @@ const NO_CONNECTION: u64 = u64::MAX >> 12;
 pub(super) struct FrameState {
     /// How many of the world's frames have been considered for a row.
     seen: usize,
-    /// Numbers of the world's frames.
+    /// Indices into the world's frames.
     in_flight: Vec<usize>,
     /// The process at each end, for segments that name only the connection.
     ends: BTreeMap<ConnId, ProcessId>,
-    /// By process: who refused its latest connection attempt.
+    /// By process: the peer that refused its latest connection attempt.
     refusers: BTreeMap<ProcessId, ProcessId>,
 }
 
 impl FrameState {
-    /// Forgets the connections that `frames` has forgotten.
+    /// Drops the connections that `frames` has pruned.
     pub(super) fn prune(&mut self, frames: &Frames) {
         self.ends.retain(|conn, _| frames.has_connection(*conn));
     }
@@ -150,7 +150,7 @@ impl StoryBuilder {
             }
         }
         if let Outcome::Lost { event, .. } = outcome {
-            self.lose_records(index, event.ordinal);
+            self.mark_records_lost(index, event.ordinal);
         }
         Some(outcome)
     }
@@ -227,7 +227,7 @@ pub(super) fn payload(frame: &Frame, events: &dyn Events) -> Option<Bytes> {
     Some(bytes.slice(4.min(bytes.len())..))
 }
 
-/// The bytes that one effect of an event sent; what lies in files is not there.
+/// The bytes that one effect of an event sent. `None` if any chunk is a file region.
 pub(in crate::view) fn sent_bytes(event: &Event, write: Cause) -> Option<Bytes> {
     let effect = event.effects().get(write.effect? as usize)?;
     let EffectKind::Send { chunks, .. } = &effect.kind else { return None };

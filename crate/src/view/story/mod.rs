@@ -41,7 +41,7 @@ pub struct Lane {
     pub client: Option<usize>,
 }
 
-/// One absence of a server, or of a client that crashed.
+/// A period in which a server or a client is paused or down.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Outage {
     pub lane: usize,
@@ -58,7 +58,7 @@ pub struct ShownPartition {
     pub partition: i32,
 }
 
-/// What the cluster decided of a partition, when the first node heard of it.
+/// A change of a partition's leader or ISR, at the event in which the first node applied it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Decision {
     pub event: u64,
@@ -90,15 +90,15 @@ pub struct Story {
     /// In the order of the sends.
     pub records: Vec<RecordStory>,
     pub outages: Vec<Outage>,
-    /// Of partitions with several replicas, those of the warm-up too.
+    /// Only for replicated partitions. Includes the warm-up.
     pub decisions: Vec<Decision>,
-    /// What the cluster promises and did not keep.
+    /// The invariant violations.
     pub broken: Vec<Broken>,
-    /// What marks point to: exceptions, settings, names and calls.
+    /// The texts that marks refer to: exceptions, settings, names and calls.
     pub strings: Vec<String>,
     /// By client of the experiment.
     pub lines: BTreeMap<usize, Vec<LineChange>>,
-    /// By client: ordinals at which a call of its program began and, if it did, was answered.
+    /// By client: the events in which each call of its program began and returned.
     pub calls: BTreeMap<usize, Vec<(u64, Option<u64>)>>,
     pub start: i64,
     pub end: i64,
@@ -111,7 +111,7 @@ pub struct Story {
     /// Parallel to `lanes`: when each was added, or 0.
     lanes_added: Vec<i64>,
     /// Parallel to `broken`.
-    broken_at: Vec<i64>,
+    violation_times: Vec<i64>,
     discarded: RowCounts,
 }
 
@@ -202,13 +202,13 @@ impl Story {
 
     /// Each violated invariant with its instant.
     pub(super) fn violations(&self) -> impl Iterator<Item = (i64, &Broken)> {
-        self.broken_at.iter().copied().zip(&self.broken)
+        self.violation_times.iter().copied().zip(&self.broken)
     }
 
     /// Sorts frame ids by the instant of sending.
     pub(super) fn in_sending_order(&self, frames: Vec<usize>) -> Vec<usize> {
         let key = |id: usize| self.frame(id).map(|frame| (frame.sent, frame.event, frame.end, id));
-        // A heap's code is a fifth of a sort's.
+        // A heap compiles to a fifth of the code of a sort.
         let keys: BinaryHeap<_> = frames.into_iter().filter_map(key).collect();
         keys.into_sorted_vec().into_iter().map(|(.., index)| index).collect()
     }
@@ -249,7 +249,7 @@ impl Story {
         beats
     }
 
-    /// From when to when a lane takes part.
+    /// The instants of a lane's first and last activity.
     pub fn span(&self, lane: usize, fold: bool) -> Option<(i64, i64)> {
         self.spans().get(lane)?[usize::from(fold)]
     }
@@ -273,13 +273,13 @@ impl Story {
         spans
     }
 
-    /// Instants of what is rare and changes the story, ascending.
+    /// The instants of key events, such as faults, ascending.
     pub fn moments(&self) -> Vec<i64> {
         let moments = self.marks.iter().filter(|mark| mark.kind.is_moment() && !mark.background);
         moments.map(|mark| mark.at).collect()
     }
 
-    /// The frame that this wrote.
+    /// The id of the frame that an effect sent.
     pub fn frame_written(&self, write: Cause) -> Option<usize> {
         let at = self.writes.binary_search_by_key(&write, |(write, _)| *write).ok()?;
         Some(self.writes[at].1)

@@ -1,4 +1,4 @@
-//! The fate of every record that a program sent: which events decide what is known of it.
+//! Tracks every record that a program sent: its requests, appends and callback.
 
 use super::{Story, StoryBuilder};
 use crate::experiment::Lab;
@@ -10,17 +10,17 @@ use crate::sim::{Event, EventKind, Events, Frames, Header, ProcessId};
 use crate::view::state::{MARKER_BYTES, marker_at};
 use crate::wire::ErrorCode;
 
-/// A place in a log that the record was given.
+/// Where a leader appended the record.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Landing {
     pub event: u64,
     pub offset: i64,
     pub leader_epoch: i32,
-    /// A leader came whose log does not have it.
+    /// The event in which a replica without this copy became the leader.
     pub gone: Option<u64>,
 }
 
-/// A record's story: the ordinals of the events that made each thing true.
+/// A record's history, as event ordinals.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct RecordStory {
     /// Index of the lane that sent it.
@@ -29,19 +29,19 @@ pub struct RecordStory {
     /// Index into the shown partitions, once its batch has one.
     pub partition: Option<usize>,
     pub sent: u64,
-    /// The callback said ok: when, and at which offset (−1 with acks=0).
+    /// The event of a successful callback, and its offset (−1 with acks=0).
     pub ok: Option<(u64, i64)>,
-    /// The callback said failed: when, and what (index into the story's strings).
+    /// The event of a failed callback, and its exception as an index into the story's strings.
     pub failed: Option<(u64, usize)>,
-    /// Where leaders wrote it: more than once if it was sent again.
+    /// Where leaders appended it. There may be several if its batch was retried.
     pub landings: Vec<Landing>,
-    /// The last frame that carried it was lost.
+    /// The event in which the last frame that carried it was lost.
     pub lost: Option<u64>,
     /// Every frame that carried it, by index into the world's frames.
     pub carried_by: Vec<usize>,
 }
 
-/// What a reader can know of a record at a position.
+/// A record's state at a position.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum RecordState {
     Pending = 0,
@@ -75,13 +75,13 @@ impl RecordStory {
         })
     }
 
-    /// Its first place in the log of the leader when `ordinal` events have happened.
+    /// Its first copy in the leader's log when `ordinal` events have happened.
     pub fn landing(&self, ordinal: u64) -> Option<&Landing> {
         let is_there = |landing: &&Landing| landing.event < ordinal && landing.gone.is_none_or(|gone| gone >= ordinal);
         self.landings.iter().find(is_there)
     }
 
-    /// The first place that it has lost by then.
+    /// Its first copy that an election has lost by then.
     pub(in crate::view) fn gone(&self, ordinal: u64) -> Option<&Landing> {
         self.landings.iter().find(|landing| landing.gone.is_some_and(|gone| gone < ordinal))
     }
@@ -104,13 +104,13 @@ struct Batch {
 struct Call {
     /// The event in which it began.
     called: u64,
-    /// Whether its result has come: for a send, the callback.
+    /// Whether it has a result. For a send, that is the callback.
     is_complete: bool,
     /// The record that it sends.
     record: Option<usize>,
 }
 
-/// Leads from the ids in events to the story's records.
+/// Maps the ids in events to the story's records.
 #[derive(Clone, Default)]
 pub(super) struct RecordIndex {
     /// By lane.
@@ -119,7 +119,7 @@ pub(super) struct RecordIndex {
     batches: BTreeMap<(usize, u64), Batch>,
     /// The batches in each Produce request, by index into the world's frames.
     carried: BTreeMap<usize, Vec<Batch>>,
-    /// Where each exception is in the story's strings.
+    /// The string id of each exception text.
     exceptions: BTreeMap<String, usize>,
     /// Whether a coordinator has reported any transaction.
     has_transactions: bool,
@@ -135,7 +135,7 @@ impl RecordIndex {
         self.calls.contains_key(&(lane, call))
     }
 
-    /// Forgets what later events cannot refer to: complete calls before `recent`, and what the story has discarded.
+    /// Drops what later events cannot refer to: completed calls before `recent`, and what the story has discarded.
     pub(super) fn prune(&mut self, story: &Story, frames: &Frames, recent: u64) {
         // A poll may block for longer than the story reaches back, so a lane's last call stays.
         let mut last_calls = BTreeMap::new();
@@ -181,10 +181,12 @@ impl StoryBuilder {
         }
         for effect in effects {
             match (&effect.kind, lane) {
-                (EffectKind::Note(Note::BecameLeader { partition, .. }), _) => self.elect(ordinal, *process, partition),
+                (EffectKind::Note(Note::BecameLeader { partition, .. }), _) => {
+                    self.observe_election(ordinal, *process, partition);
+                }
                 (EffectKind::Note(Note::TransactionStateChanged { .. }), _) => self.records.has_transactions = true,
                 (EffectKind::Note(note @ Note::Appended { .. }), _) if self.marker(note, lab).is_none() => {
-                    self.add_landings(event.id, effect, events);
+                    self.add_appends(event.id, effect, events);
                 }
                 (EffectKind::Note(note), Some(lane)) => self.observe_batches(event.id, lane, note),
                 (EffectKind::Reply(call, reply), Some(lane)) => _ = self.add_reply(ordinal, lane, *call, reply),
@@ -279,7 +281,7 @@ impl StoryBuilder {
         }
     }
 
-    /// `note` says how the batch has ended.
+    /// `note` is the batch's result.
     fn complete_tool_batch(&mut self, ordinal: u64, lane: usize, batch: u64, note: &Note) {
         let Some(batch) = self.records.batches.remove(&(lane, batch)) else { return };
         let result = match note {
@@ -299,8 +301,8 @@ impl StoryBuilder {
         }
     }
 
-    /// The frame with this index into the world's frames was lost.
-    pub(super) fn lose_records(&mut self, frame: usize, ordinal: u64) {
+    /// `frame` is the index of a lost frame in the world's frames.
+    pub(super) fn mark_records_lost(&mut self, frame: usize, ordinal: u64) {
         for record in self.records.records_in(frame) {
             let Some(record) = self.story.record_mut(record) else { continue };
             if record.carried_by.last() == Some(&frame) {
@@ -310,7 +312,7 @@ impl StoryBuilder {
     }
 
     /// Marks the copies that a new leader does not have.
-    fn elect(&mut self, ordinal: u64, leader: ProcessId, partition: &TopicPartition) {
+    fn observe_election(&mut self, ordinal: u64, leader: ProcessId, partition: &TopicPartition) {
         let Some(shown) = self.partition(partition) else { return };
         let records = self.story.records.iter_mut().filter(|record| record.partition == Some(shown));
         for landing in records.flat_map(|record| &mut record.landings) {
@@ -320,12 +322,12 @@ impl StoryBuilder {
         }
     }
 
-    fn add_landings(&mut self, event: EventId, effect: &Effect, events: &dyn Events) {
+    fn add_appends(&mut self, event: EventId, effect: &Effect, events: &dyn Events) {
         let EffectKind::Note(Note::Appended { partition, base_offset, leader_epoch, .. }) = &effect.kind else {
             return;
         };
         let Some(shown) = self.partition(partition) else { return };
-        let frames = self.frames_behind(event, effect, events);
+        let frames = self.causing_frames(event, effect, events);
         let mut batches = frames.iter().flat_map(|frame| self.records.batches_in(*frame));
         let Some(batch) = batches.find(|batch| batch.partition == Some(shown)) else { return };
         for (offset, record) in (*base_offset..).zip(&batch.records) {
@@ -339,14 +341,14 @@ impl StoryBuilder {
     /// If the note is the append of a transaction marker to a shown partition: whether the marker commits.
     pub(super) fn marker(&self, note: &Note, lab: &Lab) -> Option<bool> {
         let Note::Appended { partition, base_offset, leader_epoch, size, .. } = note else { return None };
-        // Only the log can tell.
+        // The note does not identify a control batch, so the log is read.
         let may_be_marker =
             self.records.has_transactions && *size == MARKER_BYTES && self.partition(partition).is_some();
         Some(may_be_marker.then(|| marker_at(lab, partition, *base_offset, *leader_epoch))??.committed)
     }
 
     /// The frames whose arrival caused an effect, as indices into the world's frames.
-    fn frames_behind(&self, event: EventId, effect: &Effect, events: &dyn Events) -> Vec<usize> {
+    fn causing_frames(&self, event: EventId, effect: &Effect, events: &dyn Events) -> Vec<usize> {
         let causes = std::iter::once(event).chain(effect.because.earlier.iter().copied());
         causes.filter_map(|cause| self.frames.index_of(self.frames.of_event(events.get(cause)?)?.write)).collect()
     }
@@ -354,7 +356,7 @@ impl StoryBuilder {
     /// The request that the latest event sent on the connection.
     fn frame_sent(&self, event: EventId, conn: ConnId, correlation_id: i32) -> Option<usize> {
         let mut sent = self.frames.all().iter().rev().take_while(|frame| frame.write.event == event);
-        let fits = |header: Header| header.correlation_id == correlation_id && header.answers.is_none();
-        self.frames.index_of(sent.find(|frame| frame.conns.0 == conn && frame.header.is_some_and(fits))?.write)
+        let is_request = |header: Header| header.correlation_id == correlation_id && header.answers.is_none();
+        self.frames.index_of(sent.find(|frame| frame.conns.0 == conn && frame.header.is_some_and(is_request))?.write)
     }
 }

@@ -1,4 +1,4 @@
-//! Where a reader's steps stop.
+//! The positions at which stepping stops.
 
 use super::Story;
 
@@ -7,18 +7,18 @@ use super::Story;
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "kebab-case")]
 pub enum StepKind {
-    /// To the next thing that happens; folded, to the next that is drawn.
+    /// To the next event. With background traffic folded, to the next that is drawn.
     Event,
     /// To where a frame is sent, arrives or is lost.
     Frame,
     /// To where a program moves to another line.
     Line,
-    /// To what is rare and changes the story.
+    /// To a key event, such as a fault.
     Moment,
 }
 
 impl Story {
-    /// The next place to stand after `ordinal` events, or the one before, for a step of this kind.
+    /// The nearest stop of this kind after the position `ordinal`, or before it.
     pub fn step(&self, kind: StepKind, forward: bool, ordinal: u64, fold: bool) -> Option<u64> {
         let mut nearest: Option<u64> = None;
         self.for_each_stop(kind, fold, ordinal, &mut |event| {

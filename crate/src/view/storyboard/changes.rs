@@ -1,4 +1,4 @@
-//! The events of a step that change the picture, each with the most important thing that happens in it.
+//! The events of a step that change the scene, each with the most important thing that happens in it.
 
 use super::StepEvents;
 use super::messages::Arrival;
@@ -11,9 +11,9 @@ use crate::view::{Mark, MarkKind};
 pub(super) enum Importance {
     /// It explains a later change, or is easy to miss.
     Detail,
-    /// A record or a group moves on.
+    /// A record or a group makes progress.
     Progress,
-    /// A client learns a result, so a round trip is complete.
+    /// A client receives a result, so a round trip is complete.
     Result,
     /// Something fails, or a partition's leader or ISR changes.
     Disruption,
@@ -80,7 +80,7 @@ pub(super) fn of(events: &StepEvents<'_>, arrivals: &[Arrival]) -> Vec<Change> {
     changes.into_values().collect()
 }
 
-/// `None` if the picture does not show it.
+/// `None` if the scene does not show it.
 fn importance(mark: &Mark) -> Option<Importance> {
     use MarkKind as Kind;
     Some(match mark.kind {

@@ -71,7 +71,7 @@ struct MessageKind {
     is_response: bool,
     error: Option<&'static str>,
     is_lost: bool,
-    /// A follower's fetch and a consumer's are different stages of a record's way.
+    /// A follower's fetch and a consumer's are drawn in separate rounds.
     is_between_brokers: bool,
 }
 
@@ -147,9 +147,8 @@ fn arrival(events: &StepEvents<'_>, frame: &FrameRow) -> Option<Arrival> {
     let history = events.run.frontier_snapshot().history;
     let sends = fetched.unwrap_or_else(|| produced(events, frame));
     let sends = || sends.iter().filter_map(|id| history.sends.get(*id));
-    let last_landing =
-        |send: &Send| send.landings.iter().map(|landing| landing.event).rfind(|event| *event <= frame.event);
-    let appended = sends().filter_map(last_landing).min().filter(|_| is_response && !is_lost && error.is_none());
+    let last_append = |send: &Send| send.appends.iter().map(|append| append.event).rfind(|event| *event <= frame.event);
+    let appended = sends().filter_map(last_append).min().filter(|_| is_response && !is_lost && error.is_none());
     for send in sends() {
         message.add_record(RecordView {
             record: Some(send.id),

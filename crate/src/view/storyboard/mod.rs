@@ -2,7 +2,7 @@
 //!
 //! | file | contents |
 //! |---|---|
-//! | `changes` | the events that change the picture |
+//! | `changes` | the events that change the scene |
 //! | `selection` | which of them get a scene of their own |
 //! | `messages` | the requests and responses that are drawn between two scenes |
 //! | `waits` | the spans in which a timeout runs, each with its setting |
@@ -164,7 +164,7 @@ pub(super) fn shots(
     Ok(shots)
 }
 
-/// While no broker runs, none hears of a fencing, but the scene shows it at once. Its wait belongs before that scene.
+/// A scene shows a fencing once it is committed, even if no broker is up to apply it. Moves the wait before that scene.
 fn place_session_waits(shots: &mut [Shot]) {
     let leaders = |shot: &Shot| shot.scene.partitions.iter().map(|of| (of.leader, of.isr.clone())).collect::<Vec<_>>();
     for index in 1..shots.len() {

@@ -20,13 +20,13 @@ use crate::wire::{ApiKey, ErrorCode};
 /// A shorter wait is not shown.
 const WAIT_US_MIN: i64 = 20_000;
 
-/// The same for time that passes for no reason that the cluster knows, such as a program's `wait`.
+/// Likewise for idle time that no timeout explains, such as a program's `wait`.
 const IDLE_US_MIN: i64 = 1_000_000;
 
-/// In one step, the longest.
+/// Per step. The longest are kept.
 const WAITS_MAX: usize = 2;
 
-/// A decision that brokers hear of so soon after a step's start was committed in the step before.
+/// A decision that brokers apply this soon after a step's start was committed in the step before.
 const PROPAGATION_US_MAX: i64 = 200_000;
 
 /// How long before a decision the leader may have requested it.
@@ -101,7 +101,7 @@ impl Limit {
     }
 }
 
-/// Each partition's leader and ISR at the run's position. A step may end before any broker has heard of them.
+/// Each partition's leader and ISR at the run's position. A step may end before any broker has applied them.
 pub(super) fn committed_decisions(run: &Run) -> Vec<Decision> {
     let snapshot = run.snapshot();
     let decision = |(partition, shown): (usize, &ShownPartition)| {
@@ -157,7 +157,7 @@ fn overlap_us(wait: &Wait, span: &Range<i64>) -> i64 {
 }
 
 impl StepEvents<'_> {
-    /// A broker loses its place as the leader or in the ISR.
+    /// A broker loses its leadership or is removed from the ISR.
     fn wait_for_decision(&self, decision: &Decision) -> Option<Wait> {
         let mut earlier = self.story.decisions.iter().rev().filter(|other| other.event < decision.event);
         let before = earlier.find(|other| other.partition == decision.partition)?;

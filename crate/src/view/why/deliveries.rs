@@ -36,8 +36,9 @@ pub(super) fn repeated(past: &Past<'_>, client: usize, query: &WhyQuery) -> Opti
 /// `None` unless the client has skipped the record.
 pub(super) fn skipped(past: &Past<'_>, client: usize, query: &WhyQuery) -> Option<Finding> {
     let consumer = Consumer::new(past, client, query)?;
-    let is_it = |consumed: &Consumed<'_>| matches!(consumed, Consumed::Skipped(record) if (&record.partition, record.offset) == (consumer.partition, consumer.offset));
-    past.observer.consumed(client)?.into_iter().find(is_it)?;
+    let position = (consumer.partition, consumer.offset);
+    let is_queried = |of: &Consumed<'_>| matches!(of, Consumed::Skipped(of) if (&of.partition, of.offset) == position);
+    past.observer.consumed(client)?.into_iter().find(is_queried)?;
     let poll = consumer.polls().into_iter().rfind(|poll| poll.client == client)?;
     let later = || between(past, poll.event.id.ordinal, u64::MAX);
     let commit = later().find_map(|event| consumer.commit(event).filter(|commit| commit.a > consumer.offset))?;
@@ -53,7 +54,7 @@ pub(super) fn skipped(past: &Past<'_>, client: usize, query: &WhyQuery) -> Optio
     let is_automatic = is_auto_commit_on && !between(past, poll.event.id.ordinal, commit.event).any(is_commit_call);
     let links = vec![past.link(poll.event, WhyKind::Polled), commit];
     let reason = WhyReason::CommittedEarly { is_automatic, is_auto_commit_on };
-    Some(Finding::new(end_of(past, poll, u64::MAX)?, reason, links))
+    Some(Finding::new(first_stop(past, poll, u64::MAX)?, reason, links))
 }
 
 /// The events from one ordinal to another, including both.
@@ -69,7 +70,7 @@ fn command(event: &Event) -> Option<&Command> {
 }
 
 /// The first close or crash of a client from a delivery to event `to`.
-fn end_of(past: &Past<'_>, delivery: Delivery<'_>, to: u64) -> Option<WhyLink> {
+fn first_stop(past: &Past<'_>, delivery: Delivery<'_>, to: u64) -> Option<WhyLink> {
     let mut own =
         between(past, delivery.event.id.ordinal, to).filter(|event| event.process() == Some(delivery.process));
     own.find_map(|event| match (&event.what, command(event)) {
@@ -81,18 +82,18 @@ fn end_of(past: &Past<'_>, delivery: Delivery<'_>, to: u64) -> Option<WhyLink> {
 
 /// A row of the program's database, or a record that it polled once.
 fn processed_again(past: &Past<'_>, client: usize, query: &WhyQuery) -> Option<Finding> {
-    let is_it = |record: &&ProcessedRecord| match query.partition.as_ref().zip(query.offset) {
+    let is_queried = |record: &&ProcessedRecord| match query.partition.as_ref().zip(query.offset) {
         Some(position) => position == (&record.partition, record.offset),
         None => record.value.as_deref().map(display_text) == query.value,
     };
     let process = *past.lab().clients().get(client)?;
     let mut deliveries = past.events().rev().flat_map(|event| {
         let own = past.run.processing(event.id.ordinal).iter().filter(|processing| processing.client == client);
-        own.flat_map(|processing| &processing.records).filter(is_it).map(move |_| Delivery { client, process, event })
+        own.flat_map(|of| &of.records).filter(is_queried).map(move |_| Delivery { client, process, event })
     });
     let (second, first) = (deliveries.next()?, deliveries.next()?);
     let [first_link, second_link] = [first, second].map(|of| past.link_of(process, of.event, WhyKind::Processed));
-    let fault = end_of(past, first, second.event.id.ordinal).unwrap_or_else(|| second_link.clone());
+    let fault = first_stop(past, first, second.event.id.ordinal).unwrap_or_else(|| second_link.clone());
     Some(Finding::new(fault, WhyReason::ProcessedTwice, vec![second_link, first_link]))
 }
 
@@ -149,7 +150,7 @@ impl<'b, 'a> Consumer<'b, 'a> {
         let (past, from, to) = (self.past, first.event.id.ordinal, second.event.id.ordinal);
         let mut links = vec![past.link(second.event, WhyKind::Polled), past.link(first.event, WhyKind::Polled)];
         let last_commit = between(past, 0, to).rev().find_map(|event| self.commit(event));
-        let end = end_of(past, first, to);
+        let end = first_stop(past, first, to);
         let (fault, reason) = if let Some(seek) = self.seek(second, from) {
             links.push(seek.clone());
             (end.filter(|end| end.event < seek.event).unwrap_or(seek), WhyReason::Sought)

@@ -17,7 +17,7 @@ pub enum WhyKind {
     /// The network lost it with its connection.
     FrameCut,
     Appended,
-    /// A leader came that did not have it.
+    /// A replica without the record became the leader.
     NewLeader,
     Dying,
     Killed,
@@ -133,7 +133,7 @@ pub struct WhyLink {
     pub at: i64,
     pub lane: Option<usize>,
     pub kind: WhyKind,
-    /// As for the mark of the same name; −1 where nothing is told.
+    /// As for the mark of the same name; −1 if unused.
     pub a: i64,
     pub b: i64,
     /// Index into the story's frames.

@@ -6,7 +6,7 @@ use crate::config::topic_key;
 use crate::node::{Note, Rule, TopicPartition};
 use crate::ordered::BTreeMap;
 use crate::sim::{Event, EventKind, Fault, ProcessId};
-use crate::view::observer::history::{Landing, Leadership, Send, node_of};
+use crate::view::observer::history::{Append, Leadership, Send, node_of};
 use crate::view::observer::logs::PartitionLog;
 use crate::view::state::servers;
 use crate::wire::ApiKey;
@@ -40,14 +40,14 @@ struct Election<'a> {
 struct Replicas<'b, 'a> {
     past: &'b Past<'a>,
     partition: &'b TopicPartition,
-    landing: Landing,
+    append: Append,
     /// By node: those that ever had the record.
     copies: BTreeMap<i32, RecordCopy<'a>>,
     leadership: Option<Leadership>,
     last_leader: Option<i32>,
     isr_shrank: Option<WhyLink>,
     is_election_requested: bool,
-    /// An election whose leader has not begun to lead.
+    /// An election that the new leader has not applied yet.
     pending: Option<Election<'a>>,
     /// The first election since which no leader has had the record, with that leader's copy at the time.
     loss: Option<(Election<'a>, Option<RecordCopy<'a>>)>,
@@ -56,13 +56,13 @@ struct Replicas<'b, 'a> {
 
 /// `None` if no leader appended the record.
 pub(super) fn explain(past: &Past<'_>, send: &Send) -> Option<Finding> {
-    let (partition, landing) = (send.partition.as_ref()?, *send.landings.last()?);
+    let (partition, append) = (send.partition.as_ref()?, *send.appends.last()?);
     let log = past.observer.logs().partitions.get(partition)?;
     let leadership = past.run.oldest_history().partitions.get(partition).and_then(|known| known.leadership.clone());
     let mut replicas = Replicas {
         past,
         partition,
-        landing,
+        append,
         copies: BTreeMap::new(),
         last_leader: leadership.as_ref().and_then(|known| known.leader),
         leadership,
@@ -76,7 +76,7 @@ pub(super) fn explain(past: &Past<'_>, send: &Send) -> Option<Finding> {
     replicas.finish(log);
     let cause = replicas.cause(send, log);
     let mut links = replicas.context();
-    links.extend(replicas.coming_truncations());
+    links.extend(replicas.upcoming_truncations());
     links.extend(replicas.links);
     Some(match cause {
         Some((fault, reason)) => Finding::new(fault, reason, links),
@@ -94,7 +94,7 @@ impl<'a> Replicas<'_, 'a> {
         {
             *fault = Some(event);
         }
-        let (name, Landing { offset, leader_epoch: epoch, .. }) = (self.partition, self.landing);
+        let (name, Append { offset, leader_epoch: epoch, .. }) = (self.partition, self.append);
         for note in event.notes() {
             match note {
                 Note::Appended { partition, base_offset, last_offset, leader_epoch, .. }
@@ -139,7 +139,7 @@ impl<'a> Replicas<'_, 'a> {
 
     fn load(&mut self, event: &Event, node: i32, log_end: i64, torn_bytes: u64) {
         let Some(&RecordCopy::Kept(fault)) = self.copies.get(&node) else { return };
-        if log_end > self.landing.offset {
+        if log_end > self.append.offset {
             self.copies.insert(node, RecordCopy::Kept(None));
             return;
         }
@@ -172,7 +172,7 @@ impl<'a> Replicas<'_, 'a> {
     }
 
     fn lead(&mut self, election: Election<'a>, event: &Event, leader_epoch: i32) {
-        if event.id.ordinal < self.landing.event || self.has_copy(election.leader) {
+        if event.id.ordinal < self.append.event || self.has_copy(election.leader) {
             self.loss = None;
         } else if self.loss.is_none()
             && let Some(leader) = self.process(election.leader)
@@ -187,7 +187,7 @@ impl<'a> Replicas<'_, 'a> {
     fn finish(&mut self, log: &PartitionLog) {
         for (node, copy) in &mut self.copies {
             if let RecordCopy::Kept(Some(fault)) = *copy
-                && log.replicas.iter().any(|replica| replica.node == *node && replica.end <= self.landing.offset)
+                && log.replicas.iter().any(|replica| replica.node == *node && replica.end <= self.append.offset)
             {
                 *copy = RecordCopy::Destroyed(fault);
             }
@@ -210,7 +210,7 @@ impl<'a> Replicas<'_, 'a> {
     /// The faults from the append to the election.
     fn outages(&self) -> Vec<(Fault, &'a Event)> {
         let end = self.loss.as_ref().map_or(u64::MAX, |(election, _)| election.event.id.ordinal);
-        self.past.outages(self.landing.event, end)
+        self.past.outages(self.append.event, end)
     }
 
     /// Whether a fault stops a node, or separates it from another.
@@ -231,7 +231,7 @@ impl<'a> Replicas<'_, 'a> {
     }
 
     /// A record is lost with the election, but its copies stay until their replicas fetch from the new leader.
-    fn coming_truncations(&self) -> Vec<WhyLink> {
+    fn upcoming_truncations(&self) -> Vec<WhyLink> {
         let mut holders: Vec<i32> = self.copies.keys().copied().filter(|node| self.has_copy(*node)).collect();
         let (run, mut links) = (self.past.run, Vec::new());
         for event in (run.ordinal()..).map_while(|ordinal| run.event(ordinal)).take_while(|_| self.loss.is_some()) {
@@ -239,7 +239,7 @@ impl<'a> Replicas<'_, 'a> {
             for note in event.notes() {
                 if let Note::Truncated { partition, log_end, .. } = note
                     && partition == self.partition
-                    && *log_end <= self.landing.offset
+                    && *log_end <= self.append.offset
                     && let Some(index) = holders.iter().position(|holder| Some(*holder) == node)
                 {
                     holders.remove(index);
@@ -255,7 +255,7 @@ impl<'a> Replicas<'_, 'a> {
             RecordCopy::Destroyed(fault) => Some(*fault),
             _ => None,
         });
-        // No election could have saved it.
+        // Every copy was destroyed, so the election is not the cause.
         if destroyed.clone().count() == self.copies.len() {
             let reason = match (log.metadata.replicas.len(), self.copies.len(), send.acks_all) {
                 (1, ..) => WhyReason::SingleReplica,
@@ -300,13 +300,13 @@ impl<'a> Replicas<'_, 'a> {
         };
         let fault = match copy {
             Some(RecordCopy::Destroyed(fault)) if !is_unclean => self.past.fault(fault),
-            _ => self.deposing_fault(election),
+            _ => self.failover_fault(election),
         };
         Some((fault?, reason))
     }
 
     /// Why the leader before an election was replaced.
-    fn deposing_fault(&self, election: &Election<'_>) -> Option<WhyLink> {
+    fn failover_fault(&self, election: &Election<'_>) -> Option<WhyLink> {
         let previous = election.previous?;
         let outages = self.outages();
         let own = outages.iter().rfind(|(fault, _)| fault.process() == self.process(previous));

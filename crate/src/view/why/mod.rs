@@ -78,7 +78,7 @@ fn diagnose(past: &Past<'_>, query: &WhyQuery) -> Option<Finding> {
         Some(Anomaly::Lost) | None => {
             let send = send?;
             match past.observer.logs().presence(send.id)? {
-                Presence::Lost if send.landings.is_empty() => requests::never_appended(past, send),
+                Presence::Lost if send.appends.is_empty() => requests::never_appended(past, send),
                 Presence::Lost => loss::explain(past, send),
                 Presence::Absent => loss::explain(past, send).map(|finding| Finding { cause: None, ..finding }),
                 Presence::InLog(_) | Presence::Deleted => None,

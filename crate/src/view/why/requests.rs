@@ -4,7 +4,7 @@ use super::past::{Past, cuts};
 use super::{Finding, WhyKind, WhyLink, WhyReason};
 use crate::node::{EffectKind, Note};
 use crate::sim::{Event, EventKind, Fault, FrameAction, ProcessId, WriteId};
-use crate::view::observer::history::{Landing, Send};
+use crate::view::observer::history::{Append, Send};
 use crate::wire::ErrorCode;
 
 /// A Produce request with the record.
@@ -94,13 +94,13 @@ pub(super) fn never_appended(past: &Past<'_>, send: &Send) -> Option<Finding> {
     let attempt = attempts(past, send)?.pop()?;
     let request = past.story().frame(past.story().frame_of(attempt.write)?)?;
     let end = past.event(request.ended?)?;
-    let refusal = end.notes().find_map(|note| match note {
+    let rejection = end.notes().find_map(|note| match note {
         Note::Refused { partition, error_code } if Some(partition) == send.partition.as_ref() => {
             Some(WhyLink { a: (*error_code).into(), ..past.link(end, WhyKind::RequestFailed) })
         }
         _ => None,
     });
-    let fault = refusal.or_else(|| attempt.fault(past, end.id.ordinal));
+    let fault = rejection.or_else(|| attempt.fault(past, end.id.ordinal));
     let fault = fault.unwrap_or_else(|| past.link_of(attempt.producer, end, WhyKind::Disconnected));
     Some(Finding::new(fault, WhyReason::NeverAppended, Vec::new()))
 }
@@ -108,9 +108,9 @@ pub(super) fn never_appended(past: &Past<'_>, send: &Send) -> Option<Finding> {
 /// The copy at `offset`, if it is a later one.
 pub(super) fn duplicate(past: &Past<'_>, send: &Send, offset: i64) -> Option<Finding> {
     let log = past.observer.logs().partitions.get(send.partition.as_ref()?)?;
-    let is_in_log = |landing: &&Landing| log.entry(landing.leader_epoch, landing.offset).is_some();
-    let copy = send.landings.iter().rfind(|landing| landing.offset == offset)?;
-    let Some(first) = send.landings.iter().find(is_in_log).filter(|first| *first < copy) else {
+    let is_in_log = |append: &&Append| log.entry(append.leader_epoch, append.offset).is_some();
+    let copy = send.appends.iter().rfind(|append| append.offset == offset)?;
+    let Some(first) = send.appends.iter().find(is_in_log).filter(|first| *first < copy) else {
         return sent_twice(past, send);
     };
     let attempts = attempts(past, send)?;
@@ -157,9 +157,9 @@ fn sent_twice(past: &Past<'_>, send: &Send) -> Option<Finding> {
 
 /// The record at `offset`, which follows one that was sent later.
 pub(super) fn reordered(past: &Past<'_>, send: &Send, offset: i64) -> Option<Finding> {
-    let landing = send.landings.iter().rfind(|landing| landing.offset == offset)?;
+    let append = send.appends.iter().rfind(|append| append.offset == offset)?;
     let attempts = attempts(past, send)?;
     let (is_idempotent, was_retried) = (is_idempotent(past, send, offset)?, attempts.len() > 1);
-    let fault = attempts.first()?.failure(past, landing.event)?;
+    let fault = attempts.first()?.failure(past, append.event)?;
     Some(Finding::new(fault, WhyReason::Overtaken { is_idempotent, was_retried }, Vec::new()))
 }

@@ -1,4 +1,4 @@
-//! The walk along the causes of a record's append, callback or lost request.
+//! Traverses the causes of a record's append, callback or lost request.
 
 use super::past::Past;
 use super::{WhyKind, WhyLink};
@@ -7,8 +7,8 @@ use crate::ordered::BTreeSet;
 use crate::sim::{Event, EventKind, Events, LostWhy, causes};
 use crate::view::story::{FrameRow, RecordStory, Story};
 
-/// How many causes that say nothing of the record are followed in a row before a path is given up.
-const SILENT_MAX: u32 = 8;
+/// The most consecutive causes without a link that are followed on one path.
+const UNRELATED_CAUSES_MAX: u32 = 8;
 
 struct Walk<'b, 'a> {
     past: &'b Past<'a>,
@@ -24,45 +24,45 @@ pub(super) fn of_record(past: &Past<'_>, index: usize) -> Vec<WhyLink> {
     let story = past.story();
     let Some(record) = story.record(index) else { return Vec::new() };
     let lost = record.lost.filter(|_| record.landings.is_empty());
-    let landed = record.landings.iter().rev().map(|landing| landing.event);
+    let appends = record.landings.iter().rev().map(|landing| landing.event);
     let callback = [record.failed.map(|(event, _)| event), record.ok.map(|(event, _)| event)];
     let mut walk = Walk { past, story, record, index, seen: BTreeSet::new(), links: Vec::new() };
-    for start in lost.into_iter().chain(landed).chain(callback.into_iter().flatten()) {
+    for start in lost.into_iter().chain(appends).chain(callback.into_iter().flatten()) {
         if let Some(event) = past.event(start) {
-            walk.from(event.id, 0);
+            walk.visit(event.id, 0);
         }
     }
     walk.links
 }
 
 impl Walk<'_, '_> {
-    fn from(&mut self, id: EventId, silent: u32) {
+    fn visit(&mut self, id: EventId, unrelated: u32) {
         if !self.seen.insert(id) {
             return;
         }
         let past = self.past;
         let Some(event) = past.get(id) else { return };
         let before = self.links.len();
-        self.tell(event);
-        let told = self.links.get(before..).unwrap_or_default();
-        if told.iter().any(|link| link.kind == WhyKind::SendCalled) {
+        self.add_links(event);
+        let added = self.links.get(before..).unwrap_or_default();
+        if added.iter().any(|link| link.kind == WhyKind::SendCalled) {
             return;
         }
-        let silent = if told.is_empty() { silent + 1 } else { 0 };
-        if silent > SILENT_MAX {
+        let unrelated = if added.is_empty() { unrelated + 1 } else { 0 };
+        if unrelated > UNRELATED_CAUSES_MAX {
             return;
         }
         let is_fault = |event: &Event| matches!(event.what, EventKind::Fault(_));
-        for cause in causes(past, event, |effect| self.is_ours(effect)) {
+        for cause in causes(past, event, |effect| self.is_about_record(effect)) {
             // A fault of the experiment has no further cause, and the warm-up explains nothing.
             if past.get(cause).is_some_and(|cause| past.at(cause) >= 0 && (!is_fault(event) || is_fault(cause))) {
-                self.from(cause, silent);
+                self.visit(cause, unrelated);
             }
         }
     }
 
     /// Whether an effect is about the record: its callback, or the batch that brought it into the log.
-    fn is_ours(&self, effect: &EffectKind) -> bool {
+    fn is_about_record(&self, effect: &EffectKind) -> bool {
         match effect {
             EffectKind::Reply(call, Reply::Acked(_) | Reply::Failed(_) | Reply::Threw(_)) => *call == self.record.call,
             EffectKind::Note(Note::Appended { base_offset, last_offset, .. }) => {
@@ -73,7 +73,7 @@ impl Walk<'_, '_> {
         }
     }
 
-    fn tell(&mut self, event: &Event) {
+    fn add_links(&mut self, event: &Event) {
         let (record, ordinal) = (self.index as i64, event.id.ordinal);
         let lane = event.process().and_then(|process| self.past.lane(process));
         let sender = lane == Some(self.record.lane);
@@ -96,7 +96,7 @@ impl Walk<'_, '_> {
             EventKind::Handled { input, effects, .. } => {
                 for effect in effects {
                     match &effect.kind {
-                        note @ EffectKind::Note(Note::Appended { base_offset, .. }) if self.is_ours(note) => {
+                        note @ EffectKind::Note(Note::Appended { base_offset, .. }) if self.is_about_record(note) => {
                             self.link(event, lane, WhyKind::Appended, (*base_offset, -1), None);
                         }
                         EffectKind::Note(Note::BatchExpired { records, age_ms, .. }) if sender => {
@@ -132,11 +132,11 @@ impl Walk<'_, '_> {
         frame.records.0 <= record && record <= frame.records.1
     }
 
-    /// Whether a frame carries the record, or is the answer to one that does.
+    /// Whether a frame carries the record, or is the response to one that does.
     fn concerns(&self, frame: usize) -> bool {
         let Some(frame) = self.story.frame(frame) else { return false };
-        let asked = |other: &FrameRow| (other.conn, other.correlation_id) == (frame.conn, frame.correlation_id);
-        self.carries(frame) || self.story.frames.iter().any(|other| asked(other) && self.carries(other))
+        let is_paired = |other: &FrameRow| (other.conn, other.correlation_id) == (frame.conn, frame.correlation_id);
+        self.carries(frame) || self.story.frames.iter().any(|other| is_paired(other) && self.carries(other))
     }
 
     /// The frame that this event sent with the record in it.
@@ -148,7 +148,7 @@ impl Walk<'_, '_> {
         }
     }
 
-    /// Where nobody handled the event (a loss), the link's lane is the one that the frame was bound for.
+    /// If no process handled the event, as for a lost frame, the link's lane is the frame's destination.
     fn link(&mut self, event: &Event, lane: Option<usize>, kind: WhyKind, (a, b): (i64, i64), frame: Option<usize>) {
         let lane = lane.or_else(|| Some(self.story.frame(frame?)?.to));
         self.links.push(WhyLink { lane, a, b, frame, ..self.past.link(event, kind) });

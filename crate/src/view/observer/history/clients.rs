@@ -36,7 +36,7 @@ pub(in crate::view) struct ClientHistory {
     pub error: Option<&'static str>,
     /// The partitions of the last `assign()`.
     pub assigned: Vec<TopicPartition>,
-    /// The partitions that its rebalance listener has given up, and that it has not been assigned again.
+    /// The partitions that its rebalance listener has seen revoked or lost, and that have not been reassigned to it.
     pub revoked: Vec<TopicPartition>,
     /// Its member id since the last restart.
     pub member_id: Option<String>,
@@ -283,7 +283,7 @@ impl History {
             let is_new = if self.partitions.contains_key(&record.partition) || !is_user_topic(&record.partition.topic) {
                 insert(&mut records.processed_offsets) & of_group.as_deref_mut().is_none_or(insert)
             } else {
-                // The offset of a database row is its place in one select, which changes when another row is deleted.
+                // The offset of a database row is its index in one select, which changes when another row is deleted.
                 let row = (&record.partition, &record.key, &record.value);
                 !records.processed.iter().any(|Processed { record: of, .. }| (&of.partition, &of.key, &of.value) == row)
             };

@@ -1,4 +1,4 @@
-//! What only past events can tell: which send wrote which offset, each client's results, and how each process ended.
+//! State accumulated from past events: the offset of each send, each client's results, and how each process ended.
 //!
 //! A long live run keeps its newest records one by one, and the older ones as counts and offset sets.
 
@@ -10,7 +10,7 @@ mod terminals;
 
 pub(in crate::view) use clients::{ClientHistory, OlderRecords, Processed, Received, acks, handles_records};
 pub(in crate::view) use partitions::{Leadership, PartitionHistory, ReplicaHistory, TAIL_OFFSETS};
-pub(in crate::view) use sends::{Landing, Send, SendState};
+pub(in crate::view) use sends::{Append, Send, SendState};
 
 use bytes::Bytes;
 

@@ -4,7 +4,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use super::offset_set::OffsetSet;
-use super::{History, Landing, Send, SendState, frame_read};
+use super::{Append, History, Send, SendState, frame_read};
 use crate::node::{Effect, EffectKind, Note, TopicPartition};
 use crate::ordered::BTreeMap;
 use crate::sim::Event;
@@ -44,7 +44,7 @@ pub(in crate::view) struct Leadership {
 }
 
 impl Leadership {
-    /// What a [`Note::PartitionChanged`] states.
+    /// `None` unless the note is a [`Note::PartitionChanged`].
     pub fn of(note: &Note) -> Option<Self> {
         match note {
             Note::PartitionChanged {
@@ -116,7 +116,7 @@ impl ReplicaHistory {
         self.epochs.iter().filter(is_below).eq(other.epochs.iter().filter(is_below))
     }
 
-    /// Cuts the log at `end`, or skips to it.
+    /// Truncates the log to `end`, or skips ahead to it.
     fn set_end(&mut self, end: i64) {
         self.epochs.retain(|(first, _)| *first < end);
         if end > self.end {
@@ -153,11 +153,10 @@ impl PartitionHistory {
     /// Keeps the offsets of a send that is only counted from now on.
     pub(super) fn add_older(&mut self, send: &Send) {
         let leader = self.last_leader.and_then(|leader| self.replicas.get(&leader.node));
-        let mut kept = send.landings.iter().filter(|landing| {
-            leader
-                .is_some_and(|log| log.ranges_of(landing.leader_epoch, log.end).any(|of| of.contains(&landing.offset)))
+        let mut kept = send.appends.iter().filter(|append| {
+            leader.is_some_and(|log| log.ranges_of(append.leader_epoch, log.end).any(|of| of.contains(&append.offset)))
         });
-        if let Some(first) = kept.next().or(send.landings.last()).filter(|_| send.state == SendState::Acknowledged) {
+        if let Some(first) = kept.next().or(send.appends.last()).filter(|_| send.state == SendState::Acknowledged) {
             let offsets = self.epochs.entry(first.leader_epoch).or_default();
             offsets.acknowledged.insert(first.offset);
             if send.acks_all {
@@ -197,10 +196,10 @@ impl History {
         let is_produce =
             |note: &Note| matches!(note, Note::RequestReceived { api_key, .. } if ApiKey(*api_key) == ApiKey::PRODUCE);
         if let Some(sends) = sends {
-            let mut landing = Landing { event: event.id.ordinal, offset: offsets.start, leader_epoch };
+            let mut append = Append { event: event.id.ordinal, offset: offsets.start, leader_epoch };
             for id in sends.iter() {
-                self.sends.update(&[*id], |send| send.landings.push(landing));
-                landing.offset += 1;
+                self.sends.update(&[*id], |send| send.appends.push(append));
+                append.offset += 1;
             }
             partition.appends.insert((leader_epoch, offsets.start), sends);
         } else if !is_leader {

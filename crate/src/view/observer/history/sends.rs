@@ -45,7 +45,7 @@ pub(in crate::view) struct Send {
     /// Known once it is in a batch.
     pub partition: Option<TopicPartition>,
     /// Oldest first. There are several if its batch was retried.
-    pub landings: Vec<Landing>,
+    pub appends: Vec<Append>,
     /// The last request that carried it has neither arrived nor been lost.
     pub in_network: bool,
     /// Its topic was deleted and created again.
@@ -54,7 +54,7 @@ pub(in crate::view) struct Send {
 
 /// Where a leader appended a record. Earlier ones compare as less.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(in crate::view) struct Landing {
+pub(in crate::view) struct Append {
     pub event: u64,
     pub offset: i64,
     pub leader_epoch: i32,
@@ -142,7 +142,7 @@ impl Sends {
             acks_all,
             state: SendState::Buffered,
             partition: None,
-            landings: Vec::new(),
+            appends: Vec::new(),
             in_network: false,
             is_obsolete: false,
         }));
@@ -186,7 +186,7 @@ impl Sends {
     }
 
     pub(super) fn make_obsolete(&mut self, topic: &str) {
-        for send in self.recent.iter_mut().filter(|send| send.topic == topic && !send.landings.is_empty()) {
+        for send in self.recent.iter_mut().filter(|send| send.topic == topic && !send.appends.is_empty()) {
             Arc::make_mut(send).is_obsolete = true;
         }
     }
@@ -203,16 +203,16 @@ impl History {
         let newest = self.sends.count.saturating_sub(RECENT_SENDS);
         self.sends.recent.retain(|send| {
             let partition = send.partition.as_ref().and_then(|partition| self.partitions.get_mut(partition));
-            let partition = partition.filter(|_| !send.is_obsolete && !send.landings.is_empty());
-            let is_in_tail = partition.as_ref().zip(send.landings.last()).is_some_and(|(partition, landing)| {
-                (partition.end - TAIL_OFFSETS..partition.end + TAIL_OFFSETS).contains(&landing.offset)
+            let partition = partition.filter(|_| !send.is_obsolete && !send.appends.is_empty());
+            let is_in_tail = partition.as_ref().zip(send.appends.last()).is_some_and(|(partition, append)| {
+                (partition.end - TAIL_OFFSETS..partition.end + TAIL_OFFSETS).contains(&append.offset)
             });
             if send.id >= newest || send.is_pending() || send.in_network || is_in_tail {
                 return true;
             }
             if let Some(partition) = partition {
                 partition.add_older(send);
-            } else if send.state == SendState::Acknowledged && send.landings.is_empty() && is_user_topic(&send.topic) {
+            } else if send.state == SendState::Acknowledged && send.appends.is_empty() && is_user_topic(&send.topic) {
                 self.sends.never_appended.0 += 1;
                 self.sends.never_appended.1 += usize::from(send.acks_all);
             }

@@ -1,4 +1,4 @@
-//! The sends of console producers. A tool's calls and replies stay inside its process, so they are followed by its notes.
+//! The sends of console producers. A tool's calls stay inside its process, so sends are tracked by its notes.
 
 use super::sends::ProducerBatch;
 use super::{History, SendState};

@@ -1,10 +1,10 @@
-//! The logs as they are on the replicas' disks, and what has become of each send in them.
+//! The logs as they are on the replicas' disks, and the outcome of each send.
 
 mod replica;
 
 pub(in crate::view) use replica::{Decoded, Entry, ReplicaLog, decode};
 
-use super::history::{History, Landing, Leadership, PartitionHistory, Send, SendState, TAIL_OFFSETS};
+use super::history::{Append, History, Leadership, PartitionHistory, Send, SendState, TAIL_OFFSETS};
 use crate::config::topic_key;
 use crate::experiment::Lab;
 use crate::metadata::PartitionRegistration;
@@ -25,7 +25,7 @@ pub(in crate::view) struct Logs<'a> {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(in crate::view) enum Presence {
-    /// Not acknowledged, or still on its way.
+    /// Not acknowledged, or still in flight.
     Absent,
     /// The offset of its first copy.
     InLog(i64),
@@ -51,7 +51,7 @@ pub(in crate::view) struct PartitionLog {
     pub replicas: Vec<ReplicaLog>,
     /// The replica that records are looked for in; see [`PartitionLog::read`].
     reference: usize,
-    /// The last leader has lost data and has no successor yet, so any replica may still turn out to be right.
+    /// The last leader has lost data and has no successor yet, so any replica may still be elected.
     is_undecided: bool,
     /// Offsets before this one are shown only as a gap. It is 0 unless the history is summarized.
     pub shown_from: i64,
@@ -153,9 +153,9 @@ impl PartitionLog {
         self.entries.get(usize::try_from(offset - self.reference().read_from).ok()?)
     }
 
-    /// What has become of one copy of a record in the reference log.
-    fn presence(&self, landing: &Landing) -> Presence {
-        let (Landing { leader_epoch, offset, .. }, log) = (*landing, self.reference());
+    /// Looks up one copy of a record in the reference log.
+    fn presence(&self, append: &Append) -> Presence {
+        let (Append { leader_epoch, offset, .. }, log) = (*append, self.reference());
         match self.entry_at(offset) {
             Some(entry) if entry.mark != Some(RecordMark::Compacted) => match entry.leader_epoch == leader_epoch {
                 true => Presence::InLog(offset),
@@ -216,17 +216,17 @@ impl<'a> Logs<'a> {
         let is_lost = send.state == SendState::Acknowledged && !send.in_network;
         let missing = if is_lost { Presence::Lost } else { Presence::Absent };
         let Some(log) = self.log_of(send) else {
-            return match send.landings.is_empty() {
-                // Internal topics are not followed.
+            return match send.appends.is_empty() {
+                // Internal topics are not tracked.
                 true if send.topic.starts_with("__") => Presence::Absent,
                 true => missing,
                 false => Presence::Deleted,
             };
         };
-        let copies = || send.landings.iter().map(|landing| log.presence(landing));
+        let copies = || send.appends.iter().map(|append| log.presence(append));
         let in_other_replica = || {
-            let is_kept = |of: &&Landing| log.candidates().iter().any(|log| log.has_had(of.leader_epoch, of.offset));
-            send.landings.iter().find(is_kept).filter(|_| log.is_undecided).map(|of| Presence::InLog(of.offset))
+            let is_kept = |of: &&Append| log.candidates().iter().any(|log| log.has_had(of.leader_epoch, of.offset));
+            send.appends.iter().find(is_kept).filter(|_| log.is_undecided).map(|of| Presence::InLog(of.offset))
         };
         let in_log = copies().find(|copy| matches!(copy, Presence::InLog(_)));
         in_log.or_else(|| copies().find(|copy| *copy == Presence::Deleted)).or_else(in_other_replica).unwrap_or(missing)
@@ -235,30 +235,29 @@ impl<'a> Logs<'a> {
     /// A record is a duplicate if its topic has an earlier copy, not counting open and aborted transactions.
     fn mark_duplicates(&mut self) {
         let sends = &self.history.sends;
-        if sends.recent().iter().all(|send| send.landings.len() < 2 && send.original == send.id) {
+        if sends.recent().iter().all(|send| send.appends.len() < 2 && send.original == send.id) {
             return;
         }
         let mut copies = Vec::new();
         // Parallel to the recent sends: the earliest copy of each original.
-        let mut first: Vec<Option<&Landing>> = vec![None; sends.recent().len()];
+        let mut first: Vec<Option<&Append>> = vec![None; sends.recent().len()];
         for (index, send) in sends.recent().iter().enumerate() {
             let Some(log) = self.log_of(send) else { continue };
             let original =
                 if send.original == send.id { index } else { sends.index_of(send.original).unwrap_or(index) };
-            for landing in &send.landings {
-                let has_mark = log.entry_at(landing.offset).is_some_and(|entry| entry.mark.is_some());
-                if matches!(log.presence(landing), Presence::InLog(_)) && !has_mark {
-                    first[original] = Some(first[original].map_or(landing, |first| first.min(landing)));
-                    copies.push((original, send, landing));
+            for append in &send.appends {
+                let has_mark = log.entry_at(append.offset).is_some_and(|entry| entry.mark.is_some());
+                if matches!(log.presence(append), Presence::InLog(_)) && !has_mark {
+                    first[original] = Some(first[original].map_or(append, |first| first.min(append)));
+                    copies.push((original, send, append));
                 }
             }
         }
-        for (_, send, landing) in copies.into_iter().filter(|(original, _, landing)| first[*original] < Some(*landing))
-        {
+        for (_, send, append) in copies.into_iter().filter(|(original, _, append)| first[*original] < Some(*append)) {
             self.duplicates += 1;
             let log = send.partition.as_ref().and_then(|partition| self.partitions.get_mut(partition));
             let entries = log.map_or(&mut [][..], |log| &mut log.entries);
-            if let Ok(index) = entries.binary_search_by_key(&landing.offset, |entry| entry.offset) {
+            if let Ok(index) = entries.binary_search_by_key(&append.offset, |entry| entry.offset) {
                 entries[index].mark = Some(RecordMark::Duplicate);
             }
         }
