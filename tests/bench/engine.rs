@@ -1,4 +1,4 @@
-//! How fast the simulator is: every experiment again and again, in CPU time of this process. Prints one JSON object.
+//! Measures the simulator's speed in CPU time by running every experiment repeatedly. Prints one JSON object.
 
 use std::sync::Arc;
 
@@ -6,7 +6,7 @@ use steplog::experiment::{Experiment, Lab};
 use steplog::native::experiment;
 use steplog::sim::NoTrace;
 
-/// Long enough that what happens once does not count.
+/// Long enough to amortize one-time costs.
 const MEASURED_SECONDS: f64 = 2.0;
 
 fn main() {

@@ -1,7 +1,7 @@
 //! The load of `npm run test:kill`: sends numbered records until its stdin is closed, and prints a line for every
 //! acknowledged one: `partition offset id`.
 
-#![allow(clippy::disallowed_types, clippy::disallowed_methods)] // Real processes live on real time.
+#![allow(clippy::disallowed_types, clippy::disallowed_methods)] // Real processes run on real time.
 
 use std::error::Error;
 use std::io::{self, Read, Write};
@@ -12,7 +12,7 @@ use steplog::client::{Client, ProducerConfig};
 use steplog::native::client::NativeClient;
 use steplog::node::{CallId, Command, Duration as Span, ProducerRecord, Reply};
 
-/// So many records wait for their acknowledgement at a time.
+/// The limit on records that await an acknowledgement.
 const UNACKNOWLEDGED_MAX: u64 = 2_000;
 
 /// Records are sent in bursts of this size.
@@ -45,16 +45,16 @@ fn main() -> Result<(), Box<dyn Error>> {
         }
         sent += burst;
         std::thread::sleep(burst_interval);
-        done += settle(&producer, Duration::ZERO)?;
+        done += drain_replies(&producer, Duration::ZERO)?;
     }
     while done < sent {
-        done += settle(&producer, Duration::from_secs(150))?;
+        done += drain_replies(&producer, Duration::from_secs(150))?;
     }
     producer.ask(Command::Close { timeout: Span::from_ms(10_000) }, Duration::from_secs(15));
     Ok(())
 }
 
-/// The value is longer than its number, so that a batch is more than one page of the file.
+/// The value is padded so that a batch spans more than one page of the file.
 fn record(topic: &str, id: u64, partitions: u64) -> ProducerRecord {
     ProducerRecord {
         topic: topic.to_owned(),
@@ -64,25 +64,25 @@ fn record(topic: &str, id: u64, partitions: u64) -> ProducerRecord {
     }
 }
 
-/// Prints what was acknowledged since; returns how many sends came to an end.
-fn settle(producer: &NativeClient, timeout: Duration) -> io::Result<u64> {
+/// Prints the new acknowledgements, and returns the number of sends that succeeded or failed.
+fn drain_replies(producer: &NativeClient, timeout: Duration) -> io::Result<u64> {
     let mut out = io::stdout().lock();
-    let mut ended = 0;
+    let mut completed = 0;
     let mut wait = timeout;
     while let Some((CallId(id), reply)) = producer.next_reply(wait) {
         match reply {
             Reply::Acked(metadata) => {
                 writeln!(out, "{} {} {id}", metadata.partition.partition, metadata.offset)?;
-                ended += 1;
+                completed += 1;
             }
             Reply::Failed(exception) => {
                 eprintln!("record {id}: {}: {}", exception.class, exception.message);
-                ended += 1;
+                completed += 1;
             }
             _ => {}
         }
         wait = Duration::ZERO;
     }
     out.flush()?;
-    Ok(ended)
+    Ok(completed)
 }

@@ -60,11 +60,11 @@ fn segments_expire_at_the_next_check_and_their_files_after_the_delay() {
     produce(&mut shell, "t", "a");
     assert_eq!(notes_until(&mut shell, 3499), []);
     assert_eq!(notes_until(&mut shell, 3501), [deleted("t", DeletionReason::RetentionTime, &[0], 70)]);
-    let is_there = |shell: &Shell| shell.server.disk().exists("t-0/00000000000000000000.log.deleted");
+    let file_exists = |shell: &Shell| shell.server.disk().exists("t-0/00000000000000000000.log.deleted");
     notes_until(&mut shell, 4499);
-    assert!(is_there(&shell));
+    assert!(file_exists(&shell));
     notes_until(&mut shell, 4501);
-    assert!(!is_there(&shell));
+    assert!(!file_exists(&shell));
 }
 
 #[test]
@@ -166,7 +166,7 @@ fn compaction_of_a_released_topic_needs_the_same_setting_which_may_be_static() {
 }
 
 #[test]
-fn a_segment_that_was_active_during_delete_records_goes_at_the_first_check_after_its_roll() {
+fn a_segment_that_was_active_during_delete_records_is_deleted_at_the_first_check_after_its_roll() {
     for policy in ["delete", "compact,delete", ""] {
         let mut shell = Shell::start(config(&[&FAST[..], &[("log.cleaner.enable", "false")]].concat()));
         let configs = [("retention.ms", "-1"), ("internal.segment.bytes", "150")];

@@ -1,5 +1,5 @@
-//! What Apache Kafka 4.3.0 answered when it was asked about topics and configurations, good and bad, request after
-//! request: we answer the same, down to the texts, and list the same keys with the same values, sources and synonyms.
+//! Replays topic and config requests recorded from Apache Kafka 4.3.0. The responses must match, including error
+//! messages and each config's value, source and synonyms.
 
 use std::collections::BTreeMap;
 
@@ -20,7 +20,7 @@ use crate::support::shell::recorded::{Differences, fixture};
 use crate::support::shell::{Seen, Shell};
 
 #[test]
-fn every_question_about_topics_and_configurations_gets_kafkas_answer() {
+fn topic_and_config_responses_match_kafka() {
     let recorded = fixture("config-replies.json.gz");
     let properties = recorded["properties"].as_object().expect("properties").iter();
     let properties = properties.map(|(key, value)| (key.clone(), value.as_str().expect("a text").to_string()));
@@ -41,8 +41,8 @@ fn every_question_about_topics_and_configurations_gets_kafkas_answer() {
             Seen::Nothing => json!("nothing"),
         };
         shell.close(conn);
-        learn(&mut ids, &case["reply"]["topics"], &ours["topics"]);
-        differences.compare(name, &normal(case["reply"].clone()), &normal(ours));
+        map_topic_ids(&mut ids, &case["reply"]["topics"], &ours["topics"]);
+        differences.compare(name, &normalize(case["reply"].clone()), &normalize(ours));
     }
     differences.finish();
 }
@@ -60,8 +60,8 @@ fn replace(bytes: &mut [u8], from: &Uuid, to: &Uuid) {
     }
 }
 
-/// The ids of created topics, by name.
-fn learn(ids: &mut BTreeMap<Uuid, Uuid>, recorded: &Value, ours: &Value) {
+/// Maps recorded topic ids to ours, by topic name.
+fn map_topic_ids(ids: &mut BTreeMap<Uuid, Uuid>, recorded: &Value, ours: &Value) {
     let id = |topic: &Value| topic["topicId"].as_str()?.parse().ok();
     for topic in recorded.as_array().into_iter().flatten() {
         let same = ours.as_array().into_iter().flatten().find(|other| other["name"] == topic["name"]);
@@ -81,20 +81,20 @@ fn decoded(case: &Value, frame: &Bytes) -> Value {
         ApiKey::ALTER_CONFIGS => json_of::<AlterConfigsResponse>(frame, version),
         ApiKey::INCREMENTAL_ALTER_CONFIGS => json_of::<IncrementalAlterConfigsResponse>(frame, version),
         ApiKey::LIST_CONFIG_RESOURCES => json_of::<ListConfigResourcesResponse>(frame, version),
-        other => panic!("key {} is none of these", other.0),
+        other => panic!("unexpected API key {}", other.0),
     }
 }
 
 fn json_of<M: Message>(frame: &Bytes, version: i16) -> Value {
-    let (_, body) = decode_response::<M>(frame, version).expect("an answer");
+    let (_, body) = decode_response::<M>(frame, version).expect("a response");
     serde_json::from_str(&to_json(&body, version)).expect("JSON")
 }
 
 /// Kafka lists resources and configs in the order of a hash map and shuffles deleted topics; ids differ from run to run.
-fn normal(mut value: Value) -> Value {
+fn normalize(mut value: Value) -> Value {
     match &mut value {
         Value::Array(list) => {
-            list.iter_mut().for_each(|item| *item = normal(item.take()));
+            list.iter_mut().for_each(|item| *item = normalize(item.take()));
             let is_synonyms = list.iter().any(|item| item.get("source").is_some());
             if !is_synonyms {
                 list.sort_by_key(Value::to_string);
@@ -103,7 +103,7 @@ fn normal(mut value: Value) -> Value {
         Value::Object(fields) => {
             for (name, field) in fields {
                 let is_id = name == "topicId" && *field != "AAAAAAAAAAAAAAAAAAAAAA";
-                *field = if is_id { json!("{id}") } else { normal(field.take()) };
+                *field = if is_id { json!("{id}") } else { normalize(field.take()) };
             }
         }
         _ => {}

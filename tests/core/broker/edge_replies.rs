@@ -1,5 +1,5 @@
-//! Every crafted request of the recorded table, good and bad, is answered as Apache Kafka 4.3.0 answers it: field by
-//! field, or by closing the connection, or not at all.
+//! Replays valid and invalid requests recorded from Apache Kafka 4.3.0. The outcome must match: the same response
+//! fields, a closed connection, or no response.
 
 use std::collections::BTreeMap;
 
@@ -16,7 +16,7 @@ use crate::support::shell::recorded::{Differences, fixture, member_id_pair, repl
 use crate::support::shell::{Seen, Shell, config};
 
 #[test]
-fn each_crafted_request_gets_kafkas_answer() {
+fn responses_to_crafted_requests_match_kafka() {
     let mut shell = Shell::start(config(&[
         ("listeners", "PLAINTEXT://127.0.0.1:25092,CONTROLLER://127.0.0.1:24092"),
         ("group.initial.rebalance.delay.ms", "0"),
@@ -29,7 +29,7 @@ fn each_crafted_request_gets_kafkas_answer() {
     let cases = fixture("edge-replies.json.gz");
     for case in cases.as_array().expect("cases").iter().filter(|case| case["on"] != "controller") {
         let name = case["case"].as_str().expect("a name");
-        let request = ids.ours_in(&bytes_of(&case["request"]));
+        let request = ids.rewrite_request(&bytes_of(&case["request"]));
         let conn = shell.connect();
         let (kafka, ours) = if let Some(order) = case["order"].as_str() {
             let seen = shell.exchange(conn, request, Duration::from_ms(2500));
@@ -38,15 +38,15 @@ fn each_crafted_request_gets_kafkas_answer() {
             (json!(order), json!(correlation_ids.join(",")))
         } else if name.ends_with("then half close") {
             shell.send(conn, request);
-            let answered = shell.next_frame(conn).is_some();
+            let replied = shell.next_frame(conn).is_some();
             shell.close(conn);
-            (case["reply"].clone(), if answered { json!("answered, then closed") } else { json!("closed") })
+            (case["reply"].clone(), if replied { json!("answered, then closed") } else { json!("closed") })
         } else {
             let seen = shell.exchange(conn, request, Duration::from_ms(2500));
             if let Seen::Reply(frame) = &seen {
-                ids.learn(case, frame);
+                ids.map_ids(case, frame);
             }
-            (without_unserved_features(ids.kafkas(case)), ids.ours(case, &seen))
+            (without_unserved_features(ids.expected(case)), ids.ours(case, &seen))
         };
         if !shell.closed.contains(&conn) {
             shell.close(conn);
@@ -79,14 +79,14 @@ fn correlation_id(seen: &Seen) -> String {
 }
 
 /// Ids of topics, members and fetch sessions differ from run to run: recorded ones are replaced by ours in requests, and ours by
-/// recorded ones in answers.
+/// recorded ones in responses.
 #[derive(Default)]
 struct Ids {
     ours_by_recorded: BTreeMap<Vec<u8>, Vec<u8>>,
 }
 
 impl Ids {
-    fn ours_in(&self, request: &[u8]) -> Bytes {
+    fn rewrite_request(&self, request: &[u8]) -> Bytes {
         let mut request = request.to_vec();
         for (recorded, ours) in &self.ours_by_recorded {
             replace(&mut request, recorded, ours);
@@ -95,7 +95,7 @@ impl Ids {
     }
 
     /// Topics are matched by name.
-    fn learn(&mut self, case: &Value, frame: &Bytes) {
+    fn map_ids(&mut self, case: &Value, frame: &Bytes) {
         let Some(body) = decoded(case, frame) else { return };
         let session =
             |body: &Value| body["sessionId"].as_i64().filter(|id| *id != 0).map(|id| (id as i32).to_be_bytes());
@@ -120,13 +120,13 @@ impl Ids {
         }
     }
 
-    fn kafkas(&self, case: &Value) -> Value {
+    fn expected(&self, case: &Value) -> Value {
         match case["reply"].as_str().expect("a reply") {
             "closed" => json!("closed"),
             reply if reply.starts_with("nothing") => json!("nothing"),
             _ => {
                 let reply = Bytes::from(bytes_of(&case["reply"])).slice(4..);
-                normal(case, decoded(case, &reply).unwrap_or(json!("an answer of an API that is not served")))
+                normalize(case, decoded(case, &reply).unwrap_or(json!("an answer of an API that is not served")))
             }
         }
     }
@@ -140,7 +140,7 @@ impl Ids {
                 for (recorded, ours) in &self.ours_by_recorded {
                     replace(&mut frame, ours, recorded);
                 }
-                normal(case, decoded(case, &frame.into()).expect("an answer of a served API"))
+                normalize(case, decoded(case, &frame.into()).expect("an answer of a served API"))
             }
         }
     }
@@ -177,8 +177,8 @@ fn batches(records: Option<&steplog::wire::Records>) -> Value {
     described.collect()
 }
 
-/// What differs between any two runs is replaced: times, the metadata's offset, and rows of APIs that are not served.
-fn normal(case: &Value, mut value: Value) -> Value {
+/// Masks times and the metadata offset, which vary between runs, and drops the APIs that are not served.
+fn normalize(case: &Value, mut value: Value) -> Value {
     if case["api_key"] == 18 {
         let served = |row: &Value| {
             let api = ApiKey(row["apiKey"].as_i64().expect("a key") as i16).api();

@@ -104,7 +104,7 @@ pub fn some_re2_syntax_is_rejected() -> bool {
     })
 }
 
-pub fn remaining_classic_members_are_told_to_rejoin() -> bool {
+pub fn remaining_classic_members_must_rejoin() -> bool {
     let mut shell = coordinator(&[]);
     shell.ask::<ConsumerGroupHeartbeatResponse>(1, &consumer_join());
     let JoinGroupResponse { member_id, generation_id, .. } = shell.ask(JOIN_VERSION, &classic_join(""));

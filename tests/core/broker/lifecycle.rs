@@ -1,4 +1,4 @@
-//! A broker's life on one node: starting, being killed, shutting down, and what each leaves for the next.
+//! A single node's startup, crash and shutdown, and the state that survives a restart.
 
 use bytes::Bytes;
 use steplog::broker::{ConfigError, ServerConfig};
@@ -58,7 +58,7 @@ fn leader_epochs(shell: &Shell) -> Vec<i32> {
 }
 
 #[test]
-fn a_fresh_node_formats_its_directory_and_comes_to_serve() {
+fn a_new_node_formats_its_directory_and_starts_serving() {
     let mut shell = Shell::start(config(&[]));
     assert!(matches!(shell.notes.last(), Some(Note::Serving { .. })), "{:?}", shell.notes);
     let meta = read_file(shell.server.disk_mut(), "meta.properties").expect("formatted");
@@ -105,7 +105,7 @@ fn logs_without_meta_properties_are_not_formatted_over() {
 }
 
 #[test]
-fn a_killed_node_comes_back_at_once_with_all_it_had_acked_two_epochs_later() {
+fn a_killed_node_restarts_immediately_with_all_acked_records_two_epochs_later() {
     let mut shell = Shell::start(config(&[]));
     create_topic(&mut shell, "orders");
     let conn = shell.connect();
@@ -113,7 +113,7 @@ fn a_killed_node_comes_back_at_once_with_all_it_had_acked_two_epochs_later() {
     assert!(shell.next_frame(conn).is_some(), "acked");
     assert_eq!(leader_epochs(&shell), [0]);
 
-    // A lone node does not wait for its own dead session: no time passes.
+    // A single node does not wait for its previous session to expire.
     let shell = Shell::start_on(config(&[]), shell.kill(), 2);
     assert!(shell.listening);
     assert_eq!(shell.now.0, 0);
@@ -126,7 +126,7 @@ fn a_killed_node_comes_back_at_once_with_all_it_had_acked_two_epochs_later() {
 }
 
 #[test]
-fn a_node_begins_with_a_snapshot_of_its_metadata_and_goes_on_with_the_log() {
+fn a_node_loads_its_latest_metadata_snapshot_and_replays_the_rest_of_the_log() {
     let often = || config(&[("metadata.log.max.record.bytes.between.snapshots", "1")]);
     let mut shell = Shell::start(often());
     create_topic(&mut shell, "orders");
@@ -134,7 +134,7 @@ fn a_node_begins_with_a_snapshot_of_its_metadata_and_goes_on_with_the_log() {
     let names = disk.list("__cluster_metadata-0").expect("a directory");
     let snapshots: Vec<&String> = names.iter().filter(|name| name.ends_with(".checkpoint")).collect();
     assert!(!snapshots.is_empty(), "{names:?}");
-    // Only what is behind the last one is read: the log before it may be gone.
+    // Only the latest snapshot and the log after it are needed.
     disk.remove(&format!("__cluster_metadata-0/{}", snapshots[0])).expect("removed");
     let mut shell = Shell::start_on(often(), disk, 2);
     assert!(shell.listening, "{:?}", shell.exit);
@@ -144,7 +144,7 @@ fn a_node_begins_with_a_snapshot_of_its_metadata_and_goes_on_with_the_log() {
 }
 
 #[test]
-fn a_shutdown_in_order_leaves_its_mark_and_the_checkpoints() {
+fn a_clean_shutdown_writes_the_marker_file_and_the_checkpoints() {
     let mut shell = Shell::start(config(&[]));
     create_topic(&mut shell, "orders");
     let conn = shell.connect();
@@ -164,11 +164,11 @@ fn a_shutdown_in_order_leaves_its_mark_and_the_checkpoints() {
     assert!(next.listening);
     assert_eq!(leader_epochs(&next), [2]);
     assert_eq!(text(next.server.disk_mut(), "orders-0/leader-epoch-checkpoint"), "0\n2\n0 0\n2 1\n");
-    assert!(!next.server.disk().exists(".kafka_cleanshutdown"), "good for one start");
+    assert!(!next.server.disk().exists(".kafka_cleanshutdown"), "startup removes the marker");
 }
 
 #[test]
-fn a_torn_tail_is_cut_after_a_kill() {
+fn a_torn_tail_is_truncated_after_a_kill() {
     let mut shell = Shell::start(config(&[]));
     create_topic(&mut shell, "orders");
     let conn = shell.connect();
@@ -183,7 +183,7 @@ fn a_torn_tail_is_cut_after_a_kill() {
 }
 
 #[test]
-fn a_waiting_fetch_gets_what_is_appended_and_names_both_causes() {
+fn an_append_completes_a_delayed_fetch_and_the_response_records_both_causes() {
     let mut shell = Shell::start(config(&[]));
     create_topic(&mut shell, "orders");
     let (reader, writer) = (shell.connect(), shell.connect());
@@ -191,17 +191,17 @@ fn a_waiting_fetch_gets_what_is_appended_and_names_both_causes() {
     assert!(shell.paused.contains(&reader), "muted while it waits");
     assert_eq!(shell.next_frame(reader), None);
     shell.send(writer, produce(1));
-    let answer = shell.next_frame(reader).expect("woken");
-    let (_, body) = decode_response::<FetchResponse>(&answer, 12).expect("a Fetch response");
+    let reply = shell.next_frame(reader).expect("woken");
+    let (_, body) = decode_response::<FetchResponse>(&reply, 12).expect("a Fetch response");
     assert_eq!(body.responses[0].partitions[0].high_watermark, 1);
     assert!(!shell.paused.contains(&reader));
     let mut sends = shell.effects.iter().filter(|effect| matches!(effect.kind, EffectKind::Send { .. }));
-    let last = sends.next_back().expect("the answer");
-    assert_eq!(last.because.earlier.len(), 1, "the request; the append is what is being handled: {last:?}");
+    let last = sends.next_back().expect("a response");
+    assert_eq!(last.because.earlier.len(), 1, "the fetch is the only cause besides the append: {last:?}");
 }
 
 #[test]
-fn a_waiting_fetch_is_answered_empty_when_its_time_is_up() {
+fn a_delayed_fetch_returns_empty_after_max_wait_ms() {
     let mut shell = Shell::start(config(&[]));
     create_topic(&mut shell, "orders");
     let conn = shell.connect();
@@ -209,13 +209,13 @@ fn a_waiting_fetch_is_answered_empty_when_its_time_is_up() {
     shell.wait(Duration::from_ms(499));
     assert_eq!(shell.next_frame(conn), None);
     shell.wait(Duration::from_ms(1));
-    let answer = shell.next_frame(conn).expect("time is up");
-    let (_, body) = decode_response::<FetchResponse>(&answer, 12).expect("a Fetch response");
+    let reply = shell.next_frame(conn).expect("time is up");
+    let (_, body) = decode_response::<FetchResponse>(&reply, 12).expect("a Fetch response");
     assert_eq!(body.responses[0].partitions[0].error_code, 0);
 }
 
 #[test]
-fn a_waiting_request_holds_back_those_behind_it_and_no_other_connection() {
+fn a_delayed_request_blocks_only_its_own_connection() {
     let mut shell = Shell::start(config(&[]));
     create_topic(&mut shell, "orders");
     let (conn, other) = (shell.connect(), shell.connect());
@@ -231,7 +231,7 @@ fn a_waiting_request_holds_back_those_behind_it_and_no_other_connection() {
 }
 
 #[test]
-fn an_idle_connection_is_closed_after_its_time() {
+fn an_idle_connection_is_closed_after_connections_max_idle_ms() {
     let mut shell = Shell::start(config(&[("connections.max.idle.ms", "10000")]));
     let conn = shell.connect();
     shell.wait(Duration::from_ms(9_999));
@@ -241,7 +241,7 @@ fn an_idle_connection_is_closed_after_its_time() {
 }
 
 #[test]
-fn a_failed_write_ends_the_node_with_the_reason() {
+fn a_failed_write_stops_the_node_with_the_reason() {
     let mut shell = Shell::start(config(&[]));
     create_topic(&mut shell, "orders");
     shell.server.disk_mut().set_capacity(Some(0));
@@ -302,7 +302,7 @@ fn the_metadata_log_begins_as_kafkas_does() {
 }
 
 #[test]
-fn every_listed_difference_of_behaviour_is_there_and_no_other() {
+fn every_listed_behaviour_difference_is_demonstrated() {
     let lists = shell::recorded::fixture("differences.json");
     let listed: Vec<&str> = lists["deliberate"]["behaviour"]
         .as_array()
@@ -364,8 +364,8 @@ fn every_listed_difference_of_behaviour_is_there_and_no_other() {
                 DescribeConfigsRequest { resources: vec![broker], include_documentation: true, ..Default::default() };
             let conn = shell.connect();
             shell.send(conn, frame(4, 1, &body));
-            let answer = shell.next_frame(conn).expect("an answer");
-            let (_, body) = decode_response::<DescribeConfigsResponse>(&answer, 4).expect("valid");
+            let reply = shell.next_frame(conn).expect("a response");
+            let (_, body) = decode_response::<DescribeConfigsResponse>(&reply, 4).expect("valid");
             let described = body.results.iter().flat_map(|result| &result.configs);
             described.map(|config| (config.name.as_str(), config.documentation.is_none())).eq([("node.id", true)])
         }),
@@ -415,7 +415,7 @@ fn every_listed_difference_of_behaviour_is_there_and_no_other() {
         ("reading offsets and describing groups waits for replication", groups::a_read_waits_for_replication),
         ("ties in a group are broken by id or name", groups::the_lowest_member_id_becomes_the_next_leader),
         ("regex subscriptions use a subset of the RE2 syntax", groups::some_re2_syntax_is_rejected),
-        ("a migrating group rebalances in two more cases", groups::remaining_classic_members_are_told_to_rejoin),
+        ("a migrating group rebalances in two more cases", groups::remaining_classic_members_must_rejoin),
     ];
     assert_eq!(listed, shown.iter().map(|(name, _)| *name).collect::<Vec<_>>());
     for (name, differs) in shown {
@@ -423,7 +423,7 @@ fn every_listed_difference_of_behaviour_is_there_and_no_other() {
     }
 }
 
-/// A broker that serves while nobody leads its quorum, nor ever will: it was told that the last epoch has come.
+/// A serving broker whose quorum can never elect a leader, because a Vote request has raised the epoch to its maximum.
 fn without_controller(properties: &[(&str, &str)]) -> Shell {
     let mut shell = Shell::start(config(properties));
     let partitions = vec![VotePartition { replica_epoch: i32::MAX, replica_id: 9, ..Default::default() }];
@@ -433,7 +433,7 @@ fn without_controller(properties: &[(&str, &str)]) -> Shell {
 }
 
 #[test]
-fn a_broker_that_no_controller_lets_go_ends_after_five_minutes() {
+fn a_controlled_shutdown_without_a_controller_times_out_after_five_minutes() {
     let mut shell = without_controller(&[]);
     shell.shut_down();
     shell.wait(Duration::from_ms(299_000));
@@ -443,10 +443,10 @@ fn a_broker_that_no_controller_lets_go_ends_after_five_minutes() {
 }
 
 #[test]
-fn a_start_that_finds_no_controller_leaves_the_mark_of_the_clean_stop_before_it() {
+fn a_start_without_a_controller_keeps_the_clean_shutdown_marker() {
     let mut shell = without_controller(&[("controlled.shutdown.enable", "false")]);
     shell.shut_down();
-    assert_eq!(shell.exit, Some((0, ExitReason::Shutdown)), "it does not ask");
+    assert_eq!(shell.exit, Some((0, ExitReason::Shutdown)), "controlled shutdown is disabled");
     let shell = Shell::start_on(config(&[]), shell.kill(), 2);
     assert!(!shell.listening);
     assert!(shell.kill().exists(".kafka_cleanshutdown"));

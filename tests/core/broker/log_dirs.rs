@@ -1,4 +1,4 @@
-//! A broker with several log directories: where its partitions lie, and what is left of it when one of them fails.
+//! Multiple log directories: partition placement, moves and directory failures.
 
 use bytes::Bytes;
 use steplog::broker::ServerConfig;
@@ -29,7 +29,7 @@ fn create(shell: &mut Shell, name: &str, num_partitions: i32) {
     shell.ask::<CreateTopicsResponse>(7, &CreateTopicsRequest { topics: vec![topic], ..Default::default() });
 }
 
-/// The error that a record for this partition meets.
+/// Produces one record and returns the error code.
 fn produce(shell: &mut Shell, topic: &str, index: i32) -> ErrorCode {
     produce_as(shell, topic, index, ProducerIdentity::NONE)
 }
@@ -41,16 +41,16 @@ fn produce_as(shell: &mut Shell, topic: &str, index: i32, producer: ProducerIden
     let partition = PartitionProduceData { index, records, ..Default::default() };
     let topic = TopicProduceData { name: topic.to_string(), partition_data: vec![partition], ..Default::default() };
     let body = ProduceRequest { acks: -1, timeout_ms: 1000, topic_data: vec![topic], ..Default::default() };
-    let answer: ProduceResponse = shell.ask(11, &body);
-    ErrorCode(answer.responses[0].partition_responses[0].error_code)
+    let response: ProduceResponse = shell.ask(11, &body);
+    ErrorCode(response.responses[0].partition_responses[0].error_code)
 }
 
-/// What a consumer reads from the beginning of a partition: an error, or bytes.
+/// Fetches from offset 0.
 fn fetch(shell: &mut Shell, topic: &str, partition: i32) -> Result<Bytes, ErrorCode> {
     let partition = FetchPartition { partition, partition_max_bytes: 1 << 20, ..Default::default() };
     let topic = FetchTopic { topic: topic.to_string(), partitions: vec![partition], ..Default::default() };
-    let answer: FetchResponse = shell.ask(12, &FetchRequest { topics: vec![topic], ..Default::default() });
-    let data = &answer.responses[0].partitions[0];
+    let response: FetchResponse = shell.ask(12, &FetchRequest { topics: vec![topic], ..Default::default() });
+    let data = &response.responses[0].partitions[0];
     match ErrorCode(data.error_code) {
         ErrorCode::NONE => Ok(data.records.as_ref().expect("records").to_bytes().expect("in memory")),
         error => Err(error),
@@ -58,12 +58,12 @@ fn fetch(shell: &mut Shell, topic: &str, partition: i32) -> Result<Bytes, ErrorC
 }
 
 fn describe(shell: &mut Shell) -> Vec<DescribeLogDirsResult> {
-    let answer: DescribeLogDirsResponse = shell.ask(5, &DescribeLogDirsRequest { topics: None, ..Default::default() });
-    answer.results
+    let reply: DescribeLogDirsResponse = shell.ask(5, &DescribeLogDirsRequest { topics: None, ..Default::default() });
+    reply.results
 }
 
 /// The partitions in a directory, as `topic-index`.
-fn held(log_dir: &DescribeLogDirsResult) -> Vec<String> {
+fn hosted(log_dir: &DescribeLogDirsResult) -> Vec<String> {
     let of = |topic: &steplog::wire::messages::administration::log_dirs::DescribeLogDirsTopic| {
         topic.partitions.iter().map(|one| format!("{}-{}", topic.name, one.partition_index)).collect::<Vec<_>>()
     };
@@ -74,8 +74,8 @@ fn alter(shell: &mut Shell, path: &str, name: &str, partition: i32) -> ErrorCode
     let topic = AlterReplicaLogDirTopic { name: name.to_string(), partitions: vec![partition], ..Default::default() };
     let dir = AlterReplicaLogDir { path: path.to_string(), topics: vec![topic], ..Default::default() };
     let body = AlterReplicaLogDirsRequest { dirs: vec![dir], ..Default::default() };
-    let answer: AlterReplicaLogDirsResponse = shell.ask(2, &body);
-    ErrorCode(answer.results[0].partitions[0].error_code)
+    let response: AlterReplicaLogDirsResponse = shell.ask(2, &body);
+    ErrorCode(response.results[0].partitions[0].error_code)
 }
 
 fn text_of(disk: &mut MemoryDisk, path: &str) -> String {
@@ -83,14 +83,14 @@ fn text_of(disk: &mut MemoryDisk, path: &str) -> String {
 }
 
 #[test]
-fn partitions_spread_over_the_directories_and_are_found_where_they_lie() {
+fn partitions_are_spread_over_the_directories_and_found_after_a_restart() {
     let mut shell = Shell::start(three());
     create(&mut shell, "a", 4);
     create(&mut shell, "b", 2);
     let before = describe(&mut shell);
     let names: Vec<&str> = before.iter().map(|log_dir| log_dir.log_dir.as_str()).collect();
     assert_eq!(names, ["/one", "/two", "/three"]);
-    let partitions: Vec<Vec<String>> = before.iter().map(held).collect();
+    let partitions: Vec<Vec<String>> = before.iter().map(hosted).collect();
     assert_eq!(partitions, [["a-0", "a-3"], ["a-1", "b-0"], ["a-2", "b-1"]]);
     assert_eq!(produce(&mut shell, "b", 0), ErrorCode::NONE);
     shell.shut_down();
@@ -106,12 +106,12 @@ fn partitions_spread_over_the_directories_and_are_found_where_they_lie() {
     assert!(disk.exists("/three/.kafka_cleanshutdown"));
 
     let mut shell = Shell::start_on(three(), disk, 2);
-    assert_eq!(describe(&mut shell).iter().map(held).collect::<Vec<_>>(), partitions);
+    assert_eq!(describe(&mut shell).iter().map(hosted).collect::<Vec<_>>(), partitions);
     assert!(!fetch(&mut shell, "b", 0).expect("readable").is_empty());
 }
 
 #[test]
-fn one_directory_fails_and_the_broker_goes_on_with_the_others() {
+fn the_other_directories_keep_serving_when_one_fails() {
     let mut shell = Shell::start(three());
     create(&mut shell, "a", 3);
     assert_eq!((0..3).map(|index| produce(&mut shell, "a", index)).collect::<Vec<_>>(), [ErrorCode::NONE; 3]);
@@ -120,7 +120,7 @@ fn one_directory_fails_and_the_broker_goes_on_with_the_others() {
     assert!(
         shell.notes.iter().any(|note| matches!(note, Note::LogDirFailed { log_dir, error }
             if log_dir == "/two" && error.starts_with("/two/a-1/"))),
-        "told which, and why"
+        "the note names the directory and the error"
     );
     assert_eq!(fetch(&mut shell, "a", 1), Err(ErrorCode::KAFKA_STORAGE_ERROR));
     for index in [0, 2] {
@@ -129,16 +129,16 @@ fn one_directory_fails_and_the_broker_goes_on_with_the_others() {
     }
     let state = shell.server.state();
     let leaders: Vec<i32> = state.topics[0].partitions.iter().map(|partition| partition.leader).collect();
-    assert_eq!(leaders, [1, -1, 1], "the controller has heard of it");
+    assert_eq!(leaders, [1, -1, 1], "the controller was notified");
     let errors: Vec<i16> = describe(&mut shell).iter().map(|log_dir| log_dir.error_code).collect();
     assert_eq!(errors, [0, ErrorCode::KAFKA_STORAGE_ERROR.0, 0]);
-    // What is new goes where it can.
+    // New partitions are placed in the healthy directories.
     create(&mut shell, "b", 2);
     assert_eq!((produce(&mut shell, "b", 0), produce(&mut shell, "b", 1)), (ErrorCode::NONE, ErrorCode::NONE));
     shell.wait(Duration::from_ms(120_000));
     assert_eq!(shell.exit, None);
 
-    // Mended, it serves again what it held.
+    // After a restart, the repaired directory serves its partitions again.
     shell.shut_down();
     let mut shell = Shell::start_on(three(), shell.kill(), 2);
     assert!(shell.listening, "{:?}", shell.exit);
@@ -151,15 +151,15 @@ fn a_log_moves_to_another_directory_while_it_is_written_and_read() {
     create(&mut shell, "a", 3);
     (0..20).for_each(|_| assert_eq!(produce(&mut shell, "a", 1), ErrorCode::NONE));
     let before = fetch(&mut shell, "a", 1).expect("readable");
-    assert_eq!(alter(&mut shell, "/two", "a", 1), ErrorCode::NONE, "it is there");
+    assert_eq!(alter(&mut shell, "/two", "a", 1), ErrorCode::NONE, "already in that directory");
     assert_eq!(alter(&mut shell, "/four", "a", 1), ErrorCode::LOG_DIR_NOT_FOUND);
     assert_eq!(alter(&mut shell, "/one", "b", 1), ErrorCode::UNKNOWN_TOPIC_OR_PARTITION);
     assert_eq!(alter(&mut shell, "/three", "a", 1), ErrorCode::NONE);
-    let partitions = |shell: &mut Shell| describe(shell).iter().map(held).collect::<Vec<_>>();
+    let partitions = |shell: &mut Shell| describe(shell).iter().map(hosted).collect::<Vec<_>>();
     assert_eq!(partitions(&mut shell), [vec!["a-0"], vec![], vec!["a-1", "a-2"]]);
     assert_eq!(produce(&mut shell, "a", 1), ErrorCode::NONE);
     assert!(fetch(&mut shell, "a", 1).expect("readable").starts_with(&before));
-    // What it left is removed, and the directory that it left may fail.
+    // The old copy is deleted, so a failure of the source directory has no effect.
     shell.wait(Duration::from_ms(61_000));
     let left: Vec<String> = shell.server.disk().list("/two").expect("readable");
     assert!(!left.iter().any(|name| name.starts_with("a-1")), "{left:?}");
@@ -171,8 +171,8 @@ fn a_log_moves_to_another_directory_while_it_is_written_and_read() {
 }
 
 #[test]
-fn the_broker_ends_with_the_directory_of_its_metadata_and_with_the_last_one() {
-    let ends = |config: ServerConfig, failing: &[&str]| {
+fn the_broker_exits_when_the_metadata_directory_or_the_last_log_directory_fails() {
+    let exit_reason = |config: ServerConfig, failing: &[&str]| {
         let mut shell = Shell::start(config);
         create(&mut shell, "a", 3);
         for directory in failing {
@@ -185,15 +185,15 @@ fn the_broker_ends_with_the_directory_of_its_metadata_and_with_the_last_one() {
             other => panic!("{other:?}"),
         }
     };
-    let text = ends(three(), &["a-0"]);
+    let text = exit_reason(three(), &["a-0"]);
     assert!(text.starts_with("/one/a-0/"), "{text}");
     let apart = config(&[("log.dirs", "/one,/two"), ("metadata.log.dir", "/metadata")]);
-    let text = ends(apart, &["/one", "/two"]);
+    let text = exit_reason(apart, &["/one", "/two"]);
     assert!(text.starts_with("/two/a-1/") && text.ends_with("no other log directory is left"), "{text}");
 }
 
 #[test]
-fn a_directory_that_has_failed_at_the_start_is_left_out() {
+fn a_directory_that_fails_at_startup_is_offline() {
     let mut shell = Shell::start(three());
     create(&mut shell, "a", 3);
     shell.shut_down();
@@ -208,7 +208,7 @@ fn a_directory_that_has_failed_at_the_start_is_left_out() {
 }
 
 #[test]
-fn a_directory_that_is_not_this_nodes_is_refused_with_what_to_do() {
+fn a_foreign_or_unformatted_directory_is_rejected_with_advice() {
     let refused = |disk: MemoryDisk, config: ServerConfig| match Shell::start_on(config, disk, 2).exit {
         Some((1, ExitReason::BadDirectory(text))) => text,
         other => panic!("{other:?}"),
@@ -226,9 +226,9 @@ fn a_directory_that_is_not_this_nodes_is_refused_with_what_to_do() {
     let meta = text_of(&mut disk, "meta.properties");
     let without_id: Vec<&str> = meta.lines().filter(|line| !line.contains("directory.id")).collect();
     disk.replace("/two/meta.properties", without_id.join("\n").as_bytes()).expect("written");
-    assert!(Shell::start_on(three(), disk, 2).listening, "the advice helps");
+    assert!(Shell::start_on(three(), disk, 2).listening, "the suggested fix works");
     // Another node's, another cluster's, a copy, and the metadata log in the wrong place.
-    for (from, to, told) in [
+    for (from, to, expected) in [
         ("node.id=1", "node.id=7", "/two/meta.properties: stored node.id 7 doesn't match 1."),
         ("AAAAAAAAAAAAAAAAAAAAAA", "AAAAAAAAAAAAAAAAAAAABB", "/two/meta.properties: stored cluster.id "),
         ("", "", "/two and /one: one directory.id in both."),
@@ -237,7 +237,7 @@ fn a_directory_that_is_not_this_nodes_is_refused_with_what_to_do() {
         let foreign = text_of(&mut disk, "meta.properties").replace(from, to);
         disk.replace("/two/meta.properties", foreign.as_bytes()).expect("written");
         let text = refused(disk, three());
-        assert!(text.starts_with(told), "{text}");
+        assert!(text.starts_with(expected), "{text}");
     }
     let mut disk = formatted();
     disk.open("/three/__cluster_metadata-0/00000000000000000000.log", true).expect("created");
@@ -246,7 +246,7 @@ fn a_directory_that_is_not_this_nodes_is_refused_with_what_to_do() {
 }
 
 #[test]
-fn a_moved_log_knows_the_epochs_and_producers_of_records_that_are_deleted() {
+fn a_moved_log_keeps_the_epochs_and_producer_state_of_deleted_records() {
     let mut shell = Shell::start(three());
     create(&mut shell, "a", 1);
     let producer = ProducerIdentity { producer_id: 7, producer_epoch: 0, base_sequence: 0 };
@@ -261,13 +261,13 @@ fn a_moved_log_knows_the_epochs_and_producers_of_records_that_are_deleted() {
 }
 
 #[test]
-fn a_cordoned_directory_takes_no_new_log_and_a_broker_without_another_no_replica() {
+fn a_cordoned_directory_gets_no_new_log_and_a_fully_cordoned_broker_gets_no_replica() {
     let cordoned = |log_dirs| Shell::start(config(&[("log.dirs", "/one,/two"), ("cordoned.log.dirs", log_dirs)]));
     let mut shell = cordoned("/one");
     create(&mut shell, "a", 2);
     assert_eq!(alter(&mut shell, "/one", "a", 0), ErrorCode::INVALID_REPLICA_ASSIGNMENT);
-    let told: Vec<_> = describe(&mut shell).iter().map(|log_dir| (log_dir.is_cordoned, held(log_dir).len())).collect();
-    assert_eq!(told, [(true, 0), (false, 2)]);
+    let dirs: Vec<_> = describe(&mut shell).iter().map(|dir| (dir.is_cordoned, hosted(dir).len())).collect();
+    assert_eq!(dirs, [(true, 0), (false, 2)]);
     let mut shell = cordoned("*");
     create(&mut shell, "a", 1);
     assert!(shell.server.state().topics.is_empty());

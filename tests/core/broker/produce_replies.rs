@@ -1,5 +1,5 @@
-//! Hand-made Produce requests, step by step, each with the answer, the connection's state and the log's end that Apache
-//! Kafka 4.3.0 gave.
+//! Hand-built Produce requests. After each one, the response, the connection state and the log end offset must match
+//! those recorded from Apache Kafka 4.3.0.
 
 use bytes::Bytes;
 use serde_json::{Value, json};
@@ -33,9 +33,9 @@ const ATTRIBUTE_TRANSACTIONAL: i16 = 0x10;
 /// Key, value and timestamp delta.
 type RecordFields = (Option<Vec<u8>>, Option<Vec<u8>>, i64);
 
-/// A batch written field by field, wrong ones too.
+/// A batch whose fields can all be set, even to invalid values.
 #[derive(Clone)]
-struct B {
+struct RawBatch {
     base_offset: i64,
     length_add: i32,
     leader_epoch: i32,
@@ -53,8 +53,8 @@ struct B {
     gzip: bool,
 }
 
-fn b() -> B {
-    B {
+fn b() -> RawBatch {
+    RawBatch {
         base_offset: 0,
         length_add: 0,
         leader_epoch: -1,
@@ -73,31 +73,31 @@ fn b() -> B {
     }
 }
 
-impl B {
-    fn ids(mut self, producer_id: i64, epoch: i16, sequence: i32) -> B {
+impl RawBatch {
+    fn ids(mut self, producer_id: i64, epoch: i16, sequence: i32) -> RawBatch {
         self.producer = (producer_id, epoch, sequence);
         self
     }
 
-    fn record(mut self, key: Option<&str>, value: Option<&str>, delta: i64) -> B {
+    fn record(mut self, key: Option<&str>, value: Option<&str>, delta: i64) -> RawBatch {
         let bytes = |text: &str| text.as_bytes().to_vec();
         self.records.push((key.map(bytes), value.map(bytes), delta));
         self
     }
 
-    fn n(mut self, count: usize) -> B {
+    fn n(mut self, count: usize) -> RawBatch {
         for i in 0..count {
             self = self.record(Some("k"), Some(&format!("v{i}")), 0);
         }
         self
     }
 
-    fn with(mut self, change: impl FnOnce(&mut B)) -> B {
+    fn with(mut self, change: impl FnOnce(&mut RawBatch)) -> RawBatch {
         change(&mut self);
         self
     }
 
-    /// `clock` gives the timestamp of a batch that names none.
+    /// `clock` gives the timestamp of a batch that has none.
     fn bytes(&self, clock: &mut i64) -> Vec<u8> {
         let first = self.first_timestamp.unwrap_or_else(|| {
             *clock += 1;
@@ -120,10 +120,10 @@ impl B {
         }
         let mut attributes = self.attributes;
         if self.gzip {
-            let mut packer = flate2::read::GzEncoder::new(records.as_slice(), flate2::Compression::default());
-            let mut packed = Vec::new();
-            std::io::Read::read_to_end(&mut packer, &mut packed).expect("gzip");
-            records = packed;
+            let mut encoder = flate2::read::GzEncoder::new(records.as_slice(), flate2::Compression::default());
+            let mut compressed = Vec::new();
+            std::io::Read::read_to_end(&mut encoder, &mut compressed).expect("gzip");
+            records = compressed;
             attributes |= 1;
         }
         let count = self.records.len() as i32;
@@ -148,7 +148,7 @@ impl B {
     }
 }
 
-/// One case under way: its own topic on the shared broker.
+/// A running case. It has its own topic on the shared broker.
 struct Case<'a> {
     shell: &'a mut Option<Shell>,
     differences: &'a mut Differences,
@@ -162,7 +162,7 @@ struct Case<'a> {
     correlation_id: i32,
     clock: i64,
     sent: Vec<(usize, i64)>,
-    answered: Vec<(usize, i64)>,
+    append_times: Vec<(usize, i64)>,
 }
 
 impl Case<'_> {
@@ -179,8 +179,8 @@ impl Case<'_> {
         let request = self.frame(version, body);
         let conn = self.conn;
         match self.shell().exchange(conn, request, Duration::from_ms(5000)) {
-            Seen::Reply(frame) => decode_response::<R>(&frame, version).expect("an answer").1,
-            other => panic!("{other:?} instead of an answer"),
+            Seen::Reply(frame) => decode_response::<R>(&frame, version).expect("a response").1,
+            other => panic!("{other:?} instead of a response"),
         }
     }
 
@@ -190,7 +190,7 @@ impl Case<'_> {
             value: Some(value.to_string()),
             ..Default::default()
         });
-        // The brokers take turns, from broker 1 up to this one.
+        // Round robin over the brokers from 1 to this one.
         let brokers = (1..=self.shell().server.config().node_id).cycle();
         let assignments = (0..partitions).zip(brokers).map(|(partition_index, broker)| CreatableReplicaAssignment {
             partition_index,
@@ -231,11 +231,11 @@ impl Case<'_> {
         panic!("no producer id");
     }
 
-    fn bytes(&mut self, batch: &B) -> Vec<u8> {
+    fn bytes(&mut self, batch: &RawBatch) -> Vec<u8> {
         batch.bytes(&mut self.clock)
     }
 
-    fn send(&mut self, what: &str, batch: B) {
+    fn send(&mut self, what: &str, batch: RawBatch) {
         let bytes = self.bytes(&batch);
         self.send_bytes(what, bytes);
     }
@@ -244,12 +244,12 @@ impl Case<'_> {
         self.step(what, 11, -1, None, "", 0, Some(records));
     }
 
-    fn step_batch(&mut self, what: &str, version: i16, acks: i16, partition: i32, batch: B) {
+    fn step_batch(&mut self, what: &str, version: i16, acks: i16, partition: i32, batch: RawBatch) {
         let bytes = self.bytes(&batch);
         self.step(what, version, acks, None, "", partition, Some(bytes));
     }
 
-    fn transactional(&mut self, what: &str, version: i16, id: Option<&str>, batch: B) {
+    fn transactional(&mut self, what: &str, version: i16, id: Option<&str>, batch: RawBatch) {
         let bytes = self.bytes(&batch.with(|batch| batch.attributes = ATTRIBUTE_TRANSACTIONAL));
         self.step(what, version, -1, id, "", 0, Some(bytes));
     }
@@ -316,7 +316,7 @@ impl Case<'_> {
         self.finish_step(what, response);
     }
 
-    /// Bytes that are no Produce request of ours.
+    /// Sends bytes that the encoder cannot produce.
     fn raw(&mut self, what: &str, bytes: Vec<u8>) {
         let conn = self.conn;
         let response = match self.shell().exchange(conn, bytes, Duration::from_ms(2000)) {
@@ -350,7 +350,7 @@ impl Case<'_> {
         self.next_step += 1;
     }
 
-    /// A step that is no request; what it leaves is compared by the next one.
+    /// A step without a request. Only the log end offset is compared.
     fn note(&mut self, what: &str) {
         assert_eq!(self.steps[self.next_step]["request"], what);
         let end = self.log_end_offset();
@@ -377,8 +377,8 @@ impl Case<'_> {
     }
 
     fn delete_records(&mut self, offset: i64) {
-        let asked = DeleteRecordsPartition { offset, ..Default::default() };
-        let topic = DeleteRecordsTopic { name: self.topic.clone(), partitions: vec![asked], ..Default::default() };
+        let wanted = DeleteRecordsPartition { offset, ..Default::default() };
+        let topic = DeleteRecordsTopic { name: self.topic.clone(), partitions: vec![wanted], ..Default::default() };
         let body = DeleteRecordsRequest { topics: vec![topic], timeout_ms: 1000, ..Default::default() };
         let response: DeleteRecordsResponse = self.call(2, &body);
         let partition = &response.topics[0].partitions[0];
@@ -386,8 +386,8 @@ impl Case<'_> {
     }
 
     fn log_end_offset(&mut self) -> Value {
-        let asked = ListOffsetsPartition { timestamp: -1, ..Default::default() };
-        let topic = ListOffsetsTopic { name: self.topic.clone(), partitions: vec![asked], ..Default::default() };
+        let wanted = ListOffsetsPartition { timestamp: -1, ..Default::default() };
+        let topic = ListOffsetsTopic { name: self.topic.clone(), partitions: vec![wanted], ..Default::default() };
         let body = ListOffsetsRequest { replica_id: -1, topics: vec![topic], ..Default::default() };
         let response: ListOffsetsResponse = self.call(7, &body);
         let partition = &response.topics[0].partitions[0];
@@ -418,13 +418,13 @@ impl Case<'_> {
             "partition": partition.index,
             "error_code": partition.error_code,
             "error": ErrorCode(partition.error_code).name(),
-            "error_message": partition.error_message.as_ref().map(|text| self.normal(text)),
+            "error_message": partition.error_message.as_ref().map(|text| self.normalize(text)),
             "base_offset": partition.base_offset,
-            "log_append_time": self.in_words(partition.log_append_time_ms),
+            "log_append_time": self.describe_time(partition.log_append_time_ms),
             "log_start_offset": partition.log_start_offset,
         });
         let errors = partition.record_errors.iter().map(|error| {
-            let message = error.batch_index_error_message.as_ref().map(|text| self.normal(text));
+            let message = error.batch_index_error_message.as_ref().map(|text| self.normalize(text));
             json!({"batch_index": error.batch_index, "message": message})
         });
         described["record_errors"] = errors.collect();
@@ -435,23 +435,23 @@ impl Case<'_> {
         described
     }
 
-    /// Whose time is it?
-    fn in_words(&mut self, time: i64) -> Value {
+    /// Describes a timestamp by the step that it came from, as the recording does.
+    fn describe_time(&mut self, time: i64) -> Value {
         if time <= 0 {
             return json!(time);
         }
         let step_of = |list: &[(usize, i64)]| list.iter().find(|(_, t)| *t == time).map(|(step, _)| *step);
         if let Some(step) = step_of(&self.sent) {
             json!(format!("maxTimestamp of the batch of step {step}"))
-        } else if let Some(step) = step_of(&self.answered) {
+        } else if let Some(step) = step_of(&self.append_times) {
             json!(format!("the log_append_time answered in step {step}"))
         } else {
-            self.answered.push((self.next_step, time));
+            self.append_times.push((self.next_step, time));
             json!("now")
         }
     }
 
-    fn normal(&self, text: &str) -> String {
+    fn normalize(&self, text: &str) -> String {
         let mut out = String::new();
         let mut digits = String::new();
         for character in text.replace(&self.topic, "{topic}").chars().chain(['\0']) {
@@ -475,13 +475,13 @@ impl Case<'_> {
         out
     }
 
-    /// The broker ends, in order or not, and a new life begins over its disk.
-    fn restart(&mut self, in_order: bool) {
+    /// Stops or kills the broker, and restarts it on the same disk.
+    fn restart(&mut self, is_clean: bool) {
         let mut shell = self.shell.take().expect("running");
         let now = shell.now;
-        if in_order {
+        if is_clean {
             shell.shut_down();
-            assert!(shell.exit.is_some(), "a shutdown ends");
+            assert!(shell.exit.is_some(), "the shutdown completes");
         }
         let mut next = Shell::start_on(config(&NO_AUTO_CREATE), shell.kill(), now.0);
         assert!(next.listening, "{:?}", next.exit);
@@ -495,7 +495,7 @@ const UNKNOWN_ID: Uuid = Uuid([0, 0, 0, 0, 0, 0, 0, 7, 0, 0, 0, 0, 0, 0, 0, 7]);
 const OTHER_PORT: u16 = 25192;
 const NO_AUTO_CREATE: [(&str, &str); 1] = [("auto.create.topics.enable", "false")];
 
-/// Kafka's order of partitions in an answer varies.
+/// Kafka's order of partitions in a response varies.
 fn by_partition(mut response: Value) -> Value {
     if let Some(partitions) = response.as_array_mut() {
         partitions.sort_by_key(|partition| partition["partition"].as_i64());
@@ -528,7 +528,7 @@ impl Run {
             correlation_id: 0,
             clock: WALL_MS - 200_000,
             sent: Vec::new(),
-            answered: Vec::new(),
+            append_times: Vec::new(),
         };
         let configs = recorded["topic_config"].as_object().cloned().unwrap_or_default();
         let configs: Vec<(&str, &str)> =
@@ -543,7 +543,7 @@ impl Run {
 }
 
 #[test]
-fn each_hand_made_produce_request_gets_kafkas_answer() {
+fn responses_to_hand_built_produce_requests_match_kafka() {
     let recorded = fixture("produce-replies.json.gz");
     let mut run = Run {
         shell: Some(Shell::start(config(&NO_AUTO_CREATE))),
@@ -854,18 +854,18 @@ fn broken_batches(run: &mut Run) {
 }
 
 /// One record, padded so that the whole batch has this size.
-fn of_size(size: usize) -> B {
+fn of_size(size: usize) -> RawBatch {
     let fits = |key: usize, value: usize| {
         let field = |length: usize| size_of_varlong(length as i64) + length;
         let body = 3 + field(key) + field(value) + 1;
         61 + size_of_varlong(body as i64) + body
     };
-    // A length that grows by a byte leaves one size out; another key then fits.
+    // Some sizes are skipped where a varint grows by a byte. Another key length reaches them.
     let padding = (1..4).find_map(|key| {
         let value = (0..size).rev().find(|value| fits(key, *value) <= size)?;
         (fits(key, value) == size).then_some((key, value))
     });
-    let (key, value) = padding.expect("a size that can be had");
+    let (key, value) = padding.expect("a reachable size");
     b().record(Some(&"k".repeat(key)), Some(&"x".repeat(value)), 0)
 }
 
@@ -954,7 +954,7 @@ fn names_and_partitions(run: &mut Run) {
         c.send("partition 0 seq 1", b().ids(p, 0, 1).n(1));
     });
     run.case("internal-topic", |c| {
-        // Kafka's coordinators create these when they are first asked for.
+        // Kafka's coordinators create these on first use.
         c.create_topic("__consumer_offsets", 50, &[]);
         c.create_topic("__transaction_state", 50, &[]);
         let records = c.bytes(&b().n(1));
@@ -969,11 +969,11 @@ fn names_and_partitions(run: &mut Run) {
 
 fn transactions(run: &mut Run) {
     run.case("transactional", |c| {
-        let stranger = || b().ids(777_770, 0, 0).n(1);
-        c.transactional("transactional bit, transactionalId null", 11, None, stranger());
+        let unknown_pid = || b().ids(777_770, 0, 0).n(1);
+        c.transactional("transactional bit, transactionalId null", 11, None, unknown_pid());
         let unknown = Some("no-such-tx");
-        c.transactional("v11, transactional id never initialised, pid 777770", 11, unknown, stranger());
-        c.transactional("v12, transactional id never initialised, pid 777770", 12, unknown, stranger());
+        c.transactional("v11, transactional id never initialised, pid 777770", 11, unknown, unknown_pid());
+        c.transactional("v12, transactional id never initialised, pid 777770", 12, unknown, unknown_pid());
         c.transactional("v12, transactional bit, pid -1", 12, Some("tx-1"), b().n(1));
         let id = Some("tx-1");
         let (producer_id, epoch) = c.init_producer_id(id);
@@ -1007,7 +1007,7 @@ fn transactions(run: &mut Run) {
 }
 
 fn restarts(run: &mut Run) {
-    for (name, in_order, note) in [
+    for (name, is_clean, note) in [
         ("restart-term", true, "broker stopped cleanly (SIGTERM) and started again"),
         ("restart-kill", false, "broker SIGKILLed and started again"),
     ] {
@@ -1016,7 +1016,7 @@ fn restarts(run: &mut Run) {
             for i in 0..3 {
                 c.send(&format!("seq {i}"), b().ids(p, 0, i).n(1));
             }
-            c.restart(in_order);
+            c.restart(is_clean);
             c.note(note);
             for (what, sequence) in [
                 ("seq 2 again (newest batch)", 2),
@@ -1031,13 +1031,13 @@ fn restarts(run: &mut Run) {
     }
 }
 
-/// Ours is broker 2. Of broker 1 there is only what the controller hears.
+/// The broker under test is broker 2. Broker 1 is only registered with the controller.
 fn second_broker(run: &mut Run) {
     let mut shell = Shell::start(config(&[("node.id", "2")]));
     shell.register_broker(1, OTHER_PORT);
     run.shell = Some(shell);
     run.case("not-leader", |c| {
-        // That is broker 1's to tell.
+        // Only broker 1 could report the log end offset.
         c.steps.iter_mut().for_each(|step| step["log_end_offset_after"] = Value::Null);
         for version in [9, 10, 11, 13] {
             let what = format!("version {version} to broker 2; leader of partition 0 is broker 1");

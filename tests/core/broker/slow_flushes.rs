@@ -17,7 +17,7 @@ use crate::support::shell::{Shell, WALL_MS, config, frame};
 
 const PRODUCE_VERSION: i16 = 11;
 
-/// A broker with the topic `t` of two partitions. From here on it gets no answer to a flush.
+/// A broker with the topic `t` of two partitions. Its flushes stay pending until `complete_flushes`.
 struct Broker(Shell<DeferringDisk>);
 
 impl Broker {
@@ -59,7 +59,7 @@ impl Broker {
         Some(ErrorCode(response.responses[0].partition_responses[0].error_code))
     }
 
-    /// Completes the flushes that were asked for so far.
+    /// Completes the flushes that were requested so far.
     fn complete_flushes(&mut self) {
         for (file, token) in self.0.held_flushes.replace(Vec::new()).unwrap() {
             let result = self.0.server.disk_mut().flush_deferred(file);

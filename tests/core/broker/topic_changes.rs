@@ -1,5 +1,4 @@
-//! What becomes of topics while a broker runs: their end, on disk and for those who wait for them, and configurations
-//! that take effect at once.
+//! Topic deletion and dynamic config changes on a running broker.
 
 use steplog::disk::{Disk, Slice};
 use steplog::log::PartitionMetadata;
@@ -23,9 +22,9 @@ use crate::support::shell::{Shell, config, frame};
 pub(super) const TOPIC: i8 = 2;
 pub(super) const BROKER: i8 = 4;
 
-fn answer<M: Message>(shell: &mut Shell, conn: ConnId, version: i16) -> M {
-    let frame = shell.next_frame(conn).expect("an answer");
-    decode_response::<M>(&frame, version).expect("a valid answer").1
+fn receive<M: Message>(shell: &mut Shell, conn: ConnId, version: i16) -> M {
+    let frame = shell.next_frame(conn).expect("a response");
+    decode_response::<M>(&frame, version).expect("a valid response").1
 }
 
 pub(super) fn create(shell: &mut Shell, name: &str) -> Uuid {
@@ -85,24 +84,24 @@ fn directories(shell: &Shell, of: &str) -> Vec<String> {
 }
 
 #[test]
-fn a_deleted_topics_directory_is_put_aside_and_removed_after_a_while() {
+fn a_deleted_topics_directory_is_renamed_and_removed_after_the_delay() {
     let mut shell = Shell::start(config(&[]));
     create(&mut shell, "orders");
     assert_eq!(produce(&mut shell, "orders", b"one"), (0, 0));
     assert_eq!(delete(&mut shell, "orders"), 0);
-    let aside = directories(&shell, "orders-0");
-    assert_eq!(aside.len(), 1);
-    assert!(aside[0].starts_with("orders-0.") && aside[0].ends_with("-delete"), "{aside:?}");
-    assert_eq!(aside[0].len(), "orders-0.".len() + 32 + "-delete".len());
+    let renamed = directories(&shell, "orders-0");
+    assert_eq!(renamed.len(), 1);
+    assert!(renamed[0].starts_with("orders-0.") && renamed[0].ends_with("-delete"), "{renamed:?}");
+    assert_eq!(renamed[0].len(), "orders-0.".len() + 32 + "-delete".len());
     shell.wait(Duration::from_ms(59_900));
-    assert_eq!(directories(&shell, "orders-0"), aside);
+    assert_eq!(directories(&shell, "orders-0"), renamed);
     shell.wait(Duration::from_ms(200));
     assert_eq!(directories(&shell, "orders-0"), Vec::<String>::new());
     assert_eq!(produce(&mut shell, "orders", b"two").0, ErrorCode::UNKNOWN_TOPIC_OR_PARTITION.0);
 }
 
 #[test]
-fn what_a_broker_did_not_come_to_remove_goes_in_its_next_life() {
+fn a_pending_directory_deletion_completes_after_a_restart() {
     let mut shell = Shell::start(config(&[("log.segment.delete.delay.ms", "1000")]));
     create(&mut shell, "orders");
     assert_eq!(delete(&mut shell, "orders"), 0);
@@ -124,7 +123,7 @@ fn a_topic_that_is_created_again_has_a_new_id_and_begins_empty() {
     let second = create(&mut shell, "orders");
     assert_ne!(first, second);
     assert_eq!(produce(&mut shell, "orders", b"three"), (0, 0));
-    // The old directory goes, the new one stays, also over a crash.
+    // The old directory is removed. The new one survives a crash.
     shell.wait(Duration::from_ms(61_000));
     assert_eq!(directories(&shell, "orders-0"), ["orders-0"]);
     let mut shell = Shell::start_on(config(&[]), shell.kill(), 2);
@@ -132,7 +131,7 @@ fn a_topic_that_is_created_again_has_a_new_id_and_begins_empty() {
 }
 
 #[test]
-fn deleting_and_creating_in_one_breath_leaves_the_new_topic() {
+fn pipelined_delete_and_create_requests_leave_the_new_topic() {
     let mut shell = Shell::start(config(&[]));
     create(&mut shell, "orders");
     produce(&mut shell, "orders", b"one");
@@ -143,21 +142,21 @@ fn deleting_and_creating_in_one_breath_leaves_the_new_topic() {
     let again = frame(7, 1, &CreateTopicsRequest { topics: vec![topic], ..Default::default() });
     let conn = shell.connect();
     shell.send(conn, [gone, again].concat());
-    let deleted: DeleteTopicsResponse = answer(&mut shell, conn, 6);
-    let created: CreateTopicsResponse = answer(&mut shell, conn, 7);
+    let deleted: DeleteTopicsResponse = receive(&mut shell, conn, 6);
+    let created: CreateTopicsResponse = receive(&mut shell, conn, 7);
     assert_eq!((deleted.responses[0].error_code, created.topics[0].error_code), (0, 0));
     assert_eq!(produce(&mut shell, "orders", b"two"), (0, 0));
 }
 
 #[test]
-fn a_waiting_fetch_hears_of_its_topics_end() {
+fn a_delayed_fetch_fails_when_its_topic_is_deleted() {
     let mut shell = Shell::start(config(&[]));
     create(&mut shell, "orders");
     let conn = shell.connect();
     shell.send(conn, frame(12, 1, &fetch_request("orders", 30_000)));
     assert_eq!(shell.next_frame(conn), None);
     assert_eq!(delete(&mut shell, "orders"), 0);
-    let response: FetchResponse = answer(&mut shell, conn, 12);
+    let response: FetchResponse = receive(&mut shell, conn, 12);
     let partition = &response.responses[0].partitions[0];
     assert_eq!(partition.error_code, ErrorCode::UNKNOWN_TOPIC_OR_PARTITION.0);
 }
@@ -171,12 +170,12 @@ fn a_smaller_max_message_bytes_refuses_the_next_record() {
     assert_eq!(produce(&mut shell, "orders", &[7; 500]).0, ErrorCode::MESSAGE_TOO_LARGE.0);
     set(&mut shell, TOPIC, "orders", "max.message.bytes", "1000");
     assert_eq!(produce(&mut shell, "orders", &[7; 500]), (0, 1));
-    // The topic's own value counts more than the cluster's.
+    // The topic config overrides the cluster default.
     set(&mut shell, BROKER, "", "message.max.bytes", "100");
     assert_eq!(produce(&mut shell, "orders", &[7; 500]), (0, 2));
     create(&mut shell, "others");
     assert_eq!(produce(&mut shell, "others", &[7; 500]).0, ErrorCode::MESSAGE_TOO_LARGE.0);
-    // And the broker's more than the cluster's.
+    // So does the per-broker config.
     set(&mut shell, BROKER, "1", "message.max.bytes", "1000");
     assert_eq!(produce(&mut shell, "others", &[7; 500]), (0, 0));
 }
@@ -195,7 +194,7 @@ fn a_topic_changes_over_to_log_append_time() {
 }
 
 #[test]
-fn what_is_configured_while_a_broker_runs_is_there_in_its_next_life() {
+fn a_dynamic_config_survives_a_restart() {
     let mut shell = Shell::start(config(&[]));
     create(&mut shell, "orders");
     set(&mut shell, BROKER, "1", "message.max.bytes", "200");
@@ -204,7 +203,7 @@ fn what_is_configured_while_a_broker_runs_is_there_in_its_next_life() {
 }
 
 #[test]
-fn smaller_segments_begin_with_the_next_batch() {
+fn a_smaller_segment_bytes_applies_to_the_next_batch() {
     let mut shell = Shell::start(config(&[]));
     create(&mut shell, "orders");
     let half = vec![7; 600_000];
@@ -217,7 +216,7 @@ fn smaller_segments_begin_with_the_next_batch() {
     assert_eq!(shell.server.state().topics[0].partitions[0].segments.len(), 2);
 }
 
-/// A topic whose partitions all lie on one broker.
+/// Creates a topic with all partitions on one broker.
 fn create_on(shell: &mut Shell, name: &str, partitions: i32, broker: i32) -> Uuid {
     let on = |partition_index| CreatableReplicaAssignment {
         partition_index,
@@ -232,13 +231,13 @@ fn create_on(shell: &mut Shell, name: &str, partitions: i32, broker: i32) -> Uui
         assignments,
         ..Default::default()
     };
-    let answer: CreateTopicsResponse = shell.ask(7, &CreateTopicsRequest { topics: vec![topic], ..Default::default() });
-    assert_eq!(answer.topics[0].error_code, 0, "{answer:?}");
-    answer.topics[0].topic_id
+    let reply: CreateTopicsResponse = shell.ask(7, &CreateTopicsRequest { topics: vec![topic], ..Default::default() });
+    assert_eq!(reply.topics[0].error_code, 0, "{reply:?}");
+    reply.topics[0].topic_id
 }
 
 #[test]
-fn a_replica_that_was_moved_away_from_a_dead_broker_is_no_later_topics_log() {
+fn a_replica_reassigned_while_its_broker_was_down_is_not_reused_by_a_later_topic() {
     let mut shell = Shell::start(config(&[]));
     create(&mut shell, "old");
     produce(&mut shell, "old", b"of the first topic");
@@ -252,7 +251,7 @@ fn a_replica_that_was_moved_away_from_a_dead_broker_is_no_later_topics_log() {
 
     let mut shell = Shell::start_on(config(&[]), disk, 2);
     let left = directories(&shell, "orders");
-    assert!(matches!(&left[..], [aside] if aside.ends_with("-stray")), "{left:?}");
+    assert!(matches!(&left[..], [renamed] if renamed.ends_with("-stray")), "{left:?}");
     delete(&mut shell, "orders");
     create_on(&mut shell, "orders", 1, 1);
     produce(&mut shell, "orders", b"of the second");
@@ -262,12 +261,12 @@ fn a_replica_that_was_moved_away_from_a_dead_broker_is_no_later_topics_log() {
 }
 
 #[test]
-fn many_partitions_come_and_go_in_turns_so_that_others_are_served_in_between() {
+fn many_partitions_are_created_in_slices_and_can_be_deleted() {
     let mut shell = Shell::start(config(&[]));
     create_on(&mut shell, "many", 300, 1);
-    let turns = shell.effects.split(|effect| matches!(effect.kind, EffectKind::Slice(_)));
-    let led = turns.map(|turn| {
-        turn.iter().filter(|effect| matches!(effect.kind, EffectKind::Note(Note::BecameLeader { .. }))).count()
+    let slices = shell.effects.split(|effect| matches!(effect.kind, EffectKind::Slice(_)));
+    let led = slices.map(|slice| {
+        slice.iter().filter(|effect| matches!(effect.kind, EffectKind::Note(Note::BecameLeader { .. }))).count()
     });
     assert_eq!(led.filter(|count| *count > 0).collect::<Vec<_>>(), [vec![16; 15], vec![60]].concat());
     delete(&mut shell, "many");

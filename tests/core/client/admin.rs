@@ -1,13 +1,13 @@
-//! What an admin client makes of the answers about single topics (`KafkaAdminClient.getCreateTopicsCall`, 4.3.0).
+//! How the admin client handles per-topic errors (`KafkaAdminClient.getCreateTopicsCall`, 4.3.0).
 
 use steplog::node::{AdminCommand, Command, NewTopic, Reply};
 use steplog::wire::ErrorCode;
 
 use super::world::World;
 
-fn create_topic(answers: &[ErrorCode]) -> Option<Reply> {
+fn create_topic(errors: &[ErrorCode]) -> Option<Reply> {
     let mut world = World::admin();
-    world.broker.create_errors = answers.iter().map(|error| error.0).collect();
+    world.broker.create_errors = errors.iter().map(|error| error.0).collect();
     let topic = NewTopic { name: "orders".to_owned(), partitions: 1, replication_factor: 1, ..NewTopic::default() };
     let call = world.call(Command::Admin(AdminCommand::CreateTopics { topics: vec![topic] }));
     world.run(10_000);
@@ -15,7 +15,7 @@ fn create_topic(answers: &[ErrorCode]) -> Option<Reply> {
 }
 
 #[test]
-fn what_the_controller_made_of_a_topic_is_final_even_if_another_try_might_help() {
+fn a_topic_error_is_final_even_if_it_is_retriable() {
     for (error, class) in
         [(ErrorCode::TOPIC_ALREADY_EXISTS, "TopicExistsException"), (ErrorCode::REQUEST_TIMED_OUT, "TimeoutException")]
     {
@@ -25,6 +25,6 @@ fn what_the_controller_made_of_a_topic_is_final_even_if_another_try_might_help()
 }
 
 #[test]
-fn a_node_that_may_not_decide_is_not_the_last_to_be_asked() {
+fn not_controller_and_throttling_errors_are_retried() {
     assert_eq!(create_topic(&[ErrorCode::NOT_CONTROLLER, ErrorCode::THROTTLING_QUOTA_EXCEEDED]), Some(Reply::Done));
 }

@@ -1,4 +1,4 @@
-//! A broker by script: it answers by the book until told otherwise, and keeps what it was sent.
+//! A mock broker. It responds normally unless a test scripts a failure, and records what it receives.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -21,14 +21,14 @@ use steplog::wire::messages::produce::{
 };
 use steplog::wire::{self, ApiKey, Uuid};
 
-/// What becomes of one Produce request.
+/// How the broker handles one Produce request.
 #[derive(Debug, Clone, PartialEq)]
-pub enum Answer {
+pub enum Outcome {
     Append,
     Error(i16),
-    /// It and all that follows on the connection is never answered.
+    /// The broker responds neither to this request nor to later ones.
     Silence,
-    /// Appended, and never answered.
+    /// Like `Silence`, but the batch is appended.
     AppendAndSilence,
 }
 
@@ -47,7 +47,7 @@ pub struct Sent {
 
 pub struct Broker {
     pub topics: BTreeMap<String, i32>,
-    pub answers: VecDeque<Answer>,
+    pub outcomes: VecDeque<Outcome>,
     pub api_versions_max: i16,
     pub sent: Vec<Sent>,
     pub log: BTreeMap<TopicPartition, Vec<u8>>,
@@ -55,7 +55,7 @@ pub struct Broker {
     pub requests: Vec<(i64, i16, i16)>,
     pub silent: bool,
     pub fetch_errors: VecDeque<i16>,
-    /// What becomes of a topic that is to be created; then all are.
+    /// Error codes for the next CreateTopics requests. Later ones succeed.
     pub create_errors: VecDeque<i16>,
     pub log_start: i64,
 }
@@ -64,7 +64,7 @@ impl Broker {
     pub fn new() -> Broker {
         Broker {
             topics: BTreeMap::from([("t".to_owned(), 1)]),
-            answers: VecDeque::new(),
+            outcomes: VecDeque::new(),
             api_versions_max: 4,
             sent: Vec::new(),
             log: BTreeMap::new(),
@@ -87,7 +87,7 @@ impl Broker {
         self.topics.keys().find(|name| Broker::id(name) == id).cloned().unwrap_or_default()
     }
 
-    /// The answer's frame with its size, if there is one.
+    /// Returns the size-prefixed response, if there is one.
     pub fn request(&mut self, now_ms: i64, frame: Bytes) -> Option<Vec<Slice>> {
         let (header, at) = wire::decode_request_header(&frame).expect("a request header");
         let (key, version, id) = (header.request_api_key, header.request_api_version, header.correlation_id);
@@ -95,7 +95,7 @@ impl Broker {
         if self.silent {
             return None;
         }
-        let answer = match ApiKey(key) {
+        let encoded = match ApiKey(key) {
             ApiKey::API_VERSIONS => return self.api_versions(version, id),
             ApiKey::METADATA => {
                 let request: MetadataRequest = wire::decode(&frame, at, version).expect("Metadata");
@@ -129,7 +129,7 @@ impl Broker {
             }
             other => panic!("unexpected request {other:?}"),
         };
-        Some(answer.expect("an answer that can be encoded"))
+        Some(encoded.expect("an encodable response"))
     }
 
     fn api_versions(&self, version: i16, id: i32) -> Option<Vec<Slice>> {
@@ -175,7 +175,7 @@ impl Broker {
     }
 
     fn produce(&mut self, now_ms: i64, request: ProduceRequest) -> Option<ProduceResponse> {
-        let answer = self.answers.pop_front().unwrap_or(Answer::Append);
+        let outcome = self.outcomes.pop_front().unwrap_or(Outcome::Append);
         let mut responses = Vec::new();
         for topic in request.topic_data {
             let name = if topic.topic_id.is_zero() { topic.name } else { self.name(topic.topic_id) };
@@ -184,9 +184,9 @@ impl Broker {
                 let Some(Slice::Bytes(bytes)) = data.records else { panic!("records") };
                 let batch = Batch::new(bytes).expect("one batch");
                 assert!(batch.is_crc_valid());
-                let unpacked = batch.unpacked_records(1 << 24).expect("records");
+                let decompressed = batch.unpacked_records(1 << 24).expect("records");
                 let values = batch
-                    .records_in(&unpacked)
+                    .records_in(&decompressed)
                     .map(|r| String::from_utf8_lossy(r.expect("a record").value.unwrap_or_default()).into_owned());
                 self.sent.push(Sent {
                     at_ms: now_ms,
@@ -199,12 +199,12 @@ impl Broker {
                     base_sequence: batch.base_sequence(),
                 });
                 let mut response = PartitionProduceResponse { index: data.index, ..Default::default() };
-                match &answer {
-                    Answer::Error(code) => (response.error_code, response.base_offset) = (*code, -1),
-                    Answer::Append | Answer::AppendAndSilence => {
+                match &outcome {
+                    Outcome::Error(code) => (response.error_code, response.base_offset) = (*code, -1),
+                    Outcome::Append | Outcome::AppendAndSilence => {
                         response.base_offset = self.append(&name, data.index, batch);
                     }
-                    Answer::Silence => {}
+                    Outcome::Silence => {}
                 }
                 partition_responses.push(response);
             }
@@ -215,7 +215,7 @@ impl Broker {
                 ..Default::default()
             });
         }
-        self.silent |= matches!(answer, Answer::Silence | Answer::AppendAndSilence);
+        self.silent |= matches!(outcome, Outcome::Silence | Outcome::AppendAndSilence);
         (!self.silent).then(|| ProduceResponse { responses, ..Default::default() })
     }
 
@@ -253,10 +253,10 @@ impl Broker {
         ListOffsetsResponse { topics: topics.collect(), ..Default::default() }
     }
 
-    /// Everything from the offset's batch on, without sessions; no answer while there is nothing.
+    /// Returns all batches from the fetch offset on. Has no sessions, and does not respond to an empty fetch.
     fn fetch(&mut self, request: FetchRequest) -> Option<FetchResponse> {
         assert_eq!((request.session_id, request.session_epoch), (0, 0));
-        let mut something = false;
+        let mut has_result = false;
         let mut responses = Vec::new();
         for topic in request.topics {
             let name = self.name(topic.topic_id);
@@ -276,7 +276,7 @@ impl Broker {
                         records = [records.to_vec(), batch.bytes().to_vec()].concat().into();
                     }
                 }
-                something |= !records.is_empty() || error_code != 0;
+                has_result |= !records.is_empty() || error_code != 0;
                 partitions.push(PartitionData {
                     partition_index: partition.partition,
                     error_code,
@@ -287,6 +287,6 @@ impl Broker {
             }
             responses.push(FetchableTopicResponse { topic_id: topic.topic_id, partitions, ..Default::default() });
         }
-        something.then(|| FetchResponse { responses, ..Default::default() })
+        has_result.then(|| FetchResponse { responses, ..Default::default() })
     }
 }

@@ -42,11 +42,11 @@ fn parse(case: &Value) -> Result<(), ConfigError> {
 }
 
 #[test]
-fn good_and_bad_settings_end_as_with_kafkas_clients() {
+fn valid_and_invalid_settings_have_the_same_results_as_in_kafkas_clients() {
     let recorded = recorded();
     let cases = recorded["cases"].as_array().expect("cases");
     assert_eq!(cases.len(), 73);
-    let mut met = 0;
+    let mut matching = 0;
     for case in cases {
         let name = case["case"].as_str().expect("name");
         let expected: Vec<(&str, &str)> = case["thrown"]
@@ -63,9 +63,9 @@ fn good_and_bad_settings_end_as_with_kafkas_clients() {
         let same = thrown == expected && ours.is_err() != expected.is_empty();
         let listed = DIFFERENT.iter().any(|(case, _)| *case == name);
         assert_eq!(same, !listed, "{name}: Kafka {expected:?}, we {ours:?}");
-        met += u32::from(same);
+        matching += u32::from(same);
     }
-    assert_eq!(met, 73 - DIFFERENT.len() as u32);
+    assert_eq!(matching, 73 - DIFFERENT.len() as u32);
 }
 
 #[test]
@@ -102,7 +102,7 @@ fn an_unknown_key_is_an_error_that_names_the_nearest() {
 }
 
 #[test]
-fn a_key_that_does_nothing_here_is_named() {
+fn a_key_without_effect_is_reported() {
     let keys = BTreeMap::from([
         ("bootstrap.servers".to_owned(), "localhost:9092".to_owned()),
         ("send.buffer.bytes".to_owned(), "1000".to_owned()),

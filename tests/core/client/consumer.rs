@@ -1,4 +1,4 @@
-//! What a consumer by assignment does, with Kafka 4.3.0's exceptions and rules.
+//! A consumer with manual assignment follows Kafka 4.3.0's rules and throws its exceptions.
 
 use bytes::Bytes;
 use steplog::node::{CallId, Command, ConsumerRecord, Duration, Reply, SeekTo, TopicPartition};
@@ -50,7 +50,7 @@ fn of(list: &[(i64, &str)]) -> Vec<(i64, String)> {
 }
 
 #[test]
-fn earliest_reads_from_the_start_and_shows_the_batches_as_they_came() {
+fn earliest_reads_from_the_start_and_returns_the_batches_unchanged() {
     let mut world = consumer(&[("auto.offset.reset", "earliest")], &[&["a", "b"], &["c"]]);
     let call = poll(&mut world, 1000);
     assert_eq!(polled(&world, call), of(&[(0, "a"), (1, "b"), (2, "c")]));
@@ -66,7 +66,7 @@ fn latest_reads_only_what_comes_later() {
     let call = poll(&mut world, 1000);
     assert_eq!(polled(&world, call), of(&[]));
     world.broker.append("t", 0, batch(&["new"]));
-    // The scripted broker leaves an empty fetch unanswered; the client asks again after request.timeout.ms.
+    // The mock broker never responds to an empty fetch. Closing the connection makes the client fetch again.
     world.cut(steplog::node::CloseReason::Finished);
     let call = poll(&mut world, 2000);
     assert_eq!(polled(&world, call), of(&[(1, "new")]));
@@ -97,11 +97,11 @@ fn an_empty_poll_returns_after_its_timeout() {
 }
 
 #[test]
-fn seek_reads_from_the_offset_asked_for() {
+fn seek_reads_from_the_given_offset() {
     let mut world = consumer(&[], &[&["a", "b"], &["c", "d"]]);
     world.call(Command::Seek { partition: partition(), to: SeekTo::Offset(3) });
     let call = poll(&mut world, 1000);
-    assert_eq!(polled(&world, call), of(&[(3, "d")]), "the first record of the batch is passed over");
+    assert_eq!(polled(&world, call), of(&[(3, "d")]), "the first record of the batch is skipped");
     world.call(Command::Seek { partition: partition(), to: SeekTo::Beginning });
     let call = poll(&mut world, 1000);
     assert_eq!(polled(&world, call).first(), of(&[(0, "a")]).first());
@@ -165,7 +165,7 @@ fn a_flipped_byte_is_an_exception_unless_check_crcs_is_off() {
 }
 
 #[test]
-fn control_batches_are_passed_over_and_the_position_with_them() {
+fn control_batches_are_skipped() {
     let mut world = consumer(&[("auto.offset.reset", "earliest")], &[&["a"]]);
     let marker = EndTransactionMarker { committed: true, coordinator_epoch: 0 };
     let marker = end_transaction_marker_batch(0, 0, 7, 1000, 0, marker);
@@ -192,7 +192,7 @@ fn end_offsets_are_looked_up_and_time_out_with_kafkas_text() {
 }
 
 #[test]
-fn a_consumer_reads_on_after_its_broker_was_away() {
+fn a_consumer_resumes_after_a_broker_outage() {
     let mut world = consumer(&[("auto.offset.reset", "earliest")], &[&["a"]]);
     let call = poll(&mut world, 1000);
     assert_eq!(polled(&world, call), of(&[(0, "a")]));
@@ -206,20 +206,20 @@ fn a_consumer_reads_on_after_its_broker_was_away() {
 }
 
 #[test]
-fn packed_batches_are_unpacked_and_one_that_cannot_be_stops_the_consumer_there() {
+fn batches_are_decompressed_and_a_corrupt_one_stops_the_consumer() {
     let mut world = consumer(&[("auto.offset.reset", "earliest")], &[]);
-    let packed = |codec, values: &[&str]| {
+    let compressed = |codec, values: &[&str]| {
         let mut builder = BatchBuilder::new().compressed(Compression::of(codec), CompressionRatio::ONE);
         values.iter().for_each(|value| builder.append(0, None, Some(value.as_bytes()), std::iter::empty()));
         Batch::new(builder.build(ProducerIdentity::NONE)).expect("a batch")
     };
     for (codec, values) in Codec::ALL.into_iter().zip([["a", "b"], ["c", "d"], ["e", "f"], ["g", "h"]]) {
-        world.broker.append("t", 0, packed(codec, &values));
+        world.broker.append("t", 0, compressed(codec, &values));
     }
-    let mut garbage = packed(Codec::Gzip, &["never read"]).into_bytes().to_vec();
+    let mut garbage = compressed(Codec::Gzip, &["never read"]).into_bytes().to_vec();
     garbage[63] ^= 0xff;
     let mut garbage = Batch::new(garbage).expect("a batch");
-    // Sets the CRC right.
+    // Recomputes the CRC.
     garbage.set_producer(ProducerIdentity::NONE);
     world.broker.append("t", 0, Batch::new(garbage.into_bytes().into()).expect("a batch"));
     let call = poll(&mut world, 1000);

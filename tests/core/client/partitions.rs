@@ -1,4 +1,4 @@
-//! Which partition records go to, against what Apache Kafka 4.3.0's producer was recorded to do.
+//! Partition selection, compared with recordings of Apache Kafka 4.3.0's producer.
 
 use std::io::Read;
 
@@ -61,7 +61,7 @@ fn settings(conf: &str) -> Vec<(String, String)> {
     words.chunks(2).map(|pair| (pair[0].to_owned(), pair[1].to_owned())).collect()
 }
 
-/// Sends as the recorded case did; gives the partition of every record.
+/// Replays a recorded case and returns the partition of each record.
 fn replay(case: &Value, key: Option<&str>) -> Vec<i32> {
     let settings = settings(case["conf"].as_str().expect("settings"));
     let keys: Vec<(&str, &str)> = settings.iter().map(|(key, value)| (key.as_str(), value.as_str())).collect();
@@ -115,11 +115,11 @@ fn a_sticky_partition_changes_after_as_many_records_as_in_kafka() {
         ("burst_adaptive_true", None),
     ] {
         let case = &recorded["observed"][0][name];
-        let stint = case["shortestRun"].as_u64().expect("a length") as usize;
+        let period = case["shortestRun"].as_u64().expect("a length") as usize;
         let ours = runs(&replay(case, key));
         let (_, whole) = ours.split_last().expect("runs");
-        assert!(!whole.is_empty() && whole.iter().all(|run| run % stint == 0), "{name}: {ours:?} in stints of {stint}");
-        assert!(whole.contains(&stint), "{name}: {ours:?}");
+        assert!(!whole.is_empty() && whole.iter().all(|run| run % period == 0), "{name}: {ours:?}, period {period}");
+        assert!(whole.contains(&period), "{name}: {ours:?}");
     }
     for name in ["ten_records_default", "ten_records_default_synchronous", "ten_records_linger0_synchronous"] {
         assert_eq!(runs(&replay(&recorded["observed"][0][name], None)), [10], "{name}");
@@ -159,7 +159,7 @@ fn thrown(case: &Value) -> (String, String) {
 }
 
 #[test]
-fn a_partitioner_may_answer_what_there_is_and_nothing_else() {
+fn a_custom_partitioner_must_return_an_existing_partition() {
     let recorded = &recorded("partitioner")["observed"][0];
     let mut world = with_partitioner(1);
     let call = world.send_record(record(Some("k"), 10));
@@ -172,7 +172,7 @@ fn a_partitioner_may_answer_what_there_is_and_nothing_else() {
     let (class, message) = thrown(&recorded["custom_partitioner_answers_-2"]);
     assert!(matches!(world.reply(call), Some(Reply::Threw(e)) if e.class == class && e.message == message));
 
-    // One that does not exist is waited for until the batch expires; how late that is noticed varies.
+    // A record for a missing partition waits until its batch expires. The exact time varies.
     let mut world = with_partitioner(3);
     let call = world.send_record(record(Some("k"), 10));
     world.run(119_000);

@@ -1,11 +1,11 @@
-//! Interceptors: when they run, in which order, and what becomes of what they throw.
+//! Interceptors: when they run, in which order, and how their exceptions are handled.
 
 use steplog::client::{Console, ProducerInterceptor, ProducerPlugins};
 use steplog::node::{Command, Duration, Exception, Note, ProducerRecord, RecordMetadata, Reply};
 
 use super::world::World;
 
-/// Prints what it sees; puts its name in front of values, or throws.
+/// Prints each call. Prefixes values with its name, or throws.
 #[derive(Debug, Clone)]
 struct Named {
     name: &'static str,
@@ -32,8 +32,8 @@ impl ProducerInterceptor for Named {
         exception: Option<&Exception>,
         console: &mut Console,
     ) -> Result<(), Exception> {
-        let fate = exception.map_or("ok", |exception| exception.class);
-        console.print(format!("{} {} {fate}", self.name, metadata.offset));
+        let result = exception.map_or("ok", |exception| exception.class);
+        console.print(format!("{} {} {result}", self.name, metadata.offset));
         match self.throws {
             true => Err(Exception::new("RuntimeException", "no".to_owned())),
             false => Ok(()),
@@ -55,8 +55,8 @@ fn world() -> World {
     World::producer_with(&[("max.block.ms", "300")], ProducerPlugins { interceptors, ..ProducerPlugins::default() })
 }
 
-/// What was printed, with the callbacks among it.
-fn told(world: &World) -> Vec<String> {
+/// The printed lines and the callbacks, in order.
+fn output(world: &World) -> Vec<String> {
     let line = |reply: &Reply| match reply {
         Reply::Printed(line) => Some(line.clone()),
         Reply::Acked(_) => Some("callback ok".to_owned()),
@@ -69,7 +69,7 @@ fn told(world: &World) -> Vec<String> {
 }
 
 #[test]
-fn interceptors_run_in_their_order_from_configure_to_close_and_one_that_throws_is_passed_over() {
+fn interceptors_run_in_order_from_configure_to_close_and_one_that_throws_is_skipped() {
     let mut world = world();
     world.send("v");
     world.run(500);
@@ -91,24 +91,24 @@ fn interceptors_run_in_their_order_from_configure_to_close_and_one_that_throws_i
         "c close",
         "done",
     ];
-    assert_eq!(told(&world), wanted);
+    assert_eq!(output(&world), wanted);
     assert_eq!(world.broker.sent[0].values, ["c-a-v"]);
     let threw = |note: &Note| matches!(note, Note::InterceptorThrew { interceptor: 1, exception } if exception == "RuntimeException: no");
     assert_eq!(world.notes.iter().filter(|(_, note)| threw(note)).count(), 2);
 }
 
 #[test]
-fn interceptors_hear_of_what_send_itself_refuses_after_the_callback_or_before_the_throw() {
+fn interceptors_see_a_failed_send_after_the_callback_or_before_the_throw() {
     let mut world = world();
     world.up = false;
     world.send("v");
     world.run(500);
     let wanted = ["callback failed", "a -1 TimeoutException", "b -1 TimeoutException", "c -1 TimeoutException"];
-    assert_eq!(told(&world)[6..], wanted);
+    assert_eq!(output(&world)[6..], wanted);
     world.call(Command::Close { timeout: Duration::ZERO });
-    let before = told(&world).len();
+    let before = output(&world).len();
     world.send("w");
-    let after = &told(&world)[before..];
+    let after = &output(&world)[before..];
     assert_eq!(
         after[3..],
         ["a -1 IllegalStateException", "b -1 IllegalStateException", "c -1 IllegalStateException", "thrown"]

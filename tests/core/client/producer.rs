@@ -1,11 +1,11 @@
-//! What a producer does, and when. Texts, orders and times are Kafka 4.3.0's: recorded outages and reorderings, and the
-//! rules of its source.
+//! Producer behaviour and timing. Expected messages, orders and times come from Kafka 4.3.0's source and from
+//! recordings of outages and reorderings.
 
 use bytes::Bytes;
 use steplog::node::{CallId, CloseReason, Command, Duration, EffectKind, Note, ProducerRecord, Reply};
 use steplog::record::{BatchBuilder, Codec, Compression, CompressionRatio, CompressionType, ProducerIdentity};
 
-use super::broker::Answer;
+use super::broker::Outcome;
 use super::world::World;
 
 const NOT_PRESENT: &str = "Topic t not present in metadata after 5000 ms.";
@@ -27,11 +27,11 @@ fn values(world: &World) -> Vec<String> {
 }
 
 #[test]
-fn a_record_is_acked_with_its_offset_once_the_broker_answers() {
+fn a_record_is_acked_with_its_offset_once_the_broker_responds() {
     let mut world = World::warm_producer(&with(CHAPTER, &[("acks", "1")]));
     let start = world.now_ms;
     let call = world.send("a");
-    assert_eq!(world.replied_at(call, &Reply::Returned), Some(start), "send() does not wait for the answer");
+    assert_eq!(world.replied_at(call, &Reply::Returned), Some(start), "send() does not wait for the response");
     world.run(10);
     assert_eq!(world.offset(call), Some(0));
     assert_eq!(world.broker.sent[0].at_ms, start + 1);
@@ -41,7 +41,7 @@ fn a_record_is_acked_with_its_offset_once_the_broker_answers() {
 #[test]
 fn a_batch_size_of_0_makes_a_batch_of_each_record() {
     let mut world = World::warm_producer(&with(CHAPTER, &[("acks", "1"), ("batch.size", "0"), ("linger.ms", "100")]));
-    // Longer than what a batch keeps free for the fields of its one record.
+    // Each value is larger than the slack in a batch that was sized for one record.
     let sent = ["a", "b", "c"].map(|letter| letter.repeat(40));
     let calls = sent.clone().map(|value| world.send(&value));
     world.run(200);
@@ -50,16 +50,16 @@ fn a_batch_size_of_0_makes_a_batch_of_each_record() {
 }
 
 #[test]
-fn with_acks_0_the_send_buffer_taking_the_request_is_success_with_offset_minus_one() {
+fn with_acks_0_a_send_succeeds_with_offset_minus_one_once_it_is_written_to_the_socket() {
     let mut world = World::warm_producer(&with(CHAPTER, &[("acks", "0")]));
     world.frozen = true;
     let calls: Vec<CallId> = (0..20).map(|i| world.send(&i.to_string())).collect();
     world.run(0);
     for call in calls {
-        assert_eq!(world.offset(call), Some(-1), "nobody reads, all is well");
+        assert_eq!(world.offset(call), Some(-1), "reported as sent");
     }
     world.run(1000);
-    assert_eq!(world.broker.sent, [], "yet nothing arrived");
+    assert_eq!(world.broker.sent, [], "the broker received nothing");
 }
 
 #[test]
@@ -67,7 +67,7 @@ fn when_every_known_node_is_gone_the_client_rebootstraps_and_send_blocks_max_blo
     let mut world = World::warm_producer(&with(CHAPTER, &[("acks", "0")]));
     world.kill();
     let killed = world.now_ms;
-    // Recorded: the third or fourth send after the kill blocks, when the first metadata update finds nobody.
+    // Recorded: the third or fourth send after the kill blocks, when the first metadata update reaches no broker.
     let mut taken = 0;
     while !world.notes.iter().any(|(_, note)| *note == Note::Rebootstrapped) {
         world.send("queued");
@@ -135,7 +135,7 @@ fn a_topic_that_never_appears_fails_send_after_max_block_ms() {
 }
 
 #[test]
-fn a_partition_that_does_not_exist_is_waited_for_in_vain() {
+fn a_partition_that_does_not_exist_fails_send_after_max_block_ms() {
     let mut world = World::warm_producer(&[("max.block.ms", "5000")]);
     let record = ProducerRecord { topic: "t".to_owned(), partition: Some(3), ..Default::default() };
     let call = world.send_record(record);
@@ -144,13 +144,13 @@ fn a_partition_that_does_not_exist_is_waited_for_in_vain() {
     assert_eq!(world.failed(call).map(|(_, class, text)| (class, text)), Some(("TimeoutException", text)));
 }
 
-/// Five in flight, the first unanswered until the connection breaks: as in the recorded experiment `reorder`.
+/// Closes the connection with five requests in flight, as in the recorded experiment `reorder`.
 fn cut_with_five_in_flight(idempotence: &str) -> World {
     let keys = [("enable.idempotence", idempotence), ("linger.ms", "0"), ("acks", "all")];
     let mut world = World::warm_producer(&keys);
     for i in 0..12 {
         if i == 4 {
-            world.broker.answers.push_back(Answer::Silence);
+            world.broker.outcomes.push_back(Outcome::Silence);
         }
         world.send(&i.to_string());
         world.run(20);
@@ -164,17 +164,17 @@ fn cut_with_five_in_flight(idempotence: &str) -> World {
 }
 
 #[test]
-fn without_idempotence_batches_of_a_lost_connection_come_back_in_reverse() {
+fn without_idempotence_in_flight_batches_are_retried_in_reverse_order() {
     let world = cut_with_five_in_flight("false");
     assert_eq!(values(&world), ["8", "7", "6", "5", "4", "9+10+11"]);
 }
 
 #[test]
-fn with_idempotence_they_come_back_in_order_with_their_sequences() {
+fn with_idempotence_in_flight_batches_are_retried_in_order_with_their_sequences() {
     let world = cut_with_five_in_flight("true");
     assert_eq!(values(&world), ["4", "5", "6", "7", "8", "9+10+11"]);
     let sequences: Vec<i32> = world.broker.sent.iter().map(|sent| sent.base_sequence).collect();
-    assert_eq!(sequences, [5, 6, 7, 8, 9, 10], "after the warming record and four more");
+    assert_eq!(sequences, [5, 6, 7, 8, 9, 10], "after the warm-up record and four more");
     assert!(world.broker.sent.iter().all(|sent| (sent.producer_id, sent.epoch) == (1000, 0)));
 }
 
@@ -182,7 +182,7 @@ fn with_idempotence_they_come_back_in_order_with_their_sequences() {
 fn with_one_in_flight_a_retry_keeps_the_order() {
     let keys = with(CHAPTER, &[("acks", "all"), ("max.in.flight.requests.per.connection", "1")]);
     let mut world = World::warm_producer(&keys);
-    world.broker.answers.push_back(Answer::Error(19));
+    world.broker.outcomes.push_back(Outcome::Error(19));
     for i in 0..5 {
         world.send(&i.to_string());
         world.run(20);
@@ -194,14 +194,14 @@ fn with_one_in_flight_a_retry_keeps_the_order() {
 #[test]
 fn a_retry_waits_for_the_back_off_and_later_batches_wait_behind_it() {
     let mut world = World::warm_producer(&with(CHAPTER, &[("acks", "all")]));
-    world.broker.answers.push_back(Answer::Error(19));
+    world.broker.outcomes.push_back(Outcome::Error(19));
     world.send("0");
     world.run(5);
     world.send("1");
     world.run(2000);
     assert_eq!(values(&world), ["0", "0", "1"]);
     let waited = world.broker.sent[1].at_ms - world.broker.sent[0].at_ms;
-    assert!((82..=122).contains(&waited), "100 ms ± 20 % and the way back and forth: {waited}");
+    assert!((82..=122).contains(&waited), "100 ms ± 20 % plus the round trip: {waited}");
 }
 
 #[test]
@@ -221,12 +221,12 @@ fn linger_ms_collects_records_and_batch_size_ends_the_wait() {
     world.send(&large);
     world.send(&large);
     world.run(20);
-    assert_eq!(world.broker.sent.len(), 1, "the second did not fit, so the first goes at once");
+    assert_eq!(world.broker.sent.len(), 1, "the second did not fit, so the first is sent at once");
     assert_eq!(world.broker.sent[0].at_ms, start + 1);
 }
 
 #[test]
-fn an_error_that_no_retry_cures_reaches_the_application_as_kafkas_exception() {
+fn a_non_retriable_error_reaches_the_application_as_kafkas_exception() {
     let cases = [
         (87, "InvalidRecordException", "This record has failed the validation on broker and hence will be rejected."),
         (
@@ -238,7 +238,7 @@ fn an_error_that_no_retry_cures_reaches_the_application_as_kafkas_exception() {
     ];
     for (code, class, text) in cases {
         let mut world = World::warm_producer(&with(CHAPTER, &[("acks", "1")]));
-        world.broker.answers.push_back(Answer::Error(code));
+        world.broker.outcomes.push_back(Outcome::Error(code));
         let call = world.send("a");
         world.run(100);
         assert_eq!(world.failed(call).map(|(_, class, text)| (class, text)), Some((class, text)), "{code}");
@@ -249,13 +249,13 @@ fn an_error_that_no_retry_cures_reaches_the_application_as_kafkas_exception() {
 #[test]
 fn with_retries_0_the_application_sees_the_brokers_error_with_retries_only_the_timeout() {
     let mut world = World::warm_producer(&with(CHAPTER, &[("acks", "all"), ("retries", "0")]));
-    world.broker.answers.push_back(Answer::Error(19));
+    world.broker.outcomes.push_back(Outcome::Error(19));
     let call = world.send("a");
     world.run(100);
     assert_eq!(world.failed(call).map(|(_, class, _)| class), Some("NotEnoughReplicasException"));
 
     let mut world = World::warm_producer(&with(CHAPTER, &[("acks", "all")]));
-    world.broker.answers.extend(std::iter::repeat_n(Answer::Error(19), 100));
+    world.broker.outcomes.extend(std::iter::repeat_n(Outcome::Error(19), 100));
     let call = world.send("a");
     world.run(8000);
     assert_eq!(
@@ -265,9 +265,9 @@ fn with_retries_0_the_application_sees_the_brokers_error_with_retries_only_the_t
 }
 
 #[test]
-fn a_silent_broker_is_left_after_request_timeout_ms_and_an_append_may_come_twice() {
+fn a_request_timeout_disconnects_and_the_retry_may_append_a_duplicate() {
     let mut world = World::warm_producer(&with(CHAPTER, &[("acks", "all")]));
-    world.broker.answers.push_back(Answer::AppendAndSilence);
+    world.broker.outcomes.push_back(Outcome::AppendAndSilence);
     let start = world.now_ms;
     let call = world.send("a");
     world.run(3000);
@@ -275,7 +275,7 @@ fn a_silent_broker_is_left_after_request_timeout_ms_and_an_append_may_come_twice
     world.broker.silent = false;
     world.run(2000);
     let left = world.notes.iter().find(|(_, note)| matches!(note, Note::Disconnected { .. })).map(|(at, _)| *at);
-    assert_eq!(left, Some(start + 3001), "more than request.timeout.ms, not just as long");
+    assert_eq!(left, Some(start + 3001), "request.timeout.ms must be exceeded");
     assert_eq!(values(&world), ["a", "a"]);
     assert_eq!(world.offset(call), Some(1), "without idempotence the record is in the log twice");
 }
@@ -285,7 +285,7 @@ fn an_idempotent_producer_bumps_its_epoch_after_an_out_of_order_sequence() {
     let mut world = World::warm_producer(&[("linger.ms", "0")]);
     world.send("a");
     world.run(50);
-    world.broker.answers.push_back(Answer::Error(45));
+    world.broker.outcomes.push_back(Outcome::Error(45));
     let call = world.send("b");
     world.run(1000);
     let seen: Vec<(String, i16, i32)> =
@@ -297,7 +297,7 @@ fn an_idempotent_producer_bumps_its_epoch_after_an_out_of_order_sequence() {
 #[test]
 fn a_duplicate_sequence_is_success_with_offset_minus_one() {
     let mut world = World::warm_producer(&[("linger.ms", "0")]);
-    world.broker.answers.push_back(Answer::Error(46));
+    world.broker.outcomes.push_back(Outcome::Error(46));
     let call = world.send("a");
     world.run(100);
     assert_eq!(world.offset(call), Some(-1));
@@ -306,14 +306,14 @@ fn a_duplicate_sequence_is_success_with_offset_minus_one() {
 #[test]
 fn a_batch_too_large_for_the_broker_is_split() {
     let mut world = World::warm_producer(&with(CHAPTER, &[("acks", "1"), ("linger.ms", "20"), ("batch.size", "400")]));
-    world.broker.answers.push_back(Answer::Error(10));
+    world.broker.outcomes.push_back(Outcome::Error(10));
     let value = "x".repeat(60);
     let calls: Vec<CallId> = (0..4).map(|i| world.send(&format!("{i}{value}"))).collect();
     world.run(1000);
     assert_eq!(world.broker.sent[0].values.len(), 4);
     let first: Vec<char> =
         world.broker.sent[1..].iter().flat_map(|s| &s.values).filter_map(|v| v.chars().next()).collect();
-    assert_eq!(first, ['0', '1', '2', '3'], "nothing is lost or turned around");
+    assert_eq!(first, ['0', '1', '2', '3'], "nothing is lost or reordered");
     assert!(calls.iter().all(|call| world.offset(*call).is_some_and(|offset| offset >= 0)));
 }
 
@@ -327,7 +327,7 @@ fn a_record_larger_than_max_request_size_fails_in_send() {
 }
 
 #[test]
-fn a_full_buffer_blocks_send_until_memory_comes_back_or_max_block_ms_is_over() {
+fn a_full_buffer_blocks_send_until_memory_is_freed_or_max_block_ms_expires() {
     let keys = with(CHAPTER, &[("acks", "1"), ("buffer.memory", "1000"), ("batch.size", "400"), ("linger.ms", "500")]);
     let mut world = World::warm_producer(&with(&keys, &[("request.timeout.ms", "7000")]));
     world.frozen = true;
@@ -347,7 +347,7 @@ fn a_full_buffer_blocks_send_until_memory_comes_back_or_max_block_ms_is_over() {
     let call = world.send(&big);
     assert_eq!(world.replied_at(call, &Reply::Returned), None);
     world.run(10);
-    assert_eq!(world.replied_at(call, &Reply::Returned), Some(world.now_ms - 8), "as soon as an answer frees memory");
+    assert_eq!(world.replied_at(call, &Reply::Returned), Some(world.now_ms - 8), "as soon as a response frees memory");
 }
 
 #[test]
@@ -366,7 +366,7 @@ fn flush_sends_at_once_and_returns_when_all_callbacks_have_fired() {
 }
 
 #[test]
-fn close_sends_what_is_left_and_fails_it_when_the_timeout_is_over() {
+fn close_sends_pending_records_and_fails_them_after_its_timeout() {
     let mut world = World::producer(&[("linger.ms", "60000")]);
     world.call(Command::PartitionsFor { topic: "t".to_owned() });
     world.run(200);
@@ -391,7 +391,7 @@ fn close_sends_what_is_left_and_fails_it_when_the_timeout_is_over() {
 }
 
 #[test]
-fn records_with_a_key_go_where_its_hash_says() {
+fn keyed_records_are_partitioned_by_hash() {
     let mut world = World::producer(&[("linger.ms", "0")]);
     world.broker.topics.insert("t".to_owned(), 10);
     for key in ["foobar", "abc", "a"] {
@@ -406,21 +406,21 @@ fn records_with_a_key_go_where_its_hash_says() {
 }
 
 #[test]
-fn an_older_broker_is_spoken_to_in_the_version_that_it_names() {
+fn api_versions_is_retried_in_the_version_that_an_older_broker_supports() {
     for newest in [0, 1, 3] {
         let mut world = World::producer(&[]);
         world.broker.api_versions_max = newest;
         let call = world.call(Command::PartitionsFor { topic: "t".to_owned() });
         world.run(500);
         assert_eq!(world.reply(call), Some(&Reply::Partitions(1)));
-        let asked: Vec<i16> =
+        let versions: Vec<i16> =
             world.broker.requests.iter().filter(|(_, key, _)| *key == 18).map(|(_, _, v)| *v).collect();
-        assert_eq!(asked[..2], [4, newest]);
+        assert_eq!(versions[..2], [4, newest]);
     }
 }
 
 #[test]
-fn why_a_record_was_acked_leads_back_to_its_send() {
+fn the_causes_of_an_ack_include_its_send() {
     let mut world = World::warm_producer(&with(CHAPTER, &[("acks", "1")]));
     let call = world.send("a");
     world.run(10);
@@ -432,7 +432,7 @@ fn why_a_record_was_acked_leads_back_to_its_send() {
 }
 
 #[test]
-fn one_seed_makes_one_history() {
+fn the_same_seed_gives_the_same_effects() {
     let run = || {
         let mut world = World::warm_producer(&with(CHAPTER, &[("acks", "1")]));
         world.kill();
@@ -445,7 +445,7 @@ fn one_seed_makes_one_history() {
     assert!(run() == run());
 }
 
-/// Sends so much that many batches go out, one after the other, and gives what each of them held.
+/// Sends `records` records, one per millisecond. The batches are in `broker.sent`.
 fn batches_of(keys: &[(&str, &str)], records: usize, value: impl Fn(usize) -> String) -> World {
     let mut world = World::warm_producer(&with(&[("linger.ms", "100"), ("acks", "1")], keys));
     world.broker.sent.clear();
@@ -457,7 +457,7 @@ fn batches_of(keys: &[(&str, &str)], records: usize, value: impl Fn(usize) -> St
             ..Default::default()
         };
         world.send_record(record);
-        // A batch is packed, and the estimate learns from it, when it is sent.
+        // A batch is compressed, and the ratio estimate updated, when it is sent.
         world.run(1);
     }
     world.run(1000);
@@ -465,28 +465,28 @@ fn batches_of(keys: &[(&str, &str)], records: usize, value: impl Fn(usize) -> St
 }
 
 #[test]
-fn a_producer_packs_with_its_codec_and_the_records_are_those_that_were_sent() {
+fn a_producer_compresses_with_its_codec_and_preserves_the_records() {
     for (name, codec) in [("none", None), ("gzip", Some(Codec::Gzip)), ("zstd", Some(Codec::Zstd))] {
         let value = |i| format!("order-{i}").repeat(10);
         let world = batches_of(&[("compression.type", name)], 20, value);
         let [sent] = &world.broker.sent[..] else { panic!("one batch") };
         assert_eq!(sent.compression, codec.map_or(CompressionType::None, CompressionType::Packed));
         assert_eq!(sent.values, (0..20).map(value).collect::<Vec<_>>());
-        let unpacked = 61 + 20 * 80;
-        assert!(codec.is_none() || sent.size < unpacked / 4, "{name}: {}", sent.size);
+        let uncompressed = 61 + 20 * 80;
+        assert!(codec.is_none() || sent.size < uncompressed / 4, "{name}: {}", sent.size);
     }
 }
 
 #[test]
-fn batches_grow_as_kafkas_estimate_learns_how_well_they_pack() {
+fn batches_grow_as_the_compression_ratio_estimate_falls() {
     let text = "packs well, ".repeat(80);
     let world = batches_of(&[("compression.type", "gzip")], 1500, |_| text.clone());
-    // The warming record's 11 bytes became more by packing, which the estimate follows at once.
+    // Compression expanded the warm-up record's 11 bytes, which raises the estimate at once.
     let mut warm = BatchBuilder::new().compressed(Compression::of(Codec::Gzip), CompressionRatio::ONE);
     warm.append(0, None, Some(b"warm"), std::iter::empty());
     let mut ratio = (warm.build(ProducerIdentity::NONE).len() - 61) as f32 / 11.0;
     assert!(ratio > 1.05);
-    // A batch is begun before the one before it is packed (CompressionRatioEstimator: down by 0.005 each time;
+    // A batch is opened before the previous one is compressed (CompressionRatioEstimator: down by 0.005 each time;
     // MemoryRecordsBuilder: times 1.05). A record of 960 bytes takes 969.
     let mut expected = Vec::new();
     for sent in &world.broker.sent {
@@ -497,21 +497,21 @@ fn batches_grow_as_kafkas_estimate_learns_how_well_they_pack() {
     }
     let counts: Vec<usize> = world.broker.sent.iter().map(|sent| sent.values.len()).collect();
     assert!(counts.len() > 20 && expected.last() > expected.first());
-    // The last batch went when the records were at their end.
+    // The last batch is not full.
     assert_eq!(counts[..counts.len() - 1], expected[..counts.len() - 1]);
 }
 
 #[test]
-fn a_packed_batch_that_is_too_large_for_the_broker_is_sent_anew_and_then_split() {
+fn a_compressed_batch_that_is_too_large_is_retried_and_then_split() {
     let keys = [("compression.type", "lz4"), ("linger.ms", "500"), ("max.in.flight.requests.per.connection", "1")];
     let mut world = World::warm_producer(&keys);
-    world.broker.answers.extend([Answer::Error(10), Answer::Error(10)]);
+    world.broker.outcomes.extend([Outcome::Error(10), Outcome::Error(10)]);
     let all: Vec<String> = (0..10).map(|i| format!("{i} of ten, ").repeat(30)).collect();
     let calls: Vec<CallId> = all.iter().map(|value| world.send(value)).collect();
     world.run(2000);
-    let [first, anew, parts @ ..] = &world.broker.sent[..] else { panic!("sent") };
-    // Not split before the estimate is set right, for that may be what made it too large.
-    assert_eq!((&first.values, &anew.values), (&all, &all));
+    let [first, retry, parts @ ..] = &world.broker.sent[..] else { panic!("sent") };
+    // The first retry only resets the ratio estimate, which may have caused the excess size.
+    assert_eq!((&first.values, &retry.values), (&all, &all));
     assert!(parts.len() >= 2);
     assert_eq!(parts.iter().flat_map(|part| &part.values).collect::<Vec<_>>(), all.iter().collect::<Vec<_>>());
     assert!(world.broker.sent.iter().all(|sent| sent.compression == CompressionType::Packed(Codec::Lz4)));

@@ -20,7 +20,7 @@ pub struct World {
     pub broker: Broker,
     pub now_ms: i64,
     pub up: bool,
-    /// The kernel takes bytes, nobody reads them.
+    /// Writes to the socket succeed, but the broker does not read them.
     pub frozen: bool,
     queue: BTreeMap<(i64, u64), Event>,
     next: u64,
@@ -95,12 +95,12 @@ impl World {
         // The connection to the node itself is made for the first record.
         world.send("warm");
         world.run(1000);
-        world.forget();
+        world.clear_history();
         world
     }
 
-    /// Replies, notes, requests and offsets count from here.
-    fn forget(&mut self) {
+    /// Clears the history, so that replies, notes, requests and offsets start here.
+    fn clear_history(&mut self) {
         self.replies.clear();
         self.notes.clear();
         self.effects.clear();
@@ -130,8 +130,8 @@ impl World {
     }
 
     pub fn reply(&self, call: CallId) -> Option<&Reply> {
-        let tells = |reply: &Reply| !matches!(reply, Reply::Returned | Reply::Printed(_));
-        self.replies.iter().rev().find(|(_, c, reply)| *c == call && tells(reply)).map(|(_, _, r)| r)
+        let is_result = |reply: &Reply| !matches!(reply, Reply::Returned | Reply::Printed(_));
+        self.replies.iter().rev().find(|(_, c, reply)| *c == call && is_result(reply)).map(|(_, _, r)| r)
     }
 
     pub fn replied_at(&self, call: CallId, reply: &Reply) -> Option<i64> {
@@ -174,7 +174,7 @@ impl World {
         let mut steps = 0;
         loop {
             steps += 1;
-            assert!(steps < 1_000_000, "the client never rests");
+            assert!(steps < 1_000_000, "the client never becomes idle");
             let timer = self.client.next_timeout().map(|at| i64::try_from(at.0 / 1000).expect("small"));
             let timer = timer.map(|at| at.max(self.now_ms));
             let queued = self.queue.keys().next().map(|(at, _)| *at);
@@ -210,8 +210,8 @@ impl World {
                     frames.push(frame);
                 }
                 for frame in frames {
-                    if let Some(answer) = self.broker.request(self.now_ms, frame) {
-                        self.push(1, Event::ToClient(Input::Bytes { conn, bytes: concat(&answer) }));
+                    if let Some(response) = self.broker.request(self.now_ms, frame) {
+                        self.push(1, Event::ToClient(Input::Bytes { conn, bytes: concat(&response) }));
                     }
                 }
             }

@@ -1,4 +1,4 @@
-//! Peers at their worst, each on its connection, beside one that does nothing wrong.
+//! Malformed requests on several connections, next to one well-behaved client.
 
 use bytes::Bytes;
 use steplog::node::{ConnId, Duration, EffectKind, Rng};
@@ -7,10 +7,10 @@ use steplog::wire::messages::api_versions::ApiVersionsResponse;
 use steplog::wire::messages::create_topics::{CreatableTopic, CreateTopicsRequest, CreateTopicsResponse};
 use steplog::wire::{RequestHeader, decode_response, encode_request};
 
-use super::requests::{made, mutated, pick, recorded, sized};
+use super::requests::{generated, mutated, pick, recorded, sized};
 use crate::support::shell::{Seen, Shell, config};
 
-/// A second or two; for a long hunt raise it.
+/// Takes a second or two. Raise it for a longer search.
 const REQUESTS: u64 = 500;
 
 /// A broker with the topic `orders`, two partitions.
@@ -23,8 +23,8 @@ fn with_orders() -> (Shell, Uuid) {
     let chunks = encode_request(&header, &body).expect("a request");
     let request: Vec<u8> = chunks.iter().flat_map(|chunk| chunk.to_bytes().expect("in memory")).collect();
     let conn = shell.connect();
-    let Seen::Reply(answer) = shell.exchange(conn, request, Duration::from_ms(1000)) else { panic!("no answer") };
-    let created = decode_response::<CreateTopicsResponse>(&answer, 7).expect("an answer").1;
+    let Seen::Reply(reply) = shell.exchange(conn, request, Duration::from_ms(1000)) else { panic!("no response") };
+    let created = decode_response::<CreateTopicsResponse>(&reply, 7).expect("a response").1;
     (shell, created.topics[0].topic_id)
 }
 
@@ -41,10 +41,10 @@ fn request(rng: &mut Rng, recorded: &[Bytes], topic_id: Uuid) -> Bytes {
             mutated(rng, &frame, recorded)
         }
         2 => {
-            let frame = made(rng, topic_id);
+            let frame = generated(rng, topic_id);
             mutated(rng, &frame, recorded)
         }
-        _ => made(rng, topic_id),
+        _ => generated(rng, topic_id),
     }
 }
 
@@ -79,7 +79,7 @@ fn run(seed: u64, rounds: u64) -> Vec<EffectKind> {
             send_in_pieces(&mut shell, &mut rng, conn, bytes);
         }
         while let Some(frame) = shell.next_frame(conn) {
-            assert!(frame.len() >= 4, "seed {seed}, round {round}: an answer without a correlation id");
+            assert!(frame.len() >= 4, "seed {seed}, round {round}: a response without a correlation id");
         }
         if rng.below(10) == 0 && !shell.closed.contains(&conn) {
             shell.close(conn);
@@ -98,10 +98,10 @@ fn run(seed: u64, rounds: u64) -> Vec<EffectKind> {
         assert_eq!(shell.exit, None, "seed {seed}, round {round}");
         if round % 50 == 0 {
             let conn = if shell.closed.contains(&bystander) { shell.connect() } else { bystander };
-            let Seen::Reply(answer) = shell.exchange(conn, api_versions(), Duration::from_ms(1000)) else {
-                panic!("seed {seed}, round {round}: no answer to one who did nothing wrong");
+            let Seen::Reply(reply) = shell.exchange(conn, api_versions(), Duration::from_ms(1000)) else {
+                panic!("seed {seed}, round {round}: no response to the well-behaved client");
             };
-            let (header, body) = decode_response::<ApiVersionsResponse>(&answer, 0).expect("an answer");
+            let (header, body) = decode_response::<ApiVersionsResponse>(&reply, 0).expect("a response");
             assert_eq!((header, body.error_code), (9, 0));
         }
     }
@@ -109,19 +109,19 @@ fn run(seed: u64, rounds: u64) -> Vec<EffectKind> {
 }
 
 #[test]
-fn whatever_peers_send_the_broker_goes_on_and_serves_the_others() {
+fn malformed_requests_do_not_stop_the_broker_or_affect_other_clients() {
     for seed in 0..3 {
         run(seed, REQUESTS);
     }
 }
 
 #[test]
-fn the_same_noise_has_the_same_effects() {
+fn the_same_seed_gives_the_same_effects() {
     assert!(run(7, 300) == run(7, 300));
 }
 
 #[test]
-fn a_client_that_reads_nothing_gets_one_answer_and_is_read_no_further() {
+fn a_client_that_does_not_read_gets_one_response_and_is_muted() {
     let (mut shell, _) = with_orders();
     let conn = shell.connect();
     shell.stalled.insert(conn);
@@ -132,13 +132,13 @@ fn a_client_that_reads_nothing_gets_one_answer_and_is_read_no_further() {
 }
 
 #[test]
-fn thousands_of_requests_in_one_piece_are_answered_in_turns() {
+fn pipelined_requests_are_handled_in_slices() {
     let (mut shell, _) = with_orders();
     let conn = shell.connect();
     let before = shell.effects.len();
     shell.send(conn, api_versions().repeat(1000));
-    let turns = shell.effects[before..].iter().filter(|effect| matches!(effect.kind, EffectKind::Slice(_))).count();
-    assert_eq!(turns, 15);
+    let slices = shell.effects[before..].iter().filter(|effect| matches!(effect.kind, EffectKind::Slice(_))).count();
+    assert_eq!(slices, 15);
     for _ in 0..1000 {
         assert!(shell.next_frame(conn).is_some());
     }

@@ -1,5 +1,5 @@
-//! A directory with one file damaged, as crashes, bad disks and curious hands leave it. The broker starts or says what
-//! is wrong; what it serves afterwards is what was written, as far as the damaged file was not itself what was written.
+//! Damages one file of a log directory. The broker must either exit with a reason, or start and serve every record
+//! before the damage.
 
 use bytes::Bytes;
 use steplog::disk::{Disk, MemoryDisk, Slice};
@@ -14,7 +14,7 @@ use steplog::wire::{RequestHeader, decode_response, encode_request};
 use super::requests::pick;
 use crate::support::shell::{Seen, Shell, WALL_MS, config};
 
-/// A few seconds; for a long hunt raise it.
+/// Takes a few seconds. Raise it for a longer search.
 const CASES: u64 = 25;
 
 fn call<M: Message, R: Message>(shell: &mut Shell, key: i16, version: i16, body: &M) -> R {
@@ -22,11 +22,11 @@ fn call<M: Message, R: Message>(shell: &mut Shell, key: i16, version: i16, body:
     let chunks = encode_request(&header, body).expect("a request");
     let request: Vec<u8> = chunks.iter().flat_map(|chunk| chunk.to_bytes().expect("in memory")).collect();
     let conn = shell.connect();
-    let Seen::Reply(answer) = shell.exchange(conn, request, Duration::from_ms(5000)) else {
-        panic!("no answer to key {key}; exit: {:?}", shell.exit)
+    let Seen::Reply(response) = shell.exchange(conn, request, Duration::from_ms(5000)) else {
+        panic!("no response to key {key}; exit: {:?}", shell.exit)
     };
     shell.close(conn);
-    decode_response::<R>(&answer, version).expect("an answer").1
+    decode_response::<R>(&response, version).expect("a response").1
 }
 
 fn produce(shell: &mut Shell, sequence: i32, value_bytes: usize) -> i16 {
@@ -38,11 +38,11 @@ fn produce(shell: &mut Shell, sequence: i32, value_bytes: usize) -> i16 {
     let partition = PartitionProduceData { index: 0, records, ..Default::default() };
     let topic = TopicProduceData { name: "orders".to_string(), partition_data: vec![partition], ..Default::default() };
     let body = ProduceRequest { acks: -1, timeout_ms: 1000, topic_data: vec![topic], ..Default::default() };
-    let answer: ProduceResponse = call(shell, 0, 11, &body);
-    answer.responses[0].partition_responses[0].error_code
+    let response: ProduceResponse = call(shell, 0, 11, &body);
+    response.responses[0].partition_responses[0].error_code
 }
 
-/// Everything in `orders-0` by offset: the sequence of each batch. Ends at the first error.
+/// The offset and sequence of each batch in `orders-0`, up to the first error.
 fn read_back(shell: &mut Shell) -> Vec<(i64, i32)> {
     let mut found: Vec<(i64, i32)> = Vec::new();
     loop {
@@ -50,8 +50,8 @@ fn read_back(shell: &mut Shell) -> Vec<(i64, i32)> {
         let partition = FetchPartition { fetch_offset, partition_max_bytes: 8 << 20, ..Default::default() };
         let topic = FetchTopic { topic: "orders".to_string(), partitions: vec![partition], ..Default::default() };
         let body = FetchRequest { topics: vec![topic], ..Default::default() };
-        let answer: FetchResponse = call(shell, 1, 12, &body);
-        let data = &answer.responses[0].partitions[0];
+        let response: FetchResponse = call(shell, 1, 12, &body);
+        let data = &response.responses[0].partitions[0];
         let bytes = data.records.as_ref().map_or_else(Bytes::new, |records| records.to_bytes().expect("in memory"));
         let before = found.len();
         for batch in Batches::new(bytes).map_while(Result::ok).filter(|batch| batch.is_crc_valid()) {
@@ -65,7 +65,7 @@ fn read_back(shell: &mut Shell) -> Vec<(i64, i32)> {
     }
 }
 
-/// Two lives, the second one ended as told: two segments in `orders-0`, an empty `orders-1`.
+/// The disk after two runs: two segments in `orders-0`, and an empty `orders-1`. `clean` applies to the second stop.
 fn directory(clean: bool) -> (MemoryDisk, Vec<(i64, i32)>) {
     let more: &[(&str, &str)] = &[("log.segment.bytes", "1048576")];
     let mut shell = Shell::start(config(more));
@@ -90,7 +90,7 @@ fn directory(clean: bool) -> (MemoryDisk, Vec<(i64, i32)>) {
     (shell.kill(), written)
 }
 
-/// What was done to a file, for the failure's text.
+/// Damages a file. Returns a description and the position where the damage starts.
 fn damage(rng: &mut Rng, disk: &mut MemoryDisk, path: &str, bytes: &Bytes) -> (String, u64) {
     let mut bytes = bytes.to_vec();
     let len = bytes.len() as u64;
@@ -159,12 +159,12 @@ fn first_damaged(path: &str, bytes: &Bytes, position: u64) -> i64 {
     next
 }
 
-fn is_told(why: &ExitReason) -> bool {
+fn has_message(why: &ExitReason) -> bool {
     matches!(why, ExitReason::BadDirectory(text) | ExitReason::StorageFailed(text) if !text.is_empty())
 }
 
 #[test]
-fn a_damaged_directory_is_refused_in_words_or_served_as_it_was_written() {
+fn a_damaged_directory_is_rejected_with_a_message_or_served_intact() {
     for clean in [false, true] {
         let (whole, written) = directory(clean);
         let files: Vec<(String, Bytes)> = whole.files().map(|(path, bytes)| (path.to_string(), bytes)).collect();
@@ -178,19 +178,19 @@ fn a_damaged_directory_is_refused_in_words_or_served_as_it_was_written() {
             let more: &[(&str, &str)] = &[("log.segment.bytes", "1048576")];
             let mut shell = Shell::start_on(config(more), disk, 3);
             if let Some((code, why)) = &shell.exit {
-                assert!(*code == 1 && is_told(why), "{case}: {code} {why:?}");
-                // The mark of a clean stop is used up: now it counts as a crash.
+                assert!(*code == 1 && has_message(why), "{case}: {code} {why:?}");
+                // The first start removed the clean shutdown marker, so this one runs recovery.
                 shell = Shell::start_on(config(more), shell.kill(), 3);
             }
             if let Some((code, why)) = &shell.exit {
-                assert!(*code == 1 && is_told(why), "{case}: {code} {why:?}");
+                assert!(*code == 1 && has_message(why), "{case}: {code} {why:?}");
                 continue;
             }
-            assert!(shell.listening, "{case}: neither serving nor ended");
+            assert!(shell.listening, "{case}: neither serving nor exited");
             if path.starts_with("__cluster_metadata") {
                 continue;
             }
-            // Another topic's id, by chance: put aside, as Kafka does, and nothing of it is lost.
+            // The damage produced another valid topic id. As in Kafka, the log is kept as a stray.
             if shell.server.disk().files().any(|(path, _)| path.contains("-stray/")) {
                 continue;
             }
@@ -202,7 +202,7 @@ fn a_damaged_directory_is_refused_in_words_or_served_as_it_was_written() {
             let expected: Vec<_> = written.iter().copied().filter(|(offset, _)| *offset < intact).collect();
             let found = read_back(&mut shell);
             assert!(found.starts_with(&expected), "{case}: {found:?}");
-            // And it goes on from there, across one more life.
+            // The log accepts an append, which survives another restart.
             let sequence = found.last().map_or(0, |(_, sequence)| sequence + 1);
             let error = produce(&mut shell, sequence, 10);
             if shell.exit.is_some() {
@@ -217,9 +217,9 @@ fn a_damaged_directory_is_refused_in_words_or_served_as_it_was_written() {
                 shell.shut_down();
             }
             let mut shell = Shell::start_on(config(more), shell.kill(), 4);
-            assert_eq!(shell.exit, None, "{case}, the life after");
+            assert_eq!(shell.exit, None, "{case}, after the restart");
             if intact == i64::MAX {
-                assert_eq!(read_back(&mut shell), now, "{case}, the life after");
+                assert_eq!(read_back(&mut shell), now, "{case}, after the restart");
             }
         }
     }

@@ -1,5 +1,5 @@
-//! Seeded noise, the same at every run: what peers and disks can do to a broker at their worst. None of it may make the
-//! broker panic, answer out of turn, or fail those who do nothing wrong.
+//! Deterministic fuzzing with malformed requests and damaged disks. The broker must not panic, respond out of order, or
+//! fail well-behaved clients.
 
 mod connections;
 mod directories;

@@ -1,4 +1,4 @@
-//! Requests to break things with: recorded ones with bytes changed, and made ones with numbers at their limits.
+//! Fuzz inputs: mutations of recorded requests, and generated requests with boundary values.
 
 use std::io::Read;
 
@@ -49,9 +49,9 @@ const NAMES: [&str; 12] =
 /// The recorded requests of the APIs that are served, with their 4-byte size.
 pub fn recorded() -> Vec<Bytes> {
     let path = format!("{}/tests/fixtures/wire/decoded.json.gz", env!("CARGO_MANIFEST_DIR"));
-    let packed = std::fs::read(&path).unwrap_or_else(|error| panic!("{path}: {error}"));
+    let compressed = std::fs::read(&path).unwrap_or_else(|error| panic!("{path}: {error}"));
     let mut text = String::new();
-    flate2::read::GzDecoder::new(packed.as_slice()).read_to_string(&mut text).expect("gzip");
+    flate2::read::GzDecoder::new(compressed.as_slice()).read_to_string(&mut text).expect("gzip");
     let entries: Vec<Value> = serde_json::from_str(&text).expect("JSON");
     let served = |entry: &&Value| {
         let key = entry["key"].as_i64().expect("a key");
@@ -89,12 +89,12 @@ fn name(rng: &mut Rng) -> String {
     }
 }
 
-/// A few of something.
+/// Up to three generated items.
 fn some<T>(rng: &mut Rng, mut one: impl FnMut(&mut Rng) -> T) -> Vec<T> {
     (0..*pick(rng, &[0, 1, 1, 1, 2, 3])).map(|_| one(rng)).collect()
 }
 
-/// A batch, whole or with some bytes of its header at a limit (its CRC then mostly wrong, sometimes made right again).
+/// Up to two batches. Half of them have some bytes overwritten with a boundary value, and the CRC recomputed.
 fn records(rng: &mut Rng) -> Option<Slice> {
     let mut all = Vec::new();
     for _ in 0..*pick(rng, &[1, 1, 1, 1, 2, 0]) {
@@ -127,7 +127,7 @@ fn records(rng: &mut Rng) -> Option<Slice> {
     (rng.below(20) > 0).then(|| Slice::Bytes(all.into()))
 }
 
-/// Puts a number at its limit somewhere, in one of its widths.
+/// Writes a boundary value of 1, 2, 4 or 8 bytes at `at`.
 fn overwrite(rng: &mut Rng, bytes: &mut [u8], at: usize) {
     let value = number(rng).to_be_bytes();
     let width = (*pick(rng, &[1, 2, 4, 8])).min(bytes.len() - at);
@@ -143,13 +143,13 @@ fn encode<M: Message>(rng: &mut Rng, key: i16, versions: std::ops::RangeInclusiv
         client_id: (rng.below(4) > 0).then(|| "fuzz".to_string()),
         ..Default::default()
     };
-    // What a version cannot carry is left to another draw.
+    // If this version cannot encode the body, send an empty frame.
     let Ok(chunks) = encode_request(&header, body) else { return Bytes::from_static(&[0, 0, 0, 0]) };
     chunks.iter().flat_map(|chunk| chunk.to_bytes().expect("in memory")).collect::<Vec<u8>>().into()
 }
 
-/// A request whose form is right and whose numbers and names are not.
-pub fn made(rng: &mut Rng, topic_id: Uuid) -> Bytes {
+/// A well-formed request with boundary values and unusual names.
+pub fn generated(rng: &mut Rng, topic_id: Uuid) -> Bytes {
     let id = |rng: &mut Rng| if rng.below(4) == 0 { Uuid(rng.bytes16()) } else { topic_id };
     match rng.below(10) {
         0..=3 => {
@@ -266,7 +266,7 @@ pub fn made(rng: &mut Rng, topic_id: Uuid) -> Bytes {
     }
 }
 
-/// Changes a few bytes of a frame; its size is mostly set right again.
+/// Mutates a few bytes of a frame. The size prefix is usually corrected.
 pub fn mutated(rng: &mut Rng, frame: &Bytes, others: &[Bytes]) -> Bytes {
     let mut bytes = frame[4..].to_vec();
     for _ in 0..=rng.below(3) {

@@ -1,4 +1,4 @@
-//! What brokers rely on in a log: the answers to appends, reads and lookups (Apache Kafka 4.3's rules and texts).
+//! Appends, reads and lookups follow Apache Kafka 4.3's rules and use its error messages.
 
 use bytes::Bytes;
 use proptest::prelude::*;
@@ -33,7 +33,7 @@ fn idempotent(producer_epoch: i16, base_sequence: i32, count: usize) -> Batch<By
     records(&vec![NOW_MS; count], ProducerIdentity { producer_id: 5, producer_epoch, base_sequence })
 }
 
-/// The batch with some bytes overwritten and its CRC made right again.
+/// The batch with some bytes overwritten and its CRC recomputed.
 fn patched(batch: &Batch<Bytes>, at: usize, bytes: &[u8]) -> Batch<Bytes> {
     let mut all = batch.bytes().to_vec();
     all[at..at + bytes.len()].copy_from_slice(bytes);
@@ -54,7 +54,7 @@ fn read(log: &Log, disk: &MemoryDisk, offset: i64, max: u64, bound: i64, whole: 
 }
 
 #[test]
-fn duplicates_are_answered_with_their_first_offset_and_timestamp() {
+fn a_duplicate_returns_its_original_offset_and_timestamp() {
     let (mut disk, mut log) = new_log(LogConfig::default());
     for sequence in 0..8 {
         assert_eq!(append(&mut log, &mut disk, &idempotent(0, sequence, 1)).unwrap().log_append_time, -1);
@@ -94,7 +94,7 @@ fn sequences_and_epochs_follow_kafkas_rules() {
 }
 
 #[test]
-fn refusals_have_kafkas_codes_and_say_whether_the_log_start_is_told() {
+fn rejected_appends_have_kafkas_error_codes_and_log_start_offset_rules() {
     let (mut disk, mut log) = new_log(LogConfig { max_message_bytes: 100, ..LogConfig::default() });
     let good = plain(&[NOW_MS, NOW_MS]);
     let mut bad_crc = good.bytes().to_vec();
@@ -116,9 +116,9 @@ fn refusals_have_kafkas_codes_and_say_whether_the_log_start_is_told() {
         ("not gzip", patched(&good, 21, &1i16.to_be_bytes()), -1, true),
         ("no such codec", patched(&good, 21, &7i16.to_be_bytes()), -1, true),
     ];
-    for (name, batch, code, tells) in cases {
+    for (name, batch, code, has_log_start) in cases {
         let error = append(&mut log, &mut disk, &batch).unwrap_err();
-        assert_eq!((error.error_code(), error.tells_log_start_offset()), (code, tells), "{name}: {error}");
+        assert_eq!((error.error_code(), error.tells_log_start_offset()), (code, has_log_start), "{name}: {error}");
         assert_eq!(error.error_message(), None, "{name}");
     }
     assert_eq!(log.log_end_offset(), 0);
@@ -149,7 +149,7 @@ fn timestamps_out_of_range_name_each_record() {
 }
 
 #[test]
-fn compacted_topics_want_keys() {
+fn compacted_topics_require_keys() {
     let (mut disk, mut log) = new_log(LogConfig { compact: true, ..LogConfig::default() });
     let mut builder = BatchBuilder::new();
     for key in [Some(&b"k"[..]), None, Some(b"k"), None] {
@@ -228,7 +228,7 @@ fn a_timestamp_is_looked_up_across_segments() {
 }
 
 #[test]
-fn truncation_forgets_records_producers_and_epochs() {
+fn truncation_removes_records_producer_state_and_epochs() {
     let (mut disk, mut log) = new_log(LogConfig { segment_bytes: 200, ..LogConfig::default() });
     for sequence in 0..6 {
         log.append_as_leader(&mut disk, &idempotent(0, sequence, 1), sequence / 2, NOW_MS).unwrap();
@@ -274,7 +274,7 @@ fn any_record() -> impl Strategy<Value = AnyRecord> {
 
 proptest! {
     #[test]
-    fn what_is_built_is_read_back(all in proptest::collection::vec(any_record(), 1..20)) {
+    fn built_batches_round_trip(all in proptest::collection::vec(any_record(), 1..20)) {
         let mut builder = BatchBuilder::new();
         for (timestamp, key, value, headers) in &all {
             let headers = headers.iter().map(|(key, value)| (key.as_slice(), value.as_deref()));
@@ -298,7 +298,7 @@ proptest! {
     }
 
     #[test]
-    fn no_bytes_make_the_views_panic(mut bytes in proptest::collection::vec(any::<u8>(), 0..300), v2: bool) {
+    fn batch_views_never_panic(mut bytes in proptest::collection::vec(any::<u8>(), 0..300), v2: bool) {
         if v2 && bytes.len() >= 61 {
             let length = bytes.len() as i32 - 12;
             bytes[8..12].copy_from_slice(&length.to_be_bytes());

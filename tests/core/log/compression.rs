@@ -1,5 +1,5 @@
-//! Packed batches: Kafka's are read, ours are as large, what a topic wants is what its log holds, and bombs are refused.
-//! See fixtures/segments/README.md and oracle/facts/compression.json.
+//! Compressed batches: reading Kafka's, matching their size, recompressing for a topic, and limiting decompression. See
+//! fixtures/segments/README.md and oracle/facts/compression.json.
 
 use std::path::{Path, PathBuf};
 
@@ -32,24 +32,24 @@ fn recorded_batch(directory: &str) -> Batch<Bytes> {
     batch
 }
 
-/// The recorded batches of 297 and of 3 records: unpacked, and by each codec.
+/// The recorded batches of 297 and of 3 records: uncompressed, and with each codec.
 fn recorded() -> impl Iterator<Item = (Codec, Batch<Bytes>, Batch<Bytes>)> {
-    let of = |codec: Codec, unpacked: &str, packed: String| (codec, recorded_batch(unpacked), recorded_batch(&packed));
+    let of = |codec: Codec, plain: &str, encoded: String| (codec, recorded_batch(plain), recorded_batch(&encoded));
     Codec::ALL.into_iter().flat_map(move |codec| {
         let name = codec.name();
         [of(codec, "none-297", format!("{name}-297")), of(codec, "tiny-none", format!("tiny-{name}"))]
     })
 }
 
-fn packed(codec: Option<Codec>) -> BatchBuilder {
+fn builder_for(codec: Option<Codec>) -> BatchBuilder {
     BatchBuilder::new().compressed(codec.map_or(Compression::NONE, Compression::of), CompressionRatio::ONE)
 }
 
-/// The batch's records, packed anew.
-fn repacked(batch: &Batch<Bytes>, codec: Option<Codec>) -> Batch<Bytes> {
-    let unpacked = batch.unpacked_records(LIMIT).unwrap();
-    let mut builder = packed(codec);
-    for record in batch.records_in(&unpacked) {
+/// Rebuilds the batch with another codec.
+fn recompressed(batch: &Batch<Bytes>, codec: Option<Codec>) -> Batch<Bytes> {
+    let plain = batch.unpacked_records(LIMIT).unwrap();
+    let mut builder = builder_for(codec);
+    for record in batch.records_in(&plain) {
         let record = record.unwrap();
         builder.append(record.timestamp, record.key, record.value, record.headers());
     }
@@ -61,10 +61,10 @@ fn is_within_a_tenth(ours: u64, kafkas: u64) -> bool {
 }
 
 #[test]
-fn kafkas_packed_batches_hold_the_records_of_the_unpacked_ones() {
-    for (codec, unpacked, batch) in recorded() {
+fn kafkas_compressed_batches_hold_the_same_records_as_the_uncompressed_ones() {
+    for (codec, plain, batch) in recorded() {
         assert_eq!(batch.compression_type(), CompressionType::Packed(codec));
-        assert_eq!(batch.unpacked_records(LIMIT).unwrap(), unpacked.packed_records(), "{codec:?}");
+        assert_eq!(batch.unpacked_records(LIMIT).unwrap(), plain.packed_records(), "{codec:?}");
         let records = batch.unpacked_records(LIMIT).unwrap();
         assert_eq!(batch.records_in(&records).map(Result::unwrap).count(), batch.record_count() as usize);
     }
@@ -72,18 +72,18 @@ fn kafkas_packed_batches_hold_the_records_of_the_unpacked_ones() {
 
 #[test]
 fn our_batches_are_within_a_tenth_of_kafkas_size() {
-    for (codec, unpacked, batch) in recorded() {
-        let ours = repacked(&unpacked, Some(codec));
-        assert_eq!(ours.unpacked_records(LIMIT).unwrap(), unpacked.packed_records(), "{codec:?}");
+    for (codec, plain, batch) in recorded() {
+        let ours = recompressed(&plain, Some(codec));
+        assert_eq!(ours.unpacked_records(LIMIT).unwrap(), plain.packed_records(), "{codec:?}");
         let (ours, kafkas) = (ours.size_in_bytes(), batch.size_in_bytes());
         assert!(is_within_a_tenth(ours, kafkas), "{codec:?}: {ours} for Kafka's {kafkas}");
     }
-    assert_eq!(repacked(&recorded_batch("gzip-297"), None).size_in_bytes(), 11_406);
+    assert_eq!(recompressed(&recorded_batch("gzip-297"), None).size_in_bytes(), 11_406);
 }
 
 /// The batch of `oracle/facts/compression.json`.
 fn users(codec: Option<Codec>) -> Batch<Bytes> {
-    let mut builder = packed(codec);
+    let mut builder = builder_for(codec);
     for i in 0..100 {
         let key = format!("user-{i:03}");
         let amount = i * 37 % 1000;
@@ -107,7 +107,7 @@ fn appended(config: LogConfig, batch: &Batch<Bytes>) -> Result<Batch<Bytes>, App
 }
 
 #[test]
-fn a_topic_holds_what_kafkas_holds_for_every_codec_of_producer_and_topic() {
+fn stored_batches_match_kafka_for_every_producer_and_topic_codec() {
     let path = tests().join("oracle/facts/compression.json");
     let facts: Value = serde_json::from_slice(&std::fs::read(path).expect("the recorded facts")).expect("JSON");
     let rows = facts["stable"]["rows"].as_array().expect("rows");
@@ -136,7 +136,7 @@ fn a_topic_holds_what_kafkas_holds_for_every_codec_of_producer_and_topic() {
 }
 
 #[test]
-fn log_append_time_of_a_packed_batch_is_in_its_header_and_the_records_stay_as_they_came() {
+fn log_append_time_changes_only_the_header_of_a_compressed_batch() {
     for codec in Codec::ALL {
         for target in [None, Some(Compression::of(Codec::Zstd))] {
             let log_append_time = TimestampType::LogAppendTime;
@@ -153,26 +153,26 @@ fn log_append_time_of_a_packed_batch_is_in_its_header_and_the_records_stay_as_th
 }
 
 #[test]
-fn packed_records_are_checked_like_others() {
+fn compressed_records_are_validated_like_uncompressed_ones() {
     let keyless = |codec| {
-        let mut builder = packed(codec);
+        let mut builder = builder_for(codec);
         builder.append(NOW_MS, Some(b"k"), Some(b"v"), std::iter::empty());
         builder.append(NOW_MS, None, Some(b"v"), std::iter::empty());
         builder.append(NOW_MS + 4_000_000, Some(b"k"), Some(b"v"), std::iter::empty());
         Batch::new(builder.build(ProducerIdentity::NONE)).unwrap()
     };
     let config = || LogConfig { compact: true, ..LogConfig::default() };
-    let unpacked = appended(config(), &keyless(None)).unwrap_err();
-    assert_eq!(unpacked.record_errors().iter().map(|record| record.batch_index).collect::<Vec<_>>(), [1, 2]);
+    let plain = appended(config(), &keyless(None)).unwrap_err();
+    assert_eq!(plain.record_errors().iter().map(|record| record.batch_index).collect::<Vec<_>>(), [1, 2]);
     for codec in Codec::ALL {
-        assert_eq!(appended(config(), &keyless(Some(codec))).unwrap_err(), unpacked);
+        assert_eq!(appended(config(), &keyless(Some(codec))).unwrap_err(), plain);
     }
 }
 
 #[test]
-fn a_record_larger_than_max_message_bytes_passes_if_it_packs_well() {
+fn max_message_bytes_applies_to_the_compressed_size() {
     let one = |codec| {
-        let mut builder = packed(codec);
+        let mut builder = builder_for(codec);
         builder.append(NOW_MS, None, Some(&[b'x'; 5000]), std::iter::empty());
         Batch::new(builder.build(ProducerIdentity::NONE)).unwrap()
     };
@@ -182,7 +182,7 @@ fn a_record_larger_than_max_message_bytes_passes_if_it_packs_well() {
 }
 
 #[test]
-fn a_batch_that_grows_too_large_when_the_topic_unpacks_it_is_refused() {
+fn a_batch_that_is_too_large_after_decompression_for_the_topic_is_rejected() {
     let config = |max_message_bytes| LogConfig {
         max_message_bytes,
         compression: Some(Compression::NONE),
@@ -195,7 +195,7 @@ fn a_batch_that_grows_too_large_when_the_topic_unpacks_it_is_refused() {
 }
 
 #[test]
-fn a_bomb_is_refused_as_too_large() {
+fn a_decompression_bomb_is_rejected_as_too_large() {
     let batch = bomb::batch(1025);
     assert!(batch.size_in_bytes() < 5000);
     assert_eq!(unpacked_bytes_max(LogConfig::default().max_message_bytes), 1024 * 131_072);
@@ -208,24 +208,24 @@ fn a_bomb_is_refused_as_too_large() {
 fn the_limit_is_exact_for_every_codec() {
     let zeros = vec![0; 300_000];
     for codec in Codec::ALL {
-        let packed = compress(codec, codec.default_level(), &zeros);
-        assert_eq!(decompress(codec, &packed, zeros.len()).unwrap(), zeros, "{codec:?}");
-        assert_eq!(decompress(codec, &packed, zeros.len() - 1), Err(Refused::TooLarge), "{codec:?}");
-        assert_eq!(decompress(codec, &packed, 0), Err(Refused::TooLarge), "{codec:?}");
+        let compressed = compress(codec, codec.default_level(), &zeros);
+        assert_eq!(decompress(codec, &compressed, zeros.len()).unwrap(), zeros, "{codec:?}");
+        assert_eq!(decompress(codec, &compressed, zeros.len() - 1), Err(Refused::TooLarge), "{codec:?}");
+        assert_eq!(decompress(codec, &compressed, 0), Err(Refused::TooLarge), "{codec:?}");
     }
     assert_eq!(decompress(Codec::Zstd, &bomb::zstd(3), 3 * 131_072).unwrap().len(), 3 * 131_072);
 }
 
 #[test]
-fn nothing_packed_is_nothing_unpacked() {
+fn empty_input_round_trips() {
     for codec in Codec::ALL {
-        let packed = compress(codec, codec.default_level(), &[]);
-        assert_eq!(decompress(codec, &packed, 0).unwrap(), Vec::<u8>::new(), "{codec:?}");
+        let compressed = compress(codec, codec.default_level(), &[]);
+        assert_eq!(decompress(codec, &compressed, 0).unwrap(), Vec::<u8>::new(), "{codec:?}");
     }
 }
 
 #[test]
-fn a_bare_snappy_block_and_streams_one_after_the_other_are_read() {
+fn raw_snappy_blocks_and_concatenated_streams_are_read() {
     let text = b"as other clients send it: no chunks, no header; other clients".repeat(20);
     let block = snap::raw::Encoder::new().compress_vec(&text).unwrap();
     assert_eq!(decompress(Codec::Snappy, &block, LIMIT).unwrap(), text);
@@ -237,7 +237,7 @@ fn a_bare_snappy_block_and_streams_one_after_the_other_are_read() {
 }
 
 #[test]
-fn lz4_frames_are_read_with_what_kafka_reads_and_refused_with_what_it_refuses() {
+fn lz4_frames_are_accepted_and_rejected_as_in_kafka() {
     let text = b"frames of other writers, frames of other writers".repeat(30);
     let block = lz4_flex::block::compress(&text);
     let hash = |bytes: &[u8]| twox_hash::XxHash32::oneshot(0, bytes);
@@ -254,7 +254,7 @@ fn lz4_frames_are_read_with_what_kafka_reads_and_refused_with_what_it_refuses() 
         }
         frame.extend_from_slice(&[0; 4]);
         if flags & 0x04 != 0 {
-            // Kafka steps over the checksum of the content: a wrong one goes unnoticed.
+            // Kafka skips the content checksum without verifying it.
             frame.extend_from_slice(&[1, 2, 3, 4]);
         }
         decompress(Codec::Lz4, &frame, LIMIT)
@@ -277,8 +277,8 @@ fn a_level_changes_the_size_where_kafka_has_levels() {
     for (codec, least, most) in [(Codec::Gzip, 1, 9), (Codec::Lz4, 1, 17), (Codec::Lz4, 9, 2), (Codec::Zstd, -7, 19)] {
         let [fast, small] = [least, most].map(|level| compress(codec, level, &text));
         assert!(small.len() < fast.len(), "{codec:?}: {} and {}", fast.len(), small.len());
-        for packed in [fast, small] {
-            assert_eq!(decompress(codec, &packed, LIMIT).unwrap(), text);
+        for compressed in [fast, small] {
+            assert_eq!(decompress(codec, &compressed, LIMIT).unwrap(), text);
         }
     }
 }
@@ -291,18 +291,18 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(100))]
 
     #[test]
-    fn what_was_packed_comes_back(codec in any_codec(), bytes in any_bytes()) {
+    fn compression_round_trips(codec in any_codec(), bytes in any_bytes()) {
         for level in [codec.default_level(), 1, 6] {
-            let packed = compress(codec, level, &bytes);
-            let unpacked = decompress(codec, &packed, bytes.len());
-            prop_assert_eq!(unpacked.as_deref(), Ok(bytes.as_slice()));
+            let compressed = compress(codec, level, &bytes);
+            let plain = decompress(codec, &compressed, bytes.len());
+            prop_assert_eq!(plain.as_deref(), Ok(bytes.as_slice()));
         }
     }
 
     #[test]
     fn any_bytes_are_read_within_the_limit_or_refused(codec in any_codec(), bytes in any_bytes()) {
-        if let Ok(unpacked) = decompress(codec, &bytes, 1000) {
-            prop_assert!(unpacked.len() <= 1000);
+        if let Ok(plain) = decompress(codec, &bytes, 1000) {
+            prop_assert!(plain.len() <= 1000);
         }
     }
 
@@ -313,20 +313,20 @@ proptest! {
         damage in proptest::collection::vec((any::<prop::sample::Index>(), any::<u8>()), 1..4),
         cut in any::<prop::sample::Index>(),
     ) {
-        let mut packed = compress(codec, codec.default_level(), &bytes);
+        let mut compressed = compress(codec, codec.default_level(), &bytes);
         for (at, byte) in damage {
-            let at = at.index(packed.len());
-            packed[at] = byte;
+            let at = at.index(compressed.len());
+            compressed[at] = byte;
         }
-        for end in [packed.len(), cut.index(packed.len())] {
-            if let Ok(unpacked) = decompress(codec, &packed[..end], 10_000) {
-                prop_assert!(unpacked.len() <= 10_000);
+        for end in [compressed.len(), cut.index(compressed.len())] {
+            if let Ok(plain) = decompress(codec, &compressed[..end], 10_000) {
+                prop_assert!(plain.len() <= 10_000);
             }
         }
     }
 }
 
-/// Noise, and what packs well.
+/// Random bytes, or compressible ones.
 fn any_bytes() -> impl Strategy<Value = Vec<u8>> {
     let noise = proptest::collection::vec(any::<u8>(), 0..3000);
     let words = proptest::collection::vec(0u8..4, 0..20_000).prop_map(|bytes| bytes.repeat(2));

@@ -1,4 +1,4 @@
-//! What the log relies on in a disk, asked of both disks: the one in memory and the one of files.
+//! The `Disk` contract that the log relies on, tested on `MemoryDisk` and `FileDisk`.
 
 use bytes::Bytes;
 use steplog::disk::{Disk, DiskError, MemoryDisk, Slice, read_file};
@@ -36,7 +36,7 @@ fn appended_parts_are_read_back_in_order() {
 }
 
 #[test]
-fn large_files_are_read_across_all_seams() {
+fn large_files_are_read_across_chunk_boundaries() {
     on_both(|disk| {
         let file = disk.open("big", true).unwrap();
         let all: Vec<u8> = (0..200_000u32).map(|i| (i % 251) as u8).collect();
@@ -69,7 +69,7 @@ fn a_preallocated_file_reads_as_zeros_until_it_is_written_and_can_be_trimmed() {
 }
 
 #[test]
-fn an_append_after_a_cut_comes_right_after_what_is_left() {
+fn an_append_after_truncation_starts_at_the_new_end() {
     on_both(|disk| {
         let file = disk.open("a", true).unwrap();
         disk.append(file, &[b"kept and torn"]).unwrap();
@@ -80,7 +80,7 @@ fn an_append_after_a_cut_comes_right_after_what_is_left() {
 }
 
 #[test]
-fn a_removed_file_stays_readable_for_who_has_it_open() {
+fn a_removed_file_stays_readable_while_it_is_open() {
     on_both(|disk| {
         let file = disk.open("t-0/a.log", true).unwrap();
         disk.append(file, &[b"still here"]).unwrap();
@@ -139,7 +139,7 @@ fn a_second_process_is_locked_out_of_a_directory() {
 }
 
 #[test]
-fn a_log_directory_that_is_gone_does_not_come_back_empty() {
+fn a_removed_log_directory_is_not_recreated() {
     let directory = tempfile::tempdir().unwrap();
     let [root, other] = ["root", "other"].map(|name| directory.path().join(name));
     let mut disk = FileDisk::open(&root).unwrap();
@@ -153,7 +153,7 @@ fn a_log_directory_that_is_gone_does_not_come_back_empty() {
 }
 
 #[test]
-fn directories_fail_each_for_itself_however_alike_their_names_are() {
+fn a_directory_failure_does_not_affect_directories_with_similar_names() {
     let mut disk = MemoryDisk::new();
     disk.fail("/disk1");
     disk.fail("/disk2");
@@ -162,7 +162,7 @@ fn directories_fail_each_for_itself_however_alike_their_names_are() {
 }
 
 #[test]
-fn a_full_disk_keeps_what_it_had() {
+fn a_failed_append_on_a_full_disk_leaves_the_file_unchanged() {
     let mut disk = MemoryDisk::new();
     let file = disk.open("a", true).unwrap();
     disk.append(file, &[b"12345678"]).unwrap();
@@ -191,7 +191,7 @@ fn a_killed_process_loses_nothing_and_a_power_cut_what_was_not_flushed() {
 }
 
 #[test]
-fn clones_of_a_disk_do_not_see_each_other() {
+fn clones_of_a_disk_are_independent() {
     let mut disk = MemoryDisk::new();
     let file = disk.open("a", true).unwrap();
     disk.append(file, &[b"common"]).unwrap();

@@ -24,7 +24,7 @@ fn damage(disk: &mut MemoryDisk, case: &str) {
 }
 
 #[test]
-fn the_nine_recorded_cases_end_as_in_kafka() {
+fn the_nine_recorded_cases_recover_as_in_kafka() {
     let cases = include_str!("../../fixtures/storage/recovery.jsonl").lines();
     assert_eq!(cases.clone().count(), 9);
     let batch = |producer_id, base_sequence| {

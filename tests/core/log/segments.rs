@@ -29,7 +29,7 @@ fn key_value(timestamp: i64, key: &str, value: &str) -> Rec {
     rec(timestamp, Some(key), Some(value))
 }
 
-/// Batches as one producer sent them: its id, then the records of each batch; sequences run on.
+/// The batches of one producer, with consecutive sequence numbers.
 struct Sent {
     producer_id: i64,
     first_sequence: i32,
@@ -65,7 +65,7 @@ fn append(log: &mut Log, disk: &mut dyn Disk, sent: &[Sent], leader_epoch: i32) 
     }
 }
 
-/// Plays what happened to a topic: a first run, a clean stop, a second run in leader epoch 2, a clean stop.
+/// Replays a topic's history: a first run, a clean stop, a second run in leader epoch 2, a clean stop.
 fn files_are_kafkas(case: &str, first: impl Fn() -> Vec<Sent>, second: impl Fn() -> Vec<Sent>) {
     let play = |disk: &mut dyn Disk| {
         let directory = format!("{case}-0");
@@ -84,7 +84,7 @@ fn files_are_kafkas(case: &str, first: impl Fn() -> Vec<Sent>, second: impl Fn()
         let mut names: Vec<String> = std::fs::read_dir(&recorded)
             .unwrap()
             .map(|entry| entry.unwrap().file_name().into_string().unwrap())
-            // Beside a segment may stand what Kafka's dump-log prints of it.
+            // Skip the output of Kafka's dump-log.
             .filter(|name| !name.ends_with(".dump.txt"))
             .collect();
         names.sort();

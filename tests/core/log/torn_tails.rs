@@ -1,4 +1,4 @@
-//! A log after a crash: whatever was torn off or turned over, what is read back are the records that were written.
+//! Recovery after truncated or corrupted writes returns only records that were written.
 
 use bytes::Bytes;
 use steplog::disk::{Disk, MemoryDisk, Slice};
@@ -58,7 +58,7 @@ fn cut(disk: &mut MemoryDisk, len: u64) {
 }
 
 #[test]
-fn a_log_cut_anywhere_recovers_to_its_last_whole_batch_and_goes_on() {
+fn a_log_truncated_anywhere_recovers_to_its_last_whole_batch_and_accepts_appends() {
     let (disk, ends) = killed_log();
     let full = ends.last().unwrap().0;
     for len in 0..=full {
@@ -82,7 +82,7 @@ fn a_log_cut_anywhere_recovers_to_its_last_whole_batch_and_goes_on() {
 }
 
 #[test]
-fn a_tail_torn_behind_a_clean_stop_stays_in_the_file_until_the_next_append() {
+fn a_tail_torn_after_a_clean_shutdown_stays_in_the_file_until_the_next_append() {
     let (mut disk, ends) = killed_log();
     let (log, _) = reopen(&mut disk, false);
     log.close_clean(&mut disk).unwrap();
@@ -109,8 +109,8 @@ fn a_flipped_byte_never_yields_a_record_that_was_not_written() {
         let (log, _) = reopen(&mut disk, false);
         let read = values(&log, &disk);
         let read: Vec<&str> = read.iter().map(|(_, value)| value.as_str()).collect();
-        // Everything before the hit batch is there; the rest is a prefix of what was written (a hit base offset or
-        // leader epoch, which no CRC covers, may leave the records of its batch in place).
+        // All batches before the damaged one survive, and the result is a prefix of what was written. The CRC covers
+        // neither the base offset nor the leader epoch, so damage there may leave the batch in place.
         let before = ends.iter().rev().find(|(size, _)| *size <= position).unwrap().1 as usize;
         assert!(read.len() >= before, "flipped at {position}: {read:?}");
         assert_eq!(read, WRITTEN[..read.len()], "flipped at {position}");
@@ -118,7 +118,7 @@ fn a_flipped_byte_never_yields_a_record_that_was_not_written() {
 }
 
 #[test]
-fn recovery_rebuilds_what_the_indexes_said() {
+fn recovery_rebuilds_identical_indexes() {
     let config = LogConfig { index_interval_bytes: 100, ..LogConfig::default() };
     let mut disk = MemoryDisk::new();
     let mut log = Log::create(&mut disk, "t-0", config.clone(), NOW_MS).unwrap();
@@ -140,7 +140,7 @@ fn recovery_rebuilds_what_the_indexes_said() {
 }
 
 #[test]
-fn segments_behind_a_bad_one_are_removed() {
+fn segments_after_a_corrupt_one_are_removed() {
     let config = LogConfig { segment_bytes: 200, ..LogConfig::default() };
     let mut disk = MemoryDisk::new();
     let mut log = Log::create(&mut disk, "t-0", config.clone(), NOW_MS).unwrap();
@@ -172,7 +172,7 @@ fn segments_behind_a_bad_one_are_removed() {
 }
 
 #[test]
-fn the_window_of_duplicates_is_one_batch_after_any_restart() {
+fn only_the_last_batch_is_deduplicated_after_any_restart() {
     for clean in [true, false] {
         let (mut disk, _) = killed_log();
         let (log, _) = reopen(&mut disk, false);
@@ -206,7 +206,7 @@ fn a_power_cut_keeps_what_was_flushed() {
 }
 
 #[test]
-fn a_power_cut_brings_back_nothing_that_a_follower_has_cut_off() {
+fn a_power_cut_does_not_undo_a_truncation() {
     let (mut disk, ends) = killed_log();
     reopen(&mut disk, false).0.close_clean(&mut disk).unwrap();
     let (_, offset) = ends[1];

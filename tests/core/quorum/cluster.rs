@@ -1,5 +1,5 @@
-//! Nodes with a quorum each, on a virtual clock, and a network that takes its time and can be cut. After every event
-//! the promises of Raft are checked.
+//! Quorum nodes on a virtual clock, and a network with delays and partitions. Raft's invariants are checked after every
+//! event.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -22,7 +22,7 @@ pub fn ms(ms: u64) -> Duration {
     Duration::from_ms(ms)
 }
 
-/// What a record of the test carries.
+/// A metadata record that carries `number`.
 pub fn record(number: i64) -> MetadataRecord {
     ProducerIdsRecord { broker_id: -1, next_producer_id: number, ..Default::default() }.into()
 }
@@ -55,7 +55,7 @@ pub fn directory_id(node_id: i32) -> Uuid {
     Uuid([node_id as u8; 16])
 }
 
-/// A request as it crosses the network.
+/// Encodes a request for the network.
 fn frame(request: &QuorumRequest) -> RequestFrame {
     fn of<M: Message>(body: &M) -> RequestFrame {
         let header = RequestHeader {
@@ -76,29 +76,29 @@ fn frame(request: &QuorumRequest) -> RequestFrame {
     }
 }
 
-/// Which life of which node.
-type Life = (i32, u32);
+/// A node id and its number of starts.
+type Run = (i32, u32);
 
 #[derive(Debug, Clone)]
 enum Event {
-    Tick(Life),
-    Turn(Life),
-    Flushed(Life, FileId, FlushToken),
-    /// To a node, from a life that waits for the answer under this number.
+    Tick(Run),
+    Slice(Run),
+    Flushed(Run, FileId, FlushToken),
+    /// The sender matches the response by `number`.
     Request {
         to: i32,
-        from: Life,
+        from: Run,
         number: u64,
         frame: RequestFrame,
     },
-    Answer {
-        to: Life,
+    Response {
+        to: Run,
         from: i32,
         number: u64,
         frame: Option<Bytes>,
     },
     TimedOut {
-        life: Life,
+        run: Run,
         number: u64,
     },
     Start(i32),
@@ -107,35 +107,35 @@ enum Event {
 pub struct Node {
     pub quorum: Option<Quorum>,
     disk: MemoryDisk,
-    life: u32,
-    /// Whom to answer, by the token that the request was given with.
-    asked: BTreeMap<u64, (Life, u64)>,
+    run: u32,
+    /// The sender and number of each pending inbound request, by token.
+    inbound: BTreeMap<u64, (Run, u64)>,
     next_token: u64,
-    /// When it next wants to be woken.
+    /// The time of the scheduled tick.
     tick_at: Option<Instant>,
-    /// Requests of this node that nobody has answered.
-    open: BTreeSet<u64>,
-    /// The events of this life.
+    /// The numbers of outbound requests that await a response.
+    in_flight: BTreeSet<u64>,
+    /// The events since the last start.
     pub events: Vec<QuorumEvent>,
     pub is_active: bool,
-    /// The records that were told in this life, by offset.
-    pub told: BTreeMap<i64, i64>,
+    /// The committed records that the quorum has delivered since the last start, by offset.
+    pub applied: BTreeMap<i64, i64>,
 }
 
 pub struct Cluster {
     pub now: Instant,
     rng: Rng,
     voters: i32,
-    /// What is different in the nodes' configuration.
+    /// Adjusts each node's configuration.
     configure: fn(&mut QuorumConfig),
     pub nodes: BTreeMap<i32, Node>,
     queue: BTreeMap<(Instant, u64), Event>,
     pub next_event: u64,
-    /// Pairs between which nothing passes, from the first to the second.
+    /// Links that drop all messages, as (from, to).
     pub cut: BTreeSet<(i32, i32)>,
-    /// Who has led an epoch.
+    /// The leader of each epoch.
     leaders: BTreeMap<i32, i32>,
-    /// What was committed, as the first node that told it did.
+    /// The committed records by offset, as first reported by any node.
     pub committed: BTreeMap<i64, i64>,
     pub flush_time: Duration,
     next_number: i64,
@@ -169,14 +169,14 @@ impl Cluster {
             let node = Node {
                 quorum: None,
                 disk: MemoryDisk::new(),
-                life: 0,
-                asked: BTreeMap::new(),
+                run: 0,
+                inbound: BTreeMap::new(),
                 next_token: 0,
                 tick_at: None,
-                open: BTreeSet::new(),
+                in_flight: BTreeSet::new(),
                 events: Vec::new(),
                 is_active: false,
-                told: BTreeMap::new(),
+                applied: BTreeMap::new(),
             };
             cluster.nodes.insert(id, node);
             cluster.start(id);
@@ -208,10 +208,10 @@ impl Cluster {
         (self.configure)(&mut config);
         let now = self.at().now;
         let node = self.nodes.get_mut(&id).unwrap();
-        assert!(node.quorum.is_none(), "{id} runs");
-        node.life += 1;
+        assert!(node.quorum.is_none(), "{id} is already running");
+        node.run += 1;
         node.events.clear();
-        node.told.clear();
+        node.applied.clear();
         node.tick_at = None;
         node.quorum = Some(Quorum::open(&mut node.disk, config, Rng::new(seed), now).unwrap());
         self.with(id, |quorum, disk, out| quorum.start(disk, out).unwrap());
@@ -221,17 +221,17 @@ impl Cluster {
         self.schedule(after, Event::Start(id));
     }
 
-    /// The process dies; with the machine's power also what was not flushed.
+    /// Kills the process. A power cut also loses unflushed data.
     pub fn kill(&mut self, id: i32, power_cut: bool) {
         let node = self.nodes.get_mut(&id).unwrap();
         node.quorum = None;
         node.is_active = false;
-        node.asked.clear();
-        node.open.clear();
+        node.inbound.clear();
+        node.in_flight.clear();
         if power_cut { node.disk.power_cut() } else { node.disk.process_kill() }
     }
 
-    /// Nothing passes between these nodes and the others.
+    /// Partitions these nodes from the others.
     pub fn isolate(&mut self, ids: &[i32]) {
         for &inside in ids {
             for outside in self.nodes.keys().copied().filter(|id| !ids.contains(id)) {
@@ -245,7 +245,7 @@ impl Cluster {
         At { event: EventId { branch: 0, ordinal: self.next_event }, now: Now { mono: self.now, wall_ms } }
     }
 
-    /// Does something with a quorum, then takes all that comes of it.
+    /// Calls `act` on a running node's quorum, then processes its events, effects and messages.
     pub fn with<T>(
         &mut self,
         id: i32,
@@ -253,51 +253,51 @@ impl Cluster {
     ) -> Option<T> {
         let at = self.at();
         let node = self.nodes.get_mut(&id).unwrap();
-        let life = (id, node.life);
+        let run = (id, node.run);
         let quorum = node.quorum.as_mut()?;
         let mut effects: Vec<Effect> = Vec::new();
         let result = act(quorum, &mut node.disk, &mut Outbox::new(at, &mut effects));
         let events: Vec<QuorumEvent> = std::iter::from_fn(|| quorum.next_event()).collect();
-        let answers: Vec<_> = std::iter::from_fn(|| quorum.next_answer()).collect();
+        let responses: Vec<_> = std::iter::from_fn(|| quorum.next_answer()).collect();
         let sends: Vec<_> = std::iter::from_fn(|| quorum.next_send()).collect();
         let next_timeout = quorum.next_timeout();
-        let answers: Vec<_> =
-            answers.into_iter().filter_map(|(token, frame)| Some((node.asked.remove(&token)?, frame))).collect();
-        node.open.extend(sends.iter().map(|send| send.number));
+        let responses: Vec<_> =
+            responses.into_iter().filter_map(|(token, frame)| Some((node.inbound.remove(&token)?, frame))).collect();
+        node.in_flight.extend(sends.iter().map(|send| send.number));
         for event in events {
             self.check(id, &event);
             self.nodes.get_mut(&id).unwrap().events.push(event);
         }
         for effect in effects {
             match effect.kind {
-                EffectKind::Flush { file, token } => self.schedule(self.flush_time, Event::Flushed(life, file, token)),
-                EffectKind::Slice(_) => self.schedule(Duration::ZERO, Event::Turn(life)),
+                EffectKind::Flush { file, token } => self.schedule(self.flush_time, Event::Flushed(run, file, token)),
+                EffectKind::Slice(_) => self.schedule(Duration::ZERO, Event::Slice(run)),
                 other => panic!("{other:?}"),
             }
         }
-        for ((to, number), frame) in answers {
+        for ((to, number), frame) in responses {
             let delay = self.delay();
-            self.schedule(delay, Event::Answer { to, from: id, number, frame });
+            self.schedule(delay, Event::Response { to, from: id, number, frame });
         }
         for send in sends {
             let delay = self.delay();
-            self.schedule(REQUEST_TIMEOUT, Event::TimedOut { life, number: send.number });
+            self.schedule(REQUEST_TIMEOUT, Event::TimedOut { run, number: send.number });
             let frame = frame(&send.request);
-            self.schedule(delay, Event::Request { to: send.to, from: life, number: send.number, frame });
+            self.schedule(delay, Event::Request { to: send.to, from: run, number: send.number, frame });
             self.sent.push((id, send));
         }
         let node = self.nodes.get_mut(&id).unwrap();
         if let Some(at) = next_timeout
             && node.tick_at != Some(at)
         {
-            assert!(at > self.now, "{id} has left something undone");
+            assert!(at > self.now, "{id} has an overdue timer");
             node.tick_at = Some(at);
-            self.schedule(at.since(self.now), Event::Tick(life));
+            self.schedule(at.since(self.now), Event::Tick(run));
         }
         Some(result)
     }
 
-    /// One leader an epoch; committed records are the same everywhere, in order, each once.
+    /// Each epoch has one leader. All nodes apply the same committed records, in order and once.
     fn check(&mut self, id: i32, event: &QuorumEvent) {
         let node = self.nodes.get_mut(&id).unwrap();
         match event {
@@ -308,9 +308,9 @@ impl Cluster {
             QuorumEvent::Leader { leader: None, .. } => {}
             QuorumEvent::Active { epoch } => {
                 assert_eq!(self.leaders.get(epoch), Some(&id), "{id} is active in epoch {epoch}");
-                // Whatever was committed before, it knows.
-                let missing = self.committed.iter().find(|(offset, _)| !node.told.contains_key(offset));
-                assert_eq!(missing, None, "{id} is active without it");
+                // An active controller has applied all committed records.
+                let missing = self.committed.iter().find(|(offset, _)| !node.applied.contains_key(offset));
+                assert_eq!(missing, None, "{id} is active but lacks a committed record");
                 node.is_active = true;
             }
             QuorumEvent::Resigned => node.is_active = false,
@@ -321,47 +321,47 @@ impl Cluster {
                         panic!("{record:?}")
                     };
                     assert!(
-                        node.told.last_key_value().is_none_or(|(last, _)| last < offset),
-                        "{id} told {offset} again"
+                        node.applied.last_key_value().is_none_or(|(last, _)| last < offset),
+                        "{id} applied {offset} twice"
                     );
-                    node.told.insert(*offset, number);
+                    node.applied.insert(*offset, number);
                     let known = self.committed.entry(*offset).or_insert(number);
                     assert_eq!(*known, number, "{id} differs at offset {offset}");
                 }
             }
             QuorumEvent::Snapshot { end_offset, records } => {
-                // Of the numbers before it the last one counts.
-                node.told = self.committed.range(..end_offset).map(|(offset, number)| (*offset, *number)).collect();
+                // A snapshot holds only the last number before its end offset.
+                node.applied = self.committed.range(..end_offset).map(|(offset, number)| (*offset, *number)).collect();
                 let last: Vec<MetadataRecord> =
-                    node.told.values().last().map(|number| record(*number)).into_iter().collect();
+                    node.applied.values().last().map(|number| record(*number)).into_iter().collect();
                 let records: Vec<&MetadataRecord> = records.iter().map(|record| &**record).collect();
                 assert_eq!(records, last.iter().collect::<Vec<_>>(), "{id} has a snapshot up to {end_offset}");
             }
         }
     }
 
-    /// Lets the next thing happen.
+    /// Processes the next event.
     pub fn step(&mut self) {
         let ((at, _), event) = self.queue.pop_first().expect("timers always run");
         self.now = at;
-        let is_live = |cluster: &Cluster, (id, life): Life| cluster.nodes[&id].life == life;
+        let is_live = |cluster: &Cluster, (id, run): Run| cluster.nodes[&id].run == run;
         match event {
-            Event::Tick(life) => {
-                // Others were asked for before the time was put off.
-                if is_live(self, life) && self.nodes[&life.0].tick_at == Some(self.now) {
-                    self.nodes.get_mut(&life.0).unwrap().tick_at = None;
-                    self.with(life.0, |quorum, disk, out| quorum.tick(disk, out).unwrap());
+            Event::Tick(run) => {
+                // Ignore a tick that has since been rescheduled.
+                if is_live(self, run) && self.nodes[&run.0].tick_at == Some(self.now) {
+                    self.nodes.get_mut(&run.0).unwrap().tick_at = None;
+                    self.with(run.0, |quorum, disk, out| quorum.tick(disk, out).unwrap());
                 }
             }
-            Event::Turn(life) => {
-                if is_live(self, life) {
-                    self.with(life.0, |quorum, disk, out| quorum.tick(disk, out).unwrap());
+            Event::Slice(run) => {
+                if is_live(self, run) {
+                    self.with(run.0, |quorum, disk, out| quorum.tick(disk, out).unwrap());
                 }
             }
-            Event::Flushed(life, file, token) => {
-                if is_live(self, life) && self.nodes[&life.0].quorum.is_some() {
-                    self.disk(life.0).flush(file).unwrap();
-                    self.with(life.0, |quorum, disk, out| quorum.flushed(disk, out, token).unwrap());
+            Event::Flushed(run, file, token) => {
+                if is_live(self, run) && self.nodes[&run.0].quorum.is_some() {
+                    self.disk(run.0).flush(file).unwrap();
+                    self.with(run.0, |quorum, disk, out| quorum.flushed(disk, out, token).unwrap());
                 }
             }
             Event::Request { to, from, number, frame } => {
@@ -370,23 +370,23 @@ impl Cluster {
                 }
                 let node = self.nodes.get_mut(&to).unwrap();
                 if node.quorum.is_none() {
-                    // Refused: the other's machine is there, and nobody listens.
+                    // Connection refused: the host is reachable, but the process is down.
                     let delay = self.delay();
-                    return self.schedule(delay, Event::Answer { to: from, from: to, number, frame: None });
+                    return self.schedule(delay, Event::Response { to: from, from: to, number, frame: None });
                 }
                 let token = node.next_token;
                 node.next_token += 1;
-                node.asked.insert(token, (from, number));
+                node.inbound.insert(token, (from, number));
                 self.with(to, |quorum, disk, out| quorum.request(disk, out, token, &frame).unwrap());
             }
-            Event::Answer { to, from, number, frame } => {
+            Event::Response { to, from, number, frame } => {
                 if !self.cut.contains(&(from, to.0)) && is_live(self, to) {
-                    self.answered(to.0, number, frame);
+                    self.complete(to.0, number, frame);
                 }
             }
-            Event::TimedOut { life, number } => {
-                if is_live(self, life) {
-                    self.answered(life.0, number, None);
+            Event::TimedOut { run, number } => {
+                if is_live(self, run) {
+                    self.complete(run.0, number, None);
                 }
             }
             Event::Start(id) => {
@@ -397,8 +397,8 @@ impl Cluster {
         }
     }
 
-    fn answered(&mut self, id: i32, number: u64, frame: Option<Bytes>) {
-        if self.nodes.get_mut(&id).unwrap().open.remove(&number) {
+    fn complete(&mut self, id: i32, number: u64, frame: Option<Bytes>) {
+        if self.nodes.get_mut(&id).unwrap().in_flight.remove(&number) {
             self.with(id, |quorum, disk, out| quorum.answered(disk, out, number, frame).unwrap());
         }
     }
@@ -411,17 +411,17 @@ impl Cluster {
         self.now = end;
     }
 
-    /// Runs until it is so, and tells how long that took.
-    pub fn run_until(&mut self, what: &str, is_so: impl Fn(&Cluster) -> bool) -> Duration {
+    /// Runs until `condition` holds, and returns the elapsed time.
+    pub fn run_until(&mut self, what: &str, condition: impl Fn(&Cluster) -> bool) -> Duration {
         let begin = self.now;
-        while !is_so(self) {
-            assert!(self.now.since(begin) < ms(60_000), "after a minute there is still not: {what}");
+        while !condition(self) {
+            assert!(self.now.since(begin) < ms(60_000), "timed out waiting for {what}");
             self.step();
         }
         self.now.since(begin)
     }
 
-    /// The node whose controller may decide; of several the one of the latest epoch.
+    /// The active controller with the highest epoch.
     pub fn active(&self) -> Option<i32> {
         let active = self.nodes.iter().filter(|(_, node)| node.is_active);
         let epoch = |id: &i32| self.leaders.iter().rev().find(|(_, leader)| *leader == id).map(|(epoch, _)| *epoch);
@@ -433,7 +433,7 @@ impl Cluster {
         self.active().unwrap()
     }
 
-    /// Appends the next number at a node that leads, and gives the offset.
+    /// Appends the next number on a leader, and returns its offset.
     pub fn append(&mut self, id: i32) -> i64 {
         self.next_number += 1;
         let records = [Arc::new(record(self.next_number))];
@@ -446,12 +446,12 @@ impl Cluster {
         offset.unwrap()
     }
 
-    /// Everybody runs, hears everybody and has been told the same.
+    /// Whether there is a leader, and every node is running and has applied the whole log.
     pub fn agrees(&self) -> bool {
         let end = self.nodes.values().filter_map(|node| node.quorum.as_ref()).map(Quorum::end_offset).max();
         self.active().is_some()
             && self.nodes.values().all(|node| {
-                node.told == self.committed
+                node.applied == self.committed
                     && node.quorum.as_ref().is_some_and(|quorum| Some(quorum.high_watermark()) == end)
             })
     }

@@ -1,13 +1,13 @@
-//! Everything at once, at random, for many seeds.
+//! Random combinations of faults, for many seeds.
 
 use steplog::controller::QuorumConfig;
 
 use super::cluster::{Cluster, ms};
 use super::snapshots::often_and_clean;
 
-/// Kills, power cuts and cut links for a while, then peace: all must agree, and have what was ever committed.
-fn ordeal(voters: i32, observers: i32, seed: u64) {
-    // Half of them keep only little of the log.
+/// Injects kills, power cuts and link failures. Afterwards all nodes must converge without losing a committed record.
+fn run_with_faults(voters: i32, observers: i32, seed: u64) {
+    // Half of the seeds use frequent snapshots and short retention.
     let configure = if seed.is_multiple_of(2) { often_and_clean } else { |_: &mut QuorumConfig| {} };
     let mut cluster = Cluster::configured(voters, observers, seed, configure);
     let nodes = (voters + observers) as u64;
@@ -28,7 +28,7 @@ fn ordeal(voters: i32, observers: i32, seed: u64) {
             4 | 5 => cluster.cut.clear(),
             6 => cluster.flush_time = ms(1 + cluster.random(50)),
             _ => {
-                // Whoever believes that it leads may write, even if the others know better.
+                // Every node that considers itself active appends, including stale leaders.
                 let active: Vec<i32> =
                     cluster.nodes.iter().filter(|(_, node)| node.is_active).map(|(id, _)| *id).collect();
                 for id in active {
@@ -52,13 +52,13 @@ fn ordeal(voters: i32, observers: i32, seed: u64) {
 #[test]
 fn no_committed_record_is_lost_whatever_happens_to_three_voters() {
     for seed in 0..40 {
-        ordeal(3, 1, seed);
+        run_with_faults(3, 1, seed);
     }
 }
 
 #[test]
 fn no_committed_record_is_lost_whatever_happens_to_five_voters() {
     for seed in 1000..1010 {
-        ordeal(5, 0, seed);
+        run_with_faults(5, 0, seed);
     }
 }

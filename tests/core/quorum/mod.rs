@@ -1,5 +1,5 @@
-//! Several quorums over memory disks and a small network: elections, dead leaders, cut links, logs that part, and in
-//! all of it one leader an epoch and no committed record lost.
+//! The Raft quorum on memory disks and a simulated network: elections, leader crashes, partitions and diverging logs.
+//! Each epoch must have one leader, and no committed record may be lost.
 
 mod cluster;
 mod faults;

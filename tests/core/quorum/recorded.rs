@@ -1,4 +1,4 @@
-//! Our quorum in the place of a voter of Apache Kafka 4.3.0: it hears what that one heard, and must say the same.
+//! Given the messages that an Apache Kafka 4.3.0 voter received, our quorum must send the messages that it sent.
 
 use std::io::Read;
 use std::path::Path;
@@ -64,7 +64,7 @@ impl Voter {
         voter
     }
 
-    /// Does something, and then all fsyncs.
+    /// Calls `act`, then completes all flushes.
     fn with(&mut self, act: impl FnOnce(&mut Quorum, &mut dyn Disk, &mut Outbox<'_>)) {
         let at = at(self.now);
         let mut effects: Vec<Effect> = Vec::new();
@@ -78,15 +78,15 @@ impl Voter {
         }
     }
 
-    /// Hears a recorded request and gives the answer.
-    fn answer(&mut self, line: u64) -> Bytes {
+    /// Handles a recorded request and returns the response.
+    fn handle(&mut self, line: u64) -> Bytes {
         self.with(|quorum, disk, out| quorum.request(disk, out, line, &request(line)).unwrap());
-        let (token, frame) = self.quorum.next_answer().expect("an answer at once");
+        let (token, frame) = self.quorum.next_answer().expect("an immediate response");
         assert_eq!(token, line);
         frame.unwrap()
     }
 
-    /// Waits until there is a request for voter `to`; others get no answer.
+    /// Waits for a request to voter `to`. Requests to other voters fail.
     fn next_request(&mut self, to: i32) -> (u64, QuorumRequest) {
         loop {
             while let Some(send) = self.quorum.next_send() {
@@ -101,7 +101,7 @@ impl Voter {
         }
     }
 
-    fn hear(&mut self, number: u64, line: u64) {
+    fn receive(&mut self, number: u64, line: u64) {
         self.with(|quorum, disk, out| quorum.answered(disk, out, number, Some(recorded(line))).unwrap());
     }
 }
@@ -111,7 +111,7 @@ fn at(now: Instant) -> At {
 }
 
 /// Asserts that a request is the recorded one.
-macro_rules! says {
+macro_rules! assert_sent {
     ($request:expr, $variant:ident, $message:ty, $line:literal) => {
         match &$request {
             QuorumRequest::$variant(body) => {
@@ -126,18 +126,18 @@ const DIRECTORY_1: &str = "uDaD7odyaJmvJDZ9rTxuMA";
 const DIRECTORY_3: &str = "rDgt5RRvfIW2KrrZ_Fkx-Q";
 
 #[test]
-fn a_voter_says_what_kafkas_does_while_another_is_elected_and_resigns() {
+fn a_voter_sends_kafkas_messages_while_another_is_elected_and_resigns() {
     let mut voter = Voter::new(1, DIRECTORY_1);
-    assert_eq!(response::<VoteResponse>(&voter.answer(6)), response::<VoteResponse>(&recorded(7)));
-    assert_eq!(response::<VoteResponse>(&voter.answer(12)), response::<VoteResponse>(&recorded(14)));
-    let begun = voter.answer(16);
+    assert_eq!(response::<VoteResponse>(&voter.handle(6)), response::<VoteResponse>(&recorded(7)));
+    assert_eq!(response::<VoteResponse>(&voter.handle(12)), response::<VoteResponse>(&recorded(14)));
+    let begun = voter.handle(16);
     assert_eq!(response::<BeginQuorumEpochResponse>(&begun), response::<BeginQuorumEpochResponse>(&recorded(18)));
-    // It fetches, and learns from each answer what to ask next.
-    for (asked, told) in [(15, 17), (21, 22), (27, 31), (32, 34)] {
+    // Each Fetch response determines the next request.
+    for (sent, reply) in [(15, 17), (21, 22), (27, 31), (32, 34)] {
         let (number, fetch) = voter.next_request(3);
         let QuorumRequest::Fetch(body) = &fetch else { panic!("{fetch:?}") };
-        assert_eq!(text(body), text(&request(asked).read::<steplog::wire::messages::fetch::FetchRequest>().unwrap()));
-        voter.hear(number, told);
+        assert_eq!(text(body), text(&request(sent).read::<steplog::wire::messages::fetch::FetchRequest>().unwrap()));
+        voter.receive(number, reply);
     }
     let events: Vec<QuorumEvent> = std::iter::from_fn(|| voter.quorum.next_event()).collect();
     let committed = events.iter().map(|event| match event {
@@ -145,22 +145,22 @@ fn a_voter_says_what_kafkas_does_while_another_is_elected_and_resigns() {
         _ => 0,
     });
     assert_eq!(committed.sum::<usize>(), 9, "{events:?}");
-    // After two seconds it says where it listens.
+    // After two seconds it reports its endpoints.
     let (number, _) = voter.next_request(3);
     voter.now += Duration::from_ms(2000);
-    voter.hear(number, 34);
+    voter.receive(number, 34);
     let (number, update) = voter.next_request(3);
-    says!(update, UpdateRaftVoter, UpdateRaftVoterRequest, 49);
-    voter.hear(number, 53);
-    let ended = voter.answer(368);
+    assert_sent!(update, UpdateRaftVoter, UpdateRaftVoterRequest, 49);
+    voter.receive(number, 53);
+    let ended = voter.handle(368);
     assert_eq!(response::<EndQuorumEpochResponse>(&ended), response::<EndQuorumEpochResponse>(&recorded(370)));
 }
 
 #[test]
-fn a_leader_says_what_kafkas_does_from_its_election_to_its_end() {
+fn a_leader_sends_kafkas_messages_from_election_to_resignation() {
     let mut leader = Voter::new(3, DIRECTORY_3);
     let vote = loop {
-        // Until it stands, it asks around who leads.
+        // Until it starts an election, it sends Fetch requests to discover the leader.
         let (number, request) = leader.next_request(1);
         match request {
             QuorumRequest::Fetch(_) => {
@@ -169,33 +169,33 @@ fn a_leader_says_what_kafkas_does_from_its_election_to_its_end() {
             other => break (number, other),
         }
     };
-    says!(vote.1, Vote, VoteRequest, 6);
-    leader.hear(vote.0, 7);
+    assert_sent!(vote.1, Vote, VoteRequest, 6);
+    leader.receive(vote.0, 7);
     let (number, vote) = leader.next_request(1);
-    says!(vote, Vote, VoteRequest, 12);
-    leader.hear(number, 14);
+    assert_sent!(vote, Vote, VoteRequest, 12);
+    leader.receive(number, 14);
     let (number, begin) = leader.next_request(1);
-    says!(begin, BeginQuorumEpoch, BeginQuorumEpochRequest, 16);
-    leader.hear(number, 18);
-    for (asked, told) in [(15, 17), (21, 22)] {
-        assert_eq!(response::<FetchResponse>(&leader.answer(asked)), response::<FetchResponse>(&recorded(told)));
+    assert_sent!(begin, BeginQuorumEpoch, BeginQuorumEpochRequest, 16);
+    leader.receive(number, 18);
+    for (sent, reply) in [(15, 17), (21, 22)] {
+        assert_eq!(response::<FetchResponse>(&leader.handle(sent)), response::<FetchResponse>(&recorded(reply)));
     }
-    let updated = leader.answer(49);
+    let updated = leader.handle(49);
     assert_eq!(response::<UpdateRaftVoterResponse>(&updated), response::<UpdateRaftVoterResponse>(&recorded(53)));
     leader.with(|quorum, disk, out| quorum.resign(disk, out).unwrap());
     let (_, end) = leader.next_request(1);
-    says!(end, EndQuorumEpoch, EndQuorumEpochRequest, 368);
+    assert_sent!(end, EndQuorumEpoch, EndQuorumEpochRequest, 368);
 }
 
 #[test]
-fn a_voter_without_a_log_reads_the_snapshot_that_kafka_gives_it() {
+fn a_voter_without_a_log_fetches_kafkas_snapshot() {
     let mut voter = Voter::new(1, DIRECTORY_1);
-    voter.answer(958);
+    voter.handle(958);
     let (number, _) = voter.next_request(3);
-    voter.hear(number, 953);
+    voter.receive(number, 953);
     let (number, fetch) = voter.next_request(3);
-    says!(fetch, FetchSnapshot, FetchSnapshotRequest, 954);
-    voter.hear(number, 955);
+    assert_sent!(fetch, FetchSnapshot, FetchSnapshotRequest, 954);
+    voter.receive(number, 955);
     let (_, fetch) = voter.next_request(3);
     let QuorumRequest::Fetch(body) = fetch else { panic!("{fetch:?}") };
     let partition = &body.topics[0].partitions[0];

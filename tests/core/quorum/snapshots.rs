@@ -1,4 +1,4 @@
-//! Snapshots take the place of a long log: at a start, for who is too far behind, and on the disk.
+//! Metadata snapshots: loading at startup, fetching by a lagging voter, and deleting the log before them.
 
 use steplog::controller::{QuorumConfig, QuorumEvent, QuorumRequest};
 use steplog::disk::{Disk, MemoryDisk, read_file};
@@ -12,7 +12,7 @@ fn often(config: &mut QuorumConfig) {
     config.fetch_snapshot_max_bytes = 100;
 }
 
-/// And little is kept behind them.
+/// Frequent snapshots and short retention.
 pub fn often_and_clean(config: &mut QuorumConfig) {
     often(config);
     config.log.segment_bytes = 2000;
@@ -34,7 +34,7 @@ fn files(cluster: &mut Cluster, id: i32, suffix: &str) -> Vec<String> {
 }
 
 #[test]
-fn every_node_makes_its_own_snapshots_and_begins_its_next_life_with_the_last() {
+fn every_node_writes_snapshots_and_restarts_from_the_latest() {
     let mut cluster = Cluster::configured(3, 1, 1, often);
     append_slowly(&mut cluster, 50);
     for id in 1..=4 {
@@ -48,7 +48,7 @@ fn every_node_makes_its_own_snapshots_and_begins_its_next_life_with_the_last() {
 }
 
 #[test]
-fn a_snapshot_is_a_file_as_kafka_writes_it() {
+fn a_snapshot_has_kafkas_file_format() {
     let mut cluster = Cluster::configured(1, 0, 2, often);
     append_slowly(&mut cluster, 12);
     let [name] = &files(&mut cluster, 1, ".checkpoint")[..] else { panic!("one snapshot") };
@@ -66,7 +66,7 @@ fn a_snapshot_is_a_file_as_kafka_writes_it() {
 }
 
 #[test]
-fn a_voter_that_lost_its_disk_copies_a_snapshot_in_pieces_and_goes_on_with_the_log() {
+fn a_voter_that_lost_its_disk_fetches_a_snapshot_in_chunks_and_then_the_log() {
     let mut cluster = Cluster::configured(3, 0, 3, often);
     append_slowly(&mut cluster, 40);
     let leader = cluster.wait_for_leader();
@@ -80,27 +80,27 @@ fn a_voter_that_lost_its_disk_copies_a_snapshot_in_pieces_and_goes_on_with_the_l
     assert!(pieces.count() >= 3, "100 bytes each");
     assert_eq!(files(&mut cluster, lost, ".checkpoint").len(), 1);
     append_slowly(&mut cluster, 1);
-    // What it has copied it can give to others.
+    // It can serve the fetched data to other voters.
     cluster.kill(leader, true);
     append_slowly_without(&mut cluster, leader);
 }
 
-fn append_slowly_without(cluster: &mut Cluster, dead: i32) {
+fn append_slowly_without(cluster: &mut Cluster, crashed: i32) {
     let leader = cluster.wait_for_leader();
     cluster.append(leader);
-    cluster.start(dead);
+    cluster.start(crashed);
     cluster.run_until("agreement", Cluster::agrees);
 }
 
 #[test]
-fn the_log_before_a_snapshot_is_forgotten_once_there_is_too_much_of_it() {
+fn the_log_before_a_snapshot_is_deleted_when_it_exceeds_retention() {
     let mut cluster = Cluster::configured(3, 0, 4, often_and_clean);
     append_slowly(&mut cluster, 200);
     for id in 1..=3 {
         let logs = files(&mut cluster, id, ".log");
         assert!(logs.len() <= 4 && !logs.contains(&"00000000000000000000.log".to_string()), "{logs:?}");
     }
-    // Who comes back after a long time finds its place gone.
+    // After a long outage, a voter's fetch offset is below the leader's log start offset.
     let leader = cluster.wait_for_leader();
     let late = (1..=3).find(|id| *id != leader).unwrap();
     cluster.kill(late, false);

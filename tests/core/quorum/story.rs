@@ -1,4 +1,4 @@
-//! One thing that happens to a quorum at a time.
+//! Quorum scenarios with one fault or event each.
 
 use steplog::controller::QuorumEvent;
 use steplog::node::Duration;
@@ -12,20 +12,20 @@ fn between(span: Duration, from: u64, to: u64) {
 }
 
 #[test]
-fn three_voters_elect_a_leader_whose_records_all_get_to_know() {
+fn three_voters_elect_a_leader_that_replicates_to_all_nodes() {
     let mut cluster = Cluster::new(3, 1, 1);
     let leader = cluster.wait_for_leader();
     assert!(leader <= 3, "an observer cannot lead");
     let offsets: Vec<i64> = (0..10).map(|_| cluster.append(leader)).collect();
-    // The first record of an epoch says who leads it.
+    // Offset 0 holds the LeaderChange record.
     assert_eq!(offsets, (1..=10).collect::<Vec<i64>>());
     cluster.run_until("agreement", Cluster::agrees);
     assert_eq!(cluster.committed.len(), 10);
 }
 
 #[test]
-fn after_the_leaders_death_another_one_leads_within_the_time_that_kafka_takes() {
-    // Measured with Apache Kafka 4.3.0: 2.4 to 3.3 s. A node here needs no time for itself.
+fn failover_after_a_leader_crash_is_as_fast_as_in_kafka() {
+    // Measured with Apache Kafka 4.3.0: 2.4 to 3.3 s. Processing takes no time here.
     for seed in 0..20 {
         let mut cluster = Cluster::new(3, 0, seed);
         let first = cluster.wait_for_leader();
@@ -41,7 +41,7 @@ fn after_the_leaders_death_another_one_leads_within_the_time_that_kafka_takes() 
 }
 
 #[test]
-fn a_leader_that_stops_in_order_is_followed_at_once() {
+fn a_leader_that_resigns_is_replaced_immediately() {
     let mut cluster = Cluster::new(3, 0, 4);
     let first = cluster.wait_for_leader();
     cluster.run_for(ms(3000));
@@ -51,7 +51,7 @@ fn a_leader_that_stops_in_order_is_followed_at_once() {
 }
 
 #[test]
-fn a_leader_that_hears_nobody_gives_up_after_three_seconds() {
+fn an_isolated_leader_resigns_within_three_seconds() {
     let mut cluster = Cluster::new(3, 0, 5);
     let first = cluster.wait_for_leader();
     cluster.run_for(ms(5000));
@@ -62,7 +62,7 @@ fn a_leader_that_hears_nobody_gives_up_after_three_seconds() {
 }
 
 #[test]
-fn a_voter_that_comes_back_from_a_cut_does_not_end_the_epoch() {
+fn a_voter_that_rejoins_after_a_partition_does_not_force_an_election() {
     let mut cluster = Cluster::new(3, 0, 6);
     let leader = cluster.wait_for_leader();
     cluster.run_for(ms(3000));
@@ -78,7 +78,7 @@ fn a_voter_that_comes_back_from_a_cut_does_not_end_the_epoch() {
 }
 
 #[test]
-fn what_a_lonely_leader_wrote_gives_way_to_what_the_others_have_committed() {
+fn an_isolated_leaders_uncommitted_records_are_truncated() {
     let mut cluster = Cluster::new(3, 0, 7);
     let first = cluster.wait_for_leader();
     cluster.append(first);
@@ -90,7 +90,7 @@ fn what_a_lonely_leader_wrote_gives_way_to_what_the_others_have_committed() {
         cluster.active().unwrap()
     };
     let kept = cluster.append(second);
-    assert!(lost.contains(&kept), "the same offsets are given again");
+    assert!(lost.contains(&kept), "the same offsets are reused");
     cluster.cut.clear();
     cluster.run_until("agreement", Cluster::agrees);
     assert_eq!(cluster.committed.len(), 2);
@@ -108,7 +108,7 @@ fn nothing_is_committed_before_a_majority_has_it_on_stable_storage() {
 }
 
 #[test]
-fn a_voter_alone_leads_when_its_start_returns() {
+fn a_single_voter_is_leader_as_soon_as_it_starts() {
     let mut cluster = Cluster::new(1, 0, 9);
     let events = |cluster: &Cluster| cluster.nodes[&1].events.clone();
     let leads = |epoch| [QuorumEvent::Leader { leader: Some(1), epoch }, QuorumEvent::Active { epoch }];
@@ -120,11 +120,11 @@ fn a_voter_alone_leads_when_its_start_returns() {
     let [leader, active] = leads(2);
     assert!(matches!(&events(&cluster)[..], [a, QuorumEvent::Committed { records, .. }, c]
         if *a == leader && *c == active && records.len() == 1));
-    assert_eq!(cluster.sent, [], "there is nobody to talk to");
+    assert_eq!(cluster.sent, [], "a single voter sends no requests");
 }
 
-/// Asks voter 1 for its vote in epoch 7.
-fn ask_for_vote(cluster: &mut Cluster, candidate: i32) -> bool {
+/// Requests voter 1's vote in epoch 7.
+fn request_vote(cluster: &mut Cluster, candidate: i32) -> bool {
     let partition = VotePartition {
         replica_epoch: 7,
         replica_id: candidate,
@@ -136,23 +136,23 @@ fn ask_for_vote(cluster: &mut Cluster, candidate: i32) -> bool {
     let body = VoteRequest { voter_id: 1, topics: vec![topic], ..Default::default() };
     let header = RequestHeader { request_api_key: ApiKey::VOTE.0, request_api_version: 2, ..Default::default() };
     let frame = RequestFrame::new(without_size(encode_request(&header, &body).unwrap()).unwrap()).unwrap();
-    let answer = cluster.with(1, |quorum, disk, out| {
+    let reply = cluster.with(1, |quorum, disk, out| {
         quorum.request(disk, out, 99, &frame).unwrap();
         quorum.next_answer().unwrap()
     });
-    let (_, response) = decode_response::<VoteResponse>(&answer.unwrap().1.unwrap(), 2).unwrap();
+    let (_, response) = decode_response::<VoteResponse>(&reply.unwrap().1.unwrap(), 2).unwrap();
     let partition = &response.topics[0].partitions[0];
     assert_eq!((partition.error_code, partition.leader_epoch), (0, 7));
     partition.vote_granted
 }
 
 #[test]
-fn a_vote_outlives_the_voter() {
+fn a_vote_survives_a_power_cut() {
     let mut cluster = Cluster::new(3, 0, 10);
-    assert!(ask_for_vote(&mut cluster, 2));
-    assert!(!ask_for_vote(&mut cluster, 3));
+    assert!(request_vote(&mut cluster, 2));
+    assert!(!request_vote(&mut cluster, 3));
     cluster.kill(1, true);
     cluster.start(1);
-    assert!(!ask_for_vote(&mut cluster, 3), "one vote an epoch");
-    assert!(ask_for_vote(&mut cluster, 2), "and it can be told again");
+    assert!(!request_vote(&mut cluster, 3), "one vote per epoch");
+    assert!(request_vote(&mut cluster, 2), "the same candidate gets the vote again");
 }

@@ -10,7 +10,7 @@ use steplog::wire::{ApiKey, Uuid};
 use super::walk;
 use crate::support::shell::recorded::{member_id_pair, replace};
 
-/// Where a batch has its length, checksum, what is summed, and its producer (KIP-98).
+/// Byte positions in a batch header (KIP-98). The CRC covers everything from `SUMMED_FROM` on.
 const BATCH_LENGTH_AT: usize = 8;
 const CRC_AT: usize = 17;
 const SUMMED_FROM: usize = 21;
@@ -29,8 +29,8 @@ pub struct Ids {
 }
 
 impl Ids {
-    /// Topics are matched by name, sessions and producers by the answer that gave them.
-    pub fn learn(&mut self, key: ApiKey, theirs: &Value, ours: &Value) {
+    /// Topics are matched by name, sessions and producers by the response that assigned them.
+    pub fn map_ids(&mut self, key: ApiKey, theirs: &Value, ours: &Value) {
         let ours_by_name = topic_ids(ours);
         for (name, recorded) in topic_ids(theirs) {
             if let Some(id) = ours_by_name.get(&name) {
@@ -55,7 +55,7 @@ impl Ids {
         }
     }
 
-    pub fn ours_in(&mut self, request: &Bytes) -> Vec<u8> {
+    pub fn rewrite_request(&mut self, request: &Bytes) -> Vec<u8> {
         let mut bytes = request.to_vec();
         let (tree, _) = tree::request(request);
         for (at, node) in tree.nodes.iter().enumerate() {
@@ -99,7 +99,7 @@ impl Ids {
                         replace(&mut bytes[node.start as usize..end], recorded, ours);
                     }
                 }
-                (_, Leaf::Records { length }) => self.ours_in_batches(&mut bytes[end - *length as usize..end]),
+                (_, Leaf::Records { length }) => self.rewrite_batches(&mut bytes[end - *length as usize..end]),
                 _ => {}
             }
         }
@@ -107,7 +107,7 @@ impl Ids {
     }
 
     /// Batches carry their producer, and a checksum over it.
-    fn ours_in_batches(&self, mut records: &mut [u8]) {
+    fn rewrite_batches(&self, mut records: &mut [u8]) {
         while records.len() > PRODUCER_EPOCH_AT + 2 {
             let length = u32::from_be_bytes(records[BATCH_LENGTH_AT..BATCH_LENGTH_AT + 4].try_into().expect("4 bytes"));
             let size = BATCH_LENGTH_AT + 4 + length as usize;
@@ -129,9 +129,9 @@ impl Ids {
     }
 }
 
-fn topic_ids(answer: &Value) -> BTreeMap<String, Uuid> {
+fn topic_ids(response: &Value) -> BTreeMap<String, Uuid> {
     let mut ids = BTreeMap::new();
-    walk(answer, &mut |fields| {
+    walk(response, &mut |fields| {
         let name = ["name", "topicName", "topic"].iter().find_map(|name| fields.get(*name)?.as_str());
         let id: Option<Uuid> = fields.get("topicId").and_then(Value::as_str).and_then(|id| id.parse().ok());
         if let (Some(name), Some(id)) = (name, id.filter(|id| !id.is_zero())) {

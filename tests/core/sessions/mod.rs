@@ -1,4 +1,4 @@
-//! Every recorded session of a real client and of Kafka's tools, replayed frame by frame: our broker answers with the
+//! Every recorded session of a real client and of Kafka's tools, replayed frame by frame: our broker responds with the
 //! same error codes and the same fields as Apache Kafka 4.3.0 did.
 
 mod ids;
@@ -37,10 +37,10 @@ struct Line {
     hex: String,
 }
 
-/// Clients that met one broker, in the order in which they did.
+/// Clients that were recorded against the same broker, in order.
 struct Group {
     clients: &'static [&'static str],
-    /// Its coordinators' topics and a block of producer ids were there before.
+    /// The internal topics and a producer id block already existed.
     is_warm: bool,
     properties: &'static [(&'static str, &'static str)],
 }
@@ -63,15 +63,15 @@ const GROUPS: &[Group] = &[
         is_warm: true,
         properties: &[],
     },
-    // The sweep asks for a missing topic in every version of Metadata before Kafka has come to create it.
+    // This session requests a missing topic in every Metadata version before Kafka has auto-created it.
     Group { clients: &["edge"], is_warm: false, properties: &[("auto.create.topics.enable", "false")] },
 ];
 
 /// From this session on the tools were recorded on a new broker: its metadata offsets start again.
 const SECOND_TOOLS_BROKER: (&str, &str) = ("kafka-tools", "topics-create-plain");
 
-/// How long an answer may take: longer than any client waits.
-const PATIENCE: Duration = Duration(40_000_000);
+/// Longer than any client waits.
+const RESPONSE_TIMEOUT: Duration = Duration(40_000_000);
 
 #[test]
 fn every_recorded_session_gets_the_same_codes_and_fields() {
@@ -94,7 +94,7 @@ struct Replay {
     shell: Shell,
     ids: Ids,
     conns: BTreeMap<String, ConnId>,
-    /// Requests of which nothing is asked here, by connection and correlation id.
+    /// Requests that are not replayed, by connection and correlation id.
     skipped: BTreeSet<(String, i32)>,
     /// Requests that lost a race on Kafka, each with the listed difference.
     too_early: BTreeMap<(String, i32), &'static str>,
@@ -156,7 +156,7 @@ impl Replay {
                     self.shell.close(conn);
                 }
             } else if line.raw {
-                // A piece of a frame that was never whole.
+                // An incomplete frame.
             } else if line.dir == "req" {
                 self.request(&line, differences);
             } else {
@@ -206,7 +206,7 @@ impl Replay {
         if self.shell.closed.contains(&conn) {
             return;
         }
-        let frame = self.ids.ours_in(&frame);
+        let frame = self.ids.rewrite_request(&frame);
         let mut bytes = u32::try_from(frame.len()).expect("a frame").to_be_bytes().to_vec();
         bytes.extend(frame);
         self.shell.send(conn, bytes);
@@ -223,13 +223,13 @@ impl Replay {
         *count += 1;
         let case = format!("{name} #{count}");
         let Some(conn) = self.conns.get(&line.conn).copied() else { return };
-        // ApiVersions of a version that is not known is answered in version 0.
+        // The response to an unsupported ApiVersions version uses version 0.
         let version = if fields::response(&recorded, key, line.version).is_some() { line.version } else { 0 };
-        let theirs = fields::response(&recorded, key, version).expect("a recorded answer");
+        let theirs = fields::response(&recorded, key, version).expect("a recorded response");
         let ours = match self.next_frame(conn) {
             Some(frame) => match fields::response(&frame, key, version) {
                 Some(ours) => {
-                    self.ids.learn(key, &theirs, &ours);
+                    self.ids.map_ids(key, &theirs, &ours);
                     shape(&ours)
                 }
                 None => json!("unreadable"),
@@ -241,7 +241,7 @@ impl Replay {
     }
 
     fn next_frame(&mut self, conn: ConnId) -> Option<Bytes> {
-        let until = self.shell.now + PATIENCE;
+        let until = self.shell.now + RESPONSE_TIMEOUT;
         loop {
             if let Some(frame) = self.shell.next_frame(conn) {
                 return Some(frame);
@@ -253,7 +253,7 @@ impl Replay {
     }
 }
 
-/// The listed difference, if Kafka refused the request for a state that takes no time on our lone node. The client
+/// The listed difference, if Kafka refused the request for a state that takes no time on our single node. The client
 /// retried it, so the first attempt is not sent: here it would succeed, and the retry would be a duplicate.
 fn lost_race(response: &Line) -> Option<&'static str> {
     const PARTITION: &str = "a partition right after its creation";
@@ -293,7 +293,7 @@ fn correlation_id(frame: &Bytes, at: usize) -> i32 {
     i32::from_be_bytes(frame[at..at + 4].try_into().expect("4 bytes"))
 }
 
-/// Walks a value with its name.
+/// Visits every object in a JSON value.
 fn walk<'a>(value: &'a Value, visit: &mut dyn FnMut(&'a serde_json::Map<String, Value>)) {
     match value {
         Value::Array(items) => items.iter().for_each(|item| walk(item, visit)),

@@ -1,5 +1,5 @@
-//! What two answers must have in common: the same fields of the same types, the same error codes. Values differ from run
-//! to run; a list is the set of its elements' shapes, since its length and order may.
+//! The shape of a response: its fields, their types and its error codes. Other values vary between runs, as do the
+//! length and order of a list, so a list becomes the set of its elements' shapes.
 
 use serde_json::{Map, Value, json};
 
@@ -26,7 +26,7 @@ pub fn shape(value: &Value) -> Value {
 fn field(name: &str, value: &Value) -> (String, Value) {
     let shape = match name {
         _ if name.to_ascii_lowercase().ends_with("errorcode") => value.clone(),
-        // Kafka's sentences about its keys are not told here.
+        // steplog returns no config documentation.
         "documentation" => json!("text or null"),
         "recordsSizeInBytes" => json!(if value == &json!(0) { "no records" } else { "records" }),
         _ => shape(value),
@@ -35,7 +35,7 @@ fn field(name: &str, value: &Value) -> (String, Value) {
 }
 
 #[test]
-fn error_codes_and_missing_fields_show_and_values_do_not() {
+fn a_shape_depends_on_error_codes_and_fields_but_not_on_values() {
     let of = |text: &str| shape(&serde_json::from_str::<Map<String, Value>>(text).expect("JSON").into());
     assert_eq!(of(r#"{"a":[{"errorCode":0,"x":1}]}"#), of(r#"{"a":[{"errorCode":0,"x":2},{"errorCode":0,"x":3}]}"#));
     assert_ne!(of(r#"{"a":[{"errorCode":0}]}"#), of(r#"{"a":[{"errorCode":3}]}"#));

@@ -1,4 +1,4 @@
-//! The recorded frames, and what the tests do with a frame of any message.
+//! The recorded frames, and functions that decode a frame of any API.
 
 use std::io::Read;
 use std::path::PathBuf;
@@ -43,7 +43,7 @@ pub fn hex(text: &str) -> Bytes {
     digits.map(|at| u8::from_str_radix(&text[at..at + 2], 16).unwrap()).collect()
 }
 
-/// The packed lists of frames.
+/// The gzipped lists of frames.
 const DECODED: &[&str] = &[
     "decoded.json.gz",
     "decoded-configs.json.gz",
@@ -56,10 +56,10 @@ pub fn frames() -> Vec<Frame> {
     DECODED.iter().flat_map(|name| frames_of(name)).collect()
 }
 
-fn frames_of(packed: &str) -> Vec<Frame> {
-    let packed = fixture(packed);
+fn frames_of(file: &str) -> Vec<Frame> {
+    let compressed = fixture(file);
     let mut text = String::new();
-    flate2::read::GzDecoder::new(packed.as_slice()).read_to_string(&mut text).unwrap();
+    flate2::read::GzDecoder::new(compressed.as_slice()).read_to_string(&mut text).unwrap();
     let list: Vec<Value> = serde_json::from_str(&text).unwrap();
     let frames = list.into_iter().map(|mut entry| Frame {
         name: entry["name"].as_str().unwrap().to_owned(),
@@ -245,13 +245,13 @@ pub fn read_response(bytes: &Bytes, key: ApiKey, version: i16) -> Result<Reading
     let (header, at) = decode_response_header(bytes, key, version)?;
     macro_rules! read {
         ($request:ty, $response:ty) => {
-            read_answer::<$response>(bytes, at, &header, version)
+            read_response_body::<$response>(bytes, at, &header, version)
         };
     }
     for_api!(key, read)
 }
 
-fn read_answer<M: Message>(
+fn read_response_body<M: Message>(
     bytes: &Bytes,
     at: usize,
     header: &ResponseHeader,

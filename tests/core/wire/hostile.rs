@@ -1,4 +1,4 @@
-//! Broken and hostile bytes: typed errors, no panic, no allocation by a length that is not there.
+//! Malformed frames give typed errors. They cause no panic, and no allocation based on an unchecked length.
 
 use bytes::Bytes;
 use steplog::wire::messages::metadata::{MetadataRequest, MetadataResponseTopic};
@@ -36,9 +36,9 @@ fn positions(frame: &Frame) -> Vec<usize> {
 #[test]
 fn decode_and_tree_agree_on_flipped_bytes() {
     for frame in frames() {
-        agree(&frame, &frame.bytes, "as it came");
+        agree(&frame, &frame.bytes, "unchanged");
         let positions = positions(&frame);
-        // Long frames repeat themselves: a few hundred places of each are enough, and take seconds, not minutes.
+        // Long frames repeat themselves: a few hundred positions of each are enough, and take seconds, not minutes.
         let step = positions.len() / 300 + 1;
         for at in positions.into_iter().step_by(step) {
             for flip in [0x01, 0xff] {

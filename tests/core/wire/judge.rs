@@ -34,19 +34,19 @@ fn fill(target: &mut dyn Struct, version: i16, rng: &mut Rng) {
 fn fill_slot(slot: Slot<'_>, field: &Field, ty: &Type, version: i16, rng: &mut Rng) {
     let bits = rng.next_u64();
     match slot {
-        Slot::Bool(place) => *place = bits & 1 == 1,
-        Slot::Int8(place) => *place = bits as i8,
-        Slot::Int16(place) => *place = bits as i16,
-        Slot::Uint16(place) => *place = bits as u16,
-        Slot::Int32(place) => *place = bits as i32,
-        Slot::Uint32(place) => *place = bits as u32,
-        Slot::Int64(place) => *place = bits as i64,
-        Slot::Float64(place) => *place = bits as f64,
-        Slot::Uuid(place) => *place = Uuid(rng.bytes16()),
-        Slot::String(place) => *place = text(rng),
-        Slot::Bytes(place) => *place = bytes(rng),
-        Slot::Records(place) => *place = Slice::Bytes(bytes(rng)),
-        Slot::Struct(place) => fill(place, version, rng),
+        Slot::Bool(value) => *value = bits & 1 == 1,
+        Slot::Int8(value) => *value = bits as i8,
+        Slot::Int16(value) => *value = bits as i16,
+        Slot::Uint16(value) => *value = bits as u16,
+        Slot::Int32(value) => *value = bits as i32,
+        Slot::Uint32(value) => *value = bits as u32,
+        Slot::Int64(value) => *value = bits as i64,
+        Slot::Float64(value) => *value = bits as f64,
+        Slot::Uuid(value) => *value = Uuid(rng.bytes16()),
+        Slot::String(value) => *value = text(rng),
+        Slot::Bytes(value) => *value = bytes(rng),
+        Slot::Records(value) => *value = Slice::Bytes(bytes(rng)),
+        Slot::Struct(value) => fill(value, version, rng),
         Slot::Array(items) => {
             let Type::Array(item) = ty else { unreachable!("an array's slot") };
             let count = rng.below(4) as usize;
@@ -57,11 +57,11 @@ fn fill_slot(slot: Slot<'_>, field: &Field, ty: &Type, version: i16, rng: &mut R
                 }
             }
         }
-        Slot::Option(place) => {
+        Slot::Option(value) => {
             if field.may_be_null(version) && rng.below(3) == 0 {
-                place.set_null();
+                value.set_null();
             } else {
-                fill_slot(place.set_present(), field, ty, version, rng);
+                fill_slot(value.set_present(), field, ty, version, rng);
             }
         }
     }
@@ -80,7 +80,7 @@ fn bytes(rng: &mut Rng) -> Bytes {
     (0..length).map(|_| rng.next_u64() as u8).collect()
 }
 
-/// Both directions for every version that both know. How many versions that were.
+/// Round-trips every version that both support, and returns the number of versions.
 fn agree<Ours, Theirs>(rng: &mut Rng) -> usize
 where
     Ours: Message + PartialEq + std::fmt::Debug,
@@ -156,7 +156,7 @@ fn another_implementation_agrees_on_random_messages_of_every_version_it_knows() 
 }
 
 #[test]
-fn another_implementation_agrees_on_what_administrators_send() {
+fn another_implementation_agrees_on_admin_messages() {
     let rng = &mut Rng::new(20_260_102);
     let versions = [
         agree::<find_coordinator::FindCoordinatorRequest, theirs::FindCoordinatorRequest>(rng),

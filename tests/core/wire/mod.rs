@@ -1,4 +1,4 @@
-//! Our wire against recordings of Apache Kafka 4.3.0, against another implementation, and against broken bytes.
+//! The wire codec, tested against recordings of Apache Kafka 4.3.0, another implementation, and malformed input.
 
 mod corpus;
 mod hostile;

@@ -8,7 +8,7 @@ use steplog::wire::{decode_request_header, json, messages};
 
 use super::corpus::{Frame, fixture, frames, hex, kind, read, read_request, tree_of};
 
-/// Recorded, but of versions that Kafka 4.3.0 does not serve: it reads the header and then knows what to do.
+/// Recorded frames of versions that Kafka 4.3.0 does not support. It reads only their headers.
 const WITHOUT_SCHEMA: &[&str] = &["ApiVersions-v5-req-0", "Metadata-v14-req-0"];
 
 fn readable() -> impl Iterator<Item = Frame> {
@@ -61,15 +61,15 @@ fn a_version_without_schema_is_a_typed_error_and_its_header_is_read() {
     assert_eq!(found, WITHOUT_SCHEMA.len());
 }
 
-/// What becomes of a frame that Kafka refuses, reads in part, or writes differently.
+/// The result for a frame that Kafka rejects, reads in part, or re-encodes differently.
 #[derive(Debug, PartialEq)]
 enum Outcome {
     Refused(WireErrorKind),
-    /// Read; so many bytes after the body are ignored, and encoding gives the rest.
+    /// Decoded, ignoring this many trailing bytes.
     Leftover(usize),
     /// Read, but encoded to these bytes.
     Differs(&'static str),
-    /// Read, but not to be encoded.
+    /// Decoded, but cannot be encoded.
     NotEncoded(WireErrorKind),
     Same,
 }
@@ -96,7 +96,7 @@ fn outcome(bytes: &bytes::Bytes) -> Outcome {
 }
 
 #[test]
-fn frames_that_kafka_does_not_read_back_end_as_in_kafka() {
+fn frames_that_do_not_round_trip_have_the_same_outcome_as_in_kafka() {
     let expected = [
         // librdkafka writes three bytes too many.
         ("confluent-kafka-2.16.1/metadata:5", Leftover(3)),

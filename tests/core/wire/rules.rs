@@ -1,4 +1,4 @@
-//! Rules of the notation that no recorded frame shows.
+//! Encoding rules that no recorded frame covers.
 
 use std::sync::Arc;
 
@@ -34,7 +34,7 @@ fn a_value_that_the_version_cannot_carry_is_an_error_unless_it_may_be_ignored() 
     // Ignorable: the software's name is dropped before version 3.
     let request = ApiVersionsRequest { client_software_name: "x".into(), ..Default::default() };
     assert_eq!(encode(&request, 0).unwrap(), bytes(&[]));
-    // The topic's name gives way to its id, and back.
+    // Version 13 replaces the topic name with its id.
     let id = Uuid::METADATA_TOPIC;
     let topic = FetchTopic { topic: "t".into(), topic_id: id, ..Default::default() };
     let request = FetchRequest { topics: vec![topic], ..Default::default() };
@@ -204,7 +204,7 @@ fn a_fetched_file_range_goes_out_untouched_between_the_bytes_around_it() {
 }
 
 #[test]
-fn the_answer_to_api_versions_has_no_tagged_fields_in_its_header() {
+fn the_api_versions_response_header_has_no_tagged_fields() {
     let slices = encode_response(4, 9, &ApiVersionsResponse::default()).unwrap();
     let frame = without_size(&slices);
     assert_eq!(frame[..7], [0, 0, 0, 9, 0, 0, 1], "correlation id, error code, no APIs");
