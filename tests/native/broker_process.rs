@@ -1,4 +1,4 @@
-//! A `steplog broker` of one test.
+//! A `steplog broker` child process, owned by one test.
 
 use std::io::{BufRead, BufReader, Read};
 use std::process::{Child, ChildStderr, Command, ExitStatus, Output, Stdio};
@@ -9,8 +9,8 @@ use rustix::process::{Pid, Signal, kill_process};
 
 use crate::support::binary;
 
-/// Generous: a loaded machine must not fail a test.
-pub const PATIENCE: Duration = Duration::from_secs(120);
+/// Long enough that a heavily loaded machine does not fail a test.
+pub const TIMEOUT: Duration = Duration::from_secs(120);
 
 /// Killed when it is dropped.
 pub struct Broker {
@@ -22,14 +22,14 @@ pub struct Broker {
 }
 
 impl Broker {
-    /// Any free port; `arguments` come after `broker`.
+    /// Listens on a free port. `arguments` follow the `broker` subcommand.
     pub fn start(arguments: &[&str]) -> Broker {
         let mut command = Command::new(binary());
         command.args(["broker", "--set", "listeners=PLAINTEXT://127.0.0.1:0"]).args(arguments);
         Broker::spawn(command)
     }
 
-    /// A command that becomes a broker. It logs only warnings, unless the command says otherwise.
+    /// Spawns a broker and waits until it is ready. `RUST_LOG` defaults to `warn`.
     pub fn spawn(mut command: Command) -> Broker {
         if command.get_envs().all(|(name, _)| name != "RUST_LOG") {
             command.env("RUST_LOG", "warn");
@@ -49,10 +49,10 @@ impl Broker {
             let _ = sender.send(line);
         });
         let mut broker = Broker { child, stderr, log: String::new(), address: String::new() };
-        let line = first_line.recv_timeout(PATIENCE).expect("a first line of output, or its end");
+        let line = first_line.recv_timeout(TIMEOUT).expect("a line on stdout, or EOF");
         match line.trim_end().strip_prefix("ready ") {
             Some(address) => broker.address = address.to_owned(),
-            None => panic!("not ready but {line:?}; stderr: {}", broker.end(None).1),
+            None => panic!("expected a ready line, got {line:?}; stderr: {}", broker.end(None).1),
         }
         broker
     }
@@ -66,7 +66,7 @@ impl Broker {
             while !lines.contains(text) && stderr.read_line(&mut lines).is_ok_and(|read| read > 0) {}
             let _ = sender.send((stderr, lines));
         });
-        let (stderr, lines) = receiver.recv_timeout(PATIENCE).unwrap_or_else(|_| panic!("{text:?} is not logged"));
+        let (stderr, lines) = receiver.recv_timeout(TIMEOUT).unwrap_or_else(|_| panic!("{text:?} is not logged"));
         assert!(lines.contains(text), "{text:?} is not in:\n{lines}");
         self.log += &lines;
         self.stderr = Some(stderr);
@@ -77,16 +77,16 @@ impl Broker {
         kill_process(pid, signal).expect("our child can be signalled");
     }
 
-    /// Sends the signal, if any, and waits for the end: how it ended and what it said.
+    /// Sends the signal, if any, and waits for the process to exit. Returns its exit status and stderr.
     pub fn end(&mut self, signal: Option<Signal>) -> (ExitStatus, String) {
         if let Some(signal) = signal {
             self.signal(signal);
         }
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         let status = loop {
             match self.child.try_wait().expect("our child can be waited for") {
                 Some(status) => break status,
-                None if Instant::now() > deadline => panic!("the broker does not end"),
+                None if Instant::now() > deadline => panic!("the broker did not exit"),
                 None => std::thread::sleep(Duration::from_millis(5)),
             }
         };
@@ -105,7 +105,7 @@ impl Drop for Broker {
     }
 }
 
-/// Runs the binary to its end.
+/// Runs the binary to completion.
 pub fn steplog(arguments: &[&str]) -> Output {
     Command::new(binary())
         .args(arguments)
@@ -121,7 +121,7 @@ pub fn stderr(output: &Output) -> String {
 
 #[track_caller]
 pub fn wait_until(what: &str, mut holds: impl FnMut() -> bool) {
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + TIMEOUT;
     while !holds() {
         assert!(Instant::now() < deadline, "timed out waiting until {what}");
         std::thread::sleep(Duration::from_millis(10));

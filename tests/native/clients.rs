@@ -1,4 +1,4 @@
-//! Our own clients over TCP.
+//! steplog's clients over TCP.
 
 use std::collections::BTreeMap;
 
@@ -9,7 +9,7 @@ use steplog::node::{
     AdminCommand, Command, ConfigResource, Duration as Span, NewTopic, ProducerRecord, Reply, SeekTo, TopicPartition,
 };
 
-use super::broker_process::{Broker, PATIENCE};
+use super::broker_process::{Broker, TIMEOUT};
 
 fn keys(bootstrap: &str, more: &[(&str, &str)]) -> BTreeMap<String, String> {
     let pairs = [("bootstrap.servers", bootstrap)].into_iter().chain(more.iter().copied());
@@ -24,7 +24,7 @@ impl Producer {
         Producer(NativeClient::start(Client::producer("test", config, 1)).expect("a client can be started"))
     }
 
-    /// What the callback says.
+    /// Sends a record to partition 0 and waits for the result.
     pub fn send(&mut self, topic: &str, value: &[u8]) -> Option<Reply> {
         let record = ProducerRecord {
             topic: topic.to_owned(),
@@ -32,23 +32,23 @@ impl Producer {
             value: Some(value.to_vec().into()),
             ..ProducerRecord::default()
         };
-        self.0.ask(Command::Send(record), PATIENCE)
+        self.0.ask(Command::Send(record), TIMEOUT)
     }
 }
 
 pub fn administer(bootstrap: &str, command: AdminCommand) -> Reply {
     let config = AdminConfig::parse(&keys(bootstrap, &[])).expect("a valid configuration");
     let mut admin = NativeClient::start(Client::admin("test", config, 1)).expect("a client can be started");
-    admin.ask(Command::Admin(command), PATIENCE).expect("an answer")
+    admin.ask(Command::Admin(command), TIMEOUT).expect("a reply")
 }
 
-/// A topic of one partition on these brokers.
+/// Creates a topic with one partition on these brokers.
 pub fn create(bootstrap: &str, topic: &str, replicas: Vec<i32>) {
     let topic = NewTopic { name: topic.to_owned(), assignment: vec![replicas], ..NewTopic::default() };
     assert_eq!(administer(bootstrap, AdminCommand::CreateTopics { topics: vec![topic] }), Reply::Done);
 }
 
-/// Who leads partition 0.
+/// The leader of partition 0.
 pub fn leader(bootstrap: &str, topic: &str) -> i32 {
     let partition = TopicPartition { topic: topic.to_owned(), partition: 0 };
     match administer(bootstrap, AdminCommand::DescribePartition { partition }) {
@@ -57,27 +57,27 @@ pub fn leader(bootstrap: &str, topic: &str) -> i32 {
     }
 }
 
-/// The values of partition 0 from its beginning, `count` of them.
+/// The first `count` values of partition 0.
 pub fn read(bootstrap: &str, topic: &str, count: usize) -> Vec<Vec<u8>> {
     let config = ConsumerConfig::parse(&keys(bootstrap, &[])).expect("a valid configuration");
     let mut consumer = NativeClient::start(Client::consumer("test", config, 1)).expect("a client can be started");
     let partition = TopicPartition { topic: topic.to_owned(), partition: 0 };
-    consumer.ask(Command::Assign { partitions: vec![partition.clone()] }, PATIENCE).expect("an answer");
-    consumer.ask(Command::Seek { partition, to: SeekTo::Beginning }, PATIENCE).expect("an answer");
+    consumer.ask(Command::Assign { partitions: vec![partition.clone()] }, TIMEOUT).expect("a reply");
+    consumer.ask(Command::Seek { partition, to: SeekTo::Beginning }, TIMEOUT).expect("a reply");
     let mut values = Vec::new();
     while values.len() < count {
-        match consumer.ask(Command::Poll { timeout: Span::from_ms(10_000) }, PATIENCE) {
+        match consumer.ask(Command::Poll { timeout: Span::from_ms(10_000) }, TIMEOUT) {
             Some(Reply::Polled { records, .. }) if !records.is_empty() => {
                 values.extend(records.into_iter().map(|record| record.value.unwrap_or_default().to_vec()));
             }
-            other => panic!("{} of {count} records came, then {other:?}", values.len()),
+            other => panic!("{} of {count} records were received, then {other:?}", values.len()),
         }
     }
     values
 }
 
 #[test]
-fn what_is_produced_over_tcp_is_fetched_in_order() {
+fn produced_records_are_fetched_in_order() {
     let broker = Broker::start(&["--memory", "--topic", "orders:1"]);
     let mut producer = Producer::start(&broker.address, &[]);
     let sent: Vec<Vec<u8>> = (0..100).map(|i| format!("order {i}").into_bytes()).collect();
@@ -101,14 +101,14 @@ fn acknowledged_records_survive_sigkill_and_the_restarted_broker_serves_at_once(
         assert!(matches!(reply, Some(Reply::Acked(_))), "{reply:?}");
     }
     broker.end(Some(Signal::KILL));
-    // Kafka would wait for its own dead session to expire.
+    // Kafka would wait for the previous session to expire.
     let broker = Broker::start(&["--set", &log_dirs, "--set", "broker.session.timeout.ms=3600000"]);
     let expected: Vec<Vec<u8>> = (0..50).map(|i| format!("{i}").into_bytes()).collect();
     assert_eq!(read(&broker.address, "orders", 50), expected);
 }
 
 #[test]
-fn a_signal_asks_for_a_controlled_shutdown_that_leaves_a_clean_directory() {
+fn a_signal_triggers_a_controlled_shutdown() {
     // Under nohup, children would inherit an ignored SIGHUP. With a handler here they get the default action.
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
     let _handler =
@@ -117,8 +117,8 @@ fn a_signal_asks_for_a_controlled_shutdown_that_leaves_a_clean_directory() {
         let directory = tempfile::tempdir().unwrap();
         let log_dirs = format!("log.dirs={}", directory.path().display());
         let mut broker = Broker::start(&["--set", &log_dirs]);
-        let (status, said) = broker.end(Some(signal));
-        assert_eq!((status.code(), said.as_str()), (Some(0), ""), "{signal:?}");
+        let (status, log) = broker.end(Some(signal));
+        assert_eq!((status.code(), log.as_str()), (Some(0), ""), "{signal:?}");
         assert!(directory.path().join(".kafka_cleanshutdown").exists(), "{signal:?}");
     }
 }
@@ -138,25 +138,25 @@ fn an_admin_client_changes_topics_and_configurations() {
     let broker = Broker::start(&["--memory"]);
     let config = AdminConfig::parse(&keys(&broker.address, &[])).expect("a valid configuration");
     let mut admin = NativeClient::start(Client::admin("test", config, 1)).expect("a client can be started");
-    let mut ask = |command: AdminCommand| admin.ask(Command::Admin(command), PATIENCE).expect("an answer");
+    let mut call = |command: AdminCommand| admin.ask(Command::Admin(command), TIMEOUT).expect("a reply");
     let failure = |reply: Reply| match reply {
         Reply::Failed(exception) => exception.to_string(),
         other => panic!("{other:?}"),
     };
-    let Reply::Cluster(nodes) = ask(AdminCommand::DescribeCluster) else { panic!("no cluster") };
+    let Reply::Cluster(nodes) = call(AdminCommand::DescribeCluster) else { panic!("no cluster") };
     let nodes: Vec<(i32, String)> =
         nodes.iter().map(|node| (node.id, format!("{}:{}", node.address.host, node.address.port))).collect();
     assert_eq!(nodes, [(1, broker.address.clone())]);
     let name = "orders".to_owned();
     let topic = NewTopic { name: name.clone(), partitions: 1, replication_factor: 1, ..NewTopic::default() };
-    assert_eq!(ask(AdminCommand::CreateTopics { topics: vec![topic.clone()] }), Reply::Done);
+    assert_eq!(call(AdminCommand::CreateTopics { topics: vec![topic.clone()] }), Reply::Done);
     assert_eq!(
-        failure(ask(AdminCommand::CreateTopics { topics: vec![topic] })),
+        failure(call(AdminCommand::CreateTopics { topics: vec![topic] })),
         "TopicExistsException: Topic 'orders' already exists."
     );
-    assert_eq!(ask(AdminCommand::CreatePartitions { topic: name.clone(), total: 3 }), Reply::Done);
+    assert_eq!(call(AdminCommand::CreatePartitions { topic: name.clone(), total: 3 }), Reply::Done);
     assert_eq!(
-        failure(ask(AdminCommand::CreatePartitions { topic: name.clone(), total: 2 })),
+        failure(call(AdminCommand::CreatePartitions { topic: name.clone(), total: 2 })),
         "InvalidPartitionsException: The topic orders currently has 3 partition(s); 2 would not be an increase."
     );
     let resource = ConfigResource::Topic(name.clone());
@@ -164,23 +164,23 @@ fn an_admin_client_changes_topics_and_configurations() {
         resource: resource.clone(),
         changes: vec![("retention.ms".to_owned(), Some(value.to_owned()))],
     };
-    assert_eq!(ask(change("1000")), Reply::Done);
+    assert_eq!(call(change("1000")), Reply::Done);
     assert_eq!(
-        failure(ask(change("soon"))),
+        failure(call(change("soon"))),
         "InvalidConfigurationException: Invalid value soon for configuration retention.ms: Not a number of type LONG"
     );
-    let Reply::Configs(entries) = ask(AdminCommand::DescribeConfigs { resource: resource.clone() }) else {
+    let Reply::Configs(entries) = call(AdminCommand::DescribeConfigs { resource: resource.clone() }) else {
         panic!("no configuration")
     };
     let retention = entries.iter().find(|entry| entry.name == "retention.ms").expect("described");
     assert_eq!(retention.value.as_deref(), Some("1000"));
-    let Reply::Configs(entries) = ask(AdminCommand::DescribeConfigs { resource: ConfigResource::Broker(1) }) else {
+    let Reply::Configs(entries) = call(AdminCommand::DescribeConfigs { resource: ConfigResource::Broker(1) }) else {
         panic!("no configuration")
     };
     assert!(entries.iter().any(|entry| entry.name == "node.id" && entry.value.as_deref() == Some("1")));
-    assert_eq!(ask(AdminCommand::DeleteTopics { topics: vec![name.clone()] }), Reply::Done);
+    assert_eq!(call(AdminCommand::DeleteTopics { topics: vec![name.clone()] }), Reply::Done);
     assert_eq!(
-        failure(ask(AdminCommand::DeleteTopics { topics: vec![name] })),
+        failure(call(AdminCommand::DeleteTopics { topics: vec![name] })),
         "UnknownTopicOrPartitionException: This server does not host this topic-partition."
     );
 }

@@ -1,4 +1,4 @@
-//! `steplog cluster` as a user meets it: its lines, its commands, its end.
+//! `steplog cluster`: its output, interactive commands and shutdown.
 
 use std::io::{BufRead, BufReader, Write};
 use std::process::{Child, ChildStdin, Command, Stdio};
@@ -7,11 +7,11 @@ use std::sync::mpsc::{Receiver, channel};
 use rustix::process::{Pid, Signal, kill_process, test_kill_process};
 use steplog::node::Reply;
 
-use super::broker_process::{PATIENCE, stderr, steplog, wait_until};
+use super::broker_process::{TIMEOUT, stderr, steplog, wait_until};
 use super::clients::{Producer, read};
 use crate::support::binary;
 
-/// Ended when it is dropped, and its nodes with it.
+/// Killed on drop, which also stops its nodes.
 struct Cluster {
     child: Child,
     stdin: ChildStdin,
@@ -33,23 +33,23 @@ impl Cluster {
         let mut cluster = Cluster { child, stdin, lines, bootstrap: String::new() };
         let ready = cluster.next_line();
         cluster.bootstrap =
-            ready.strip_prefix("ready ").unwrap_or_else(|| panic!("not ready but {ready:?}")).to_owned();
+            ready.strip_prefix("ready ").unwrap_or_else(|| panic!("expected a ready line, got {ready:?}")).to_owned();
         cluster
     }
 
     fn next_line(&self) -> String {
-        self.lines.recv_timeout(PATIENCE).expect("a line")
+        self.lines.recv_timeout(TIMEOUT).expect("a line")
     }
 
-    fn ask(&mut self, command: &str) -> String {
-        writeln!(self.stdin, "{command}").expect("it reads its commands");
+    fn execute(&mut self, command: &str) -> String {
+        writeln!(self.stdin, "{command}").expect("stdin is open");
         self.next_line()
     }
 
-    /// Of the nodes that run.
+    /// The pids of the running nodes.
     fn pids(&mut self) -> Vec<Pid> {
-        let told = self.ask("nodes");
-        let pids = told.split("pid ").skip(1).map(|rest| rest.split(';').next().unwrap_or_default());
+        let output = self.execute("nodes");
+        let pids = output.split("pid ").skip(1).map(|rest| rest.split(';').next().unwrap_or_default());
         pids.map(|pid| Pid::from_raw(pid.parse().expect("a number")).expect("a pid")).collect()
     }
 
@@ -67,50 +67,50 @@ impl Drop for Cluster {
 }
 
 #[test]
-fn every_command_is_answered_in_one_line() {
+fn every_command_prints_one_line() {
     let mut cluster = Cluster::start(&["1"]);
     let address = cluster.bootstrap.clone();
-    assert!(cluster.ask("nodes").starts_with(&format!("1 serves at {address}, pid ")));
-    assert_eq!(cluster.ask("pause 1"), "paused 1");
-    assert!(cluster.ask("nodes").starts_with("1 is paused"));
-    assert_eq!(cluster.ask("continue 1"), "continued 1");
-    assert_eq!(cluster.ask("start 1"), "error: node 1 is already running");
-    assert_eq!(cluster.ask("kill 1"), "killed 1");
-    assert_eq!(cluster.ask("nodes"), "1 is down");
-    assert_eq!(cluster.ask("stop 1"), "error: node 1 is not running");
-    assert_eq!(cluster.ask("start 1"), format!("ready 1 {address}"), "it comes back where it was");
-    assert_eq!(cluster.ask("kill 1\nstart 1"), "killed 1");
-    assert_eq!(cluster.next_line(), format!("ready 1 {address}"), "who is told at once waits for the end");
-    assert_eq!(cluster.ask("stop 1"), "stopped 1");
-    assert_eq!(cluster.ask("kill 7"), "error: unknown node 7; the nodes are 1");
-    assert!(cluster.ask("explode").starts_with("error: unknown command \"explode\". Commands: kill N, "));
-    cluster.stdin.write_all(b"\xff\n").expect("it reads what is no text, too");
+    assert!(cluster.execute("nodes").starts_with(&format!("1 serves at {address}, pid ")));
+    assert_eq!(cluster.execute("pause 1"), "paused 1");
+    assert!(cluster.execute("nodes").starts_with("1 is paused"));
+    assert_eq!(cluster.execute("continue 1"), "continued 1");
+    assert_eq!(cluster.execute("start 1"), "error: node 1 is already running");
+    assert_eq!(cluster.execute("kill 1"), "killed 1");
+    assert_eq!(cluster.execute("nodes"), "1 is down");
+    assert_eq!(cluster.execute("stop 1"), "error: node 1 is not running");
+    assert_eq!(cluster.execute("start 1"), format!("ready 1 {address}"), "it restarts at the same address");
+    assert_eq!(cluster.execute("kill 1\nstart 1"), "killed 1");
+    assert_eq!(cluster.next_line(), format!("ready 1 {address}"), "a start waits for the previous process to exit");
+    assert_eq!(cluster.execute("stop 1"), "stopped 1");
+    assert_eq!(cluster.execute("kill 7"), "error: unknown node 7; the nodes are 1");
+    assert!(cluster.execute("explode").starts_with("error: unknown command \"explode\". Commands: kill N, "));
+    cluster.stdin.write_all(b"\xff\n").expect("stdin is open");
     assert!(cluster.next_line().contains("unknown command"));
-    assert!(cluster.ask("help").starts_with("kill N, start N, "));
+    assert!(cluster.execute("help").starts_with("kill N, start N, "));
 }
 
 #[test]
-fn nodes_that_are_cut_off_do_not_hear_each_other_until_they_are_healed() {
+fn a_cut_link_blocks_replication_until_it_is_healed() {
     let mut cluster = Cluster::start(&["2", "--controllers", "1", "--links", "--topic", "orders:1"]);
     let mut producer = Producer::start(&cluster.bootstrap, &[("acks", "all")]);
     assert!(matches!(producer.send("orders", b"by both"), Some(Reply::Acked(_))));
-    assert_eq!(cluster.ask("cut 1 2"), "cut 1 2");
-    // The follower counts as in sync as long as it may be late, so nobody is told that it is written.
+    assert_eq!(cluster.execute("cut 1 2"), "cut 1 2");
+    // The follower stays in the ISR for replica.lag.time.max.ms, so an acks=all send times out.
     let config = [("acks", "all"), ("delivery.timeout.ms", "1500"), ("request.timeout.ms", "1000"), ("linger.ms", "0")];
-    let mut hasty = Producer::start(&cluster.bootstrap, &config);
-    assert!(matches!(hasty.send("orders", b"by one"), Some(Reply::Failed(_))));
-    assert_eq!(cluster.ask("heal 2 1"), "healed 2 1");
+    let mut short_timeout = Producer::start(&cluster.bootstrap, &config);
+    assert!(matches!(short_timeout.send("orders", b"by one"), Some(Reply::Failed(_))));
+    assert_eq!(cluster.execute("heal 2 1"), "healed 2 1");
     assert!(matches!(producer.send("orders", b"by both again"), Some(Reply::Acked(_))));
-    assert_eq!(cluster.ask("cut 1 1"), "error: cut and heal need two different nodes");
-    let mut without = Cluster::start(&["2", "--memory"]);
-    assert_eq!(without.ask("cut 1 2"), "error: cut and heal need a cluster started with --links");
+    assert_eq!(cluster.execute("cut 1 1"), "error: cut and heal need two different nodes");
+    let mut without_links = Cluster::start(&["2", "--memory"]);
+    assert_eq!(without_links.execute("cut 1 2"), "error: cut and heal need a cluster started with --links");
 }
 
 #[test]
 fn no_node_outlives_the_command_however_it_ends() {
     for signal in [Signal::TERM, Signal::INT, Signal::KILL] {
         let mut cluster = Cluster::start(&["1"]);
-        assert_eq!(cluster.ask("pause 1"), "paused 1", "a stopped process, too");
+        assert_eq!(cluster.execute("pause 1"), "paused 1", "a stopped process, too");
         let pids = cluster.pids();
         assert_eq!(pids.len(), 1);
         cluster.signal(signal);
@@ -121,22 +121,22 @@ fn no_node_outlives_the_command_however_it_ends() {
 }
 
 #[test]
-fn a_cluster_is_the_same_when_it_is_started_over_its_directory_again_and_may_grow() {
+fn a_cluster_restarts_from_its_directory_and_can_add_brokers() {
     let directory = tempfile::tempdir().unwrap();
     let path = directory.path().to_str().unwrap();
-    // The controller has seen its brokers go, or the next ones would wait for these sessions to end.
+    // If the shutdown did not end the brokers' sessions, the restart would wait for this timeout.
     let long = ["--set", "broker.session.timeout.ms=600000", "--directory", path];
-    let over = |more: &[&str]| Cluster::start(&[more, &long].concat());
+    let start_in_directory = |more: &[&str]| Cluster::start(&[more, &long].concat());
     let cluster_id = |node: i32| {
         let meta = std::fs::read_to_string(directory.path().join(format!("node-{node}/meta.properties"))).unwrap();
         meta.lines().find(|line| line.starts_with("cluster.id=")).unwrap().to_owned()
     };
-    let mut cluster = over(&["2", "--controllers", "1", "--topic", "orders:1"]);
+    let mut cluster = start_in_directory(&["2", "--controllers", "1", "--topic", "orders:1"]);
     let mut producer = Producer::start(&cluster.bootstrap, &[]);
     assert!(matches!(producer.send("orders", b"one"), Some(Reply::Acked(_))));
     cluster.signal(Signal::TERM);
     assert_eq!(cluster.child.wait().unwrap().code(), Some(0));
-    let cluster = over(&["3", "--controllers", "1", "--topic", "orders:1"]);
+    let cluster = start_in_directory(&["3", "--controllers", "1", "--topic", "orders:1"]);
     assert_eq!(read(&cluster.bootstrap, "orders", 1), [b"one"]);
     assert_eq!([1, 2, 3, 100].map(cluster_id), [1, 1, 1, 1].map(cluster_id));
     drop(cluster);
@@ -150,7 +150,7 @@ fn a_cluster_is_the_same_when_it_is_started_over_its_directory_again_and_may_gro
 }
 
 #[test]
-fn what_is_wrong_with_the_keys_is_said_once_before_anything_starts() {
+fn an_invalid_key_is_reported_once_before_any_node_starts() {
     let output = steplog(&["cluster", "3", "--set", "num.partition=3"]);
     assert_eq!(output.status.code(), Some(2));
     let expected = "steplog: --set: Unknown configuration num.partition. The nearest valid key is num.partitions.\n";
@@ -175,24 +175,24 @@ fn a_taken_port_exits_1_and_says_how_to_choose_another() {
 }
 
 #[test]
-fn a_second_cluster_leaves_the_directory_of_one_that_runs_alone() {
+fn a_second_cluster_does_not_modify_a_directory_in_use() {
     let directory = tempfile::tempdir().unwrap();
     let path = directory.path().to_str().unwrap();
     let _running = Cluster::start(&["1", "--directory", path]);
     let file = || std::fs::read(directory.path().join("node-1.properties")).unwrap();
     let before = file();
-    let said = stderr(&steplog(&["cluster", "1", "--directory", path]));
-    assert_eq!(said, format!("steplog: another cluster is using {path}. Stop it, or choose another --directory.\n"));
+    let message = stderr(&steplog(&["cluster", "1", "--directory", path]));
+    assert_eq!(message, format!("steplog: another cluster is using {path}. Stop it, or choose another --directory.\n"));
     assert_eq!(file(), before);
 }
 
 #[test]
-fn a_node_is_not_started_twice_nor_a_lone_controller_that_has_forgotten_all() {
+fn a_duplicate_start_and_a_restart_of_the_only_in_memory_controller_are_rejected() {
     let mut cluster = Cluster::start(&["2", "--controllers", "1", "--memory", "--port", "0"]);
     assert!(!cluster.bootstrap.ends_with(":1"), "{}", cluster.bootstrap);
-    // Paused, it does not end before the second start is asked for.
-    assert_eq!(cluster.ask("pause 2"), "paused 2");
-    assert_eq!(cluster.ask("stop 2\nstart 2\nstart 2"), "error: node 2 is already waiting to start");
-    assert_eq!(cluster.ask("kill 100"), "killed 100");
-    assert!(cluster.ask("start 100").starts_with("error: node 100 is the only controller"));
+    // A paused node cannot exit before the second `start` arrives.
+    assert_eq!(cluster.execute("pause 2"), "paused 2");
+    assert_eq!(cluster.execute("stop 2\nstart 2\nstart 2"), "error: node 2 is already waiting to start");
+    assert_eq!(cluster.execute("kill 100"), "killed 100");
+    assert!(cluster.execute("start 100").starts_with("error: node 100 is the only controller"));
 }

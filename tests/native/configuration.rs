@@ -1,4 +1,4 @@
-//! What a broker accepts as its configuration, and its listeners.
+//! Broker configuration and listeners.
 
 use std::net::{TcpListener, TcpStream};
 use std::process::Command;
@@ -112,7 +112,7 @@ fn the_environment_counts_only_with_from_env() {
 }
 
 #[test]
-fn broker_id_stands_in_for_node_id() {
+fn broker_id_is_an_alias_for_node_id() {
     assert_eq!(value(&Broker::start(&["--memory", "--set", "broker.id=7"]), 7, "node.id"), "7");
 }
 

@@ -1,4 +1,4 @@
-//! `steplog decode`, as it is typed.
+//! `steplog decode`.
 
 use std::io::Write;
 use std::process::{Command, Stdio};
@@ -10,7 +10,7 @@ use crate::support::binary;
 
 /// Recorded between a real client and Apache Kafka 4.3.0: ApiVersions 0 by an aiokafka producer.
 const API_VERSIONS_REQUEST: &str = "0012000000000001001361696f6b61666b612d70726f64756365722d31";
-/// Recorded: a broker's answer to AllocateProducerIds 0, with an error.
+/// Recorded: an AllocateProducerIds v0 response with an error.
 const ALLOCATE_PRODUCER_IDS_RESPONSE: &str = "000001a10000000000004d00000000000000000000000000";
 
 fn stdout(arguments: &[&str]) -> String {
@@ -19,16 +19,16 @@ fn stdout(arguments: &[&str]) -> String {
     String::from_utf8(output.stdout).unwrap()
 }
 
-/// The text of a wrong command; it ends with 2 and prints nothing else.
-fn refusal(arguments: &[&str]) -> String {
+/// The stderr of an invalid command, which must exit with 2 and print nothing to stdout.
+fn usage_error(arguments: &[&str]) -> String {
     let output = steplog(arguments);
     assert_eq!((output.status.code(), output.stdout.as_slice()), (Some(2), [].as_slice()), "{arguments:?}");
     stderr(&output)
 }
 
 #[test]
-fn a_request_says_itself_what_it_is() {
-    let wanted = json!({
+fn a_request_is_identified_by_its_header() {
+    let expected = json!({
         "header": {
             "requestApiKey": 18,
             "requestApiVersion": 0,
@@ -39,19 +39,19 @@ fn a_request_says_itself_what_it_is() {
     });
     for arguments in [vec!["decode", API_VERSIONS_REQUEST], vec!["decode", "--request", API_VERSIONS_REQUEST]] {
         let read: Value = serde_json::from_str(&stdout(&arguments)).unwrap();
-        assert_eq!(read, wanted);
+        assert_eq!(read, expected);
     }
 }
 
 #[test]
 fn a_response_is_read_by_name_or_key_of_its_api() {
-    let wanted = json!({
+    let expected = json!({
         "header": { "correlationId": 417 },
         "body": { "throttleTimeMs": 0, "errorCode": 77, "producerIdStart": 0, "producerIdLen": 0 },
     });
     for key in ["67", "AllocateProducerIds", "allocateproducerids"] {
         let text = stdout(&["decode", "--response", key, "0", ALLOCATE_PRODUCER_IDS_RESPONSE]);
-        assert_eq!(serde_json::from_str::<Value>(&text).unwrap(), wanted);
+        assert_eq!(serde_json::from_str::<Value>(&text).unwrap(), expected);
     }
 }
 
@@ -71,7 +71,7 @@ fn hexadecimal_may_have_spaces_and_come_from_a_pipe() {
 
 #[test]
 fn the_tree_gives_every_field_its_bytes() {
-    let wanted = " 0–4                              header
+    let expected = " 0–4                              header
  0–3   00 00 01 a1                  correlation_id     417
  4     00                           tagged_fields
  5–23                             body
@@ -82,14 +82,14 @@ fn the_tree_gives_every_field_its_bytes() {
 23     00                           tagged_fields
 ";
     let arguments = ["decode", "--response", "67", "0", "--tree", ALLOCATE_PRODUCER_IDS_RESPONSE];
-    assert_eq!(stdout(&arguments), wanted);
+    assert_eq!(stdout(&arguments), expected);
     let fields: Value = serde_json::from_str(&stdout(&[&arguments[..], &["--json"]].concat())).unwrap();
     let field = json!({ "name": "error_code", "value": "77", "start": 9, "end": 11, "depth": 1 });
     assert_eq!(fields[5], field);
 }
 
 #[test]
-fn what_is_wrong_is_said_with_its_byte_and_what_would_be_right() {
+fn an_error_gives_the_byte_position_and_a_hint() {
     let texts = [
         (vec!["0g"], "byte 0: `g` is not a hexadecimal digit"),
         (vec!["00123"], "byte 2 has one hexadecimal digit, but needs two"),
@@ -125,12 +125,12 @@ fn what_is_wrong_is_said_with_its_byte_and_what_would_be_right() {
         ),
     ];
     for (arguments, text) in texts {
-        assert_eq!(refusal(&[&["decode"], &arguments[..]].concat()), format!("steplog: {text}\n"));
+        assert_eq!(usage_error(&[&["decode"], &arguments[..]].concat()), format!("steplog: {text}\n"));
     }
 }
 
 #[test]
-fn a_cut_frame_shows_the_tree_up_to_the_cut() {
+fn a_truncated_frame_shows_a_partial_tree() {
     let output = steplog(&["decode", "--tree", "000300000000"]);
     assert_eq!(output.status.code(), Some(2));
     assert_eq!(
@@ -140,7 +140,7 @@ fn a_cut_frame_shows_the_tree_up_to_the_cut() {
 }
 
 #[test]
-fn bytes_after_the_body_are_told_of_and_ignored() {
+fn trailing_bytes_are_reported_and_ignored() {
     let output = steplog(&["decode", &format!("{API_VERSIONS_REQUEST}0000")]);
     assert_eq!(output.status.code(), Some(0));
     let text = "steplog: the body ends at byte 29; 2 bytes after it are ignored, as Kafka ignores them\n";

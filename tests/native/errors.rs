@@ -1,4 +1,4 @@
-//! What can be wrong when a broker starts or goes on: the exit code and the text that says what to do.
+//! Exit codes and messages for startup and runtime errors.
 
 use std::process::{Command, Stdio};
 
@@ -18,7 +18,7 @@ fn a_misspelt_key_names_the_nearest_one_and_exits_2() {
 }
 
 #[test]
-fn a_wrong_value_exits_2_with_kafkas_text() {
+fn an_invalid_value_exits_2_with_kafkas_message() {
     let output = steplog(&["broker", "--set", "num.partitions=many"]);
     assert_eq!(output.status.code(), Some(2));
     let expected = "steplog: --set: Invalid value many for configuration num.partitions: Not a number of type INT\n";
@@ -67,14 +67,14 @@ fn a_second_broker_on_the_same_directory_exits_1_and_leaves_the_first_alone() {
         directory.path().display()
     );
     assert_eq!(stderr(&output), expected);
-    let (status, said) = first.end(Some(Signal::TERM));
-    assert_eq!((status.code(), said.as_str()), (Some(0), ""));
+    let (status, log) = first.end(Some(Signal::TERM));
+    assert_eq!((status.code(), log.as_str()), (Some(0), ""));
 }
 
 #[test]
 fn a_full_disk_ends_the_broker_with_exit_1_and_the_files_name() {
     let directory = tempfile::tempdir().unwrap();
-    // Index files are preallocated with 10 MiB, so the limit lies above; dash and bash count in 512 and 1024 bytes.
+    // The limit of 12 MiB exceeds the 10 MiB that an index file preallocates. bash counts in KiB.
     let mut command = Command::new("bash");
     command
         .args(["-c", "trap '' XFSZ; ulimit -f 12288; exec \"$@\"", "bash", binary(), "broker"])
@@ -92,10 +92,10 @@ fn a_full_disk_ends_the_broker_with_exit_1_and_the_files_name() {
         }
     }
     assert!((12..=13).contains(&acked), "{acked} batches of 900 kB were acknowledged below a limit of 12 MiB");
-    let (status, said) = broker.end(None);
+    let (status, log) = broker.end(None);
     assert_eq!(status.code(), Some(1));
-    assert!(said.contains("full-0/00000000000000000000.log"), "{said}");
-    assert!(said.contains("no space left (or the file-size limit is reached)"), "{said}");
+    assert!(log.contains("full-0/00000000000000000000.log"), "{log}");
+    assert!(log.contains("no space left (or the file-size limit is reached)"), "{log}");
 }
 
 #[test]
@@ -106,7 +106,7 @@ fn a_tool_is_found_by_help_and_by_its_script_name() {
 }
 
 #[test]
-fn a_tool_of_kafkas_that_is_not_built_in_is_named_with_what_to_use() {
+fn an_unsupported_kafka_tool_gets_an_alternative() {
     for (command, expected) in [
         ("acls", "Kafka's own kafka-acls works against a steplog broker"),
         ("bin/kafka-e2e-latency.sh", "Kafka's own kafka-e2e-latency works against a steplog broker"),
@@ -124,7 +124,7 @@ fn a_tool_of_kafkas_that_is_not_built_in_is_named_with_what_to_use() {
 }
 
 #[test]
-fn a_port_past_65535_is_named() {
+fn a_port_above_65535_is_rejected() {
     for line in [
         "cluster 3 --port 65531",
         "cluster 1 --port 65536",
@@ -141,7 +141,7 @@ fn a_port_past_65535_is_named() {
 }
 
 #[test]
-fn a_directory_of_a_kafka_in_zookeeper_mode_is_named_and_left_unchanged() {
+fn a_zookeeper_mode_directory_is_rejected_and_left_unchanged() {
     let (empty, old) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
     let meta = "broker.id=1\nversion=0\ncluster.id=4L6g3nShT-eMCtK--X86sw\n";
     std::fs::write(old.path().join("meta.properties"), meta).unwrap();

@@ -135,7 +135,7 @@ fn utf_16_is_read_and_other_encodings_are_named() {
 }
 
 #[test]
-fn the_report_is_short_unless_it_is_asked_to_be_full() {
+fn the_report_is_abbreviated_unless_full_is_given() {
     let text = input("smallest").replace("await send(t, v)", "repeat 100:\\n await send(t, v{i})\\n print 'sent {i}'");
     let text = text.replace("\"count(ok)\"\nexpected = 1", "'offsets(ok)'\nexpected = [0, 1, 5]");
     let (code, short) = run_bytes(text.as_bytes(), "");
@@ -148,7 +148,7 @@ fn the_report_is_short_unless_it_is_asked_to_be_full() {
 }
 
 #[test]
-fn records_that_cannot_be_told_apart_give_a_reason_and_no_number() {
+fn a_fact_over_indistinguishable_records_has_no_value_and_says_why() {
     let text = input("equal-values").replace("drain(t)", "assign(t-0, earliest)\npoll until 3 records");
     assert_result(run_bytes(text.replace("count(lost)", "count(polled) - 3").as_bytes(), ""), 0, HOLDS);
     assert_result(

@@ -38,7 +38,7 @@ fn facts_that_do_not_declare_the_chosen_values_are_marked() {
 }
 
 #[test]
-fn a_wrong_knob_exits_with_2_and_lists_the_valid_ones() {
+fn an_invalid_knob_exits_2_and_lists_the_valid_ones() {
     for (arguments, wanted) in [
         ("run acks-1-loss --knob acks=2", "knob `acks` has no value `2`: its values are 0, 1, all"),
         ("run acks-1-loss --real --knob ack=1", "unknown knob `ack` (did you mean `acks`?): the knobs are acks"),

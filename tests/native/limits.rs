@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use rustix::process::Signal;
 
-use super::broker_process::{Broker, PATIENCE, stderr, steplog, uninterrupted};
+use super::broker_process::{Broker, TIMEOUT, stderr, steplog, uninterrupted};
 use crate::support::binary;
 
 const MIB: usize = 1 << 20;
@@ -59,7 +59,7 @@ fn send(address: &str, bytes: &[u8]) -> TcpStream {
 
 /// False if the connection is closed first.
 fn gets_response(stream: &mut TcpStream) -> bool {
-    stream.set_read_timeout(Some(PATIENCE)).unwrap();
+    stream.set_read_timeout(Some(TIMEOUT)).unwrap();
     let mut size = [0; 4];
     let read = stream.read_exact(&mut size);
     match read.and_then(|()| stream.read_exact(&mut vec![0; u32::from_be_bytes(size) as usize])) {
@@ -174,7 +174,7 @@ fn a_stalled_request_delays_only_large_requests_and_is_closed_for_them() {
 }
 
 #[test]
-fn unread_responses_above_their_limit_cost_a_connection() {
+fn a_connection_is_closed_when_unread_responses_exceed_their_limit() {
     let broker = broker(&["steplog.queued.max.response.bytes=1000000"]);
     tool(&broker, "topics --create --topic t", "");
     // More than the kernel buffers.
@@ -184,7 +184,7 @@ fn unread_responses_above_their_limit_cost_a_connection() {
     let body = [&[0xff; 4][..], &[0; 8], &max_bytes, &[0], &[0, 0, 0, 1, 0, 1, b't', 0, 0, 0, 1], &partition].concat();
     let mut streams = [(); 2].map(|()| {
         let stream = send(&broker.address, &request(1, 4, &body));
-        stream.set_read_timeout(Some(PATIENCE)).unwrap();
+        stream.set_read_timeout(Some(TIMEOUT)).unwrap();
         uninterrupted(|| stream.peek(&mut [0])).unwrap();
         stream
     });

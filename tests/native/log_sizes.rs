@@ -80,7 +80,7 @@ fn segment(name: &str) -> String {
 }
 
 #[test]
-fn a_log_files_batches_stand_where_dump_log_finds_them() {
+fn batch_positions_and_sizes_match_dump_log() {
     let file = segment("one-by-one");
     let dump = std::fs::read_to_string(format!("{file}.dump.txt")).unwrap();
     let ours = sizes(&[&file]);
@@ -98,7 +98,7 @@ fn a_log_files_batches_stand_where_dump_log_finds_them() {
 }
 
 #[test]
-fn a_file_that_ends_within_a_batch_shows_the_whole_ones_and_says_where_it_is_cut() {
+fn a_truncated_file_shows_its_complete_batches_and_the_error_position() {
     let directory = tempfile::tempdir().unwrap();
     let file = directory.path().join("cut.log");
     let whole = std::fs::read(segment("one-by-one")).unwrap();
@@ -112,7 +112,7 @@ fn a_file_that_ends_within_a_batch_shows_the_whole_ones_and_says_where_it_is_cut
 }
 
 #[test]
-fn an_empty_log_is_said_to_be_empty_and_has_zeros_for_its_numbers() {
+fn an_empty_log_is_reported_with_zero_totals() {
     let directory = tempfile::tempdir().unwrap();
     let file = directory.path().join("00000000000000000000.log");
     std::fs::write(&file, []).unwrap();
@@ -127,7 +127,7 @@ fn an_empty_log_is_said_to_be_empty_and_has_zeros_for_its_numbers() {
 }
 
 #[test]
-fn what_is_no_log_file_is_refused_at_its_byte() {
+fn a_file_that_is_not_a_log_is_rejected_with_the_byte_position() {
     let output = steplog(&["log-sizes", concat!(env!("CARGO_MANIFEST_DIR"), "/README.md")]);
     assert_eq!((output.status.code(), output.stdout.as_slice()), (Some(2), [].as_slice()));
     assert!(stderr(&output).contains("README.md, byte 0: Invalid magic found in record: "), "{}", stderr(&output));
@@ -143,26 +143,26 @@ fn a_batch_of_more_than_a_gibibyte_is_refused() {
 }
 
 #[test]
-fn packed_records_are_counted_as_they_were_and_as_they_are_stored() {
+fn compressed_batches_show_both_sizes() {
     let plain = sizes(&[&segment("none-297")]);
     for (codec, bytes) in [("gzip", 2613), ("lz4", 4709), ("snappy", 4199), ("zstd", 1915)] {
-        let packed = sizes(&[&segment(&format!("{codec}-297"))]);
-        assert_eq!(packed[0]["codec"], codec);
-        assert_eq!(packed[0]["bytes"], bytes, "{codec}");
-        assert_eq!(packed[0]["packed_bytes"], bytes - 61, "{codec}");
-        assert_eq!(packed[0]["fields"], plain[0]["fields"], "{codec}");
-        assert_eq!(packed[0]["unpacked_bytes"], 11406 - 61, "{codec}");
+        let compressed = sizes(&[&segment(&format!("{codec}-297"))]);
+        assert_eq!(compressed[0]["codec"], codec);
+        assert_eq!(compressed[0]["bytes"], bytes, "{codec}");
+        assert_eq!(compressed[0]["packed_bytes"], bytes - 61, "{codec}");
+        assert_eq!(compressed[0]["fields"], plain[0]["fields"], "{codec}");
+        assert_eq!(compressed[0]["unpacked_bytes"], 11406 - 61, "{codec}");
     }
 }
 
 #[test]
-fn a_described_batch_is_packed_on_request() {
+fn the_compression_option_compresses_the_described_batch() {
     let record = ["--key", "k", "--value", "the same again", "--records", "100"];
     let plain = sizes(&record);
     for codec in ["gzip", "snappy", "lz4", "zstd"] {
-        let packed = sizes(&[&record[..], &["--compression", codec]].concat());
-        assert_eq!((&packed[0]["codec"], &packed[0]["fields"]), (&codec.into(), &plain[0]["fields"]));
-        assert!(packed[0]["bytes"].as_u64().unwrap() < plain[0]["bytes"].as_u64().unwrap() / 2, "{codec}");
+        let compressed = sizes(&[&record[..], &["--compression", codec]].concat());
+        assert_eq!((&compressed[0]["codec"], &compressed[0]["fields"]), (&codec.into(), &plain[0]["fields"]));
+        assert!(compressed[0]["bytes"].as_u64().unwrap() < plain[0]["bytes"].as_u64().unwrap() / 2, "{codec}");
     }
     let output = steplog(&["log-sizes", "--compression", "brotli"]);
     assert_eq!(output.status.code(), Some(2));

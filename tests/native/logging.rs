@@ -11,7 +11,7 @@ use steplog::client::{Client, ConsumerPlugins, ConsumerSettings};
 use steplog::native::client::NativeClient;
 use steplog::node::{self, AdminCommand, ConfigResource, NewTopic, Reply};
 
-use super::broker_process::{Broker, PATIENCE};
+use super::broker_process::{Broker, TIMEOUT};
 use super::clients::{Producer, administer};
 use crate::support::binary;
 
@@ -36,7 +36,7 @@ fn request(api_key: i16, version: i16, client_id: &str) -> Vec<u8> {
 
 fn connect(broker: &Broker) -> TcpStream {
     let stream = TcpStream::connect(&broker.address).unwrap();
-    stream.set_read_timeout(Some(PATIENCE)).unwrap();
+    stream.set_read_timeout(Some(TIMEOUT)).unwrap();
     stream
 }
 
@@ -67,7 +67,7 @@ fn the_default_level_names_the_data_directory_and_logs_no_requests() {
 }
 
 #[test]
-fn a_closed_connection_has_its_reason() {
+fn a_closed_connection_is_logged_with_the_reason() {
     let cases = [
         (vec![0x16, 0x03, 0x01, 0x02, 0x00], "TLS handshake"),
         (b"GET / HTTP/1.1\r\n\r\n".to_vec(), "sent HTTP"),
@@ -90,7 +90,7 @@ fn a_closed_connection_has_its_reason() {
 }
 
 #[test]
-fn an_idle_connection_has_its_reason() {
+fn an_idle_timeout_is_logged() {
     let broker = Broker::start(&["--memory", "--log-level", "info", "--set", "connections.max.idle.ms=101"]);
     connect(&broker).read_to_end(&mut Vec::new()).unwrap();
     assert_logged(&stop(broker), &["Closed a connection", "idle for connections.max.idle.ms"]);
@@ -132,8 +132,8 @@ fn rebalances_are_logged() {
     let consumer = Client::consumer_from("test", settings.unwrap(), ConsumerPlugins::default(), 1);
     let mut consumer = NativeClient::start(consumer).unwrap();
     let to = node::SubscribeTo::Topics(vec!["orders".to_owned()]);
-    consumer.ask(node::Command::Subscribe { to, listener: false }, PATIENCE).unwrap();
-    consumer.ask(node::Command::Poll { timeout: node::Duration::from_ms(20_000) }, PATIENCE).unwrap();
+    consumer.ask(node::Command::Subscribe { to, listener: false }, TIMEOUT).unwrap();
+    consumer.ask(node::Command::Poll { timeout: node::Duration::from_ms(20_000) }, TIMEOUT).unwrap();
     let log = stop(broker);
     for message in ["Member joined", "Rebalance started", "Group is stable"] {
         assert_logged(&log, &[message, "group=\"billing\""]);

@@ -1,7 +1,7 @@
-//! The native broker and the places that need real time, as a user meets them: the built binary, sockets and signals.
+//! End-to-end tests of the built binary, with real processes, sockets and signals.
 
 #![cfg(unix)] // tests/platforms covers Windows.
-#![allow(clippy::disallowed_types, clippy::disallowed_methods)] // Real processes live on real time.
+#![allow(clippy::disallowed_types, clippy::disallowed_methods)] // Real processes need the system clock.
 
 mod broker_process;
 mod clients;
@@ -16,18 +16,18 @@ mod experiment_inputs;
 mod explain;
 mod foreign_files;
 mod frame_faults;
-mod hostile;
 mod java_command;
 mod knobs;
 mod lab;
 mod limits;
 mod log_sizes;
 mod logging;
+mod malformed_requests;
 mod new_command;
 mod pasted_text;
 mod pipelined_produce;
-mod places;
 mod run_command;
+mod run_modes;
 mod server_files;
 #[cfg(target_os = "linux")]
 mod server_scripts;

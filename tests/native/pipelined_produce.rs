@@ -11,7 +11,7 @@ use steplog::record::{BatchBuilder, Batches, ProducerIdentity};
 use steplog::wire::decode_response;
 use steplog::wire::messages::produce::{PartitionProduceData, ProduceRequest, ProduceResponse, TopicProduceData};
 
-use super::broker_process::{Broker, PATIENCE};
+use super::broker_process::{Broker, TIMEOUT};
 use crate::support::shell::{WALL_MS, frame};
 
 const VERSION: i16 = 11;
@@ -36,7 +36,7 @@ fn request(number: i64, acks: i16) -> bytes::Bytes {
 /// Returns the first number that was not acknowledged.
 fn produce(address: &str, acks: i16, numbers: Range<i64>) -> i64 {
     let mut stream = TcpStream::connect(address).unwrap();
-    stream.set_read_timeout(Some(PATIENCE)).unwrap();
+    stream.set_read_timeout(Some(TIMEOUT)).unwrap();
     let mut exchange = |number: i64| {
         if number % IN_FLIGHT == 0 {
             let requests: Vec<_> = (number..number + IN_FLIGHT).map(|number| request(number, acks)).collect();

@@ -1,4 +1,4 @@
-//! `steplog run` and `steplog list` as books and scripts use them: the JSON contract and the exit codes.
+//! The JSON output and exit codes of `steplog run` and `steplog list`.
 
 use std::path::PathBuf;
 use std::process::{Command, Output};
@@ -20,7 +20,7 @@ fn stderr(output: &Output) -> String {
     String::from_utf8_lossy(&output.stderr).into_owned()
 }
 
-/// hello with one text replaced, in a folder of its own.
+/// A temporary copy of the `hello` experiment with one replacement.
 fn hello_with(from: &str, to: &str) -> (tempfile::TempDir, String) {
     let path = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/experiments/hello/experiment.toml");
     let text = std::fs::read_to_string(path).unwrap();
@@ -33,7 +33,7 @@ fn hello_with(from: &str, to: &str) -> (tempfile::TempDir, String) {
 }
 
 #[test]
-fn the_json_report_has_the_promised_keys_and_nothing_else() {
+fn the_json_report_has_exactly_the_documented_keys() {
     let output = steplog(&["run", "acks-0", "--json"]);
     assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
     let report = json(&output);
@@ -69,7 +69,7 @@ fn the_json_report_has_the_promised_keys_and_nothing_else() {
 }
 
 #[test]
-fn a_bootstrap_address_without_a_port_is_a_wrong_command() {
+fn an_invalid_bootstrap_address_exits_2() {
     for address in ["nowhere", ":9092", "127.0.0.1:0", "127.0.0.1:9092,"] {
         let output = steplog(&["run", "hello", "--bootstrap", address]);
         assert_eq!(output.status.code(), Some(2), "{address}");
@@ -78,7 +78,7 @@ fn a_bootstrap_address_without_a_port_is_a_wrong_command() {
 }
 
 #[test]
-fn the_seed_can_be_replaced_and_is_told() {
+fn the_seed_can_be_overridden_and_is_reported() {
     let hash = |seed: &str| {
         let report = json(&steplog(&["run", "hello", "--json", "--seed", seed]));
         assert_eq!(report["seed"].to_string(), seed);
@@ -95,13 +95,13 @@ fn a_structural_fact_that_does_not_hold_exits_with_1() {
     assert_eq!(output.status.code(), Some(1));
     let report = json(&output);
     assert_eq!(report["ok"], false);
-    let broken: Vec<&Json> = report["facts"].as_array().unwrap().iter().filter(|fact| fact["holds"] == false).collect();
-    assert_eq!(broken.len(), 1);
-    assert_eq!(broken[0]["name"], "sizes");
+    let failed: Vec<&Json> = report["facts"].as_array().unwrap().iter().filter(|fact| fact["holds"] == false).collect();
+    assert_eq!(failed.len(), 1);
+    assert_eq!(failed[0]["name"], "sizes");
 }
 
 #[test]
-fn a_wrong_name_a_wrong_file_and_a_wrong_instant_exit_with_2_and_say_what_is_right() {
+fn an_invalid_name_file_or_duration_exits_2_with_a_hint() {
     let unknown = steplog(&["run", "helo"]);
     assert_eq!(unknown.status.code(), Some(2));
     assert!(stderr(&unknown).contains("did you mean `hello`?"), "{}", stderr(&unknown));
@@ -118,7 +118,7 @@ fn a_wrong_name_a_wrong_file_and_a_wrong_instant_exit_with_2_and_say_what_is_rig
 }
 
 #[test]
-fn a_place_that_is_left_out_exits_with_3_and_gives_the_reason() {
+fn an_unsupported_run_mode_exits_3_with_the_reason() {
     let left_out = "places = [\"page\", \"run\", \"bootstrap\"]\n[[left_out]]\nplace = \"real\"\n\
                     reason = { en = \"no clock can be skewed here\", zh = \"这里不能拨表\" }";
     let (_folder, file) = hello_with("places = [\"page\", \"run\", \"real\", \"bootstrap\"]", left_out);
@@ -129,7 +129,7 @@ fn a_place_that_is_left_out_exits_with_3_and_gives_the_reason() {
 }
 
 #[test]
-fn until_stops_early_and_judges_nothing() {
+fn until_stops_early_and_checks_no_facts() {
     let output = steplog(&["run", "acks-0", "--until", "3.2s", "--json"]);
     assert_eq!(output.status.code(), Some(0));
     let report = json(&output);
@@ -154,7 +154,7 @@ fn list_names_every_experiment_and_the_table_shows_every_fact() {
 }
 
 #[test]
-fn list_json_tells_a_script_which_cluster_an_experiment_wants() {
+fn list_json_describes_the_cluster_that_an_experiment_needs() {
     let list = json(&steplog(&["list", "--json"]));
     let acks_0 = list.as_array().unwrap().iter().find(|experiment| experiment["name"] == "acks-0").unwrap();
     assert_eq!(acks_0["places"], serde_json::json!(["page", "run", "real", "bootstrap"]));
@@ -164,18 +164,18 @@ fn list_json_tells_a_script_which_cluster_an_experiment_wants() {
 }
 
 #[test]
-fn a_seed_that_breaks_an_invariant_is_told_with_the_command_that_leads_to_the_same_event() {
+fn an_invariant_violation_is_reported_with_a_command_that_reproduces_it() {
     let text = |arguments: &[&str]| String::from_utf8(steplog(arguments).stdout).unwrap();
-    let told = text(&["simulate", "--without", "produce-needs-min-isr"]);
-    let (_, command) = told.split_once("npm run test:sim -- --open ").expect(&told);
+    let output = text(&["simulate", "--without", "produce-needs-min-isr"]);
+    let (_, command) = output.split_once("npm run test:sim -- --open ").expect(&output);
     let arguments: Vec<&str> = command.split_whitespace().take_while(|word| *word != "#").collect();
     // What `--open` gives the page.
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("experiment.toml");
     std::fs::write(&file, text(&[&["simulate", "--print"], &arguments[..]].concat())).unwrap();
     let again = text(&["simulate", file.to_str().unwrap(), "--from", arguments[0], "--seeds", "1"]);
-    let breach = again.lines().next().unwrap();
-    assert!(breach.contains(", event ") && told.contains(breach), "{again}{told}");
+    let violation = again.lines().next().unwrap();
+    assert!(violation.contains(", event ") && output.contains(violation), "{again}{output}");
 }
 
 #[test]

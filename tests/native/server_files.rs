@@ -1,4 +1,4 @@
-//! Several `steplog broker` over a `server.properties` each, with the same controller.quorum.voters: one cluster.
+//! Clusters of `steplog broker` processes, each with its own `server.properties`.
 
 use std::fs::File;
 use std::io::{BufRead, BufReader, Write};
@@ -15,27 +15,27 @@ use super::clients::{Producer, create, leader, read};
 use super::logging::assert_logged;
 use crate::support::binary;
 
-/// A directory with `N.properties` for nodes 1 to N, brokers that are controllers too.
+/// A directory with `N.properties` for nodes 1 to N, each a combined broker and controller.
 struct Files {
     directory: TempDir,
     voters: String,
-    /// Bound and never listening, so that nobody else is given the controllers' ports.
-    _held: Vec<TcpSocket>,
+    /// Bound but not listening, which reserves the controllers' ports.
+    _reserved: Vec<TcpSocket>,
 }
 
 impl Files {
     fn write(nodes: usize) -> Files {
-        let held: Vec<TcpSocket> = (0..nodes).map(|_| held_port()).collect();
-        let ports: Vec<u16> = held.iter().map(|socket| socket.local_addr().unwrap().port()).collect();
+        let reserved: Vec<TcpSocket> = (0..nodes).map(|_| reserve_port()).collect();
+        let ports: Vec<u16> = reserved.iter().map(|socket| socket.local_addr().unwrap().port()).collect();
         let voters: Vec<String> = (1..).zip(&ports).map(|(id, port)| format!("{id}@127.0.0.1:{port}")).collect();
-        let files = Files { directory: tempfile::tempdir().unwrap(), voters: voters.join(","), _held: held };
+        let files = Files { directory: tempfile::tempdir().unwrap(), voters: voters.join(","), _reserved: reserved };
         for (id, port) in (1..).zip(ports) {
             files.write_one(&id.to_string(), id, Some(port));
         }
         files
     }
 
-    /// A node with a directory of its own; a controller too, if it has a port for that.
+    /// Writes one node's file. With a controller port, the node is also a controller.
     fn write_one(&self, name: &str, id: i32, controller: Option<u16>) {
         let (roles, listener) = match controller {
             Some(port) => ("broker,controller", format!(",CONTROLLER://127.0.0.1:{port}")),
@@ -61,7 +61,7 @@ impl Files {
         command
     }
 
-    /// All at once: none is ready before most of them run.
+    /// Starts the nodes concurrently, because none is ready until a majority is running.
     fn start_all(&self, nodes: usize) -> Vec<Broker> {
         start_all((1..=nodes).map(|id| self.command(&id.to_string())))
     }
@@ -70,34 +70,34 @@ impl Files {
 fn start_all(commands: impl Iterator<Item = Command>) -> Vec<Broker> {
     std::thread::scope(|scope| {
         let starting: Vec<_> = commands.map(|command| scope.spawn(move || Broker::spawn(command))).collect();
-        starting.into_iter().map(|starting| starting.join().expect("it gets ready")).collect()
+        starting.into_iter().map(|starting| starting.join().expect("the broker becomes ready")).collect()
     })
 }
 
-fn held_port() -> TcpSocket {
+fn reserve_port() -> TcpSocket {
     let socket = TcpSocket::new_v4().unwrap();
     socket.bind("127.0.0.1:0".parse().unwrap()).unwrap();
     socket.set_reuseaddr(true).unwrap();
     socket
 }
 
-/// A broker that does not get ready; killed when it is dropped.
-struct Waiting(Child);
+/// A broker that is not expected to become ready. Killed on drop.
+struct Unready(Child);
 
-impl Waiting {
-    fn start(command: &mut Command) -> Waiting {
+impl Unready {
+    fn start(command: &mut Command) -> Unready {
         command.arg("--log-level=warn");
-        Waiting(command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::piped()).spawn().unwrap())
+        Unready(command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::piped()).spawn().unwrap())
     }
 
-    fn says(&mut self) -> String {
+    fn first_log_line(&mut self) -> String {
         let mut line = String::new();
         BufReader::new(self.0.stderr.take().expect("a pipe")).read_line(&mut line).unwrap();
         line
     }
 }
 
-impl Drop for Waiting {
+impl Drop for Unready {
     fn drop(&mut self) {
         let _ = self.0.kill();
         let _ = self.0.wait();
@@ -105,10 +105,10 @@ impl Drop for Waiting {
 }
 
 #[test]
-fn three_files_with_the_same_voters_are_one_cluster_that_survives_the_death_of_all() {
+fn a_cluster_of_three_keeps_its_records_when_all_nodes_are_killed() {
     let files = Files::write(3);
     let mut killed = files.start_all(3);
-    // Any of them tells where the others are, though nobody chose their ports.
+    // One bootstrap address is enough: the metadata has the ports that the other brokers bound.
     let mut producer = Producer::start(&killed[0].address, &[]);
     let sent: Vec<Vec<u8>> = (0..100).map(|i| format!("order {i}").into_bytes()).collect();
     for value in &sent {
@@ -124,14 +124,14 @@ fn three_files_with_the_same_voters_are_one_cluster_that_survives_the_death_of_a
 }
 
 #[test]
-fn a_leader_whose_disk_is_full_gives_way_and_goes_on_with_its_other_directory() {
+fn a_full_log_directory_moves_leadership_and_the_other_directory_keeps_serving() {
     let files = Files::write(3);
     for name in ["1", "2", "3"] {
         let own = files.path().join(name).display().to_string();
         let mut file = File::options().append(true).open(files.path().join(format!("{name}.properties"))).unwrap();
         writeln!(file, "log.dirs={own}/one,{own}/two").unwrap();
     }
-    // Preallocated indexes take 10 MiB, so the limit lies above; bash counts in 1024 bytes.
+    // The limit of 12 MiB exceeds the 10 MiB that an index file preallocates. bash counts in KiB.
     let mut limited = Command::new("bash");
     limited.args(["-c", "trap '' XFSZ; ulimit -f 12288; exec \"$@\"", "bash", binary(), "broker"]);
     limited.arg(files.path().join("1.properties"));
@@ -150,11 +150,11 @@ fn a_leader_whose_disk_is_full_gives_way_and_goes_on_with_its_other_directory() 
     }
     assert!(read(&brokers[1].address, "busy", sent.len()) == sent, "every record that was acknowledged");
     assert_eq!((leader(&brokers[1].address, "quiet"), leader(&brokers[1].address, "busy")), (1, 2));
-    let (status, said) = brokers[0].end(Some(Signal::TERM));
+    let (status, log) = brokers[0].end(Some(Signal::TERM));
     let failed = files.path().join("1/two").display().to_string();
-    assert_eq!(status.code(), Some(0), "{said}");
+    assert_eq!(status.code(), Some(0), "{log}");
     let error = format!("{failed}/busy-0/00000000000000000000.log: no space left (or the file-size limit is reached)");
-    assert_logged(&said, &["ERROR", &format!("Log directory failed log_dir={failed:?} error={error:?}")]);
+    assert_logged(&log, &["ERROR", &format!("Log directory failed log_dir={failed:?} error={error:?}")]);
 }
 
 #[test]
@@ -189,11 +189,11 @@ fn a_broker_starts_without_a_failed_directory_and_refuses_an_empty_one() {
     let start = || Broker::start(&["--set", &log_dirs]);
     start().end(Some(Signal::TERM));
     std::fs::rename(&two, directory.path().join("away")).unwrap();
-    // Nothing can be read or written where a file is in the way.
+    // A regular file in place of the directory makes all I/O on it fail.
     std::fs::write(&two, "").unwrap();
-    let (status, said) = start().end(Some(Signal::TERM));
-    assert_eq!(status.code(), Some(0), "{said}");
-    assert_logged(&said, &["ERROR", &format!("Log directory failed log_dir={two:?}")]);
+    let (status, log) = start().end(Some(Signal::TERM));
+    assert_eq!(status.code(), Some(0), "{log}");
+    assert_logged(&log, &["ERROR", &format!("Log directory failed log_dir={two:?}")]);
     std::fs::remove_file(&two).unwrap();
     let output = steplog(&["broker", "--set", "listeners=PLAINTEXT://127.0.0.1:0", "--set", &log_dirs]);
     let expected = format!("steplog: {}: there is no meta.properties, yet {} has one.", two.display(), one.display());
@@ -206,20 +206,20 @@ fn a_broker_that_cannot_join_its_cluster_says_why() {
     let files = Files::write(1);
     ["2", "twin", "3"].into_iter().zip([2, 2, 3]).for_each(|(name, id)| files.write_one(name, id, None));
     let _running = (files.start_all(1), Broker::spawn(files.command("2")));
-    let mut twin = Waiting::start(&mut files.command("twin"));
-    let mut stranger = Waiting::start(files.command("3").arg("--cluster-id=elsewhere"));
-    assert_logged(&twin.says(), &["WARN", "Is another broker running with node.id=2?"]);
-    assert_logged(&stranger.says(), &["WARN node{id=3}", "No active controller", "cluster.id", &files.voters]);
+    let mut duplicate = Unready::start(&mut files.command("twin"));
+    let mut foreign = Unready::start(files.command("3").arg("--cluster-id=elsewhere"));
+    assert_logged(&duplicate.first_log_line(), &["WARN", "Is another broker running with node.id=2?"]);
+    assert_logged(&foreign.first_log_line(), &["WARN node{id=3}", "No active controller", "cluster.id", &files.voters]);
 }
 
 #[test]
-fn a_broker_opens_more_files_than_its_shell_would() {
+fn a_broker_raises_its_soft_limit_on_open_files() {
     let files = Files::write(1);
     let mut limited = Command::new("bash");
     limited.args(["-c", "ulimit -Sn 64; exec \"$@\"", "bash", binary(), "broker", "--topic", "many:50:1"]);
     limited.arg(files.path().join("1.properties"));
-    let (status, said) = Broker::spawn(limited).end(Some(Signal::TERM));
-    assert_eq!(status.code(), Some(0), "{said}");
+    let (status, log) = Broker::spawn(limited).end(Some(Signal::TERM));
+    assert_eq!(status.code(), Some(0), "{log}");
 }
 
 #[test]
@@ -232,8 +232,8 @@ fn a_broker_with_more_partitions_than_descriptors_serves_and_restarts() {
         let mut broker = Broker::spawn(limited);
         assert!(matches!(Producer::start(&broker.address, &[]).send("many", b"x"), Some(Reply::Acked(_))));
         assert_eq!(read(&broker.address, "many", round + 1).len(), round + 1);
-        let (status, said) = broker.end(Some(signal));
-        assert_eq!(status.success(), signal == Signal::TERM, "{said}");
+        let (status, log) = broker.end(Some(signal));
+        assert_eq!(status.success(), signal == Signal::TERM, "{log}");
     }
     assert!(files.path().join("1/many-119/partition.metadata").exists());
 }
@@ -241,8 +241,8 @@ fn a_broker_with_more_partitions_than_descriptors_serves_and_restarts() {
 /// The keys of `config/controller.properties` and `config/broker.properties`, with other ports and directories.
 #[test]
 fn kafkas_stock_controller_and_broker_files_are_one_cluster_whichever_starts_first() {
-    let (directory, held) = (tempfile::tempdir().unwrap(), held_port());
-    let controller_at = held.local_addr().unwrap();
+    let (directory, reserved) = (tempfile::tempdir().unwrap(), reserve_port());
+    let controller_at = reserved.local_addr().unwrap();
     let command = |role: &str, id: i32| {
         let listeners = match role {
             "controller" => format!("CONTROLLER://{controller_at}"),
@@ -259,16 +259,16 @@ fn kafkas_stock_controller_and_broker_files_are_one_cluster_whichever_starts_fir
         command.arg("broker").arg(file);
         command
     };
-    let mut early = Waiting::start(&mut command("broker", 2));
-    assert_logged(&early.says(), &["WARN", "Waiting for a controller", &controller_at.to_string()]);
+    let mut early = Unready::start(&mut command("broker", 2));
+    assert_logged(&early.first_log_line(), &["WARN", "Waiting for a controller", &controller_at.to_string()]);
     drop(early);
     for count in 1..=2 {
         let mut nodes = start_all([command("broker", 2), command("controller", 1)].into_iter());
         let reply = Producer::start(&nodes[0].address, &[]).send("t", b"a");
         assert!(matches!(reply, Some(Reply::Acked(_))), "{reply:?}");
         assert_eq!(read(&nodes[0].address, "t", count).len(), count);
-        let twin = command("broker", 1).output().unwrap();
-        assert!(stderr(&twin).contains("node.id=1 is the id of a controller"), "{}", stderr(&twin));
+        let duplicate = command("broker", 1).output().unwrap();
+        assert!(stderr(&duplicate).contains("node.id=1 is the id of a controller"), "{}", stderr(&duplicate));
         for node in &mut nodes {
             assert!(node.end(Some(Signal::TERM)).0.success());
         }
@@ -285,7 +285,7 @@ fn a_broker_that_restarts_after_a_shutdown_says_that_it_waits_for_its_old_sessio
     assert!(Broker::spawn(files.command("2")).end(Some(Signal::TERM)).0.success());
     let mut command = files.command("2");
     command.arg("--log-level=info").stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::piped());
-    let mut again = Waiting(command.spawn().unwrap());
+    let mut again = Unready(command.spawn().unwrap());
     let mut lines = BufReader::new(again.0.stderr.take().unwrap()).lines().map(Result::unwrap);
     let line = lines.find(|line| line.contains("Waiting for the previous session") || line.contains("Ready"));
     assert_logged(&line.unwrap(), &["INFO", "Waiting for the previous session"]);

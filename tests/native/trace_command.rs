@@ -1,4 +1,4 @@
-//! `steplog trace` as books and scripts read it.
+//! The table and JSON output of `steplog trace`.
 
 use std::process::{Command, Output};
 
@@ -24,7 +24,7 @@ fn events(arguments: &[&str]) -> Vec<Json> {
 }
 
 #[test]
-fn every_event_has_its_id_instant_kind_and_earlier_causes() {
+fn every_event_has_an_id_a_time_a_kind_and_earlier_causes() {
     let events = events(&["trace", "acks-0", "--json"]);
     let mut before = i64::MIN;
     for (ordinal, event) in events.iter().enumerate() {
@@ -37,13 +37,13 @@ fn every_event_has_its_id_instant_kind_and_earlier_causes() {
             assert!(cause.as_u64().expect("an id") < ordinal as u64, "{event}");
         }
     }
-    // What the experiment decrees at 3 s, to the µs.
+    // The experiment's faults happen at exactly their scheduled times.
     let kinds = |fault: &str| events.iter().find(|event| event["fault"] == fault).map(|event| event["us"].as_i64());
     assert_eq!((kinds("Die"), kinds("Kill")), (Some(Some(3_000_000)), Some(Some(3_100_000))));
 }
 
 #[test]
-fn a_frame_is_told_alike_where_it_is_sent_and_where_it_ends() {
+fn a_frame_has_the_same_fields_when_sent_and_when_received_or_lost() {
     let events = events(&["trace", "acks-0", "--json", "--until", "3.2s"]);
     let ended = events.iter().filter(|event| event["frame"].is_object());
     let mut kinds = std::collections::BTreeSet::new();
@@ -57,13 +57,13 @@ fn a_frame_is_told_alike_where_it_is_sent_and_where_it_ends() {
     assert_eq!(kinds.into_iter().collect::<Vec<_>>(), ["buffered", "bytes", "lost"]);
     let produce =
         events.iter().flat_map(|event| event["sends"].as_array()).flatten().filter(|frame| frame["api"] == "Produce");
-    // One every 20 ms, until the producer hears at 3.1002 s that the broker is dead.
+    // One every 20 ms, until the producer sees the connection reset at 3.1002 s.
     assert_eq!(produce.filter(|frame| frame["direction"] == "request").count(), 156);
 }
 
 #[test]
-fn a_frame_to_a_stopped_broker_is_told_and_so_is_the_api_that_its_answer_belongs_to() {
-    // The producer turns to a broker that stands still until 1.55 s.
+fn frames_to_a_paused_broker_are_listed_and_every_frame_has_an_api() {
+    // The producer connects to a broker that is paused until 1.55 s.
     let events = events(&["trace", "acks-1-loss", "--json", "--until", "1.7s"]);
     let sends: Vec<&Json> = events.iter().filter_map(|event| event["sends"].as_array()).flatten().collect();
     assert!(
@@ -77,7 +77,7 @@ fn a_frame_to_a_stopped_broker_is_told_and_so_is_the_api_that_its_answer_belongs
 }
 
 #[test]
-fn the_table_tells_the_same_events() {
+fn the_table_lists_the_same_events_as_the_json() {
     let rows = text(&["trace", "hello"]);
     let ids = rows.lines().skip(1).filter_map(|row| row.get(..7)?.trim().parse::<usize>().ok());
     let lines = events(&["trace", "hello", "--json"]).len();

@@ -157,7 +157,7 @@ fn a_run_on_a_shared_cluster_has_its_own_group() {
 }
 
 #[test]
-fn a_mistake_is_reported_on_its_line_with_the_fix() {
+fn an_error_is_reported_on_its_line_with_the_fix() {
     let cases = [
         ("consumer", "handle", "put it below `for each record:`, or write `handle all`"),
         ("consumer", "commit_sync(record)", "`record` can only be used below `for each record:`"),

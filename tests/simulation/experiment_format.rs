@@ -172,7 +172,7 @@ fn an_input_that_is_too_large_or_cannot_work_is_rejected() {
 }
 
 #[test]
-fn equal_records_are_told_apart_by_their_acknowledgements() {
+fn equal_records_are_distinguished_by_their_acknowledgements() {
     let all = ["log", "lost", "landed_twice"];
     assert_eq!(values(&file("repeat 3:\n  send(t, k{i}, paid)\nflush", ""), &all), lists([&[0, 1, 2], &[], &[]]));
     assert_eq!(values(&file("repeat 3:\n  await send(t, k, paid)", ""), &all), lists([&[0, 1, 2], &[], &[0, 0]]));

@@ -1,5 +1,4 @@
-//! What an experiment's file can say of replicas, elections and faults: what is read from it, what is answered to
-//! mistakes, and what comes of it in the simulator.
+//! Replicas, elections and faults in experiment files: parsing, error messages and simulated results.
 
 use std::sync::Arc;
 
@@ -8,7 +7,7 @@ use steplog::native::experiment::{FileError, read};
 use steplog::node::Duration;
 use steplog::sim::NoTrace;
 
-/// Everything that a file needs, around what a test is about.
+/// A complete experiment file around the sections under test.
 fn file(cluster: &str, rest: &str) -> String {
     format!(
         r#"
@@ -53,7 +52,7 @@ fn fault(keys: &str) -> String {
 }
 
 #[test]
-fn a_fault_says_whom_it_befalls_and_when_it_ends() {
+fn a_fault_is_parsed_with_its_target_and_end() {
     let admin = client("operator", "admin", "x = quorum()\nreach known\nwait 5 ms\nreach over");
     let producer = client("producer", "producer", "send(t, v)");
     let faults = [
@@ -84,7 +83,7 @@ fn a_fault_says_whom_it_befalls_and_when_it_ends() {
 }
 
 #[test]
-fn mistakes_in_what_several_nodes_need_are_named_with_what_would_be_right() {
+fn invalid_cluster_topic_and_fault_keys_are_reported_with_a_hint() {
     let producer = client("producer", "producer", "send(t, v)");
     let cases = [
         (
@@ -149,9 +148,9 @@ fn mistakes_in_what_several_nodes_need_are_named_with_what_would_be_right() {
             "`log_dir` counts from 0, and node 1 has 2 in `log.dirs`",
         ),
     ];
-    for (cluster, rest, wanted) in cases {
-        let error = experiment(cluster, &[TOPIC, &producer, rest].concat()).expect_err(wanted);
-        assert_eq!(error.message, wanted);
+    for (cluster, rest, expected) in cases {
+        let error = experiment(cluster, &[TOPIC, &producer, rest].concat()).expect_err(expected);
+        assert_eq!(error.message, expected);
     }
     let real = file("[cluster]\nrules_off = [\"truncation-by-leader-epoch\"]", TOPIC)
         .replace("\"page\", \"run\"", "\"page\", \"run\", \"real\"")
@@ -164,7 +163,7 @@ pub fn measured(rest: &str) -> Measures {
     measured_with(TOPIC, rest)
 }
 
-/// Runs it to its end.
+/// Runs the experiment to completion.
 fn measured_with(topic: &str, rest: &str) -> Measures {
     let experiment = experiment("", &[topic, rest].concat()).unwrap_or_else(|error| panic!("{error}"));
     let mut lab = Lab::new(Arc::new(experiment), None).unwrap_or_else(|error| panic!("{error}"));
@@ -175,15 +174,15 @@ fn measured_with(topic: &str, rest: &str) -> Measures {
     measures
 }
 
-fn holds(measures: &Measures, law: &str) -> bool {
+fn holds(measures: &Measures, condition: &str) -> bool {
     use steplog::experiment::{Asks, Names, expression};
     let kept = vec![("x", Asks::Describe), ("ends", Asks::Offsets), ("held", Asks::Logs)];
     let names = Names { kept, nodes: vec![1], labels: vec!["over"], ..Names::default() };
-    expression::parse(law, &names).unwrap_or_else(|error| panic!("{law}: {error}")).holds(measures)
+    expression::parse(condition, &names).unwrap_or_else(|error| panic!("{condition}: {error}")).holds(measures)
 }
 
 #[test]
-fn an_admin_client_hears_what_the_cluster_says_of_a_partition_and_its_logs() {
+fn an_admin_client_reads_partition_state_offsets_and_logs() {
     let producer = client("producer", "producer", "repeat 5:\n  await send(t, v{i}, partition 1)\nclose");
     let admin = client(
         "operator",
@@ -193,18 +192,18 @@ fn an_admin_client_hears_what_the_cluster_says_of_a_partition_and_its_logs() {
          create_topic(u, partitions 1, replication_factor 4)\n  on error: print \"{class}\"",
     );
     let measures = measured(&[producer, admin].concat());
-    for law in [
+    for condition in [
         "x.leader == 1 and x.leader_epoch == 0 and x.replicas == [1] and x.isr == [1]",
         "ends.earliest == 2 and ends.latest == 5",
         "held.log_start == [2] and held.log_end == [5] and held.high_watermark == [5] and held.epochs == [\"0@2\"]",
         "printed == [\"ElectionNotNeededException\", \"InvalidReplicationFactorException\"]",
     ] {
-        assert!(holds(&measures, law), "{law}: {:?} {:?}", measures.kept, measures.printed);
+        assert!(holds(&measures, condition), "{condition}: {:?} {:?}", measures.kept, measures.printed);
     }
 }
 
 #[test]
-fn what_was_never_flushed_is_gone_after_a_power_cut_and_the_node_comes_back() {
+fn a_power_cut_loses_unflushed_batches() {
     let producer = client("producer", "producer", "repeat 5:\n  await send(t, v{i}, partition 0)\nclose");
     let admin =
         client("operator", "admin", "wait for producer\nreach over\nwait until serving_at(1) > 0\nheld = logs(t-0)");
@@ -220,7 +219,7 @@ fn what_was_never_flushed_is_gone_after_a_power_cut_and_the_node_comes_back() {
 }
 
 #[test]
-fn a_controlled_shutdown_is_waited_for_and_nothing_is_lost() {
+fn a_controlled_shutdown_loses_no_records() {
     let producer = client("producer", "producer", "repeat 5:\n  await send(t, v{i}, partition 0)\nclose");
     let admin =
         client("operator", "admin", "wait for producer\nreach over\nwait until serving_at(1) > 0\nheld = logs(t-0)");

@@ -1,5 +1,5 @@
-//! What stands in `tests/experiments/` was recorded from Apache Kafka: every expected value is compared with its source,
-//! and every law is tried on the recorded runs themselves. And a file with a mistake says which.
+//! Checks `tests/experiments/` against recordings of Apache Kafka: each expected value must match its source, and each
+//! structural fact must hold in the recorded runs. Also checks the errors for invalid files.
 
 use crate::runs;
 
@@ -25,28 +25,28 @@ fn json_of(file: &str) -> Json {
 }
 
 /// `/batch {0,1}.size` is two pointers.
-fn braces(pointer: &str) -> Vec<String> {
+fn expand_braces(pointer: &str) -> Vec<String> {
     let Some((before, rest)) = pointer.split_once('{') else { return vec![pointer.to_string()] };
     let (choices, after) = rest.split_once('}').expect("an unclosed brace");
     choices.split(',').map(|choice| format!("{before}{choice}{after}")).collect()
 }
 
-/// What a pointer points at; `*` is every element.
+/// Resolves a JSON pointer, in which `*` matches every array element.
 fn resolve<'a>(json: &'a Json, pointer: &str) -> Vec<&'a Json> {
     let Some((before, after)) = pointer.split_once("/*") else { return json.pointer(pointer).into_iter().collect() };
     let all = json.pointer(before).and_then(Json::as_array).into_iter().flatten();
     all.flat_map(|element| resolve(element, after)).collect()
 }
 
-/// The recorded values that a source names, in its order; never none.
+/// The recorded values that a source refers to, in order. Panics if there are none.
 fn recorded(source: &Source) -> Vec<Json> {
     if source.file.ends_with(".log") {
-        return braces(&source.pointer).iter().map(|pointer| digest_in_file(&source.file, pointer)).collect();
+        return expand_braces(&source.pointer).iter().map(|pointer| digest_in_file(&source.file, pointer)).collect();
     }
     let document = json_of(&source.file);
-    let pointers = braces(&source.pointer);
+    let pointers = expand_braces(&source.pointer);
     let found: Vec<Json> = pointers.iter().flat_map(|pointer| resolve(&document, pointer)).cloned().collect();
-    assert!(!found.is_empty(), "{}#{} points at nothing", source.file, source.pointer);
+    assert!(!found.is_empty(), "{}#{} matches nothing", source.file, source.pointer);
     found
 }
 
@@ -66,7 +66,7 @@ fn ints(json: &Json) -> Option<Vec<i64>> {
     json.as_array()?.iter().map(Json::as_i64).collect()
 }
 
-/// `0-141,145-399`.
+/// Parses a list of ranges such as `0-141,145-399`.
 fn ids(text: &str) -> Vec<i64> {
     let part = |part: &str| {
         let (first, last) = part.split_once('-').unwrap_or((part, part));
@@ -75,7 +75,7 @@ fn ids(text: &str) -> Vec<i64> {
     text.split(',').filter(|text| !text.is_empty()).flat_map(part).collect()
 }
 
-/// A run of Kafka's own client against Kafka's own broker, as if it had been measured here.
+/// Converts a run of Kafka's client against Apache Kafka to `Measures`.
 fn measures_of(experiment: &Experiment, run: &Json) -> Measures {
     let topic = &experiment.topics[0].name;
     let text = |key: &str| run[key].as_str().unwrap_or_else(|| panic!("{key}"));
@@ -115,7 +115,7 @@ fn measures_of(experiment: &Experiment, run: &Json) -> Measures {
     }
 }
 
-/// The runs of a file that tells each run by cases, of which the experiment's producers do one each, in this order.
+/// The cases of a recorded run that the facts refer to. Each corresponds to one producer, in order.
 fn cases_of<'a>(experiment: &'a Experiment, file: &str, run: &Json) -> Vec<&'a str> {
     let mut cases: Vec<&str> = Vec::new();
     for source in experiment.facts.iter().map(|fact| &fact.source).filter(|source| source.file == file) {
@@ -127,7 +127,7 @@ fn cases_of<'a>(experiment: &'a Experiment, file: &str, run: &Json) -> Vec<&'a s
     cases
 }
 
-/// What such cases would have measured; their sends are numbered one case after the other.
+/// Converts recorded cases to `Measures`. Sends are numbered consecutively across the cases.
 fn measures_of_cases(experiment: &Experiment, cases: &[&str], run: &Json) -> Measures {
     let mut measures = Measures::default();
     let mut log = Vec::new();
@@ -155,12 +155,12 @@ fn measures_of_cases(experiment: &Experiment, cases: &[&str], run: &Json) -> Mea
     measures
 }
 
-/// What is not as it was recorded, one line each.
-type Wrong = Vec<String>;
+/// One line for each difference from the recordings.
+type Mismatches = Vec<String>;
 
-fn check_value(of: &str, expected: &Value, source: &Source, wrong: &mut Wrong) {
+fn check_value(label: &str, expected: &Value, source: &Source, mismatches: &mut Mismatches) {
     let found = recorded(source);
-    let is_so = match expected {
+    let is_match = match expected {
         Value::Int(int) => found.iter().all(|json| json.as_i64() == Some(*int)),
         Value::List(list) if found.iter().all(Json::is_array) => {
             found.iter().all(|json| ints(json).as_ref() == Some(list))
@@ -169,57 +169,57 @@ fn check_value(of: &str, expected: &Value, source: &Source, wrong: &mut Wrong) {
         Value::Text(text) => found.iter().all(|json| json == text.as_str()),
         Value::Texts(texts) if found.iter().all(Json::is_array) => found.iter().all(|json| *json == json!(texts)),
         Value::Texts(texts) => found.iter().eq(texts.iter().map(|text| json!(text)).collect::<Vec<Json>>().iter()),
-        // A law is recorded as a sentence; what makes it one is that it holds in every recorded run.
+        // An invariant is recorded as a description, so there is no value to compare.
         Value::Bool(_) => found.iter().all(|json| json.is_string() || json.is_array()),
     };
-    if !is_so {
-        wrong.push(format!("{of}: {expected} is not {found:?}"));
+    if !is_match {
+        mismatches.push(format!("{label}: {expected} is not {found:?}"));
     }
 }
 
-/// The runs of a file in which Kafka's own client ran the experiment.
+/// The pointer to the runs of an experiment by Kafka's client.
 const RUNS: &str = "/observed/*";
 
-/// What a fact is worth in each run that its source names.
-fn check_runs(experiment: &Experiment, fact: &Fact, of: &str, wrong: &mut Wrong) {
+/// Evaluates a fact in each run that its source refers to.
+fn check_runs(experiment: &Experiment, fact: &Fact, label: &str, mismatches: &mut Mismatches) {
     let mut numbers = Vec::new();
     for run in recorded(&fact.source) {
         match (fact.is.value(&runs::measures(experiment, &run)), fact.kind) {
             (Some(Value::Int(found)), FactKind::Timing) => numbers.push(found),
             (Some(found), _) if fact.expected.holds(&found) => {}
-            (Some(found), _) => wrong.push(format!("{of}: {found} is not {}", fact.expected)),
-            (None, _) => wrong.push(format!("{of} has no value in run {}", run["run"])),
+            (Some(found), _) => mismatches.push(format!("{label}: {found} is not {}", fact.expected)),
+            (None, _) => mismatches.push(format!("{label} has no value in run {}", run["run"])),
         }
     }
     if fact.kind == FactKind::Timing {
         let (min, max) = (numbers.iter().min().copied(), numbers.iter().max().copied());
         if fact.expected != (Expected::Range { min, max }) {
-            wrong.push(format!("{of}: {} is not {}", Expected::Range { min, max }, fact.expected));
+            mismatches.push(format!("{label}: {} is not {}", Expected::Range { min, max }, fact.expected));
         }
     }
 }
 
-fn check_fact(experiment: &Experiment, fact: &Fact, wrong: &mut Wrong) {
-    let of = format!("{}: {}", experiment.name, fact.name);
+fn check_fact(experiment: &Experiment, fact: &Fact, mismatches: &mut Mismatches) {
+    let label = format!("{}: {}", experiment.name, fact.name);
     match &fact.expected {
-        _ if fact.source.pointer == RUNS => check_runs(experiment, fact, &of, wrong),
-        Expected::Value(value) => check_value(&of, value, &fact.source, wrong),
+        _ if fact.source.pointer == RUNS => check_runs(experiment, fact, &label, mismatches),
+        Expected::Value(value) => check_value(&label, value, &fact.source, mismatches),
         Expected::Range { min, max } if fact.source.pointer.starts_with("/varying/") => {
             let found = recorded(&fact.source);
             if found != [Json::from(vec![*min, *max])] {
-                wrong.push(format!("{of}: {found:?} is not {}", fact.expected));
+                mismatches.push(format!("{label}: {found:?} is not {}", fact.expected));
             }
         }
         range => {
             for found in recorded(&fact.source) {
                 if !range.holds(&Value::Int(found.as_i64().unwrap())) {
-                    wrong.push(format!("{of}: {found} is not {range}"));
+                    mismatches.push(format!("{label}: {found} is not {range}"));
                 }
             }
         }
     }
     if let Some(book) = &fact.book {
-        check_value(&format!("{of}, the book"), &book.value, &book.source, wrong);
+        check_value(&format!("{label}, the book"), &book.value, &book.source, mismatches);
     }
 }
 
@@ -238,23 +238,23 @@ fn judged_variants() -> Vec<Experiment> {
 }
 
 #[test]
-fn every_expected_value_and_every_figure_of_the_book_is_what_was_recorded() {
+fn expected_values_and_book_figures_match_the_recordings() {
     let experiments = judged_variants();
     assert!(experiments.iter().filter(|experiment| experiment.name == "acks-1-loss").count() >= 2);
-    let mut wrong = Wrong::new();
+    let mut mismatches = Mismatches::new();
     for experiment in &experiments {
         assert!(experiment.facts.iter().any(|fact| fact.kind == FactKind::Structural), "{}", experiment.name);
         for fact in &experiment.facts {
-            check_fact(experiment, fact, &mut wrong);
+            check_fact(experiment, fact, &mut mismatches);
         }
     }
-    wrong.dedup();
-    assert!(wrong.is_empty(), "{wrong:#?}");
+    mismatches.dedup();
+    assert!(mismatches.is_empty(), "{mismatches:#?}");
 }
 
 #[test]
 fn every_structural_fact_holds_in_every_recorded_run_of_apache_kafka() {
-    let mut tried = 0;
+    let mut checked = 0;
     for experiment in judged_variants() {
         let documents: BTreeMap<&str, Json> = experiment
             .facts
@@ -273,7 +273,7 @@ fn every_structural_fact_holds_in_every_recorded_run_of_apache_kafka() {
                     let value = fact.is.value(&measures);
                     let holds = value.as_ref().is_some_and(|value| fact.expected.holds(value));
                     assert!(holds, "{}: {} is {value:?} in run {} of {file}", experiment.name, fact.name, run["run"]);
-                    tried += 1;
+                    checked += 1;
                 }
             }
             for run in runs.iter().filter(|run| run.get("ok_ids").is_some()) {
@@ -282,16 +282,16 @@ fn every_structural_fact_holds_in_every_recorded_run_of_apache_kafka() {
                     let value = fact.is.value(&measures);
                     let holds = value.as_ref().is_some_and(|value| fact.expected.holds(value));
                     assert!(holds, "{}: {} is {value:?} in run {} of {file}", experiment.name, fact.name, run["run"]);
-                    tried += 1;
+                    checked += 1;
                 }
             }
         }
     }
-    assert!(tried > 100, "only {tried} were tried");
+    assert!(checked > 100, "only {checked} were checked");
 }
 
 #[test]
-fn what_kafkas_client_ran_is_still_what_the_experiment_says() {
+fn experiments_are_unchanged_since_they_were_recorded() {
     let mut changed = BTreeSet::new();
     for experiment in judged_variants() {
         let lines = |client: &Client| experiment.program_of(&client.name).map(|program| &program.lines);
@@ -322,7 +322,7 @@ fn an_experiment_compiles_to_bytes_and_back() {
 }
 
 #[test]
-fn the_experiments_on_acks_duplicates_and_order_run_in_all_four_places() {
+fn the_experiments_on_acks_duplicates_and_order_support_all_run_modes() {
     let outages = ["hello", "acks-0", "acks-1", "acks-all", "acks-0-prevented"];
     let idempotence = ["idempotent-batch-header", "duplicate-without-idempotence", "duplicate-refused", "sequence-gap"];
     let order = ["reorder", "reorder-prevented", "idempotence-first-batch-hole"];
@@ -346,7 +346,7 @@ fn every_group_and_transaction_experiment_supports_all_run_modes() {
     }
 }
 
-/// hello with one text replaced.
+/// The error for the `hello` experiment with one replacement.
 fn hello_with(from: &str, to: &str) -> String {
     let path: &Path = &root().join("tests/experiments/hello/experiment.toml");
     let text = std::fs::read_to_string(path).unwrap();
@@ -355,7 +355,7 @@ fn hello_with(from: &str, to: &str) -> String {
 }
 
 #[test]
-fn a_mistake_in_a_file_is_named_with_its_place_and_what_would_be_right() {
+fn an_error_in_a_file_is_reported_with_its_position_and_a_hint() {
     let cases = [
         (
             "partitions = 1",
@@ -433,8 +433,8 @@ fn a_mistake_in_a_file_is_named_with_its_place_and_what_would_be_right() {
              tests/oracle/facts/acks0.json#/stable/sent",
         ),
     ];
-    for (from, to, wanted) in cases {
-        assert_eq!(hello_with(from, to), wanted, "{to}");
+    for (from, to, expected) in cases {
+        assert_eq!(hello_with(from, to), expected, "{to}");
     }
 }
 
@@ -447,7 +447,7 @@ fn an_unknown_name_gets_a_suggestion() {
     );
 }
 
-/// A user's file may leave all of this out.
+/// These keys are optional in a user's file.
 #[test]
 fn built_in_experiments_have_their_texts_and_sources() {
     for experiment in experiment::all().unwrap() {
@@ -468,7 +468,7 @@ fn built_in_experiments_have_their_texts_and_sources() {
 }
 
 #[test]
-fn a_file_that_is_cut_or_garbled_anywhere_never_panics() {
+fn a_truncated_or_corrupt_file_never_panics() {
     let text = std::fs::read_to_string(root().join("tests/experiments/acks-0/experiment.toml")).unwrap();
     for at in text.char_indices().map(|(at, _)| at).step_by(89) {
         let (before, after) = text.split_at(at);

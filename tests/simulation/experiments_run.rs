@@ -11,7 +11,7 @@ use steplog::sim::NoTrace;
 const SEEDS: [u64; 3] = [1, 2, 3];
 
 fn run(experiment: &Arc<Experiment>, seed: u64) -> (Lab, Report) {
-    let mut lab = Lab::new(experiment.clone(), Some(seed)).expect("its configurations are checked when it is read");
+    let mut lab = Lab::new(experiment.clone(), Some(seed)).expect("configurations are validated on read");
     lab.warm_up(&mut NoTrace).unwrap();
     lab.run(None, &mut NoTrace);
     let report = lab.report(RunMode::Run, true);
@@ -42,7 +42,7 @@ fn the_outage_is_long_enough_for_three_failures_of_five_seconds_each() {
 }
 
 #[test]
-fn what_hello_fetches_is_what_lies_in_the_file() {
+fn hello_fetches_the_bytes_of_the_log_file() {
     let (lab, _) = run(&find("hello"), 1);
     let drained = lab.programs().measures().drained.as_ref().unwrap();
     let fetched: Vec<u8> = drained.batches.iter().flat_map(|batch| batch.bytes.to_vec()).collect();
@@ -55,7 +55,7 @@ fn what_hello_fetches_is_what_lies_in_the_file() {
 }
 
 #[test]
-fn a_run_that_is_stopped_early_is_not_judged() {
+fn a_run_that_is_stopped_early_checks_no_facts() {
     let experiment = find("acks-0");
     let mut lab = Lab::new(experiment, None).unwrap();
     lab.warm_up(&mut NoTrace).unwrap();

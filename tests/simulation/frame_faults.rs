@@ -1,5 +1,5 @@
-//! What a producer goes through when the network holds, cuts or repeats one of its frames: what Apache Kafka's clients and
-//! broker did behind a proxy that did the same (`tests/oracle/facts/`: `dropped-response`, `reorder`).
+//! The effect of a held, cut or repeated frame on a producer. Expected results were recorded with Apache Kafka behind a
+//! proxy (`dropped-response` and `reorder` in `tests/oracle/facts/`).
 
 use std::sync::Arc;
 
@@ -9,11 +9,11 @@ use steplog::native::experiment;
 use steplog::node::Duration;
 use steplog::sim::NoTrace;
 
-use crate::support::story;
+use crate::support::scenario;
 use crate::support::thirty_records::{IDEMPOTENT, NOT_IDEMPOTENT, frame, thirty_records};
 
 fn file(config: &str, fault: &str) -> String {
-    story::experiment(&thirty_records(config, fault), &[])
+    scenario::experiment(&thirty_records(config, fault), &[])
 }
 
 fn read(config: &str, fault: &str) -> Experiment {
@@ -44,8 +44,8 @@ fn int(measures: &Measures, expression: &str) -> i64 {
 }
 
 #[test]
-fn a_lost_answer_makes_a_duplicate_without_idempotence_and_none_with_it() {
-    // Cut after the request, or before its answer: the same to everybody.
+fn a_lost_response_causes_a_duplicate_only_without_idempotence() {
+    // A cut after the request and a cut before its response have the same effect.
     for action in
         ["action = \"cut-after\"\ndirection = \"request\"", "action = \"cut-before\"\ndirection = \"response\""]
     {
@@ -61,7 +61,7 @@ fn a_lost_answer_makes_a_duplicate_without_idempotence_and_none_with_it() {
 }
 
 #[test]
-fn with_five_in_flight_a_silent_cut_reorders_without_idempotence_and_not_with_it() {
+fn a_silent_cut_reorders_only_without_idempotence_and_with_several_requests_in_flight() {
     let action = frame("action = \"cut-before\"\ndirection = \"request\"\nfor = \"300 ms\"");
     assert_eq!(value(&run(NOT_IDEMPOTENT, &action), "sorted(landed)"), Value::Bool(false));
     assert_eq!(value(&run(IDEMPOTENT, &action), "sorted(landed)"), Value::Bool(true));
@@ -70,7 +70,7 @@ fn with_five_in_flight_a_silent_cut_reorders_without_idempotence_and_not_with_it
 }
 
 #[test]
-fn an_answer_that_is_held_beyond_the_request_timeout_makes_a_duplicate_without_idempotence_and_none_with_it() {
+fn a_response_held_beyond_the_request_timeout_causes_a_duplicate_only_without_idempotence() {
     let action = frame("action = \"hold\"\ndirection = \"response\"\nfor = \"2500 ms\"");
     let timeouts = r#", "request.timeout.ms" = 1000, "delivery.timeout.ms" = 15000"#;
     let measures = run(&format!("{NOT_IDEMPOTENT}{timeouts}"), &action);
@@ -81,26 +81,26 @@ fn an_answer_that_is_held_beyond_the_request_timeout_makes_a_duplicate_without_i
 }
 
 #[test]
-fn a_request_that_is_sent_again_lands_twice_without_idempotence_and_its_producer_never_knows() {
+fn a_repeated_request_causes_a_duplicate_only_without_idempotence() {
     let action = frame("action = \"send-again\"\ndirection = \"request\"");
     let measures = run(NOT_IDEMPOTENT, &action);
     assert_eq!(int(&measures, "count(ok)"), 30);
     assert_eq!(value(&measures, "landed_twice"), Value::List(vec![4]));
-    // What follows has moved by one, and the callbacks tell so.
+    // The duplicate shifts the offsets of later records by one.
     assert_eq!(value(&measures, "offsets([4, 5])"), Value::List(vec![4, 6]));
     let measures = run(IDEMPOTENT, &action);
     assert_eq!((int(&measures, "count(ok)"), int(&measures, "count(landed_twice)")), (30, 0));
 }
 
 #[test]
-fn a_held_request_delays_its_record_by_so_long() {
+fn a_held_request_delays_its_acknowledgement() {
     let measures = run(NOT_IDEMPOTENT, &frame("action = \"hold\"\ndirection = \"request\"\nfor = \"400 ms\""));
-    let took = |id: usize| {
+    let latency = |id: usize| {
         let sent = &measures.sends[id];
         sent.outcome.as_ref().expect("a callback").at.0 - sent.sent_at.0
     };
-    assert!(took(3) < Duration::from_ms(3).0);
-    assert!(took(4) >= Duration::from_ms(400).0);
+    assert!(latency(3) < Duration::from_ms(3).0);
+    assert!(latency(4) >= Duration::from_ms(400).0);
     assert_eq!(int(&measures, "fault_at(1)"), 80);
     assert_eq!(value(&measures, "sorted(landed)"), Value::Bool(true));
 }
@@ -115,7 +115,7 @@ fn frames_are_counted_from_an_instant_or_from_when_a_condition_came_true() {
 }
 
 #[test]
-fn a_node_can_die_once_a_record_is_acked_and_come_back_so_long_after() {
+fn a_node_can_be_killed_on_an_acknowledgement_and_restarted_after_a_delay() {
     let measures = run(IDEMPOTENT, "kind = \"kill\"\nwhen = \"acked(producer, 10)\"\nstart_after = \"500 ms\"");
     let acked_at = measures.sends[10].outcome.as_ref().expect("a callback").at;
     assert_eq!(measures.dead_at[&1], acked_at);
@@ -125,9 +125,9 @@ fn a_node_can_die_once_a_record_is_acked_and_come_back_so_long_after() {
 }
 
 #[test]
-fn a_wrong_fault_is_told_with_its_line_and_what_would_be_right() {
-    let wrong = |fault: &str| match experiment::read("frames", "e.toml", &file(IDEMPOTENT, fault)) {
-        Ok(_) => panic!("{fault} is taken"),
+fn an_invalid_fault_is_reported_with_a_hint() {
+    let error_for = |fault: &str| match experiment::read("frames", "e.toml", &file(IDEMPOTENT, fault)) {
+        Ok(_) => panic!("{fault} was accepted"),
         Err(error) => error.message,
     };
     let hold = "action = \"hold\"\ndirection = \"request\"\n";
@@ -153,6 +153,6 @@ fn a_wrong_fault_is_told_with_its_line_and_what_would_be_right() {
             "[[fault]] has no key `start_at` (did you mean `start_after`?)",
         ),
     ] {
-        assert_eq!(wrong(&fault), message, "{fault}");
+        assert_eq!(error_for(&fault), message, "{fault}");
     }
 }

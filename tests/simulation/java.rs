@@ -111,18 +111,18 @@ fn every_listing_is_part_of_its_complete_program_and_raw_clients_have_none() {
     let compact = |text: &str| text.replace(char::is_whitespace, "");
     for experiment in all().unwrap() {
         for client in &experiment.clients {
-            let place = format!("{} of {}", client.name, experiment.name);
+            let label = format!("{} of {}", client.name, experiment.name);
             let program = experiment.program_of(&client.name);
             let program = program.filter(|_| client.kind != steplog::experiment::ClientKind::Raw);
             let java = experiment.java(&client.name);
-            assert_eq!(java.is_some(), program.is_some(), "{place}");
+            assert_eq!(java.is_some(), program.is_some(), "{label}");
             let (Some(java), Some(program)) = (java, program) else { continue };
-            assert_eq!(highlighted(&java).len(), program.lines.len(), "{place}");
-            assert!(program.as_java(client).iter().any(|line| line.of.is_some()), "{place}");
+            assert_eq!(highlighted(&java).len(), program.lines.len(), "{label}");
+            assert!(program.as_java(client).iter().any(|line| line.of.is_some()), "{label}");
             let complete = compact(&java.complete);
             let mut rest = complete.as_str();
             for line in &java.lines {
-                rest = rest.split_once(&compact(line)).unwrap_or_else(|| panic!("{place}: {line}")).1;
+                rest = rest.split_once(&compact(line)).unwrap_or_else(|| panic!("{label}: {line}")).1;
             }
         }
     }

@@ -37,7 +37,7 @@ const LABEL: &str = r#"label = { en = "a", zh = "甲" }"#;
 const TEXT: &str = r#"text = { en = "a", zh = "甲" }"#;
 
 #[test]
-fn one_language_serves_for_both() {
+fn a_text_in_one_language_is_used_for_both() {
     let title = r#"{ en = "acks and slow followers", zh = "acks 与慢 follower" }"#;
     for written in [r#""Mine""#, r#"{ en = "Mine" }"#, r#"{ zh = "Mine" }"#] {
         let lesson = compile(&example_with(title, written));
@@ -232,7 +232,7 @@ fn a_mistake_in_the_presentation_is_reported_with_its_position_and_its_fix() {
 }
 
 #[test]
-fn a_lesson_that_is_cut_or_garbled_never_panics() {
+fn a_truncated_or_corrupt_lesson_never_panics() {
     for at in example().char_indices().map(|(at, _)| at).step_by(23) {
         let (before, after) = example().split_at(at);
         let _ = read_lesson("cut", "cut.toml", before);

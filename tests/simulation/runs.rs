@@ -1,5 +1,5 @@
-//! Runs of experiments by Kafka's own client on Apache Kafka (`tests/oracle/kafka-client.mjs`), as if they had been
-//! measured here: so every fact can be computed over them by the expression that computes it over our own runs.
+//! Converts runs recorded on Apache Kafka (`tests/oracle/kafka-client.mjs`) to `Measures`, so that the same expressions
+//! evaluate facts on recorded and simulated runs.
 
 use std::collections::BTreeMap;
 
@@ -10,21 +10,21 @@ use steplog::experiment::{Acked, Answer, Drained, Experiment, Measures, Outcome,
 use steplog::node::{Duration, FetchedBatch, RawAnswer, TopicPartition};
 use steplog::record::Batch;
 
-/// What a run measured. The logs come from the broker's files, topic by topic as the programs drain them.
+/// The logs come from the broker's files, in the order in which the programs drain the topics.
 pub fn measures(experiment: &Experiment, run: &Json) -> Measures {
     let sends: Vec<Sent> = array(&run["sends"]).iter().map(sent).collect();
     let mut ids: BTreeMap<(String, String), i64> = BTreeMap::new();
     for (id, send) in (0..).zip(array(&run["sends"])) {
-        ids.entry((text(&send["topic"]), named_by(send))).or_insert(id);
+        ids.entry((text(&send["topic"]), record_name(send))).or_insert(id);
     }
     let printed = array(&run["printed"]).iter().map(|line| text(line).into()).collect();
     let counters = run["counters"].as_object().unwrap().iter();
     let ended = run["ended"].as_object().unwrap().iter();
     let hooks = array(&run["hooks"]);
-    // Of several the first counts, as it does where it is measured.
+    // Reversed so that a node's first hook wins, as in steplog's own runs.
     let node_at = |actions: &[&str]| {
         let hooks = hooks.iter().rev().filter(|hook| actions.contains(&hook["action"].as_str().unwrap()));
-        hooks.map(|hook| (hook["node"].as_i64().unwrap() as i32, span(&hook["end_ms"]))).collect()
+        hooks.map(|hook| (hook["node"].as_i64().unwrap() as i32, duration(&hook["end_ms"]))).collect()
     };
     let polled = array(&run["polled"]).iter().filter_map(|value| {
         let sent = |((_, name), _): &(&(String, String), &i64)| *name == text(value);
@@ -36,13 +36,13 @@ pub fn measures(experiment: &Experiment, run: &Json) -> Measures {
         polled: polled.collect(),
         dead_at: node_at(&["kill", "term", "power-cut", "disk-lost"]),
         serving_at: node_at(&["start"]),
-        ended: ended.map(|(client, at)| (client.clone(), span(at))).collect(),
+        ended: ended.map(|(client, at)| (client.clone(), duration(at))).collect(),
         counters: counters.map(|(name, count)| (name.clone(), count.as_i64().unwrap())).collect(),
         answers: entries(&run["answers"])
-            .map(|(name, given)| (name, array(given).iter().map(answer).collect()))
+            .map(|(name, responses)| (name, array(responses).iter().map(raw_response).collect()))
             .collect(),
-        kept: entries(&run["kept"]).map(|(name, told)| (name.clone(), kept(experiment, &name, told))).collect(),
-        reached: entries(&run["reached"]).map(|(label, at)| (label, span(at))).collect(),
+        kept: entries(&run["kept"]).map(|(name, json)| (name.clone(), kept(experiment, &name, json))).collect(),
+        reached: entries(&run["reached"]).map(|(label, at)| (label, duration(at))).collect(),
         printed,
         tables: entries(&run["tables"]).map(|(name, rows)| (name, rows_of(rows))).collect(),
         ..Measures::default()
@@ -53,12 +53,12 @@ fn array(json: &Json) -> &[Json] {
     json.as_array().map_or(&[], Vec::as_slice)
 }
 
-/// Those of an object that may be absent.
+/// The entries of an object, or none if it is absent.
 fn entries(json: &Json) -> impl Iterator<Item = (String, &Json)> {
     json.as_object().into_iter().flatten().map(|(name, value)| (name.clone(), value))
 }
 
-fn answer(json: &Json) -> RawAnswer {
+fn raw_response(json: &Json) -> RawAnswer {
     RawAnswer::Answered {
         error_code: json["error_code"].as_i64().unwrap() as i16,
         base_offset: json["base_offset"].as_i64().unwrap(),
@@ -67,7 +67,7 @@ fn answer(json: &Json) -> RawAnswer {
 }
 
 /// A stored result, field by field.
-fn kept(experiment: &Experiment, name: &str, told: &Json) -> Answer {
+fn kept(experiment: &Experiment, name: &str, json: &Json) -> Answer {
     let mut results = experiment.programs.iter().flat_map(|program| &program.kept);
     let fields = results.find(|(known, _)| known == name).into_iter().flat_map(|(_, asks)| asks.fields());
     let value = |json: &Json, of: Type| match of {
@@ -76,24 +76,24 @@ fn kept(experiment: &Experiment, name: &str, told: &Json) -> Answer {
         Type::Texts => Value::Texts(array(json).iter().map(text).collect()),
         _ => Value::List(array(json).iter().map(|number| number.as_i64().unwrap()).collect()),
     };
-    fields.map(|(name, field, of)| (field, value(&told[name], of))).collect()
+    fields.map(|(name, field, of)| (field, value(&json[name], of))).collect()
 }
 
 fn text(json: &Json) -> String {
-    json.as_str().unwrap_or_else(|| panic!("{json} is no text")).to_string()
+    json.as_str().unwrap_or_else(|| panic!("{json} is not a string")).to_string()
 }
 
-fn span(ms: &Json) -> Duration {
+fn duration(ms: &Json) -> Duration {
     Duration((ms.as_f64().unwrap() * 1000.0) as u64)
 }
 
-/// Each is a key and a value.
+/// Each row is a key and a value.
 fn rows_of(rows: &Json) -> Vec<(String, String)> {
     array(rows).iter().map(|row| (text(&row[0]), text(&row[1]))).collect()
 }
 
-/// A record is recognised by its value, one without by its key.
-fn named_by(send: &Json) -> String {
+/// Identifies a record by its value, or by its key if the value is null.
+fn record_name(send: &Json) -> String {
     let name = if send["value"].is_null() { &send["key"] } else { &send["value"] };
     name.as_str().unwrap_or_default().to_string()
 }
@@ -111,10 +111,10 @@ fn sent(send: &Json) -> Sent {
         client: text(&send["client"]).into(),
         topic: text(&send["topic"]).into(),
         value: send["value"].as_str().unwrap_or_default().into(),
-        sent_at: span(&send["sent_ms"]),
-        returned_at: Some(span(&send["returned_ms"])),
+        sent_at: duration(&send["sent_ms"]),
+        returned_at: Some(duration(&send["returned_ms"])),
         threw: send["threw"] == true,
-        outcome: Some(Outcome { at: span(&send["told_ms"]), result }),
+        outcome: Some(Outcome { at: duration(&send["told_ms"]), result }),
     }
 }
 

@@ -3,8 +3,8 @@
 #![allow(dead_code)] // Each binary uses a subset.
 
 pub mod kafka_directories;
+pub mod scenario;
 pub mod shell;
-pub mod story;
 pub mod thirty_records;
 
 /// The binary under test. `npm run test:release` sets `STEPLOG_BINARY` to the installed one.

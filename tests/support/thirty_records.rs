@@ -1,6 +1,6 @@
-//! One producer, one broker, and a fault that befalls one of the frames between them.
+//! One producer, one broker, and a fault on a frame between them.
 
-/// A record every 20 ms, each a request of its own; then what the log holds is read.
+/// Sends a record every 20 ms, each in its own request, and then reads the log.
 pub fn thirty_records(config: &str, fault: &str) -> String {
     format!(
         r#"
@@ -41,7 +41,7 @@ node = 1
     )
 }
 
-/// A fault that befalls the fifth of these requests, or its answer.
+/// A fault on the fifth Produce request or its response.
 pub fn frame(action: &str) -> String {
     format!("kind = \"frame\"\nclient = \"producer\"\napi = \"Produce\"\nnth = 5\n{action}")
 }

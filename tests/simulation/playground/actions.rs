@@ -131,7 +131,7 @@ fn read_committed_sees_only_the_committed_transactions() {
 }
 
 #[test]
-fn a_broker_that_is_gone_loses_its_leadership_and_rejoins_the_isr() {
+fn a_failed_broker_loses_leadership_and_rejoins_the_isr_after_recovery() {
     let cases = [
         (Kill, Status::Crashed, Start),
         (ShutDown, Status::ShutDown, Start),
@@ -166,7 +166,7 @@ fn a_topic_key_applies_at_once_and_a_static_key_at_the_next_start() {
 }
 
 #[test]
-fn a_control_that_makes_no_sense_is_refused_and_changes_nothing() {
+fn an_invalid_control_is_rejected_and_changes_nothing() {
     let mut playground = running();
     playground.act(node(3, Kill));
     let orders = || Target::Topic { name: "orders".into() };

@@ -1,28 +1,28 @@
-//! Every arm of the three famous failures, with and without eligible leader replicas, beside what Apache Kafka 4.3.0 did in
-//! it. The experiments of the same names show a reader the arms that teach something.
+//! Every variant of three known data-loss scenarios, with and without eligible leader replicas (ELR), compared with
+//! Apache Kafka 4.3.0. The experiments of the same names show selected variants.
 
 use serde_json::Value;
 
-use super::{THREE_BROKERS, check_whole};
+use super::{THREE_BROKERS, check_scenario};
 
-/// One arm as a timetable in seconds, and what must come of it.
-struct Arm {
-    /// What Kafka did, step by step.
+/// One variant: a schedule in seconds, and the expected results.
+struct Variant {
+    /// Kafka's results, by step name.
     recorded: Value,
-    story: String,
+    scenario: String,
     facts: Vec<(String, String)>,
     acked: u64,
 }
 
-impl Arm {
-    /// The last part of its `name` says the topic's configuration.
-    fn new(failure: &str, elr: u8, name: &str) -> Arm {
+impl Variant {
+    /// `name` also determines min.insync.replicas and unclean.leader.election.enable.
+    fn new(failure: &str, elr: u8, name: &str) -> Variant {
         println!("{failure}, eligible.leader.replicas.version {elr}, {name}");
-        let packed = include_bytes!("../../fixtures/controller/failures.json.gz");
-        let all: Value = serde_json::from_reader(flate2::read::GzDecoder::new(&packed[..])).expect("JSON");
-        let recorded = all.pointer(&format!("/{failure}/elr{elr}/{name}")).expect("a recorded arm").clone();
+        let compressed = include_bytes!("../../fixtures/controller/failures.json.gz");
+        let all: Value = serde_json::from_reader(flate2::read::GzDecoder::new(&compressed[..])).expect("JSON");
+        let recorded = all.pointer(&format!("/{failure}/elr{elr}/{name}")).expect("a recorded variant").clone();
         let (min_isr, unclean) = (if name.contains("min1") { 1 } else { 2 }, name.ends_with("unclean"));
-        let story = format!(
+        let scenario = format!(
             r#"
 [cluster]
 config = {{ "broker.session.timeout.ms" = 3000, "broker.heartbeat.interval.ms" = 500 }}
@@ -37,34 +37,34 @@ assignment = [[1, 2, 3]]
 config = {{ "min.insync.replicas" = {min_isr}, "unclean.leader.election.enable" = {unclean} }}
 "#
         );
-        Arm { recorded, story, facts: Vec::new(), acked: 0 }
+        Variant { recorded, scenario, facts: Vec::new(), acked: 0 }
     }
 
     fn client(&mut self, at: u32, kind: &str, program: &str) {
-        self.story += &format!(
+        self.scenario += &format!(
             "[[client]]\nname = \"{kind}{at}\"\nkind = \"{kind}\"\nprogram = '''\nwait {at} s\n{program}\nclose\n'''\n"
         );
     }
 
     fn send(&mut self, at: u32, records: u32, step: &str) {
         self.client(at, "producer", &format!("repeat {records} every 50 ms:\n  send(t, v{at}-{{i}})"));
-        self.story += &format!(
+        self.scenario += &format!(
             "config = {{ acks = {}, 'linger.ms' = 0, 'delivery.timeout.ms' = 5000, 'request.timeout.ms' = 3000 }}\n",
             self.recorded[step]["acks"]
         );
         self.acked += self.recorded[step]["acked"].as_u64().expect(step);
     }
 
-    /// `kind` as a fault has it, with its keys behind it.
-    fn away(&mut self, nodes: &[i32], kind: &str, from: u32, to: u32) {
+    /// Adds a fault on each node. `kind` is the TOML value of the fault's `kind`, followed by any further keys.
+    fn outage(&mut self, nodes: &[i32], kind: &str, from: u32, to: u32) {
         let ends = if kind == PAUSE { "lasts" } else { "start_after" };
         for node in nodes {
-            self.story +=
+            self.scenario +=
                 &format!("[[fault]]\nkind = {kind}\nnode = {node}\nat = '{from} s'\n{ends} = '{} s'\n", to - from);
         }
     }
 
-    /// Who leads, and how many are in sync and eligible. Which of the two followers it is, their last heartbeats decide.
+    /// Expects Kafka's leader and ISR and ELR sizes. Either follower may lead, depending on heartbeat timing.
     fn describe(&mut self, at: u32, step: &str) {
         self.client(at, "admin", &format!("{step} = describe(t-0)"));
         let line = self.recorded[step].as_str().expect(step);
@@ -83,7 +83,7 @@ config = {{ "min.insync.replicas" = {min_isr}, "unclean.leader.election.enable" 
         }
     }
 
-    /// Where the three logs end, and that they are the same.
+    /// Expects Kafka's log end offsets, and three identical logs.
     fn logs(&mut self, at: u32, step: &str) {
         let end =
             |broker: &str| self.recorded[step][broker].as_str().expect(step).split([' ', ';']).nth(2).expect("an end");
@@ -99,7 +99,7 @@ config = {{ "min.insync.replicas" = {min_isr}, "unclean.leader.election.enable" 
     fn check(mut self) {
         self.facts.push(("count(ok)".to_owned(), self.acked.to_string()));
         let facts: Vec<(&str, &str)> = self.facts.iter().map(|(is, expected)| (&**is, &**expected)).collect();
-        check_whole(&self.story, &facts);
+        check_scenario(&self.scenario, &facts);
     }
 }
 
@@ -108,91 +108,91 @@ const KILL: &str = "'kill'";
 const TEN_UNFLUSHED: &str = "'power-cut'\nbatches = 10";
 
 #[test]
-fn an_unflushed_leader_costs_what_it_cost_kafka() {
+fn an_unflushed_leader_loses_the_same_records_as_in_kafka() {
     for elr in [0, 1] {
         for (name, followers, leader) in
             [("stop", PAUSE, TEN_UNFLUSHED), ("kill", KILL, TEN_UNFLUSHED), ("flushed", KILL, KILL)]
         {
-            let mut arm = Arm::new("unflushed-leader", elr, name);
-            arm.send(1, 20, "send_before");
-            arm.away(&[2, 3], followers, 4, 35);
-            arm.describe(9, "describe_1_followers_away");
-            arm.away(&[1], leader, 18, 23);
-            arm.describe(26, "describe_2_ex_leader_back_alone");
-            arm.send(42, 5, "send_after");
-            arm.logs(50, "logs_4_after_new_sends");
-            arm.check();
+            let mut variant = Variant::new("unflushed-leader", elr, name);
+            variant.send(1, 20, "send_before");
+            variant.outage(&[2, 3], followers, 4, 35);
+            variant.describe(9, "describe_1_followers_away");
+            variant.outage(&[1], leader, 18, 23);
+            variant.describe(26, "describe_2_ex_leader_back_alone");
+            variant.send(42, 5, "send_after");
+            variant.logs(50, "logs_4_after_new_sends");
+            variant.check();
         }
     }
 }
 
-/// Whoever is fenced last leads afterwards. That is chance, in Kafka too.
+/// The broker that is fenced last becomes the leader. That depends on timing, in Kafka too.
 #[test]
-fn three_that_die_together_lose_the_tail_only_if_the_unflushed_one_leads_again() {
+fn a_crash_of_all_replicas_loses_the_tail_only_if_the_unflushed_one_is_reelected() {
     for elr in [0, 1] {
-        let mut arm = Arm::new("unflushed-leader", elr, "together");
-        arm.send(1, 20, "send_before");
-        arm.away(&[1], TEN_UNFLUSHED, 4, 10);
-        arm.away(&[2, 3], KILL, 4, 10);
-        arm.logs_agree(20);
-        let law = "finally.leader == 1 and held.log_end == [10, 10, 10] or finally.leader > 1 and held.log_end == [20, 20, 20]";
-        arm.facts.push((law.to_owned(), "true".to_owned()));
-        arm.check();
+        let mut variant = Variant::new("unflushed-leader", elr, "together");
+        variant.send(1, 20, "send_before");
+        variant.outage(&[1], TEN_UNFLUSHED, 4, 10);
+        variant.outage(&[2, 3], KILL, 4, 10);
+        variant.logs_agree(20);
+        let fact = "finally.leader == 1 and held.log_end == [10, 10, 10] or finally.leader > 1 and held.log_end == [20, 20, 20]";
+        variant.facts.push((fact.to_owned(), "true".to_owned()));
+        variant.check();
     }
 }
 
-/// The followers stand still, the leader takes records alone and dies, and the followers go on without it until second 50.
-fn leader_alone(arm: &mut Arm, records: u32, death: &str) {
-    arm.send(1, 10, "send_1_all_in_sync");
-    arm.away(&[2, 3], PAUSE, 3, 25);
-    arm.describe(8, "describe_1_followers_stopped");
-    arm.send(9, records, "send_2_leader_alone");
-    arm.away(&[1], death, 20, 50);
-    arm.describe(31, "describe_3_followers_back_leader_dead");
+/// Pauses the followers, writes to the leader alone, and crashes it. The followers resume; it restarts at 50 s.
+fn leader_alone(variant: &mut Variant, records: u32, crash: &str) {
+    variant.send(1, 10, "send_1_all_in_sync");
+    variant.outage(&[2, 3], PAUSE, 3, 25);
+    variant.describe(8, "describe_1_followers_stopped");
+    variant.send(9, records, "send_2_leader_alone");
+    variant.outage(&[1], crash, 20, 50);
+    variant.describe(31, "describe_3_followers_back_leader_dead");
 }
 
 #[test]
-fn the_last_replica_standing_costs_what_it_cost_kafka() {
+fn the_last_replica_standing_loses_the_same_records_as_in_kafka() {
     for elr in [0, 1] {
-        for (damage, death) in [("tail", "'power-cut'\nbatches = 5"), ("disk", "'disk-lost'")] {
+        for (damage, crash) in [("tail", "'power-cut'\nbatches = 5"), ("disk", "'disk-lost'")] {
             for topic in ["min1-all", "min1-acks1", "min2-all", "min2-acks1"] {
-                let mut arm = Arm::new("last-replica-standing", elr, &format!("{damage}/{topic}"));
-                leader_alone(&mut arm, 10, death);
-                // A race that the book tells of: Kafka's broker was let in before it had told of its new directory, and was
-                // elected only at its next start. Ours tells first, and comes to the same logs at once.
+                let mut variant = Variant::new("last-replica-standing", elr, &format!("{damage}/{topic}"));
+                leader_alone(&mut variant, 10, crash);
+                // A race described in the book: Kafka's broker was unfenced before it reported its new directory, and
+                // was elected only after another restart. steplog reports it first, and reaches the same logs at once.
                 let raced = (elr, damage) == (0, "disk");
-                arm.logs(60, if raced { "logs_5_ex_leader_restarted_again" } else { "logs_4_ex_leader_back" });
-                arm.check();
+                variant.logs(60, if raced { "logs_5_ex_leader_restarted_again" } else { "logs_4_ex_leader_back" });
+                variant.check();
             }
         }
     }
 }
 
 #[test]
-fn acks_all_with_one_replica_in_sync_costs_what_it_cost_kafka() {
+fn acks_all_with_an_isr_of_one_loses_the_same_records_as_in_kafka() {
     for elr in [0, 1] {
         for leader in ["gone", "returns"] {
             for topic in ["min1", "min1-unclean", "min2"] {
-                let mut arm = Arm::new("acks-all-with-min-insync-1", elr, &format!("{leader}/{topic}"));
-                leader_alone(&mut arm, 20, KILL);
+                let mut variant = Variant::new("acks-all-with-min-insync-1", elr, &format!("{leader}/{topic}"));
+                leader_alone(&mut variant, 20, KILL);
                 if (leader, topic) == ("gone", "min1") {
-                    arm.client(35, "admin", "elect(t-0, unclean)");
+                    variant.client(35, "admin", "elect(t-0, unclean)");
                 }
                 if leader == "gone" {
-                    arm.send(38, 3, "send_5_new");
+                    variant.send(38, 3, "send_5_new");
                 }
-                arm.logs(60, "logs_6_ex_leader_back_intact");
-                arm.check();
+                variant.logs(60, "logs_6_ex_leader_back_intact");
+                variant.check();
             }
         }
     }
 }
 
 #[test]
-fn the_cure_of_truncation_by_high_watermark_is_the_rule_and_nothing_else() {
-    let story = |name| {
+fn truncation_by_high_watermark_and_its_fix_run_the_same_scenario() {
+    let scenario = |name| {
         let experiment = steplog::native::experiment::find(name).expect("an experiment");
         (experiment.cluster.nodes, experiment.topics, experiment.clients, experiment.programs, experiment.faults)
     };
-    assert_eq!(story("truncation-by-high-watermark"), story("truncation-by-high-watermark-prevented"));
+    assert_eq!(scenario("truncation-by-high-watermark"), scenario("truncation-by-high-watermark-prevented"));
 }

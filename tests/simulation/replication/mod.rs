@@ -1,5 +1,4 @@
-//! Stories about replicas that need no experiment of their own: each is a small cluster under the simulator, and what its
-//! clients see in the end.
+//! Replication scenarios that have no built-in experiment. Each runs a small cluster and checks what its clients see.
 
 mod famous_failures;
 
@@ -9,9 +8,9 @@ use steplog::experiment::{Lab, RunMode};
 use steplog::native::experiment;
 use steplog::sim::NoTrace;
 
-use crate::support::story;
+use crate::support::scenario;
 
-/// What all of these stories have: a controller of its own, and a topic on three brokers.
+/// A dedicated controller, and a topic on three brokers.
 const CLUSTER: &str = r#"
 [[cluster.node]]
 id = 100
@@ -21,17 +20,17 @@ name = "t"
 assignment = [[1, 2, 3]]
 "#;
 
-/// Runs a story and compares what its facts are with what they should be, each written as in an experiment.
-fn check(story: &str, facts: &[(&str, &str)]) {
-    check_whole(&format!("{CLUSTER}{story}"), facts);
+/// Runs a scenario on [`CLUSTER`]. Each fact is an expression and its expected value, in experiment syntax.
+fn check(scenario: &str, facts: &[(&str, &str)]) {
+    check_scenario(&format!("{CLUSTER}{scenario}"), facts);
 }
 
-/// The same for a story that names its controller and topics itself.
-fn check_whole(story: &str, facts: &[(&str, &str)]) {
-    let text = story::experiment(story, facts);
+/// Like [`check`], for a scenario that defines its own controller and topics.
+fn check_scenario(scenario: &str, facts: &[(&str, &str)]) {
+    let text = scenario::experiment(scenario, facts);
     let experiment = experiment::read("story", "experiment.toml", &text).unwrap_or_else(|error| panic!("{error}"));
     let mut lab = Lab::new(Arc::new(experiment), None).expect("valid configurations");
-    lab.warm_up(&mut NoTrace).expect("a cluster that serves");
+    lab.warm_up(&mut NoTrace).expect("the cluster starts");
     lab.run(None, &mut NoTrace);
     let failures = &lab.programs().measures().failures;
     assert!(failures.is_empty() && lab.programs().ended(), "{failures:?} at {:?}", lab.elapsed());
@@ -52,7 +51,7 @@ id = 3
 roles = ["broker"]
 "#;
 
-/// A tool that goes to work once the records are there, and looks at the logs in the end.
+/// An admin client that runs `program` after the records are sent, and then reads the logs.
 fn tool(program: &str) -> String {
     format!(
         r#"
@@ -85,7 +84,7 @@ acks = "all"
 "#;
 
 #[test]
-fn a_consumer_reads_from_the_replica_in_its_rack_even_when_the_leader_is_out_of_reach() {
+fn a_consumer_reads_from_the_replica_in_its_rack_when_the_leader_is_unreachable() {
     check(
         r#"
 [cluster.config]
@@ -142,10 +141,10 @@ lasts = "60 s"
 }
 
 #[test]
-fn deleted_records_are_gone_once_every_living_replica_has_moved_its_start() {
+fn delete_records_advances_the_log_start_offset_of_every_replica() {
     let tool = tool("delete_records(t-0, 2)");
-    let story = format!("{THREE_BROKERS}{THREE_RECORDS}{tool}");
-    check(&story, &[("held.log_start", "[2, 2, 2]"), ("held.log_end", "[3, 3, 3]")]);
+    let scenario = format!("{THREE_BROKERS}{THREE_RECORDS}{tool}");
+    check(&scenario, &[("held.log_start", "[2, 2, 2]"), ("held.log_end", "[3, 3, 3]")]);
 }
 
 #[test]
@@ -165,14 +164,14 @@ node = 1
 when = "reached(lost)"
 start_after = "1 s"
 "#;
-    let story = format!("{THREE_BROKERS}{THREE_RECORDS}{tool}{fault}");
-    check(&story, &[("held.log_end", "[3, 3, 3]"), ("held.high_watermark", "[3, 3, 3]")]);
+    let scenario = format!("{THREE_BROKERS}{THREE_RECORDS}{tool}{fault}");
+    check(&scenario, &[("held.log_end", "[3, 3, 3]"), ("held.high_watermark", "[3, 3, 3]")]);
 }
 
 #[test]
-fn another_replica_leads_what_lay_in_a_failed_directory_and_nothing_acknowledged_is_lost() {
+fn a_failed_log_directory_moves_leadership_and_loses_no_acknowledged_records() {
     // Directory 1 of broker 1 holds one of the two partitions that it leads.
-    let story = r#"
+    let scenario = r#"
 [cluster.config]
 "log.dirs" = "/one,/two"
 [[topic]]
@@ -216,7 +215,7 @@ log_dir = 1
 at = "1 s"
 "#;
     check(
-        &format!("{THREE_BROKERS}{story}"),
+        &format!("{THREE_BROKERS}{scenario}"),
         &[
             ("count(lost)", "0"),
             ("count(failed)", "0"),
@@ -230,8 +229,8 @@ at = "1 s"
 
 /// The window is five batches, and one after a restart: a snapshot keeps only the last (`ProducerStateEntry`).
 #[test]
-fn a_new_leader_knows_the_duplicates_that_it_has_fetched_or_found_in_its_snapshot() {
-    let story = r#"
+fn a_new_leader_detects_duplicates_from_replicated_batches_or_its_snapshot() {
+    let scenario = r#"
 [[client]]
 name = "producer"
 kind = "raw"
@@ -243,7 +242,7 @@ repeat 7:
   again = produce_raw(t-0, {pid: 7000, sequence: {i}})
 close
 """
-# A raw client speaks to broker 1 alone, which so forgets all, follows, and leads again.
+# A raw client connects only to broker 1, so that broker loses its disk, catches up and becomes the leader again.
 [[fault]]
 kind = "disk-lost"
 node = 1
@@ -254,18 +253,21 @@ kind = "kill"
 node = 2
 at = "40 s"
 "#;
-    let story = format!("{THREE_BROKERS}{story}");
-    check(&story, &[("again.error_code", "[45, 45, 0, 0, 0, 0, 0]"), ("again.base_offset", "[-1, -1, 2, 3, 4, 5, 6]")]);
+    let scenario = format!("{THREE_BROKERS}{scenario}");
+    check(
+        &scenario,
+        &[("again.error_code", "[45, 45, 0, 0, 0, 0, 0]"), ("again.base_offset", "[-1, -1, 2, 3, 4, 5, 6]")],
+    );
     let restart = "[[fault]]\nkind = \"shutdown\"\nnode = 1\nat = \"20 s\"\nstart_after = \"3 s\"\n";
     check(
-        &format!("{story}{restart}"),
+        &format!("{scenario}{restart}"),
         &[("again.error_code", "[45, 45, 45, 45, 45, 45, 0]"), ("last(again.base_offset)", "6")],
     );
 }
 
 #[test]
-fn a_follower_catches_up_with_more_than_a_request_may_hold() {
-    let story = r#"
+fn a_follower_catches_up_on_more_than_the_maximum_request_size() {
+    let scenario = r#"
 [cluster.config]
 "socket.request.max.bytes" = 5000
 [[client]]
@@ -283,12 +285,12 @@ node = 3
 at = "0 ms"
 start_after = "5 s"
 "#;
-    check(&format!("{THREE_BROKERS}{story}{}", tool("wait 30 s")), &[("held.log_end", "[10, 10, 10]")]);
+    check(&format!("{THREE_BROKERS}{scenario}{}", tool("wait 30 s")), &[("held.log_end", "[10, 10, 10]")]);
 }
 
 #[test]
-fn a_topics_configuration_takes_effect_though_its_broker_hears_of_it_from_a_snapshot() {
-    let story = r#"
+fn a_topic_configuration_loaded_from_a_metadata_snapshot_takes_effect() {
+    let scenario = r#"
 [cluster.config]
 "metadata.log.max.record.bytes.between.snapshots" = 600
 "metadata.max.retention.bytes" = 1
@@ -318,21 +320,22 @@ node = 3
 at = "0 ms"
 lasts = "90 s"
 "#;
-    check(&format!("{THREE_BROKERS}{story}"), &[("count(ok)", "1")]);
+    check(&format!("{THREE_BROKERS}{scenario}"), &[("count(ok)", "1")]);
 }
 
-/// That clears the eligible replicas, which is a new partition epoch that the leader must know.
+/// The change clears the ELR and so bumps the partition epoch, which the leader must pick up.
 #[test]
-fn followers_come_back_in_sync_after_min_insync_replicas_was_lowered_without_them() {
+fn followers_rejoin_the_isr_after_min_insync_replicas_was_lowered_while_they_were_down() {
     let tool = tool(
         "alter_config(t, min.insync.replicas=2)\nwait 20 s\nalter_config(t, min.insync.replicas=1)\nwait 40 s\nback = describe(t-0)",
     );
-    let away = |node| format!("[[fault]]\nkind = 'shutdown'\nnode = {node}\nat = '{node} s'\nstart_after = '30 s'\n");
-    check(&format!("{THREE_BROKERS}{THREE_RECORDS}{tool}{}{}", away(2), away(3)), &[("back.isr", "[1, 2, 3]")]);
+    let shutdown =
+        |node| format!("[[fault]]\nkind = 'shutdown'\nnode = {node}\nat = '{node} s'\nstart_after = '30 s'\n");
+    check(&format!("{THREE_BROKERS}{THREE_RECORDS}{tool}{}{}", shutdown(2), shutdown(3)), &[("back.isr", "[1, 2, 3]")]);
 }
 
 #[test]
-fn a_follower_may_lag_for_as_long_as_kafka_lets_one_say() {
+fn the_maximum_replica_lag_time_keeps_a_paused_follower_in_the_isr() {
     let config = format!("[cluster.config]\n'replica.lag.time.max.ms' = {}\n", i64::MAX);
     let pause = "[[fault]]\nkind = 'pause'\nnode = 3\nat = '0 s'\nlasts = '3 s'\n";
     check(&format!("{config}{THREE_BROKERS}{THREE_RECORDS}{pause}"), &[("min(told_at(ok)) >= 3000", "true")]);

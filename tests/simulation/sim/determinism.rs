@@ -7,7 +7,7 @@ use super::toy::*;
 
 /// An outage under load, with jitter and random notes.
 fn busy(seed: u64) -> Lab {
-    let server = Server { noisy: true, every: Some(Duration(3_000)), ..Server::default() };
+    let server = Server { random_notes: true, every: Some(Duration(3_000)), ..Server::default() };
     let mut lab = Lab::seeded(seed, server, LinkSpec::default());
     for n in 0..100u64 {
         lab.send_at(10_000 + 2_000 * n, format!("record {n}").as_bytes());
@@ -45,14 +45,14 @@ fn another_seed_gives_another_trace() {
 }
 
 #[test]
-fn whether_a_trace_is_kept_changes_nothing() {
+fn recording_a_trace_does_not_change_the_run() {
     let mut kept = busy(7);
     kept.run_until(300_000);
     assert_eq!((kept.world.trace_hash(), kept.world.state_hash()), finish(busy(7).world));
 }
 
 #[test]
-fn a_clone_goes_the_same_way_wherever_it_is_taken() {
+fn a_clone_taken_at_any_step_gives_the_same_result() {
     let mut lab = busy(7);
     let expected = finish(lab.world.clone());
     let mut steps = 0u64;
@@ -139,7 +139,7 @@ fn a_changed_note_an_instant_and_a_cause_each_change_the_hash() {
 }
 
 #[test]
-fn a_process_more_changes_nothing_for_the_others() {
+fn an_idle_extra_process_does_not_change_the_trace() {
     let mut lab = busy(7);
     let expected = lab.run_until(300_000).len();
     let mut more = busy(7);

@@ -4,41 +4,41 @@ use steplog::sim::*;
 use super::toy::*;
 
 #[test]
-fn a_kill_loses_what_flies_towards_it_and_resets_its_peers() {
-    let mut lab = Lab::new(Server::default(), still_link());
+fn a_kill_loses_inbound_frames_and_resets_connections() {
+    let mut lab = Lab::new(Server::default(), fixed_link());
     lab.send_at(10_000, b"lands");
     lab.send_at(20_000, b"flies");
     lab.fault_at(20_500, Fault::Kill(lab.server));
     let events = lab.run_until(100_000);
-    assert_eq!(lab.landed(), ["lands"]);
+    assert_eq!(lab.stored(), ["lands"]);
     assert_eq!(lost(&events), [(LostIn::Flight, LostWhy::ReceiverDied)]);
-    assert_eq!(lab.client().ends, [(CloseReason::Reset, Instant(21_500))]);
+    assert_eq!(lab.client().closes, [(CloseReason::Reset, Instant(21_500))]);
     assert_eq!(lab.world.lives(lab.server)[0].dead_at, Some(Instant(20_500)));
 }
 
 #[test]
-fn what_a_killed_process_had_sent_still_arrives_before_the_reset() {
-    let mut lab = Lab::new(Server::default(), still_link());
+fn frames_sent_before_a_kill_arrive_before_the_reset() {
+    let mut lab = Lab::new(Server::default(), fixed_link());
     lab.send_at(10_000, b"x");
-    // It answers at 13 ms.
+    // The server responds at 13 ms.
     lab.fault_at(13_500, Fault::Kill(lab.server));
     let events = lab.run_until(100_000);
     assert_eq!(lost(&events), []);
-    assert_eq!(lab.client().heard.len(), 1);
-    assert_eq!(lab.client().ends, [(CloseReason::Reset, Instant(14_500))]);
+    assert_eq!(lab.client().received.len(), 1);
+    assert_eq!(lab.client().closes, [(CloseReason::Reset, Instant(14_500))]);
 }
 
 #[test]
-fn a_dying_process_accepts_bytes_that_nobody_ever_handles() {
-    let mut lab = Lab::new(Server::default(), still_link());
+fn a_crashing_process_buffers_bytes_but_never_handles_them() {
+    let mut lab = Lab::new(Server::default(), fixed_link());
     lab.send_at(10_000, b"lands");
     lab.fault_at(20_000, Fault::Die { process: lab.server, dying: Duration(100_000) });
     let swallowed = lab.send_at(30_000, b"swallowed");
     let flying = lab.send_at(119_500, b"flying");
     let late = lab.send_at(130_000, b"late");
     let events = lab.run_until(200_000);
-    assert_eq!(lab.landed(), ["lands"]);
-    // Its sender heard that each was written: all that acks=0 ever learns.
+    assert_eq!(lab.stored(), ["lands"]);
+    // Both writes succeeded, which is all that an acks=0 producer observes.
     assert_eq!(lab.done_at(swallowed), Some(30_000));
     assert_eq!(lab.done_at(flying), Some(119_500));
     assert_eq!(lab.done_at(late), None);
@@ -46,13 +46,13 @@ fn a_dying_process_accepts_bytes_that_nobody_ever_handles() {
         lost(&events),
         [(LostIn::ReceiveBuffer, LostWhy::ReceiverDied), (LostIn::Flight, LostWhy::ReceiverDied)]
     );
-    assert_eq!(lab.client().ends, [(CloseReason::Reset, Instant(121_000)), (CloseReason::Refused, Instant(132_000))]);
+    assert_eq!(lab.client().closes, [(CloseReason::Reset, Instant(121_000)), (CloseReason::Refused, Instant(132_000))]);
     assert_eq!(lab.world.lives(lab.server)[0].dead_at, Some(Instant(120_000)));
 }
 
 #[test]
-fn a_lost_frame_tells_why_it_was_lost_and_who_wrote_it() {
-    let mut lab = Lab::new(Server::default(), still_link());
+fn a_lost_frame_is_traced_to_its_fault_and_its_sender() {
+    let mut lab = Lab::new(Server::default(), fixed_link());
     lab.send_at(10_000, b"lands");
     lab.fault_at(20_000, Fault::Die { process: lab.server, dying: Duration(100_000) });
     lab.send_at(30_000, b"swallowed");
@@ -72,24 +72,24 @@ fn a_lost_frame_tells_why_it_was_lost_and_who_wrote_it() {
 }
 
 #[test]
-fn a_restarted_process_is_deaf_for_its_boot_time_and_keeps_its_disk() {
-    let mut lab = Lab::new(Server::default(), still_link());
+fn a_restarted_process_refuses_connections_while_it_boots_and_keeps_its_disk() {
+    let mut lab = Lab::new(Server::default(), fixed_link());
     lab.send_at(10_000, b"before");
     lab.fault_at(20_000, Fault::Kill(lab.server));
     lab.fault_at(50_000, Fault::Start { process: lab.server, boot: Duration(30_000) });
     lab.send_at(60_000, b"while it boots");
     lab.send_at(90_000, b"after");
     lab.run_until(200_000);
-    assert_eq!(lab.landed(), ["before", "after"]);
-    assert!(lab.client().ends.contains(&(CloseReason::Refused, Instant(62_000))));
-    let life = lab.world.lives(lab.server)[1];
-    assert_eq!((life.spawned_at, life.started_at), (Instant(50_000), Some(Instant(80_000))));
-    assert_eq!(life.serving_at, Some(Instant(80_000)));
+    assert_eq!(lab.stored(), ["before", "after"]);
+    assert!(lab.client().closes.contains(&(CloseReason::Refused, Instant(62_000))));
+    let run = lab.world.lives(lab.server)[1];
+    assert_eq!((run.spawned_at, run.started_at), (Instant(50_000), Some(Instant(80_000))));
+    assert_eq!(run.serving_at, Some(Instant(80_000)));
 }
 
 #[test]
 fn a_process_killed_while_it_boots_never_starts() {
-    let mut lab = Lab::new(Server::default(), still_link());
+    let mut lab = Lab::new(Server::default(), fixed_link());
     lab.fault_at(20_000, Fault::Kill(lab.server));
     lab.fault_at(50_000, Fault::Start { process: lab.server, boot: Duration(30_000) });
     lab.fault_at(60_000, Fault::Kill(lab.server));
@@ -100,23 +100,23 @@ fn a_process_killed_while_it_boots_never_starts() {
 }
 
 #[test]
-fn a_stopped_process_accepts_connections_and_handles_everything_when_it_goes_on() {
-    let mut lab = Lab::new(Server::default(), still_link());
+fn a_paused_process_accepts_connections_and_handles_its_input_on_resume() {
+    let mut lab = Lab::new(Server::default(), fixed_link());
     lab.fault_at(5_000, Fault::Stop(lab.server));
     let first = lab.send_at(10_000, b"one");
     lab.send_at(20_000, b"two");
     lab.fault_at(500_000, Fault::Continue(lab.server));
     lab.run_until(499_999);
     assert_eq!(lab.done_at(first), Some(12_000));
-    assert_eq!(lab.landed().len(), 0);
+    assert_eq!(lab.stored().len(), 0);
     let events = lab.run_until(600_000);
-    assert_eq!(lab.landed(), ["one", "two"]);
+    assert_eq!(lab.stored(), ["one", "two"]);
     assert_eq!(inputs_at(&events, lab.server, |input| matches!(input, Input::Bytes { .. })), [500_000, 500_000]);
 }
 
 #[test]
-fn overdue_timers_fire_once_when_a_stopped_process_goes_on() {
-    let mut lab = Lab::new(Server { every: Some(Duration(10_000)), ..Server::default() }, still_link());
+fn overdue_timers_fire_once_on_resume() {
+    let mut lab = Lab::new(Server { every: Some(Duration(10_000)), ..Server::default() }, fixed_link());
     lab.fault_at(25_000, Fault::Stop(lab.server));
     lab.fault_at(77_000, Fault::Continue(lab.server));
     lab.run_until(100_000);
@@ -125,20 +125,23 @@ fn overdue_timers_fire_once_when_a_stopped_process_goes_on() {
 }
 
 #[test]
-fn a_process_that_exits_closes_in_order_and_refuses_from_then_on() {
-    let mut lab = Lab::new(Server::default(), still_link());
+fn an_exit_closes_connections_gracefully_and_refuses_new_ones() {
+    let mut lab = Lab::new(Server::default(), fixed_link());
     lab.send_at(10_000, b"x");
     lab.command_at(20_000, lab.server, Command::Shutdown);
     lab.send_at(30_000, b"y");
     lab.run_until(100_000);
-    assert_eq!(lab.client().ends, [(CloseReason::Finished, Instant(21_000)), (CloseReason::Refused, Instant(32_000))]);
-    let life = lab.world.lives(lab.server)[0];
-    assert_eq!((life.dead_at, life.exit_code), (Some(Instant(20_000)), Some(0)));
+    assert_eq!(
+        lab.client().closes,
+        [(CloseReason::Finished, Instant(21_000)), (CloseReason::Refused, Instant(32_000))]
+    );
+    let run = lab.world.lives(lab.server)[0];
+    assert_eq!((run.dead_at, run.exit_code), (Some(Instant(20_000)), Some(0)));
 }
 
 #[test]
-fn a_command_to_a_dead_process_is_reported_and_never_answered() {
-    let mut lab = Lab::new(Server::default(), still_link());
+fn a_command_to_a_killed_process_is_reported_as_lost() {
+    let mut lab = Lab::new(Server::default(), fixed_link());
     lab.fault_at(5_000, Fault::Kill(lab.client));
     let call = lab.send_at(10_000, b"x");
     let mut change = None;
@@ -150,8 +153,8 @@ fn a_command_to_a_dead_process_is_reported_and_never_answered() {
 }
 
 #[test]
-fn a_killed_client_leaves_its_server_a_reset() {
-    let mut lab = Lab::new(Server::default(), still_link());
+fn killing_a_client_resets_its_connection() {
+    let mut lab = Lab::new(Server::default(), fixed_link());
     lab.send_at(10_000, b"x");
     lab.fault_at(20_000, Fault::Kill(lab.client));
     let events = lab.run_until(100_000);
@@ -162,7 +165,7 @@ fn a_killed_client_leaves_its_server_a_reset() {
 #[test]
 fn a_client_killed_between_syn_and_accept_leaves_no_half_open_connection() {
     for killed_at in [10_500, 11_500] {
-        let mut lab = Lab::new(Server::default(), still_link());
+        let mut lab = Lab::new(Server::default(), fixed_link());
         lab.send_at(10_000, b"x");
         lab.fault_at(killed_at, Fault::Kill(lab.client));
         let events = lab.run_until(100_000);
@@ -173,11 +176,11 @@ fn a_client_killed_between_syn_and_accept_leaves_no_half_open_connection() {
 }
 
 #[test]
-fn a_server_killed_while_its_acceptance_flies_resets_who_connected() {
-    let mut lab = Lab::new(Server::default(), still_link());
+fn killing_a_server_during_the_handshake_resets_the_client() {
+    let mut lab = Lab::new(Server::default(), fixed_link());
     lab.send_at(10_000, b"x");
     lab.fault_at(11_500, Fault::Kill(lab.server));
     lab.run_until(100_000);
-    assert_eq!(lab.client().ends, [(CloseReason::Reset, Instant(12_500))]);
-    assert_eq!(lab.landed().len(), 0);
+    assert_eq!(lab.client().closes, [(CloseReason::Reset, Instant(12_500))]);
+    assert_eq!(lab.stored().len(), 0);
 }

@@ -1,4 +1,4 @@
-//! What a network can do to one message: hold it, cut the connection before or after it, send it again.
+//! Faults on a single frame: hold it, cut the connection before or after it, or send it again.
 
 use steplog::node::*;
 use steplog::sim::*;
@@ -7,26 +7,26 @@ use super::toy::*;
 
 const MS: u64 = 1_000;
 
-/// Connected at 12 ms; later sends leave at once, arrive 1 ms later and are answered 1 ms after that.
+/// Connected at 12 ms. Later requests are sent immediately, and their responses arrive 2 ms later.
 fn connected() -> Lab {
-    let mut lab = Lab::new(Server::default(), still_link());
+    let mut lab = Lab::new(Server::default(), fixed_link());
     lab.send_at(10 * MS, b"first");
     lab
 }
 
-/// Counts requests and responses that are sent from now on.
+/// Applies `action` to the `nth` request or response from now on.
 fn trap(lab: &mut Lab, nth: u64, response: bool, action: FrameAction) {
     let trap = Trap { client: lab.client, server: lab.server, api_key: 0, response, nth, action };
     let trap = lab.world.set_trap(trap);
     lab.world.arm(trap);
 }
 
-/// When the client heard each answer.
-fn heard_at(events: &[Event], lab: &Lab) -> Vec<u64> {
+/// The times at which the client received responses.
+fn received_at(events: &[Event], lab: &Lab) -> Vec<u64> {
     inputs_at(events, lab.client, |input| matches!(input, Input::Bytes { .. }))
 }
 
-fn the_fault(events: &[Event]) -> &Event {
+fn only_fault(events: &[Event]) -> &Event {
     let mut faults = events.iter().filter(|event| matches!(event.what, EventKind::Fault(Fault::Frame { .. })));
     let fault = faults.next().expect("a fault");
     assert_eq!(faults.next(), None);
@@ -41,10 +41,10 @@ fn a_held_request_arrives_later_and_those_behind_it_wait_in_order() {
         lab.send_at(at * MS, payload.as_bytes());
     }
     let events = lab.run_until(200 * MS);
-    assert_eq!(lab.landed(), ["first", "held", "behind", "free"]);
-    assert_eq!(heard_at(&events, &lab), [14 * MS, 72 * MS, 72 * MS + 1, 102 * MS]);
+    assert_eq!(lab.stored(), ["first", "held", "behind", "free"]);
+    assert_eq!(received_at(&events, &lab), [14 * MS, 72 * MS, 72 * MS + 1, 102 * MS]);
     assert_eq!(lost(&events), []);
-    assert_eq!(lab.client().ends, []);
+    assert_eq!(lab.client().closes, []);
 }
 
 #[test]
@@ -53,22 +53,22 @@ fn a_held_response_lets_requests_pass() {
     trap(&mut lab, 1, true, FrameAction::Hold(Duration::from_ms(50)));
     lab.send_at(20 * MS, b"second");
     let events = lab.run_until(200 * MS);
-    assert_eq!(lab.landed(), ["first", "second"]);
+    assert_eq!(lab.stored(), ["first", "second"]);
     assert_eq!(inputs_at(&events, lab.server, |input| matches!(input, Input::Bytes { .. })), [13 * MS, 21 * MS]);
-    assert_eq!(heard_at(&events, &lab), [64 * MS, 64 * MS + 1]);
+    assert_eq!(received_at(&events, &lab), [64 * MS, 64 * MS + 1]);
 }
 
 #[test]
-fn what_its_sender_had_sent_before_it_died_comes_before_the_reset_even_if_it_is_held() {
+fn a_held_frame_arrives_before_the_reset_of_its_killed_sender() {
     let mut lab = connected();
     trap(&mut lab, 1, true, FrameAction::Hold(Duration::from_ms(50)));
-    // The answer left at 13 ms; the reset leaves before the answer is held, or while it is.
+    // The response is sent at 13 ms. The kill comes before the response is held, or while it is.
     for killed_at in [13_500, 30_000] {
         let mut lab = lab.clone();
         lab.fault_at(killed_at, Fault::Kill(lab.server));
         let events = lab.run_until(200 * MS);
-        assert_eq!(heard_at(&events, &lab), [64 * MS], "killed at {killed_at}");
-        assert_eq!(lab.client().ends, [(CloseReason::Reset, Instant(64 * MS + 1))], "killed at {killed_at}");
+        assert_eq!(received_at(&events, &lab), [64 * MS], "killed at {killed_at}");
+        assert_eq!(lab.client().closes, [(CloseReason::Reset, Instant(64 * MS + 1))], "killed at {killed_at}");
     }
 }
 
@@ -80,88 +80,88 @@ fn a_cut_before_a_request_loses_it_and_all_later_ones_and_both_ends_see_the_conn
     lab.send_at(20 * MS + 500, b"lost too");
     lab.send_at(50 * MS, b"on a new connection");
     let events = lab.run_until(100 * MS);
-    assert_eq!(lab.landed(), ["first", "on a new connection"]);
+    assert_eq!(lab.stored(), ["first", "on a new connection"]);
     assert_eq!(lost(&events), [(LostIn::Flight, LostWhy::Cut); 2]);
-    assert_eq!(lab.client().ends, [(CloseReason::Finished, Instant(22 * MS))]);
+    assert_eq!(lab.client().closes, [(CloseReason::Finished, Instant(22 * MS))]);
     let closed = |input: &Input| matches!(input, Input::Closed { why: CloseReason::Finished, .. });
     assert_eq!(inputs_at(&events, lab.server, closed), [22 * MS]);
-    // The sender's kernel had taken it all the same.
+    // The write still succeeded, because the send buffer accepted it.
     assert_eq!(lab.done_at(written), Some(20 * MS));
 }
 
 #[test]
-fn a_cut_can_be_silent_for_a_while_before_anybody_hears_of_it() {
+fn a_cut_can_delay_the_close() {
     let mut lab = connected();
     trap(&mut lab, 2, false, FrameAction::CutBefore(Duration::from_ms(300)));
     for at in [20, 100, 200] {
         lab.send_at(at * MS, b"lost");
     }
     let events = lab.run_until(600 * MS);
-    assert_eq!(lab.landed(), ["first"]);
+    assert_eq!(lab.stored(), ["first"]);
     assert_eq!(lost(&events), [(LostIn::Flight, LostWhy::Cut); 3]);
-    assert_eq!(lab.client().ends, [(CloseReason::Finished, Instant(322 * MS))]);
+    assert_eq!(lab.client().closes, [(CloseReason::Finished, Instant(322 * MS))]);
 }
 
 #[test]
-fn a_cut_after_a_request_lets_it_take_effect_and_loses_its_answer() {
+fn a_cut_after_a_request_delivers_it_and_loses_its_response() {
     let mut lab = connected();
     trap(&mut lab, 2, false, FrameAction::CutAfter(Duration::ZERO));
     lab.send_at(20 * MS, b"lands");
     let events = lab.run_until(100 * MS);
-    assert_eq!(lab.landed(), ["first", "lands"]);
-    assert_eq!(heard_at(&events, &lab), [14 * MS]);
+    assert_eq!(lab.stored(), ["first", "lands"]);
+    assert_eq!(received_at(&events, &lab), [14 * MS]);
     assert_eq!(lost(&events), [(LostIn::Flight, LostWhy::Cut)]);
-    assert_eq!(lab.client().ends, [(CloseReason::Finished, Instant(22 * MS))]);
+    assert_eq!(lab.client().closes, [(CloseReason::Finished, Instant(22 * MS))]);
 }
 
 #[test]
 fn a_cut_before_a_response_loses_it_and_one_after_it_does_not() {
-    for (action, answers, losses) in
+    for (action, responses, losses) in
         [(FrameAction::CutBefore(Duration::ZERO), 1, 1), (FrameAction::CutAfter(Duration::ZERO), 2, 0)]
     {
         let mut lab = connected();
         trap(&mut lab, 2, true, action);
         lab.send_at(20 * MS, b"second");
         let events = lab.run_until(100 * MS);
-        assert_eq!(lab.landed(), ["first", "second"]);
-        assert_eq!(lab.client().heard.len(), answers, "{action:?}");
+        assert_eq!(lab.stored(), ["first", "second"]);
+        assert_eq!(lab.client().received.len(), responses, "{action:?}");
         assert_eq!(lost(&events).len(), losses, "{action:?}");
-        assert_eq!(lab.client().ends, [(CloseReason::Finished, Instant(23 * MS))], "{action:?}");
+        assert_eq!(lab.client().closes, [(CloseReason::Finished, Instant(23 * MS))], "{action:?}");
     }
 }
 
 #[test]
-fn what_flew_the_other_way_when_the_connection_was_cut_still_arrives() {
+fn a_frame_in_flight_in_the_other_direction_survives_a_cut() {
     let mut lab = connected();
-    // The second request is cut at 14.5 ms, when the answer to the first has left.
+    // The second request is cut at 14.5 ms, after the response to the first has been sent.
     trap(&mut lab, 2, false, FrameAction::CutBefore(Duration::ZERO));
     lab.send_at(12 * MS + 500, b"lost");
     let events = lab.run_until(100 * MS);
-    assert_eq!(heard_at(&events, &lab), [14 * MS]);
-    assert_eq!(lab.client().ends, [(CloseReason::Finished, Instant(14 * MS + 500))]);
+    assert_eq!(received_at(&events, &lab), [14 * MS]);
+    assert_eq!(lab.client().closes, [(CloseReason::Finished, Instant(14 * MS + 500))]);
 }
 
 #[test]
-fn a_request_that_is_sent_again_lands_twice_and_is_answered_once() {
+fn a_repeated_request_is_handled_twice_and_the_client_gets_one_response() {
     let mut lab = connected();
     trap(&mut lab, 2, false, FrameAction::SendAgain);
     lab.send_at(20 * MS, b"twice");
     lab.send_at(30 * MS, b"after");
     let events = lab.run_until(100 * MS);
-    assert_eq!(lab.landed(), ["first", "twice", "twice", "after"]);
-    assert_eq!(heard_at(&events, &lab), [14 * MS, 22 * MS, 32 * MS]);
+    assert_eq!(lab.stored(), ["first", "twice", "twice", "after"]);
+    assert_eq!(received_at(&events, &lab), [14 * MS, 22 * MS, 32 * MS]);
     assert_eq!(lost(&events), [(LostIn::Flight, LostWhy::Swallowed)]);
-    assert_eq!(lab.client().ends, []);
+    assert_eq!(lab.client().closes, []);
 
     let frames = Frames::of(&events);
-    let fault = the_fault(&events);
+    let fault = only_fault(&events);
     let copy = frames.by_write(fault.id.into()).expect("a frame of its own for the copy");
     assert!(matches!(copy.outcome, Outcome::Delivered { at: Instant(21_000), .. }), "{copy:?}");
-    let answers =
+    let responses =
         frames.all().iter().filter(|frame| frame.header.is_some_and(|header| header.answers == Some(copy.write)));
-    assert_eq!(answers.count(), 1, "the copy is answered, and that answer is the one that is lost");
+    assert_eq!(responses.count(), 1, "the copy gets a response, which is the lost frame");
     let Some(Cause { event, .. }) = fault.cause else { panic!("{fault:?}") };
-    let original = frames.all().iter().find(|frame| frame.write.event == event).expect("the message itself");
+    let original = frames.all().iter().find(|frame| frame.write.event == event).expect("the original frame");
     assert_eq!(
         (copy.size, copy.header, copy.from, copy.to),
         (original.size, original.header, original.from, original.to)
@@ -169,7 +169,7 @@ fn a_request_that_is_sent_again_lands_twice_and_is_answered_once() {
 }
 
 #[test]
-fn every_consequence_of_a_frame_fault_leads_back_to_it_and_to_who_wrote_the_message() {
+fn every_effect_of_a_frame_fault_is_traced_to_the_fault_and_the_sender() {
     let actions = [
         FrameAction::Hold(Duration::from_ms(5)),
         FrameAction::CutBefore(Duration::ZERO),
@@ -182,7 +182,7 @@ fn every_consequence_of_a_frame_fault_leads_back_to_it_and_to_who_wrote_the_mess
         lab.send_at(20 * MS, b"this");
         let mut store = Store::default();
         while lab.world.step_until(Instant(100 * MS), &mut store).is_some() {}
-        let fault = the_fault(store.events());
+        let fault = only_fault(store.events());
         let leads_back = |event: &Event| {
             let chain = why(&store, event.id, 100);
             chain.iter().any(|link| link.event == fault.id || link.also.contains(&fault.id))
@@ -210,7 +210,7 @@ fn every_consequence_of_a_frame_fault_leads_back_to_it_and_to_who_wrote_the_mess
 }
 
 #[test]
-fn a_reader_can_do_it_to_a_message_under_way_and_not_to_one_that_has_arrived() {
+fn a_fault_affects_a_frame_only_while_it_is_in_flight() {
     let mut lab = connected();
     lab.send_at(20 * MS, b"this");
     let events = lab.run_until(20 * MS + 500);
@@ -223,7 +223,7 @@ fn a_reader_can_do_it_to_a_message_under_way_and_not_to_one_that_has_arrived() {
         None,
     );
     lab.run_until(100 * MS);
-    assert_eq!(lab.landed(), ["first"]);
+    assert_eq!(lab.stored(), ["first"]);
 
     untouched.run_until(50 * MS);
     assert!(!untouched.world.is_under_way(sent));
@@ -233,15 +233,15 @@ fn a_reader_can_do_it_to_a_message_under_way_and_not_to_one_that_has_arrived() {
         None,
     );
     let events = untouched.run_until(100 * MS);
-    assert_eq!(untouched.landed(), ["first", "this"]);
-    assert_eq!(the_fault(&events).at, Instant(50 * MS));
-    assert_eq!(untouched.client().ends, []);
+    assert_eq!(untouched.stored(), ["first", "this"]);
+    assert_eq!(only_fault(&events).at, Instant(50 * MS));
+    assert_eq!(untouched.client().closes, []);
 }
 
 #[test]
 fn the_same_fault_leaves_the_same_trace() {
     let run = || {
-        let link = LinkSpec { jitter: Duration(300), ..still_link() };
+        let link = LinkSpec { jitter: Duration(300), ..fixed_link() };
         let mut lab = Lab::seeded(7, Server::default(), link);
         trap(&mut lab, 3, false, FrameAction::SendAgain);
         trap(&mut lab, 5, true, FrameAction::Hold(Duration::from_ms(9)));

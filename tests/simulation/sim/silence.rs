@@ -7,100 +7,104 @@ fn cut(lab: &Lab, one_way: bool) -> Fault {
     Fault::CutLink { between: (lab.client, lab.server), one_way }
 }
 
-fn mend(lab: &Lab, one_way: bool) -> Fault {
+fn restore(lab: &Lab, one_way: bool) -> Fault {
     Fault::MendLink { between: (lab.client, lab.server), one_way }
 }
 
 #[test]
-fn what_is_sent_over_a_cut_link_arrives_in_order_once_its_sender_tries_again() {
-    let mut lab = Lab::new(Server::default(), still_link());
+fn frames_sent_over_a_cut_link_are_retransmitted_in_order() {
+    let mut lab = Lab::new(Server::default(), fixed_link());
     lab.send_at(10_000, b"before");
     lab.fault_at(20_000, cut(&lab, false));
     let first = lab.send_at(100_000, b"first");
     lab.send_at(400_000, b"second");
-    lab.fault_at(500_000, mend(&lab, false));
+    lab.fault_at(500_000, restore(&lab, false));
     lab.send_at(600_000, b"third");
     let events = lab.run_until(1_000_000);
-    assert_eq!(lab.landed(), ["before", "first", "second", "third"]);
-    // Sent at 100 ms, tried again after 200 and 400 ms: the third time it passes.
+    assert_eq!(lab.stored(), ["before", "first", "second", "third"]);
+    // Sent at 100 ms, and retransmitted after 200 ms and another 400 ms. The third attempt succeeds.
     let arrived = inputs_at(&events, lab.server, |input| matches!(input, Input::Bytes { .. }));
     assert_eq!(arrived, [13_000, 701_000, 701_000, 701_000]);
-    assert_eq!(lab.done_at(first), Some(100_000), "the kernel took it");
-    assert!(lab.client().ends.is_empty(), "nobody hears of it");
+    assert_eq!(lab.done_at(first), Some(100_000), "the send buffer accepted it");
+    assert!(lab.client().closes.is_empty(), "the connection stays open");
 }
 
 #[test]
-fn a_link_can_be_silent_one_way_only() {
-    let mut lab = Lab::new(Server::default(), still_link());
+fn a_link_can_be_cut_in_one_direction() {
+    let mut lab = Lab::new(Server::default(), fixed_link());
     lab.send_at(10_000, b"before");
     lab.fault_at(20_000, Fault::CutLink { between: (lab.server, lab.client), one_way: true });
     lab.send_at(100_000, b"heard");
     lab.run_until(200_000);
-    assert_eq!(lab.landed(), ["before", "heard"]);
-    assert_eq!(lab.client().heard.len(), 1, "the answer is held back");
+    assert_eq!(lab.stored(), ["before", "heard"]);
+    assert_eq!(lab.client().received.len(), 1, "the response is delayed");
     lab.fault_at(250_000, Fault::MendLink { between: (lab.server, lab.client), one_way: true });
     lab.run_until(1_000_000);
-    assert_eq!(lab.client().heard.len(), 2);
+    assert_eq!(lab.client().received.len(), 2);
 }
 
 #[test]
-fn a_connect_over_a_cut_link_succeeds_when_it_is_tried_after_the_mending() {
-    let mut lab = Lab::new(Server::default(), still_link());
+fn a_connect_is_retried_until_the_link_is_restored() {
+    let mut lab = Lab::new(Server::default(), fixed_link());
     lab.fault_at(5_000, cut(&lab, false));
     lab.send_at(10_000, b"x");
-    lab.fault_at(1_500_000, mend(&lab, false));
+    lab.fault_at(1_500_000, restore(&lab, false));
     let events = lab.run_until(10_000_000);
-    assert_eq!(lab.landed(), ["x"]);
+    assert_eq!(lab.stored(), ["x"]);
     let accepted = inputs_at(&events, lab.server, |input| matches!(input, Input::Opened { .. }));
     assert_eq!(accepted, [3_011_000], "after 1 s and 2 s more");
 }
 
 #[test]
-fn a_power_cut_takes_what_was_not_flushed_and_tells_nobody() {
-    let mut lab = Lab::new(Server::default(), still_link());
+fn a_power_cut_loses_unflushed_data_and_sends_no_reset() {
+    let mut lab = Lab::new(Server::default(), fixed_link());
     lab.send_at(10_000, b"a");
     lab.send_at(20_000, b"b");
     lab.send_at(30_000, b"c");
     lab.fault_at(50_000, Fault::PowerCut { process: lab.server, batches: Some(2) });
     let events = lab.run_until(10_000_000);
-    assert_eq!(lab.landed(), ["a"]);
-    assert!(lab.client().ends.is_empty() && lost(&events).is_empty());
+    assert_eq!(lab.stored(), ["a"]);
+    assert!(lab.client().closes.is_empty() && lost(&events).is_empty());
     lab.send_at(10_000_000, b"in vain");
     let events = lab.run_until(10_100_000);
     assert_eq!(lost(&events), [(LostIn::Flight, LostWhy::ReceiverDied)]);
-    assert!(lab.client().ends.is_empty());
+    assert!(lab.client().closes.is_empty());
     lab.fault_at(10_100_000, Fault::Start { process: lab.server, boot: Duration::ZERO });
     lab.run_until(20_000_000);
-    assert_eq!(lab.client().ends, [(CloseReason::Reset, Instant(10_201_000))], "the next try is answered");
+    assert_eq!(
+        lab.client().closes,
+        [(CloseReason::Reset, Instant(10_201_000))],
+        "the next retransmission gets a reset"
+    );
 }
 
 #[test]
-fn whoever_waited_for_a_host_without_power_hears_of_it_when_it_next_speaks() {
-    let mut lab = Lab::new(Server::default(), still_link());
+fn after_a_power_cut_a_peer_gets_a_reset_on_its_next_write() {
+    let mut lab = Lab::new(Server::default(), fixed_link());
     lab.send_at(10_000, b"a");
     lab.fault_at(50_000, Fault::PowerCut { process: lab.server, batches: None });
     lab.fault_at(60_000, Fault::Start { process: lab.server, boot: Duration::ZERO });
     lab.send_at(90_000, b"b");
     lab.run_until(1_000_000);
-    assert_eq!(lab.landed(), Vec::<String>::new());
-    assert_eq!(lab.client().ends, [(CloseReason::Reset, Instant(92_000))]);
+    assert_eq!(lab.stored(), Vec::<String>::new());
+    assert_eq!(lab.client().closes, [(CloseReason::Reset, Instant(92_000))]);
 }
 
 #[test]
 fn a_lost_disk_is_empty_at_the_next_start() {
-    let mut lab = Lab::new(Server::default(), still_link());
+    let mut lab = Lab::new(Server::default(), fixed_link());
     lab.send_at(10_000, b"a");
     lab.fault_at(50_000, Fault::LoseDisk(lab.server));
     lab.fault_at(60_000, Fault::Start { process: lab.server, boot: Duration::ZERO });
     lab.send_at(90_000, b"b");
     lab.run_until(1_000_000);
-    assert_eq!(lab.landed(), ["b"]);
-    assert_eq!(lab.client().ends, [(CloseReason::Reset, Instant(51_000))]);
+    assert_eq!(lab.stored(), ["b"]);
+    assert_eq!(lab.client().closes, [(CloseReason::Reset, Instant(51_000))]);
 }
 
 #[test]
 fn a_start_waits_for_the_end_of_a_shutdown() {
-    let mut lab = Lab::new(Server::default(), still_link());
+    let mut lab = Lab::new(Server::default(), fixed_link());
     lab.fault_at(20_000, Fault::Stop(lab.server));
     lab.fault_at(30_000, Fault::Shutdown(lab.server));
     lab.fault_at(40_000, Fault::Start { process: lab.server, boot: Duration(5_000) });

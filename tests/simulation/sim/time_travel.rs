@@ -12,14 +12,14 @@ struct Lesson {
 
 #[derive(Debug, Clone, PartialEq)]
 enum Action {
-    Inflict(Fault),
+    Inject(Fault),
 }
 
 const LAST_WAKE: u64 = 100;
 
 impl Lesson {
     fn new() -> Lesson {
-        let server = Server { noisy: true, ..Server::default() };
+        let server = Server { random_notes: true, ..Server::default() };
         let mut lab = Lab::seeded(3, server, LinkSpec::default());
         lab.world.wake(Instant(10_000), 0, None);
         Lesson { lab, calls: 0 }
@@ -49,7 +49,7 @@ impl Replayable for Lesson {
     }
 
     fn act(&mut self, at: Instant, action: &Action) {
-        let Action::Inflict(fault) = action;
+        let Action::Inject(fault) = action;
         self.lab.world.fault(at, *fault, None);
     }
 
@@ -78,9 +78,9 @@ fn timeline() -> Timeline<Lesson> {
 fn seeking_there_and_back_shows_the_same_state() {
     let mut timeline = timeline();
     let at = |timeline: &mut Timeline<Lesson>, us| {
-        let position = timeline.seek(Instant(us)).expect("a faithful replay");
+        let position = timeline.seek(Instant(us)).expect("a deterministic replay");
         assert_eq!(position.at, Instant(us));
-        (position, timeline.state().state_hash(), timeline.state().lab.landed())
+        (position, timeline.state().state_hash(), timeline.state().lab.stored())
     };
     let instants = [50_000, 150_000, 49_999, 0, 210_000, 150_000, 50_000];
     let first = at(&mut timeline, 50_000);
@@ -102,7 +102,7 @@ fn keyframe_spacing_changes_nothing_but_speed() {
         let mut timeline = timeline();
         timeline.set_keyframe_every(every);
         [200_000, 31_000, 77_777, 12_345, 150_001].map(|us| {
-            timeline.seek(Instant(us)).expect("a faithful replay");
+            timeline.seek(Instant(us)).expect("a deterministic replay");
             (timeline.position(), timeline.state().state_hash())
         })
     };
@@ -113,49 +113,49 @@ fn keyframe_spacing_changes_nothing_but_speed() {
 }
 
 #[test]
-fn steps_forward_and_back_by_event_line_and_moment_meet() {
+fn stepping_back_undoes_stepping_forward() {
     let mut timeline = timeline();
-    timeline.seek(Instant(60_000)).expect("a faithful replay");
+    timeline.seek(Instant(60_000)).expect("a deterministic replay");
     let start = timeline.position().ordinal;
-    let forward = timeline.next(1000, |_| true).expect("faithful").expect("an event");
+    let forward = timeline.next(1000, |_| true).expect("deterministic").expect("an event");
     assert_eq!(forward.ordinal, start + 1);
-    let back = timeline.previous(|_| true).expect("faithful").expect("an event");
+    let back = timeline.previous(|_| true).expect("deterministic").expect("an event");
     assert_eq!(back.ordinal, start);
 
-    let line = timeline.next(1000, Event::is_line).expect("faithful").expect("a line");
-    let next_line = timeline.next(1000, Event::is_line).expect("faithful").expect("a line");
+    let line = timeline.next(1000, Event::is_line).expect("deterministic").expect("a line");
+    let next_line = timeline.next(1000, Event::is_line).expect("deterministic").expect("a line");
     assert_eq!(next_line.at.0 - line.at.0, 2_000);
-    assert_eq!(timeline.previous(Event::is_line).expect("faithful"), Some(line));
+    assert_eq!(timeline.previous(Event::is_line).expect("deterministic"), Some(line));
     assert!(timeline.event_at(0, line.ordinal - 1).is_some_and(Event::is_line));
 
-    let landed = timeline.state().lab.landed().len();
-    let arrival = timeline.next(1000, |event| event.notes().next().is_some()).expect("faithful");
+    let stored = timeline.state().lab.stored().len();
+    let arrival = timeline.next(1000, |event| event.notes().next().is_some()).expect("deterministic");
     assert!(arrival.is_some());
-    assert_eq!(timeline.state().lab.landed().len(), landed + 1);
+    assert_eq!(timeline.state().lab.stored().len(), stored + 1);
 }
 
 #[test]
-fn acting_in_the_past_keeps_both_histories() {
+fn acting_in_the_past_keeps_both_branches() {
     let mut timeline = timeline();
-    timeline.seek(Instant(300_000)).expect("a faithful replay");
-    let undisturbed = timeline.state().lab.landed();
-    timeline.seek(Instant(100_000)).expect("a faithful replay");
+    timeline.seek(Instant(300_000)).expect("a deterministic replay");
+    let undisturbed = timeline.state().lab.stored();
+    timeline.seek(Instant(100_000)).expect("a deterministic replay");
     let server = timeline.state().lab.server;
-    let forked = timeline.act(Action::Inflict(Fault::Kill(server)));
+    let forked = timeline.act(Action::Inject(Fault::Kill(server)));
     assert_eq!((forked.branch, forked.at), (1, Instant(100_000)));
 
-    timeline.seek(Instant(300_000)).expect("a faithful replay");
-    let disturbed = timeline.state().lab.landed();
+    timeline.seek(Instant(300_000)).expect("a deterministic replay");
+    let disturbed = timeline.state().lab.stored();
     assert!(disturbed.len() < undisturbed.len());
-    // Before the fork both are one history, and it can be visited from the new branch.
-    timeline.seek(Instant(50_000)).expect("a faithful replay");
+    // The new branch can seek into the shared history before the fork.
+    timeline.seek(Instant(50_000)).expect("a deterministic replay");
     assert_eq!(timeline.position().branch, 1);
-    let early = timeline.state().lab.landed();
+    let early = timeline.state().lab.stored();
     assert!(early.len() < disturbed.len());
 
-    timeline.switch(0).expect("a faithful replay");
-    timeline.seek(Instant(300_000)).expect("a faithful replay");
-    assert_eq!(timeline.state().lab.landed(), undisturbed);
+    timeline.switch(0).expect("a deterministic replay");
+    timeline.seek(Instant(300_000)).expect("a deterministic replay");
+    assert_eq!(timeline.state().lab.stored(), undisturbed);
     let journal = timeline.journal(1);
     assert_eq!((journal.seed, journal.experiment.as_str(), journal.actions.len()), (3, "lesson", 1));
     assert_eq!(timeline.journal(0).actions.len(), 0);
@@ -165,48 +165,48 @@ fn acting_in_the_past_keeps_both_histories() {
 #[test]
 fn a_journal_replayed_on_a_fresh_timeline_gives_the_same_state() {
     let mut first = timeline();
-    first.seek(Instant(100_000)).expect("a faithful replay");
+    first.seek(Instant(100_000)).expect("a deterministic replay");
     let server = first.state().lab.server;
-    first.act(Action::Inflict(Fault::Kill(server)));
-    first.seek(Instant(120_000)).expect("a faithful replay");
-    first.act(Action::Inflict(Fault::Start { process: server, boot: Duration(10_000) }));
-    first.seek(Instant(300_000)).expect("a faithful replay");
+    first.act(Action::Inject(Fault::Kill(server)));
+    first.seek(Instant(120_000)).expect("a deterministic replay");
+    first.act(Action::Inject(Fault::Start { process: server, boot: Duration(10_000) }));
+    first.seek(Instant(300_000)).expect("a deterministic replay");
 
     let mut second = timeline();
     for taken in first.journal(2).actions {
-        second.seek_ordinal(taken.ordinal).expect("a faithful replay");
-        second.seek(taken.at).expect("a faithful replay");
+        second.seek_ordinal(taken.ordinal).expect("a deterministic replay");
+        second.seek(taken.at).expect("a deterministic replay");
         assert_eq!(second.position().ordinal, taken.ordinal);
         second.act(taken.action);
     }
-    second.seek(Instant(300_000)).expect("a faithful replay");
+    second.seek(Instant(300_000)).expect("a deterministic replay");
     assert_eq!(second.state().lab.world.trace_hash(), first.state().lab.world.trace_hash());
 }
 
 #[test]
-fn the_why_of_an_event_crosses_into_the_history_before_the_fork() {
+fn a_causal_chain_continues_into_the_parent_branch() {
     let mut timeline = timeline();
-    timeline.seek(Instant(100_000)).expect("a faithful replay");
+    timeline.seek(Instant(100_000)).expect("a deterministic replay");
     let server = timeline.state().lab.server;
-    timeline.act(Action::Inflict(Fault::Stop(server)));
-    let lined = timeline.next(1000, Event::is_line).expect("faithful").expect("a line");
-    let line = timeline.event_at(1, lined.ordinal - 1).expect("recorded").id;
+    timeline.act(Action::Inject(Fault::Stop(server)));
+    let position = timeline.next(1000, Event::is_line).expect("deterministic").expect("a line");
+    let line = timeline.event_at(1, position.ordinal - 1).expect("recorded").id;
     assert_eq!(line.branch, 1);
     let chain = why(&timeline, line, 1000);
     assert_eq!(chain.last().map(|link| link.event.branch), Some(0));
 }
 
-/// A lesson whose replays go astray: it counts how often it was cloned.
+/// A lesson whose state hash changes with every clone, so that replays diverge.
 #[derive(Debug)]
-struct Forgetful(Lesson, u64);
+struct Nondeterministic(Lesson, u64);
 
-impl Clone for Forgetful {
-    fn clone(&self) -> Forgetful {
-        Forgetful(self.0.clone(), self.1 + 1)
+impl Clone for Nondeterministic {
+    fn clone(&self) -> Nondeterministic {
+        Nondeterministic(self.0.clone(), self.1 + 1)
     }
 }
 
-impl Replayable for Forgetful {
+impl Replayable for Nondeterministic {
     type Action = Action;
 
     fn step(&mut self, trace: &mut dyn Trace) -> bool {
@@ -230,7 +230,7 @@ impl Replayable for Forgetful {
 }
 
 #[test]
-fn a_replay_that_differs_from_the_first_run_is_an_error_not_a_wrong_picture() {
-    let mut timeline = Timeline::new(3, "lesson", Forgetful(Lesson::new(), 0), Store::default());
+fn a_diverging_replay_is_an_error() {
+    let mut timeline = Timeline::new(3, "lesson", Nondeterministic(Lesson::new(), 0), Store::default());
     timeline.seek_ordinal(40).expect_err("the state hash at event 32 differs");
 }

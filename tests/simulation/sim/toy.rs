@@ -1,4 +1,4 @@
-//! A server and a client so small that every instant of theirs can be foretold.
+//! A minimal server and client with predictable timing.
 
 use std::collections::VecDeque;
 
@@ -16,17 +16,17 @@ pub enum Toy {
     Client(Client),
 }
 
-/// Keeps what it hears and echoes it.
+/// Stores each request and echoes it.
 #[derive(Debug, Clone, Default)]
 pub struct Server {
-    /// Survives every life, as a disk does.
+    /// Survives restarts.
     pub disk: Vec<Bytes>,
     /// Pause reads as soon as a peer connects.
-    pub deaf: bool,
+    pub pause_reads: bool,
     pub silent: bool,
     /// Add a random number to every note.
-    pub noisy: bool,
-    /// Ask for a tick every so often, and count them.
+    pub random_notes: bool,
+    /// The interval between ticks, which are recorded in `ticks`.
     pub every: Option<Duration>,
     pub ticks: Vec<Instant>,
     pub conns: Vec<ConnId>,
@@ -34,12 +34,12 @@ pub struct Server {
     pub rng: Option<Rng>,
 }
 
-/// Connects when it is told to send, and acks what the send buffer took, as acks=0 does.
+/// Connects on the first send. Like acks=0, a send succeeds once the send buffer accepts it.
 #[derive(Debug, Clone, Default)]
 pub struct Client {
     pub conn: Option<ConnId>,
-    pub heard: Vec<Bytes>,
-    pub ends: Vec<(CloseReason, Instant)>,
+    pub received: Vec<Bytes>,
+    pub closes: Vec<(CloseReason, Instant)>,
     connecting: bool,
     attempts: u64,
     correlation: i32,
@@ -126,7 +126,7 @@ impl Server {
             Input::Listening { .. } => emit(EffectKind::Note(Note::Serving { broker_epoch: 1 })),
             Input::Opened { conn, .. } => {
                 self.conns.push(conn);
-                if self.deaf {
+                if self.pause_reads {
                     emit(EffectKind::PauseReads(conn));
                 }
             }
@@ -134,7 +134,7 @@ impl Server {
                 let offset = self.disk.len() as i64;
                 self.disk.push(bytes.clone());
                 let broker_epoch = match &mut self.rng {
-                    Some(rng) if self.noisy => rng.next_u64() as i64,
+                    Some(rng) if self.random_notes => rng.next_u64() as i64,
                     _ => offset,
                 };
                 emit(EffectKind::Note(Note::Serving { broker_epoch }));
@@ -192,11 +192,11 @@ impl Client {
                     emit(EffectKind::Reply(call, Reply::Done));
                 }
             }
-            Input::Bytes { bytes, .. } => self.heard.push(bytes),
+            Input::Bytes { bytes, .. } => self.received.push(bytes),
             Input::Closed { why, .. } | Input::ConnectFailed { why, .. } => {
                 self.connecting = false;
                 self.conn = None;
-                self.ends.push((why, at.now.mono));
+                self.closes.push((why, at.now.mono));
                 let failed: Vec<CallId> = self
                     .unacked
                     .drain(..)
@@ -234,7 +234,7 @@ pub struct Lab {
     calls: u64,
 }
 
-pub fn still_link() -> LinkSpec {
+pub fn fixed_link() -> LinkSpec {
     LinkSpec { delay: Duration(DELAY_US), jitter: Duration::ZERO, bytes_per_second: 0, ..LinkSpec::default() }
 }
 
@@ -292,11 +292,11 @@ impl Lab {
     }
 
     /// The payloads that the server has handled, in order.
-    pub fn landed(&self) -> Vec<String> {
+    pub fn stored(&self) -> Vec<String> {
         self.server().disk.iter().map(|frame| String::from_utf8_lossy(&frame[12..]).into_owned()).collect()
     }
 
-    /// When the call was answered in order.
+    /// The time at which the call succeeded.
     pub fn done_at(&self, call: CallId) -> Option<u64> {
         self.replies.iter().find(|(_, of, reply)| *of == call && *reply == Reply::Done).map(|(at, ..)| at.0)
     }

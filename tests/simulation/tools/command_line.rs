@@ -70,7 +70,7 @@ fn the_chapters_other_commands_are_recognised() {
 }
 
 #[test]
-fn what_is_more_than_one_command_is_an_error() {
+fn shell_syntax_beyond_one_command_is_an_error() {
     for line in ["kafka-topics --list | grep a", "kafka-console-producer < file", "ls; ls", "docker kill -s HUP k1"] {
         assert!(parse(line).is_err(), "{line}");
     }

@@ -30,7 +30,7 @@ fn the_tools_follow_a_failover_and_a_preferred_election() {
     stdout(&mut cluster, "echo a | kafka-console-producer --topic t");
     let before = stdout(&mut cluster, "kafka-get-offsets --topic t");
     cluster.fault(Fault::Kill(cluster.brokers[1]));
-    // The dead broker stays the leader until its session expires, so this call is retried.
+    // The killed broker stays the leader until its session expires, so this call is retried.
     assert_eq!(stdout(&mut cluster, "kafka-get-offsets --topic t"), before);
     assert_eq!(
         stdout(&mut cluster, "kafka-topics --describe --unavailable-partitions"),
@@ -153,7 +153,7 @@ fn a_time_from_a_log_line_resets_to_the_next_record() {
 }
 
 #[test]
-fn what_is_not_supported_is_named() {
+fn unsupported_options_are_reported_with_a_hint() {
     let mut cluster = Cluster::new(1);
     for (line, message) in [
         ("kafka-topics --list --zookeeper localhost:2181", "Use --bootstrap-server localhost:9092 instead."),

@@ -45,9 +45,9 @@ fn pages_list_the_batches_that_kafkas_dump_log_prints() {
         for batch in &page.batches {
             let line = lines.next().unwrap();
             assert!(line.starts_with(&format!("baseOffset: {} lastOffset: {}", batch.base_offset, batch.last_offset)));
-            let place =
+            let location =
                 format!("position: {} CreateTime: {} size: {}", batch.position, batch.max_timestamp, batch.size);
-            assert!(line.contains(&place) && batch.is_crc_valid, "{line}");
+            assert!(line.contains(&location) && batch.is_crc_valid, "{line}");
         }
         assert_eq!(page.damage, None);
         position = page.next;

@@ -1,4 +1,4 @@
-//! What a reader of acks-0 sees: where a record is lost, why, and the bytes of its frame.
+//! The acks-0 experiment in the viewer: lost records, their causes, frame bytes and branches.
 
 use steplog::experiment::Setting;
 use steplog::native::experiment;
@@ -22,7 +22,7 @@ fn records_in(viewer: &Viewer, state: RecordState) -> Vec<usize> {
 }
 
 #[test]
-fn the_lost_records_of_the_page_are_those_of_the_facts() {
+fn the_lost_records_match_the_lost_fact() {
     let viewer = at_end();
     let lost = records_in(&viewer, RecordState::Lost);
     let fact = viewer.report().facts.into_iter().find(|fact| fact.name == "lost").unwrap();
@@ -34,7 +34,7 @@ fn the_lost_records_of_the_page_are_those_of_the_facts() {
 }
 
 #[test]
-fn a_lost_record_is_lost_because_its_frame_was_lost_because_the_broker_was_killed() {
+fn a_lost_record_is_traced_to_its_lost_frame_and_the_kill() {
     let viewer = at_end();
     let lost = records_in(&viewer, RecordState::Lost)[0];
     let links = viewer.why(lost);
@@ -42,7 +42,7 @@ fn a_lost_record_is_lost_because_its_frame_was_lost_because_the_broker_was_kille
     use WhyKind::{Dying, FrameLost, FrameSent, Killed, Ok, SendCalled, Written};
     assert_eq!(kinds, [FrameLost, Killed, Dying, FrameSent, SendCalled, Ok, Written]);
     let at = |kind: WhyKind| links.iter().find(|link| link.kind == kind).unwrap().at;
-    assert!(at(Ok) < at(FrameLost), "the producer was told ok before the loss");
+    assert!(at(Ok) < at(FrameLost), "the record was reported as sent before it was lost");
     assert_eq!((at(Dying), at(Killed)), (3_000_000, 3_100_000));
 }
 
@@ -55,7 +55,7 @@ fn the_causes_of_a_stored_record_go_back_in_time_to_its_send() {
 }
 
 #[test]
-fn before_the_kill_a_lost_record_is_ok_and_on_its_way() {
+fn before_the_kill_a_lost_record_is_reported_as_sent_and_in_flight() {
     let mut viewer = at_end();
     let lost = records_in(&viewer, RecordState::Lost)[0];
     viewer.seek(3_050_000).unwrap();
@@ -105,20 +105,20 @@ fn the_log_on_the_page_is_the_segment_on_the_disk() {
     assert_eq!(records as i64, ends.log_end_offset);
 }
 
-/// A Produce request that is delivered, of a record that the log has in the end.
-fn a_produce(viewer: &Viewer) -> usize {
-    let is_it = |frame: &steplog::view::FrameRow| {
+/// The index of the delivered Produce request with record 10.
+fn delivered_produce(viewer: &Viewer) -> usize {
+    let is_match = |frame: &steplog::view::FrameRow| {
         frame.api_key == 0 && frame.kind == FrameKind::Request && frame.outcome == 1 && frame.records == (10, 10)
     };
-    viewer.story().frames.iter().position(is_it).expect("a Produce")
+    viewer.story().frames.iter().position(is_match).expect("a Produce")
 }
 
 #[test]
-fn a_reader_who_acts_on_a_frame_of_the_past_begins_a_branch_and_the_old_one_stays() {
+fn a_fault_on_a_past_frame_starts_a_branch_and_keeps_the_original() {
     let mut viewer = at_end();
-    let frame = a_produce(&viewer);
+    let frame = delivered_produce(&viewer);
     let (sent, hash) = (viewer.story().frames[frame].sent, viewer.lab().world().trace_hash());
-    let landed = |viewer: &Viewer| viewer.branches().map(|branch| branch.ends.unwrap().facts).collect::<Vec<_>>();
+    let branch_facts = |viewer: &Viewer| viewer.branches().map(|branch| branch.ends.unwrap().facts).collect::<Vec<_>>();
     let acted = viewer.act(frame, FrameAction::CutBefore(Duration::ZERO)).unwrap().expect("the frame is there");
     assert_eq!((viewer.branch(), viewer.at()), (1, sent));
     assert!(!viewer.at_end());
@@ -127,8 +127,8 @@ fn a_reader_who_acts_on_a_frame_of_the_past_begins_a_branch_and_the_old_one_stay
     let acted = branches[1].acted.as_ref().unwrap();
     let ViewerAction::Frame { write, action, frame } = &acted.deed else { panic!("to a frame") };
     assert_eq!((branches[1].parent, acted.at, frame.records), (Some(0), sent, (10, 10)));
-    // acks=0: a lost request more is a record lost more.
-    let [before, after] = &landed(&viewer)[..] else { panic!("two branches") };
+    // With acks=0, each lost request loses another record.
+    let [before, after] = &branch_facts(&viewer)[..] else { panic!("two branches") };
     let value = |facts: &[steplog::experiment::Judged], name: &str| {
         facts.iter().find(|fact| fact.name == name).and_then(|fact| fact.value.clone()).unwrap()
     };
@@ -152,9 +152,9 @@ fn a_reader_who_acts_on_a_frame_of_the_past_begins_a_branch_and_the_old_one_stay
 }
 
 #[test]
-fn what_is_not_under_way_cannot_be_acted_on_where_a_journal_says_so() {
+fn a_fault_on_a_frame_that_is_not_in_flight_is_not_applied() {
     let mut viewer = at_end();
-    let frame = viewer.story().frames[a_produce(&viewer)];
+    let frame = viewer.story().frames[delivered_produce(&viewer)];
     let write = frame.write().and_then(WriteId::of).unwrap();
     assert_eq!(viewer.act_at(viewer.ordinal(), write, FrameAction::SendAgain), Ok(None));
     assert_eq!(viewer.branch(), 0);
@@ -163,16 +163,16 @@ fn what_is_not_under_way_cannot_be_acted_on_where_a_journal_says_so() {
 #[test]
 fn a_frame_that_is_sent_again_is_drawn_twice_with_the_same_bytes() {
     let mut viewer = at_end();
-    let frame = a_produce(&viewer);
+    let frame = delivered_produce(&viewer);
     let bytes = viewer.frame(frame).unwrap().bytes;
     let frame = viewer.act(frame, FrameAction::SendAgain).unwrap().unwrap();
     let story = viewer.story();
-    let twins: Vec<usize> = (0..story.frames.len()).filter(|index| story.frames[*index].records == (10, 10)).collect();
-    assert_eq!(twins.len(), 2);
-    assert!(twins.contains(&frame));
-    for twin in twins {
-        assert_eq!(viewer.frame(twin).unwrap().bytes, bytes);
-        assert_eq!(viewer.story().frames[twin].outcome, 1);
+    let copies: Vec<usize> = (0..story.frames.len()).filter(|index| story.frames[*index].records == (10, 10)).collect();
+    assert_eq!(copies.len(), 2);
+    assert!(copies.contains(&frame));
+    for copy in copies {
+        assert_eq!(viewer.frame(copy).unwrap().bytes, bytes);
+        assert_eq!(viewer.story().frames[copy].outcome, 1);
     }
 }
 
@@ -181,7 +181,7 @@ fn acks(value: &str) -> Setting {
 }
 
 #[test]
-fn with_acks_all_from_just_before_the_kill_on_no_record_is_lost_that_was_told_ok() {
+fn switching_to_acks_all_before_the_kill_loses_no_acknowledged_record() {
     let mut viewer = acks_0();
     let at = viewer.at();
     viewer.set(acks("all")).unwrap();
@@ -192,14 +192,14 @@ fn with_acks_all_from_just_before_the_kill_on_no_record_is_lost_that_was_told_ok
     let lost = |branch: usize| branches[branch].fates.iter().filter(|fate| **fate == Some(RecordState::Lost)).count();
     assert!(lost(0) > 0);
     assert_eq!(lost(1), 0);
-    // An idempotent producer first asks for an id, which is why its next record is written a little later.
+    // An idempotent producer first requests a producer id, which delays its next record.
     let differs = branches[1].differs.expect("they differ");
     assert_eq!(differs.mark.kind, MarkKind::Ok, "{differs:?}");
     assert!(!differs.here && differs.mark.at >= at);
 }
 
 #[test]
-fn a_setting_that_is_there_already_changes_nothing() {
+fn setting_the_current_value_changes_nothing() {
     let mut viewer = acks_0();
     viewer.set(acks("0")).unwrap();
     let branch = viewer.branches().last().unwrap();
@@ -207,7 +207,7 @@ fn a_setting_that_is_there_already_changes_nothing() {
 }
 
 #[test]
-fn what_kafka_refuses_is_refused_in_its_words_and_nothing_is_done() {
+fn an_invalid_setting_is_rejected_with_kafkas_message() {
     let mut viewer = acks_0();
     let refused = viewer.set(acks("2")).unwrap_err().to_string();
     assert_eq!(

@@ -44,12 +44,12 @@ fn an_offset_sent_to_a_transaction_is_pending_until_it_commits() {
 }
 
 #[test]
-fn a_restarted_producers_records_are_at_the_offsets_that_it_was_told() {
+fn a_restarted_producers_records_are_shown_at_their_acknowledged_offsets() {
     let viewer = open("external-database");
     let acknowledged = viewer.story().records.iter().filter_map(|record| Some((record.ok?.1, record.offset(u64::MAX))));
-    let (told, shown): (Vec<i64>, Vec<i64>) = acknowledged.unzip();
-    assert!(!told.is_empty());
-    assert_eq!(shown, told);
+    let (acked, shown): (Vec<i64>, Vec<i64>) = acknowledged.unzip();
+    assert!(!acked.is_empty());
+    assert_eq!(shown, acked);
 }
 
 #[test]

@@ -1,9 +1,9 @@
-//! A few bytes that say they are many.
+//! Decompression bombs.
 
 use bytes::Bytes;
 use steplog::record::{Batch, BatchBuilder, Codec, ProducerIdentity, RECORD_BATCH_OVERHEAD};
 
-/// A frame of blocks that each say: one byte, 131072 times.
+/// A zstd frame of RLE blocks, each of which expands to 128 KiB.
 pub fn zstd(blocks: usize) -> Vec<u8> {
     let mut frame = vec![0x28, 0xb5, 0x2f, 0xfd, 0x00, 0x58];
     for block in 1..=blocks {
@@ -14,7 +14,7 @@ pub fn zstd(blocks: usize) -> Vec<u8> {
     frame
 }
 
-/// The same as a batch that says it has one record.
+/// A batch with a record count of one, whose payload is [`zstd`].
 pub fn batch(blocks: usize) -> Batch<Bytes> {
     let mut one = BatchBuilder::new();
     one.append(0, None, None, std::iter::empty());
@@ -24,7 +24,7 @@ pub fn batch(blocks: usize) -> Batch<Bytes> {
     batch[8..12].copy_from_slice(&length.to_be_bytes());
     batch[22] = Codec::Zstd as u8;
     let mut batch = Batch::new(batch).expect("a batch");
-    // Sets the CRC right.
+    // Recomputes the CRC.
     batch.set_producer(ProducerIdentity::NONE);
     Batch::new(batch.into_bytes().into()).expect("a batch")
 }

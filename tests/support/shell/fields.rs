@@ -1,4 +1,4 @@
-//! The fields of any answer as JSON, under Kafka's names, from the tree that readers see.
+//! Decodes any response to JSON, with Kafka's field names.
 
 use bytes::Bytes;
 use serde_json::{Value, json};
@@ -6,7 +6,7 @@ use steplog::wire::json::frame_to_json;
 use steplog::wire::schema::Kind;
 use steplog::wire::{ApiKey, tree};
 
-/// The body of a response with its correlation id; `None` if it cannot be read to its end.
+/// The body of a response with its correlation id; `None` if it is malformed.
 pub fn response(frame: &Bytes, key: ApiKey, version: i16) -> Option<Value> {
     let (tree, error) = tree::response(frame, key, version);
     if error.is_some() {

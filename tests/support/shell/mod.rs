@@ -1,5 +1,5 @@
-//! A small shell for tests: drives one server on a virtual clock over a memory disk, answers its flushes at once, and
-//! keeps what it sends to each connection.
+//! Drives one server with a virtual clock and an in-memory disk. Completes flushes immediately, and records what the
+//! server sends on each connection.
 
 pub mod bomb;
 pub mod fields;
@@ -21,7 +21,7 @@ use steplog::wire::messages::broker_lifecycle::{
 };
 use steplog::wire::{Message, RequestHeader, Uuid, decode_response, encode_request};
 
-/// It is numbered behind the one for clients.
+/// Follows the client listener, which has id 0.
 pub const CONTROLLER_LISTENER: ListenerId = ListenerId(1);
 pub const WALL_MS: i64 = 1_795_988_550_000;
 
@@ -36,7 +36,7 @@ pub struct Shell<D: Disk = MemoryDisk> {
     pub stalled: BTreeSet<ConnId>,
     pub closed: BTreeSet<ConnId>,
     pub paused: BTreeSet<ConnId>,
-    /// While this is `Some`, flushes are collected in it instead of being carried out.
+    /// While this is `Some`, flushes are queued here instead of executed.
     pub held_flushes: Option<Vec<(FileId, FlushToken)>>,
     pub listening: bool,
     pub notes: Vec<Note>,
@@ -45,13 +45,13 @@ pub struct Shell<D: Disk = MemoryDisk> {
     pub exit: Option<(i32, ExitReason)>,
 }
 
-/// What a client sees after it has sent something.
+/// The outcome of a request.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Seen {
     /// A frame, without its size.
     Reply(Bytes),
     Closed,
-    /// Nothing within the time it waited; the connection is open.
+    /// No response before the timeout. The connection is still open.
     Nothing,
 }
 
@@ -64,7 +64,7 @@ pub fn config(more: &[(&str, &str)]) -> ServerConfig {
     config
 }
 
-/// A request as it goes over the wire, with its size in front.
+/// Encodes a request with its length prefix.
 pub fn frame<M: Message>(version: i16, correlation_id: i32, body: &M) -> Bytes {
     frame_from("test", version, correlation_id, body)
 }
@@ -82,14 +82,14 @@ pub fn frame_from<M: Message>(client_id: &str, version: i16, correlation_id: i32
 }
 
 impl Shell {
-    /// A server that has come to serve.
+    /// Starts a server on an empty disk, and asserts that it is listening.
     pub fn start(config: ServerConfig) -> Shell {
         let shell = Shell::start_on(config, MemoryDisk::new(), 1);
         assert!(shell.listening, "not serving after the start: {:?}", shell.exit);
         shell
     }
 
-    /// The process dies; the next life is over the same disk.
+    /// Kills the process, and returns its disk for a restart.
     pub fn kill(self) -> MemoryDisk {
         let mut disk = self.server.into_disk();
         disk.process_kill();
@@ -119,7 +119,7 @@ impl<D: Disk> Shell<D> {
         shell
     }
 
-    /// Feeds one input and all that follows from it at this instant.
+    /// Handles one input, and all inputs that it triggers without advancing the clock.
     pub fn feed(&mut self, input: Input) {
         let mut inputs = VecDeque::from([input]);
         while let Some(input) = inputs.pop_front() {
@@ -132,17 +132,17 @@ impl<D: Disk> Shell<D> {
             let mut effects = Vec::new();
             self.server.handle(At { event, now }, input, &mut effects);
             for effect in effects {
-                assert!(effect.because.earlier.iter().all(|cause| *cause < event), "a cause lies in the past");
-                self.carry_out(&effect.kind, &mut inputs);
+                assert!(effect.because.earlier.iter().all(|cause| *cause < event), "a cause must precede its effect");
+                self.execute(&effect.kind, &mut inputs);
                 self.effects.push(effect);
             }
         }
     }
 
-    fn carry_out(&mut self, kind: &EffectKind, inputs: &mut VecDeque<Input>) {
+    fn execute(&mut self, kind: &EffectKind, inputs: &mut VecDeque<Input>) {
         match kind {
             EffectKind::Listen { listener, address } => {
-                // Clients' listeners come first; the controller's opens before anything is served.
+                // The controller listener opens earlier, so only the client listener shows that the server is ready.
                 self.listening |= *listener == ListenerId(0);
                 inputs.push_back(Input::Listening { listener: *listener, address: address.clone() });
             }
@@ -172,7 +172,7 @@ impl<D: Disk> Shell<D> {
             EffectKind::Slice(token) => inputs.push_back(Input::Slice(*token)),
             EffectKind::Exit { code, why } => self.exit = Some((*code, why.clone())),
             EffectKind::Note(note) => self.notes.push(note.clone()),
-            EffectKind::Connect { .. } | EffectKind::Reply(..) => panic!("a server does not do that: {kind:?}"),
+            EffectKind::Connect { .. } | EffectKind::Reply(..) => panic!("unexpected effect from a server: {kind:?}"),
         }
     }
 
@@ -228,7 +228,7 @@ impl<D: Disk> Shell<D> {
         }
     }
 
-    /// The answer to a request, which must come at once.
+    /// Sends a request on a new connection. The response must be immediate.
     pub fn ask<A: Message>(&mut self, version: i16, body: &impl Message) -> A {
         self.ask_at(ListenerId(0), version, body)
     }
@@ -236,10 +236,10 @@ impl<D: Disk> Shell<D> {
     pub fn ask_at<A: Message>(&mut self, listener: ListenerId, version: i16, body: &impl Message) -> A {
         let conn = self.connect_to(listener);
         self.send(conn, frame(version, 1, body));
-        decode_response(&self.next_frame(conn).expect("an answer"), version).expect("readable").1
+        decode_response(&self.next_frame(conn).expect("a response"), version).expect("readable").1
     }
 
-    /// Tells the controller what another broker would that joins the cluster. Its session lasts nine seconds.
+    /// Registers and unfences another broker. Its session lasts nine seconds.
     pub fn register_broker(&mut self, broker_id: i32, port: u16) {
         let features = SUPPORTED_FEATURES.iter().map(|feature| Feature {
             name: feature.name.to_string(),
@@ -269,11 +269,11 @@ impl<D: Disk> Shell<D> {
             current_metadata_offset: broker_epoch,
             ..Default::default()
         };
-        let answer: BrokerHeartbeatResponse = self.ask_at(CONTROLLER_LISTENER, 1, &heartbeat);
-        assert!(!answer.is_fenced, "{answer:?}");
+        let response: BrokerHeartbeatResponse = self.ask_at(CONTROLLER_LISTENER, 1, &heartbeat);
+        assert!(!response.is_fenced, "{response:?}");
     }
 
-    /// Goes to the next timer, at most to `until`; false if there is none before it.
+    /// Fires the next timer that is due by `until`. If there is none, advances to `until` and returns false.
     pub fn step(&mut self, until: Instant) -> bool {
         match self.server.next_timeout() {
             Some(due) if due <= until && self.exit.is_none() => {

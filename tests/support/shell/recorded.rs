@@ -1,11 +1,11 @@
-//! Recorded answers of Apache Kafka, and what may differ from them.
+//! Responses recorded from Apache Kafka, and steplog's known differences from them.
 
 use std::collections::BTreeMap;
 use std::io::Read;
 
 use serde_json::Value;
 
-/// Reads a packed fixture; a missing one fails the test.
+/// Reads a JSON fixture, decompressing it if its name ends in `.gz`.
 pub fn fixture(name: &str) -> Value {
     let path = format!("{}/tests/fixtures/broker/{name}", env!("CARGO_MANIFEST_DIR"));
     let bytes = std::fs::read(&path).unwrap_or_else(|error| panic!("{path}: {error}"));
@@ -35,7 +35,7 @@ pub fn replace(bytes: &mut [u8], from: &[u8], to: &[u8]) {
 
 /// The two lists of `differences.json` for one set of cases.
 pub struct Differences {
-    /// Case → what we answer instead.
+    /// steplog's response, by case.
     deliberate: BTreeMap<String, Value>,
     not_yet: BTreeMap<String, String>,
     problems: Vec<String>,
@@ -66,31 +66,33 @@ impl Differences {
         differences
     }
 
-    /// Compares one case; both lists are held to what they say.
+    /// Compares one case. A listed case must differ from Kafka as its entry says.
     pub fn compare(&mut self, case: &str, kafka: &Value, ours: &Value) {
         self.seen.push(case.to_string());
         let equal = kafka == ours;
         match (self.deliberate.get(case), self.not_yet.get(case)) {
-            (Some(_), Some(_)) => self.problems.push(format!("{case}: stands in both lists")),
-            (Some(_), None) if equal => self.problems.push(format!("{case}: is listed as different, and is not")),
+            (Some(_), Some(_)) => self.problems.push(format!("{case}: is in both lists")),
+            (Some(_), None) if equal => {
+                self.problems.push(format!("{case}: is listed as different, but matches Kafka"))
+            }
             (Some(listed), None) if listed != ours => {
-                self.problems.push(format!("{case}: is listed with\n  {listed}\nand we answer\n  {ours}"));
+                self.problems.push(format!("{case}: is listed with\n  {listed}\nbut steplog returned\n  {ours}"));
             }
             (None, Some(issue)) if equal => {
-                self.problems.push(format!("{case}: waits for issue {issue}, and passes: take it off the list"));
+                self.problems.push(format!("{case}: is listed under issue {issue}, but passes: remove it"));
             }
             (None, None) if !equal => {
-                self.problems.push(format!("{case}: Kafka answers\n  {kafka}\nand we\n  {ours}"));
+                self.problems.push(format!("{case}: Kafka returned\n  {kafka}\nbut steplog returned\n  {ours}"));
             }
             _ => {}
         }
     }
 
-    /// Fails if anything was wrong, or if a listed case does not exist.
+    /// Panics if any comparison failed, or if a listed case does not exist.
     pub fn finish(mut self) {
         for listed in self.deliberate.keys().chain(self.not_yet.keys()) {
             if !self.seen.contains(listed) {
-                self.problems.push(format!("{listed}: is listed and no such case was seen"));
+                self.problems.push(format!("{listed}: is listed, but there is no such case"));
             }
         }
         assert!(

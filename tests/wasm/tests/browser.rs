@@ -69,7 +69,7 @@ async fn a_replay_from_the_middle_ends_where_the_first_run_did() {
 }
 
 #[wasm_bindgen_test]
-async fn what_is_drawn_after_a_seek_is_what_was_drawn_before() {
+async fn seeking_back_restores_the_same_views() {
     let session = run(&load("acks-0").await, 1);
     let options = JSON::parse(r#"{ "columns": 12, "chips": 6, "topics": [] }"#).unwrap();
     let draw = |session: &Session| {
@@ -83,7 +83,7 @@ async fn what_is_drawn_after_a_seek_is_what_was_drawn_before() {
 }
 
 #[wasm_bindgen_test]
-async fn a_truncated_lesson_is_refused_with_a_sentence() {
+async fn a_truncated_lesson_is_rejected_with_a_message() {
     let error = Session::new(&load("acks-0").await[..40], None, &Object::new()).err().unwrap();
     assert!(get(&error, "message").as_string().unwrap().contains("truncated or corrupt"));
 }

@@ -1,38 +1,38 @@
-//! Requests that no client sends. How each ends is Kafka's: recorded from Apache Kafka 4.3.0 (`edge-replies.json`).
+//! Malformed requests. The expected outcomes were recorded from Apache Kafka 4.3.0 (`edge-replies.json`).
 
 use std::io::{ErrorKind, Read, Write};
 use std::net::TcpStream;
 use std::time::Duration;
 
-use super::broker_process::{Broker, PATIENCE, uninterrupted};
+use super::broker_process::{Broker, TIMEOUT, uninterrupted};
 
-/// How a connection ended up after a request.
+/// The state of a connection after a request.
 #[derive(Debug, PartialEq, Eq)]
-enum Ending {
+enum Outcome {
     Closed,
-    /// Nothing came in time, and it is still open.
+    /// Still open, with no response before the timeout.
     Waiting,
-    Answered(Vec<u8>),
+    Response(Vec<u8>),
 }
 
 fn bytes(hex: &str) -> Vec<u8> {
     (0..hex.len()).step_by(2).map(|at| u8::from_str_radix(&hex[at..at + 2], 16).expect("hex")).collect()
 }
 
-fn send(address: &str, request: &[u8]) -> Ending {
+fn send(address: &str, request: &[u8]) -> Outcome {
     let mut stream = TcpStream::connect(address).expect("the broker accepts");
-    stream.write_all(request).expect("the broker takes bytes");
-    ending(&mut stream, PATIENCE)
+    stream.write_all(request).expect("the request can be written");
+    receive(&mut stream, TIMEOUT)
 }
 
-fn ending(stream: &mut TcpStream, patience: Duration) -> Ending {
-    stream.set_read_timeout(Some(patience)).expect("a timeout can be set");
+fn receive(stream: &mut TcpStream, timeout: Duration) -> Outcome {
+    stream.set_read_timeout(Some(timeout)).expect("a timeout can be set");
     let mut buffer = vec![0; 64 * 1024];
     match uninterrupted(|| stream.read(&mut buffer)) {
-        Ok(0) => Ending::Closed,
-        Ok(read) => Ending::Answered(buffer[..read].to_vec()),
-        Err(error) if matches!(error.kind(), ErrorKind::WouldBlock | ErrorKind::TimedOut) => Ending::Waiting,
-        Err(error) if matches!(error.kind(), ErrorKind::ConnectionReset | ErrorKind::BrokenPipe) => Ending::Closed,
+        Ok(0) => Outcome::Closed,
+        Ok(read) => Outcome::Response(buffer[..read].to_vec()),
+        Err(error) if matches!(error.kind(), ErrorKind::WouldBlock | ErrorKind::TimedOut) => Outcome::Waiting,
+        Err(error) if matches!(error.kind(), ErrorKind::ConnectionReset | ErrorKind::BrokenPipe) => Outcome::Closed,
         Err(error) => panic!("{error}"),
     }
 }
@@ -40,9 +40,9 @@ fn ending(stream: &mut TcpStream, patience: Duration) -> Ending {
 const API_VERSIONS: &str = "0000000e0012000000000066000465646765";
 
 #[test]
-fn bad_requests_end_as_kafka_ends_them_and_touch_no_other_connection() {
+fn a_malformed_request_closes_only_its_own_connection() {
     let broker = Broker::start(&["--memory"]);
-    let mut bystander = TcpStream::connect(&broker.address).unwrap();
+    let mut other = TcpStream::connect(&broker.address).unwrap();
     let closed = [
         ("unknown api key 999", "0000000e03e7000000000001000465646765"),
         ("api key -1", "0000000effff000000000001000465646765"),
@@ -59,39 +59,39 @@ fn bad_requests_end_as_kafka_ends_them_and_touch_no_other_connection() {
         ("HTTP", "474554202f20485454502f312e310d0a0d0a"),
     ];
     for (case, request) in closed {
-        assert_eq!(send(&broker.address, &bytes(request)), Ending::Closed, "{case}");
-        bystander.write_all(&bytes(API_VERSIONS)).unwrap();
-        assert!(matches!(ending(&mut bystander, PATIENCE), Ending::Answered(_)), "the bystander, after {case}");
+        assert_eq!(send(&broker.address, &bytes(request)), Outcome::Closed, "{case}");
+        other.write_all(&bytes(API_VERSIONS)).unwrap();
+        assert!(matches!(receive(&mut other, TIMEOUT), Outcome::Response(_)), "the other connection, after {case}");
     }
 }
 
 #[test]
-fn a_truncated_frame_waits_for_its_rest() {
+fn an_incomplete_frame_keeps_the_connection_open() {
     let broker = Broker::start(&["--memory"]);
     let mut largest = TcpStream::connect(&broker.address).unwrap();
     largest.write_all(&bytes("06400000")).unwrap();
-    assert_eq!(ending(&mut largest, Duration::from_millis(200)), Ending::Waiting, "the largest size, no data");
+    assert_eq!(receive(&mut largest, Duration::from_millis(200)), Outcome::Waiting, "the largest size, no data");
     drop(largest);
     let request = bytes(API_VERSIONS);
     let mut stream = TcpStream::connect(&broker.address).unwrap();
     for piece in request[..request.len() - 1].chunks(3) {
         stream.write_all(piece).unwrap();
     }
-    assert_eq!(ending(&mut stream, Duration::from_millis(200)), Ending::Waiting);
+    assert_eq!(receive(&mut stream, Duration::from_millis(200)), Outcome::Waiting);
     stream.write_all(&request[request.len() - 1..]).unwrap();
-    assert!(matches!(ending(&mut stream, PATIENCE), Ending::Answered(_)));
+    assert!(matches!(receive(&mut stream, TIMEOUT), Outcome::Response(_)));
 }
 
 #[test]
-fn an_api_versions_of_the_future_is_answered_with_what_is_known() {
+fn an_unsupported_api_versions_request_gets_the_supported_range() {
     let broker = Broker::start(&["--memory"]);
     let request = bytes("000000170012006300000007000465646765000565646765023100");
     let expected = bytes("0000001000000007002300000001001200000004");
-    assert_eq!(send(&broker.address, &request), Ending::Answered(expected));
+    assert_eq!(send(&broker.address, &request), Outcome::Response(expected));
 }
 
 #[test]
-fn noise_of_every_kind_leaves_the_broker_serving() {
+fn the_broker_keeps_serving_after_random_bytes() {
     let broker = Broker::start(&["--memory"]);
     let mut state = 0x2545_f491_4f6c_dd1d_u64;
     for _ in 0..300 {
@@ -104,15 +104,15 @@ fn noise_of_every_kind_leaves_the_broker_serving() {
             })
             .collect();
         let mut stream = TcpStream::connect(&broker.address).unwrap();
-        // A valid size and key in front, so that the noise gets further than the size check.
+        // A valid size and API key let the random bytes pass the size check.
         let _ = stream.write_all(&[0, 0, 0, 200, 0, noise[0] % 68, 0, noise[1] % 14]);
         let _ = stream.write_all(&noise);
     }
-    assert!(matches!(send(&broker.address, &bytes(API_VERSIONS)), Ending::Answered(_)));
+    assert!(matches!(send(&broker.address, &bytes(API_VERSIONS)), Outcome::Response(_)));
 }
 
 #[test]
-fn requests_behind_one_another_are_answered_in_order() {
+fn pipelined_requests_get_responses_in_order() {
     let broker = Broker::start(&["--memory"]);
     let mut stream = TcpStream::connect(&broker.address).unwrap();
     let mut all = Vec::new();
@@ -122,7 +122,7 @@ fn requests_behind_one_another_are_answered_in_order() {
         all.extend(request);
     }
     stream.write_all(&all).unwrap();
-    stream.set_read_timeout(Some(PATIENCE)).unwrap();
+    stream.set_read_timeout(Some(TIMEOUT)).unwrap();
     for expected in 0..50u8 {
         let mut size = [0; 4];
         stream.read_exact(&mut size).unwrap();

@@ -1,4 +1,4 @@
-//! Experiments that a test writes itself: it tells the story, and here stands what every experiment has to say besides.
+//! Builds a complete experiment file from a test's scenario.
 
 const HEAD: &str = r#"
 seed = 1
@@ -9,8 +9,8 @@ focus = { nodes = [1], topics = ["t"], apis = ["Produce"] }
 opening = { at = "0 ms", question = { en = "a test", zh = "测试" } }
 "#;
 
-/// The experiment's file. Each fact is an expression and what it should be, written as in a file.
-pub fn experiment(story: &str, facts: &[(&str, &str)]) -> String {
+/// Each fact is an expression and its expected value, in experiment syntax.
+pub fn experiment(scenario: &str, facts: &[(&str, &str)]) -> String {
     let facts = facts.iter().enumerate().map(|(number, (is, expected))| {
         format!(
             r#"
@@ -24,5 +24,5 @@ source = "tests/story/mod.rs#/"
 "#
         )
     });
-    format!("{HEAD}{story}{}", facts.collect::<String>())
+    format!("{HEAD}{scenario}{}", facts.collect::<String>())
 }

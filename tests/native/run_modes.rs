@@ -1,4 +1,4 @@
-//! `steplog run` on real time.
+//! `steplog run --real` and `steplog run --bootstrap`.
 
 use std::path::Path;
 use std::process::{Command, Stdio};
@@ -7,13 +7,13 @@ use rustix::process::{Pid, Signal, kill_process};
 
 use super::broker_process::{Broker, stderr, steplog, wait_until};
 use crate::support::binary;
-use crate::support::story;
+use crate::support::scenario;
 
 fn entries(directory: &Path) -> usize {
     std::fs::read_dir(directory).unwrap().count()
 }
 
-/// Runs with a temporary directory of its own, so that what is left behind is seen.
+/// Uses `directory` as `TMPDIR`, so that a test can check for leftover files.
 fn run_in(directory: &Path, arguments: &[&str]) -> Command {
     let mut command = Command::new(binary());
     command.arg("run").args(arguments).env("TMPDIR", directory).stdin(Stdio::null());
@@ -22,7 +22,7 @@ fn run_in(directory: &Path, arguments: &[&str]) -> Command {
 }
 
 #[test]
-fn hello_runs_on_real_processes_twice_and_shows_that_the_file_is_what_was_fetched() {
+fn hello_runs_twice_on_real_processes_and_fetches_the_bytes_of_the_log_file() {
     let directory = tempfile::tempdir().unwrap();
     for _ in 0..2 {
         let output = run_in(directory.path(), &["hello", "--real", "--json"]).output().unwrap();
@@ -93,7 +93,7 @@ fn an_interrupted_run_ends_its_broker_and_removes_its_files() {
 #[test]
 fn hello_runs_against_any_cluster_with_topics_of_its_own() {
     let broker = Broker::start(&["--memory"]);
-    // Of several addresses the first may be a dead node's.
+    // The first of several addresses may be unreachable.
     for bootstrap in [&broker.address, &format!("127.0.0.1:9,{}", broker.address)] {
         let output = steplog(&["run", "hello", "--bootstrap", bootstrap, "--json"]);
         assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
@@ -119,7 +119,7 @@ fn a_fault_without_its_hook_exits_3_and_names_it() {
 }
 
 #[test]
-fn a_cluster_of_other_nodes_exits_3_and_says_which() {
+fn different_broker_ids_exit_3() {
     let broker = Broker::start(&["--memory", "--set", "node.id=7"]);
     let output = steplog(&["run", "hello", "--bootstrap", &broker.address]);
     assert_eq!(output.status.code(), Some(3));
@@ -128,7 +128,7 @@ fn a_cluster_of_other_nodes_exits_3_and_says_which() {
 }
 
 #[test]
-fn a_cluster_that_is_configured_otherwise_exits_3_and_names_the_key() {
+fn a_different_broker_configuration_exits_3_and_names_the_key() {
     let directory = tempfile::tempdir().unwrap();
     let hello = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/experiments/hello/experiment.toml");
     let keys = "\n[cluster.config]\n\"log.segment.bytes\" = 2000000\n\"unclean.leader.election.enable\" = false\n";
@@ -156,16 +156,16 @@ fn no_cluster_at_the_address_exits_1() {
 }
 
 #[test]
-fn an_argument_that_is_no_hook_exits_2() {
+fn an_unknown_hook_exits_2() {
     let output = steplog(&["run", "acks-0", "--bootstrap", "127.0.0.1:9", "--on", "explode=true"]);
     assert_eq!(output.status.code(), Some(2));
     let expected = "steplog: --on explode=true: expected EVENT=COMMAND with EVENT one of kill, stop, cont, term, start, power-cut, disk-lost\n";
     assert_eq!(stderr(&output), expected);
 }
 
-/// Two brokers with one partition on both, an operator who watches it, and what befalls them.
+/// Two brokers that replicate one partition, a producer, and an admin client. `rest` adds the faults.
 fn two_brokers(operator: &str, rest: &str, facts: &[(&str, &str)]) -> String {
-    let story = format!(
+    let scenario = format!(
         r#"
 [cluster.config]
 "replica.lag.time.max.ms" = 1000
@@ -205,11 +205,11 @@ program = """
 {rest}
 "#
     );
-    story::experiment(&story, facts)
+    scenario::experiment(&scenario, facts)
 }
 
 /// Runs it on real processes; every fact must hold.
-fn holds_for_real(experiment: &str) {
+fn assert_facts_hold(experiment: &str) {
     let directory = tempfile::tempdir().unwrap();
     let file = directory.path().join("experiment.toml");
     std::fs::write(&file, experiment).unwrap();
@@ -219,29 +219,29 @@ fn holds_for_real(experiment: &str) {
 }
 
 #[test]
-fn a_link_between_real_nodes_can_be_cut_and_mended() {
+fn a_link_between_real_nodes_can_be_cut_and_restored() {
     let operator = "wait until isr(t-0) == [1]\nreach alone\nwait until isr(t-0) == [1, 2]\nheld = logs(t-0)";
-    // Who is cut off would answer the operator with what it last heard.
+    // The operator is cut off from node 2 too, which would respond with stale metadata.
     let cut = |from: &str| {
         let when = "when = \"reached(written)\"\nuntil = \"reached(alone)\"";
         format!("[[fault]]\nkind = \"cut-link\"\nbetween = [{from}, 2]\n{when}\n")
     };
     let cuts = [cut("1"), cut("\"operator\"")].concat();
-    holds_for_real(&two_brokers(operator, &cuts, &[("held.log_end", "[5, 5]")]));
+    assert_facts_hold(&two_brokers(operator, &cuts, &[("held.log_end", "[5, 5]")]));
 }
 
 #[test]
-fn a_real_node_can_lose_its_unflushed_tail_or_its_disk_and_be_filled_up_again() {
+fn a_real_node_catches_up_after_a_power_cut_or_a_lost_disk() {
     let operator = "wait until reached(written)\nwait until serving_at(2) > 0\nwait until log_end(t-0) == [5, 5]\n\
                     wait until isr(t-0) == [1, 2]\nheld = logs(t-0)";
     for how in ["kind = \"power-cut\"\nbatches = 2", "kind = \"disk-lost\""] {
         let fault = format!("[[fault]]\n{how}\nnode = 2\nwhen = \"reached(written)\"\nstart_after = \"100 ms\"\n");
-        holds_for_real(&two_brokers(operator, &fault, &[("count(distinct(held.digest))", "1")]));
+        assert_facts_hold(&two_brokers(operator, &fault, &[("count(distinct(held.digest))", "1")]));
     }
 }
 
 #[test]
-fn what_a_foreign_cluster_cannot_do_is_named_before_anything_is_done() {
+fn faults_that_an_external_cluster_does_not_support_are_rejected_before_the_run() {
     let cases = [
         (
             "kind = \"cut-link\"\nbetween = [1, 2]\nat = \"1 s\"\nlasts = \"1 s\"",
@@ -257,13 +257,13 @@ fn what_a_foreign_cluster_cannot_do_is_named_before_anything_is_done() {
             "the experiment's faults need a `term` command: add --on 'term=COMMAND {node}'",
         ),
     ];
-    for (fault, wanted) in cases {
+    for (fault, expected) in cases {
         let directory = tempfile::tempdir().unwrap();
         let file = directory.path().join("experiment.toml");
         let experiment = two_brokers("wait until reached(written)", &format!("[[fault]]\n{fault}\n"), &[]);
         std::fs::write(&file, experiment).unwrap();
         let arguments = ["run", file.to_str().unwrap(), "--bootstrap", "127.0.0.1:9", "--on", "power-cut=cut {node}"];
         let output = steplog(&arguments);
-        assert_eq!((output.status.code(), stderr(&output)), (Some(3), format!("steplog: {wanted}\n")));
+        assert_eq!((output.status.code(), stderr(&output)), (Some(3), format!("steplog: {expected}\n")));
     }
 }
