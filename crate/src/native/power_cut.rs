@@ -1,7 +1,7 @@
-//! What a power cut would leave of a node's files, without one.
+//! Emulates the effect of a power cut on a node's files.
 //!
-//! A node that is asked to writes down how much of each file has reached stable storage, as soon as an fsync has said so
-//! ([`FlushLog`]). Once it is dead, [`cut`] takes away what was never flushed.
+//! After each fsync, the node records the file's flushed length in a [`FlushLog`]. Once the process has been killed,
+//! [`cut`] truncates the unflushed data.
 
 use std::collections::BTreeMap;
 use std::fs::{File, OpenOptions};
@@ -12,7 +12,7 @@ use super::os::{FileExt, file_identity};
 use crate::log::LOG_SUFFIX;
 use crate::record::without_last_batches;
 
-/// An entry: a file by its inode, for names change, and how many of its bytes are flushed.
+/// An entry holds a file's inode, which survives renames, and its flushed length.
 const ENTRY_BYTES: usize = 16;
 
 #[derive(Debug)]
@@ -23,7 +23,7 @@ impl FlushLog {
         OpenOptions::new().append(true).create(true).open(path).map(FlushLog)
     }
 
-    /// So much of the file is flushed. The kernel keeps what is written here, however this process ends.
+    /// Records the file's flushed length. The entry needs no fsync: the page cache outlives the process.
     pub fn note(&self, file: &File, flushed: u64) -> io::Result<()> {
         let inode = file_identity(file)?;
         (&self.0).write_all(&[inode.to_le_bytes(), flushed.to_le_bytes()].concat())
@@ -40,8 +40,8 @@ impl FlushLog {
     }
 }
 
-/// Cuts every file below `directory` to what `flushes` says is flushed. With a number of batches only so many of each
-/// log's unflushed ones go: the kernel had written back the rest, and every other file.
+/// Truncates every file below `directory` to its flushed length in `flushes`. With `batches`, each log segment loses at
+/// most that many unflushed batches and other files stay intact, as if the kernel had written back the rest.
 pub fn cut(directory: &Path, flushes: &Path, batches: Option<u32>) -> io::Result<()> {
     cut_below(directory, &FlushLog::read(flushes)?, batches)
 }
@@ -57,7 +57,7 @@ fn cut_below(directory: &Path, flushed: &BTreeMap<u64, u64>, batches: Option<u32
         let metadata = file.metadata()?;
         let flushed = flushed.get(&file_identity(&file)?).copied().unwrap_or(0);
         let Some(unflushed) = metadata.len().checked_sub(flushed).filter(|len| *len > 0) else { continue };
-        let stays = match batches {
+        let kept_bytes = match batches {
             None => 0,
             Some(batches) if path.to_string_lossy().ends_with(LOG_SUFFIX) => {
                 let mut tail = vec![0; usize::try_from(unflushed).unwrap_or(0)];
@@ -66,7 +66,7 @@ fn cut_below(directory: &Path, flushed: &BTreeMap<u64, u64>, batches: Option<u32
             }
             Some(_) => unflushed,
         };
-        file.set_len(flushed + stays)?;
+        file.set_len(flushed + kept_bytes)?;
     }
     Ok(())
 }
@@ -76,7 +76,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_was_never_flushed_is_gone_whatever_the_file_is_called_by_now() {
+    fn unflushed_bytes_are_lost_even_after_a_rename() {
         let directory = tempfile::tempdir().unwrap();
         let (logs, flushes) = (directory.path().join("logs"), directory.path().join("flushes"));
         std::fs::create_dir_all(logs.join("t-0")).unwrap();

@@ -15,15 +15,15 @@ use crate::wire::{Message, RequestHeader, decode_response, encode_request};
 
 /// Served by every Kafka from 2.4 on.
 const METADATA_VERSION: i16 = 9;
-/// The first that tells features.
+/// The first version that includes features.
 const API_VERSIONS_VERSION: i16 = 3;
 
 /// Enough for the metadata of a million partitions. A peer that claims more does not speak Kafka.
 const RESPONSE_BYTES_MAX: u32 = 64 * 1024 * 1024;
 
-const ANSWER_WITHIN: std::time::Duration = std::time::Duration::from_secs(5);
+const REQUEST_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(5);
 
-/// A broker as the cluster lists it: registered and unfenced.
+/// A registered, unfenced broker.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Broker {
     pub node: i32,
@@ -44,22 +44,22 @@ pub async fn topics(bootstrap: &str) -> io::Result<Vec<String>> {
 
 async fn metadata(bootstrap: &str, topics: Option<Vec<MetadataRequestTopic>>) -> io::Result<MetadataResponse> {
     let request = MetadataRequest { topics, allow_auto_topic_creation: false, ..MetadataRequest::default() };
-    ask(bootstrap, METADATA_VERSION, &request).await
+    send_request(bootstrap, METADATA_VERSION, &request).await
 }
 
-/// The levels of the features that are in force; one that is not named is at 0.
+/// The finalized feature levels. A missing feature is at level 0.
 pub async fn features(bootstrap: &str) -> io::Result<BTreeMap<String, i16>> {
     let request = ApiVersionsRequest {
         client_software_name: "steplog".to_owned(),
         client_software_version: env!("CARGO_PKG_VERSION").to_owned(),
         ..Default::default()
     };
-    let response: ApiVersionsResponse = ask(bootstrap, API_VERSIONS_VERSION, &request).await?;
+    let response: ApiVersionsResponse = send_request(bootstrap, API_VERSIONS_VERSION, &request).await?;
     Ok(response.finalized_features.into_iter().map(|feature| (feature.name, feature.max_version_level)).collect())
 }
 
-pub async fn ask<Q: Message, R: Message>(bootstrap: &str, version: i16, request: &Q) -> io::Result<R> {
-    let answer = async {
+pub async fn send_request<Q: Message, R: Message>(bootstrap: &str, version: i16, request: &Q) -> io::Result<R> {
+    let exchange = async {
         let mut stream = connect(bootstrap).await?;
         stream.write_all(&frame(version, request)?).await?;
         let size = stream.read_u32().await?;
@@ -71,22 +71,22 @@ pub async fn ask<Q: Message, R: Message>(bootstrap: &str, version: i16, request:
         let decoded = decode_response(&Bytes::from(frame), version);
         decoded.map(|(_, response)| response).map_err(|error| not_kafka(&format!("{error:?}")))
     };
-    match tokio::time::timeout(ANSWER_WITHIN, answer).await {
-        Ok(answer) => answer,
+    match tokio::time::timeout(REQUEST_TIMEOUT, exchange).await {
+        Ok(result) => result,
         Err(_) => Err(io::Error::new(io::ErrorKind::TimedOut, "no response within 5 s")),
     }
 }
 
-/// To the first that can be reached of a list as in `bootstrap.servers`.
+/// Connects to the first reachable address of a `bootstrap.servers` list.
 async fn connect(bootstrap: &str) -> io::Result<TcpStream> {
-    let mut failed = io::Error::new(io::ErrorKind::InvalidInput, "no address");
+    let mut last_error = io::Error::new(io::ErrorKind::InvalidInput, "no address");
     for address in bootstrap.split(',') {
         match TcpStream::connect(address.trim()).await {
             Ok(stream) => return Ok(stream),
-            Err(error) => failed = error,
+            Err(error) => last_error = error,
         }
     }
-    Err(failed)
+    Err(last_error)
 }
 
 fn frame<Q: Message>(version: i16, request: &Q) -> io::Result<Vec<u8>> {
@@ -100,7 +100,7 @@ fn frame<Q: Message>(version: i16, request: &Q) -> io::Result<Vec<u8>> {
     let slices = encode_request(&header, request).map_err(|error| not_kafka(&format!("{error:?}")))?;
     let bytes = slices.iter().filter_map(|slice| match slice {
         Slice::Bytes(bytes) => Some(bytes.as_ref()),
-        // A request without records has none.
+        // Only records are sent from files, and these requests have none.
         Slice::File(_) => None,
     });
     Ok(bytes.collect::<Vec<&[u8]>>().concat())

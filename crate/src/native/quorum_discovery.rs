@@ -88,7 +88,7 @@ async fn wait_for_quorum(servers: &[String]) -> Quorum {
 /// Any controller names the active one, and only that one describes the quorum.
 async fn describe_quorum(server: &str) -> io::Result<Quorum> {
     let request = DescribeClusterRequest { endpoint_type: CONTROLLERS, ..Default::default() };
-    let cluster: DescribeClusterResponse = probe::ask(server, DESCRIBE_CLUSTER_VERSION, &request).await?;
+    let cluster: DescribeClusterResponse = probe::send_request(server, DESCRIBE_CLUSTER_VERSION, &request).await?;
     if cluster.error_code != ErrorCode::NONE.0 {
         let message = cluster.error_message.unwrap_or_else(|| ErrorCode(cluster.error_code).name().to_owned());
         return Err(io::Error::other(message));
@@ -100,7 +100,7 @@ async fn describe_quorum(server: &str) -> io::Result<Quorum> {
     let partitions = vec![AskedPartition::default()];
     let topic = AskedTopic { topic_name: METADATA_TOPIC.to_owned(), partitions, ..Default::default() };
     let request = DescribeQuorumRequest { topics: vec![topic], ..Default::default() };
-    let quorum = probe::ask(&active.to_string(), DESCRIBE_QUORUM_VERSION, &request).await;
+    let quorum = probe::send_request(&active.to_string(), DESCRIBE_QUORUM_VERSION, &request).await;
     let quorum: DescribeQuorumResponse =
         quorum.map_err(|error| io::Error::other(format!("the active controller advertises {active}: {error}")))?;
     let voters = quorum.nodes.into_iter().filter_map(|node| {

@@ -112,7 +112,7 @@ fn request_key(frame: &Bytes) -> i16 {
     frame.first_chunk().map_or(-1, |key| i16::from_be_bytes(*key))
 }
 
-/// What is wrong with a frame, at which byte, and what would be right.
+/// Describes a decoding error, with its position and a hint.
 fn explain(frame: &Bytes, kind: Kind, error: &WireError) -> String {
     if let (Kind::Request(_), Some((size, rest))) = (kind, frame.split_first_chunk())
         && matches!(error.kind, WireErrorKind::UnsupportedVersion { .. })
@@ -166,13 +166,13 @@ fn tree_json(fields: &[Field]) -> String {
     format!("{}\n", Json::from(all.collect::<Vec<Json>>()))
 }
 
-/// Bytes of a field that a line shows; of longer ones the first, and that there are more.
+/// Longer fields are truncated with an ellipsis.
 const BYTES_SHOWN: usize = 8;
 
-/// One line a field: first and last byte, the bytes, the name below that of its parent, the value.
+/// One line per field: its byte range, its bytes, its name indented by depth, and its value.
 fn tree_text(frame: &Bytes, fields: &[Field]) -> String {
     let name_width = fields.iter().map(|field| 2 * usize::from(field.depth) + field.name.len()).max().unwrap_or(0);
-    let place = frame.len().saturating_sub(1).to_string().len();
+    let offset_width = frame.len().saturating_sub(1).to_string().len();
     let mut text = String::new();
     for (index, field) in fields.iter().enumerate() {
         let is_parent = fields.get(index + 1).is_some_and(|next| next.depth > field.depth);
@@ -183,16 +183,16 @@ fn tree_text(frame: &Bytes, fields: &[Field]) -> String {
         }
         let range = match bytes.len() {
             0 => String::new(),
-            1 => format!("{:>place$}", field.start),
-            _ => format!("{:>place$}–{}", field.start, field.end - 1),
+            1 => format!("{:>offset_width$}", field.start),
+            _ => format!("{:>offset_width$}–{}", field.start, field.end - 1),
         };
         let hex = if is_parent { "" } else { hex.as_str() };
         let name = format!("{:indent$}{}", "", field.name, indent = 2 * usize::from(field.depth));
         let line = format!(
             "{range:range_width$}  {hex:hex_width$}  {name:name_width$}  {}{}",
             field.value,
-            meaning(field),
-            range_width = 2 * place + 1,
+            symbolic_name(field),
+            range_width = 2 * offset_width + 1,
             hex_width = 3 * BYTES_SHOWN + 1,
         );
         let _ = writeln!(text, "{}", line.trim_end());
@@ -200,8 +200,8 @@ fn tree_text(frame: &Bytes, fields: &[Field]) -> String {
     text
 }
 
-/// What a number stands for, where Kafka has a name for it.
-fn meaning(field: &Field) -> String {
+/// The name of an API key or an error code.
+fn symbolic_name(field: &Field) -> String {
     let Ok(number) = field.value.parse::<i16>() else { return String::new() };
     match field.name.as_str() {
         "request_api_key" | "api_key" => format!(" {}", ApiKey(number).name()),

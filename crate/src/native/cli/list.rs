@@ -1,5 +1,5 @@
-//! `steplog list`: the experiments and what each shows; as JSON also what another program needs to run one: cluster,
-//! topics, clients with their programs as compiled, faults. These are the default variant's.
+//! `steplog list`: the built-in experiments. The JSON form adds what another program needs to run the default variant:
+//! its cluster, topics, clients with compiled programs, and faults.
 
 use std::collections::BTreeMap;
 
@@ -35,7 +35,7 @@ fn table_text(experiments: &[(&Lesson, &Experiment)]) -> String {
     let mut table = super::table::new(&["name", "title", "run modes", "knobs (default first)"]);
     for (lesson, experiment) in experiments {
         let knobs = lesson.knobs.iter().map(knob_text).collect::<Vec<_>>().join(" ");
-        table.add_row([&experiment.name, &experiment.title.en, &places(experiment).join(", "), &knobs]);
+        table.add_row([&experiment.name, &experiment.title.en, &run_modes(experiment).join(", "), &knobs]);
     }
     super::table::text(&table)
 }
@@ -45,7 +45,7 @@ fn json_text(experiments: &[(&Lesson, &Experiment)]) -> String {
         json!({
             "name": experiment.name,
             "title": { "en": experiment.title.en, "zh": experiment.title.zh },
-            "places": places(experiment),
+            "places": run_modes(experiment),
             "nodes": experiment.cluster.nodes.iter().map(node).collect::<Vec<Json>>(),
             "features": experiment.cluster.features,
             "topics": experiment.topics.iter().map(topic).collect::<Vec<Json>>(),
@@ -70,7 +70,7 @@ fn knob(knob: &Knob) -> Json {
     json!({ "name": knob.name, "values": values, "default": knob.default })
 }
 
-fn places(experiment: &Experiment) -> Vec<&'static str> {
+fn run_modes(experiment: &Experiment) -> Vec<&'static str> {
     experiment.places.iter().copied().map(RunMode::name).collect()
 }
 

@@ -1,5 +1,4 @@
-//! `steplog log-sizes`: where the bytes of a batch go, field by field; of a batch described by options, or of those in
-//! a log file.
+//! `steplog log-sizes`: the size of each field of a batch described by options, or of the batches in a log file.
 
 use std::path::PathBuf;
 
@@ -49,7 +48,6 @@ pub struct Arguments {
     json: bool,
 }
 
-/// A codec, or none.
 #[derive(Debug, Clone, Copy)]
 struct CodecOption(Option<Codec>);
 
@@ -68,21 +66,21 @@ pub fn execute(arguments: Arguments) -> Outcome {
         Some(file) => read_file(file),
         None => build(&arguments).map(|batch| (vec![(0, batch)], None)),
     };
-    let (batches, broken) = match read {
+    let (batches, failure) = match read {
         Ok(read) => read,
         Err(text) => return Outcome::Wrong(text),
     };
     if arguments.json {
         print(&format!("{}\n", to_json(&batches)));
-    } else if !batches.is_empty() || broken.is_none() {
+    } else if !batches.is_empty() || failure.is_none() {
         let empty = if batches.is_empty() { "The log is empty.\n\n" } else { "" };
         let list = arguments.file.map(|_| format!("{empty}{}\n", batches_text(&batches)));
         print(&format!("{}{}", list.unwrap_or_default(), fields_text(&batches)));
     }
-    broken.map_or(Outcome::Success, Outcome::Wrong)
+    failure.map_or(Outcome::Success, Outcome::Wrong)
 }
 
-/// Batches with their positions, and what ended the reading early.
+/// Batches with their positions, and the error that stopped reading, if any.
 type Read = (Vec<(u64, BatchSizes)>, Option<String>);
 
 fn read_file(path: &PathBuf) -> Result<Read, String> {
@@ -91,7 +89,7 @@ fn read_file(path: &PathBuf) -> Result<Read, String> {
     let mut batches = Batches::new(bytes.into());
     let mut sizes = Vec::new();
     let mut position = 0;
-    let broken = |position: u64, what: String| Some(format!("{}, byte {position}: {what}", path.display()));
+    let failure = |position: u64, what: String| Some(format!("{}, byte {position}: {what}", path.display()));
     for batch in batches.by_ref() {
         match batch.map(|batch| BatchSizes::of(&batch)) {
             Ok(Ok(batch)) => {
@@ -99,16 +97,17 @@ fn read_file(path: &PathBuf) -> Result<Read, String> {
                 position += batch.bytes;
                 sizes.push((start, batch));
             }
-            Ok(Err(error)) => return Ok((sizes, broken(position, format!("the batch's {error}")))),
-            Err(error) => return Ok((sizes, broken(position, error.to_string()))),
+            Ok(Err(error)) => return Ok((sizes, failure(position, format!("the batch's {error}")))),
+            Err(error) => return Ok((sizes, failure(position, error.to_string()))),
         }
     }
     let left = size - position;
-    let cut = (left > 0).then(|| broken(position, format!("the last {left} bytes are an incomplete batch"))).flatten();
-    Ok((sizes, cut))
+    let truncated =
+        (left > 0).then(|| failure(position, format!("the last {left} bytes are an incomplete batch"))).flatten();
+    Ok((sizes, truncated))
 }
 
-/// A batch may announce at most what an int32 holds; half of that is more than any broker takes.
+/// Half of what the int32 length field allows.
 const BATCH_BYTES_MAX: usize = 1 << 30;
 
 fn build(arguments: &Arguments) -> Result<BatchSizes, String> {
@@ -137,8 +136,8 @@ fn build(arguments: &Arguments) -> Result<BatchSizes, String> {
     BatchSizes::of(&batch).map_err(|error| error.to_string())
 }
 
-/// What a field is, beside its size.
-fn about(is_header: bool, field: &str) -> &'static str {
+/// A short description of a field.
+fn remark(is_header: bool, field: &str) -> &'static str {
     match (is_header, field) {
         (true, "base_offset") => "of the first record; the leader sets it",
         (true, "batch_length") => "how many bytes follow",
@@ -161,33 +160,33 @@ fn about(is_header: bool, field: &str) -> &'static str {
     }
 }
 
-/// Every field of all batches together: how large one is, how often it occurs, what that makes.
+/// A table of each field's size, count and total bytes, over all batches.
 fn fields_text(batches: &[(u64, BatchSizes)]) -> String {
     let mut table = table::new(&["field", "each", "count", "bytes", ""]);
-    right(&mut table, 1..4);
+    align_right(&mut table, 1..4);
     let count = batches.len() as u64;
     let header = RECORD_BATCH_OVERHEAD as u64 * count;
     table.add_row(["batch header", "61", &count.to_string(), &header.to_string(), ""]);
     for (name, _, size) in BATCH_HEADER {
         let bytes = (size as u64 * count).to_string();
-        table.add_row([&format!("  {name}"), &size.to_string(), &count.to_string(), &bytes, about(true, name)]);
+        table.add_row([&format!("  {name}"), &size.to_string(), &count.to_string(), &bytes, remark(true, name)]);
     }
     let fields = all_fields(batches);
     let sum = |of: fn(&BatchSizes) -> u64| batches.iter().map(|(_, batch)| of(batch)).sum::<u64>();
     let records = sum(|batch| batch.record_count.max(0) as u64);
-    let unpacked = sum(BatchSizes::unpacked);
-    table.add_row(["records", "", &records.to_string(), &unpacked.to_string(), ""]);
+    let uncompressed = sum(BatchSizes::unpacked);
+    table.add_row(["records", "", &records.to_string(), &uncompressed.to_string(), ""]);
     for (name, field) in RECORD_FIELDS.into_iter().zip(&fields).filter(|(_, field)| field.times > 0) {
         let (times, bytes) = (field.times.to_string(), field.bytes.to_string());
-        table.add_row([&format!("  {name}"), &each(field), &times, &bytes, about(false, name)]);
+        table.add_row([&format!("  {name}"), &each(field), &times, &bytes, remark(false, name)]);
     }
-    let packed = sum(|batch| batch.packed);
-    if packed != unpacked {
-        table.add_row(["records, compressed", "", "", &packed.to_string(), ""]);
+    let compressed = sum(|batch| batch.packed);
+    if compressed != uncompressed {
+        table.add_row(["records, compressed", "", "", &compressed.to_string(), ""]);
     }
     let (bytes, data) = (sum(|batch| batch.bytes), sum(BatchSizes::data));
     table.add_row(["total", "", "", &bytes.to_string(), ""]);
-    let rest = (header + unpacked).saturating_sub(data);
+    let rest = (header + uncompressed).saturating_sub(data);
     let overhead = format!("{data} bytes are keys, values and headers; {rest} are overhead");
     let text = match records {
         0 => overhead,
@@ -206,7 +205,7 @@ fn all_fields(batches: &[(u64, BatchSizes)]) -> [FieldSize; RECORD_FIELDS.len()]
 
 /// A row for each batch, and their sum.
 fn batches_text(batches: &[(u64, BatchSizes)]) -> String {
-    let heads = [
+    let headings = [
         "position",
         "offsets",
         "records",
@@ -219,23 +218,23 @@ fn batches_text(batches: &[(u64, BatchSizes)]) -> String {
         "compressed",
         "bytes",
     ];
-    let mut table = table::new(&heads);
-    right(&mut table, 0..heads.len());
-    let mut row = |place: [String; 4], batches: &[(u64, BatchSizes)]| {
+    let mut table = table::new(&headings);
+    align_right(&mut table, 0..headings.len());
+    let mut row = |labels: [String; 4], batches: &[(u64, BatchSizes)]| {
         let sum = |of: &dyn Fn(&BatchSizes) -> u64| batches.iter().map(|(_, batch)| of(batch)).sum::<u64>();
         let parts: [u64; 3] = std::array::from_fn(|i| sum(&|batch| batch.keys_values_headers()[i]));
-        let unpacked = sum(&|batch| batch.unpacked());
-        let packed = sum(&|batch| batch.packed);
+        let uncompressed = sum(&|batch| batch.unpacked());
+        let compressed = sum(&|batch| batch.packed);
         let numbers = [
             (RECORD_BATCH_OVERHEAD * batches.len()).to_string(),
-            (unpacked - parts.iter().sum::<u64>()).to_string(),
+            (uncompressed - parts.iter().sum::<u64>()).to_string(),
             parts[0].to_string(),
             parts[1].to_string(),
             parts[2].to_string(),
-            if packed == unpacked { String::new() } else { packed.to_string() },
+            if compressed == uncompressed { String::new() } else { compressed.to_string() },
             sum(&|batch| batch.bytes).to_string(),
         ];
-        table.add_row(place.into_iter().chain(numbers));
+        table.add_row(labels.into_iter().chain(numbers));
     };
     let mut records = 0;
     for (position, batch) in batches {
@@ -244,9 +243,9 @@ fn batches_text(batches: &[(u64, BatchSizes)]) -> String {
             true => batch.base_offset.to_string(),
             false => format!("{}–{}", batch.base_offset, batch.last_offset),
         };
-        let place =
+        let labels =
             [position.to_string(), offsets, batch.record_count.to_string(), batch.compression.name().to_owned()];
-        row(place, &[(*position, batch.clone())]);
+        row(labels, &[(*position, batch.clone())]);
     }
     if batches.len() != 1 {
         row(["total".to_string(), String::new(), records.to_string(), String::new()], batches);
@@ -254,7 +253,7 @@ fn batches_text(batches: &[(u64, BatchSizes)]) -> String {
     table::text(&table)
 }
 
-fn right(table: &mut Table, columns: std::ops::Range<usize>) {
+fn align_right(table: &mut Table, columns: std::ops::Range<usize>) {
     for index in columns {
         if let Some(column) = table.column_mut(index) {
             column.set_cell_alignment(CellAlignment::Right);
@@ -262,7 +261,7 @@ fn right(table: &mut Table, columns: std::ops::Range<usize>) {
     }
 }
 
-/// The size of one, or the range of sizes.
+/// The size of one occurrence, or a range if the sizes differ.
 fn each(field: &FieldSize) -> String {
     if field.least == field.most { field.most.to_string() } else { format!("{}–{}", field.least, field.most) }
 }

@@ -1,4 +1,4 @@
-//! `steplog simulate`: random faults over random workloads, seed after seed, on all cores.
+//! `steplog simulate`: runs random workloads under random faults for a range of seeds, on all cores.
 
 use std::ops::Range;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -108,7 +108,7 @@ fn open_command(arguments: &str) -> String {
     format!("  npm run test:sim -- --open {arguments}   # opens it in the page\n")
 }
 
-/// The lowest seed in which the rule's invariant breaks without it.
+/// The lowest seed that violates the rule's invariant when the rule is disabled.
 fn first_violation(rule: &RuleText, seeds: Range<u64>) -> Option<(u64, Failure)> {
     let first: Mutex<Option<(u64, Failure)>> = Mutex::new(None);
     let end = AtomicU64::new(seeds.end);
@@ -131,12 +131,12 @@ fn first_violation(rule: &RuleText, seeds: Range<u64>) -> Option<(u64, Failure)>
     first.into_inner().unwrap_or_else(std::sync::PoisonError::into_inner)
 }
 
-/// Counts for how many seeds this is true.
-fn on_all_cores(seeds: Range<u64>, is_true: impl Fn(u64) -> bool + Sync) -> u64 {
+/// Counts the seeds for which the predicate holds.
+fn on_all_cores(seeds: Range<u64>, predicate: impl Fn(u64) -> bool + Sync) -> u64 {
     let (next, count) = (AtomicU64::new(seeds.start), AtomicU64::new(0));
     let work = || {
         while let Some(seed) = Some(next.fetch_add(1, Ordering::Relaxed)).filter(|seed| *seed < seeds.end) {
-            count.fetch_add(u64::from(is_true(seed)), Ordering::Relaxed);
+            count.fetch_add(u64::from(predicate(seed)), Ordering::Relaxed);
         }
     };
     std::thread::scope(|scope| {

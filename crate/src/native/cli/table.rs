@@ -1,14 +1,14 @@
-//! How tables look on a terminal and in a file: columns by spaces, a rule below the heads, nothing at the ends of lines.
+//! The style of the command line's tables: space-separated columns, a rule below the headings, no trailing spaces.
 
 use comfy_table::{ColumnConstraint, ContentArrangement, Table, Width};
 
-pub(super) fn new(heads: &[&str]) -> Table {
+pub(super) fn new(headings: &[&str]) -> Table {
     let mut table = Table::new();
-    table.load_preset("     ──            ").set_content_arrangement(ContentArrangement::Dynamic).set_header(heads);
+    table.load_preset("     ──            ").set_content_arrangement(ContentArrangement::Dynamic).set_header(headings);
     table
 }
 
-/// None of these columns gets wider than `characters`: what is longer goes on in the next line of its cell.
+/// Wraps the text in these columns at `characters`.
 pub(super) fn wrap(table: &mut Table, columns: std::ops::RangeInclusive<usize>, characters: u16) {
     for index in columns {
         if let Some(column) = table.column_mut(index) {
@@ -17,7 +17,7 @@ pub(super) fn wrap(table: &mut Table, columns: std::ops::RangeInclusive<usize>, 
     }
 }
 
-/// The table's lines without the spaces that would fill them up.
+/// Renders the table without trailing spaces.
 pub(super) fn text(table: &Table) -> String {
     table.lines().map(|line| format!("{}\n", line.trim_end())).collect()
 }

@@ -11,20 +11,20 @@ use crate::node::{AdminCommand, Command, NewTopic, Reply};
 pub const FORM: &str = "NAME:PARTITIONS[:REPLICAS]";
 
 /// Longer than the admin client's own default.api.timeout.ms.
-const CREATE_WITHIN: Duration = Duration::from_secs(90);
+const CREATE_TIMEOUT: Duration = Duration::from_secs(90);
 
-/// As many replicas as `default.replication.factor` says.
+/// Selects the broker's `default.replication.factor`.
 pub const DEFAULT_REPLICAS: i16 = -1;
 
 pub fn parse(text: &str) -> Result<NewTopic, String> {
-    let wrong = |what: String| format!("{what}expected {FORM}, e.g. orders:3");
+    let invalid = |what: String| format!("{what}expected {FORM}, e.g. orders:3");
     let mut parts = text.split(':');
     let (Some(name), Some(partitions)) = (parts.next(), parts.next()) else {
-        return Err(wrong(String::new()));
+        return Err(invalid(String::new()));
     };
     let count = |text: &str, of: &str| {
         let count = text.parse::<i32>().ok().filter(|count| *count > 0);
-        count.ok_or_else(|| wrong(format!("invalid number of {of}: {text:?}; ")))
+        count.ok_or_else(|| invalid(format!("invalid number of {of}: {text:?}; ")))
     };
     let partitions = count(partitions, "partitions")?;
     let replication_factor = match parts.next() {
@@ -32,7 +32,7 @@ pub fn parse(text: &str) -> Result<NewTopic, String> {
         None => DEFAULT_REPLICAS,
     };
     match parts.next() {
-        Some(_) => Err(wrong(String::new())),
+        Some(_) => Err(invalid(String::new())),
         None => Ok(NewTopic { name: name.to_owned(), partitions, replication_factor, ..NewTopic::default() }),
     }
 }
@@ -41,13 +41,13 @@ pub fn parse(text: &str) -> Result<NewTopic, String> {
 pub async fn create(bootstrap: String, topics: Vec<NewTopic>) -> Result<(), String> {
     let keys = BTreeMap::from([("bootstrap.servers".to_owned(), bootstrap)]);
     let config = AdminConfig::parse(&keys).map_err(|error| error.to_string())?;
-    let ask = move || -> Result<(), String> {
+    let create_all = move || -> Result<(), String> {
         let admin = NativeClient::start(Client::admin("steplog", config, random_seed()));
         let mut admin = admin.map_err(|error| error.to_string())?;
         // One by one: a call reports only its first failure.
         topics.into_iter().try_for_each(|topic| {
             let create = AdminCommand::CreateTopics { topics: vec![topic] };
-            match admin.ask(Command::Admin(create), CREATE_WITHIN) {
+            match admin.ask(Command::Admin(create), CREATE_TIMEOUT) {
                 Some(Reply::Done) => Ok(()),
                 Some(Reply::Failed(exception)) if exception.class == "TopicExistsException" => Ok(()),
                 Some(Reply::Failed(exception)) => Err(exception.to_string()),
@@ -55,5 +55,5 @@ pub async fn create(bootstrap: String, topics: Vec<NewTopic>) -> Result<(), Stri
             }
         })
     };
-    tokio::task::spawn_blocking(ask).await.unwrap_or_else(|error| Err(error.to_string()))
+    tokio::task::spawn_blocking(create_all).await.unwrap_or_else(|error| Err(error.to_string()))
 }

@@ -73,7 +73,7 @@ pub fn execute(arguments: Arguments) -> Outcome {
     print(&text);
     match warm {
         Ok(()) => Outcome::Success,
-        Err(cold) => Outcome::Failed(cold.to_string()),
+        Err(error) => Outcome::Failed(error.to_string()),
     }
 }
 
@@ -85,88 +85,88 @@ struct Describer<'a> {
 
 impl Describer<'_> {
     fn describe(&self, event: &Event) -> Map<String, Json> {
-        let mut of = Map::new();
-        of.insert("event".into(), event.id.ordinal.into());
+        let mut object = Map::new();
+        object.insert("event".into(), event.id.ordinal.into());
         let begun = self.lab.begun().unwrap_or(Instant::ZERO);
-        of.insert("us".into(), (event.at.0.cast_signed() - begun.0.cast_signed()).into());
-        of.insert("node".into(), event.process().map_or(Json::Null, |process| self.name(process)));
-        self.what(event, &mut of);
+        object.insert("us".into(), (event.at.0.cast_signed() - begun.0.cast_signed()).into());
+        object.insert("node".into(), event.process().map_or(Json::Null, |process| self.name(process)));
+        self.add_kind(event, &mut object);
         if let Some(frame) = self.frames.of_event(event) {
-            of.insert("frame".into(), self.frame(frame));
+            object.insert("frame".into(), self.frame(frame));
         }
         let causes = sim::causes(self.store, event, |_| true);
-        of.insert("because".into(), causes.iter().map(|cause| cause.ordinal).collect());
-        self.effects(event, &mut of);
-        of
+        object.insert("because".into(), causes.iter().map(|cause| cause.ordinal).collect());
+        self.add_effects(event, &mut object);
+        object
     }
 
     fn name(&self, process: ProcessId) -> Json {
         self.lab.world().spec(process).map_or(Json::Null, |spec| spec.name.as_str().into())
     }
 
-    /// What happened, and what belongs to that kind of event alone.
-    fn what(&self, event: &Event, of: &mut Map<String, Json>) {
-        let mut tell = |kind: &str, details: Json| {
-            of.insert("kind".into(), kind.into());
+    /// Adds the event's kind and the fields specific to that kind.
+    fn add_kind(&self, event: &Event, object: &mut Map<String, Json>) {
+        let mut emit = |kind: &str, details: Json| {
+            object.insert("kind".into(), kind.into());
             if let Json::Object(details) = details {
-                of.extend(details);
+                object.extend(details);
             }
         };
         match &event.what {
             EventKind::Handled { input, .. } => match input {
-                Input::Started => tell("started", Json::Null),
+                Input::Started => emit("started", Json::Null),
                 Input::Listening { address, .. } => {
-                    tell("listening", json!({"address": address.to_string()}));
+                    emit("listening", json!({"address": address.to_string()}));
                 }
                 Input::Opened { conn, peer, .. } => {
-                    tell("opened", json!({"connection": number_of(*conn), "peer": peer.host}));
+                    emit("opened", json!({"connection": number_of(*conn), "peer": peer.host}));
                 }
-                Input::ConnectFailed { why, .. } => tell("connect-failed", json!({"why": why})),
+                Input::ConnectFailed { why, .. } => emit("connect-failed", json!({"why": why})),
                 Input::Bytes { conn, bytes } => {
-                    tell("bytes", json!({"connection": number_of(*conn), "bytes": bytes.len()}));
+                    emit("bytes", json!({"connection": number_of(*conn), "bytes": bytes.len()}));
                 }
                 Input::Written { conn, up_to } => {
-                    tell("written", json!({"connection": number_of(*conn), "up_to": up_to}));
+                    emit("written", json!({"connection": number_of(*conn), "up_to": up_to}));
                 }
-                Input::Closed { conn, why } => tell("closed", json!({"connection": number_of(*conn), "why": why})),
-                Input::Flushed { result, .. } => tell("flushed", json!({"ok": result.is_ok()})),
-                Input::Slice(_) => tell("slice", Json::Null),
-                Input::Tick => tell("tick", Json::Null),
+                Input::Closed { conn, why } => emit("closed", json!({"connection": number_of(*conn), "why": why})),
+                Input::Flushed { result, .. } => emit("flushed", json!({"ok": result.is_ok()})),
+                Input::Slice(_) => emit("slice", Json::Null),
+                Input::Tick => emit("tick", Json::Null),
                 Input::Command(call, command) => {
                     let mut details = json!({"call": call.0, "command": variant(json!(command))});
                     if let Command::Transaction(operation) = command {
                         details["operation"] = variant(json!(operation));
                     }
-                    tell("command", details);
+                    emit("command", details);
                 }
             },
             EventKind::Fault(Fault::Frame { write, action }) => {
                 let details = json!({"fault": action.name(), "for_us": action.span().0, "frame": self.written(*write)});
-                tell("fault", details);
+                emit("fault", details);
             }
-            EventKind::Fault(fault) => tell("fault", json!({"fault": variant(json!(fault))})),
-            EventKind::Booted { .. } => tell("booted", Json::Null),
+            EventKind::Fault(fault) => emit("fault", json!({"fault": variant(json!(fault))})),
+            EventKind::Booted { .. } => emit("booted", Json::Null),
             EventKind::Buffered { conn, len, .. } => {
-                tell("buffered", json!({"connection": number_of(*conn), "bytes": len}));
+                emit("buffered", json!({"connection": number_of(*conn), "bytes": len}));
             }
-            EventKind::ConnectRefused { by, .. } => tell("connect-refused", json!({"peer": self.name(*by)})),
+            EventKind::ConnectRefused { by, .. } => emit("connect-refused", json!({"peer": self.name(*by)})),
             EventKind::Lost { conn, len, place, why, .. } => {
-                tell("lost", json!({"connection": number_of(*conn), "bytes": len, "place": place, "why": why}));
+                emit("lost", json!({"connection": number_of(*conn), "bytes": len, "place": place, "why": why}));
             }
-            EventKind::Woke { .. } => tell("woke", Json::Null),
+            EventKind::Woke { .. } => emit("woke", Json::Null),
             EventKind::Line { program, line } => {
                 let client = self.lab.experiment().clients.get(*program as usize);
                 let name = client.map_or("", |client| client.name.as_str());
                 let lines = self.lab.experiment().program_of(name).map(|program| &program.lines);
                 let text = lines.and_then(|lines| lines.get(*line as usize)).map(|text| text.trim());
-                tell("line", json!({"program": name, "line": line + 1, "text": text}));
+                emit("line", json!({"program": name, "line": line + 1, "text": text}));
             }
-            EventKind::CommandLost { call, .. } => tell("command-lost", json!({"call": call.0})),
+            EventKind::CommandLost { call, .. } => emit("command-lost", json!({"call": call.0})),
         }
     }
 
-    /// What a node did about it: frames that it sent, answers to its program, notes.
-    fn effects(&self, event: &Event, of: &mut Map<String, Json>) {
+    /// Adds the event's effects: frames sent, replies to the client's program, and notes.
+    fn add_effects(&self, event: &Event, object: &mut Map<String, Json>) {
         let (mut sends, mut replies, mut notes) = (Vec::new(), Vec::new(), Vec::new());
         for (index, effect) in event.effects().iter().enumerate() {
             match &effect.kind {
@@ -175,19 +175,19 @@ impl Describer<'_> {
                     sends.extend(self.frames.by_write(write).map(|frame| self.frame(frame)));
                 }
                 EffectKind::Reply(call, reply) => {
-                    let mut told = json!({"call": call.0, "reply": variant(json!(reply))});
+                    let mut details = json!({"call": call.0, "reply": variant(json!(reply))});
                     match reply {
-                        Reply::Acked(metadata) => told["offset"] = metadata.offset.into(),
+                        Reply::Acked(metadata) => details["offset"] = metadata.offset.into(),
                         Reply::Failed(exception) | Reply::Threw(exception) => {
-                            told["exception"] = format!("{}: {}", exception.class, exception.message).into();
+                            details["exception"] = format!("{}: {}", exception.class, exception.message).into();
                         }
-                        Reply::Polled { records, .. } => told["records"] = records.len().into(),
+                        Reply::Polled { records, .. } => details["records"] = records.len().into(),
                         Reply::Rebalance { event, partitions } => {
-                            (told["event"], told["partitions"]) = (json!(event), json!(partitions));
+                            (details["event"], details["partitions"]) = (json!(event), json!(partitions));
                         }
                         _ => {}
                     }
-                    replies.push(told);
+                    replies.push(details);
                 }
                 EffectKind::Note(Note::FollowsFrom { .. }) => {}
                 EffectKind::Note(note) => notes.push(json!(note)),
@@ -196,7 +196,7 @@ impl Describer<'_> {
         }
         for (name, list) in [("sends", sends), ("replies", replies), ("notes", notes)] {
             if !list.is_empty() {
-                of.insert(name.into(), list.into());
+                object.insert(name.into(), list.into());
             }
         }
     }
@@ -206,7 +206,7 @@ impl Describer<'_> {
         frame.map_or(Json::Null, |frame| self.frame(frame))
     }
 
-    /// The header's fixed part, and who sent it in which event.
+    /// Describes a frame: its header, its endpoints, and the event that sent it.
     fn frame(&self, frame: &Frame) -> Json {
         let header = frame.header;
         let direction = header.map(|header| if header.answers.is_some() { "response" } else { "request" });
@@ -224,12 +224,12 @@ impl Describer<'_> {
     }
 }
 
-/// Both ends of a connection under one number.
+/// The two ends of a connection have adjacent ids, and share this number.
 fn number_of(conn: ConnId) -> u64 {
     conn.0 / 2
 }
 
-/// The name of an enum's variant, which is how serde calls it.
+/// The serde name of an enum variant.
 fn variant(value: Json) -> Json {
     match value {
         Json::Object(fields) => fields.into_iter().next().map_or(Json::Null, |(name, _)| name.into()),
@@ -238,12 +238,12 @@ fn variant(value: Json) -> Json {
 }
 
 /// One row of the table: everything but the ids and the node comes in one column.
-fn line(text: &mut String, of: &Map<String, Json>) {
-    let us = of["us"].as_i64().unwrap_or(0);
+fn line(text: &mut String, object: &Map<String, Json>) {
+    let us = object["us"].as_i64().unwrap_or(0);
     let sign = if us < 0 { "-" } else { "" };
     let ms = format!("{sign}{}.{:03}", us.unsigned_abs() / 1000, us.unsigned_abs() % 1000);
     let mut what = String::new();
-    for (key, value) in of {
+    for (key, value) in object {
         match key.as_str() {
             "event" | "us" | "node" => {}
             "kind" => what.push_str(plain(value).as_str()),
@@ -258,15 +258,15 @@ fn line(text: &mut String, of: &Map<String, Json>) {
             "sends" => each(&mut what, value, |frame| format!("sends {}", frame_text(frame))),
             "replies" => each(&mut what, value, |reply| format!("replies {}", fields_text(reply))),
             "notes" => each(&mut what, value, note_text),
-            // The frame's own line says these.
-            "connection" | "bytes" if of.contains_key("frame") => {}
+            // Already part of the frame's text.
+            "connection" | "bytes" if object.contains_key("frame") => {}
             key => _ = write!(what, " {key} {}", plain(value)),
         }
     }
-    let _ = writeln!(text, "{:>7}  {ms:>12}  {:<12}  {what}", plain(&of["event"]), plain(&of["node"]));
+    let _ = writeln!(text, "{:>7}  {ms:>12}  {:<12}  {what}", plain(&object["event"]), plain(&object["node"]));
 }
 
-/// Below the row, in the column of what happened.
+/// Appends one continuation line per item, aligned with the details column.
 fn each(what: &mut String, list: &Json, text: impl Fn(&Json) -> String) {
     for item in list.as_array().into_iter().flatten() {
         let _ = write!(what, "\n{:39}{}", "", text(item));

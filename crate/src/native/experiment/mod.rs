@@ -56,7 +56,7 @@ fn all_with<T>(read: ReadFile<T>) -> Result<Vec<T>, FileError> {
     catalog::EXPERIMENTS.iter().map(|(name, text)| read(name, &Catalog::file_of(name), text)).collect()
 }
 
-/// Why there is no experiment to run.
+/// Why an experiment could not be loaded.
 #[derive(Debug)]
 pub enum FindError {
     /// Neither a name nor a file.

@@ -40,7 +40,7 @@ pub struct FileDisk {
     environment: Arc<Environment>,
     /// Declared before `held`, so that it stops before the locks are released.
     background: Background,
-    /// The log directories. Each lock ends with its file.
+    /// The log directories with their lock files. Closing a file releases its lock.
     held: Vec<(PathBuf, File)>,
     open: HashMap<FileId, OpenFile>,
     next_file: u32,
@@ -79,7 +79,7 @@ impl FileDisk {
         })
     }
 
-    /// Locks another log directory, whose files go by their full paths.
+    /// Locks another log directory, whose files are addressed by their full paths.
     pub fn hold(&mut self, directory: &Path) -> Result<(), DiskError> {
         self.held.push((directory.to_owned(), lock(directory)?));
         Ok(())
@@ -92,7 +92,7 @@ impl FileDisk {
         self
     }
 
-    /// Lets [`Disk::append_buffered`] wait. The caller must write the buffer out before the node's sends take effect.
+    /// Enables buffering in [`Disk::append_buffered`]. The caller must write the buffer before the node sends anything.
     pub(crate) fn buffer_appends(&mut self) -> Arc<WriteBuffer> {
         Arc::clone(self.write_buffer.get_or_insert_default())
     }

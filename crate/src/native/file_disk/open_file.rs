@@ -11,7 +11,7 @@ use super::directory::Directory;
 use crate::disk::{DiskError, RangeSource};
 use crate::native::os::{self, FileExt};
 
-/// From this length on, a file gets its blocks ahead of the appends. That makes those cheaper, and lets them be buffered.
+/// Files of at least this length are preallocated, which makes appends cheaper and allows them to be buffered.
 const PREALLOCATE_FROM_BYTES: u64 = 4 << 20;
 /// The space that a file holds beyond its end is at most this, and at most a sixteenth of its length.
 const PREALLOCATED_BYTES_MAX: u64 = 4 << 20;
@@ -57,7 +57,7 @@ impl OpenFile {
         Ok(())
     }
 
-    /// Returns whether there are blocks for so many more bytes.
+    /// Returns whether blocks are allocated for `bytes` more bytes.
     pub fn preallocate(&mut self, file: &File, bytes: u64) -> bool {
         let needed = self.len + bytes;
         if needed > self.preallocated.end.max(PREALLOCATE_FROM_BYTES) {
@@ -94,7 +94,7 @@ pub struct SharedFile {
 }
 
 impl SharedFile {
-    /// The file, for a kernel that copies from it to a socket by itself.
+    /// The underlying file, for `sendfile`.
     pub fn file(&self) -> &File {
         self.descriptor.file()
     }

@@ -1,8 +1,8 @@
 //! Collects appends, so that the requests which a server has read together cost one write for each file.
 //!
-//! The shell writes it out before it sends anything, and the disk before any operation that could notice the difference. So
-//! what is acknowledged still survives the death of the process. Appends are buffered only within preallocated space, where
-//! the disk cannot be full.
+//! The shell writes the buffer before it sends anything, and the disk before any operation that could observe it. So
+//! acknowledged records still survive a process crash. Appends are buffered only within preallocated space, where the
+//! disk cannot be full.
 
 use std::sync::{Arc, Mutex};
 
@@ -20,7 +20,7 @@ pub(crate) struct WriteBuffer(Mutex<State>);
 #[derive(Debug, Default)]
 struct State {
     files: Vec<Unwritten>,
-    /// The node takes the failed appends for done, so the error is permanent.
+    /// The node already considers the failed appends written, so the error is permanent.
     failure: Option<DiskError>,
 }
 

@@ -243,7 +243,7 @@ fn first_error(request: &Request, chunks: &[Slice]) -> Option<(ErrorCode, Option
     Some((ErrorCode(code), message))
 }
 
-/// Why the server gave up on a connection, judging by the effects that came before.
+/// Why the server closed a connection, inferred from the preceding effects.
 fn refusal_reason(conn: ConnId, connection: &Connection, before: &[Effect]) -> String {
     let mut produce_error = None;
     let mut unanswered = None;

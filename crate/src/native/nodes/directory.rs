@@ -1,4 +1,4 @@
-//! A directory for as long as somebody needs it.
+//! Temporary directories for the data of nodes and runs.
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -34,7 +34,7 @@ impl TemporaryDirectory {
 
 impl Drop for TemporaryDirectory {
     fn drop(&mut self) {
-        // What cannot be removed is left to whoever cleans the temporary directory.
+        // Best effort: anything left over is in the system's temporary directory.
         let _ = remove_directory(&self.path);
     }
 }

@@ -1,6 +1,6 @@
-//! Our own nodes as child processes of this one: `steplog broker`, a process each.
+//! Runs nodes as child processes, one `steplog broker` each.
 //!
-//! [`NodeProcess`] starts, signals and awaits one; [`Ports`] and [`TemporaryDirectory`] are what nodes need besides.
+//! [`NodeProcess`] starts, signals and awaits a node. [`Ports`] and [`TemporaryDirectory`] provide its resources.
 
 mod directory;
 mod ports;

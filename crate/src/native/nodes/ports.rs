@@ -1,4 +1,4 @@
-//! Free ports on loopback for the listeners of our nodes.
+//! Reserves loopback ports for the nodes' listeners.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -13,10 +13,10 @@ use crate::node::Address;
 
 pub const HOST: &str = "127.0.0.1";
 
-/// A port for every listener that was asked for.
+/// One reserved port per listener.
 ///
-/// The sockets stay bound and never listen. So nobody else is given a node's port while the node is down, not even a
-/// client that connects to it: its own end could get that very port, and the node would not come back.
+/// The sockets stay bound but never listen. This keeps the kernel from assigning a node's port elsewhere while the node
+/// is down, for example as a client's ephemeral port, which would prevent the restart.
 #[derive(Debug)]
 pub struct Ports {
     numbers: BTreeMap<(i32, Role), u16>,
@@ -24,8 +24,8 @@ pub struct Ports {
 }
 
 impl Ports {
-    /// `first`: the first listener's port, the others' follow; without it any free ones. An error comes with the port
-    /// that cannot be had.
+    /// Reserves consecutive ports starting at `first`, or any free ports. An error includes the port that is
+    /// unavailable.
     pub fn hold(listeners: &[(i32, Role)], first: Option<u16>) -> Result<Ports, (u16, io::Error)> {
         let mut numbers = BTreeMap::new();
         let mut held = Vec::new();
@@ -39,7 +39,7 @@ impl Ports {
             numbers.insert(*listener, number);
             held.push(socket);
         }
-        // Elsewhere no other process can bind a port that is held; there it was held until all were found.
+        // Only Linux lets the node bind a port that is still reserved.
         held.retain(|_| cfg!(target_os = "linux"));
         Ok(Ports { numbers, _held: held })
     }
@@ -49,8 +49,8 @@ impl Ports {
     }
 }
 
-/// Puts a free port in the place of port 0; held like those of [`Ports`] as long as what is returned. An address that
-/// cannot be had stays as it is, for whoever listens there to complain.
+/// Replaces port 0 with a free port, reserved as in [`Ports`] until the result is dropped. An address that cannot be
+/// bound is left unchanged, so that its listener reports the error.
 pub fn choose_port(address: &mut Address) -> Option<TcpSocket> {
     let wanted = (address.host.as_str(), address.port).to_socket_addrs().ok()?.next().filter(|at| at.port() == 0)?;
     let (socket, port) = bind(wanted).ok()?;
@@ -60,8 +60,8 @@ pub fn choose_port(address: &mut Address) -> Option<TcpSocket> {
 
 fn bind(address: SocketAddr) -> io::Result<(TcpSocket, u16)> {
     let (socket, address) = socket_for(address)?;
-    // Linux lets several sockets that say so have one port until one of them listens. A port that nobody chose must not
-    // be had in that way; a given one must be had although connections of an earlier life linger there.
+    // With SO_REUSEADDR, Linux lets sockets share a port until one listens. An ephemeral port must not be shared, so
+    // the option is set after binding. A fixed port needs it before, since old connections may be in TIME_WAIT.
     if address.port() != 0 {
         os::allow_rebinding(&socket)?;
     }
@@ -78,7 +78,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_held_port_refuses_connections_until_its_node_listens_there_again_and_again() {
+    fn a_reserved_port_refuses_connections_and_can_be_listened_on_repeatedly() {
         let ports = Ports::hold(&[(1, Role::Broker)], None).unwrap();
         let address = (HOST, ports.address(1, Role::Broker).port);
         for _ in 0..2 {
@@ -90,9 +90,9 @@ mod tests {
     }
 
     #[test]
-    fn chosen_ports_follow_each_other_and_one_that_is_taken_is_named() {
+    fn fixed_ports_are_consecutive_and_an_error_names_the_port_in_use() {
         let listeners = [(1, Role::Broker), (1, Role::Controller)];
-        // Whether two free ports stand side by side is chance.
+        // The port after a free one may be in use, so try several.
         let ports = (0..100).find_map(|_| {
             let first = TcpListener::bind((HOST, 0)).unwrap().local_addr().unwrap().port();
             Some((first, Ports::hold(&listeners, Some(first)).ok()?))

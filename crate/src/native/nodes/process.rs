@@ -1,4 +1,4 @@
-//! One node's process, from its start to its end, as often as it is started.
+//! A node's child process, which can be started, signalled and restarted.
 
 use std::cell::{Cell, RefCell};
 use std::ffi::OsString;
@@ -16,11 +16,11 @@ use crate::native::os::{self, Signal, Signaller};
 /// A change in the state of a process.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Life {
-    /// It serves, first of all at this HOST:PORT.
+    /// The node is ready. Holds the HOST:PORT of its first listener.
     Serves(String),
     Ended {
         how: String,
-        /// It was killed or asked to end through its [`NodeProcess`].
+        /// Whether it was killed or terminated through its [`NodeProcess`].
         by_order: bool,
     },
 }
@@ -28,7 +28,7 @@ pub enum Life {
 #[derive(Debug)]
 pub struct NodeProcess {
     steplog: PathBuf,
-    /// Those of `steplog broker`.
+    /// The arguments of `steplog broker`.
     arguments: Vec<OsString>,
     log: logging::Options,
     running: Rc<Running>,
@@ -39,7 +39,7 @@ pub struct NodeProcess {
 struct Running {
     pid: Cell<Option<u32>>,
     signaller: RefCell<Option<Signaller>>,
-    ends_by_order: Cell<bool>,
+    is_stopping: Cell<bool>,
 }
 
 impl NodeProcess {
@@ -52,8 +52,8 @@ impl NodeProcess {
         NodeProcess { log, ..self }
     }
 
-    /// Starts the process, on a tokio `LocalSet`; `tell` hears what becomes of it.
-    pub fn start(&mut self, mut tell: impl FnMut(Life) + 'static) -> io::Result<()> {
+    /// Starts the process, and calls `on_change` when it is ready or has exited. Needs a tokio `LocalSet`.
+    pub fn start(&mut self, mut on_change: impl FnMut(Life) + 'static) -> io::Result<()> {
         let mut command = Command::new(&self.steplog);
         command
             .arg("broker")
@@ -66,22 +66,22 @@ impl NodeProcess {
         os::ignore_console_interrupts(&mut command);
         let (mut child, signaller) = os::spawn(&mut command)?;
         let running =
-            Rc::new(Running { pid: child.id().into(), signaller: Some(signaller).into(), ends_by_order: false.into() });
+            Rc::new(Running { pid: child.id().into(), signaller: Some(signaller).into(), is_stopping: false.into() });
         self.running = Rc::clone(&running);
         tokio::task::spawn_local(async move {
-            if let Some(address) = until_ready(&mut child).await {
-                tell(Life::Serves(address));
+            if let Some(address) = wait_until_ready(&mut child).await {
+                on_change(Life::Serves(address));
             }
             let status = child.wait().await;
             running.pid.set(None);
             running.signaller.take();
             let how = status.map_or_else(|error| error.to_string(), |status| status.to_string());
-            tell(Life::Ended { how, by_order: running.ends_by_order.get() });
+            on_change(Life::Ended { how, by_order: running.is_stopping.get() });
         });
         Ok(())
     }
 
-    /// Of the process, until its end was told.
+    /// `None` if the process was never started, or its exit has been reported.
     pub fn pid(&self) -> Option<u32> {
         self.running.pid.get()
     }
@@ -89,15 +89,15 @@ impl NodeProcess {
     /// Signals the process, if there is one.
     pub fn signal(&self, signal: Signal) {
         if let Some(signaller) = &*self.running.signaller.borrow() {
-            let ends = matches!(signal, Signal::Kill | Signal::Terminate);
-            self.running.ends_by_order.set(self.running.ends_by_order.get() || ends);
+            let is_stop = matches!(signal, Signal::Kill | Signal::Terminate);
+            self.running.is_stopping.set(self.running.is_stopping.get() || is_stop);
             let _ = signaller.send(signal);
         }
     }
 }
 
-/// Waits for the line that a node prints when it serves; `None` if it ends before.
-async fn until_ready(child: &mut Child) -> Option<String> {
+/// Waits for the node's `ready` line and returns its address. `None` if the node exits first.
+async fn wait_until_ready(child: &mut Child) -> Option<String> {
     let mut lines = BufReader::new(child.stdout.take()?).lines();
     while let Ok(Some(line)) = lines.next_line().await {
         if let Some(address) = line.strip_prefix("ready ") {

@@ -8,7 +8,7 @@ use crate::experiment::Role;
 
 const FIRST_CONTROLLER: i32 = 100;
 
-/// Keys in which the nodes differ, or have to agree.
+/// Keys that are set per node, or must be the same on all nodes.
 pub const MANAGED_KEYS: &[&str] = &[
     "node.id",
     "broker.id",
@@ -23,10 +23,10 @@ pub const MANAGED_KEYS: &[&str] = &[
     "metadata.log.dir",
 ];
 
-/// What each node is, by its id.
+/// The roles of each node, by id.
 pub type Roles = BTreeMap<i32, Vec<Role>>;
 
-/// Brokers 1, 2, …, and controllers beside them or in them.
+/// Brokers 1, 2, … and dedicated controllers. If `controllers` is `None`, every broker is also a controller.
 pub fn roles(brokers: u16, controllers: Option<u16>) -> Roles {
     let broker = if controllers.is_some() { vec![Role::Broker] } else { vec![Role::Broker, Role::Controller] };
     let brokers = (1..).take(brokers.into()).map(|id| (id, broker.clone()));

@@ -31,7 +31,7 @@ use crate::sim::FrameAction;
 /// Kafka's default `socket.request.max.bytes`. A larger size means that the peer does not speak Kafka's protocol.
 const FRAME_BYTES_MAX: usize = 100 * 1024 * 1024;
 
-/// How long the ends of a cut connection may take to notice.
+/// How long to wait for both peers to close a connection that was cut.
 const LINGER: Duration = Duration::from_secs(5);
 
 /// How long to wait when accepting fails, as it does while the process has no file descriptor left.
@@ -45,29 +45,29 @@ pub struct Met {
 }
 
 pub struct Proxies {
-    traps: Rc<Traps>,
+    injector: Rc<FaultInjector>,
     pub silences: Rc<Silences>,
     pub met: mpsc::UnboundedReceiver<Met>,
-    /// By who connects.
+    /// By connecting client or node.
     routes: BTreeMap<Party, Routes>,
 }
 
 /// The experiment's frame faults, shared by all connections.
-struct Traps {
-    faults: RefCell<Vec<Trap>>,
+struct FaultInjector {
+    faults: RefCell<Vec<FaultState>>,
     clock: Clock,
     met: mpsc::UnboundedSender<Met>,
 }
 
-struct Trap {
+struct FaultState {
     index: usize,
     fault: FrameFault,
     armed: bool,
     seen: u64,
 }
 
-/// Who connects, to which node, and to which of its listeners.
-type Way = (Party, i32, Role);
+/// The connecting party, the target node, and the target's listener.
+type Link = (Party, i32, Role);
 
 impl Proxies {
     /// Proxies every pair that a fault of the experiment names. `address` returns where a node listens in one of its
@@ -78,10 +78,10 @@ impl Proxies {
         clock: Clock,
     ) -> io::Result<Proxies> {
         let faults = experiment.faults.iter().enumerate().filter_map(|(index, fault)| match &fault.what {
-            FaultKind::Frame(fault) => Some(Trap { index, fault: fault.clone(), armed: false, seen: 0 }),
+            FaultKind::Frame(fault) => Some(FaultState { index, fault: fault.clone(), armed: false, seen: 0 }),
             _ => None,
         });
-        Proxies::listen(named(experiment), faults.collect(), address, clock).await
+        Proxies::listen(affected_links(experiment), faults.collect(), address, clock).await
     }
 
     /// Proxies all traffic between nodes.
@@ -90,36 +90,36 @@ impl Proxies {
         address: impl Fn(i32, Role) -> Address,
     ) -> io::Result<Proxies> {
         let others = |id| nodes.iter().filter(move |(other, _)| **other != id);
-        let ways = nodes.keys().flat_map(|id| {
+        let links = nodes.keys().flat_map(|id| {
             others(*id).flat_map(|(other, roles)| roles.iter().map(|role| (Party::Node(*id), *other, *role)))
         });
-        Proxies::listen(ways.collect(), Vec::new(), |id, role| Some(address(id, role)), Clock::starting_now()).await
+        Proxies::listen(links.collect(), Vec::new(), |id, role| Some(address(id, role)), Clock::starting_now()).await
     }
 
     async fn listen(
-        ways: BTreeSet<Way>,
-        faults: Vec<Trap>,
+        links: BTreeSet<Link>,
+        faults: Vec<FaultState>,
         address: impl Fn(i32, Role) -> Option<Address>,
         clock: Clock,
     ) -> io::Result<Proxies> {
         let (sender, met) = mpsc::unbounded_channel();
-        let traps = Rc::new(Traps { faults: RefCell::new(faults), clock, met: sender });
+        let injector = Rc::new(FaultInjector { faults: RefCell::new(faults), clock, met: sender });
         let silences = Rc::new(Silences::default());
         os::raise_open_file_limit();
         // A proxied connection has two sockets.
         let connections = Arc::new(Semaphore::new((sockets_max() / 2).min(Semaphore::MAX_PERMITS)));
         let mut routes: BTreeMap<Party, Routes> = BTreeMap::new();
-        for (client, node, listener) in ways {
+        for (client, node, listener) in links {
             let Some(target) = address(node, listener) else { continue };
             let socket = TcpListener::bind((HOST, 0)).await?;
             let port = socket.local_addr()?.port();
-            let way = Address { host: HOST.to_owned(), port };
-            routes.entry(client.clone()).or_default().insert(target.clone(), way);
-            let (traps, silences) = (Rc::clone(&traps), Rc::clone(&silences));
-            let pair = Rc::new(Pair { client, node, listener, target, traps, silences });
+            let proxy = Address { host: HOST.to_owned(), port };
+            routes.entry(client.clone()).or_default().insert(target.clone(), proxy);
+            let (injector, silences) = (Rc::clone(&injector), Rc::clone(&silences));
+            let pair = Rc::new(Pair { client, node, listener, target, injector, silences });
             tokio::task::spawn_local(pair.serve(socket, Arc::clone(&connections)));
         }
-        Ok(Proxies { traps, silences, met, routes })
+        Ok(Proxies { injector, silences, met, routes })
     }
 
     /// The proxy addresses that a client or node must connect to.
@@ -130,19 +130,19 @@ impl Proxies {
     /// The same routes as arguments of `steplog broker`.
     pub fn arguments(&self, node: i32) -> impl Iterator<Item = OsString> {
         let routes = self.routes.get(&Party::Node(node)).into_iter().flatten();
-        routes.map(|(to, way)| format!("--route={to}={way}").into())
+        routes.map(|(to, proxy)| format!("--route={to}={proxy}").into())
     }
 
-    /// From now on the fault, by its index, counts frames.
+    /// Starts counting frames for the fault with this index.
     pub fn arm(&self, index: usize) {
-        for trap in self.traps.faults.borrow_mut().iter_mut().filter(|trap| trap.index == index) {
-            trap.armed = true;
+        for state in self.injector.faults.borrow_mut().iter_mut().filter(|state| state.index == index) {
+            state.armed = true;
         }
     }
 }
 
-/// The ways on which something is to happen.
-fn named(experiment: &Experiment) -> BTreeSet<Way> {
+/// The links that the experiment's faults affect.
+fn affected_links(experiment: &Experiment) -> BTreeSet<Link> {
     let mut pairs = BTreeSet::new();
     for fault in &experiment.faults {
         match &fault.what {
@@ -161,13 +161,13 @@ fn named(experiment: &Experiment) -> BTreeSet<Way> {
     pairs
 }
 
-/// Somebody who connects and a node, with us between them.
+/// The proxy between a connecting party and one listener of a node.
 struct Pair {
     client: Party,
     node: i32,
     listener: Role,
     target: Address,
-    traps: Rc<Traps>,
+    injector: Rc<FaultInjector>,
     silences: Rc<Silences>,
 }
 
@@ -175,43 +175,43 @@ struct Pair {
 #[derive(Default)]
 struct Shared {
     /// API keys of requests without a response yet, by correlation id.
-    asked: RefCell<BTreeMap<i32, i16>>,
-    /// Requests that were sent again: whether the answer to the first has passed.
-    again: RefCell<BTreeMap<i32, bool>>,
-    over: Over,
+    in_flight: RefCell<BTreeMap<i32, i16>>,
+    /// For each duplicated request, whether its first response has been forwarded.
+    duplicated: RefCell<BTreeMap<i32, bool>>,
+    stop: StopFlag,
 }
 
-/// Once it is so, nothing passes any more in either direction.
+/// Stops forwarding in both directions of a connection.
 #[derive(Default)]
-struct Over {
-    now: Cell<bool>,
-    told: Notify,
+struct StopFlag {
+    is_stopped: Cell<bool>,
+    notify: Notify,
 }
 
-impl Over {
-    fn declare(&self) {
-        self.now.set(true);
-        self.told.notify_waiters();
+impl StopFlag {
+    fn set(&self) {
+        self.is_stopped.set(true);
+        self.notify.notify_waiters();
     }
 
-    async fn happens(&self) {
-        let told = self.told.notified();
-        if !self.now.get() {
-            told.await;
+    async fn wait(&self) {
+        let notified = self.notify.notified();
+        if !self.is_stopped.get() {
+            notified.await;
         }
     }
 }
 
-/// How one direction came to its end.
+/// Why forwarding ended in one direction. The greater of the two values decides how the connection is closed.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum End {
-    /// Its sender closed in order.
+    /// The sender closed the connection normally.
     Finished,
-    /// The other direction was over.
-    Told,
-    /// A fault cut the connection; so long nobody hears of it.
+    /// The other direction stopped the connection.
+    Stopped,
+    /// A fault cut the connection. The peers see the close only after this delay.
     Cut(Duration),
-    /// Its sender's connection was reset, or its receiver is gone.
+    /// Reading from the sender or writing to the receiver failed.
     Reset,
 }
 
@@ -228,7 +228,7 @@ impl Pair {
                             drop(permit);
                         });
                     }
-                    Err(_) => full.run(self.traps.clock.now().mono, |suppressed| {
+                    Err(_) => full.run(self.injector.clock.now().mono, |suppressed| {
                         tracing::warn!(target: NETWORK, suppressed, "The proxy rejected a connection. Raise the limit on open files with ulimit -n");
                     }),
                 },
@@ -237,43 +237,43 @@ impl Pair {
         }
     }
 
-    /// Waits until the link carries something in this direction.
-    async fn carries(&self, direction: Direction) {
+    /// Waits while the link is cut in this direction.
+    async fn wait_for_link(&self, direction: Direction) {
         let node = Party::Node(self.node);
         match direction {
-            Direction::Request => self.silences.end(&self.client, &node).await,
-            Direction::Response => self.silences.end(&node, &self.client).await,
+            Direction::Request => self.silences.wait_until_connected(&self.client, &node).await,
+            Direction::Response => self.silences.wait_until_connected(&node, &self.client).await,
         }
     }
 
     async fn connect(self: Rc<Self>, client: TcpStream) {
-        // To shake hands, both must be heard.
-        self.carries(Direction::Request).await;
-        self.carries(Direction::Response).await;
+        // The TCP handshake needs both directions.
+        self.wait_for_link(Direction::Request).await;
+        self.wait_for_link(Direction::Response).await;
         let Ok(server) = TcpStream::connect((self.target.host.as_str(), self.target.port)).await else {
             return reset(&client);
         };
         for stream in [&client, &server] {
-            // It fails only on a socket that is broken already, which the first read tells.
+            // This fails only on a broken socket, which the first read reports.
             let _ = stream.set_nodelay(true);
         }
         let (mut from_client, mut to_client) = client.into_split();
         let (mut from_server, mut to_server) = server.into_split();
         let shared = Shared::default();
-        let requests = self.pass(Direction::Request, &mut from_client, &mut to_server, &shared);
-        let responses = self.pass(Direction::Response, &mut from_server, &mut to_client, &shared);
+        let requests = self.forward(Direction::Request, &mut from_client, &mut to_server, &shared);
+        let responses = self.forward(Direction::Response, &mut from_server, &mut to_client, &shared);
         let (requests, responses) = tokio::join!(requests, responses);
-        let silence = match requests.max(responses) {
-            End::Finished | End::Told => return,
+        let delay = match requests.max(responses) {
+            End::Finished | End::Stopped => return,
             End::Reset => {
                 reset(to_client.as_ref());
                 return reset(to_server.as_ref());
             }
-            End::Cut(silence) => silence,
+            End::Cut(delay) => delay,
         };
-        // Nothing more passes, and after the silence both ends see an orderly close. What they still send is read, or
-        // the kernel would turn the close into a reset, which can destroy what was delivered.
-        let _ = tokio::time::timeout(silence, async {
+        // Forward nothing, and close both ends normally after the delay. Keep reading: with unread data the kernel
+        // would send a reset instead, which can discard data that was already delivered.
+        let _ = tokio::time::timeout(delay, async {
             tokio::join!(discard(&mut from_client), discard(&mut from_server));
             std::future::pending::<()>().await;
         })
@@ -283,8 +283,8 @@ impl Pair {
         let _ = tokio::time::timeout(LINGER, ends).await;
     }
 
-    /// Passes frames on in one direction until it ends.
-    async fn pass(
+    /// Forwards frames in one direction until it ends.
+    async fn forward(
         &self,
         direction: Direction,
         from: &mut OwnedReadHalf,
@@ -294,21 +294,21 @@ impl Pair {
         loop {
             let frame = tokio::select! {
                 biased;
-                () = shared.over.happens() => return End::Told,
+                () = shared.stop.wait() => return End::Stopped,
                 frame = read_frame(from) => frame,
             };
             tokio::select! {
                 biased;
-                () = shared.over.happens() => return End::Told,
-                () = self.carries(direction) => {}
+                () = shared.stop.wait() => return End::Stopped,
+                () = self.wait_for_link(direction) => {}
             }
-            let passed = match frame {
+            let forwarded = match frame {
                 Ok(Some(frame)) => {
-                    let action = self.action_on(direction, &frame, shared);
-                    if action.is_none() && direction == Direction::Response && is_second_answer(&frame, shared) {
+                    let action = self.action_for(direction, &frame, shared);
+                    if action.is_none() && direction == Direction::Response && is_duplicate_response(&frame, shared) {
                         continue;
                     }
-                    pass_one(&frame, action, to, shared).await
+                    forward_frame(&frame, action, to, shared).await
                 }
                 Ok(None) => {
                     let _ = to.shutdown().await;
@@ -316,49 +316,49 @@ impl Pair {
                 }
                 Err(_) => Err(End::Reset),
             };
-            if let Err(end) = passed {
-                shared.over.declare();
+            if let Err(end) = forwarded {
+                shared.stop.set();
                 return end;
             }
         }
     }
 
-    /// Records the request, and finds the fault that waits for this frame.
-    fn action_on(&self, direction: Direction, frame: &[u8], shared: &Shared) -> Option<FrameAction> {
+    /// Tracks the frame's correlation id, and returns the action of the fault that it triggers, if any.
+    fn action_for(&self, direction: Direction, frame: &[u8], shared: &Shared) -> Option<FrameAction> {
         let (key, correlation_id) = match direction {
             Direction::Request => {
                 let key = i16::from_be_bytes(*frame.get(4..)?.first_chunk()?);
                 let correlation_id = int_at(frame, 8)?;
-                shared.asked.borrow_mut().insert(correlation_id, key);
+                shared.in_flight.borrow_mut().insert(correlation_id, key);
                 (key, correlation_id)
             }
             Direction::Response => {
                 let correlation_id = int_at(frame, 4)?;
-                (shared.asked.borrow_mut().remove(&correlation_id)?, correlation_id)
+                (shared.in_flight.borrow_mut().remove(&correlation_id)?, correlation_id)
             }
         };
-        let action = self.traps.count(|fault| {
+        let action = self.injector.count(|fault| {
             (&fault.client, fault.node, fault.listener, fault.api_key, fault.direction)
                 == (&self.client, self.node, self.listener, key, direction)
         })?;
         if action == FrameAction::SendAgain {
-            shared.again.borrow_mut().insert(correlation_id, false);
+            shared.duplicated.borrow_mut().insert(correlation_id, false);
         }
         Some(action)
     }
 }
 
-impl Traps {
-    /// Counts a frame for every fault that it may be meant by, and finds the one whose turn it is.
-    fn count(&self, is_meant: impl Fn(&FrameFault) -> bool) -> Option<FrameAction> {
+impl FaultInjector {
+    /// Counts a frame for every armed fault that matches it. Returns the action of one whose `nth` frame it is.
+    fn count(&self, is_match: impl Fn(&FrameFault) -> bool) -> Option<FrameAction> {
         let mut faults = self.faults.borrow_mut();
         let mut action = None;
-        for trap in faults.iter_mut().filter(|trap| trap.armed && is_meant(&trap.fault)) {
-            trap.seen += 1;
-            if trap.seen == trap.fault.nth {
-                action = Some(trap.fault.action);
+        for state in faults.iter_mut().filter(|state| state.armed && is_match(&state.fault)) {
+            state.seen += 1;
+            if state.seen == state.fault.nth {
+                action = Some(state.fault.action);
                 // It fails only after the run has ended.
-                let _ = self.met.send(Met { at: self.clock.now().mono, index: trap.index });
+                let _ = self.met.send(Met { at: self.clock.now().mono, index: state.index });
             }
         }
         action
@@ -366,24 +366,24 @@ impl Traps {
 }
 
 /// Forwards one frame, applying its fault if it has one.
-async fn pass_one(
+async fn forward_frame(
     frame: &[u8],
     action: Option<FrameAction>,
     to: &mut OwnedWriteHalf,
     shared: &Shared,
 ) -> Result<(), End> {
     match action {
-        Some(FrameAction::CutBefore(silence)) => return Err(End::Cut(std_duration(silence))),
-        Some(FrameAction::CutAfter(silence)) => {
-            // Its answer must not slip through while it is written.
-            shared.over.declare();
+        Some(FrameAction::CutBefore(delay)) => return Err(End::Cut(std_duration(delay))),
+        Some(FrameAction::CutAfter(delay)) => {
+            // Stop first, so that the response cannot be forwarded during the write.
+            shared.stop.set();
             let _ = to.write_all(frame).await;
-            return Err(End::Cut(std_duration(silence)));
+            return Err(End::Cut(std_duration(delay)));
         }
         Some(FrameAction::Hold(span)) => {
             tokio::select! {
                 () = tokio::time::sleep(std_duration(span)) => {}
-                () = shared.over.happens() => return Err(End::Told),
+                () = shared.stop.wait() => return Err(End::Stopped),
             }
         }
         Some(FrameAction::SendAgain) => to.write_all(frame).await.map_err(|_| End::Reset)?,
@@ -392,24 +392,24 @@ async fn pass_one(
     to.write_all(frame).await.map_err(|_| End::Reset)
 }
 
-/// Whether this response answers the copy of a request that was sent again.
-fn is_second_answer(frame: &[u8], shared: &Shared) -> bool {
+/// Whether this is the second response to a duplicated request.
+fn is_duplicate_response(frame: &[u8], shared: &Shared) -> bool {
     let Some(correlation_id) = int_at(frame, 4) else { return false };
-    let mut again = shared.again.borrow_mut();
-    match again.get_mut(&correlation_id) {
+    let mut duplicated = shared.duplicated.borrow_mut();
+    match duplicated.get_mut(&correlation_id) {
         None => false,
-        Some(answered) if !*answered => {
-            *answered = true;
+        Some(has_response) if !*has_response => {
+            *has_response = true;
             false
         }
         Some(_) => {
-            again.remove(&correlation_id);
+            duplicated.remove(&correlation_id);
             true
         }
     }
 }
 
-/// One frame with its size; `None` at an orderly end.
+/// Reads one frame with its size prefix. `None` if the peer has closed the connection.
 async fn read_frame(from: &mut OwnedReadHalf) -> io::Result<Option<Vec<u8>>> {
     let mut frame = vec![0; 4];
     match from.read_exact(&mut frame).await {
@@ -429,7 +429,7 @@ async fn discard(from: &mut OwnedReadHalf) {
     while from.read(&mut sink).await.is_ok_and(|read| read > 0) {}
 }
 
-/// Lets the peer see a reset when the stream is dropped, as it would have without us in between.
+/// Makes the peer see a reset when the stream is dropped, as it would without the proxy.
 fn reset(stream: &TcpStream) {
     let _ = stream.set_zero_linger();
 }

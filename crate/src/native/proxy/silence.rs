@@ -9,7 +9,7 @@ use crate::experiment::Party;
 
 #[derive(Default)]
 pub struct Silences {
-    /// From whom, to whom.
+    /// Senders and receivers.
     cut: RefCell<BTreeSet<(Party, Party)>>,
     changed: Notify,
 }
@@ -17,22 +17,22 @@ pub struct Silences {
 impl Silences {
     pub fn set(&self, [one, other]: &[Party; 2], one_way: bool, is_cut: bool) {
         let mut cut = self.cut.borrow_mut();
-        for way in [(one, other), (other, one)].into_iter().take(if one_way { 1 } else { 2 }) {
-            let way = (way.0.clone(), way.1.clone());
+        for link in [(one, other), (other, one)].into_iter().take(if one_way { 1 } else { 2 }) {
+            let link = (link.0.clone(), link.1.clone());
             match is_cut {
-                true => cut.insert(way),
-                false => cut.remove(&way),
+                true => cut.insert(link),
+                false => cut.remove(&link),
             };
         }
         self.changed.notify_waiters();
     }
 
-    /// Waits until something can pass from one to the other.
-    pub async fn end(&self, from: &Party, to: &Party) {
-        let way = (from.clone(), to.clone());
+    /// Waits while the link from `from` to `to` is cut.
+    pub async fn wait_until_connected(&self, from: &Party, to: &Party) {
+        let link = (from.clone(), to.clone());
         loop {
             let changed = self.changed.notified();
-            if !self.cut.borrow().contains(&way) {
+            if !self.cut.borrow().contains(&link) {
                 return;
             }
             changed.await;

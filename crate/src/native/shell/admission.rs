@@ -37,7 +37,7 @@ struct Counts {
     slot_freed: Notify,
 }
 
-/// An accepted connection's place in the quotas.
+/// Counts an accepted connection against the quotas until it is dropped.
 pub(super) struct Slot {
     counts: Rc<Counts>,
     listener: ListenerId,
@@ -172,7 +172,7 @@ impl<N> Core<N> {
                     (own.is_controller == is_controller && !own.is_protected).then(|| connection.activity.last.get())
                 })
             {
-                self.lose(conn, CloseReason::Reset);
+                self.disconnect(conn, CloseReason::Reset);
             }
         }
     }
@@ -199,7 +199,7 @@ impl<N> Core<N> {
             })
         };
         let Some(conn) = idle.or_else(of_client) else { return false };
-        self.lose(conn, CloseReason::Reset);
+        self.disconnect(conn, CloseReason::Reset);
         true
     }
 

@@ -1,4 +1,4 @@
-//! The machine's two clocks, as a node sees them.
+//! The monotonic clock and the wall clock of a native node.
 
 use std::time::{Duration, Instant as StdInstant, SystemTime, UNIX_EPOCH};
 

@@ -11,7 +11,7 @@ use super::admission::Slot;
 use super::outbox::Outbox;
 use crate::node::Instant;
 
-/// A peer that does not take its answers gets no more of its requests read while this much waits for it.
+/// Reading from a peer pauses while more than this is waiting to be sent to it.
 pub const UNSENT_BYTES_MAX: u64 = 1024 * 1024;
 
 /// How long a closed connection may take to send what is left.
@@ -22,12 +22,11 @@ pub struct Connection {
     pub gate: Rc<Gate>,
     pub reader: AbortHandle,
     pub activity: Rc<Activity>,
-    /// Set if a peer opened it. Only such a connection stops reading while its peer does not: if both ends did, each could
-    /// wait for the other for ever.
+    /// Set for inbound connections. Only they pause reading under backpressure: if both ends did, they could deadlock.
     pub(super) slot: Option<Slot>,
 }
 
-/// Tells which connections to close when a limit is reached.
+/// Used to choose which connections to close when a limit is reached.
 pub struct Activity {
     /// The latest read or write, or the opening.
     pub last: Cell<Instant>,
@@ -71,14 +70,14 @@ impl Connection {
     }
 }
 
-/// The writing half with what waits for it. A task owns it beside the connection while the socket is full.
+/// The write half of a socket and its outbox. While the socket is full, a write task shares it with the connection.
 pub struct Writer {
     pub half: OwnedWriteHalf,
     pub outbox: RefCell<Outbox>,
     /// A task is waiting for the socket to take more.
     pub waiting: Cell<bool>,
-    /// The node was told that the bytes up to here are written, while they were held.
-    pub promised: Cell<u64>,
+    /// The stream position that was reported to the node as written while the sends were still held.
+    pub reported_written: Cell<u64>,
     /// The node closed the connection.
     pub closed: Notify,
     /// Its part of [`Usage::unread_bytes`].
@@ -93,7 +92,7 @@ impl Writer {
             half,
             outbox: RefCell::default(),
             waiting: false.into(),
-            promised: 0.into(),
+            reported_written: 0.into(),
             closed: Notify::new(),
             unread: 0.into(),
             usage,
@@ -116,7 +115,7 @@ impl Drop for Writer {
     }
 }
 
-/// Stops a reader for either of two reasons.
+/// Pauses a reader, at the node's request or because of backpressure.
 #[derive(Default)]
 pub struct Gate {
     paused_by_node: Cell<bool>,

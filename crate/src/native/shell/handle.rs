@@ -1,4 +1,4 @@
-//! A shell on a thread of its own, and the handle by which its owner commands it.
+//! Runs a shell on its own thread.
 
 use std::io;
 use std::thread::JoinHandle;
@@ -8,7 +8,7 @@ use tokio::sync::mpsc;
 use super::{End, Limits, Order, Parts, drive_within};
 use crate::node::{CallId, Command, Node};
 
-/// Commands one shell. Dropping it stops the shell and waits for its thread.
+/// Controls a running shell. Dropping it stops the shell and waits for its thread.
 #[derive(Debug)]
 pub struct Handle {
     orders: mpsc::UnboundedSender<Order>,
@@ -42,7 +42,7 @@ where
 }
 
 impl Handle {
-    /// Gives the node a command. A shell that has ended drops it; [`Handle::join`] tells why it ended.
+    /// Sends the node a command. It is dropped if the shell has ended; [`Handle::join`] returns the reason.
     pub fn command(&self, call: CallId, command: Command) {
         let _ = self.orders.send(Order::Command(call, command));
     }

@@ -1,7 +1,7 @@
 //! Holds back a server's sends while its disk has buffered appends, until the end of the turn.
 //!
-//! The node hears at once that a small response is written, so it goes on to the connection's next request. The requests of
-//! one read then share their writes to the files and to the socket.
+//! A small response is reported as written immediately, so the node continues with the connection's next request. The
+//! requests of one read then share their file writes and socket writes.
 
 use std::rc::Rc;
 
@@ -10,7 +10,7 @@ use super::{Core, End, Shell};
 use crate::node::{ConnId, ExitReason, Input, Node};
 
 /// With more than this in its outbox, a connection's next request waits for the socket as usual.
-const PROMISED_BYTES_MAX: u64 = 64 * 1024;
+const EARLY_REPORT_BYTES_MAX: u64 = 64 * 1024;
 
 impl<N> Core<N> {
     pub(super) fn must_hold_sends(&self) -> bool {
@@ -23,16 +23,16 @@ impl<N> Core<N> {
             self.held.push((conn, Rc::clone(writer)));
         }
         let outbox = writer.outbox.borrow();
-        if outbox.unsent() <= PROMISED_BYTES_MAX {
+        if outbox.unsent() <= EARLY_REPORT_BYTES_MAX {
             let up_to = outbox.sent() + outbox.unsent();
-            writer.promised.set(up_to);
+            writer.reported_written.set(up_to);
             self.inputs.push_back(Input::Written { conn, up_to });
         }
     }
 }
 
 impl<N: Node + 'static> Shell<N> {
-    /// Writes the buffered appends, and then what was held. If the first fails, the shell ends and sends nothing more.
+    /// Writes the buffered appends, then the held sends. If an append fails, the shell ends and sends nothing more.
     pub(super) fn release_held_sends(self: &Rc<Self>, core: &mut Core<N>) {
         if let Some(Err(error)) = core.write_buffer.as_ref().map(|buffer| buffer.write()) {
             core.end = Some(End::Exited { code: 1, why: ExitReason::StorageFailed(error.to_string()) });

@@ -18,7 +18,7 @@ pub(crate) struct Limits<N> {
     pub unread_bytes_max: u64,
     /// Called before each connection is admitted, and periodically.
     pub refresh: Refresh<N>,
-    /// That of the node's disk. Nothing is sent while it holds appends.
+    /// The write buffer of the node's disk. Nothing is sent while it holds appends.
     pub write_buffer: Option<Arc<WriteBuffer>>,
 }
 

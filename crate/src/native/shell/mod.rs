@@ -3,9 +3,9 @@
 //! Owns the node, its connections and its timer. In: socket events, the clock, finished fsyncs and the owner's
 //! [`Order`]s. Out: what the effects ask for, and [`Report`]s to the owner.
 //!
-//! Whatever happens becomes an [`Input`]; the task that saw it feeds it and carries out the effects before it
-//! yields. So a request is read, handled and answered without a hop between threads or tasks, and a node is never
-//! entered twice. fsync alone runs elsewhere, on tokio's blocking threads.
+//! Every event becomes an [`Input`]. The task that observes it feeds it to the node and applies the effects before it
+//! yields. So a request is read, handled and responded to in one task, and the node is never re-entered. Only fsync
+//! runs elsewhere, on tokio's blocking threads.
 
 mod admission;
 mod clock;
@@ -48,26 +48,26 @@ use crate::node::{
     ListenerId, Node, Note, Reply, SliceToken,
 };
 
-/// Carries out one fsync; runs on a thread of its own.
+/// Performs one fsync, on a blocking thread.
 pub type FlushJob = Box<dyn FnOnce() -> Result<(), DiskError> + Send>;
 
-/// Finds what has to be synced for an [`EffectKind::Flush`]: the file is the node's. Asked on the node's thread.
+/// Creates the job for an [`EffectKind::Flush`] of one of the node's files. Called on the node's thread.
 pub type Flusher<N> = Box<dyn Fn(&N, FileId) -> FlushJob>;
 
-/// Where to connect instead, for addresses between which and the node somebody stands; nowhere else for all others.
+/// Maps an address to the proxy to connect to instead. Other addresses are connected to directly.
 pub type Routes = BTreeMap<Address, Address>;
 
-/// What a shell is made of.
+/// The node and the dependencies of a shell.
 pub struct Parts<N> {
     pub node: N,
     pub flusher: Flusher<N>,
     pub clock: Clock,
     pub routes: Routes,
-    /// Hears what the node says; called on the node's thread, so it must be quick.
+    /// Receives the shell's reports. Called on the node's thread, so it must not block.
     pub report: Box<dyn FnMut(Report)>,
 }
 
-/// What the owner asks of a running shell.
+/// A message from the owner to a running shell.
 #[derive(Debug)]
 pub enum Order {
     Command(CallId, Command),
@@ -75,7 +75,7 @@ pub enum Order {
     Stop,
 }
 
-/// What the owner of a shell hears while it runs.
+/// A message from a running shell to its owner.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Report {
     Listening { listener: ListenerId, address: Address },
@@ -86,18 +86,18 @@ pub enum Report {
 /// Why a shell ended.
 #[derive(Debug)]
 pub enum End {
-    /// The node is done.
+    /// The node exited.
     Exited { code: i32, why: ExitReason },
     /// A listener could not be bound.
     ListenFailed { address: Address, error: io::Error },
-    /// The owner stopped it, or is gone.
+    /// The owner stopped the shell, or dropped its sender.
     Stopped,
 }
 
 /// One node with its sockets. Tasks share it by `Rc`; all run on one thread.
 struct Shell<N> {
     core: RefCell<Core<N>>,
-    /// The node wants to be called earlier than the timer is set, has slices to run, or has ended.
+    /// Notified when the node has an earlier timeout than the timer, has slices to run, or has exited.
     changed: Notify,
 }
 
@@ -107,7 +107,7 @@ struct Core<N> {
     clock: Clock,
     routes: Routes,
     report: Box<dyn FnMut(Report)>,
-    /// What waits to be fed, in order.
+    /// Inputs that the node has not handled yet, in order.
     inputs: VecDeque<Input>,
     /// Reused from call to call.
     effects: Vec<Effect>,
@@ -182,7 +182,7 @@ pub(super) async fn drive_within<N: Node + 'static>(
     tokio::task::LocalSet::new().run_until(shell.run(orders)).await
 }
 
-/// How many orders are taken before sockets get their turn.
+/// How many orders are handled before sockets are polled again.
 const ORDERS_PER_TURN: usize = 64;
 
 /// How often a server's shell applies changed limits and looks for stalled requests.
@@ -230,7 +230,7 @@ impl<N: Node + 'static> Shell<N> {
         }
     }
 
-    /// Sets the timer by the node's wish.
+    /// Returns a timer for the node's next timeout, and whether slices are waiting.
     fn arm(&self) -> (impl Future<Output = ()> + use<N>, bool) {
         let mut core = self.core.borrow_mut();
         core.armed = core.node.next_timeout();
@@ -261,7 +261,7 @@ impl<N: Node + 'static> Shell<N> {
         }
     }
 
-    /// Feeds one input, and what follows from it at once, and carries out the effects.
+    /// Feeds one input and those that it causes immediately, and applies their effects.
     fn feed(self: &Rc<Self>, input: Input) {
         let mut core = self.core.borrow_mut();
         core.inputs.push_back(input);
@@ -275,10 +275,10 @@ impl<N: Node + 'static> Shell<N> {
         {
             let at = core.next_at();
             core.node.handle(at, input, &mut effects);
-            // Behind an end nothing happens any more: who cannot listen must not be heard to serve.
+            // Drop the effects after an exit: a node that failed to listen must not be reported as serving.
             for effect in effects.drain(..) {
                 if core.end.is_none() {
-                    self.carry_out(core, at, effect.kind);
+                    self.apply_effect(core, at, effect.kind);
                 }
             }
             if core.inputs.is_empty() || core.end.is_some() {
@@ -286,19 +286,19 @@ impl<N: Node + 'static> Shell<N> {
             }
         }
         core.effects = effects;
-        // A later wish needs no wake-up: a timer that fires too early is only set again.
-        let earlier = core.node.next_timeout().is_some_and(|wish| core.armed.is_none_or(|armed| wish < armed));
+        // A later timeout needs no wake-up: a timer that fires too early is set again.
+        let earlier = core.node.next_timeout().is_some_and(|timeout| core.armed.is_none_or(|armed| timeout < armed));
         if core.end.is_some() || earlier || !core.slices.is_empty() {
             self.changed.notify_one();
         }
     }
 
-    fn carry_out(self: &Rc<Self>, core: &mut Core<N>, at: At, effect: EffectKind) {
+    fn apply_effect(self: &Rc<Self>, core: &mut Core<N>, at: At, effect: EffectKind) {
         match effect {
             EffectKind::Listen { listener, address } => self.listen(core, listener, address),
             EffectKind::Connect { token, address } => {
-                let way = core.routes.get(&address).cloned();
-                self.connect(token, way.unwrap_or(address));
+                let proxy = core.routes.get(&address).cloned();
+                self.connect(token, proxy.unwrap_or(address));
             }
             EffectKind::Send { conn, chunks } => self.send(core, conn, chunks),
             EffectKind::PauseReads(conn) => core.pause_reads(conn, true),
@@ -349,7 +349,7 @@ impl<N> Core<N> {
         }
     }
 
-    /// The node closes a connection: what is buffered is still sent, and the node hears of it no more.
+    /// Closes a connection for the node. Buffered bytes are still sent, but the node gets no more inputs for it.
     fn close(&mut self, conn: ConnId) {
         self.inputs.retain(|input| !concerns(input, conn));
         if let Some(connection) = self.connections.remove(&conn) {
@@ -357,8 +357,8 @@ impl<N> Core<N> {
         }
     }
 
-    /// The connection ended from outside.
-    fn lose(&mut self, conn: ConnId, why: CloseReason) {
+    /// Drops a connection that the node did not close, and notifies the node.
+    fn disconnect(&mut self, conn: ConnId, why: CloseReason) {
         if let Some(connection) = self.connections.remove(&conn) {
             connection.abandon();
             self.inputs.push_back(Input::Closed { conn, why });

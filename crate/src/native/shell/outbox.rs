@@ -1,4 +1,4 @@
-//! What waits to be sent on one connection: bytes and ranges of files, in order.
+//! A connection's send queue: bytes and file ranges, in order.
 
 use std::any::Any;
 use std::collections::VecDeque;
@@ -10,9 +10,8 @@ use bytes::Buf;
 use crate::disk::{FileRange, Slice};
 use crate::native::file_disk::SharedFile;
 
-/// A longer range of a file goes to the socket without passing through this process. A shorter one is read and leaves
-/// in one write with the bytes around it, which costs less than a system call and a packet of its own. What the socket
-/// does not take is read again later.
+/// Longer file ranges are sent with `sendfile`. Shorter ones are read and written together with the surrounding bytes,
+/// which is cheaper than a separate system call and packet. Whatever the socket does not accept is read again later.
 const FILE_READ_BYTES: usize = 32 * 1024;
 
 /// How many pieces go into one write; Linux takes 1024, and a response has two or three per partition.
@@ -25,7 +24,7 @@ const SCRATCH_BYTES: usize = 4 * FILE_READ_BYTES;
 #[derive(Debug, Default)]
 pub struct SendScratch(Vec<u8>);
 
-/// A socket that does not block: both calls take what there is room for, or say `WouldBlock`.
+/// A non-blocking socket. Both methods write as much as fits, or fail with `WouldBlock`.
 pub trait Sink {
     /// `more` says that another call follows at once, so the bytes need no packet of their own.
     fn write(&mut self, slices: &[IoSlice<'_>], more: bool) -> io::Result<usize>;
@@ -69,11 +68,11 @@ impl Outbox {
         self.unsent = 0;
     }
 
-    /// Writes until all is sent or the sink says `WouldBlock`, which is no error here. Any other error ends the
-    /// connection, one of a file too: the frame's length is promised already.
+    /// Writes until the outbox is empty or the sink would block. Any error is fatal for the connection, even a file
+    /// read error, because the frame's length may already have been sent.
     pub fn write_to(&mut self, scratch: &mut SendScratch, sink: &mut impl Sink) -> io::Result<()> {
         while let Some(front) = self.chunks.front() {
-            let written = match uncopied(front) {
+            let written = match zero_copy_range(front) {
                 Some((file, range)) => sink.send_file(file, range.position, range.len),
                 None => self.gather_and_write(scratch, sink),
             };
@@ -95,7 +94,7 @@ impl Outbox {
         let mut room = scratch.0.as_mut_slice();
         let mut slices = [IoSlice::new(&[]); SLICES_PER_WRITE];
         let (mut count, mut gathered) = (0, 0);
-        let copied = self.chunks.iter().take_while(|chunk| uncopied(chunk).is_none());
+        let copied = self.chunks.iter().take_while(|chunk| zero_copy_range(chunk).is_none());
         for (slot, chunk) in slices.iter_mut().zip(copied) {
             *slot = IoSlice::new(match chunk {
                 Slice::Bytes(bytes) => bytes,
@@ -144,8 +143,8 @@ impl Outbox {
     }
 }
 
-/// The file behind a chunk that the kernel is to copy.
-fn uncopied(chunk: &Slice) -> Option<(&File, &FileRange)> {
+/// The file and range of a chunk that is sent with `sendfile`.
+fn zero_copy_range(chunk: &Slice) -> Option<(&File, &FileRange)> {
     match chunk {
         Slice::File(range) if range.len > FILE_READ_BYTES as u64 => {
             let source: &dyn Any = &*range.source;
@@ -179,21 +178,21 @@ mod tests {
         }
     }
 
-    /// Keeps what it gets, so much at a time, until it is full.
-    struct Taking {
+    /// Accepts up to `at_a_time` bytes per write, until it is full.
+    struct LimitedSink {
         at_a_time: usize,
         room: usize,
         taken: Vec<u8>,
         calls_for_files: u32,
     }
 
-    impl Taking {
-        fn new(at_a_time: usize, room: usize) -> Taking {
-            Taking { at_a_time, room, taken: Vec::new(), calls_for_files: 0 }
+    impl LimitedSink {
+        fn new(at_a_time: usize, room: usize) -> LimitedSink {
+            LimitedSink { at_a_time, room, taken: Vec::new(), calls_for_files: 0 }
         }
     }
 
-    impl Sink for Taking {
+    impl Sink for LimitedSink {
         fn write(&mut self, slices: &[IoSlice<'_>], _more: bool) -> io::Result<usize> {
             let mut all: Vec<u8> = slices.iter().flat_map(|slice| slice.to_vec()).collect();
             all.truncate(self.at_a_time.min(self.room - self.taken.len()));
@@ -210,7 +209,7 @@ mod tests {
     }
 
     #[test]
-    fn bytes_and_file_ranges_leave_in_order_whatever_the_socket_takes_at_a_time() {
+    fn bytes_and_file_ranges_are_sent_in_order_despite_partial_writes() {
         let file_len = FILE_READ_BYTES as u64 + 1000;
         for at_a_time in [7777, FILE_READ_BYTES, usize::MAX] {
             let mut outbox = Outbox::default();
@@ -220,7 +219,7 @@ mod tests {
                 Slice::Bytes(Bytes::new()),
                 Slice::Bytes(Bytes::from_static(b"tail")),
             ]);
-            let mut sink = Taking::new(at_a_time, usize::MAX);
+            let mut sink = LimitedSink::new(at_a_time, usize::MAX);
             outbox.write_to(&mut SendScratch::default(), &mut sink).unwrap();
             let mut expected = b"head".to_vec();
             expected.extend((0..file_len).map(|i| ((5 + i) % 251) as u8));
@@ -231,7 +230,7 @@ mod tests {
     }
 
     #[test]
-    fn long_ranges_of_a_disks_file_are_left_to_the_kernel_and_short_ones_join_the_bytes_before_them() {
+    fn only_long_file_ranges_use_sendfile() {
         let directory = tempfile::tempdir().unwrap();
         let mut disk = FileDisk::open(directory.path()).unwrap();
         let file = disk.open("f", true).unwrap();
@@ -244,7 +243,7 @@ mod tests {
             Slice::Bytes(Bytes::from_static(b"middle")),
             disk.slice(file, 7, 1000).unwrap(),
         ]);
-        let mut sink = Taking::new(usize::MAX, usize::MAX);
+        let mut sink = LimitedSink::new(usize::MAX, usize::MAX);
         outbox.write_to(&mut SendScratch::default(), &mut sink).unwrap();
         let expected = [b"head", &content[..90_000], b"middle", &content[7..1007]].concat();
         assert!(sink.taken == expected);
@@ -255,7 +254,7 @@ mod tests {
     fn a_full_socket_leaves_the_rest_for_later() {
         let mut outbox = Outbox::default();
         outbox.push(vec![Slice::Bytes(Bytes::from_static(b"abcdef"))]);
-        outbox.write_to(&mut SendScratch::default(), &mut Taking::new(usize::MAX, 4)).unwrap();
+        outbox.write_to(&mut SendScratch::default(), &mut LimitedSink::new(usize::MAX, 4)).unwrap();
         assert_eq!((outbox.sent(), outbox.unsent()), (4, 2));
     }
 }

@@ -160,7 +160,7 @@ impl<N> Core<N> {
         let stalled =
             self.connections.iter().filter(|(_, of)| of.activity.request_progress.get().is_some_and(is_stalled));
         for conn in stalled.map(|(conn, _)| *conn).collect::<Vec<_>>() {
-            self.lose(conn, CloseReason::Reset);
+            self.disconnect(conn, CloseReason::Reset);
         }
     }
 }

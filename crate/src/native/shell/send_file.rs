@@ -1,4 +1,4 @@
-//! From a file to a socket. On Linux the kernel links the page cache's pages to the socket and copies nothing.
+//! Writes bytes and file ranges to a socket. On Linux, `sendfile` sends a range from the page cache without copying it.
 
 use std::fs::File;
 use std::io::{self, IoSlice};

@@ -24,7 +24,7 @@ const LISTEN_BACKLOG: u32 = 1024;
 /// How long to wait when accepting fails, as it does while the process has no file descriptor left.
 const ACCEPT_RETRY: std::time::Duration = std::time::Duration::from_millis(100);
 
-/// The room offered to one read. It doubles while reads fill it and halves while they need less than a quarter.
+/// Bounds of the read buffer size. It doubles while reads fill it, and halves while they use less than a quarter.
 const READ_BYTES_MIN: usize = 4 * 1024;
 const READ_BYTES_MAX: usize = 1024 * 1024;
 
@@ -81,7 +81,7 @@ impl<N: Node + 'static> Shell<N> {
     }
 
     fn opened(self: &Rc<Self>, stream: TcpStream, peer: SocketAddr, by: OpenedBy, slot: Option<Slot>) {
-        // It fails only on a socket that is broken already, which the first read tells.
+        // This fails only on a broken socket, which the first read reports.
         let _ = stream.set_nodelay(true);
         let (read_half, write_half) = stream.into_split();
         let mut core = self.core.borrow_mut();
@@ -107,7 +107,7 @@ impl<N: Node + 'static> Shell<N> {
         activity: Rc<Activity>,
         pool: Option<Rc<RequestPool>>,
     ) {
-        let mut room = READ_BYTES_MIN;
+        let mut read_size = READ_BYTES_MIN;
         let mut receiver = pool.as_deref().map(|pool| Receiver::new(pool, &activity));
         let why = loop {
             gate.wait_until_open().await;
@@ -116,12 +116,12 @@ impl<N: Node + 'static> Shell<N> {
             {
                 break CloseReason::Reset;
             }
-            let read = self.read_once(&mut half, room).await;
-            // Paused while it waited: the bytes stay here until they are wanted.
+            let read = self.read_once(&mut half, read_size).await;
+            // Reads may have been paused in the meantime. Keep the bytes until they resume.
             gate.wait_until_open().await;
             match read {
                 Ok(bytes) if !bytes.is_empty() => {
-                    room = next_room(room, bytes.len());
+                    read_size = next_read_size(read_size, bytes.len());
                     // The time of the previous event saves reading the clock, and is at most one check interval old.
                     let now = self.core.borrow().now;
                     activity.last.set(now);
@@ -137,15 +137,15 @@ impl<N: Node + 'static> Shell<N> {
             }
         };
         let mut core = self.core.borrow_mut();
-        core.lose(conn, why);
+        core.disconnect(conn, why);
         self.drain(&mut core);
     }
 
     /// Reads once into the buffer that all connections share; it is borrowed only while the socket is ready.
-    async fn read_once(&self, half: &mut OwnedReadHalf, room: usize) -> io::Result<Bytes> {
+    async fn read_once(&self, half: &mut OwnedReadHalf, read_size: usize) -> io::Result<Bytes> {
         std::future::poll_fn(|context| {
             let buffer = &mut self.core.borrow_mut().read_buffer;
-            buffer.reserve(room);
+            buffer.reserve(read_size);
             pin!(half.read_buf(buffer)).poll(context).map_ok(|_| buffer.split().freeze())
         })
         .await
@@ -168,10 +168,10 @@ impl<N: Node + 'static> Shell<N> {
         core.count_unread(conn, &writer, response_bytes);
     }
 
-    /// Writes what the socket takes now; a task waits for it to take the rest.
+    /// Writes as much as the socket accepts, and spawns a task for the rest.
     pub(super) fn write(self: &Rc<Self>, core: &mut Core<N>, conn: ConnId, writer: &Rc<Writer>) {
         if let Err(why) = writer.flush(core) {
-            return core.lose(conn, why);
+            return core.disconnect(conn, why);
         }
         core.written(conn, writer);
         if !writer.outbox.borrow().is_empty() {
@@ -202,7 +202,7 @@ impl<N: Node + 'static> Shell<N> {
                 Ok(()) => core.written(conn, &writer),
                 Err(why) => {
                     writer.outbox.borrow_mut().clear();
-                    core.lose(conn, why);
+                    core.disconnect(conn, why);
                 }
             }
             self.drain(&mut core);
@@ -212,7 +212,7 @@ impl<N: Node + 'static> Shell<N> {
 }
 
 impl<N> Core<N> {
-    /// Tells the node what the socket took, unless the node has closed the connection.
+    /// Reports write progress to the node, unless it has closed the connection.
     fn written(&mut self, conn: ConnId, writer: &Writer) {
         if let Some(connection) = self.connections.get(&conn) {
             connection.apply_backpressure();
@@ -221,7 +221,7 @@ impl<N> Core<N> {
                 writer.set_unread(0);
             }
             let up_to = writer.outbox.borrow().sent();
-            if up_to > writer.promised.get() {
+            if up_to > writer.reported_written.get() {
                 self.inputs.push_back(Input::Written { conn, up_to });
             }
         }
@@ -268,12 +268,12 @@ fn bind_one(address: SocketAddr) -> io::Result<TcpListener> {
     socket.listen(LISTEN_BACKLOG)
 }
 
-fn next_room(room: usize, read: usize) -> usize {
-    if read >= room {
-        (room * 2).min(READ_BYTES_MAX)
-    } else if read < room / 4 {
-        (room / 2).max(READ_BYTES_MIN)
+fn next_read_size(read_size: usize, read: usize) -> usize {
+    if read >= read_size {
+        (read_size * 2).min(READ_BYTES_MAX)
+    } else if read < read_size / 4 {
+        (read_size / 2).max(READ_BYTES_MIN)
     } else {
-        room
+        read_size
     }
 }

@@ -11,9 +11,9 @@ use super::*;
 use crate::disk::Slice;
 use crate::node::{ConnectToken, FlushToken, OpenedBy};
 
-const PATIENCE: StdDuration = StdDuration::from_secs(120);
+const TIMEOUT: StdDuration = StdDuration::from_secs(120);
 
-/// Records what it is fed and does what the test's rule says.
+/// Records its inputs, and emits the effects that `rule` returns.
 struct Scripted<F> {
     rule: F,
     timeout: Option<Instant>,
@@ -57,7 +57,7 @@ fn send(conn: ConnId, bytes: impl Into<Bytes>) -> EffectKind {
 }
 
 fn next(inputs: &Receiver<(At, Input)>) -> Input {
-    inputs.recv_timeout(PATIENCE).expect("an input").1
+    inputs.recv_timeout(TIMEOUT).expect("an input").1
 }
 
 fn port(inputs: &Receiver<(At, Input)>) -> u16 {
@@ -68,7 +68,7 @@ fn port(inputs: &Receiver<(At, Input)>) -> u16 {
     }
 }
 
-/// Listens and answers what it reads with the same bytes.
+/// Listens, and echoes what it reads.
 fn echo(_: &At, input: &Input, _: &mut Option<Instant>) -> Vec<EffectKind> {
     match input {
         Input::Started => vec![listen()],
@@ -101,7 +101,7 @@ fn events_are_numbered_without_a_gap() {
     for _ in 0..3 {
         drop(TcpStream::connect(("127.0.0.1", port)).unwrap());
     }
-    let ordinals: Vec<u64> = (0..6).map(|_| inputs.recv_timeout(PATIENCE).unwrap().0.event.ordinal).collect();
+    let ordinals: Vec<u64> = (0..6).map(|_| inputs.recv_timeout(TIMEOUT).unwrap().0.event.ordinal).collect();
     assert_eq!(ordinals, [2, 3, 4, 5, 6, 7]);
 }
 
@@ -142,11 +142,11 @@ fn a_paused_connection_delivers_nothing_until_it_is_resumed() {
 }
 
 #[test]
-fn a_peer_that_takes_no_answers_is_not_read_for_ever() {
-    let answer = Bytes::from(vec![7u8; 4 * 1024 * 1024]);
+fn reads_pause_while_a_peer_does_not_read_its_responses() {
+    let response = Bytes::from(vec![7u8; 4 * 1024 * 1024]);
     let (_shell, inputs) = start(move |_, input, _| match input {
         Input::Started => vec![listen()],
-        Input::Bytes { conn, .. } => vec![send(*conn, answer.clone())],
+        Input::Bytes { conn, .. } => vec![send(*conn, response.clone())],
         _ => vec![],
     });
     let mut client = TcpStream::connect(("127.0.0.1", port(&inputs))).unwrap();
@@ -176,14 +176,14 @@ fn ticks_come_when_they_are_due_and_a_slice_comes_after_waiting_inputs() {
     assert_eq!(next(&inputs), Input::Started);
     assert!(matches!(next(&inputs), Input::Listening { .. }));
     // On a slow machine the tick is due before the slice has run.
-    let later = [(); 2].map(|()| inputs.recv_timeout(PATIENCE).unwrap());
+    let later = [(); 2].map(|()| inputs.recv_timeout(TIMEOUT).unwrap());
     assert!(later.iter().any(|(_, input)| *input == Input::Slice(SliceToken(1))));
     assert!(later.iter().any(|(at, input)| *input == Input::Tick && at.now.mono.0 >= 30_000));
     assert!(inputs.recv_timeout(StdDuration::from_millis(100)).is_err());
 }
 
 #[test]
-fn connecting_tells_refused_and_unreachable_apart_and_fsync_is_answered() {
+fn connect_failures_and_flush_results_are_reported() {
     let free = std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().port();
     let connect = |token, host: &str, port| EffectKind::Connect {
         token: ConnectToken(token),

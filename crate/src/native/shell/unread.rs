@@ -42,7 +42,7 @@ impl<N> Core<N> {
                 let last = connection.activity.last.get();
                 (connection.writer.unread() > 0 && self.now.since(last) >= STALLED_AFTER).then_some(last)
             });
-            self.lose(stalled.unwrap_or(conn), CloseReason::Reset);
+            self.disconnect(stalled.unwrap_or(conn), CloseReason::Reset);
         }
     }
 }

@@ -1,7 +1,7 @@
-//! Random faults over random workloads: one seed, one cluster, and every promise watched at every event.
+//! Runs a random workload under random faults for one seed, and checks every guarantee after every event.
 //!
-//! In: a seed, and perhaps a rule that the cluster does without. Out: what broke, if anything did. The simulator runs it,
-//! so a seed that fails fails again, here and in the page.
+//! In: a seed, and optionally a rule to disable. Out: the first failure, if any. The simulator is deterministic, so a
+//! failing seed fails again, here and in the page.
 
 mod event_log;
 mod history;
@@ -23,29 +23,29 @@ use in_sync::{InSync, Unsafe};
 pub use history::Violation;
 pub use scenario::write;
 
-/// Long after the last fault is over; whoever is not done by then never will be.
+/// Far beyond the last fault. A program that is still running by then is stuck.
 const RUN_MAX: Duration = Duration::from_ms(400_000);
 
-/// A hundred times what a seed takes: nodes that keep each other busy for ever.
+/// About a hundred times the events of a typical seed. More indicates a livelock.
 const EVENTS_MAX: u64 = 3_000_000;
 
 /// Why a seed does not pass.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Failure {
-    /// A promise broke.
+    /// An invariant of the replicated logs is violated.
     Broken(Broken),
-    /// What acks=all rests on does not hold: the event, where, and what.
+    /// An invariant behind acks=all is violated: the event's ordinal, the partition, and the violation.
     Unsafe(u64, TopicPartition, Unsafe),
-    /// What was read at the end is not what was acknowledged: the fact, and what it came to.
+    /// A fact of the experiment does not hold at the end. The text has its name and value.
     Fact(String),
-    /// The cluster did not come up, or did not recover.
+    /// The cluster did not start, or did not recover.
     Stuck(String),
     /// A guarantee of consumers, groups or transactions does not hold at this event.
     Violated(u64, Violation),
 }
 
 impl Failure {
-    /// The invariant that an event broke.
+    /// The violated invariant, if the failure has one.
     pub fn breaks(&self) -> Option<Invariant> {
         Some(match self {
             Failure::Broken(broken) => match broken.how {
@@ -70,7 +70,7 @@ impl std::fmt::Display for Failure {
                     Breach::TwoLeaders { leader_epoch, .. } => write!(f, "a second leader in epoch {leader_epoch}"),
                     Breach::LogsDiffer { offset, .. } => write!(f, "two logs differ at the committed offset {offset}"),
                     Breach::AcknowledgedLost { offset, records, .. } => {
-                        write!(f, "the new leader lacks {records} acknowledged from offset {offset} on")
+                        write!(f, "the new leader lacks {records} acknowledged records from offset {offset}")
                     }
                 }
             }
@@ -81,7 +81,7 @@ impl std::fmt::Display for Failure {
                         write!(f, "broker {node} is in sync without the committed offset {offset}")
                     }
                     Unsafe::AppendedBelowMinIsr { offset, in_sync, .. } => {
-                        write!(f, "offset {offset} was taken with only {in_sync} in sync")
+                        write!(f, "offset {offset} was appended with an ISR of only {in_sync}")
                     }
                 }
             }
@@ -97,26 +97,26 @@ impl std::fmt::Display for Failure {
 pub(crate) type EventLog = fn(&str);
 
 /// All checkers of one run.
-struct Watch {
+struct Checker {
     invariants: Invariants,
     in_sync: InSync,
-    /// With rules switched off, only what they are said to keep is looked for; else this is empty.
+    /// The invariants that the disabled rules protect. Unless it is empty, other violations are ignored.
     only: Vec<Invariant>,
     history: History,
     log: Option<EventLog>,
 }
 
-impl Watch {
-    fn over(lab: &Lab, log: Option<EventLog>) -> Watch {
+impl Checker {
+    fn new(lab: &Lab, log: Option<EventLog>) -> Checker {
         let topics = lab.experiment().topics.iter().filter(|topic| topic.name == scenario::TOPIC);
         let min_isr = |config: &BTreeMap<String, String>| config.get("min.insync.replicas")?.parse().ok();
         let min_isr = topics.filter_map(|topic| Some((topic.name.clone(), min_isr(&topic.config)?))).collect();
         let in_sync = InSync::new(lab.servers().clone(), min_isr);
-        let off = Rule::ALL.iter().filter(|text| lab.experiment().cluster.rules_off.contains(&text.rule));
-        Watch {
+        let disabled = Rule::ALL.iter().filter(|text| lab.experiment().cluster.rules_off.contains(&text.rule));
+        Checker {
             invariants: Invariants::default(),
             in_sync,
-            only: off.map(|text| text.breaks).collect(),
+            only: disabled.map(|text| text.breaks).collect(),
             history: History::new(lab),
             log,
         }
@@ -127,7 +127,7 @@ impl Watch {
             log(&event_log::format(event, lab));
         }
         self.invariants.observe(event);
-        let broken = self.invariants.take_broken().into_iter().filter(counts).map(Failure::Broken);
+        let broken = self.invariants.take_broken().into_iter().filter(is_guaranteed).map(Failure::Broken);
         let found = self.in_sync.observe(event, &self.invariants);
         let found = found.map(|(partition, what)| Failure::Unsafe(event.id.ordinal, partition, what));
         let violations = self.history.observe(event, lab, &self.invariants).into_iter();
@@ -148,19 +148,19 @@ impl Watch {
     }
 }
 
-/// Whether the cluster had promised that: what a leader alone acknowledges may go with it.
-fn counts(broken: &Broken) -> bool {
-    !(broken.partition.topic == scenario::QUICK_TOPIC && matches!(broken.how, Breach::AcknowledgedLost { .. }))
+/// Losing an acknowledged record is not a violation with acks=1.
+fn is_guaranteed(broken: &Broken) -> bool {
+    !(broken.partition.topic == scenario::ACKS_ONE_TOPIC && matches!(broken.how, Breach::AcknowledgedLost { .. }))
 }
 
-/// Runs a seed to its end or to the first promise that breaks.
+/// Runs a seed to its end or to the first violation.
 pub fn run(seed: u64, without: Option<Rule>) -> Result<(), Failure> {
     watch(read(seed, &write(seed, without))?, None)
 }
 
-/// The same with one of the stories below `stories/`: a rule's, or one that Kafka's own rules do not cover.
+/// As [`run`], for the scripted scenario with this name in `stories/`.
 pub fn retell(story: &str, seed: u64, without: Option<Rule>) -> Result<(), Failure> {
-    watch(read(seed, &scenario::retell(story, seed, without))?, None)
+    watch(read(seed, &scenario::write_scripted(story, seed, without))?, None)
 }
 
 /// Parses the experiment that [`write`] generated.
@@ -169,7 +169,7 @@ pub(crate) fn read(seed: u64, text: &str) -> Result<Arc<Experiment>, Failure> {
     experiment.map(Arc::new).map_err(|error| Failure::Stuck(error.to_string()))
 }
 
-/// The same for any experiment, with its own seed or another one.
+/// As [`run`], for any experiment. `seed` overrides the experiment's own.
 pub fn watch(experiment: Arc<Experiment>, seed: Option<u64>) -> Result<(), Failure> {
     watch_and_log(experiment, seed, None)
 }
@@ -181,13 +181,13 @@ pub(crate) fn watch_and_log(
 ) -> Result<(), Failure> {
     let stuck = |error: &dyn std::fmt::Display| Failure::Stuck(error.to_string());
     let mut lab = Lab::new(experiment, seed).map_err(|error| stuck(&error))?;
-    let mut watch = Watch::over(&lab, log);
+    let mut checker = Checker::new(&lab, log);
     let mut events: Vec<Event> = Vec::new();
     lab.warm_up(&mut events).map_err(|error| stuck(&error))?;
     while lab.elapsed() < RUN_MAX && lab.step(&mut events) {
-        events.drain(..).try_for_each(|event| watch.observe(&event, &lab))?;
+        events.drain(..).try_for_each(|event| checker.observe(&event, &lab))?;
         if lab.next_ordinal() > EVENTS_MAX {
-            return Err(Failure::Stuck(format!("never at rest, at {} ms", lab.elapsed().as_ms())));
+            return Err(Failure::Stuck(format!("exceeded {EVENTS_MAX} events at {} ms", lab.elapsed().as_ms())));
         }
     }
     if let Some(failure) = lab.programs().measures().failures.first() {
@@ -196,7 +196,7 @@ pub(crate) fn watch_and_log(
     if !lab.programs().ended() {
         return Err(Failure::Stuck(format!("not done after {} s: {}", RUN_MAX.as_ms() / 1000, unfinished(&lab))));
     }
-    watch.finish(&lab)?;
+    checker.finish(&lab)?;
     let report = lab.report(RunMode::Run, true);
     match report.facts.iter().find(|fact| fact.holds == Some(false)) {
         Some(fact) => Err(Failure::Fact(format!("{} is {:?}", fact.name, fact.value))),

@@ -1,5 +1,5 @@
-//! One seed, one experiment: a cluster, a load, and what befalls them. It is written as the file that an author would
-//! write, so that whatever is found can be opened in the page, run with real processes, and cut down by hand.
+//! Generates an experiment from a seed: a cluster, a workload and faults. The output is an ordinary experiment file, so
+//! a failure can be opened in the page, run on real processes, and minimized by hand.
 
 mod administration;
 mod cleanup;
@@ -13,25 +13,25 @@ use crate::node::{Rng, Rule, RuleText};
 
 use super::stories;
 
-/// Nothing new befalls the cluster after that, and what began is over.
-const PEACE_AT_MS: u64 = 9_000;
+/// No fault starts after this time.
+const FAULTS_END_MS: u64 = 9_000;
 
 const LEFT_OUT: &str = r#"
 [[left_out]]
 place = "bootstrap"
-reason = { en = "made for the simulator", zh = "为模拟器而生" }
+reason = { en = "generated for the simulator", zh = "仅用于模拟器" }
 "#;
 
 struct Scenario {
     rng: Rng,
-    /// The controller that is no broker, if there is one.
+    /// The dedicated controller, if there is one.
     controller: Option<u64>,
-    /// Whom nothing ever befalls, if there is one. Whatever another node loses, this one has.
-    pillar: Option<u64>,
-    /// Until then something may be under way still, and a broker take itself for a leader that it is no longer.
-    quiet_at_ms: u64,
-    /// Whether each record lands once and in order. A leader that was restarted knows the last batch of each producer, not the
-    /// last five: what others have overtaken meanwhile is refused, and then sent anew with all behind it.
+    /// A broker that is never stopped, paused or cut off, if there is one. It keeps the records that another one loses.
+    stable_broker: Option<u64>,
+    /// Until this time, a fault may still have effects, and a deposed leader may not know that it was replaced.
+    settled_at_ms: u64,
+    /// Whether each record must be written once and in order. A restarted leader knows only each producer's last batch,
+    /// not the last five, so it rejects the retry of an earlier one, which is then written again with all later ones.
     is_exact: bool,
     /// Whether an admin client changes configs, and deletes and recreates a topic.
     has_scratch_topic: bool,
@@ -48,48 +48,48 @@ enum Workload {
     Pipeline,
 }
 
-/// What can befall a cluster. A seed takes few kinds and those often: faults of many kinds would hide each other's work.
+/// The kinds of faults. A seed uses a few kinds repeatedly, because many different faults would mask each other.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Kind {
     Kill,
     Shutdown,
-    /// Only with a pillar: of two machines that lose data at once Kafka promises nothing.
+    /// Requires a stable broker: Kafka gives no guarantee if several brokers lose data at once.
     PowerCut,
     Pause,
-    /// One of two log directories fails, and is mended before the broker starts again.
+    /// One of two log directories fails, and is repaired before the broker restarts.
     LogDir,
     CutLink,
-    /// A message between two nodes comes late.
+    /// A request or response between two nodes is delayed.
     Hold,
-    /// A producer loses a connection, and does not know what has arrived.
+    /// A producer's connection is cut, so it does not know whether its batch was written.
     CutProducer,
-    /// Somebody moves the lead from broker to broker.
+    /// An admin client moves leadership between brokers.
     Elections,
 }
 
-/// The experiment's file. `off` is a rule that the cluster does without.
+/// Generates the experiment file for a seed. `off` is a rule to disable.
 pub fn write(seed: u64, off: Option<Rule>) -> String {
     let mut scenario = Scenario::begin(seed, off);
     if scenario.rng.below(6) == 0 {
         let story = stories::any(&mut scenario.rng);
         let rule = Rule::ALL.iter().find(|text| Some(text.rule) == off);
-        return scenario.retell(rule.map_or(story, |rule| rule.name));
+        return scenario.scripted(rule.map_or(story, |rule| rule.name));
     }
-    let producers = scenario.improvise();
+    let producers = scenario.randomize();
     scenario.end(producers)
 }
 
-/// The same with one of the stories that have a name.
-pub fn retell(story: &str, seed: u64, off: Option<Rule>) -> String {
-    Scenario::begin(seed, off).retell(story)
+/// As [`write`], for the scripted scenario with this name.
+pub fn write_scripted(story: &str, seed: u64, off: Option<Rule>) -> String {
+    Scenario::begin(seed, off).scripted(story)
 }
 
 const BROKERS: u64 = 3;
 
-/// Every record of this topic is acknowledged by all, and must stay.
+/// Written with acks=all, so no acknowledged record may be lost.
 pub(super) const TOPIC: &str = "t";
-/// Of this one the leader alone acknowledges.
-pub(super) const QUICK_TOPIC: &str = "quick";
+/// Written with acks=1.
+pub(super) const ACKS_ONE_TOPIC: &str = "quick";
 /// The exactly-once pipeline writes one record here for each record of [`TOPIC`].
 pub(super) const OUTPUT_TOPIC: &str = "pipeline_output";
 /// The read_committed consumer that reads every transactional topic after the last transaction has ended.
@@ -101,7 +101,7 @@ pub(super) const TABLE_READER: &str = "table_reader";
 /// Retention deletes the records of this topic during the run.
 pub(super) const EXPIRING_TOPIC: &str = "expiring";
 
-/// Producers are called a, b, c: their values must differ.
+/// Producers are named a, b, c. The name makes their record values unique.
 fn producer_name(producer: u64) -> char {
     char::from(b'a' + producer as u8)
 }
@@ -133,8 +133,8 @@ impl Scenario {
         let mut scenario = Scenario {
             rng,
             controller: None,
-            pillar: None,
-            quiet_at_ms: PEACE_AT_MS,
+            stable_broker: None,
+            settled_at_ms: FAULTS_END_MS,
             is_exact: false,
             has_scratch_topic: false,
             cleanup_config: (seed % 3 == 1).then(|| cleanup::broker_config(seed)),
@@ -150,28 +150,26 @@ impl Scenario {
         self.text
     }
 
-    fn retell(mut self, story: &str) -> String {
+    fn scripted(mut self, story: &str) -> String {
         self.nodes(false);
-        self.quiet_at_ms = 2 * PEACE_AT_MS;
-        self.text += &stories::tell(story, &mut self.rng);
+        self.settled_at_ms = 2 * FAULTS_END_MS;
+        self.text += &stories::render(story, &mut self.rng);
         self.end(1)
     }
 
     fn head(&mut self, seed: u64, off: Option<Rule>) {
-        // Real nodes keep every rule.
+        // Rules cannot be disabled on real processes.
         let (places, left_out) =
             if off.is_some() { (r#""page", "run""#, "real") } else { (r#""page", "run", "real""#, "") };
         let (rules_off, en, zh) = match Rule::ALL.iter().find(|text| Some(text.rule) == off) {
             Some(RuleText { name, source, breaks, .. }) => (
                 format!("\"{name}\""),
-                format!("The rule {name} ({source}) is switched off. With it, {breaks}."),
-                format!("规则 {name}（{source}）被关掉了，它所保证的不再成立。"),
+                format!("The rule {name} ({source}) is disabled. It guarantees that {breaks}."),
+                format!("规则 {name}（{source}）已禁用，相应的保证不再成立。"),
             ),
-            None => (
-                String::new(),
-                "Whatever happens, nothing acknowledged may be lost.".to_owned(),
-                "无论发生什么，已确认的记录都不能丢。".to_owned(),
-            ),
+            None => {
+                (String::new(), "No acknowledged record may be lost.".to_owned(), "已确认的记录不能丢失。".to_owned())
+            }
         };
         let left_out = if left_out.is_empty() { String::new() } else { LEFT_OUT.replace("bootstrap", left_out) };
         self.add(format_args!(
@@ -183,7 +181,7 @@ en = "Random faults, seed {seed}"
 zh = "随机故障，种子 {seed}"
 
 [about]
-en = "A cluster, a load and faults, all drawn from one seed. {en}"
+en = "The cluster, workload and faults are generated from one seed. {en}"
 zh = "集群、负载和故障都由一个种子决定。{zh}"
 
 [focus]
@@ -209,7 +207,7 @@ rules_off = [{rules_off}]
         ));
     }
 
-    /// Three brokers that are controllers too, or with a controller of their own.
+    /// Three brokers, which are also the controllers if `combined`. Otherwise there is one dedicated controller.
     fn nodes(&mut self, combined: bool) {
         let roles = if combined { r#""broker", "controller""# } else { r#""broker""# };
         for node in 1..=BROKERS {
@@ -221,11 +219,11 @@ rules_off = [{rules_off}]
         }
     }
 
-    /// Random settings, loads and faults. Returns how many producers wait for all replicas.
-    fn improvise(&mut self) -> u64 {
+    /// Adds random settings, workloads and faults. Returns the number of acks=all producers.
+    fn randomize(&mut self) -> u64 {
         let kinds = self.kinds();
         if kinds.contains(&Kind::PowerCut) {
-            self.pillar = Some(1 + self.rng.below(BROKERS));
+            self.stable_broker = Some(1 + self.rng.below(BROKERS));
         }
         let restarts = [Kind::Kill, Kind::Shutdown, Kind::PowerCut, Kind::LogDir];
         let in_flight = self.one_of(&[1, 5]);
@@ -246,8 +244,8 @@ rules_off = [{rules_off}]
             self.elections(topic);
         }
         // Groups and transactions have faults of their own, and need some healthy time to make progress.
-        let fewest = if workload == Workload::ProducersOnly { 3 } else { 1 };
-        self.faults(&kinds, fewest);
+        let count_min = if workload == Workload::ProducersOnly { 3 } else { 1 };
+        self.faults(&kinds, count_min);
         if self.cleanup_config.is_some() {
             self.cleanup(workload);
         }
@@ -259,10 +257,10 @@ rules_off = [{rules_off}]
         let cleanup = self.cleanup_config.clone().unwrap_or_default();
         let combined = self.rng.below(2) == 0;
         self.nodes(combined);
-        // The pillar must never fall behind so far that the others go on without it.
-        let lag = if self.pillar.is_some() { 30_000 } else { self.one_of(&[500, 500, 2000, 10_000]) };
+        // The stable broker must never lag long enough to be removed from the ISR.
+        let lag = if self.stable_broker.is_some() { 30_000 } else { self.one_of(&[500, 500, 2000, 10_000]) };
         let (session, heartbeat) = self.one_of(&[(1500, 200), (1500, 200), (3000, 500), (9000, 2000)]);
-        // One batch a fetch: followers take long to catch up.
+        // With one batch per fetch, followers catch up slowly.
         let fetched = self.one_of(&[1, 1_048_576, 1_048_576]);
         let (delay, jitter) = self.one_of(&[("200 us", "50 us"), ("2 ms", "2 ms"), ("10 ms", "15 ms")]);
         self.add(format_args!(
@@ -283,7 +281,7 @@ jitter = "{jitter}"
         ));
     }
 
-    /// Adds topics and clients. Returns how many producers wait for all replicas.
+    /// Adds topics and clients. Returns the number of acks=all producers.
     fn workload(&mut self, workload: Workload, in_flight: u64) -> u64 {
         let (partitions, producers, intervals): (_, _, &[u64]) = match workload {
             Workload::ProducersOnly => (self.one_of(&[1, 1, 1, 2]), self.one_of(&[1, 2]), &[20, 50, 100, 300]),
@@ -304,9 +302,9 @@ jitter = "{jitter}"
             Workload::Pipeline => self.pipeline(partitions, min_isr),
             Workload::ProducersOnly => {
                 if self.rng.below(3) == 0 {
-                    self.topic(QUICK_TOPIC, 1, min_isr);
-                    // What its producer is told is no promise, but what was committed is.
-                    self.producer('q', QUICK_TOPIC, 1, "1", in_flight, intervals);
+                    self.topic(ACKS_ONE_TOPIC, 1, min_isr);
+                    // With acks=1, acknowledged records may be lost, but committed ones may not.
+                    self.producer('q', ACKS_ONE_TOPIC, 1, "1", in_flight, intervals);
                 }
                 if self.rng.below(4) == 0 {
                     self.early_reader();
@@ -316,16 +314,16 @@ jitter = "{jitter}"
         producers
     }
 
-    fn faults(&mut self, kinds: &[Kind], fewest: u64) {
+    fn faults(&mut self, kinds: &[Kind], count_min: u64) {
         let mut at = 200;
-        for _ in 0..fewest + self.rng.below(6) {
+        for _ in 0..count_min + self.rng.below(6) {
             // Some follow each other closely.
             at = if self.rng.below(2) == 0 {
                 at + self.rng.below(1000)
             } else {
-                200 + self.rng.below(PEACE_AT_MS - 2000)
+                200 + self.rng.below(FAULTS_END_MS - 2000)
             };
-            at = at.min(PEACE_AT_MS - 1000);
+            at = at.min(FAULTS_END_MS - 1000);
             let kind = self.one_of(kinds);
             self.fault(kind, at);
         }
@@ -357,11 +355,11 @@ config = {{ {config} }}
         ));
     }
 
-    /// Its first record in each partition is awaited: until a leader knows a producer it takes any of its batches for the
-    /// next one, and a batch that another has overtaken is sent anew.
+    /// Adds a producer that awaits its first record in each partition. A leader accepts any sequence number from an
+    /// unknown producer, so a later batch could overtake the first, which would then be written again.
     fn producer(&mut self, name: char, topic: &str, partitions: u64, acks: &str, in_flight: u64, intervals: &[u64]) {
         let every = self.one_of(intervals);
-        let count = (PEACE_AT_MS + 1000) / every;
+        let count = (FAULTS_END_MS + 1000) / every;
         let linger = self.one_of(&[0, 0, 5, 50]);
         let first = |partition: u64| format!("await send({topic}, first-{name}-{partition}, partition {partition})\n");
         let first: String = (0..partitions).map(first).collect();
@@ -375,15 +373,15 @@ config = {{ {config} }}
 
     fn reader(&mut self, producers: u64) {
         let waits: String = (0..producers).map(|producer| format!("wait for {}\n", producer_name(producer))).collect();
-        let quiet = 500 + self.quiet_at_ms - PEACE_AT_MS;
-        let program = format!("{waits}wait {quiet} ms\ndrain({TOPIC})\nclose\n");
+        let settle_ms = 500 + self.settled_at_ms - FAULTS_END_MS;
+        let program = format!("{waits}wait {settle_ms} ms\ndrain({TOPIC})\nclose\n");
         self.client("reader", "consumer", &program, "\"auto.offset.reset\" = \"earliest\"\n");
     }
 
-    /// A cluster that keeps its promises may still be stuck: in the end every replica must be in sync again.
+    /// Checks liveness: in the end, every replica must be back in the ISR.
     fn recovery(&mut self, partitions: u64) {
-        let whole = |index| format!("wait until count(isr({TOPIC}-{index})) == count(replicas({TOPIC}-{index}))\n");
-        let waits: String = (0..partitions).map(whole).collect();
+        let in_sync = |index| format!("wait until count(isr({TOPIC}-{index})) == count(replicas({TOPIC}-{index}))\n");
+        let waits: String = (0..partitions).map(in_sync).collect();
         self.client("recovery", "admin", &format!("wait for reader\n{waits}close\n"), "");
     }
 
@@ -394,13 +392,14 @@ config = {{ {config} }}
         self.client("early", "consumer", &program, "");
     }
 
-    /// Changes who is preferred, and gives them the lead; or takes a broker's replica away, and gives it back.
+    /// Changes the preferred leader and elects it, or removes a replica and adds it back.
     fn elections(&mut self, topic: &str) {
         let (times, every) = (2 + self.rng.below(8), 300 + self.rng.below(900));
         let wait = self.rng.below(every);
         let mut turn = String::new();
-        // The pillar must keep its replica.
-        let orders = &["[2, 1, 3]", "[3, 1, 2]", "[2, 3]", "[3, 1]"][..if self.pillar.is_some() { 2 } else { 4 }];
+        // The stable broker must keep its replica.
+        let orders =
+            &["[2, 1, 3]", "[3, 1, 2]", "[2, 3]", "[3, 1]"][..if self.stable_broker.is_some() { 2 } else { 4 }];
         for order in [self.one_of(orders), "[1, 2, 3]"] {
             for call in [format!("reassign({topic}-0, {order})"), format!("elect({topic}-0, preferred)")] {
                 turn += &format!("  {call}\n    on error: print \"{{class}}\"\n");
@@ -410,21 +409,22 @@ config = {{ {config} }}
         self.client("elections", "admin", &format!("repeat {times} every {every} ms:\n{turn}close\n"), "");
     }
 
-    /// Any broker but the pillar, and this one.
-    fn broker_but(&mut self, other: Option<u64>) -> u64 {
-        let choices: Vec<u64> = (1..=BROKERS).filter(|id| Some(*id) != self.pillar && Some(*id) != other).collect();
+    /// A random broker other than the stable one and `other`.
+    fn broker_except(&mut self, other: Option<u64>) -> u64 {
+        let choices: Vec<u64> =
+            (1..=BROKERS).filter(|id| Some(*id) != self.stable_broker && Some(*id) != other).collect();
         self.one_of(&choices)
     }
 
     fn fault(&mut self, kind: Kind, at: u64) {
         let lasts =
-            if self.rng.below(2) == 0 { 50 + self.rng.below(1000) } else { 200 + self.rng.below(PEACE_AT_MS - at) };
-        // Who has sent in vain for some time tries again as much later, at the latest.
-        self.quiet_at_ms = self.quiet_at_ms.max(at + 2 * lasts);
+            if self.rng.below(2) == 0 { 50 + self.rng.below(1000) } else { 200 + self.rng.below(FAULTS_END_MS - at) };
+        // After an outage, the next retry comes at most the outage's length later.
+        self.settled_at_ms = self.settled_at_ms.max(at + 2 * lasts);
         let boot = self.one_of(&[0, 0, 300, 1000]);
-        let node = match (self.broker_but(None), kind) {
-            // One and the same: the third may die meanwhile, and keeps what it has.
-            (_, Kind::PowerCut) => (1..=BROKERS).find(|id| Some(*id) != self.pillar).unwrap_or(1),
+        let node = match (self.broker_except(None), kind) {
+            // Always the same broker, so that only one loses data. The third may crash meanwhile, but keeps its data.
+            (_, Kind::PowerCut) => (1..=BROKERS).find(|id| Some(*id) != self.stable_broker).unwrap_or(1),
             (any, _) => any,
         };
         let down = format!("node = {node}\nat = \"{at} ms\"\nstart_after = \"{lasts} ms\"\nboot_ms = {boot}");
@@ -442,7 +442,7 @@ config = {{ {config} }}
             Kind::CutLink => {
                 let other = match self.controller {
                     Some(controller) if self.rng.below(4) == 0 => controller,
-                    _ => self.broker_but(Some(node)),
+                    _ => self.broker_except(Some(node)),
                 };
                 let (between, one_way) = (self.one_of(&[[node, other], [other, node]]), self.rng.below(2) == 0);
                 format!(
@@ -450,7 +450,7 @@ config = {{ {config} }}
                 )
             }
             Kind::Hold => {
-                let other = self.broker_but(Some(node));
+                let other = self.broker_except(Some(node));
                 let direction = self.one_of(&["request", "response"]);
                 let (to, api, lasts) = match self.controller {
                     // Heartbeats wait behind it.
@@ -473,14 +473,14 @@ config = {{ {config} }}
                     lasts.min(500)
                 )
             }
-            // They are a program of their own.
+            // An admin client performs these; see `elections`.
             Kind::Elections => return,
         };
         self.add(format_args!("[[fault]]\n{what}\n\n"));
     }
 
     fn facts(&mut self, producers: u64) {
-        // What the quick producer was told is not judged.
+        // The acks=1 producer is not checked.
         let count = |list: &str| {
             let terms = (0..producers).map(|producer| format!("count(by({list}, {}))", producer_name(producer)));
             terms.collect::<Vec<_>>().join(" + ")
@@ -492,11 +492,11 @@ config = {{ {config} }}
                  \"structural\"\nexpected = {expected}\nsource = \"crate/src/native/simulation/scenario.rs#/\"\n\n"
             ));
         };
-        fact("lost", "reported ok, in no log", "报告成功，日志里没有", &lost, "0");
+        fact("lost", "acknowledged but in no log", "已确认但不在日志中", &lost, "0");
         if !is_exact {
             return;
         }
-        fact("landed_twice", "ids that landed twice", "落盘两次的编号", &twice, "0");
+        fact("landed_twice", "records written twice", "重复写入日志的记录", &twice, "0");
         for producer in 0..producers {
             let name = producer_name(producer);
             for partition in 0..3 {

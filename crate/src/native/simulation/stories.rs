@@ -36,7 +36,7 @@ pub fn any(rng: &mut Rng) -> &'static str {
 }
 
 /// The scenario with its random numbers filled in; empty if the name is unknown.
-pub fn tell(name: &str, rng: &mut Rng) -> String {
+pub fn render(name: &str, rng: &mut Rng) -> String {
     let mut rest = STORIES.iter().find(|(known, _)| *known == name).map_or("", |(_, story)| story);
     let mut text = String::new();
     while let Some((before, (range, after))) = rest.split_once('<').and_then(|(a, b)| Some((a, b.split_once('>')?))) {

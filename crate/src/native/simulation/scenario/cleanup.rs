@@ -3,7 +3,7 @@
 use super::groups::{indent, try_catch};
 use super::{BROKERS, EXPIRING_TOPIC, Scenario, TABLE_READER, TABLE_TOPIC, TABLE_WRITER, Workload};
 
-/// Longer than any outage. As in Kafka, a replica that is away for longer misses tombstones and transaction markers.
+/// Longer than any outage. As in Kafka, a replica that is down for longer misses tombstones and transaction markers.
 const DELETE_RETENTION_MS: u64 = 20_000;
 
 /// Broker keys with which several passes and deletions happen within a run.

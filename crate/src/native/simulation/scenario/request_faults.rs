@@ -1,7 +1,7 @@
 //! Network faults for the requests of groups and transactions. Any broker can be the coordinator or the leader, so a
 //! fault is set on the links to all of them.
 
-use super::{BROKERS, PEACE_AT_MS, Scenario};
+use super::{BROKERS, FAULTS_END_MS, Scenario};
 
 impl Scenario {
     /// Up to two faults, each of which isolates the client or affects its next call of one of the APIs.
@@ -47,6 +47,6 @@ impl Scenario {
     /// The start and duration of a fault, in milliseconds.
     fn period(&mut self) -> (u64, u64) {
         let longest = self.one_of(&[1000, 4000]);
-        (self.rng.below(PEACE_AT_MS - longest), 1 + self.rng.below(longest))
+        (self.rng.below(FAULTS_END_MS - longest), 1 + self.rng.below(longest))
     }
 }
