@@ -82,11 +82,25 @@ fn every_command_prints_one_line() {
     assert_eq!(cluster.execute("kill 1\nstart 1"), "killed 1");
     assert_eq!(cluster.next_line(), format!("ready 1 {address}"), "a start waits for the previous process to exit");
     assert_eq!(cluster.execute("stop 1"), "stopped 1");
+    assert_eq!(cluster.execute("restart 1"), format!("ready 1 {address}"));
+    assert_eq!(cluster.execute("pause 1"), "paused 1");
+    assert_eq!(cluster.execute("resume 1"), "continued 1");
+    assert_eq!(cluster.execute("shutdown 1"), "stopped 1");
     assert_eq!(cluster.execute("kill 7"), "error: unknown node 7; the nodes are 1");
     assert!(cluster.execute("explode").starts_with("error: unknown command \"explode\". Commands: kill N, "));
     cluster.stdin.write_all(b"\xff\n").expect("stdin is open");
     assert!(cluster.next_line().contains("unknown command"));
-    assert!(cluster.execute("help").starts_with("kill N, start N, "));
+    assert!(cluster.execute("help").starts_with("kill N, shutdown N, restart N, "));
+}
+
+#[test]
+fn fast_failover_shortens_the_timeouts_that_are_not_set() {
+    let cluster = Cluster::start(&["1", "--fast-failover", "--set", "broker.heartbeat.interval.ms=300"]);
+    let describe = ["--describe", "--all", "--entity-type", "brokers", "--entity-name", "1"];
+    let output = steplog(&[&["configs", "--bootstrap-server", &cluster.bootstrap], &describe[..]].concat());
+    for setting in [" broker.session.timeout.ms=2000 ", " broker.heartbeat.interval.ms=300 "] {
+        assert!(String::from_utf8_lossy(&output.stdout).contains(setting), "{setting}");
+    }
 }
 
 #[test]

@@ -114,8 +114,23 @@ fn hello_runs_against_any_cluster_with_topics_of_its_own() {
 fn a_fault_without_its_hook_exits_3_and_names_it() {
     let output = steplog(&["run", "acks-0", "--bootstrap", "127.0.0.1:9", "--on", "kill=true"]);
     assert_eq!(output.status.code(), Some(3));
-    let expected = "steplog: the experiment's faults need a `stop` command: add --on 'stop=COMMAND {node}'\n";
+    let expected = "steplog: the experiment's faults need a `pause` command: add --on 'pause=COMMAND {node}'\n";
     assert_eq!(stderr(&output), expected);
+}
+
+#[test]
+fn the_released_hook_names_are_aliases() {
+    let missing = |hooks: &[&str]| {
+        let hooks = hooks.iter().flat_map(|hook| ["--on", hook]);
+        stderr(&steplog(&["run", "acks-0", "--bootstrap", "127.0.0.1:9"].into_iter().chain(hooks).collect::<Vec<_>>()))
+    };
+    for pause in ["stop=true", "pause=true"] {
+        assert!(missing(&[pause]).contains("need a `kill` command"));
+        assert!(missing(&[pause, "kill=true"]).contains("need a `restart` command"));
+    }
+    for restart in ["start=true", "restart=true"] {
+        assert!(missing(&["stop=true", "kill=true", restart]).contains("cannot reach a Kafka cluster"));
+    }
 }
 
 #[test]
@@ -159,7 +174,7 @@ fn no_cluster_at_the_address_exits_1() {
 fn an_unknown_hook_exits_2() {
     let output = steplog(&["run", "acks-0", "--bootstrap", "127.0.0.1:9", "--on", "explode=true"]);
     assert_eq!(output.status.code(), Some(2));
-    let expected = "steplog: --on explode=true: expected EVENT=COMMAND with EVENT one of kill, stop, cont, term, start, power-cut, disk-lost\n";
+    let expected = "steplog: --on explode=true: expected EVENT=COMMAND with EVENT one of kill, shutdown, power-cut, disk-lost, restart, pause, resume\n";
     assert_eq!(stderr(&output), expected);
 }
 
@@ -254,7 +269,7 @@ fn faults_that_an_external_cluster_does_not_support_are_rejected_before_the_run(
         ),
         (
             "kind = \"shutdown\"\nnode = 2\nat = \"1 s\"",
-            "the experiment's faults need a `term` command: add --on 'term=COMMAND {node}'",
+            "the experiment's faults need a `shutdown` command: add --on 'shutdown=COMMAND {node}'",
         ),
     ];
     for (fault, expected) in cases {

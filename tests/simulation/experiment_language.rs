@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use steplog::experiment::{Death, Experiment, FaultKind, Lab, Measures, NodeSelector, Party, Until, When};
+use steplog::experiment::{Experiment, FaultKind, Lab, Measures, NodeSelector, Party, StopMode, Until, When};
 use steplog::native::experiment::{FileError, read};
 use steplog::node::Duration;
 use steplog::sim::NoTrace;
@@ -65,7 +65,7 @@ fn a_fault_is_parsed_with_its_target_and_end() {
     assert_eq!((experiment.topics[0].partitions, experiment.topics[0].replication_factor), (2, 1));
     let FaultKind::Down {
         node: NodeSelector::Told(_),
-        how: Death::PowerCut { batches: Some(5) },
+        how: StopMode::PowerCut { batches: Some(5) },
         restart: Some(restart),
     } = &experiment.faults[0].what
     else {
@@ -76,7 +76,7 @@ fn a_fault_is_parsed_with_its_target_and_end() {
     let ends = Until::After(Duration::from_ms(2_000));
     assert_eq!(experiment.faults[1].what, FaultKind::CutLink { between, one_way: true, ends });
     assert_eq!(experiment.faults[1].begins, When::At(Duration::from_ms(1_000)));
-    let FaultKind::Down { how: Death::Shutdown, restart: Some(restart), .. } = &experiment.faults[2].what else {
+    let FaultKind::Down { how: StopMode::Shutdown, restart: Some(restart), .. } = &experiment.faults[2].what else {
         panic!()
     };
     assert_eq!((&restart.when, restart.boot), (&Until::After(Duration::from_ms(500)), Duration::from_ms(20)));
@@ -172,6 +172,16 @@ fn measured_with(topic: &str, rest: &str) -> Measures {
     let measures = lab.programs().measures().clone();
     assert_eq!(measures.failures, []);
     measures
+}
+
+#[test]
+fn a_node_expression_is_evaluated_when_its_own_fault_begins() {
+    let producer = client("producer", "producer", "wait 100 ms\nsend(t, v)\nflush\nwait 2 s");
+    let first = fault("kind = \"pause\"\nnode = 1\nat = \"10 ms\"\nlasts = \"10 ms\"");
+    // This is 0 during the first fault, and 1 after the send.
+    let second = fault("kind = \"pause\"\nnode = \"count(ok)\"\nat = \"1 s\"\nlasts = \"10 ms\"");
+    let measures = measured(&[producer, first, second].concat());
+    assert_eq!(measures.fault_at.get(&1), Some(&Duration::from_ms(1_000)));
 }
 
 fn holds(measures: &Measures, condition: &str) -> bool {

@@ -198,7 +198,7 @@ impl Cluster {
         events.extend(results.map(|(_, call, reply)| Event::Reply(call, reply)));
     }
 
-    fn inflict(&mut self, fault: Fault) {
+    fn inject(&mut self, fault: Fault) {
         self.world.fault(self.now(), fault, None);
     }
 
@@ -214,17 +214,17 @@ impl Cluster {
             let name = format!("client-{}", self.world.process_ids().count());
             let process = self.world.add(ProcessSpec::named(&name), machine);
             for broker in self.isolated.clone() {
-                self.inflict(Fault::CutLink { between: (broker, process), one_way: false });
+                self.inject(Fault::CutLink { between: (broker, process), one_way: false });
             }
             process
         };
-        self.inflict(Fault::Start { process, boot: Duration::ZERO });
+        self.inject(Fault::Start { process, boot: Duration::ZERO });
         Ok(process)
     }
 
     /// Kills a client. Its pending calls get no reply.
     pub fn remove_client(&mut self, client: ProcessId) {
-        self.inflict(Fault::Kill(client));
+        self.inject(Fault::Kill(client));
     }
 
     pub fn call(&mut self, client: ProcessId, call: CallId, command: Command) {
@@ -272,13 +272,8 @@ impl Cluster {
         if is_isolated && matches!(command, NodeCommand::Start | NodeCommand::ShutDown) {
             return Err(format!("broker {broker} is isolated, and needs the controller to start or shut down"));
         }
-        for fault in command.faults(process, self.world.process_ids(), |other| self.isolated.contains(&other)) {
-            self.inflict(fault);
-        }
-        match command {
-            NodeCommand::Isolate => _ = self.isolated.insert(process),
-            NodeCommand::Reconnect => _ = self.isolated.remove(&process),
-            _ => {}
+        for fault in command.faults(process, self.world.process_ids(), &mut self.isolated) {
+            self.inject(fault);
         }
         Ok(())
     }

@@ -1,15 +1,14 @@
-//! An experiment in the simulator: a world and the programs above it, stepped event by event.
+//! Runs an experiment in the simulator, one event at a time.
 //!
-//! In: an experiment, a seed, the reader's faults. Out: events (through a trace), measures and a report. Page and
-//! `steplog run` both drive this, so their traces are one.
+//! The page and `steplog run` both use it, so their traces are equal.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
 
 use super::member::{BadConfig, Member};
 use super::{
-    CONTROL_TOKEN, Client, Control, Death, Direction, Experiment, FaultKind, Order, Party, Programs, Ran, Report,
-    RunMode, Turn, Until, When,
+    CONTROL_TOKEN, Client, Control, Direction, Experiment, FaultKind, FaultStep, FaultStepKind, Order, ProcessIds,
+    Programs, Ran, Report, RunMode,
 };
 use crate::node::{CallId, Causes, Command, Duration, EventId, Instant, Reply};
 use crate::ordered::{BTreeMap, BTreeSet};
@@ -31,13 +30,13 @@ pub(super) use controls::consumer_source;
 pub use terminal::{EditedFile, TerminalLine, TerminalLineKind, TerminalView};
 use terminal::{TERMINALS, Terminal};
 
-/// A run that has not ended by then never will: ten minutes of cluster time.
-const RUN_MAX: Duration = Duration::from_ms(600_000);
+/// The default time limit of a run.
+pub(crate) const RUN_MAX: Duration = Duration::from_ms(600_000);
 
-/// A cluster that has not warmed up by then never will.
-const WARM_UP_MAX: Duration = Duration::from_ms(60_000);
+/// The time limit of the warm-up.
+pub(crate) const WARM_UP_MAX: Duration = Duration::from_ms(60_000);
 
-/// The wake-up of the programs; those of frame faults that begin later are 1 + their index.
+/// The token of the programs' wake-ups. That of a fault's start is 1 + its index.
 const PROGRAMS: u64 = 0;
 
 /// What a reader can do to a run.
@@ -50,7 +49,7 @@ pub enum Action {
     Control(Control),
 }
 
-/// A client's key with another value, from some moment on.
+/// A change of a client's configuration during a run.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Setting {
     /// The client's name.
@@ -68,14 +67,14 @@ pub struct Lab {
     servers: BTreeMap<i32, ProcessId>,
     /// Parallel to [`Experiment::clients`].
     clients: Vec<ProcessId>,
-    /// The fault, by its index, that each of the world's traps stands for.
+    /// The index of the fault behind each of the world's traps.
     traps: Vec<usize>,
     phase: Phase,
-    /// Commands whose line the program is about to reach, in order.
-    at_their_line: VecDeque<Order>,
+    /// Commands that wait for the event of their program line, in order.
+    awaiting_line: VecDeque<Order>,
     /// The wake-ups that wait in the world's queue.
     wakes: BTreeSet<Instant>,
-    /// What the reader has set, in that order.
+    /// The reader's settings, oldest first.
     settings: Arc<Vec<Setting>>,
     /// The `Restart` call of each client that is starting.
     restarting: BTreeMap<usize, CallId>,
@@ -83,7 +82,7 @@ pub struct Lab {
     controls: VecDeque<Control>,
     controls_run: usize,
     /// The nodes that the reader has cut off from every other process.
-    isolated: BTreeSet<i32>,
+    isolated: BTreeSet<ProcessId>,
     /// The nodes that have new static settings for their next start.
     reconfigured_nodes: BTreeSet<i32>,
     terminals: [Terminal; TERMINALS],
@@ -93,27 +92,27 @@ pub struct Lab {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Phase {
-    /// So many servers do not serve yet.
+    /// The number of servers that are not ready.
     Servers(usize),
-    /// So many clients have not started yet.
+    /// The number of clients that have not started.
     Clients(usize),
     WarmUp,
     Run,
 }
 
 impl Phase {
-    /// What has not come about yet.
-    fn lacks(self) -> String {
+    /// What the warm-up is waiting for.
+    fn missing(self) -> String {
         match self {
             Phase::Servers(missing) => format!("{missing} of its nodes did not serve"),
             Phase::Clients(missing) => format!("{missing} of its clients did not start"),
-            Phase::WarmUp => "its topics were not created, or a producer did not hear of them".to_string(),
+            Phase::WarmUp => "its topics were not created, or a producer received no metadata for them".to_string(),
             Phase::Run => "nothing was missing".to_string(),
         }
     }
 }
 
-/// The cluster did not come up: what was missing, or which program's call failed.
+/// The cluster did not start: what was missing, or which call failed.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct WarmUpError(pub String);
 
@@ -147,10 +146,11 @@ impl Lab {
         for client in &experiment.clients {
             clients.push(world.add(ProcessSpec::named(&client.name), Member::client(&experiment, client)?));
         }
+        let programs = Programs::new(Arc::clone(&experiment));
         let mut traps = Vec::new();
         for (index, fault) in experiment.faults.iter().enumerate() {
             let FaultKind::Frame(fault) = &fault.what else { continue };
-            let client = party_in(&fault.client, &experiment, &servers, &clients);
+            let client = programs.process_of(&fault.client, ProcessIds { servers: &servers, clients: &clients });
             let (Some(client), Some(server)) = (client, servers.get(&fault.node).copied()) else { continue };
             world.set_trap(Trap {
                 client,
@@ -164,13 +164,13 @@ impl Lab {
         }
         Ok(Lab {
             phase: Phase::Servers(servers.len()),
-            programs: Programs::new(experiment),
+            programs,
             world,
             seed,
             servers,
             clients,
             traps,
-            at_their_line: VecDeque::new(),
+            awaiting_line: VecDeque::new(),
             wakes: BTreeSet::new(),
             settings: Arc::default(),
             restarting: BTreeMap::new(),
@@ -183,13 +183,13 @@ impl Lab {
         })
     }
 
-    /// Runs to t = 0: every node serves, topics exist, producers know them. What follows is the first send.
+    /// Runs to t = 0, when every node serves, the topics exist and the producers have their metadata.
     pub fn warm_up(&mut self, trace: &mut dyn Trace) -> Result<(), WarmUpError> {
         while self.step_warm_up(trace)? {}
         Ok(())
     }
 
-    /// Makes one event of the warm-up happen. False if the warm-up was already over.
+    /// Executes one event of the warm-up. Returns false if the warm-up was already over.
     pub(crate) fn step_warm_up(&mut self, trace: &mut dyn Trace) -> Result<bool, WarmUpError> {
         if self.phase == Phase::Run {
             return Ok(false);
@@ -198,9 +198,9 @@ impl Lab {
             return Err(WarmUpError(format!("{}: {}", failure.client, failure.what)));
         }
         let Some(stepped) = self.world.step_until(Instant::ZERO + WARM_UP_MAX, trace) else {
-            return Err(WarmUpError(format!("{} after {} s", self.phase.lacks(), WARM_UP_MAX.as_ms() / 1000)));
+            return Err(WarmUpError(format!("{} after {} s", self.phase.missing(), WARM_UP_MAX.as_ms() / 1000)));
         };
-        self.follow(stepped);
+        self.handle_step(stepped);
         Ok(true)
     }
 
@@ -245,8 +245,8 @@ impl Lab {
         keys
     }
 
-    /// The client that a setting is for, and all its keys with it; what Kafka says if it refuses them.
-    fn with(&self, setting: &Setting) -> Result<(ProcessId, BTreeMap<String, String>), BadConfig> {
+    /// The setting's client, and its configuration with the setting applied.
+    fn config_with(&self, setting: &Setting) -> Result<(ProcessId, BTreeMap<String, String>), BadConfig> {
         let bad = |why: String| BadConfig { of: setting.client.clone(), why };
         let clients = self.experiment().clients.iter().zip(&self.clients);
         let (client, process) = clients
@@ -262,13 +262,13 @@ impl Lab {
         Ok((*process, keys))
     }
 
-    /// Whether the client can go on with this setting. If not, the error says why in Kafka's words.
+    /// Validates a setting. The error has Kafka's message.
     pub fn check(&self, setting: &Setting) -> Result<(), BadConfig> {
-        self.with(setting).map(|_| ())
+        self.config_with(setting).map(|_| ())
     }
 
     fn set(&mut self, at: Instant, setting: &Setting, because: Option<EventId>) {
-        let Ok((process, keys)) = self.with(setting) else { return };
+        let Ok((process, keys)) = self.config_with(setting) else { return };
         let command = Command::Configure { set: format!("{}={}", setting.key, setting.value), keys };
         self.world.command(at, process, CallId::NONE, command, because.map(Causes::from));
         let settings = Arc::make_mut(&mut self.settings);
@@ -281,7 +281,7 @@ impl Lab {
         self.begun().map_or(Duration::ZERO, |begun| self.world.now().since(begun))
     }
 
-    /// Runs until the programs have ended, or until so much of cluster time has passed.
+    /// Runs until the programs have ended, or for at most `until` of cluster time.
     pub fn run(&mut self, until: Option<Duration>, trace: &mut dyn Trace) {
         let limit = self.time_limit(until);
         while self.step_within_limits(limit, trace) {}
@@ -292,12 +292,12 @@ impl Lab {
         self.begun().unwrap_or(self.world.now()) + until.unwrap_or(RUN_MAX)
     }
 
-    /// Makes the next event happen if it is at or before `limit`, even after the programs have ended.
+    /// Executes the next event if it is at or before `limit`, even after the programs have ended.
     pub(crate) fn step_until(&mut self, limit: Instant, trace: &mut dyn Trace) -> bool {
-        self.world.step_until(limit, trace).map(|stepped| self.follow(stepped)).is_some()
+        self.world.step_until(limit, trace).map(|stepped| self.handle_step(stepped)).is_some()
     }
 
-    /// What is true now. A run that was stopped on purpose is not `judged`.
+    /// The facts at this point. They are checked only if `judged` is set.
     pub fn report(&self, place: RunMode, judged: bool) -> Report {
         let ran = Ran {
             seed: self.seed,
@@ -313,8 +313,8 @@ impl Lab {
         self.servers.iter().find(|(_, server)| **server == process).map(|(node, _)| *node)
     }
 
-    /// Hands what an event brought to the programs, and what they want to the world.
-    fn follow(&mut self, stepped: Stepped) {
+    /// Passes an event's results to the programs, and their commands to the world.
+    fn handle_step(&mut self, stepped: Stepped) {
         let Stepped { event, at, replies, change } = stepped;
         self.follow_tools(event, &replies, change);
         let mut orders = Vec::new();
@@ -327,23 +327,26 @@ impl Lab {
             }
         }
         match change {
-            Some(Change::Fault(fault)) => self.befallen(at, fault),
+            Some(Change::Fault(fault)) => self.on_fault(at, fault),
             Some(Change::Exited { process, .. }) => {
                 if let Some(node) = self.node_of(process) {
                     self.programs.node_died(at, node);
                 }
             }
-            Some(Change::Serving(process)) => self.serving(at, event, process),
-            Some(Change::Booted(process)) => self.booted(process, &mut orders),
+            Some(Change::Serving(process)) => self.on_serving(at, event, process),
+            Some(Change::Booted(process)) => self.on_booted(process, &mut orders),
             Some(Change::Woke(PROGRAMS)) => {
                 self.wakes.remove(&at);
                 self.programs.tick(at, &mut orders);
             }
             Some(Change::Woke(CONTROL_TOKEN)) => self.run_control(event, &mut orders),
-            Some(Change::Woke(token)) => self.strike((token - 1) as usize, at, Some(event)),
+            Some(Change::Woke(token)) => {
+                let index = (token - 1) as usize;
+                self.schedule_faults(Some(event), |programs, ids| programs.start_fault(index, at, ids));
+            }
             Some(Change::Line { .. }) => {
-                if let Some(order) = self.at_their_line.pop_front() {
-                    self.give(order, event);
+                if let Some(order) = self.awaiting_line.pop_front() {
+                    self.deliver(order, event);
                 }
             }
             _ => {}
@@ -351,21 +354,15 @@ impl Lab {
         if self.phase == Phase::WarmUp && self.programs.is_warm() {
             self.begin(at, &mut orders);
         }
-        // A program may wait for what has just befallen a node.
+        // A program may be waiting for a node to stop or to serve.
         if matches!(change, Some(Change::Fault(_) | Change::Serving(_) | Change::Exited { .. })) {
             self.programs.tick(at, &mut orders);
         }
-        for (index, turn) in self.programs.faults_due() {
-            match (turn, self.in_world(index)) {
-                (Turn::Begins, _) => self.strike(index, at, Some(event)),
-                (Turn::Ends, Some((_, Some(ends)))) => self.world.fault(at, ends, Some(event.into())),
-                (Turn::Ends, _) => {}
-            }
-        }
-        self.place(orders, event);
+        self.schedule_faults(Some(event), |programs, ids| programs.due_fault_steps(at, ids));
+        self.submit(orders, event);
     }
 
-    fn serving(&mut self, at: Instant, event: EventId, process: ProcessId) {
+    fn on_serving(&mut self, at: Instant, event: EventId, process: ProcessId) {
         if let Some(node) = self.node_of(process) {
             self.programs.node_serves(at, node);
         }
@@ -384,7 +381,7 @@ impl Lab {
         }
     }
 
-    fn booted(&mut self, process: ProcessId, orders: &mut Vec<Order>) {
+    fn on_booted(&mut self, process: ProcessId, orders: &mut Vec<Order>) {
         if let Some(client) = self.clients.iter().position(|client| *client == process)
             && let Some(call) = self.restarting.remove(&client)
         {
@@ -401,114 +398,46 @@ impl Lab {
         }
     }
 
-    /// t = 0. The faults are set before the first send, so that at one instant the outage comes first. Nothing in the
-    /// cluster causes them.
+    /// Starts the run at t = 0. Faults are scheduled first, so that one at the time of a send precedes that send.
     fn begin(&mut self, now: Instant, orders: &mut Vec<Order>) {
         self.phase = Phase::Run;
-        for (index, fault) in self.programs.experiment().clone().faults.iter().enumerate() {
-            match (&fault.begins, fault.what.is_known_before()) {
-                // From the first send on.
-                (When::At(Duration::ZERO), _) | (When::At(_), true) => self.strike(index, now, None),
-                (When::At(at), false) => self.world.wake(now + *at, 1 + index as u64, None),
-                (When::Once(_), _) => {}
-            }
-        }
+        self.schedule_faults(None, |programs, ids| programs.timed_fault_steps(now, ids));
         self.programs.begin(now, orders);
     }
 
-    /// Puts a fault of the experiment into the world: for the instant that it names, or for now because of `event`.
-    fn strike(&mut self, index: usize, now: Instant, event: Option<EventId>) {
-        let because = || event.map(Causes::from);
-        let at = match self.experiment().faults.get(index).map(|fault| &fault.begins) {
-            Some(When::At(at)) if event.is_none() => now + *at,
-            _ => now,
-        };
-        if let Some(trap) = self.traps.iter().position(|of| *of == index) {
-            return self.world.arm(trap);
+    fn schedule_faults(
+        &mut self,
+        cause: Option<EventId>,
+        steps: impl FnOnce(&mut Programs, ProcessIds<'_>) -> Vec<FaultStep>,
+    ) {
+        let ids = ProcessIds { servers: &self.servers, clients: &self.clients };
+        for FaultStep { index, at, kind } in steps(&mut self.programs, ids) {
+            match kind {
+                FaultStepKind::Inject(fault) => self.world.fault(at, fault, cause.map(Causes::from)),
+                FaultStepKind::Start => self.world.wake(at, 1 + index as u64, None),
+                FaultStepKind::Arm => {
+                    if let Some(trap) = self.traps.iter().position(|fault| *fault == index) {
+                        self.world.arm(trap);
+                    }
+                }
+            }
         }
-        let Some((begins, ends)) = self.in_world(index) else { return };
-        self.world.fault(at, begins, because());
-        let after = self.experiment().faults.get(index).and_then(|fault| fault.what.ends());
-        if let (Some(ends), Some(Until::After(after))) = (ends, after) {
-            self.world.fault(at + *after, ends, because());
-        }
     }
 
-    /// What a fault of the experiment is in the world, and what ends it.
-    fn in_world(&mut self, index: usize) -> Option<(sim::Fault, Option<sim::Fault>)> {
-        let experiment = self.experiment().clone();
-        let server = |node: Option<i32>| self.servers.get(&node?).copied();
-        Some(match &experiment.faults.get(index)?.what {
-            FaultKind::Down { how, restart, .. } => {
-                let process = server(self.programs.whom(index))?;
-                let begins = match how {
-                    Death::Kill { dying: Duration::ZERO } => sim::Fault::Kill(process),
-                    Death::Kill { dying } => sim::Fault::Die { process, dying: *dying },
-                    Death::Shutdown => sim::Fault::Shutdown(process),
-                    Death::PowerCut { batches } => sim::Fault::PowerCut { process, batches: *batches },
-                    Death::TornWrite { bytes } => sim::Fault::TornWrite { process, bytes: *bytes },
-                    Death::DiskLost => sim::Fault::LoseDisk(process),
-                };
-                (begins, restart.as_ref().map(|restart| sim::Fault::Start { process, boot: restart.boot }))
-            }
-            FaultKind::Pause { .. } => {
-                let process = server(self.programs.whom(index))?;
-                (sim::Fault::Stop(process), Some(sim::Fault::Continue(process)))
-            }
-            FaultKind::CutLink { between: [one, other], one_way, .. } => {
-                let (between, one_way) = ((self.party(one)?, self.party(other)?), *one_way);
-                (sim::Fault::CutLink { between, one_way }, Some(sim::Fault::MendLink { between, one_way }))
-            }
-            FaultKind::LogDir { log_dir, .. } => {
-                let process = server(self.programs.whom(index))?;
-                (sim::Fault::FailLogDir { process, log_dir: *log_dir }, None)
-            }
-            FaultKind::Frame(_) => return None,
-        })
-    }
-
-    fn party(&self, party: &Party) -> Option<ProcessId> {
-        party_in(party, self.experiment(), &self.servers, &self.clients)
-    }
-
-    /// A fault took place.
-    fn befallen(&mut self, at: Instant, fault: sim::Fault) {
+    fn on_fault(&mut self, at: Instant, fault: sim::Fault) {
         if let sim::Fault::Start { process, .. } = fault {
             self.reconfigure(process);
             self.reload_node_config(process);
         }
-        let node = fault.process().and_then(|process| self.node_of(process));
-        let is_death = matches!(
-            fault,
-            sim::Fault::Kill(_) | sim::Fault::PowerCut { .. } | sim::Fault::TornWrite { .. } | sim::Fault::LoseDisk(_)
-        );
-        if let (true, Some(node)) = (is_death, node) {
+        if let Some(node) = fault.process().filter(|_| fault.is_crash()).and_then(|process| self.node_of(process)) {
             self.programs.node_died(at, node);
         }
         let index = match fault {
             sim::Fault::Frame { write, .. } => self.world.trap_of(write).and_then(|trap| self.traps.get(trap)).copied(),
-            _ => (0..self.experiment().faults.len()).find(|index| {
-                !self.programs.measures().fault_at.contains_key(index)
-                    && self.in_world(*index).is_some_and(|(begins, _)| begins == fault)
-            }),
+            _ => self.programs.pending_fault(fault, ProcessIds { servers: &self.servers, clients: &self.clients }),
         };
         if let Some(index) = index {
             self.programs.fault_began(at, index);
-        }
-    }
-}
-
-fn party_in(
-    party: &Party,
-    experiment: &Experiment,
-    servers: &BTreeMap<i32, ProcessId>,
-    clients: &[ProcessId],
-) -> Option<ProcessId> {
-    match party {
-        Party::Node(node) => servers.get(node).copied(),
-        Party::Client(name) => {
-            let client = experiment.clients.iter().position(|client| client.name == *name)?;
-            clients.get(client).copied()
         }
     }
 }

@@ -1,13 +1,13 @@
-//! Experiments as data: what a cluster is, what its clients do, what befalls it, and which facts must come out.
+//! Experiments as data: a cluster, its clients' programs, faults, and the expected facts.
 //!
-//! Owns the compiled form ([`Experiment`]), the grammars of client programs ([`program`]) and of fact expressions
-//! ([`expression`]), the machine that runs the programs above any shell ([`Programs`]), and what is measured and
-//! judged ([`Measures`], [`Report`]). In: the text of an `experiment.toml`, or the [`Lesson`] compiled from it.
-//! Out: commands for named clients, and a report. It knows the simulator, and no socket, file or clock.
+//! The reader compiles an `experiment.toml` into a [`Lesson`], whose variants each hold an [`Experiment`]. [`Programs`]
+//! executes the clients' programs in any run mode, and collects [`Measures`]. A [`Report`] checks the facts against them.
+//! [`Lab`] does all this in the simulator. Nothing here uses a socket, a file or a clock.
 
 mod control;
 mod export;
 pub mod expression;
+mod fault;
 mod lab;
 mod lesson;
 mod measures;
@@ -28,11 +28,13 @@ mod writer;
 pub(crate) use control::CONTROL_TOKEN;
 pub use control::{ClientCommand, Control, ControlError, NodeCommand, Signal, Stream, Target, TransactionControl};
 pub(crate) use export::Export;
-pub(crate) use lab::FIXED_NODE_KEYS;
-pub(crate) use lab::check_partition_count;
+pub use fault::*;
 pub use lab::{
     Action, EditedFile, Lab, Setting, TerminalLine, TerminalLineKind, TerminalView, TopicSummary, WarmUpError,
 };
+pub(crate) use lab::{FIXED_NODE_KEYS, check_partition_count};
+#[cfg(not(target_arch = "wasm32"))]
+pub(crate) use lab::{RUN_MAX, WARM_UP_MAX};
 pub use lesson::{
     Anchor, Bar, CellText, Challenge, Choice, ConsoleSetup, Counter, DecodeLessonError, FilesFocus, Fragment, Knob,
     KnobValue, Lesson, Narration, NarrationStep, Prediction, Presentation, Tab, UnknownChoice, Variant,
@@ -45,8 +47,12 @@ pub use question::{Answer, Asks, Field, Question};
 pub use report::{Judged, Ran, Report};
 #[cfg(not(target_arch = "wasm32"))]
 pub(crate) use runner::unfinished::Unfinished;
-pub use runner::{DatabaseWrite, Order, ProcessedRecord, Programs, Turn};
+pub use runner::{DatabaseWrite, FaultTransition, Order, ProcessedRecord, Programs};
+pub(crate) use runner::{FaultStep, FaultStepKind, ProcessIds};
 pub use schema::*;
 
 #[doc(hidden)]
-pub use self::{FaultKind as Harm, NodeSelector as Whom, RunMode as Place, WarmUpError as Cold};
+pub use self::{
+    FaultKind as Harm, FaultTransition as Turn, NodeSelector as Whom, RunMode as Place, StopMode as Death,
+    WarmUpError as Cold,
+};

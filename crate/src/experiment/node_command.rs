@@ -1,10 +1,23 @@
-//! When a [`NodeCommand`] applies, and which faults of the simulator carry it out.
+//! When a [`NodeCommand`] applies, and which faults implement it.
 
 use super::NodeCommand;
-use crate::node::Duration;
-use crate::sim::{Fault, ProcessId, ProcessState};
+use crate::ordered::BTreeSet;
+use crate::sim::{Fault, ProcessId, ProcessState, Verb};
 
 impl NodeCommand {
+    const fn verb(self) -> Verb {
+        match self {
+            NodeCommand::Kill => Verb::Kill,
+            NodeCommand::ShutDown => Verb::Shutdown,
+            NodeCommand::Pause => Verb::Pause,
+            NodeCommand::Resume => Verb::Resume,
+            NodeCommand::CutPower => Verb::PowerCut,
+            NodeCommand::Isolate => Verb::Isolate,
+            NodeCommand::Reconnect => Verb::Heal,
+            NodeCommand::Start => Verb::Restart,
+        }
+    }
+
     /// Why it does not apply to a node in this state, such as `is down`.
     pub(crate) fn obstacle(self, state: ProcessState, is_ending: bool, is_isolated: bool) -> Option<&'static str> {
         let obstacle = match (self, state) {
@@ -23,24 +36,25 @@ impl NodeCommand {
         (!obstacle.is_empty()).then_some(obstacle)
     }
 
-    /// `all` are the processes of the world.
+    /// The faults to inject. `all` are the processes of the world. Updates the set of `isolated` ones.
     pub(crate) fn faults(
         self,
         process: ProcessId,
         all: impl Iterator<Item = ProcessId>,
-        is_isolated: impl Fn(ProcessId) -> bool,
+        isolated: &mut BTreeSet<ProcessId>,
     ) -> Vec<Fault> {
+        let verb = self.verb();
+        match verb {
+            Verb::Isolate => isolated.insert(process),
+            Verb::Heal => isolated.remove(&process),
+            _ => return Vec::from_iter(verb.on_process(process)),
+        };
         // The link to another isolated node is cut already, and stays so.
-        let links = all.filter(|other| *other != process && !is_isolated(*other)).map(|other| (process, other));
-        match self {
-            NodeCommand::Kill => vec![Fault::Kill(process)],
-            NodeCommand::ShutDown => vec![Fault::Shutdown(process)],
-            NodeCommand::Pause => vec![Fault::Stop(process)],
-            NodeCommand::Resume => vec![Fault::Continue(process)],
-            NodeCommand::CutPower => vec![Fault::PowerCut { process, batches: None }],
-            NodeCommand::Start => vec![Fault::Start { process, boot: Duration::ZERO }],
-            NodeCommand::Isolate => links.map(|between| Fault::CutLink { between, one_way: false }).collect(),
-            NodeCommand::Reconnect => links.map(|between| Fault::MendLink { between, one_way: false }).collect(),
-        }
+        let links = all.filter(|other| *other != process && !isolated.contains(other)).map(|other| (process, other));
+        let fault = |between| match verb {
+            Verb::Isolate => Fault::CutLink { between, one_way: false },
+            _ => Fault::MendLink { between, one_way: false },
+        };
+        links.map(fault).collect()
     }
 }

@@ -11,7 +11,7 @@ use std::sync::Arc;
 
 use super::program::{Program, StatementKind};
 use super::suffix::{ID_KEYS, Suffix};
-use super::{ADMIN, Asks, Client, ClientKind, Experiment, Failure, FaultKind, Measures, NodeSelector, Until, When};
+use super::{ADMIN, Asks, Client, ClientKind, Experiment, Failure, Measures, When};
 use crate::node::{AdminCommand, CallId, Command, ConsumerRecord, Duration, Exception, Instant, NewTopic, Reply};
 use crate::ordered::{BTreeMap, BTreeSet};
 
@@ -24,6 +24,7 @@ mod control;
 mod database;
 mod direct;
 mod drain;
+mod faults;
 pub(super) mod identity;
 mod lifecycle;
 mod limits;
@@ -38,6 +39,8 @@ mod tests;
 pub(super) mod unfinished;
 
 pub use database::DatabaseWrite;
+pub use faults::FaultTransition;
+pub(crate) use faults::{FaultStep, FaultStepKind, ProcessIds};
 pub use records::ProcessedRecord;
 use running::{Running, State};
 
@@ -72,7 +75,7 @@ pub struct Programs {
     tally: tally::Tally,
     lines_run: u64,
     /// The indexes of the faults whose start or end waits for a condition.
-    waiting_faults: Vec<(usize, Turn)>,
+    waiting_faults: Vec<(usize, FaultTransition)>,
     /// By fault index, the node that its selector expression resolved to.
     fault_targets: BTreeMap<usize, i32>,
     /// By the number of the reader's control.
@@ -83,14 +86,6 @@ pub struct Programs {
     may_be_endless: bool,
     /// The run has exceeded a limit.
     is_stopped: bool,
-}
-
-/// The start or the end of a fault.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Turn {
-    Begins,
-    /// The fault ends, or the node that it stopped restarts.
-    Ends,
 }
 
 impl Programs {
@@ -247,7 +242,7 @@ impl Programs {
         self.begun = Some(now);
         let faults = self.experiment.faults.iter().enumerate();
         let waiting = faults.filter(|(_, fault)| matches!(fault.begins, When::Once(_)));
-        self.waiting_faults = waiting.map(|(index, _)| (index, Turn::Begins)).collect();
+        self.waiting_faults = waiting.map(|(index, _)| (index, FaultTransition::Begins)).collect();
         for running in &mut self.clients {
             running.state = if running.program.is_some() { State::Ready } else { State::Ended };
         }
@@ -305,52 +300,6 @@ impl Programs {
             && self.measures.dead_at.contains_key(&node)
         {
             self.measures.serving_at.entry(node).or_insert(now.since(begun));
-        }
-    }
-
-    /// The node that the fault with this index affects. A selector keeps the first node that it resolves to.
-    pub fn whom(&mut self, index: usize) -> Option<i32> {
-        let (FaultKind::Down { node, .. } | FaultKind::Pause { node, .. } | FaultKind::LogDir { node, .. }) =
-            &self.experiment.faults.get(index)?.what
-        else {
-            return None;
-        };
-        if let NodeSelector::Node(node) = node {
-            return Some(*node);
-        }
-        let node = self.fault_targets.get(&index).copied().or_else(|| node.node(&self.measures))?;
-        self.fault_targets.insert(index, node);
-        Some(node)
-    }
-
-    /// The indexes of the faults whose start or end condition has become true since the last call.
-    pub fn faults_due(&mut self) -> Vec<(usize, Turn)> {
-        let (experiment, measures) = (&self.experiment, &self.measures);
-        let due = |(index, turn): &(usize, Turn)| {
-            let fault = experiment.faults.get(*index);
-            let condition = match turn {
-                Turn::Begins => {
-                    fault.and_then(|fault| if let When::Once(once) = &fault.begins { Some(once) } else { None })
-                }
-                Turn::Ends => fault
-                    .and_then(|fault| if let Some(Until::Once(once)) = fault.what.ends() { Some(once) } else { None }),
-            };
-            condition.is_some_and(|condition| self.tally.holds(condition, measures, None))
-        };
-        let (due, waiting) = self.waiting_faults.iter().copied().partition(due);
-        self.waiting_faults = waiting;
-        due
-    }
-
-    /// Records that the fault with this index has started, or has matched its frame.
-    pub fn fault_began(&mut self, now: Instant, index: usize) {
-        let Some(begun) = self.begun else { return };
-        if self.measures.fault_at.contains_key(&index) {
-            return;
-        }
-        self.measures.fault_at.insert(index, now.since(begun));
-        if matches!(self.experiment.faults.get(index).and_then(|fault| fault.what.ends()), Some(Until::Once(_))) {
-            self.waiting_faults.push((index, Turn::Ends));
         }
     }
 

@@ -1,17 +1,15 @@
 //! The compiled form of an `experiment.toml`: plain values that serde turns into postcard bytes for the page.
 //!
-//! Everything that can be wrong in a file (keys, units, programs, expressions, names) is checked where the file is
-//! read; a value of these types is sound.
+//! The reader validates keys, units, programs, expressions and names, so a value of these types is valid.
 
 use serde::{Deserialize, Serialize};
 
 use super::expression::{Expr, Value};
-use super::measures::Measures;
+use super::fault::Fault;
 use super::program::{Program, StatementKind};
 use crate::node::{Duration, Rule};
 use crate::ordered::BTreeMap;
 use crate::record::Codec;
-use crate::sim::FrameAction;
 
 /// A text in both of the book's languages.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -21,13 +19,13 @@ pub struct Text {
     pub zh: String,
 }
 
-/// One experiment. Every instant in it is a span since t = 0, the first `send()` after the warm-up.
+/// One experiment. Its times are measured from t = 0, the first `send()` after the warm-up.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Experiment {
-    /// The folder's name, and what `steplog run` and `<step-lab experiment="…">` call it.
+    /// The directory's name, as used by `steplog run` and `<step-lab experiment="…">`.
     pub name: String,
     pub title: Text,
-    /// One paragraph: what is done to the cluster, and why it is worth watching.
+    /// One paragraph that describes it.
     pub about: Text,
     pub seed: u64,
     pub focus: Focus,
@@ -35,7 +33,7 @@ pub struct Experiment {
     pub cluster: Cluster,
     pub topics: Vec<Topic>,
     pub links: Links,
-    /// Those of the file, in its order; then, if there are topics to create, the admin client of the warm-up.
+    /// The file's clients in order, then the warm-up's admin client if there are topics to create.
     pub clients: Vec<Client>,
     /// At most one for each client.
     pub programs: Vec<Program>,
@@ -46,7 +44,7 @@ pub struct Experiment {
 }
 
 impl Experiment {
-    /// Whether records may be packed in it: whether a value of a configuration or a line of a program names a codec.
+    /// Whether it may compress records: a configuration value or a program line names a codec.
     pub fn names_codec(&self) -> bool {
         let nodes = self.cluster.nodes.iter().map(|node| &node.config);
         let topics = self.topics.iter().map(|topic| &topic.config);
@@ -57,7 +55,7 @@ impl Experiment {
     }
 }
 
-/// What the page shows first and what a *moment* is: the rest is folded until asked for.
+/// The nodes, topics and APIs that the page shows by default.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Focus {
     pub nodes: Vec<i32>,
@@ -66,28 +64,28 @@ pub struct Focus {
     pub apis: Vec<String>,
 }
 
-/// Where the reader starts, paused, and what is asked before the answer is shown.
+/// The position at which the page opens, and the question that it asks there.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Opening {
     pub at: Duration,
     pub question: Text,
-    /// What the reader fills in, one box each.
+    /// One input field each.
     pub asks: Vec<Ask>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Ask {
     pub label: Text,
-    /// The name of the fact that answers.
+    /// The name of the fact that is the answer.
     pub fact: String,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Cluster {
     pub nodes: Vec<ServerNode>,
-    /// Levels of features with which it is formatted, where they are not Kafka's own.
+    /// Feature levels to format with, where they differ from Kafka's defaults.
     pub features: BTreeMap<String, i16>,
-    /// Rules of the protocol that do not hold; only in the simulator.
+    /// Disabled protocol rules. Only the simulator supports them.
     pub rules_off: Vec<Rule>,
 }
 
@@ -96,7 +94,7 @@ pub struct ServerNode {
     pub id: i32,
     /// `process.roles`.
     pub roles: Vec<Role>,
-    /// Kafka's own keys: the cluster's and, over them, the node's.
+    /// Broker keys: the cluster's, overridden by the node's.
     pub config: BTreeMap<String, String>,
 }
 
@@ -116,12 +114,12 @@ pub struct Topic {
     pub config: BTreeMap<String, String>,
 }
 
-/// What every link of the simulated network is like.
+/// The properties of every simulated link.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Links {
     /// One way.
     pub delay: Duration,
-    /// Up to this much more, drawn for each write.
+    /// The maximum random delay that is added to each write.
     pub jitter: Duration,
     /// Bandwidth each way; 0 is unlimited.
     pub bytes_per_second: u64,
@@ -162,139 +160,10 @@ pub enum ClientKind {
 /// The name of the client that creates the topics during the warm-up.
 pub const ADMIN: &str = "admin";
 
-/// Something that can happen to a real cluster.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Fault {
-    pub begins: When,
-    pub what: FaultKind,
-}
-
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub enum FaultKind {
-    /// A node goes down, and may come back.
-    Down { node: NodeSelector, how: Death, restart: Option<Restart> },
-    /// A node is stopped for a while (SIGSTOP, SIGCONT): bytes pile up, connects succeed, its clock runs on.
-    Pause { node: NodeSelector, ends: Until },
-    /// Nothing passes from the first to the second, nor back unless it is `one_way`. What was sent meanwhile arrives
-    /// afterwards.
-    CutLink { between: [Party; 2], one_way: bool, ends: Until },
-    /// Affects one request or response.
-    Frame(FrameFault),
-    /// One of a node's log directories fails, counted from 0. It is mended before the node starts again.
-    LogDir { node: NodeSelector, log_dir: u32 },
-}
-
-/// How a node goes down.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Death {
-    /// The process dies (SIGKILL), after it was stopped for so long while its kernel still accepted bytes.
-    Kill { dying: Duration },
-    /// It is asked to end (SIGTERM): a controlled shutdown.
-    Shutdown,
-    /// The machine loses power: its peers hear nothing, and what was never flushed is gone. With a number only the last
-    /// so many batches of each log are, for the kernel had written back the rest.
-    PowerCut { batches: Option<u32> },
-    /// The process dies, and its directory is empty afterwards.
-    DiskLost,
-    /// A power cut while the kernel writes back: each log keeps all but the last so many of its unflushed bytes.
-    TornWrite { bytes: u32 },
-}
-
-/// Which node a fault affects.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub enum NodeSelector {
-    Node(i32),
-    /// Worked out when the fault begins.
-    Told(Expr),
-}
-
-impl NodeSelector {
-    pub fn node(&self, measures: &Measures) -> Option<i32> {
-        match self {
-            NodeSelector::Node(node) => Some(*node),
-            NodeSelector::Told(expr) => expr.number(measures),
-        }
-    }
-}
-
-/// An end of a link.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub enum Party {
-    Node(i32),
-    Client(String),
-}
-
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct FrameFault {
-    pub action: FrameAction,
-    /// Who opened the connections that are meant.
-    pub client: Party,
-    pub node: i32,
-    /// To which of the node's listeners.
-    pub listener: Role,
-    pub api_key: i16,
-    pub direction: Direction,
-    /// Which of such frames, from 1.
-    pub nth: u64,
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Direction {
-    Request,
-    Response,
-}
-
-/// When a fault begins.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub enum When {
-    At(Duration),
-    /// As soon as this is so.
-    Once(Expr),
-}
-
-/// When what a fault began is over.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Until {
-    /// So long after it began.
-    After(Duration),
-    /// As soon as this is so.
-    Once(Expr),
-}
-
-/// A new process over the kept disk.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Restart {
-    pub when: Until,
-    /// How long it is deaf after its start. A hook that starts a real Kafka takes what it takes.
-    pub boot: Duration,
-}
-
-impl FaultKind {
-    /// Whether its target is known before it begins. A frame fault starts counting frames when it begins.
-    pub fn is_known_before(&self) -> bool {
-        match self {
-            FaultKind::Down { node, .. } | FaultKind::Pause { node, .. } | FaultKind::LogDir { node, .. } => {
-                matches!(node, NodeSelector::Node(_))
-            }
-            FaultKind::CutLink { .. } => true,
-            FaultKind::Frame(_) => false,
-        }
-    }
-
-    /// When it is over, or the node comes back; absent if never, or if it has no length.
-    pub fn ends(&self) -> Option<&Until> {
-        match self {
-            FaultKind::Down { restart, .. } => restart.as_ref().map(|restart| &restart.when),
-            FaultKind::Pause { ends, .. } | FaultKind::CutLink { ends, .. } => Some(ends),
-            FaultKind::Frame(_) | FaultKind::LogDir { .. } => None,
-        }
-    }
-}
-
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Fact {
     pub name: String,
-    /// What it says, for readers.
+    /// Its description for readers.
     pub text: Text,
     pub is: Expr,
     pub kind: FactKind,
@@ -309,7 +178,7 @@ pub struct Fact {
 pub enum FactKind {
     /// Must hold in every run mode.
     Structural,
-    /// Depends on how fast machine and network were: printed with its range, never judged.
+    /// Depends on the speed of the machine and the network. It is printed, but not checked.
     Timing,
 }
 
@@ -370,7 +239,7 @@ pub struct LeftOut {
     pub reason: Text,
 }
 
-/// Bytes that are no compiled experiment of this version.
+/// The bytes are not an experiment compiled by this version.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NotAnExperiment;
 

@@ -1,4 +1,4 @@
-//! Our clients on TCP, for Rust programs: commands in, replies out, the state machine on a thread of its own.
+//! Runs one of our clients over TCP on its own thread, for Rust programs.
 
 use std::io;
 use std::sync::mpsc::{Receiver, channel};
@@ -8,7 +8,7 @@ use super::shell::{self, Clock, Handle, Parts, Report};
 use crate::client::Client;
 use crate::node::{CallId, Command, Reply};
 
-/// A running client. Dropping it ends it at once; give [`Command::Close`] first to send what is buffered.
+/// A running client. Dropping it stops it at once. Submit [`Command::Close`] first to send buffered records.
 #[derive(Debug)]
 pub struct NativeClient {
     handle: Handle,
@@ -17,7 +17,7 @@ pub struct NativeClient {
 }
 
 impl NativeClient {
-    /// Starts a client's thread. Errors: the system has no thread or no file descriptor left.
+    /// Starts a client's thread. Fails if the system is out of threads or file descriptors.
     pub fn start(client: Client) -> io::Result<NativeClient> {
         let (sender, replies) = channel();
         let handle = shell::spawn("client", move || Parts {
@@ -27,7 +27,7 @@ impl NativeClient {
             routes: shell::Routes::default(),
             report: Box::new(move |report| {
                 if let Report::Reply(call, reply) = report {
-                    // It fails only when the owner is gone, and then nobody wants to know.
+                    // It fails only after the client was dropped.
                     let _ = sender.send((call, reply));
                 }
             }),
@@ -35,7 +35,7 @@ impl NativeClient {
         Ok(NativeClient { handle, replies, next_call: 0 })
     }
 
-    /// Gives a command; its replies come by [`NativeClient::next_reply`].
+    /// Submits a command. Its replies arrive through [`NativeClient::next_reply`].
     pub fn give(&mut self, command: Command) -> CallId {
         let call = CallId(self.next_call);
         self.next_call += 1;
@@ -48,14 +48,13 @@ impl NativeClient {
         self.replies.recv_timeout(timeout).ok()
     }
 
-    /// Gives a command and waits for what it comes to: its reply, or for a send what its callback says. Replies of
-    /// other calls that come meanwhile are dropped.
+    /// Submits a command and waits for its reply, or for a send's callback. Replies to other calls are dropped.
     pub fn ask(&mut self, command: Command, timeout: Duration) -> Option<Reply> {
-        let asked = self.give(command);
+        let submitted = self.give(command);
         let deadline = Instant::now() + timeout;
         loop {
             match self.next_reply(deadline.saturating_duration_since(Instant::now()))? {
-                (call, reply) if call == asked && reply != Reply::Returned => return Some(reply),
+                (call, reply) if call == submitted && reply != Reply::Returned => return Some(reply),
                 _ => {}
             }
         }

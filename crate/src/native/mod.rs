@@ -3,7 +3,7 @@
 //! The only module that uses tokio and the operating system. The determinism rules do not apply here.
 //!
 //! [`shell`] drives one node and [`file_disk`] is its storage; `power_cut` tracks what a power cut would lose. `nodes` runs nodes
-//! as child processes, and `proxy` injects faults between them. [`client`] wraps our clients for Rust programs, [`place`] runs
+//! as child processes, and `proxy` injects faults between them. [`client`] wraps our clients for Rust programs, [`run_mode`] runs
 //! an experiment in real time, and [`experiment`] reads experiment files. [`cli`] is the command line, [`server_settings`]
 //! loads a server's configuration, `quorum_discovery` completes it, and `logging` writes its log. `probe` sends single
 //! requests to a cluster. [`testing`] runs a cluster inside a test.
@@ -19,17 +19,20 @@ mod lab;
 mod logging;
 mod nodes;
 mod os;
-pub mod place;
 mod power_cut;
 mod probe;
 mod proxy;
 mod quorum_discovery;
+pub mod run_mode;
 mod server_disk;
 pub mod server_settings;
 pub mod shell;
 pub mod simulation;
 pub mod testing;
 mod text;
+
+#[doc(hidden)]
+pub use self::run_mode as place;
 
 /// Seeds the ids and jitter of a node. It must differ between nodes; nothing secret depends on it.
 fn random_seed() -> u64 {

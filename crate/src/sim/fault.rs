@@ -59,6 +59,22 @@ impl Fault {
             Fault::Frame { .. } | Fault::CutLink { .. } | Fault::MendLink { .. } => None,
         }
     }
+
+    /// Whether it ends its process at once.
+    pub(crate) fn is_crash(&self) -> bool {
+        matches!(self, Fault::Kill(_) | Fault::PowerCut { .. } | Fault::TornWrite { .. } | Fault::LoseDisk(_))
+    }
+
+    /// What it does to its process's disk.
+    pub(crate) fn disk_loss(&self) -> Option<DiskLoss> {
+        match *self {
+            Fault::PowerCut { batches, .. } => Some(DiskLoss::Unflushed { batches }),
+            Fault::TornWrite { bytes, .. } => Some(DiskLoss::Tail { bytes }),
+            Fault::LoseDisk(_) => Some(DiskLoss::Everything),
+            Fault::FailLogDir { log_dir, .. } => Some(DiskLoss::LogDir(log_dir)),
+            _ => None,
+        }
+    }
 }
 
 impl<M: Machine> World<M> {
@@ -76,7 +92,7 @@ impl<M: Machine> World<M> {
         stepped.change = Some(Change::Fault(fault));
         let because = Cause::from(stepped.event);
         match fault {
-            Fault::Kill(process) => self.kill(process, false, because),
+            Fault::Kill(process) | Fault::LoseDisk(process) => self.kill(process, false, because),
             Fault::Die { process, dying } => {
                 self.stop(process);
                 let kill = Item::Fault { fault: Fault::Kill(process), earlier: Vec::new() };
@@ -87,25 +103,19 @@ impl<M: Machine> World<M> {
             Fault::Continue(process) => self.resume(process),
             Fault::Frame { write, action } => self.mark(write, action, stepped.event),
             Fault::Shutdown(process) => self.shut_down(process, because),
-            Fault::PowerCut { process, batches } => {
-                self.kill(process, true, because);
-                self.apply_disk_loss(process, DiskLoss::Unflushed { batches });
-            }
-            Fault::TornWrite { process, bytes } => {
-                self.kill(process, true, because);
-                self.apply_disk_loss(process, DiskLoss::Tail { bytes });
-            }
-            Fault::LoseDisk(process) => {
-                self.kill(process, false, because);
-                self.apply_disk_loss(process, DiskLoss::Everything);
-            }
+            Fault::PowerCut { process, .. } | Fault::TornWrite { process, .. } => self.kill(process, true, because),
             Fault::CutLink { between, one_way } => {
                 directions(between, one_way).for_each(|(from, to)| self.cut_link(from, to, stepped.event));
             }
             Fault::MendLink { between, one_way } => {
                 directions(between, one_way).for_each(|(from, to)| self.restore_link(from, to, stepped.event));
             }
-            Fault::FailLogDir { process, log_dir } => self.apply_disk_loss(process, DiskLoss::LogDir(log_dir)),
+            Fault::FailLogDir { .. } => {}
+        }
+        if let Some((process, loss)) = fault.process().zip(fault.disk_loss())
+            && let Some(owner) = self.process_mut(process)
+        {
+            owner.machine.lose(loss);
         }
         stepped
     }
@@ -138,12 +148,6 @@ impl<M: Machine> World<M> {
                 link.ends[side].silent = powered_off;
             }
             self.abort_end(connection, side, LostWhy::ReceiverDied, cause);
-        }
-    }
-
-    fn apply_disk_loss(&mut self, process: ProcessId, loss: DiskLoss) {
-        if let Some(owner) = self.process_mut(process) {
-            owner.machine.lose(loss);
         }
     }
 

@@ -28,12 +28,7 @@ pub enum FrameAction {
 impl FrameAction {
     /// The name used in experiment files.
     pub const fn name(self) -> &'static str {
-        match self {
-            FrameAction::Hold(_) => "hold",
-            FrameAction::CutBefore(_) => "cut-before",
-            FrameAction::CutAfter(_) => "cut-after",
-            FrameAction::SendAgain => "send-again",
-        }
+        self.verb().name()
     }
 
     /// The delay of a hold, or the time between a cut and the close of the connection.

@@ -12,6 +12,7 @@
 //! | `network` | TCP handshakes, delivery, resets and data loss |
 //! | `link` | one TCP connection: buffers, window, order, bandwidth |
 //! | `fault` | process, disk and link faults |
+//! | `verb` | the names of faults |
 //! | `silence` | network partitions, powered-off hosts and retransmission |
 //! | `frame_fault` | faults on one frame: hold, cut before, cut after, send again |
 //! | `trap` | injects a frame fault into the n-th matching frame |
@@ -43,6 +44,7 @@ mod silence;
 mod timeline;
 mod trace;
 mod trap;
+mod verb;
 mod world;
 
 pub use fault::*;
@@ -58,6 +60,7 @@ pub use provenance::*;
 pub use timeline::*;
 pub use trace::*;
 pub use trap::Trap;
+pub use verb::Verb;
 pub use world::*;
 
 #[doc(hidden)]

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 pub use crate::experiment::Target;
 use crate::experiment::{Control, Setting};
 use crate::node::Duration;
-use crate::sim::FrameAction;
+use crate::sim::{FrameAction, Verb};
 
 /// One hour: longer than any run.
 pub(super) const SPAN_US_MAX: u64 = 3_600_000_000;
@@ -58,29 +58,25 @@ pub enum FrameFaultKind {
 }
 
 impl FrameFaultKind {
-    const ALL: [FrameFaultKind; 4] = [Self::Hold, Self::CutBefore, Self::CutAfter, Self::SendAgain];
+    const VERBS: [(FrameFaultKind, Verb); 4] = [
+        (Self::Hold, Verb::Hold),
+        (Self::CutBefore, Verb::CutBefore),
+        (Self::CutAfter, Verb::CutAfter),
+        (Self::SendAgain, Verb::SendAgain),
+    ];
 
-    /// The kind that an experiment file spells this way.
     pub(super) fn named(name: &str) -> Option<FrameFaultKind> {
-        Self::ALL.into_iter().find(|kind| kind.name() == name)
+        let verb = Verb::named(name)?;
+        Self::VERBS.into_iter().find_map(|(kind, own)| (own == verb).then_some(kind))
     }
 
-    pub(super) fn name(self) -> &'static str {
-        self.lasting(Duration::ZERO).name()
+    pub(super) fn verb(self) -> Verb {
+        Self::VERBS[self as usize].1
     }
 
     /// `None` if the span is longer than [`SPAN_US_MAX`].
     pub(super) fn action(self, span_us: u64) -> Option<FrameAction> {
-        (span_us <= SPAN_US_MAX).then(|| self.lasting(Duration::from_us(span_us)))
-    }
-
-    fn lasting(self, span: Duration) -> FrameAction {
-        match self {
-            FrameFaultKind::Hold => FrameAction::Hold(span),
-            FrameFaultKind::CutBefore => FrameAction::CutBefore(span),
-            FrameFaultKind::CutAfter => FrameAction::CutAfter(span),
-            FrameFaultKind::SendAgain => FrameAction::SendAgain,
-        }
+        (span_us <= SPAN_US_MAX).then(|| self.verb().on_frame(Duration::from_us(span_us)))?
     }
 }
 

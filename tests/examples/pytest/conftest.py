@@ -12,7 +12,7 @@ class Cluster:
         self.bootstrap_servers = self._read_line().removeprefix("ready ")
 
     def command(self, line):
-        """Runs `kill N`, `start N`, `stop N`, `pause N` or `continue N`, and waits until it is done."""
+        """Runs `kill N`, `shutdown N`, `restart N`, `pause N` or `resume N`, and waits until it is done."""
         print(line, file=self._process.stdin, flush=True)
         return self._read_line()
 
@@ -32,8 +32,7 @@ def kafka():
         "--topic=orders:1",
         "--log-level=warn",
         # A failover takes about 3 s instead of 10 s.
-        "--set=broker.session.timeout.ms=2000",
-        "--set=broker.heartbeat.interval.ms=200",
+        "--fast-failover",
     ]
     with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as process:
         try:

@@ -15,7 +15,7 @@ def test_orders_survive_the_loss_of_their_leader(kafka):
     assert producer.flush(30) == 0
 
     # The first group creates __consumer_offsets, which needs all three brokers.
-    kafka.command(f"start {leader}")
+    kafka.command(f"restart {leader}")
     with closing(Consumer({**config, "group.id": "billing", "auto.offset.reset": "earliest"})) as consumer:
         consumer.subscribe(["orders"])
         assert [record.value() for record in consumer.consume(2, timeout=30)] == [b"before", b"after"]

@@ -2,7 +2,7 @@
 
 use steplog::experiment::expression::{Value, observation, parse};
 use steplog::experiment::{
-    Death, Expected, Experiment, FaultKind, Names, NodeSelector, Presentation, Restart, Until, When,
+    Expected, Experiment, FaultKind, Names, NodeSelector, Presentation, Restart, StopMode, Until, When,
 };
 use steplog::node::Duration;
 use steplog::view::{
@@ -190,7 +190,7 @@ fn a_power_cut_of_the_only_broker_loses_what_was_not_flushed() {
     let mut experiment = steplog::native::experiment::find("timed-out-yet-there").unwrap();
     let restart = Some(Restart { when: Until::After(Duration::from_ms(100)), boot: Duration::ZERO });
     experiment.faults[0].what =
-        FaultKind::Down { node: NodeSelector::Node(1), how: Death::PowerCut { batches: Some(1) }, restart };
+        FaultKind::Down { node: NodeSelector::Node(1), how: StopMode::PowerCut { batches: Some(1) }, restart };
     let mut viewer = Viewer::open(experiment, None).unwrap();
     let scenes = scenes_at(&mut viewer, &[MarkKind::PowerCut, MarkKind::Started, MarkKind::LogLoaded]);
     assert_eq!(

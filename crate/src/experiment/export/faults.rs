@@ -1,7 +1,7 @@
 //! The reader's commands to nodes as faults: each command that starts one is paired with the one that ends it.
 
 use crate::experiment::{
-    ADMIN, Death, Experiment, Fault, FaultKind, NodeCommand, NodeSelector, Party, Restart, Until, When,
+    ADMIN, Experiment, Fault, FaultKind, NodeCommand, NodeSelector, Party, Restart, StopMode, Until, When,
 };
 use crate::node::Duration;
 
@@ -66,9 +66,9 @@ impl NodeFaults {
                         add(FaultKind::CutLink { between: [Party::Node(node), other], one_way: false, ends: ends() });
                     }
                 }
-                NodeCommand::ShutDown => add(down(Death::Shutdown)),
-                NodeCommand::CutPower => add(down(Death::PowerCut { batches: None })),
-                _ => add(down(Death::Kill { dying: Duration::ZERO })),
+                NodeCommand::ShutDown => add(down(StopMode::Shutdown)),
+                NodeCommand::CutPower => add(down(StopMode::PowerCut { batches: None })),
+                _ => add(down(StopMode::Kill { dying: Duration::ZERO })),
             }
         }
         faults

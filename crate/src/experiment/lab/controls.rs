@@ -1,4 +1,4 @@
-//! Carries out the reader's controls: turns each into faults, calls of clients, or new processes.
+//! Executes the reader's controls: turns each into faults, calls of clients, or new processes.
 
 use bytes::Bytes;
 
@@ -15,7 +15,7 @@ use crate::node::{AdminCommand, Command, ConfigResource, Duration, EventId, Inst
 use crate::ordered::BTreeMap;
 use crate::sim::{Fault, ProcessId, ProcessSpec, ProcessState};
 
-/// A control that is being carried out.
+/// A control that is being executed.
 pub(super) struct Acting<'a> {
     /// Its number among the run's controls.
     pub action: usize,
@@ -51,7 +51,7 @@ fn consumer_program(name: &str, topics: &[String], config: &BTreeMap<String, Str
 
 impl Lab {
     pub fn is_isolated(&self, node: i32) -> bool {
-        self.isolated.contains(&node)
+        self.servers.get(&node).is_some_and(|process| self.isolated.contains(process))
     }
 
     pub(super) fn queue_control(&mut self, at: Instant, control: Control) {
@@ -59,7 +59,7 @@ impl Lab {
         self.world.wake(at, CONTROL_TOKEN, None);
     }
 
-    /// Carries out the oldest queued control. Events of the same instant may have come first, so it is checked again.
+    /// Executes the oldest queued control. Events of the same instant may have come first, so it is checked again.
     pub(super) fn run_control(&mut self, event: EventId, orders: &mut Vec<Order>) {
         let Some(control) = self.controls.pop_front() else { return };
         let action = self.controls_run;
@@ -122,17 +122,15 @@ impl Lab {
         Ok(())
     }
 
-    pub(super) fn inflict(&mut self, fault: Fault, event: EventId) {
+    pub(super) fn inject(&mut self, fault: Fault, event: EventId) {
         self.world.fault(self.world.now(), fault, Some(event.into()));
     }
 
     /// Adds a process, which is cut off from the isolated nodes like every other.
     pub(super) fn add_process(&mut self, name: &str, member: Member, event: EventId) -> ProcessId {
         let process = self.world.add(ProcessSpec::named(name), member);
-        let isolated: Vec<ProcessId> =
-            self.isolated.iter().filter_map(|node| self.servers.get(node).copied()).collect();
-        for node in isolated {
-            self.inflict(Fault::CutLink { between: (node, process), one_way: false }, event);
+        for node in self.isolated.clone() {
+            self.inject(Fault::CutLink { between: (node, process), one_way: false }, event);
         }
         process
     }
@@ -174,20 +172,14 @@ impl Lab {
             experiment.focus.nodes.push(node.id);
         }
         experiment.cluster.nodes.push(node);
-        self.inflict(Fault::Start { process, boot: Duration::ZERO }, event);
+        self.inject(Fault::Start { process, boot: Duration::ZERO }, event);
         Ok(())
     }
 
     pub(super) fn command_node(&mut self, node: i32, command: NodeCommand, event: EventId) {
         let Some(&process) = self.servers.get(&node) else { return };
-        let is_isolated = |other| self.node_of(other).is_some_and(|other| self.is_isolated(other));
-        for fault in command.faults(process, self.world.process_ids(), is_isolated) {
-            self.inflict(fault, event);
-        }
-        match command {
-            NodeCommand::Isolate => _ = self.isolated.insert(node),
-            NodeCommand::Reconnect => _ = self.isolated.remove(&node),
-            _ => {}
+        for fault in command.faults(process, self.world.process_ids(), &mut self.isolated) {
+            self.inject(fault, event);
         }
     }
 

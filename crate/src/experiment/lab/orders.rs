@@ -6,15 +6,15 @@ use crate::node::{Causes, Command, Duration, EventId};
 use crate::sim::{self, ProcessId};
 
 impl Lab {
-    /// Puts commands into the world. A command that a program's line gives comes because of that line.
-    pub(super) fn place(&mut self, orders: Vec<Order>, event: EventId) {
+    /// Submits commands. One from a program line waits for the event of that line, which becomes its cause.
+    pub(super) fn submit(&mut self, orders: Vec<Order>, event: EventId) {
         for order in orders {
             match order.line {
                 Some(line) => {
                     self.world.program_line(self.programs.owner_of(order.client) as u32, line, Some(event.into()));
-                    self.at_their_line.push_back(order);
+                    self.awaiting_line.push_back(order);
                 }
-                None => self.give(order, event),
+                None => self.deliver(order, event),
             }
         }
         if let Some(at) = self.programs.next_timeout()
@@ -25,7 +25,7 @@ impl Lab {
         }
     }
 
-    pub(super) fn give(&mut self, order: Order, event: EventId) {
+    pub(super) fn deliver(&mut self, order: Order, event: EventId) {
         let Some(&process) = self.clients.get(order.client) else { return };
         let (now, because) = (self.world.now(), Some(event.into()));
         match order.command {

@@ -7,77 +7,67 @@ use crate::broker::config::list;
 use crate::experiment::expression::{self, Expr};
 use crate::experiment::syntax::did_you_mean;
 use crate::experiment::{
-    Death, Direction, Fault, FaultKind, FrameFault, Names, NodeSelector, Party, Restart, Role, ServerNode, Until, When,
+    Direction, Fault, FaultKind, FaultTransition, FrameFault, Names, NodeSelector, Party, Restart, Role, ServerNode,
+    StopMode, Until, When,
 };
 use crate::node::Duration;
-use crate::sim::FrameAction;
+use crate::sim::{FrameAction, Verb};
 use crate::wire::api;
 
-/// What `kind` a `[[fault]]` is of.
-#[derive(Clone, Copy)]
-enum Kind {
-    Kill,
-    Shutdown,
-    PowerCut,
-    DiskLost,
-    Pause,
-    CutLink,
-    Frame,
-    LogDir,
-}
+/// The verbs of `kind`, which can also be `frame`.
+const KINDS: [Verb; 7] =
+    [Verb::Kill, Verb::Shutdown, Verb::PowerCut, Verb::DiskLost, Verb::Pause, Verb::CutLink, Verb::LogDirFails];
 
-const KINDS: [(&str, Kind); 8] = [
-    ("kill", Kind::Kill),
-    ("shutdown", Kind::Shutdown),
-    ("power-cut", Kind::PowerCut),
-    ("disk-lost", Kind::DiskLost),
-    ("pause", Kind::Pause),
-    ("cut-link", Kind::CutLink),
-    ("frame", Kind::Frame),
-    ("log-dir-fails", Kind::LogDir),
-];
+/// The verbs of a frame fault's `action`.
+const ACTIONS: [Verb; 4] = [Verb::Hold, Verb::CutBefore, Verb::CutAfter, Verb::SendAgain];
 
 impl<'a> Reader<'a> {
     pub(super) fn fault(&self, mut section: Section<'a>, names: &Names<'_>, nodes: &[ServerNode]) -> Read<Fault> {
-        let kind = section.word("kind", &KINDS)?;
+        let kinds = KINDS.iter().map(|verb| (verb.name(), Some(*verb)));
+        let kind = section.word("kind", &kinds.chain([("frame", None)]).collect::<Vec<_>>())?;
         let (begins, what) = match kind {
-            Kind::Frame => self.frame_fault(&mut section, names, nodes)?,
-            Kind::CutLink => {
+            None => self.frame_fault(&mut section, names, nodes)?,
+            Some(Verb::CutLink) => {
                 let between = self.link(&mut section, names)?;
                 let one_way = section.truth("one_way", false)?;
                 let begins = self.when(&mut section, None, names)?;
                 (begins, FaultKind::CutLink { between, one_way, ends: self.ends(&mut section, names)? })
             }
-            Kind::Pause => {
+            Some(Verb::Pause) => {
                 let node = self.node_selector(&mut section, names)?;
                 let begins = self.when(&mut section, None, names)?;
                 (begins, FaultKind::Pause { node, ends: self.ends(&mut section, names)? })
             }
-            Kind::LogDir => {
+            Some(Verb::LogDirFails) => {
                 let node = self.node_selector(&mut section, names)?;
                 let log_dir = self.log_dir(&mut section, &node, nodes)?;
                 (self.when(&mut section, None, names)?, FaultKind::LogDir { node, log_dir })
             }
-            Kind::Kill | Kind::Shutdown | Kind::PowerCut | Kind::DiskLost => {
+            Some(verb) => {
                 let node = self.node_selector(&mut section, names)?;
                 let begins = self.when(&mut section, None, names).inspect_err(|_| {
                     // Also reports an error in the restart's keys.
-                    self.source.recover(self.restart(&mut section, &When::At(Duration::ZERO), &Death::Shutdown, names));
+                    self.source.recover(self.restart(
+                        &mut section,
+                        &When::At(Duration::ZERO),
+                        &StopMode::Shutdown,
+                        names,
+                    ));
                 })?;
-                let how = match kind {
-                    Kind::Shutdown => Death::Shutdown,
-                    Kind::DiskLost => Death::DiskLost,
-                    Kind::PowerCut if section.value("bytes").is_some() => {
+                let how = match verb {
+                    Verb::Shutdown => StopMode::Shutdown,
+                    Verb::DiskLost => StopMode::DiskLost,
+                    Verb::PowerCut if section.value("bytes").is_some() => {
                         if section.has("batches") {
                             return Err(section.error("a power cut loses either `batches` or `bytes`: remove one"));
                         }
-                        Death::TornWrite { bytes: section.int("bytes", None)?.value }
+                        StopMode::TornWrite { bytes: section.int("bytes", None)?.value }
                     }
-                    Kind::PowerCut => match section.value("batches") {
-                        Some(_) => Death::PowerCut { batches: Some(section.int("batches", None)?.value) },
-                        None => Death::PowerCut { batches: None },
+                    Verb::PowerCut => match section.value("batches") {
+                        Some(_) => StopMode::PowerCut { batches: Some(section.int("batches", None)?.value) },
+                        None => StopMode::PowerCut { batches: None },
                     },
-                    _ => Death::Kill { dying: section.milliseconds("dying_ms")?.value },
+                    _ => StopMode::Kill { dying: section.milliseconds("dying_ms")?.value },
                 };
                 let restart = self.restart(&mut section, &begins, &how, names)?;
                 (begins, FaultKind::Down { node, how, restart })
@@ -105,7 +95,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// The number of a directory that the node has; every broker must, if the run decides who it is.
+    /// The index of a log directory. If an expression selects the node, every broker must have that directory.
     fn log_dir(&self, section: &mut Section<'a>, selector: &NodeSelector, nodes: &[ServerNode]) -> Read<u32> {
         let log_dir = section.int::<u32>("log_dir", None)?;
         let may_affect = |node: &&ServerNode| match selector {
@@ -127,7 +117,7 @@ impl<'a> Reader<'a> {
     fn link(&self, section: &mut Section<'a>, names: &Names<'_>) -> Read<[Party; 2]> {
         let (parties, byte) = section.parties("between")?;
         for party in &parties {
-            self.is_there(&party.value, party.byte, names)?;
+            self.check_exists(&party.value, party.byte, names)?;
         }
         let mut parties = parties.into_iter().map(|party| party.value);
         match (parties.next(), parties.next(), parties.next()) {
@@ -140,7 +130,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    fn is_there(&self, party: &Party, byte: usize, names: &Names<'_>) -> Read<()> {
+    fn check_exists(&self, party: &Party, byte: usize, names: &Names<'_>) -> Read<()> {
         let message = match party {
             Party::Node(node) if !names.nodes.contains(node) => format!("there is no node {node}"),
             Party::Client(name) if !names.clients.contains(&name.as_str()) => {
@@ -159,16 +149,16 @@ impl<'a> Reader<'a> {
         Ok(Until::After(section.duration("lasts", None)?.value))
     }
 
-    /// When the node comes back, if it does.
+    /// When the node restarts, if it does.
     fn restart(
         &self,
         section: &mut Section<'a>,
         begins: &When,
-        how: &Death,
+        how: &StopMode,
         names: &Names<'_>,
     ) -> Read<Option<Restart>> {
         let boot = section.milliseconds("boot_ms")?;
-        let dying = if let Death::Kill { dying } = how { *dying } else { Duration::ZERO };
+        let dying = if let StopMode::Kill { dying } = how { *dying } else { Duration::ZERO };
         let mut after = |key, from: Duration| {
             if section.value(key).is_none() {
                 return Ok(None);
@@ -182,7 +172,7 @@ impl<'a> Reader<'a> {
                     .error_at(start.byte, format!("`{key}` must be later than the crash, including `dying_ms`"))),
             }
         };
-        // Only what begins at an instant can end at one.
+        // `start_at` is converted to a duration, which needs a fixed start.
         let at = if let When::At(at) = begins { after("start_at", *at)? } else { None };
         let later = after("start_after", Duration::ZERO)?;
         let once = match section.value("start_when") {
@@ -209,7 +199,7 @@ impl<'a> Reader<'a> {
     ) -> Read<(When, FaultKind)> {
         let node = self.node(section, names)?;
         let client = section.party("client")?;
-        self.is_there(&client.value, client.byte, names)?;
+        self.check_exists(&client.value, client.byte, names)?;
         let apis: Vec<(&str, i16)> = api::all().iter().map(|api| (api.name, api.key.0)).collect();
         let api_key = section.word("api", &apis)?;
         let listener = match section.value("listener") {
@@ -234,19 +224,17 @@ impl<'a> Reader<'a> {
 
     fn frame_action(&self, section: &mut Section<'a>, direction: Direction) -> Read<FrameAction> {
         let word = section.text("action")?;
-        let actions = [("hold", 0), ("cut-before", 1), ("cut-after", 2), ("send-again", 3)];
-        let action = match section.word("action", &actions)? {
-            0 => FrameAction::Hold(section.duration("for", None)?.value),
-            1 => FrameAction::CutBefore(section.duration("for", Some(Duration::ZERO))?.value),
-            2 => FrameAction::CutAfter(section.duration("for", Some(Duration::ZERO))?.value),
-            _ if direction == Direction::Response => {
+        let verb = section.word("action", &ACTIONS.map(|verb| (verb.name(), verb)))?;
+        let span = match verb {
+            Verb::SendAgain if direction == Direction::Response => {
                 let message =
                     "`send-again` needs `direction = \"request\"`: a client cannot handle a duplicate response";
                 return Err(self.source.error_at(word.byte, message));
             }
-            _ => FrameAction::SendAgain,
+            Verb::SendAgain => return Ok(FrameAction::SendAgain),
+            _ => section.duration("for", (verb != Verb::Hold).then_some(Duration::ZERO))?.value,
         };
-        Ok(action)
+        verb.on_frame(span).ok_or_else(|| self.source.error_at(word.byte, "this action does not apply to a frame"))
     }
 
     /// `at` or `when`; without either the default, if there is one.
@@ -267,7 +255,5 @@ impl<'a> Reader<'a> {
 
 /// The conditions on which a fault begins and ends.
 pub(super) fn conditions_of(fault: &Fault) -> impl Iterator<Item = &Expr> {
-    let begins = if let When::Once(condition) = &fault.begins { Some(condition) } else { None };
-    let ends = if let Some(Until::Once(condition)) = fault.what.ends() { Some(condition) } else { None };
-    begins.into_iter().chain(ends)
+    [FaultTransition::Begins, FaultTransition::Ends].into_iter().filter_map(|transition| fault.condition(transition))
 }

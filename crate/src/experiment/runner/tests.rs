@@ -7,7 +7,9 @@ use bytes::Bytes;
 use super::*;
 use crate::experiment::expression::Value;
 use crate::experiment::program::parse;
-use crate::experiment::{Client, Cluster, Fault, Field, Focus, Links, Names, Opening, Text, Topic};
+use crate::experiment::{
+    Client, Cluster, Fault, FaultKind, Field, Focus, Links, Names, NodeSelector, Opening, Text, Topic, Until,
+};
 use crate::node::{PartitionState, RawAnswer, RawField, RecordMetadata, ReplicaRead, TopicPartition};
 
 fn experiment(program: &str) -> Arc<Experiment> {
@@ -388,9 +390,9 @@ fn a_fault_waits_for_a_label_to_begin_and_for_another_condition_to_end() {
     programs.begin(Instant(0), &mut out);
     assert_eq!(programs.faults_due(), []);
     programs.tick(Instant(5 * MS), &mut out);
-    assert_eq!(programs.faults_due(), [(0, Turn::Begins)]);
+    assert_eq!(programs.faults_due(), [(0, FaultTransition::Begins)]);
     programs.fault_began(Instant(5 * MS), 0);
     assert_eq!(programs.faults_due(), []);
     programs.tick(Instant(10 * MS), &mut out);
-    assert_eq!(programs.faults_due(), [(0, Turn::Ends)]);
+    assert_eq!(programs.faults_due(), [(0, FaultTransition::Ends)]);
 }

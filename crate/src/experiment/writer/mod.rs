@@ -8,7 +8,7 @@ use std::fmt::{Display, Write};
 pub(super) use self::expression::{duration, quoted, word};
 use self::expression::{expression, literal};
 use super::{
-    ADMIN, Client, ClientKind, ConsoleSetup, Death, Direction, Expected, Experiment, Fact, FactKind, Fault, FaultKind,
+    ADMIN, Client, ClientKind, ConsoleSetup, Direction, Expected, Experiment, Fact, FactKind, Fault, FaultKind,
     FrameFault, NodeSelector, Party, Role, Source, Text, Topic, Until, When,
 };
 use crate::node::{Duration, Rule};
@@ -194,68 +194,37 @@ impl Writer {
 
     fn fault(&mut self, Fault { begins, what }: &Fault) {
         self.table("[[fault]]");
+        let (verb, parameter) = what.spelling();
+        self.text("kind", if what.is_on_frames() { "frame" } else { verb.name() });
+        match what.node() {
+            Some(NodeSelector::Node(id)) => self.value("node", id),
+            Some(NodeSelector::Told(expr)) => self.text("node", &expression(expr)),
+            None => {}
+        }
+        if let Some((key, value)) = parameter {
+            self.value(key, value);
+        }
         match what {
-            FaultKind::Down { node, how, restart } => {
-                self.stop_node(how, node);
-                if let Some(restart) = restart {
-                    self.until("start_after", "start_when", &restart.when);
-                    if restart.boot != Duration::ZERO {
-                        self.value("boot_ms", restart.boot.as_ms());
-                    }
-                }
-            }
-            FaultKind::Pause { node, ends } => {
-                self.on_node("pause", node);
-                self.until("lasts", "until", ends);
-            }
-            FaultKind::CutLink { between, one_way, ends } => {
-                self.text("kind", "cut-link");
+            FaultKind::CutLink { between, one_way, .. } => {
                 self.value("between", list(between.iter().map(party)));
                 if *one_way {
                     self.value("one_way", true);
                 }
-                self.until("lasts", "until", ends);
             }
             FaultKind::Frame(fault) => self.frame_fault(fault),
-            FaultKind::LogDir { node, log_dir } => {
-                self.on_node("log-dir-fails", node);
-                self.value("log_dir", log_dir);
+            _ => {}
+        }
+        if let FaultKind::Down { restart: Some(restart), .. } = what {
+            self.until("start_after", "start_when", &restart.when);
+            if restart.boot != Duration::ZERO {
+                self.value("boot_ms", restart.boot.as_ms());
             }
+        } else if let Some(ends) = what.ends() {
+            self.until("lasts", "until", ends);
         }
         match begins {
             When::At(at) => self.duration("at", *at),
             When::Once(condition) => self.text("when", &expression(condition)),
-        }
-    }
-
-    fn on_node(&mut self, kind: &str, node: &NodeSelector) {
-        self.text("kind", kind);
-        match node {
-            NodeSelector::Node(id) => self.value("node", id),
-            NodeSelector::Told(expr) => self.text("node", &expression(expr)),
-        }
-    }
-
-    fn stop_node(&mut self, how: &Death, node: &NodeSelector) {
-        match how {
-            Death::Kill { dying } => {
-                self.on_node("kill", node);
-                if *dying != Duration::ZERO {
-                    self.value("dying_ms", dying.as_ms());
-                }
-            }
-            Death::Shutdown => self.on_node("shutdown", node),
-            Death::PowerCut { batches } => {
-                self.on_node("power-cut", node);
-                if let Some(batches) = batches {
-                    self.value("batches", batches);
-                }
-            }
-            Death::TornWrite { bytes } => {
-                self.on_node("power-cut", node);
-                self.value("bytes", bytes);
-            }
-            Death::DiskLost => self.on_node("disk-lost", node),
         }
     }
 
@@ -267,7 +236,6 @@ impl Writer {
     }
 
     fn frame_fault(&mut self, fault: &FrameFault) {
-        self.text("kind", "frame");
         self.text("action", fault.action.name());
         if fault.action != FrameAction::SendAgain {
             self.duration("for", fault.action.span());

@@ -7,7 +7,7 @@ use super::report::{self, Conclusion, Ending, Run};
 use super::{Outcome, print};
 use crate::experiment::syntax::duration;
 use crate::experiment::{Lab, Measures, Ran, Report, RunMode, Unfinished, Variant};
-use crate::native::place::{self, Hooks, PlaceError};
+use crate::native::run_mode::{self, Hooks, RunModeError};
 use crate::node::{Address, Duration};
 use crate::sim::NoTrace;
 
@@ -49,7 +49,7 @@ pub struct Arguments {
     #[arg(long, value_name = "HOST:PORT", value_parser = parse_bootstrap)]
     pub bootstrap: Option<String>,
     /// With --bootstrap: the shell command that injects a fault, e.g. 'kill=docker kill kafka-{node}'. Events: kill,
-    /// stop, cont, term, start, power-cut, disk-lost.
+    /// shutdown, power-cut, disk-lost, restart, pause, resume.
     #[arg(long = "on", value_name = "EVENT=COMMAND", requires = "bootstrap", conflicts_with = "real")]
     pub on: Vec<String>,
     /// Do not shorten long values and lists.
@@ -134,11 +134,11 @@ fn run_in_real_time(arguments: &Arguments, variant: &Variant, mode: RunMode) -> 
     let limit = Some(arguments.limit());
     let ran = match &arguments.bootstrap {
         Some(address) => match Hooks::parse(&arguments.on) {
-            Ok(hooks) => place::run_on_cluster(Arc::clone(&experiment), seed, limit, address, hooks),
+            Ok(hooks) => run_mode::run_on_cluster(Arc::clone(&experiment), seed, limit, address, hooks),
             Err(error) => return Outcome::Wrong(error.to_string()),
         },
         None => match std::env::current_exe() {
-            Ok(steplog) => place::run_processes(Arc::clone(&experiment), seed, limit, &steplog),
+            Ok(steplog) => run_mode::run_processes(Arc::clone(&experiment), seed, limit, &steplog),
             Err(error) => return Outcome::Failed(format!("cannot find the steplog executable: {error}")),
         },
     };
@@ -148,7 +148,7 @@ fn run_in_real_time(arguments: &Arguments, variant: &Variant, mode: RunMode) -> 
             let report = Report::of(&experiment, &ran.measures, head);
             finish(arguments, variant, report, &ran.measures, ran.ended, &unfinished, &ran.remarks)
         }
-        Err(PlaceError::CannotDo(text)) => Outcome::CannotDo(text),
+        Err(RunModeError::CannotDo(text)) => Outcome::CannotDo(text),
         Err(error) => Outcome::Failed(error.to_string()),
     }
 }

@@ -9,4 +9,4 @@ pub mod topology;
 
 pub use directory::TemporaryDirectory;
 pub use ports::{HOST, Ports, choose_port};
-pub use process::{Life, NodeProcess};
+pub use process::{NodeProcess, ProcessEvent};

@@ -26,7 +26,7 @@ pub struct Ports {
 impl Ports {
     /// Reserves consecutive ports starting at `first`, or any free ports. An error includes the port that is
     /// unavailable.
-    pub fn hold(listeners: &[(i32, Role)], first: Option<u16>) -> Result<Ports, (u16, io::Error)> {
+    pub fn reserve(listeners: &[(i32, Role)], first: Option<u16>) -> Result<Ports, (u16, io::Error)> {
         let mut numbers = BTreeMap::new();
         let mut held = Vec::new();
         for (offset, listener) in (0..).zip(listeners) {
@@ -79,7 +79,7 @@ mod tests {
 
     #[test]
     fn a_reserved_port_refuses_connections_and_can_be_listened_on_repeatedly() {
-        let ports = Ports::hold(&[(1, Role::Broker)], None).unwrap();
+        let ports = Ports::reserve(&[(1, Role::Broker)], None).unwrap();
         let address = (HOST, ports.address(1, Role::Broker).port);
         for _ in 0..2 {
             assert_eq!(TcpStream::connect(address).unwrap_err().kind(), io::ErrorKind::ConnectionRefused);
@@ -95,11 +95,11 @@ mod tests {
         // The port after a free one may be in use, so try several.
         let ports = (0..100).find_map(|_| {
             let first = TcpListener::bind((HOST, 0)).unwrap().local_addr().unwrap().port();
-            Some((first, Ports::hold(&listeners, Some(first)).ok()?))
+            Some((first, Ports::reserve(&listeners, Some(first)).ok()?))
         });
         let (first, ports) = ports.unwrap();
         assert_eq!(ports.address(1, Role::Controller).port, first + 1);
         let _taken = TcpListener::bind((HOST, first + 1)).unwrap();
-        assert_eq!(Ports::hold(&listeners, Some(first)).unwrap_err().0, first + 1);
+        assert_eq!(Ports::reserve(&listeners, Some(first)).unwrap_err().0, first + 1);
     }
 }

@@ -12,16 +12,17 @@ use tokio::process::{Child, Command};
 
 use crate::native::logging;
 use crate::native::os::{self, Signal, Signaller};
+use crate::sim::Verb;
 
 /// A change in the state of a process.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Life {
+pub enum ProcessEvent {
     /// The node is ready. Holds the HOST:PORT of its first listener.
     Serves(String),
     Ended {
         how: String,
         /// Whether it was killed or terminated through its [`NodeProcess`].
-        by_order: bool,
+        is_requested: bool,
     },
 }
 
@@ -53,7 +54,7 @@ impl NodeProcess {
     }
 
     /// Starts the process, and calls `on_change` when it is ready or has exited. Needs a tokio `LocalSet`.
-    pub fn start(&mut self, mut on_change: impl FnMut(Life) + 'static) -> io::Result<()> {
+    pub fn start(&mut self, mut on_change: impl FnMut(ProcessEvent) + 'static) -> io::Result<()> {
         let mut command = Command::new(&self.steplog);
         command
             .arg("broker")
@@ -70,13 +71,13 @@ impl NodeProcess {
         self.running = Rc::clone(&running);
         tokio::task::spawn_local(async move {
             if let Some(address) = wait_until_ready(&mut child).await {
-                on_change(Life::Serves(address));
+                on_change(ProcessEvent::Ready(address));
             }
             let status = child.wait().await;
             running.pid.set(None);
             running.signaller.take();
             let how = status.map_or_else(|error| error.to_string(), |status| status.to_string());
-            on_change(Life::Ended { how, by_order: running.is_stopping.get() });
+            on_change(ProcessEvent::Exited { how, is_requested: running.is_stopping.get() });
         });
         Ok(())
     }
@@ -84,6 +85,17 @@ impl NodeProcess {
     /// `None` if the process was never started, or its exit has been reported.
     pub fn pid(&self) -> Option<u32> {
         self.running.pid.get()
+    }
+
+    /// Sends the signal of a fault. The caller damages the files after a power cut or a lost disk.
+    pub fn inject(&self, verb: Verb) {
+        self.signal(match verb {
+            Verb::Kill | Verb::PowerCut | Verb::DiskLost => Signal::Kill,
+            Verb::Shutdown => Signal::Terminate,
+            Verb::Pause => Signal::Stop,
+            Verb::Resume => Signal::Continue,
+            _ => return,
+        });
     }
 
     /// Signals the process, if there is one.

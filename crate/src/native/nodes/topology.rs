@@ -23,6 +23,15 @@ pub const MANAGED_KEYS: &[&str] = &[
     "metadata.log.dir",
 ];
 
+/// Timeouts with which a failover takes 2 to 4 s. The documentation of `testing` explains each.
+pub const FAST_FAILOVER: [(&str, u32); 5] = [
+    ("broker.session.timeout.ms", 2000),
+    ("broker.heartbeat.interval.ms", 200),
+    ("controller.quorum.fetch.timeout.ms", 1000),
+    ("controller.quorum.election.timeout.ms", 500),
+    ("replica.fetch.backoff.ms", 100),
+];
+
 /// The roles of each node, by id.
 pub type Roles = BTreeMap<i32, Vec<Role>>;
 

@@ -3,7 +3,7 @@
 //! In: the pairs to proxy, the frame faults and the nodes' addresses. Out: the [`Routes`] of each client and node, and which
 //! faults have fired. Every pair has its own listener, which identifies the connecting side. Frames are forwarded whole.
 
-mod silence;
+mod cut_links;
 
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
@@ -18,7 +18,7 @@ use tokio::net::tcp::{OwnedReadHalf, OwnedWriteHalf};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::{Notify, Semaphore, mpsc};
 
-pub use self::silence::Silences;
+pub use self::cut_links::CutLinks;
 use crate::experiment::{Direction, Experiment, FaultKind, FrameFault, Party, Role};
 use crate::native::logging::{NETWORK, Throttle};
 use crate::native::nodes::HOST;
@@ -39,15 +39,15 @@ const ACCEPT_RETRY: Duration = Duration::from_millis(100);
 
 /// A frame fault, by its index in the experiment, has matched a frame.
 #[derive(Debug, Clone, Copy)]
-pub struct Met {
+pub struct FaultTriggered {
     pub at: Instant,
     pub index: usize,
 }
 
 pub struct Proxies {
     injector: Rc<FaultInjector>,
-    pub silences: Rc<Silences>,
-    pub met: mpsc::UnboundedReceiver<Met>,
+    pub cut_links: Rc<CutLinks>,
+    pub triggered: mpsc::UnboundedReceiver<FaultTriggered>,
     /// By connecting client or node.
     routes: BTreeMap<Party, Routes>,
 }
@@ -56,7 +56,7 @@ pub struct Proxies {
 struct FaultInjector {
     faults: RefCell<Vec<FaultState>>,
     clock: Clock,
-    met: mpsc::UnboundedSender<Met>,
+    triggered: mpsc::UnboundedSender<FaultTriggered>,
 }
 
 struct FaultState {
@@ -102,9 +102,9 @@ impl Proxies {
         address: impl Fn(i32, Role) -> Option<Address>,
         clock: Clock,
     ) -> io::Result<Proxies> {
-        let (sender, met) = mpsc::unbounded_channel();
-        let injector = Rc::new(FaultInjector { faults: RefCell::new(faults), clock, met: sender });
-        let silences = Rc::new(Silences::default());
+        let (sender, triggered) = mpsc::unbounded_channel();
+        let injector = Rc::new(FaultInjector { faults: RefCell::new(faults), clock, triggered: sender });
+        let cut_links = Rc::new(CutLinks::default());
         os::raise_open_file_limit();
         // A proxied connection has two sockets.
         let connections = Arc::new(Semaphore::new((sockets_max() / 2).min(Semaphore::MAX_PERMITS)));
@@ -115,11 +115,11 @@ impl Proxies {
             let port = socket.local_addr()?.port();
             let proxy = Address { host: HOST.to_owned(), port };
             routes.entry(client.clone()).or_default().insert(target.clone(), proxy);
-            let (injector, silences) = (Rc::clone(&injector), Rc::clone(&silences));
-            let pair = Rc::new(Pair { client, node, listener, target, injector, silences });
+            let (injector, cut_links) = (Rc::clone(&injector), Rc::clone(&cut_links));
+            let pair = Rc::new(Pair { client, node, listener, target, injector, cut_links });
             tokio::task::spawn_local(pair.serve(socket, Arc::clone(&connections)));
         }
-        Ok(Proxies { injector, silences, met, routes })
+        Ok(Proxies { injector, cut_links, triggered, routes })
     }
 
     /// The proxy addresses that a client or node must connect to.
@@ -155,7 +155,7 @@ fn affected_links(experiment: &Experiment) -> BTreeSet<Link> {
                     pairs.extend(roles.map(|role| (client.clone(), *id, *role)));
                 }
             }
-            FaultKind::Down { .. } | FaultKind::Pause { .. } | FaultKind::LogDir { .. } => {}
+            _ => {}
         }
     }
     pairs
@@ -168,7 +168,7 @@ struct Pair {
     listener: Role,
     target: Address,
     injector: Rc<FaultInjector>,
-    silences: Rc<Silences>,
+    cut_links: Rc<CutLinks>,
 }
 
 /// What both directions of one connection share.
@@ -241,8 +241,8 @@ impl Pair {
     async fn wait_for_link(&self, direction: Direction) {
         let node = Party::Node(self.node);
         match direction {
-            Direction::Request => self.silences.wait_until_connected(&self.client, &node).await,
-            Direction::Response => self.silences.wait_until_connected(&node, &self.client).await,
+            Direction::Request => self.cut_links.wait_until_connected(&self.client, &node).await,
+            Direction::Response => self.cut_links.wait_until_connected(&node, &self.client).await,
         }
     }
 
@@ -358,7 +358,7 @@ impl FaultInjector {
             if state.seen == state.fault.nth {
                 action = Some(state.fault.action);
                 // It fails only after the run has ended.
-                let _ = self.met.send(Met { at: self.clock.now().mono, index: state.index });
+                let _ = self.triggered.send(FaultTriggered { at: self.clock.now().mono, index: state.index });
             }
         }
         action

@@ -14,12 +14,7 @@ use crate::node::NewTopic;
 const NODES_MAX: u16 = 99;
 
 /// The module's documentation explains each.
-const DEFAULTS: [(&str, u32); 10] = [
-    ("broker.session.timeout.ms", 2000),
-    ("broker.heartbeat.interval.ms", 200),
-    ("controller.quorum.fetch.timeout.ms", 1000),
-    ("controller.quorum.election.timeout.ms", 500),
-    ("replica.fetch.backoff.ms", 100),
+const DEFAULTS: [(&str, u32); 5] = [
     ("group.min.session.timeout.ms", 1000),
     ("group.consumer.heartbeat.interval.ms", 500),
     ("group.consumer.min.heartbeat.interval.ms", 500),
@@ -78,7 +73,7 @@ impl ClusterBuilder {
         let directory = TemporaryDirectory::create("test")
             .map_err(|error| Error(format!("cannot create a temporary directory: {error}")))?;
         let roles = topology::roles(self.brokers, self.controllers);
-        let ports = Ports::hold(&topology::listeners(&roles), None)
+        let ports = Ports::reserve(&topology::listeners(&roles), None)
             .map_err(|(_, error)| Error(format!("cannot reserve a loopback port: {error}")))?;
         let nodes = roles.iter().map(|(id, own_roles)| {
             let config = self.configure(topology::keys(&roles, &ports, *id, directory.path()))?;
@@ -105,7 +100,8 @@ impl ClusterBuilder {
     }
 
     fn configure(&self, mut keys: BTreeMap<String, String>) -> Result<ServerConfig, Error> {
-        keys.extend(DEFAULTS.map(|(key, value)| (key.to_owned(), value.to_string())));
+        let defaults = topology::FAST_FAILOVER.into_iter().chain(DEFAULTS);
+        keys.extend(defaults.map(|(key, value)| (key.to_owned(), value.to_string())));
         keys.insert("default.replication.factor".to_owned(), self.brokers.min(3).to_string());
         keys.extend(self.keys.clone());
         let set: Vec<String> = keys.iter().map(|(key, value)| format!("{key}={value}")).collect();

@@ -44,7 +44,7 @@ impl fmt::Display for Entry {
             UserAction::Control(action) => write!(f, "do.{us}_{events}.{}", control::write(action)),
             UserAction::Reconfigure { client, key, value } => write!(f, "set.{us}_{events}.{client}.{key}={value}"),
             UserAction::FrameFault { frame, fault, span_us } => {
-                write!(f, "{}.{span_us}.{us}_{events}.{frame}", fault.name())
+                write!(f, "{}.{span_us}.{us}_{events}.{frame}", fault.verb().name())
             }
         }
     }

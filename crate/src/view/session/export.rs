@@ -33,7 +33,9 @@ impl Session {
                 UserAction::Reconfigure { client, key, value } => {
                     export.add(at, &Control::Configure { target: Target::Client { name: client }, key, value });
                 }
-                UserAction::FrameFault { frame, fault, .. } => export.omit(at, &format!("{} {frame}", fault.name())),
+                UserAction::FrameFault { frame, fault, .. } => {
+                    export.omit(at, &format!("{} {frame}", fault.verb().name()))
+                }
                 UserAction::Knob { .. } | UserAction::Setting { .. } => {}
             }
         }

@@ -52,7 +52,7 @@ impl Lab {
             }
             None => self.add_process(&format!("terminal-{id}"), member, event),
         };
-        self.inflict(Fault::Start { process, boot: Duration::ZERO }, event);
+        self.inject(Fault::Start { process, boot: Duration::ZERO }, event);
         let terminal = &mut self.terminals[id];
         (terminal.process, terminal.early_input) = (Some(process), Some(Vec::new()));
     }

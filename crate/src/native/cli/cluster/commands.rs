@@ -11,17 +11,18 @@ use super::layout::Properties;
 use crate::experiment::{Party, Role};
 use crate::native::logging;
 use crate::native::nodes::topology::Roles;
-use crate::native::nodes::{Life, NodeProcess};
+use crate::native::nodes::{NodeProcess, ProcessEvent};
 use crate::native::os::{self, Signal};
 use crate::native::proxy::Proxies;
+use crate::sim::Verb;
 
-const HELP: &str = "kill N, start N, stop N (a controlled shutdown), pause N, continue N, cut N M (block traffic between two \
-                    nodes), heal N M, nodes, help; Ctrl-C stops the cluster";
+const HELP: &str = "kill N, shutdown N, restart N, pause N, resume N, cut N M (block traffic between two nodes), \
+                    heal N M, nodes, help; Ctrl-C stops the cluster";
 
 /// A node became ready or exited.
 pub struct NodeEvent {
     node: i32,
-    life: Life,
+    change: ProcessEvent,
 }
 
 pub struct Nodes {
@@ -43,27 +44,8 @@ struct Node {
     pending: Vec<Verb>,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Verb {
-    Kill,
-    Start,
-    Stop,
-    Pause,
-    Continue,
-}
-
-impl Verb {
-    const ALL: [(&'static str, Verb); 5] = [
-        ("kill", Verb::Kill),
-        ("start", Verb::Start),
-        ("stop", Verb::Stop),
-        ("pause", Verb::Pause),
-        ("continue", Verb::Continue),
-    ];
-}
-
 impl Nodes {
-    /// None of them runs yet.
+    /// Starts no process yet.
     pub(super) fn new(
         steplog: &Path,
         roles: &Roles,
@@ -97,12 +79,12 @@ impl Nodes {
             node.start(*id, &self.events).map_err(|error| format!("cannot start node {id}: {error}"))?;
         }
         while self.nodes.values().any(|node| node.serves_at.is_none())
-            && let Some(NodeEvent { node: id, life }) = events.recv().await
+            && let Some(NodeEvent { node: id, change }) = events.recv().await
         {
-            if let Life::Ended { how, .. } = &life {
+            if let ProcessEvent::Exited { how, .. } = &change {
                 return Err(format!("node {id} exited before it was ready: {how}"));
             }
-            self.take(NodeEvent { node: id, life });
+            self.on_event(NodeEvent { node: id, change });
         }
         Ok(())
     }
@@ -124,7 +106,7 @@ impl Nodes {
         self.nodes.values().filter(|node| node.roles.contains(&Role::Broker))
     }
 
-    /// Whether enough controllers run to decide anything.
+    /// Whether a majority of the controllers is running.
     pub fn has_quorum(&self) -> bool {
         let voters = self.nodes.values().filter(|node| node.roles.contains(&Role::Controller));
         let (running, all) = voters.fold((0, 0), |(running, all), node| (running + usize::from(node.runs()), all + 1));
@@ -142,17 +124,20 @@ impl Nodes {
     /// Runs one command, and returns its response if it is already done.
     pub fn handle_command(&mut self, line: &str) -> Option<String> {
         let words: Vec<&str> = line.split_whitespace().collect();
-        let response = match words.as_slice() {
-            [] => return None,
-            ["help"] => Ok(Some(HELP.to_owned())),
-            ["nodes"] => Ok(Some(self.status())),
-            ["cut", one, other] => self.link([one, other], true),
-            ["heal", one, other] => self.link([one, other], false),
-            [verb, node] => match Verb::ALL.iter().find(|(name, _)| name == verb) {
-                Some((_, verb)) => self.act(*verb, node),
-                None => Err(unknown(line)),
-            },
-            _ => Err(unknown(line)),
+        // `stop` is the released name, as in `docker stop`.
+        let verb =
+            words.first().and_then(|word| if *word == "stop" { Some(Verb::Shutdown) } else { Verb::named(word) });
+        let response = match (verb, words.as_slice()) {
+            (_, []) => return None,
+            (_, ["help"]) => Ok(Some(HELP.to_owned())),
+            (_, ["nodes"]) => Ok(Some(self.status())),
+            (Some(verb @ (Verb::CutLink | Verb::Heal)), [_, one, other]) => {
+                self.link([one, other], verb == Verb::CutLink)
+            }
+            (Some(verb @ (Verb::Kill | Verb::Shutdown | Verb::Restart | Verb::Pause | Verb::Resume)), [_, node]) => {
+                self.inject(verb, node)
+            }
+            _ => Err(format!("unknown command {:?}. Commands: {HELP}", line.trim())),
         };
         response.unwrap_or_else(|text| Some(format!("error: {text}")))
     }
@@ -170,44 +155,39 @@ impl Nodes {
             return Err("cut and heal need two different nodes".to_owned());
         }
         let proxies = self.proxies.as_ref().ok_or("cut and heal need a cluster started with --links")?;
-        proxies.silences.set(&[Party::Node(one), Party::Node(other)], false, is_cut);
+        proxies.cut_links.set(&[Party::Node(one), Party::Node(other)], false, is_cut);
         Ok(Some(format!("{} {one} {other}", if is_cut { "cut" } else { "healed" })))
     }
 
-    fn act(&mut self, verb: Verb, name: &str) -> Result<Option<String>, String> {
+    fn inject(&mut self, verb: Verb, name: &str) -> Result<Option<String>, String> {
         let events = self.events.clone();
         let (id, node) = self.find(name)?;
         match (verb, node.runs()) {
-            (Verb::Start, runs) if node.is_irreplaceable && (!runs || !node.pending.is_empty()) => {
+            (Verb::Restart, runs) if node.is_irreplaceable && (!runs || !node.pending.is_empty()) => {
                 return Err(format!(
                     "node {id} is the only controller, and cannot restart because --memory lost its metadata"
                 ));
             }
-            (Verb::Start, true) if node.pending.iter().skip(1).any(|pending| *pending == Verb::Start) => {
+            (Verb::Restart, true) if node.pending.iter().skip(1).any(|pending| *pending == Verb::Restart) => {
                 return Err(format!("node {id} is already waiting to start"));
             }
             // It starts as soon as it has ended.
-            (Verb::Start, true) if node.pending.iter().any(|pending| matches!(pending, Verb::Kill | Verb::Stop)) => {}
-            (Verb::Start, true) => return Err(format!("node {id} is already running")),
-            (Verb::Start, false) => {
+            (Verb::Restart, true)
+                if node.pending.iter().any(|pending| matches!(pending, Verb::Kill | Verb::Shutdown)) => {}
+            (Verb::Restart, true) => return Err(format!("node {id} is already running")),
+            (Verb::Restart, false) => {
                 node.start(id, &events).map_err(|error| format!("cannot start node {id}: {error}"))?;
             }
             (_, false) => return Err(format!("node {id} is not running")),
-            (Verb::Kill, true) => node.process.signal(Signal::Kill),
-            (Verb::Stop, true) => node.process.signal(Signal::Terminate),
-            (Verb::Pause | Verb::Continue, true) if !os::CAN_PAUSE_PROCESSES => {
-                return Err("pause and continue need Unix signals. Use kill, or cut with --links".to_owned());
+            (Verb::Pause | Verb::Resume, true) if !os::CAN_PAUSE_PROCESSES => {
+                return Err("pause and resume need Unix signals. Use kill, or cut with --links".to_owned());
             }
-            (Verb::Pause, true) => {
-                node.process.signal(Signal::Stop);
-                node.is_paused = true;
-                return Ok(Some(format!("paused {id}")));
+            (Verb::Pause | Verb::Resume, true) => {
+                node.process.inject(verb);
+                node.is_paused = verb == Verb::Pause;
+                return Ok(Some(format!("{} {id}", if node.is_paused { "paused" } else { "continued" })));
             }
-            (Verb::Continue, true) => {
-                node.process.signal(Signal::Continue);
-                node.is_paused = false;
-                return Ok(Some(format!("continued {id}")));
-            }
+            (_, true) => node.process.inject(verb),
         }
         node.pending.push(verb);
         Ok(None)
@@ -229,29 +209,29 @@ impl Nodes {
     }
 
     /// Applies an event, and returns the responses of the commands that it completes.
-    pub fn take(&mut self, event: NodeEvent) -> Vec<String> {
-        let NodeEvent { node: id, life } = event;
+    pub fn on_event(&mut self, event: NodeEvent) -> Vec<String> {
+        let NodeEvent { node: id, change } = event;
         let Some(node) = self.nodes.get_mut(&id) else { return Vec::new() };
-        match life {
-            Life::Serves(address) => {
+        match change {
+            ProcessEvent::Ready(address) => {
                 let response = format!("ready {id} {address}");
                 node.serves_at = Some(address);
                 let pending = node.pending.len();
-                node.pending.retain(|verb| *verb != Verb::Start);
+                node.pending.retain(|verb| *verb != Verb::Restart);
                 if node.pending.len() < pending { vec![response] } else { Vec::new() }
             }
-            Life::Ended { how, by_order } => {
+            ProcessEvent::Exited { how, is_requested } => {
                 node.serves_at = None;
                 node.is_paused = false;
                 let pending = std::mem::take(&mut node.pending);
-                if !by_order && !pending.contains(&Verb::Start) {
+                if !is_requested && !pending.contains(&Verb::Restart) {
                     tracing::error!(target: logging::SERVER, node = id, status = how, "A node exited unexpectedly");
                 }
                 let mut responses = Vec::new();
                 for verb in pending {
                     responses.push(match verb {
                         Verb::Kill => format!("killed {id}"),
-                        Verb::Stop => format!("stopped {id}"),
+                        Verb::Shutdown => format!("stopped {id}"),
                         _ if responses.is_empty() => format!("error: node {id} exited before it was ready: {how}"),
                         _ => match node.start(id, &self.events) {
                             Ok(()) => {
@@ -271,17 +251,13 @@ impl Nodes {
 impl Node {
     fn start(&mut self, id: i32, events: &mpsc::UnboundedSender<NodeEvent>) -> std::io::Result<()> {
         let events = events.clone();
-        self.process.start(move |life| {
+        self.process.start(move |change| {
             // It fails only while the cluster is exiting.
-            let _ = events.send(NodeEvent { node: id, life });
+            let _ = events.send(NodeEvent { node: id, change });
         })
     }
 
     fn runs(&self) -> bool {
         self.process.pid().is_some()
     }
-}
-
-fn unknown(line: &str) -> String {
-    format!("unknown command {:?}. Commands: {HELP}", line.trim())
 }

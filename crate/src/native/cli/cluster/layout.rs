@@ -23,7 +23,7 @@ pub fn ports(roles: &Roles, first: Option<u16>) -> Result<Ports, Outcome> {
             listeners.len()
         )));
     }
-    Ports::hold(&listeners, first).map_err(|(port, error)| {
+    Ports::reserve(&listeners, first).map_err(|(port, error)| {
         let why = match error.kind() {
             io::ErrorKind::AddrInUse => {
                 "the port is in use. Choose another --port, or omit it to use free ports.".to_owned()

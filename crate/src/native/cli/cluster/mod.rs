@@ -21,9 +21,9 @@ use crate::native::{file_disk, logging};
 use crate::node::NewTopic;
 
 /// Nodes that have not ended by then are killed.
-const END_WITHIN: std::time::Duration = std::time::Duration::from_secs(30);
+const SHUTDOWN_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(30);
 
-/// More replicas than this are rarely wanted, and Kafka's own topics have as many.
+/// The default replication factor of `--topic`, as for Kafka's internal topics.
 const REPLICAS: i16 = 3;
 
 /// Run a local cluster, one process per node. Type `help` on stdin for commands that kill, pause and restart nodes.
@@ -52,6 +52,9 @@ pub struct Arguments {
     /// Proxy traffic between nodes, which enables `cut` and `heal`. This reduces throughput.
     #[arg(long)]
     links: bool,
+    /// Use the short timeouts of `steplog::testing`, so that a failover takes 2 to 4 s instead of about 10.
+    #[arg(long)]
+    fast_failover: bool,
     /// The first broker's port. The other brokers and then the controllers use the next ones [default: free ports]
     #[arg(long, value_name = "PORT")]
     port: Option<u16>,
@@ -72,9 +75,10 @@ pub fn execute(arguments: Arguments) -> Outcome {
 }
 
 async fn start_and_run(arguments: Arguments) -> Outcome {
-    let Arguments { brokers, controllers, mut set, memory, memory_limit, mut topics, directory, links, port, log } =
-        arguments;
-    set.extend(memory_limit.setting());
+    let Arguments { brokers, controllers, memory, mut topics, directory, links, port, log, .. } = arguments;
+    let timeouts = topology::FAST_FAILOVER.iter().filter(|_| arguments.fast_failover);
+    let timeouts = timeouts.map(|(key, value)| format!("{key}={value}"));
+    let set: Vec<String> = timeouts.chain(arguments.set).chain(arguments.memory_limit.setting()).collect();
     for topic in topics.iter_mut().filter(|topic| topic.replication_factor == topics::DEFAULT_REPLICAS) {
         topic.replication_factor = i16::try_from(brokers).unwrap_or(REPLICAS).min(REPLICAS);
     }
@@ -148,7 +152,7 @@ async fn run(
     loop {
         let responses = tokio::select! {
             Some(line) = lines.recv() => nodes.handle_command(&line).into_iter().collect(),
-            Some(what) = events.recv() => nodes.take(what),
+            Some(event) = events.recv() => nodes.on_event(event),
         };
         responses.iter().for_each(|response| print(&format!("{response}\n")));
     }
@@ -167,21 +171,21 @@ async fn end(nodes: &mut Nodes, events: &mut mpsc::UnboundedReceiver<NodeEvent>,
                 has_quorum = false;
                 nodes.signal_brokers(Signal::Interrupt);
             }
-            if let Some(what) = events.recv().await {
-                nodes.take(what);
+            if let Some(event) = events.recv().await {
+                nodes.on_event(event);
             }
         }
         nodes.signal_all(Signal::Terminate);
         while nodes.any_runs()
-            && let Some(what) = events.recv().await
+            && let Some(event) = events.recv().await
         {
-            nodes.take(what);
+            nodes.on_event(event);
         }
     };
     tokio::select! {
         () = all_ended => {}
         _ = signals.next() => {}
-        () = tokio::time::sleep(END_WITHIN) => {}
+        () = tokio::time::sleep(SHUTDOWN_TIMEOUT) => {}
     }
     nodes.signal_all(Signal::Kill);
 }

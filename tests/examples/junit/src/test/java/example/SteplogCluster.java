@@ -20,7 +20,7 @@ public final class SteplogCluster implements BeforeEachCallback, AfterEachCallba
     public SteplogCluster(String... arguments) {
         commandLine.addAll(List.of(System.getenv().getOrDefault("STEPLOG", "steplog"), "cluster", "--log-level=warn"));
         // A failover takes about 3 s instead of 10 s.
-        commandLine.addAll(List.of("--set=broker.session.timeout.ms=2000", "--set=broker.heartbeat.interval.ms=200"));
+        commandLine.add("--fast-failover");
         commandLine.addAll(List.of(arguments));
     }
 
@@ -28,7 +28,7 @@ public final class SteplogCluster implements BeforeEachCallback, AfterEachCallba
         return bootstrapServers;
     }
 
-    /** Runs "kill N", "start N", "stop N", "pause N" or "continue N", and waits until it is done. */
+    /** Runs "kill N", "shutdown N", "restart N", "pause N" or "resume N", and waits until it is done. */
     public String command(String line) throws IOException {
         Writer input = process.outputWriter();
         input.write(line + "\n");

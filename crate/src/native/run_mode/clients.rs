@@ -1,19 +1,18 @@
-//! The experiment's clients, each in a shell on its own thread, as the director commands and hears them.
+//! Runs the experiment's clients, each on its own thread.
 
 use std::collections::BTreeMap;
 
 use tokio::sync::mpsc;
 
-use super::PlaceError;
+use super::RunModeError;
 use crate::experiment::{ClientConfig, Order, Party, Programs};
 use crate::native::proxy::Proxies;
 use crate::native::shell::{self, Clock, Handle, Parts, Report};
 use crate::node::{CallId, Command, Instant, Reply, Rng};
 
-/// A client's answer.
 #[derive(Debug)]
-pub struct Answer {
-    /// When the client gave it; the director may hear it later.
+pub struct ClientReply {
+    /// When the client replied. The director may receive it later.
     pub at: Instant,
     /// Index into the experiment's clients.
     pub client: usize,
@@ -24,8 +23,8 @@ pub struct Answer {
 pub struct Clients {
     /// The running clients by index. Dropping a handle stops the client and closes its sockets.
     handles: BTreeMap<usize, Handle>,
-    pub answers: mpsc::UnboundedReceiver<Answer>,
-    sender: mpsc::UnboundedSender<Answer>,
+    pub replies: mpsc::UnboundedReceiver<ClientReply>,
+    sender: mpsc::UnboundedSender<ClientReply>,
     bootstrap_servers: String,
     /// One per client, so that each restart draws a new seed.
     seeds: Vec<Rng>,
@@ -39,22 +38,22 @@ impl Clients {
         proxies: &Proxies,
         seed: u64,
         clock: Clock,
-    ) -> Result<Clients, PlaceError> {
-        let (sender, answers) = mpsc::unbounded_channel();
+    ) -> Result<Clients, RunModeError> {
+        let (sender, replies) = mpsc::unbounded_channel();
         let seeds = programs.experiment().clients.iter().map(|client| Rng::new(seed).fork(&client.name)).collect();
-        let mut clients = Clients { handles: BTreeMap::new(), answers, sender, bootstrap_servers, seeds, clock };
+        let mut clients = Clients { handles: BTreeMap::new(), replies, sender, bootstrap_servers, seeds, clock };
         for index in 0..clients.seeds.len() {
             clients.spawn(index, programs, proxies)?;
         }
         Ok(clients)
     }
 
-    fn spawn(&mut self, index: usize, programs: &Programs, proxies: &Proxies) -> Result<(), PlaceError> {
+    fn spawn(&mut self, index: usize, programs: &Programs, proxies: &Proxies) -> Result<(), RunModeError> {
         let (Some(client), Some(seeds)) = (programs.client_to_start(index), self.seeds.get_mut(index)) else {
             return Ok(());
         };
         let config = ClientConfig::read(programs.experiment(), &client, &self.bootstrap_servers)
-            .map_err(|error| PlaceError::failed(&client.name, error))?;
+            .map_err(|error| RunModeError::failed(&client.name, error))?;
         let node = config.make(&client.name, seeds.next_u64());
         let (sender, clock) = (self.sender.clone(), self.clock);
         let routes = proxies.routes(&Party::Client(client.name.clone()));
@@ -65,23 +64,23 @@ impl Clients {
             routes,
             report: Box::new(move |report| {
                 if let Report::Reply(call, reply) = report {
-                    // It fails only when the director is gone, and then nobody wants to know.
-                    let _ = sender.send(Answer { at: clock.now().mono, client: index, call, reply });
+                    // It fails only after the run has ended.
+                    let _ = sender.send(ClientReply { at: clock.now().mono, client: index, call, reply });
                 }
             }),
         });
-        self.handles.insert(index, handle.map_err(|error| PlaceError::failed("cannot start a client", error))?);
+        self.handles.insert(index, handle.map_err(|error| RunModeError::failed("cannot start a client", error))?);
         Ok(())
     }
 
-    pub fn give(&mut self, order: Order, programs: &Programs, proxies: &Proxies) -> Result<(), PlaceError> {
+    pub fn submit(&mut self, order: Order, programs: &Programs, proxies: &Proxies) -> Result<(), RunModeError> {
         let Order { client, call, command, .. } = order;
         match command {
             Command::Crash => drop(self.handles.remove(&client)),
             Command::Restart => {
                 self.spawn(client, programs, proxies)?;
                 // This cannot fail: `self` owns the receiver.
-                let _ = self.sender.send(Answer { at: self.clock.now().mono, client, call, reply: Reply::Done });
+                let _ = self.sender.send(ClientReply { at: self.clock.now().mono, client, call, reply: Reply::Done });
             }
             command => {
                 if let Some(handle) = self.handles.get(&client) {

@@ -8,13 +8,13 @@ use tokio::sync::Notify;
 use crate::experiment::Party;
 
 #[derive(Default)]
-pub struct Silences {
+pub struct CutLinks {
     /// Senders and receivers.
     cut: RefCell<BTreeSet<(Party, Party)>>,
     changed: Notify,
 }
 
-impl Silences {
+impl CutLinks {
     pub fn set(&self, [one, other]: &[Party; 2], one_way: bool, is_cut: bool) {
         let mut cut = self.cut.borrow_mut();
         for link in [(one, other), (other, one)].into_iter().take(if one_way { 1 } else { 2 }) {

@@ -1,4 +1,4 @@
-//! The experiment's nodes as processes of our own binary: own directories, own ports, faults by signals.
+//! `--real`: the experiment's nodes as child processes, with faults as signals.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsString;
@@ -7,29 +7,23 @@ use std::path::{Path, PathBuf};
 
 use tokio::sync::mpsc;
 
-use super::director::Timing;
-use super::{Action, Cluster, NodeEvent, PlaceError, Seen};
+use super::{Cluster, NodeChange, NodeEvent, RunModeError, node_faults};
 use crate::config::properties;
-use crate::experiment::{Death, Experiment, Fault, FaultKind, Measures, Role, ServerNode};
+use crate::experiment::{Experiment, Measures, Role, ServerNode};
 use crate::log::LOG_SUFFIX;
 use crate::native::file_disk::remove_directory;
-use crate::native::nodes::{Life, NodeProcess, Ports, TemporaryDirectory};
+use crate::native::nodes::{NodeProcess, Ports, ProcessEvent, TemporaryDirectory};
 use crate::native::os::Signal;
 use crate::native::power_cut;
 use crate::native::proxy::Proxies;
 use crate::native::shell::Clock;
 use crate::node::{Address, TopicPartition};
 use crate::record::Batches;
+use crate::sim::{DiskLoss, Fault, Verb};
 
-/// A node that does not serve by then never will.
-const READY_WITHIN: std::time::Duration = std::time::Duration::from_secs(30);
+const START_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(30);
 
-/// How long a killed process may take to be gone.
-const GONE_WITHIN: std::time::Duration = std::time::Duration::from_secs(5);
-
-pub const fn timing() -> Timing {
-    Timing { boot_is_ours: true }
-}
+const EXIT_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(5);
 
 pub struct Processes {
     clock: Clock,
@@ -37,7 +31,7 @@ pub struct Processes {
     nodes: BTreeMap<i32, Node>,
     /// Every node's files; removed at the end.
     directory: TemporaryDirectory,
-    /// What was done in another way than a real fault would.
+    /// A remark for each fault that was only emulated.
     emulated: Vec<String>,
     _ports: Ports,
 }
@@ -45,26 +39,20 @@ pub struct Processes {
 struct Node {
     process: NodeProcess,
     log_dir: PathBuf,
-    /// Where it writes down what it has flushed.
+    /// The file in which it records its flushes.
     flushes: PathBuf,
     broker: Option<Address>,
-    /// What becomes of its files as soon as it is dead.
-    loses: Option<Loss>,
-    /// It is started again as soon as it is dead.
-    returns: bool,
-}
-
-#[derive(Debug, Clone, Copy)]
-enum Loss {
-    Unflushed { batches: Option<u32> },
-    Everything,
+    /// Applied to its files once the process has exited.
+    disk_loss: Option<DiskLoss>,
+    /// It starts again once the process has exited.
+    restarts: bool,
 }
 
 /// A port for every listener of every node.
-pub fn ports(experiment: &Experiment) -> Result<Ports, PlaceError> {
+pub fn ports(experiment: &Experiment) -> Result<Ports, RunModeError> {
     let nodes = experiment.cluster.nodes.iter();
     let listeners: Vec<(i32, Role)> = nodes.flat_map(|node| node.roles.iter().map(|role| (node.id, *role))).collect();
-    Ports::hold(&listeners, None).map_err(|(_, error)| PlaceError::failed("cannot reserve ports", error))
+    Ports::reserve(&listeners, None).map_err(|(_, error)| RunModeError::failed("cannot reserve ports", error))
 }
 
 impl Processes {
@@ -74,19 +62,17 @@ impl Processes {
         steplog: &Path,
         ports: Ports,
         proxies: &Proxies,
-    ) -> Result<(Processes, mpsc::UnboundedReceiver<NodeEvent>), PlaceError> {
+    ) -> Result<(Processes, mpsc::UnboundedReceiver<NodeEvent>), RunModeError> {
         let directory = TemporaryDirectory::create(&experiment.name)
-            .map_err(|error| PlaceError::failed("cannot create a temporary directory", error))?;
+            .map_err(|error| RunModeError::failed("cannot create a temporary directory", error))?;
         let mut nodes = BTreeMap::new();
         for node in &experiment.cluster.nodes {
-            let mut prepared = Node::prepare(experiment, node, &ports, directory.path())?;
-            prepared.arguments.extend(proxies.arguments(node.id));
-            nodes.insert(node.id, prepared.node(steplog));
+            nodes.insert(node.id, Node::new(experiment, node, steplog, &ports, proxies, directory.path())?);
         }
         let (events, receiver) = mpsc::unbounded_channel();
         let mut processes = Processes { clock, events, nodes, directory, emulated: Vec::new(), _ports: ports };
         for node in &experiment.cluster.nodes {
-            processes.act(node.id, Action::Start);
+            processes.launch(node.id);
         }
         Ok((processes, receiver))
     }
@@ -94,28 +80,28 @@ impl Processes {
     pub async fn wait_until_all_serve(
         &self,
         events: &mut mpsc::UnboundedReceiver<NodeEvent>,
-    ) -> Result<(), PlaceError> {
+    ) -> Result<(), RunModeError> {
         let mut missing: Vec<i32> = self.nodes.keys().copied().collect();
         let all_serve = async {
             while !missing.is_empty()
                 && let Some(event) = events.recv().await
             {
-                match event.seen {
-                    Seen::Serves => missing.retain(|node| *node != event.node),
-                    Seen::Died => {}
-                    Seen::Broken(error) => return Err(error),
+                match event.change {
+                    NodeChange::Serving => missing.retain(|node| *node != event.node),
+                    NodeChange::Stopped => {}
+                    NodeChange::Failed(error) => return Err(error),
                 }
             }
             Ok(())
         };
-        match tokio::time::timeout(READY_WITHIN, all_serve).await {
+        match tokio::time::timeout(START_TIMEOUT, all_serve).await {
             Ok(result) => result,
-            Err(_) => Err(PlaceError::Failed(format!("these nodes did not start within 30 s: {missing:?}"))),
+            Err(_) => Err(RunModeError::Failed(format!("these nodes did not start within 30 s: {missing:?}"))),
         }
     }
 
-    /// Ends what still runs and removes the files.
-    pub async fn end(self) {
+    /// Kills the nodes and removes their files.
+    pub async fn shut_down(self) {
         for node in self.nodes.values() {
             node.process.signal(Signal::Kill);
         }
@@ -124,75 +110,69 @@ impl Processes {
                 tokio::time::sleep(std::time::Duration::from_millis(1)).await;
             }
         };
-        // A process that cannot die (stuck in the kernel) must not keep the run from ending.
-        let _ = tokio::time::timeout(GONE_WITHIN, all_gone).await;
+        // A process that is stuck in the kernel must not block the end of the run.
+        let _ = tokio::time::timeout(EXIT_TIMEOUT, all_gone).await;
         drop(self.directory);
     }
 }
 
-/// Passes on what becomes of a node's process.
-fn teller(node: i32, clock: Clock, events: mpsc::UnboundedSender<NodeEvent>) -> impl FnMut(Life) {
-    move |life| {
-        let seen = match life {
-            Life::Serves(_) => vec![Seen::Serves],
-            Life::Ended { by_order: true, .. } => vec![Seen::Died],
-            Life::Ended { by_order: false, how } => {
-                vec![Seen::Died, Seen::Broken(PlaceError::Failed(format!("node {node} exited unexpectedly: {how}")))]
-            }
-        };
-        for seen in seen {
-            // It fails only when the director is gone, and then nobody wants to know.
-            let _ = events.send(NodeEvent { at: clock.now().mono, node, seen });
+/// Forwards the events of a node's process to the director.
+fn forwarder(node: i32, clock: Clock, events: mpsc::UnboundedSender<NodeEvent>) -> impl FnMut(ProcessEvent) {
+    move |event| {
+        // It fails only after the run has ended.
+        let send = |change| _ = events.send(NodeEvent { at: clock.now().mono, node, change });
+        let ProcessEvent::Exited { how, is_requested } = event else { return send(NodeChange::Serving) };
+        send(NodeChange::Stopped);
+        if !is_requested {
+            send(NodeChange::Failed(RunModeError::Failed(format!("node {node} exited unexpectedly: {how}"))));
         }
     }
 }
 
 impl Cluster for Processes {
+    const DELAYS_BOOT: bool = true;
+
     fn bootstrap_servers(&self) -> String {
         let brokers = self.nodes.values().filter_map(|node| node.broker.as_ref());
         brokers.map(|Address { host, port }| format!("{host}:{port}")).collect::<Vec<_>>().join(",")
     }
 
-    fn act(&mut self, id: i32, action: Action) {
-        let Some(node) = self.nodes.get_mut(&id) else {
-            return;
-        };
-        match action {
-            Action::Stop => node.process.signal(Signal::Stop),
-            Action::Continue => node.process.signal(Signal::Continue),
-            Action::Kill => node.process.signal(Signal::Kill),
-            Action::Terminate => node.process.signal(Signal::Terminate),
-            Action::PowerCut { batches } => {
-                node.die_and_lose(Loss::Unflushed { batches });
-                let how = "killed, and its files were truncated to the flushed data";
-                self.emulated.push(format!("the power cut of node {id} is emulated: it was {how}"));
+    fn inject(&mut self, id: i32, fault: Fault) {
+        let Some(node) = self.nodes.get_mut(&id) else { return };
+        match fault.verb() {
+            // The running process still holds the directory lock.
+            Verb::Restart if node.process.pid().is_some() => node.restarts = true,
+            Verb::Restart => self.launch(id),
+            verb => {
+                node.disk_loss = fault.disk_loss().or(node.disk_loss);
+                node.process.inject(verb);
             }
-            Action::LoseDisk => node.die_and_lose(Loss::Everything),
-            // Its directory is its own until it is dead.
-            Action::Start if node.process.pid().is_some() => node.returns = true,
-            Action::Start => self.launch(id),
+        }
+        if fault.verb() == Verb::PowerCut {
+            let how = "killed, and its files were truncated to the flushed data";
+            self.emulated.push(format!("the power cut of node {id} is emulated: it was {how}"));
         }
     }
 
-    fn saw(&mut self, event: &NodeEvent) {
-        let Some(node) = self.nodes.get_mut(&event.node).filter(|_| event.seen == Seen::Died) else {
+    fn on_event(&mut self, event: &NodeEvent) {
+        let Some(node) = self.nodes.get_mut(&event.node).filter(|_| event.change == NodeChange::Stopped) else {
             return;
         };
-        if let Some(loss) = node.loses.take()
-            && let Err(error) = node.lose(loss)
+        if let Some(loss) = node.disk_loss.take()
+            && let Err(error) = node.damage_files(loss)
         {
-            return self.broken(
+            return self.fail(
                 event.node,
-                PlaceError::failed(&format!("cannot damage the files of node {}", event.node), error),
+                RunModeError::failed(&format!("cannot damage the files of node {}", event.node), error),
             );
         }
-        if std::mem::take(&mut node.returns) {
+        if std::mem::take(&mut node.restarts) {
             self.launch(event.node);
         }
     }
 
     /// Compares what was fetched with the files.
-    fn remarks(&mut self, measures: &Measures) -> Result<Vec<String>, PlaceError> {
+    fn remarks(&mut self, measures: &Measures) -> Result<Vec<String>, RunModeError> {
         let mut remarks = self.emulated.clone();
         let Some(drained) = &measures.drained else {
             return Ok(remarks);
@@ -210,23 +190,23 @@ impl Cluster for Processes {
 
 impl Processes {
     fn launch(&mut self, id: i32) {
-        let tell = teller(id, self.clock, self.events.clone());
+        let on_change = forwarder(id, self.clock, self.events.clone());
         let Some(node) = self.nodes.get_mut(&id) else { return };
-        if let Err(error) = node.process.start(tell) {
-            self.broken(id, PlaceError::failed(&format!("cannot start node {id}"), error));
+        if let Err(error) = node.process.start(on_change) {
+            self.fail(id, RunModeError::failed(&format!("cannot start node {id}"), error));
         }
     }
 
-    fn broken(&self, node: i32, error: PlaceError) {
-        let _ = self.events.send(NodeEvent { at: self.clock.now().mono, node, seen: Seen::Broken(error) });
+    fn fail(&self, node: i32, error: RunModeError) {
+        let _ = self.events.send(NodeEvent { at: self.clock.now().mono, node, change: NodeChange::Failed(error) });
     }
 
-    /// Whoever was read from has these very batches in its files; a replica that lags or runs ahead has others, too.
+    /// Checks that at least one replica has the fetched batches in its files. The others may lag.
     fn compare(
         &self,
         TopicPartition { topic, partition }: &TopicPartition,
         batches: &[&[u8]],
-    ) -> Result<String, PlaceError> {
+    ) -> Result<String, RunModeError> {
         let name = format!("{topic}-{partition}");
         let has = |node: &Node| log_contains(node.log_of(&name).unwrap_or_default(), batches);
         let same: Vec<String> = self.nodes.iter().filter(|(_, node)| has(node)).map(|(id, _)| id.to_string()).collect();
@@ -234,7 +214,7 @@ impl Processes {
         let fetched =
             format!("log file check of {name}: `drain` fetched {} batches of {} bytes", batches.len(), listed(&sizes));
         match same.as_slice() {
-            [] => Err(PlaceError::Failed(format!("{fetched}, but no node has these bytes in its log files"))),
+            [] => Err(RunModeError::Failed(format!("{fetched}, but no node has these bytes in its log files"))),
             [one] => Ok(format!("{fetched}; the same bytes are in the log files of node {one}")),
             _ => Ok(format!("{fetched}; the same bytes are in the log files of nodes {}", same.join(", "))),
         }
@@ -256,7 +236,7 @@ fn log_contains(log: Vec<u8>, fetched: &[&[u8]]) -> bool {
     missing.is_empty()
 }
 
-/// A few in full, many by their ends.
+/// A long list is shortened to its first and last item.
 fn listed(sizes: &[String]) -> String {
     match sizes {
         [first, .., last] if sizes.len() > 8 => format!("{first}, …, {last}"),
@@ -264,61 +244,44 @@ fn listed(sizes: &[String]) -> String {
     }
 }
 
-/// What a node's process is started with.
-struct Prepared {
-    arguments: Vec<OsString>,
-    log_dir: PathBuf,
-    flushes: PathBuf,
-    broker: Option<Address>,
-}
-
-impl Prepared {
-    fn node(self, steplog: &Path) -> Node {
-        let Prepared { arguments, log_dir, flushes, broker } = self;
-        let process = NodeProcess::new(steplog.to_owned(), arguments);
-        Node { process, log_dir, flushes, broker, loses: None, returns: false }
-    }
-}
-
 impl Node {
-    fn prepare(
+    fn new(
         experiment: &Experiment,
         node: &ServerNode,
+        steplog: &Path,
         ports: &Ports,
+        proxies: &Proxies,
         directory: &Path,
-    ) -> Result<Prepared, PlaceError> {
+    ) -> Result<Node, RunModeError> {
         let log_dir = directory.join(format!("node-{}", node.id));
         let mut keys = node.properties(experiment, |node, role| ports.address(node.id, role));
         keys.insert("log.dirs".to_owned(), log_dir.display().to_string());
         let file = directory.join(format!("node-{}.properties", node.id));
         std::fs::write(&file, properties::write(&keys))
-            .map_err(|error| PlaceError::failed(&file.display().to_string(), error))?;
+            .map_err(|error| RunModeError::failed(&file.display().to_string(), error))?;
         let mut arguments: Vec<OsString> = vec![file.into()];
         for (name, level) in &experiment.cluster.features {
             arguments.extend(["--feature".into(), format!("{name}={level}").into()]);
         }
         let flushes = directory.join(format!("node-{}.flushes", node.id));
-        let loses_power = |fault: &Fault| matches!(fault.what, FaultKind::Down { how: Death::PowerCut { .. }, .. });
-        if experiment.faults.iter().any(loses_power) {
+        if node_faults(experiment).any(|(_, fault)| fault.verb() == Verb::PowerCut) {
             arguments.extend(["--flushes".into(), flushes.clone().into()]);
         }
         let broker = node.roles.contains(&Role::Broker).then(|| ports.address(node.id, Role::Broker));
-        Ok(Prepared { arguments, log_dir, flushes, broker })
+        arguments.extend(proxies.arguments(node.id));
+        let process = NodeProcess::new(steplog.to_owned(), arguments);
+        Ok(Node { process, log_dir, flushes, broker, disk_loss: None, restarts: false })
     }
 
-    fn die_and_lose(&mut self, loss: Loss) {
-        self.loses = Some(loss);
-        self.process.signal(Signal::Kill);
-    }
-
-    fn lose(&self, loss: Loss) -> io::Result<()> {
+    fn damage_files(&self, loss: DiskLoss) -> io::Result<()> {
         match loss {
-            Loss::Unflushed { batches } => power_cut::cut(&self.log_dir, &self.flushes, batches),
-            Loss::Everything => remove_directory(&self.log_dir),
+            DiskLoss::Unflushed { batches } => power_cut::cut(&self.log_dir, &self.flushes, batches),
+            DiskLoss::Everything => remove_directory(&self.log_dir),
+            _ => Err(io::Error::other("only the simulator supports this fault")),
         }
     }
 
-    /// A partition's segments, one after the other.
+    /// A partition's segments, concatenated.
     fn log_of(&self, partition: &str) -> io::Result<Vec<u8>> {
         let entries = std::fs::read_dir(self.log_dir.join(partition))?;
         let mut segments: Vec<PathBuf> =

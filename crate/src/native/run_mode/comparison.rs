@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use super::PlaceError;
+use super::RunModeError;
 use crate::broker::config::{BROKER_KEYS, shown};
 use crate::client::{AdminConfig, Client};
 use crate::experiment::{Experiment, Role};
@@ -14,7 +14,7 @@ use crate::node::{AdminCommand, Command, ConfigEntry, ConfigResource, Reply};
 const ANSWER_WITHIN: std::time::Duration = std::time::Duration::from_secs(10);
 
 /// Asks each broker that the experiment configures.
-pub async fn compare_keys(experiment: &Experiment, bootstrap: &str) -> Result<(), PlaceError> {
+pub async fn compare_keys(experiment: &Experiment, bootstrap: &str) -> Result<(), RunModeError> {
     let brokers = experiment.cluster.nodes.iter().filter(|node| node.roles.contains(&Role::Broker));
     for node in brokers.filter(|node| !node.config.is_empty()) {
         let found = configs_of(node.id, bootstrap).await?;
@@ -26,18 +26,18 @@ pub async fn compare_keys(experiment: &Experiment, bootstrap: &str) -> Result<()
 }
 
 /// The levels of features with which the experiment wants its cluster to be formatted.
-pub async fn compare_features(experiment: &Experiment, bootstrap: &str) -> Result<(), PlaceError> {
+pub async fn compare_features(experiment: &Experiment, bootstrap: &str) -> Result<(), RunModeError> {
     let wanted = &experiment.cluster.features;
     if wanted.is_empty() {
         return Ok(());
     }
     let found = probe::features(bootstrap).await;
     let found =
-        found.map_err(|error| PlaceError::failed(&format!("cannot read the features of {bootstrap}"), error))?;
+        found.map_err(|error| RunModeError::failed(&format!("cannot read the features of {bootstrap}"), error))?;
     for (feature, wanted) in wanted {
         let has = found.get(feature).copied().unwrap_or(0);
         if has != *wanted {
-            return Err(PlaceError::CannotDo(format!(
+            return Err(RunModeError::CannotDo(format!(
                 "the experiment needs the feature {feature}={wanted}, but on the cluster it is {has}"
             )));
         }
@@ -45,7 +45,7 @@ pub async fn compare_features(experiment: &Experiment, bootstrap: &str) -> Resul
     Ok(())
 }
 
-fn compare(node: i32, key: &str, wanted: &str, found: &[ConfigEntry]) -> Result<(), PlaceError> {
+fn compare(node: i32, key: &str, wanted: &str, found: &[ConfigEntry]) -> Result<(), RunModeError> {
     let kind = BROKER_KEYS.find(key).map(|key| key.kind);
     let as_shown = |value: &str| kind.map_or_else(|| value.to_owned(), |kind| shown(kind, value));
     let wanted = as_shown(wanted);
@@ -57,12 +57,12 @@ fn compare(node: i32, key: &str, wanted: &str, found: &[ConfigEntry]) -> Result<
         Some(ConfigEntry { value: Some(value), .. }) => format!("is {value}"),
         Some(ConfigEntry { value: None, .. }) => "is not set".to_owned(),
     };
-    Err(PlaceError::CannotDo(format!("the experiment needs {key}={wanted}, but on broker {node} it {has}")))
+    Err(RunModeError::CannotDo(format!("the experiment needs {key}={wanted}, but on broker {node} it {has}")))
 }
 
 /// What is in force on a broker.
-async fn configs_of(node: i32, bootstrap: &str) -> Result<Vec<ConfigEntry>, PlaceError> {
-    let failed = |why: &str| PlaceError::failed(&format!("cannot read the configuration of broker {node}"), why);
+async fn configs_of(node: i32, bootstrap: &str) -> Result<Vec<ConfigEntry>, RunModeError> {
+    let failed = |why: &str| RunModeError::failed(&format!("cannot read the configuration of broker {node}"), why);
     let keys = BTreeMap::from([("bootstrap.servers".to_owned(), bootstrap.to_owned())]);
     let config = AdminConfig::parse(&keys).map_err(|error| failed(&error.to_string()))?;
     let ask = move || {

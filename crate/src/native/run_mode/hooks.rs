@@ -1,4 +1,4 @@
-//! A foreign cluster: our clients on its brokers, faults by the user's own commands.
+//! `--bootstrap`: an external cluster, whose node faults are injected by the user's commands.
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -8,34 +8,28 @@ use std::sync::Arc;
 
 use tokio::sync::mpsc;
 
-use super::director::{Timing, actions_of};
-use super::{Action, Cluster, NodeEvent, PlaceError, Seen, comparison};
+use super::{Cluster, NODE_VERBS, NodeChange, NodeEvent, RunModeError, comparison, node_faults};
 use crate::experiment::{Experiment, FaultKind, Measures, Party, Role};
 use crate::native::shell::Clock;
 use crate::native::{os, probe};
 use crate::node::{Address, Instant};
+use crate::sim::{Fault, Verb};
 
-/// How often a starting node is asked whether it serves.
+/// How often a starting node is probed.
 const PROBE_INTERVAL: std::time::Duration = std::time::Duration::from_millis(50);
 
-pub const fn timing() -> Timing {
-    Timing { boot_is_ours: false }
-}
-
-/// Every event that a hook may be given for.
-const EVENTS: [&str; 7] = ["kill", "stop", "cont", "term", "start", "power-cut", "disk-lost"];
-
-/// `EVENT=command {node}` arguments, by event.
+/// The commands of `--on EVENT=COMMAND`.
 #[derive(Debug, Clone, Default)]
-pub struct Hooks(BTreeMap<String, String>);
+pub struct Hooks(BTreeMap<Verb, String>);
 
-/// An argument that is no hook.
+/// An invalid argument of `--on`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct BadHook(String);
 
 impl std::fmt::Display for BadHook {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "--on {}: expected EVENT=COMMAND with EVENT one of {}", self.0, EVENTS.join(", "))
+        let events = NODE_VERBS.map(Verb::name).join(", ");
+        write!(f, "--on {}: expected EVENT=COMMAND with EVENT one of {events}", self.0)
     }
 }
 
@@ -43,38 +37,30 @@ impl std::error::Error for BadHook {}
 
 impl Hooks {
     pub fn parse(arguments: &[String]) -> Result<Hooks, BadHook> {
-        let mut hooks = BTreeMap::new();
-        for argument in arguments {
-            let (event, command) = argument
-                .split_once('=')
-                .filter(|(event, command)| EVENTS.contains(event) && !command.trim().is_empty())
-                .ok_or_else(|| BadHook(argument.clone()))?;
-            hooks.insert(event.to_owned(), command.to_owned());
-        }
-        Ok(Hooks(hooks))
+        let parse = |argument: &str| {
+            let (event, command) = argument.split_once('=')?;
+            // The released name, after SIGSTOP.
+            let verb = if event == "stop" { Verb::Pause } else { Verb::named(event)? };
+            (NODE_VERBS.contains(&verb) && !command.trim().is_empty()).then(|| (verb, command.to_owned()))
+        };
+        let hooks = arguments.iter().map(|argument| parse(argument).ok_or_else(|| BadHook(argument.clone())));
+        hooks.collect::<Result<_, _>>().map(Hooks)
     }
 
-    /// `{node}` stands for the node, and `{batches}` for how many batches of each log a power cut takes.
-    fn command(&self, action: Action, node: i32) -> Option<String> {
-        let command = self.0.get(action.name())?.replace("{node}", &node.to_string());
-        Some(match action {
-            Action::PowerCut { batches: Some(batches) } => command.replace(BATCHES, &batches.to_string()),
-            _ => command,
-        })
-    }
-
-    /// What cannot be done by these commands.
-    fn lacks(&self, action: Action) -> Option<String> {
-        let name = action.name();
-        match (self.0.get(name), action) {
-            (None, _) => {
-                Some(format!("the experiment's faults need a `{name}` command: add --on '{name}=COMMAND {{node}}'"))
-            }
-            (Some(command), Action::PowerCut { batches: Some(_) }) if !command.contains(BATCHES) => Some(format!(
+    /// Replaces `{node}`, and `{batches}` for a power cut. The error says which hook to add.
+    fn command(&self, fault: Fault, node: i32) -> Result<String, String> {
+        let name = fault.verb().name();
+        let command = self.0.get(&fault.verb()).map(|command| command.replace("{node}", &node.to_string()));
+        let command = command.ok_or_else(|| {
+            format!("the experiment's faults need a `{name}` command: add --on '{name}=COMMAND {{node}}'")
+        })?;
+        match fault {
+            Fault::PowerCut { batches: Some(_), .. } if !command.contains(BATCHES) => Err(format!(
                 "this power cut removes a given number of batches from each log: add --on '{name}=COMMAND {{node}} \
                  {BATCHES}'"
             )),
-            _ => None,
+            Fault::PowerCut { batches: Some(batches), .. } => Ok(command.replace(BATCHES, &batches.to_string())),
+            _ => Ok(command),
         }
     }
 }
@@ -89,7 +75,7 @@ struct HookRun {
     end: Option<Instant>,
 }
 
-pub struct Foreign {
+pub struct ExternalCluster {
     clock: Clock,
     bootstrap: String,
     hooks: Hooks,
@@ -98,55 +84,51 @@ pub struct Foreign {
     runs: Rc<RefCell<Vec<HookRun>>>,
 }
 
-impl Foreign {
-    /// Asks the cluster who it is and checks that the experiment can be done to it.
-    pub async fn meet(
+impl ExternalCluster {
+    /// Lists the brokers, and checks that the cluster and the hooks fit the experiment.
+    pub async fn connect(
         experiment: &Arc<Experiment>,
         clock: Clock,
         bootstrap: &str,
         hooks: Hooks,
-    ) -> Result<(Foreign, mpsc::UnboundedReceiver<NodeEvent>), PlaceError> {
-        for action in actions_of(experiment.faults.iter(), timing()) {
-            if let Some(lack) = hooks.lacks(action) {
-                return Err(PlaceError::CannotDo(lack));
-            }
+    ) -> Result<(ExternalCluster, mpsc::UnboundedReceiver<NodeEvent>), RunModeError> {
+        for (_, fault) in node_faults(experiment) {
+            hooks.command(fault, 0).map_err(RunModeError::CannotDo)?;
         }
         if experiment.faults.iter().any(|fault| is_between_nodes(&fault.what)) {
             let message = "--bootstrap cannot inject faults between nodes: use --real";
-            return Err(PlaceError::CannotDo(message.to_owned()));
+            return Err(RunModeError::CannotDo(message.to_owned()));
         }
         let brokers = probe::brokers(bootstrap)
             .await
-            .map_err(|error| PlaceError::failed(&format!("cannot reach a Kafka cluster at {bootstrap}"), error))?;
+            .map_err(|error| RunModeError::failed(&format!("cannot reach a Kafka cluster at {bootstrap}"), error))?;
         let addresses: BTreeMap<i32, Address> =
             brokers.into_iter().map(|broker| (broker.node, broker.address)).collect();
         compare_nodes(experiment, &addresses)?;
         comparison::compare_keys(experiment, bootstrap).await?;
         comparison::compare_features(experiment, bootstrap).await?;
         let (events, receiver) = mpsc::unbounded_channel();
-        let foreign = Foreign { clock, bootstrap: bootstrap.to_owned(), hooks, addresses, events, runs: Rc::default() };
-        Ok((foreign, receiver))
+        let cluster =
+            ExternalCluster { clock, bootstrap: bootstrap.to_owned(), hooks, addresses, events, runs: Rc::default() };
+        Ok((cluster, receiver))
     }
-}
 
-impl Foreign {
-    /// Of a broker.
     pub fn address(&self, node: i32) -> Option<Address> {
         self.addresses.get(&node).cloned()
     }
 }
 
-/// Our proxies stand between our clients and the cluster, never within it.
-fn is_between_nodes(harm: &FaultKind) -> bool {
-    match harm {
+/// The proxies are only between our clients and the cluster.
+fn is_between_nodes(kind: &FaultKind) -> bool {
+    match kind {
         FaultKind::CutLink { between, .. } => between.iter().all(|party| matches!(party, Party::Node(_))),
         FaultKind::Frame(fault) => matches!(fault.client, Party::Node(_)),
-        FaultKind::Down { .. } | FaultKind::Pause { .. } | FaultKind::LogDir { .. } => false,
+        _ => false,
     }
 }
 
-/// The cluster's nodes are those of the experiment.
-fn compare_nodes(experiment: &Experiment, found: &BTreeMap<i32, Address>) -> Result<(), PlaceError> {
+/// Checks that the cluster has the experiment's broker ids.
+fn compare_nodes(experiment: &Experiment, found: &BTreeMap<i32, Address>) -> Result<(), RunModeError> {
     let brokers = experiment.cluster.nodes.iter().filter(|node| node.roles.contains(&Role::Broker));
     let wanted: BTreeSet<i32> = brokers.map(|node| node.id).collect();
     let found: BTreeSet<i32> = found.keys().copied().collect();
@@ -154,26 +136,26 @@ fn compare_nodes(experiment: &Experiment, found: &BTreeMap<i32, Address>) -> Res
         return Ok(());
     }
     let list = |ids: &BTreeSet<i32>| ids.iter().map(i32::to_string).collect::<Vec<_>>().join(", ");
-    Err(PlaceError::CannotDo(format!(
+    Err(RunModeError::CannotDo(format!(
         "the experiment needs the broker ids [{}], but the cluster has the ids [{}]",
         list(&wanted),
         list(&found)
     )))
 }
 
-impl Cluster for Foreign {
+impl Cluster for ExternalCluster {
+    const DELAYS_BOOT: bool = false;
+
     fn bootstrap_servers(&self) -> String {
         self.bootstrap.clone()
     }
 
-    fn act(&mut self, node: i32, action: Action) {
-        let Some(command) = self.hooks.command(action, node) else {
-            return;
-        };
+    fn inject(&mut self, node: i32, fault: Fault) {
+        let Ok(command) = self.hooks.command(fault, node) else { return };
         let (clock, events, runs) = (self.clock, self.events.clone(), Rc::clone(&self.runs));
         let index = runs.borrow().len();
         runs.borrow_mut().push(HookRun {
-            name: format!("{} {node}", action.name()),
+            name: format!("{} {node}", fault.verb().name()),
             begin: clock.now().mono,
             end: None,
         });
@@ -183,21 +165,21 @@ impl Cluster for Foreign {
             if let Some(run) = runs.borrow_mut().get_mut(index) {
                 run.end = Some(at);
             }
-            let seen = match (result, action) {
-                (Err(error), _) => Seen::Broken(error),
-                (Ok(()), Action::Stop | Action::Continue | Action::Start) => return,
-                (Ok(()), _) => Seen::Died,
+            let change = match result {
+                Err(error) => NodeChange::Failed(error),
+                Ok(()) if fault.is_crash() || fault.verb() == Verb::Shutdown => NodeChange::Stopped,
+                Ok(()) => return,
             };
-            let _ = events.send(NodeEvent { at, node, seen });
+            let _ = events.send(NodeEvent { at, node, change });
         });
-        if action == Action::Start
+        if fault.verb() == Verb::Restart
             && let Some(address) = self.addresses.get(&node).cloned()
         {
-            tokio::task::spawn_local(watch(node, address, self.clock, self.events.clone()));
+            tokio::task::spawn_local(wait_until_serving(node, address, self.clock, self.events.clone()));
         }
     }
 
-    fn remarks(&mut self, _measures: &Measures) -> Result<Vec<String>, PlaceError> {
+    fn remarks(&mut self, _measures: &Measures) -> Result<Vec<String>, RunModeError> {
         let remark = |run: &HookRun| match run.end {
             Some(end) => format!("hook `{}` took {} ms", run.name, end.since(run.begin).as_ms()),
             None => format!("hook `{}` is still running", run.name),
@@ -222,28 +204,28 @@ pub async fn leftovers(bootstrap: &str, suffix: &str) -> Option<String> {
     ))
 }
 
-async fn run_hook(command: &str) -> Result<(), PlaceError> {
+async fn run_hook(command: &str) -> Result<(), RunModeError> {
     let status = os::shell_command(command)
         .stdin(Stdio::null())
         .stdout(Stdio::null())
         .kill_on_drop(true)
         .status()
         .await
-        .map_err(|error| PlaceError::failed(command, error))?;
+        .map_err(|error| RunModeError::failed(command, error))?;
     if status.success() {
         return Ok(());
     }
-    Err(PlaceError::CannotDo(format!("the hook `{command}` failed: {status}")))
+    Err(RunModeError::CannotDo(format!("the hook `{command}` failed: {status}")))
 }
 
-/// Tells when a starting node serves: when it answers and lists itself, which a broker does once it is unfenced.
-async fn watch(node: i32, address: Address, clock: Clock, events: mpsc::UnboundedSender<NodeEvent>) {
+/// Reports when a starting broker lists itself in its metadata, which it does once it is unfenced.
+async fn wait_until_serving(node: i32, address: Address, clock: Clock, events: mpsc::UnboundedSender<NodeEvent>) {
     let address = format!("{}:{}", address.host, address.port);
     while !events.is_closed() {
         if let Ok(brokers) = probe::brokers(&address).await
             && brokers.iter().any(|broker| broker.node == node)
         {
-            let _ = events.send(NodeEvent { at: clock.now().mono, node, seen: Seen::Serves });
+            let _ = events.send(NodeEvent { at: clock.now().mono, node, change: NodeChange::Serving });
             return;
         }
         tokio::time::sleep(PROBE_INTERVAL).await;

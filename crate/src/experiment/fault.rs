@@ -1,0 +1,200 @@
+//! An experiment's faults: what each affects, when it starts and ends, and which [`sim::Fault`]s implement it.
+
+use serde::{Deserialize, Serialize};
+
+use super::expression::Expr;
+use super::{FaultTransition, Measures, Role};
+use crate::node::Duration;
+use crate::sim::{self, FrameAction, ProcessId, Verb};
+
+/// A `[[fault]]` of an experiment file.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Fault {
+    pub begins: When,
+    pub what: FaultKind,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum FaultKind {
+    /// A node stops, and optionally restarts.
+    Down { node: NodeSelector, how: StopMode, restart: Option<Restart> },
+    /// SIGSTOP, then SIGCONT.
+    Pause { node: NodeSelector, ends: Until },
+    /// Blocks traffic from the first to the second, and in reverse unless `one_way` is set.
+    CutLink { between: [Party; 2], one_way: bool, ends: Until },
+    /// Affects one request or response.
+    Frame(FrameFault),
+    /// The log directory with this zero-based index fails until the node restarts.
+    LogDir { node: NodeSelector, log_dir: u32 },
+}
+
+/// How a node stops. [`sim::Fault`] describes the effects.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum StopMode {
+    /// SIGKILL, after a pause of `dying`.
+    Kill {
+        dying: Duration,
+    },
+    Shutdown,
+    PowerCut {
+        batches: Option<u32>,
+    },
+    DiskLost,
+    TornWrite {
+        bytes: u32,
+    },
+}
+
+/// Which node a fault affects.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum NodeSelector {
+    Node(i32),
+    /// Evaluated when the fault starts.
+    Told(Expr),
+}
+
+/// An end of a link.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum Party {
+    Node(i32),
+    Client(String),
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FrameFault {
+    pub action: FrameAction,
+    /// The side that opens the connection.
+    pub client: Party,
+    pub node: i32,
+    pub listener: Role,
+    pub api_key: i16,
+    pub direction: Direction,
+    /// Counts matching frames from 1.
+    pub nth: u64,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Direction {
+    Request,
+    Response,
+}
+
+/// When a fault starts.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum When {
+    At(Duration),
+    /// As soon as the condition is true.
+    Once(Expr),
+}
+
+/// When a fault ends.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Until {
+    /// Measured from its start.
+    After(Duration),
+    /// As soon as the condition is true.
+    Once(Expr),
+}
+
+/// A new process on the existing disk.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Restart {
+    pub when: Until,
+    /// The time until it listens. `--bootstrap` ignores it, because Kafka has its own start-up time.
+    pub boot: Duration,
+}
+
+impl NodeSelector {
+    pub fn node(&self, measures: &Measures) -> Option<i32> {
+        match self {
+            NodeSelector::Node(node) => Some(*node),
+            NodeSelector::Told(expr) => expr.number(measures),
+        }
+    }
+}
+
+impl Fault {
+    /// The condition that starts or ends it. `None` if a time does.
+    pub(crate) fn condition(&self, transition: FaultTransition) -> Option<&Expr> {
+        match (transition, &self.begins, self.what.ends()) {
+            (FaultTransition::Begins, When::Once(condition), _)
+            | (FaultTransition::Ends, _, Some(Until::Once(condition))) => Some(condition),
+            _ => None,
+        }
+    }
+}
+
+impl FaultKind {
+    /// `None` for a fault on a link or a frame.
+    pub(crate) fn node(&self) -> Option<&NodeSelector> {
+        match self {
+            FaultKind::Down { node, .. } | FaultKind::Pause { node, .. } | FaultKind::LogDir { node, .. } => Some(node),
+            FaultKind::CutLink { .. } | FaultKind::Frame(_) => None,
+        }
+    }
+
+    pub(crate) fn is_on_frames(&self) -> bool {
+        matches!(self, FaultKind::Frame(_))
+    }
+
+    /// Whether its target is known before it starts. A frame fault counts frames from its start.
+    pub fn is_known_before(&self) -> bool {
+        !self.is_on_frames() && !matches!(self.node(), Some(NodeSelector::Told(_)))
+    }
+
+    /// When it ends or its node restarts. `None` if never.
+    pub fn ends(&self) -> Option<&Until> {
+        match self {
+            FaultKind::Down { restart, .. } => restart.as_ref().map(|restart| &restart.when),
+            FaultKind::Pause { ends, .. } | FaultKind::CutLink { ends, .. } => Some(ends),
+            FaultKind::Frame(_) | FaultKind::LogDir { .. } => None,
+        }
+    }
+
+    /// Its verb and its numeric key in an experiment file.
+    pub(super) fn spelling(&self) -> (Verb, Option<(&'static str, u64)>) {
+        match self {
+            FaultKind::Down { how, .. } => match *how {
+                StopMode::Kill { dying } => (Verb::Kill, (dying > Duration::ZERO).then(|| ("dying_ms", dying.as_ms()))),
+                StopMode::Shutdown => (Verb::Shutdown, None),
+                StopMode::PowerCut { batches } => (Verb::PowerCut, batches.map(|count| ("batches", count.into()))),
+                StopMode::TornWrite { bytes } => (Verb::PowerCut, Some(("bytes", bytes.into()))),
+                StopMode::DiskLost => (Verb::DiskLost, None),
+            },
+            FaultKind::Pause { .. } => (Verb::Pause, None),
+            FaultKind::CutLink { .. } => (Verb::CutLink, None),
+            FaultKind::Frame(fault) => (fault.action.verb(), None),
+            FaultKind::LogDir { log_dir, .. } => (Verb::LogDirFails, Some(("log_dir", (*log_dir).into()))),
+        }
+    }
+
+    /// What starts it, and what ends it. `None` for a frame fault, and if a target has no process.
+    pub(crate) fn start_and_end(
+        &self,
+        node: impl Fn(&NodeSelector) -> Option<ProcessId>,
+        party: impl Fn(&Party) -> Option<ProcessId>,
+    ) -> Option<(sim::Fault, Option<sim::Fault>)> {
+        if let FaultKind::CutLink { between: [one, other], one_way, .. } = self {
+            let (between, one_way) = ((party(one)?, party(other)?), *one_way);
+            return Some((sim::Fault::CutLink { between, one_way }, Some(sim::Fault::MendLink { between, one_way })));
+        }
+        let process = node(self.node()?)?;
+        let start = match *self {
+            FaultKind::Down { how: StopMode::Kill { dying }, .. } if dying > Duration::ZERO => {
+                sim::Fault::Die { process, dying }
+            }
+            FaultKind::Down { how: StopMode::PowerCut { batches }, .. } => sim::Fault::PowerCut { process, batches },
+            FaultKind::Down { how: StopMode::TornWrite { bytes }, .. } => sim::Fault::TornWrite { process, bytes },
+            FaultKind::LogDir { log_dir, .. } => sim::Fault::FailLogDir { process, log_dir },
+            _ => self.spelling().0.on_process(process)?,
+        };
+        let end = match self {
+            FaultKind::Down { restart: Some(Restart { boot, .. }), .. } => {
+                Some(sim::Fault::Start { process, boot: *boot })
+            }
+            FaultKind::Pause { .. } => Some(sim::Fault::Continue(process)),
+            _ => None,
+        };
+        Some((start, end))
+    }
+}

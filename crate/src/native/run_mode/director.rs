@@ -1,0 +1,171 @@
+//! Runs an experiment's programs on the real clock, and injects its faults on time.
+
+use std::collections::{BTreeMap, VecDeque};
+
+use tokio::sync::mpsc;
+
+use super::clients::{ClientReply, Clients};
+use super::progress::Progress;
+use super::{Cluster, NodeChange, NodeEvent, Ran, RunModeError};
+use crate::experiment::{
+    FaultStep, FaultStepKind, Order, Party, ProcessIds, Programs, RUN_MAX, Unfinished, WARM_UP_MAX,
+};
+use crate::native::os::StopSignals;
+use crate::native::proxy::{FaultTriggered, Proxies};
+use crate::native::shell::Clock;
+use crate::node::{Duration, Instant};
+use crate::sim::{Fault, ProcessId};
+
+pub struct Director {
+    programs: Programs,
+    seed: u64,
+    clock: Clock,
+    /// By [`ProcessId`]: the nodes, then the clients.
+    parties: Vec<Party>,
+    servers: BTreeMap<i32, ProcessId>,
+    clients: Vec<ProcessId>,
+    /// Ordered by time.
+    schedule: VecDeque<FaultStep>,
+    orders: Vec<Order>,
+}
+
+impl Director {
+    pub fn new(programs: Programs, seed: u64, clock: Clock) -> Director {
+        let experiment = programs.experiment();
+        let nodes = experiment.cluster.nodes.iter().map(|node| node.id);
+        let names = experiment.clients.iter().map(|client| Party::Client(client.name.clone()));
+        let parties: Vec<Party> = nodes.clone().map(Party::Node).chain(names).collect();
+        let mut ids = (0..).map(ProcessId).take(parties.len());
+        let servers = nodes.zip(&mut ids).collect();
+        let clients = ids.collect();
+        Director { programs, seed, clock, parties, servers, clients, schedule: VecDeque::new(), orders: Vec::new() }
+    }
+
+    fn schedule_faults(&mut self, steps: impl FnOnce(&mut Programs, ProcessIds<'_>) -> Vec<FaultStep>) {
+        self.schedule.extend(steps(&mut self.programs, ProcessIds { servers: &self.servers, clients: &self.clients }));
+        self.schedule.make_contiguous().sort_by_key(|step| step.at);
+    }
+
+    pub async fn run(
+        mut self,
+        cluster: &mut impl Cluster,
+        mut proxies: Proxies,
+        events: &mut mpsc::UnboundedReceiver<NodeEvent>,
+        until: Option<Duration>,
+        progress: &Progress,
+    ) -> Result<(Ran, Vec<Unfinished>), RunModeError> {
+        let mut clients = Clients::start(&self.programs, cluster.bootstrap_servers(), &proxies, self.seed, self.clock)?;
+        self.programs.warm_up(&mut self.orders);
+        let warm_up_limit = self.clock.now().mono + WARM_UP_MAX;
+        while !self.programs.is_warm() {
+            progress.update(&self.programs, self.clock.now().mono);
+            self.step(&mut clients, &mut proxies, cluster, events, warm_up_limit).await?;
+            if let Some(failure) = self.programs.measures().failures.first() {
+                return Err(RunModeError::Failed(format!("{}: {}", failure.client, failure.what)));
+            }
+            if self.clock.now().mono >= warm_up_limit {
+                return Err(RunModeError::Failed("the topics were not ready within 60 s".to_owned()));
+            }
+        }
+        let begun = self.clock.now().mono;
+        self.schedule_faults(|programs, ids| programs.timed_fault_steps(begun, ids));
+        self.programs.begin(begun, &mut self.orders);
+        let limit = begun + until.unwrap_or(RUN_MAX);
+        while !self.programs.ended() && self.clock.now().mono < limit {
+            let refresh = progress.update(&self.programs, self.clock.now().mono).unwrap_or(limit);
+            self.step(&mut clients, &mut proxies, cluster, events, limit.min(refresh)).await?;
+            self.programs.enforce_limits();
+        }
+        let elapsed = self.clock.now().mono.since(begun);
+        let remarks = cluster.remarks(self.programs.measures())?;
+        let ran = Ran { measures: self.programs.measures().clone(), elapsed, ended: self.programs.ended(), remarks };
+        Ok((ran, self.programs.unfinished()))
+    }
+
+    /// Injects the faults that are due and submits the commands, then waits for one event.
+    async fn step(
+        &mut self,
+        clients: &mut Clients,
+        proxies: &mut Proxies,
+        cluster: &mut impl Cluster,
+        events: &mut mpsc::UnboundedReceiver<NodeEvent>,
+        limit: Instant,
+    ) -> Result<(), RunModeError> {
+        if self.programs.begun().is_some() {
+            let now = self.clock.now().mono;
+            self.schedule_faults(|programs, ids| programs.due_fault_steps(now, ids));
+        }
+        self.run_due_steps(cluster, proxies);
+        for order in self.orders.drain(..) {
+            clients.submit(order, &self.programs, proxies)?;
+        }
+        let next_fault = self.schedule.front().map(|step| step.at);
+        let wake = [self.programs.next_timeout(), next_fault, Some(limit)].into_iter().flatten().min();
+        let deadline = self.clock.deadline(wake.unwrap_or(limit));
+        tokio::select! {
+            reply = clients.replies.recv() => {
+                let Some(ClientReply { at, client, call, reply }) = reply else {
+                    return Err(RunModeError::Failed("all client threads have exited".to_owned()));
+                };
+                self.programs.reply(at, client, call, &reply, &mut self.orders);
+            }
+            Some(event) = events.recv() => {
+                cluster.on_event(&event);
+                match event.change {
+                    NodeChange::Stopped => self.programs.node_died(event.at, event.node),
+                    NodeChange::Serving => self.programs.node_serves(event.at, event.node),
+                    NodeChange::Failed(error) => return Err(error),
+                }
+                // A program may wait for it.
+                self.programs.tick(event.at, &mut self.orders);
+            }
+            Some(FaultTriggered { at, index }) = proxies.triggered.recv() => self.programs.fault_began(at, index),
+            () = tokio::time::sleep_until(deadline) => {
+                self.programs.tick(self.clock.now().mono, &mut self.orders);
+            }
+        }
+        Ok(())
+    }
+
+    fn run_due_steps<C: Cluster>(&mut self, cluster: &mut C, proxies: &Proxies) {
+        let now = self.clock.now().mono;
+        while let Some(FaultStep { index, at, kind }) = self.schedule.pop_front_if(|step| step.at <= now) {
+            let later =
+                |delay: Duration, fault| vec![FaultStep { index, at: at + delay, kind: FaultStepKind::Inject(fault) }];
+            match kind {
+                FaultStepKind::Start => self.schedule_faults(|programs, ids| programs.start_fault(index, at, ids)),
+                FaultStepKind::Arm => proxies.arm(index),
+                FaultStepKind::Inject(Fault::Start { process, boot }) if C::DELAYS_BOOT && boot > Duration::ZERO => {
+                    self.schedule_faults(|_, _| later(boot, Fault::Start { process, boot: Duration::ZERO }));
+                }
+                FaultStepKind::Inject(fault) => {
+                    if let Fault::Die { process, dying } = fault {
+                        self.schedule_faults(|_, _| later(dying, Fault::Kill(process)));
+                    }
+                    self.programs.fault_began(now, index);
+                    self.inject(fault, cluster, proxies);
+                }
+            }
+        }
+    }
+
+    fn inject(&self, fault: Fault, cluster: &mut impl Cluster, proxies: &Proxies) {
+        let party = |process: ProcessId| self.parties[process.0 as usize].clone();
+        if let Fault::CutLink { between, one_way } | Fault::MendLink { between, one_way } = fault {
+            let is_cut = matches!(fault, Fault::CutLink { .. });
+            proxies.cut_links.set(&[party(between.0), party(between.1)], one_way, is_cut);
+        } else if let Some(Party::Node(node)) = fault.process().map(party) {
+            cluster.inject(node, fault);
+        }
+    }
+}
+
+/// Returns early on Ctrl-C, so that the caller can clean up.
+pub async fn unless_interrupted<T>(run: impl Future<Output = Result<T, RunModeError>>) -> Result<T, RunModeError> {
+    let mut signals =
+        StopSignals::install().map_err(|error| RunModeError::failed("cannot install signal handlers", error))?;
+    tokio::select! {
+        ran = run => ran,
+        _ = signals.next() => Err(RunModeError::Interrupted),
+    }
+}

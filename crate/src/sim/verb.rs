@@ -1,0 +1,111 @@
+//! The names of faults, and of the actions that undo them.
+//!
+//! Experiment files, `--on`, `steplog cluster` and the page all take their words from this table.
+
+use super::{Fault, FrameAction, ProcessId};
+use crate::node::Duration;
+
+macro_rules! verbs {
+    ($($variant:ident = $name:literal $(| $alias:literal)*,)*) => {
+        /// A [`Fault`] without its target and parameters.
+        #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, serde::Serialize)]
+        #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+        #[non_exhaustive]
+        pub enum Verb {
+            $(#[serde(rename = $name)] $variant,)*
+        }
+
+        impl Verb {
+            pub(crate) const fn name(self) -> &'static str {
+                match self {
+                    $(Verb::$variant => $name,)*
+                }
+            }
+
+            /// The verb with this name or alias.
+            pub(crate) fn named(word: &str) -> Option<Verb> {
+                match word {
+                    $($name $(| $alias)* => Some(Verb::$variant),)*
+                    _ => None,
+                }
+            }
+        }
+    };
+}
+
+// The aliases are spellings of earlier releases. `stop` is not among them, because it means `shutdown` in
+// `steplog cluster` and `pause` in `--on`.
+verbs! {
+    Kill = "kill",
+    Shutdown = "shutdown" | "shut-down" | "term",
+    PowerCut = "power-cut" | "cut-power",
+    DiskLost = "disk-lost",
+    Restart = "restart" | "start",
+    Pause = "pause",
+    Resume = "resume" | "continue" | "cont",
+    LogDirFails = "log-dir-fails",
+    Isolate = "isolate",
+    CutLink = "cut-link" | "cut",
+    Heal = "heal" | "reconnect",
+    Hold = "hold",
+    CutBefore = "cut-before",
+    CutAfter = "cut-after",
+    SendAgain = "send-again",
+}
+
+impl Verb {
+    /// The fault on one process, with default parameters. `None` if the verb needs more than a process.
+    pub(crate) fn on_process(self, process: ProcessId) -> Option<Fault> {
+        Some(match self {
+            Verb::Kill => Fault::Kill(process),
+            Verb::Shutdown => Fault::Shutdown(process),
+            Verb::PowerCut => Fault::PowerCut { process, batches: None },
+            Verb::DiskLost => Fault::LoseDisk(process),
+            Verb::Restart => Fault::Start { process, boot: Duration::ZERO },
+            Verb::Pause => Fault::Stop(process),
+            Verb::Resume => Fault::Continue(process),
+            _ => return None,
+        })
+    }
+
+    /// The action on a frame. `None` if the verb does not apply to frames.
+    pub(crate) fn on_frame(self, span: Duration) -> Option<FrameAction> {
+        Some(match self {
+            Verb::Hold => FrameAction::Hold(span),
+            Verb::CutBefore => FrameAction::CutBefore(span),
+            Verb::CutAfter => FrameAction::CutAfter(span),
+            Verb::SendAgain => FrameAction::SendAgain,
+            _ => return None,
+        })
+    }
+}
+
+impl FrameAction {
+    pub(crate) const fn verb(self) -> Verb {
+        match self {
+            FrameAction::Hold(_) => Verb::Hold,
+            FrameAction::CutBefore(_) => Verb::CutBefore,
+            FrameAction::CutAfter(_) => Verb::CutAfter,
+            FrameAction::SendAgain => Verb::SendAgain,
+        }
+    }
+}
+
+impl Fault {
+    /// [`Fault::Die`] counts as a pause, because its kill follows as a separate fault.
+    pub(crate) const fn verb(&self) -> Verb {
+        match self {
+            Fault::Kill(_) => Verb::Kill,
+            Fault::Shutdown(_) => Verb::Shutdown,
+            Fault::PowerCut { .. } | Fault::TornWrite { .. } => Verb::PowerCut,
+            Fault::LoseDisk(_) => Verb::DiskLost,
+            Fault::Start { .. } => Verb::Restart,
+            Fault::Stop(_) | Fault::Die { .. } => Verb::Pause,
+            Fault::Continue(_) => Verb::Resume,
+            Fault::FailLogDir { .. } => Verb::LogDirFails,
+            Fault::CutLink { .. } => Verb::CutLink,
+            Fault::MendLink { .. } => Verb::Heal,
+            Fault::Frame { action, .. } => action.verb(),
+        }
+    }
+}
