@@ -12,14 +12,11 @@ use super::lifecycle::BrokerState;
 use super::log_manager::{LOGS_PER_SLICE, is_replica};
 use super::replica::PartitionKey;
 
-/// Schedules the next partitions of a large metadata change.
-pub(crate) const PUBLISH_TURN: SliceToken = SliceToken(4);
-
 /// Each partition may create a few files, and must not delay heartbeats and requests for long. An internal topic of 50
-/// partitions fits in one turn.
-pub(crate) const PARTITIONS_PER_TURN: usize = 64;
-/// While more than that remain, turns are shorter: a request may have to wait for several of them.
-const PARTITIONS_PER_SHORT_TURN: usize = 16;
+/// partitions fits in one slice.
+pub(crate) const PARTITIONS_PER_SLICE: usize = 64;
+/// While more than that remain, slices are shorter: a request may have to wait for several of them.
+const PARTITIONS_PER_SHORT_SLICE: usize = 16;
 
 /// Partitions whose metadata changes have not been applied yet.
 #[derive(Debug, Clone, Default)]
@@ -98,7 +95,7 @@ impl Broker {
         self.unpublished.assigned = loaded.into_iter().chain(new).collect();
         self.publish_partitions(cx, usize::MAX);
         self.unpublished.assigned = later.into_iter().collect();
-        self.schedule_next_turn(cx);
+        self.schedule_next_slice(cx);
     }
 
     fn all_partitions(&self) -> impl Iterator<Item = PartitionKey> {
@@ -124,7 +121,7 @@ impl Broker {
         let remaining = self.unpublished.removed.len() + self.unpublished.assigned.len();
         self.publish_partitions(
             cx,
-            if remaining > PARTITIONS_PER_TURN { PARTITIONS_PER_SHORT_TURN } else { remaining },
+            if remaining > PARTITIONS_PER_SLICE { PARTITIONS_PER_SHORT_SLICE } else { remaining },
         );
     }
 
@@ -155,12 +152,12 @@ impl Broker {
         if needs_assignment {
             self.replicas.send_assignments(cx, &self.metadata.image);
         }
-        self.schedule_next_turn(cx);
+        self.schedule_next_slice(cx);
     }
 
-    fn schedule_next_turn(&self, cx: &mut Context<'_>) {
+    fn schedule_next_slice(&self, cx: &mut Context<'_>) {
         if !self.unpublished.is_empty() {
-            cx.out.emit(EffectKind::Slice(PUBLISH_TURN));
+            cx.out.emit(EffectKind::Slice(SliceToken::PUBLISH_METADATA));
         }
     }
 

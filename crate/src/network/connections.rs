@@ -22,9 +22,7 @@ use super::Context;
 
 /// The maximum number of requests served from one connection before yielding to others. A single read can contain
 /// thousands.
-const REQUESTS_PER_TURN: u32 = 64;
-/// Schedules the next turn of the connections that have reached [`REQUESTS_PER_TURN`].
-pub(crate) const NEXT_TURN: SliceToken = SliceToken(1);
+const REQUESTS_PER_SLICE: u32 = 64;
 
 /// A request in progress: where its response goes, and the event that delivered it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -50,13 +48,13 @@ struct Connection {
     /// The total bytes of all responses, and how many of them the send buffer has accepted.
     sent: u64,
     written: u64,
-    /// Requests served in this turn.
+    /// Requests served in this slice.
     served: u32,
 }
 
 impl Connection {
     fn is_muted(&self) -> bool {
-        self.in_flight || self.written < self.sent || self.served >= REQUESTS_PER_TURN
+        self.in_flight || self.written < self.sent || self.served >= REQUESTS_PER_SLICE
     }
 }
 
@@ -65,8 +63,8 @@ pub(crate) struct Connections {
     open: BTreeMap<ConnId, Connection>,
     /// Connections that may have a request to serve.
     ready: VecDeque<ConnId>,
-    /// Connections that have used up their turn.
-    next_turn: Vec<ConnId>,
+    /// Connections that have reached [`REQUESTS_PER_SLICE`], and wait for the next slice.
+    next_slice: Vec<ConnId>,
     frame_bytes_max: i32,
     idle_max: Duration,
     /// The time of the next check for idle connections. The check may find none.
@@ -78,7 +76,7 @@ impl Connections {
         Connections {
             open: BTreeMap::new(),
             ready: VecDeque::new(),
-            next_turn: Vec::new(),
+            next_slice: Vec::new(),
             frame_bytes_max,
             idle_max,
             idle_check: None,
@@ -130,8 +128,8 @@ impl Connections {
         self.open.get(&conn).map_or("", |connection| &connection.peer_host)
     }
 
-    pub fn begin_turn(&mut self) {
-        for conn in std::mem::take(&mut self.next_turn) {
+    pub fn begin_slice(&mut self) {
+        for conn in std::mem::take(&mut self.next_slice) {
             if let Some(connection) = self.open.get_mut(&conn) {
                 connection.served = 0;
                 self.ready.push_back(conn);
@@ -203,11 +201,11 @@ impl Connections {
         };
         connection.in_flight = true;
         connection.served += 1;
-        if connection.served == REQUESTS_PER_TURN {
-            if self.next_turn.is_empty() {
-                cx.out.emit(EffectKind::Slice(NEXT_TURN));
+        if connection.served == REQUESTS_PER_SLICE {
+            if self.next_slice.is_empty() {
+                cx.out.emit(EffectKind::Slice(SliceToken::SERVE_REQUESTS));
             }
-            self.next_turn.push(conn);
+            self.next_slice.push(conn);
         }
         let mut cx = cx.because([cause]);
         let Ok(request) = RequestFrame::new(frame) else {

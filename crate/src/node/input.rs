@@ -25,6 +25,38 @@ pub struct FlushToken(pub u64);
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, serde::Serialize, serde::Deserialize)]
 pub struct SliceToken(pub u64);
 
+/// Declares constants of [`SliceToken`], numbered from 0 in order.
+macro_rules! slice_tokens {
+    ($($(#[$doc:meta])* $name:ident,)*) => {
+        #[allow(non_camel_case_types, clippy::upper_case_acronyms)]
+        enum SliceNumber {
+            $($name,)*
+        }
+
+        impl SliceToken {
+            $($(#[$doc])* pub(crate) const $name: SliceToken = SliceToken(SliceNumber::$name as u64);)*
+        }
+    };
+}
+
+// The work that a server does in slices. The numbers are part of the trace hash, so add new tokens at the end.
+slice_tokens! {
+    /// Loads and recovers the logs at startup.
+    LOAD_LOGS,
+    /// Resumes the connections that have reached their limit of requests per slice.
+    SERVE_REQUESTS,
+    /// Continues a snapshot of the metadata log.
+    GENERATE_SNAPSHOT,
+    /// Copies the next chunk of a log to another log directory.
+    MOVE_LOG,
+    /// Applies a large metadata change to the next partitions.
+    PUBLISH_METADATA,
+    /// Replays the next part of a coordinator's log.
+    LOAD_COORDINATOR,
+    /// Continues a cleaning pass.
+    CLEAN_LOG,
+}
+
 /// A host and port to listen on or connect to.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash, serde::Serialize, serde::Deserialize)]
 pub struct Address {

@@ -35,7 +35,7 @@ use bytes::Bytes;
 use crate::disk::{Disk, DiskError};
 use crate::log::{AppendError, LogError, ReadError};
 use crate::metadata::MetadataRecord;
-use crate::node::{EventId, FlushToken, Instant, Now, Outbox, Rng};
+use crate::node::{EventId, FlushToken, Instant, Now, Outbox, Rng, SliceToken};
 use crate::wire::{ApiKey, RequestFrame};
 
 use self::election::ElectionState;
@@ -48,12 +48,13 @@ pub use config::{QuorumConfig, SnapshotConfig};
 pub(crate) use directory_check::refusal;
 pub use links::QuorumSend;
 pub use messages::QuorumRequest;
-pub use snapshot_generator::SNAPSHOT_TURN;
 pub(crate) use snapshots::read_bootstrap_records;
 
 pub const METADATA_TOPIC: &str = "__cluster_metadata";
 /// Set in the flush tokens of the metadata log, and clear in those of partitions.
 pub const FLUSH_TOKEN_BIT: u64 = 1 << 63;
+#[doc(hidden)]
+pub const SNAPSHOT_TURN: SliceToken = SliceToken::GENERATE_SNAPSHOT;
 
 /// A fatal error in reading or writing the metadata log.
 #[derive(Debug, Clone, PartialEq, Eq)]

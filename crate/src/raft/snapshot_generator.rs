@@ -18,8 +18,6 @@ use super::snapshots::{Snapshot, decode_snapshot};
 use super::voter_records::VoterRecords;
 use super::{Quorum, QuorumError, corrupt};
 
-/// Requests a tick after the queued inputs, to continue a snapshot.
-pub const SNAPSHOT_TURN: SliceToken = SliceToken(2);
 /// Metadata records per snapshot batch, as in Kafka (`SnapshotEmitter`).
 const RECORDS_PER_BATCH: usize = 1024;
 /// An upper bound on a snapshot's first batch, which may list the voters and their endpoints.
@@ -79,7 +77,7 @@ impl Quorum {
         }
         if pending.next_offset < end_offset {
             self.snapshots.pending = Some(pending);
-            out.emit(EffectKind::Slice(SNAPSHOT_TURN));
+            out.emit(EffectKind::Slice(SliceToken::GENERATE_SNAPSHOT));
             return Ok(());
         }
         let snapshot = pending.snapshot;

@@ -4,24 +4,19 @@
 use std::sync::Arc;
 
 use crate::broker::Broker;
-use crate::broker::coordinators::LOAD_TURN;
 use crate::broker::lifecycle::BrokerState;
 use crate::broker::log_manager::{StartError, identify};
-use crate::broker::publisher::PUBLISH_TURN;
-use crate::broker::replica::CLEAN_TURN;
 use crate::config::{ProcessRoles, ServerConfig};
 use crate::controller::{Answer, Controller};
 use crate::network::Context;
-use crate::network::connections::{Connections, NEXT_TURN};
+use crate::network::connections::Connections;
 use crate::network::controller_channel::{
     ControllerChannel, ControllerRequest, ControllerResponse, REQUEST_TIMEOUT, Role,
 };
 use crate::network::peers::{Channel, PeerResponse, Peers};
-use crate::node::{Command, EffectKind, ExitReason, Input, Instant, ListenerId, Note, OpenedBy, Rng};
+use crate::node::{Command, EffectKind, ExitReason, Input, Instant, ListenerId, Note, OpenedBy, Rng, SliceToken};
 use crate::ordered::BTreeMap;
-use crate::raft::{
-    FLUSH_TOKEN_BIT, Quorum, QuorumConfig, QuorumError, QuorumEvent, QuorumRequest, QuorumSend, SNAPSHOT_TURN,
-};
+use crate::raft::{FLUSH_TOKEN_BIT, Quorum, QuorumConfig, QuorumError, QuorumEvent, QuorumRequest, QuorumSend};
 use crate::wire::messages::envelope::EnvelopeRequest;
 use crate::wire::schema::Message;
 use crate::wire::{ApiKey, RequestFrame};
@@ -155,33 +150,36 @@ impl Router {
                     broker.replicas.partition_flushed(cx, &broker.metadata.image, token, result);
                 }
             }
-            Input::Slice(NEXT_TURN) => {
-                self.controller_listener.connections.begin_turn();
+            Input::Slice(SliceToken::SERVE_REQUESTS) => {
+                self.controller_listener.connections.begin_slice();
                 if let Some(broker) = &mut self.broker {
-                    broker.connections.begin_turn();
+                    broker.connections.begin_slice();
                 }
             }
-            Input::Slice(SNAPSHOT_TURN) => self.quorum.tick(cx.disk, &mut cx.out).map_err(storage_failure)?,
-            Input::Slice(crate::broker::replica::MOVE_TURN) => {
+            Input::Slice(SliceToken::GENERATE_SNAPSHOT) => {
+                self.quorum.tick(cx.disk, &mut cx.out).map_err(storage_failure)?
+            }
+            Input::Slice(SliceToken::MOVE_LOG) => {
                 if let Some(broker) = &mut self.broker {
                     broker.replicas.continue_moves(cx, &broker.metadata.image);
                 }
             }
-            Input::Slice(PUBLISH_TURN) => {
+            Input::Slice(SliceToken::PUBLISH_METADATA) => {
                 if let Some(broker) = &mut self.broker {
                     broker.continue_publishing(cx);
                 }
             }
-            Input::Slice(CLEAN_TURN) => {
+            Input::Slice(SliceToken::CLEAN_LOG) => {
                 if let Some(broker) = &mut self.broker {
                     broker.replicas.continue_cleaning(cx);
                 }
             }
-            Input::Slice(LOAD_TURN) => {
+            Input::Slice(SliceToken::LOAD_COORDINATOR) => {
                 if let Some((coordinators, mut host)) = self.broker.as_mut().map(Broker::coordinators_with_host) {
                     coordinators.continue_loading(cx, &mut host);
                 }
             }
+            // `SliceToken::LOAD_LOGS`, the only other token that a server emits.
             Input::Slice(_) => {
                 if let Some(broker) = &mut self.broker {
                     broker.continue_loading(cx).map_err(StartError::exit_reason)?;

@@ -30,9 +30,6 @@ use crate::node::{Duration, EffectKind, Instant, Rng, SliceToken};
 use crate::wire::messages::broker_lifecycle::{AllocateProducerIdsRequest, AllocateProducerIdsResponse};
 use crate::wire::{Message, decode_response};
 
-/// For the next slice of a coordinator's log.
-pub(crate) const LOAD_TURN: SliceToken = SliceToken(5);
-
 #[derive(Clone)]
 pub(crate) struct Coordinators {
     pub groups: Service<GroupShard>,
@@ -86,7 +83,7 @@ impl Coordinators {
         }
         let is_loading = self.groups.runtime.next_load().or(self.transactions.runtime.next_load()).is_some();
         if is_loading && !std::mem::replace(&mut self.is_load_scheduled, true) {
-            cx.out.emit(EffectKind::Slice(LOAD_TURN));
+            cx.out.emit(EffectKind::Slice(SliceToken::LOAD_COORDINATOR));
         }
     }
 

@@ -16,8 +16,8 @@ use crate::ordered::BTreeMap;
 use crate::record::Batch;
 use crate::wire::{ErrorCode, Uuid};
 
-/// How much of a log is replayed before other inputs get their turn.
-const LOAD_BYTES_PER_TURN: u64 = 1 << 20;
+/// How much of a log is replayed before yielding to other inputs.
+const LOAD_BYTES_PER_SLICE: u64 = 1 << 20;
 
 /// The parts of the broker that a coordinator uses.
 pub(crate) struct Host<'a> {
@@ -191,7 +191,7 @@ impl<S: Shard> Service<S> {
         let log = &host.replicas.led_partition(key).map_err(ErrorCode::name)?.log;
         let (offset, end) = (offset.max(log.log_start_offset()), log.log_end_offset());
         let params =
-            ReadParams { offset, max_bytes: LOAD_BYTES_PER_TURN, isolation: Isolation::LogEnd, min_one_batch: true };
+            ReadParams { offset, max_bytes: LOAD_BYTES_PER_SLICE, isolation: Isolation::LogEnd, min_one_batch: true };
         let replayed = match host.replicas.read(cx.disk, key, params).map_err(ErrorCode::name)?.records {
             Some(records) => self.runtime.replay(index, records.to_bytes().map_err(|error| error.to_string())?)?,
             None => end,

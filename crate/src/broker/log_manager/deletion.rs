@@ -1,7 +1,7 @@
 //! Deletes logs: a directory is renamed at once and removed after `log.segment.delete.delay.ms`
 //! (`LogManager.asyncDelete`).
 
-use crate::broker::publisher::PARTITIONS_PER_TURN;
+use crate::broker::publisher::PARTITIONS_PER_SLICE;
 use crate::config::broker_key;
 use crate::disk::{Disk, DiskError};
 use crate::log::{DELETE_SUFFIX, Log, STRAY_SUFFIX, log_directory_put_aside, log_name, parse_log_directory_name};
@@ -76,7 +76,7 @@ impl LogManager {
 
     /// With a later instant than now, frees space ahead of the delay.
     pub fn delete_due_by(&mut self, cx: &mut Context<'_>, instant: Instant) {
-        for _ in 0..PARTITIONS_PER_TURN {
+        for _ in 0..PARTITIONS_PER_SLICE {
             let Some((directory, log)) = self.deletions.take_due(instant) else { break };
             if let Some(log) = log {
                 log.close(cx.disk);

@@ -132,7 +132,7 @@ impl LogManager {
             match progress {
                 Ok(Progress::More) => {
                     self.loading.opening = Some(opening);
-                    cx.out.emit(EffectKind::Slice(SliceToken(0)));
+                    cx.out.emit(EffectKind::Slice(SliceToken::LOAD_LOGS));
                     return Ok(false);
                 }
                 Ok(Progress::Done(log, loaded)) => self.loaded(cx, opening.key, *log, loaded),

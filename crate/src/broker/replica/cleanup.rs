@@ -16,11 +16,9 @@ use super::ReplicaManager;
 use super::partition::{Partition, PartitionKey};
 use super::storage::FlushPurpose;
 
-/// For the next slice of a cleaning pass.
-pub(crate) const CLEAN_TURN: SliceToken = SliceToken(6);
-const RECORDS_PER_TURN: u32 = 10_000;
+const RECORDS_PER_SLICE: u32 = 10_000;
 /// Deleting a segment takes a few fsyncs.
-const SEGMENTS_PER_TURN: usize = 16;
+const SEGMENTS_PER_SLICE: usize = 16;
 /// Deadlines are wall-clock times and timers are monotonic, so timers are recomputed in case the wall clock jumped.
 const RESCHEDULE_INTERVAL: Duration = Duration::from_ms(60_000);
 
@@ -155,7 +153,7 @@ impl ReplicaManager {
     }
 
     fn apply_retention(&mut self, cx: &mut Context<'_>) {
-        let (mut left, now_ms) = (SEGMENTS_PER_TURN, cx.wall_ms());
+        let (mut left, now_ms) = (SEGMENTS_PER_SLICE, cx.wall_ms());
         for (key, partition) in &mut self.partitions {
             while left > 0 {
                 let high_watermark = partition.high_watermark();
@@ -196,7 +194,7 @@ impl ReplicaManager {
             partition.log.start_cleaning(range, self.cleanup.offset_map_bytes, now_ms);
             let partition = partition.name();
             cx.out.note(Note::CleaningStarted { partition, first_dirty_offset, end_offset, dirty_bytes, total_bytes });
-            cx.out.emit(EffectKind::Slice(CLEAN_TURN));
+            cx.out.emit(EffectKind::Slice(SliceToken::CLEAN_LOG));
             // The entry tells recovery that gaps in this log are not damage, even if `cleanup.policy` changes.
             if is_first_pass {
                 self.checkpoint_cleaner(cx);
@@ -209,13 +207,15 @@ impl ReplicaManager {
     pub fn continue_cleaning(&mut self, cx: &mut Context<'_>) {
         let Some(key) = self.cleanup.cleaning else { return };
         let Some(partition) = self.partitions.get_mut(&key) else { return self.clean_dirtiest_log(cx) };
-        let step = partition.log.continue_cleaning(cx.disk, RECORDS_PER_TURN);
+        let step = partition.log.continue_cleaning(cx.disk, RECORDS_PER_SLICE);
         self.logs.delete_files_later(cx.now(), &mut partition.log);
         match step {
             Ok(CleaningStep::Flush(files)) if !files.is_empty() => {
                 return self.flush_files(cx, key, files, FlushPurpose::Cleaning);
             }
-            Ok(CleaningStep::More | CleaningStep::Flush(_)) => return cx.out.emit(EffectKind::Slice(CLEAN_TURN)),
+            Ok(CleaningStep::More | CleaningStep::Flush(_)) => {
+                return cx.out.emit(EffectKind::Slice(SliceToken::CLEAN_LOG));
+            }
             Ok(CleaningStep::Done(stats)) => {
                 let CleaningStats { end_offset, records_before, records_after, bytes_before, bytes_after } = stats;
                 cx.out.note(Note::LogCleaned {

@@ -15,8 +15,6 @@ use super::ReplicaManager;
 use super::follow::common_end;
 use super::partition::{Partition, PartitionKey};
 
-/// Schedules the next chunk of a move.
-pub(crate) const MOVE_TURN: SliceToken = SliceToken(3);
 const CHUNK_BYTES: u64 = 1 << 20;
 /// Disables the leader epoch check: the current log has already accepted these batches.
 const ANY_EPOCH: i32 = i32::MAX;
@@ -46,7 +44,7 @@ impl ReplicaManager {
         match create_future_log(cx, &format!("{}{name}", log_dir.prefix), key, &partition.log) {
             Ok(log) => {
                 if self.future_logs.is_empty() {
-                    cx.out.emit(EffectKind::Slice(MOVE_TURN));
+                    cx.out.emit(EffectKind::Slice(SliceToken::MOVE_LOG));
                 }
                 self.future_logs.insert(key, log);
                 ErrorCode::NONE
@@ -64,7 +62,7 @@ impl ReplicaManager {
             self.continue_move(cx, image, key, future);
         }
         if !self.future_logs.is_empty() {
-            cx.out.emit(EffectKind::Slice(MOVE_TURN));
+            cx.out.emit(EffectKind::Slice(SliceToken::MOVE_LOG));
         }
     }
 

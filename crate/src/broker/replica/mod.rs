@@ -48,9 +48,7 @@ use super::api::delayed::Delayed;
 use super::log_manager::LogManager;
 
 pub(crate) use append::{AppendFailure, AppendOrigin};
-pub(crate) use cleanup::CLEAN_TURN;
 pub(crate) use followers::FollowerFetch;
-pub(crate) use log_dir_moves::MOVE_TURN;
 pub(crate) use partition::{Partition, PartitionKey};
 pub(crate) use purgatory::{DelayedId, Wait};
 pub(crate) use read::{Isolation, ReadParams};

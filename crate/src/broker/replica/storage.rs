@@ -6,12 +6,12 @@ use crate::config::{ServerConfig, broker_key};
 use crate::disk::{DiskError, FileId};
 use crate::metadata::MetadataImage;
 use crate::network::Context;
-use crate::node::{Duration, EffectKind, FlushToken, Instant};
+use crate::node::{Duration, EffectKind, FlushToken, Instant, SliceToken};
 use crate::ordered::{BTreeMap, BTreeSet};
 
+use super::ReplicaManager;
 use super::cleanup::Periodic;
 use super::partition::{Partition, PartitionKey};
-use super::{CLEAN_TURN, ReplicaManager};
 
 /// Further flushes are queued here, so that those of the metadata log do not wait behind thousands.
 const FLUSHES_IN_FLIGHT_MAX: usize = 256;
@@ -124,7 +124,7 @@ impl ReplicaManager {
                 }
             }
             FlushPurpose::Cleaning | FlushPurpose::Awaited if pending.any(|other| other == purpose) => {}
-            FlushPurpose::Cleaning => cx.out.emit(EffectKind::Slice(CLEAN_TURN)),
+            FlushPurpose::Cleaning => cx.out.emit(EffectKind::Slice(SliceToken::CLEAN_LOG)),
             FlushPurpose::Awaited => self.complete_awaited_flush(cx, image, key),
         }
     }
