@@ -22,4 +22,13 @@ export default ts.config(
     languageOptions: { sourceType: "commonjs", globals: { ...globals.node, ...globals.jest } },
   },
   { files: ["**/*.ts"], extends: [ts.configs.strict], rules: { "@typescript-eslint/no-explicit-any": "error" } },
+  {
+    files: ["www/**/*.{ts,mjs}"],
+    rules: {
+      "no-restricted-imports": [
+        "error",
+        { patterns: [{ regex: "^(\\.\\./)+tests/", message: "Move code that the build needs to www/scripts." }] },
+      ],
+    },
+  },
 );

@@ -1,8 +1,8 @@
 // `npm run build -- [--quick] [experiment.toml…]`: builds the site into www/dist, and the npm package into dist.
 // `--no-cargo` and `--package-only` reuse the wasm of an earlier build.
 import { parseArgs } from "node:util";
-import * as install from "../tests/support/install.mjs";
-import "../tests/support/typescript.mjs";
+import * as toolchain from "./scripts/toolchain.mjs";
+import "./scripts/typescript.mjs";
 
 try {
   const flags = ["quick", "no-cargo", "package-only"];
@@ -15,7 +15,7 @@ try {
   if (values["package-only"]) await rebuildPackage();
   else if (values["no-cargo"]) await assembleSite(options);
   else {
-    install.rust();
+    toolchain.rust();
     await buildSite(options);
   }
 } catch (error) {

@@ -1,9 +1,9 @@
 // `npm start -- [experiment.toml…]`: serves the site and a broker. Ctrl-C stops both.
-import * as install from "../tests/support/install.mjs";
-import "../tests/support/typescript.mjs";
+import * as toolchain from "./scripts/toolchain.mjs";
+import "./scripts/typescript.mjs";
 
 try {
-  install.rust();
+  toolchain.rust();
   const { start } = await import("./scripts/serve.ts");
   await start(process.argv.slice(2));
 } catch (error) {

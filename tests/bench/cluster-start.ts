@@ -1,7 +1,7 @@
 // How long the npm package takes from its import to a cluster that is ready, each time in a new Node process.
 import { execFileSync } from "node:child_process";
 
-import { root } from "../support/install.mjs";
+import { root } from "../../www/scripts/root.mjs";
 import type { Row } from "./table.ts";
 
 const script = (brokers: number) => `

@@ -3,6 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Browser, type Page, chromium } from "@playwright/test";
 
+import { root } from "../../www/scripts/root.mjs";
 import { serveSite } from "../../www/scripts/static-server.js";
 import * as install from "../support/install.mjs";
 import { ENGINE_KB_GOAL, gzippedKb, wasmKb } from "../support/page-size.mjs";
@@ -17,7 +18,7 @@ const SETTING_CHANGES = 50;
 
 const median = (values: number[]): number => values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)] ?? NaN;
 
-export async function pageRows({ runs }: { runs: number }, site = join(install.root, "www/dist")): Promise<Row[]> {
+export async function pageRows({ runs }: { runs: number }, site = join(root, "www/dist")): Promise<Row[]> {
   const server = await serveSite(site, 0);
   const browser = await chromium.launch({ executablePath: install.chromium() });
   try {

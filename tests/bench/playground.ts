@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 
 import type * as Engine from "../../www/pkg/steplog.js";
-import { root } from "../support/install.mjs";
+import { root } from "../../www/scripts/root.mjs";
 import type { Row } from "./table.ts";
 
 const SECOND_US = 1_000_000;

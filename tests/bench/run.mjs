@@ -2,6 +2,7 @@
 // docs/benchmarks.md lists the options.
 import { spawnSync } from "node:child_process";
 import { parseArgs } from "node:util";
+import { root } from "../../www/scripts/root.mjs";
 import { built, cargoBuild } from "../support/binary.mjs";
 import * as install from "../support/install.mjs";
 import { requireLinux } from "../support/platform.mjs";
@@ -50,7 +51,7 @@ if (!["page", "playground", "package", "engine"].includes(values.only))
     "/proc and Apache Kafka's shell script",
   );
 function buildSite() {
-  if (spawnSync("node", ["www/build.mjs"], { cwd: install.root, stdio: "inherit" }).status !== 0) process.exit(1);
+  if (spawnSync("node", ["www/build.mjs"], { cwd: root, stdio: "inherit" }).status !== 0) process.exit(1);
 }
 
 const wants = (what) => values.only === undefined || values.only === what;

@@ -10,7 +10,7 @@ import { compareListings } from "../../www/scripts/book/listings.ts";
 import { markdown, readSections } from "../../www/scripts/book/misconceptions.ts";
 import { choices, valueAt } from "../../www/scripts/book/recordings.ts";
 import { compileExperiments } from "../../www/scripts/experiments.ts";
-import { root } from "../support/install.mjs";
+import { root } from "../../www/scripts/root.mjs";
 
 const experiments = compileExperiments();
 

@@ -1,10 +1,11 @@
 // `npm test`: everything that CI checks. `npm test -- PART…` runs only the named parts.
+import * as toolchain from "../../www/scripts/toolchain.mjs";
 import { built, steplog } from "../support/binary.mjs";
 import * as install from "../support/install.mjs";
 import { exitUnsupported, isLinux, isWindows } from "../support/platform.mjs";
 import { runAll } from "./steps.mjs";
 
-const typescript = "node --import ./tests/support/typescript.mjs";
+const typescript = "node --import ./www/scripts/typescript.mjs";
 
 const check = (name, command, ...needs) => ({ name, command: command.split(" "), needs });
 const tests = (...args) => ({ ...check(...args), counts: true });
@@ -151,8 +152,8 @@ for (const name of selected.filter((name) => UNSUPPORTED[name])) {
   if (wanted.length > 0) exitUnsupported(`The part ${name} ${UNSUPPORTED[name]}.`);
   console.log(`Skipping the part ${name}: it ${UNSUPPORTED[name]}.`);
 }
-install.rust();
-install.packages();
+toolchain.rust();
+toolchain.packages();
 // On Windows the tests that use kcat are not compiled.
 if (!isWindows) install.kcat();
 await runAll(selected.filter((name) => !UNSUPPORTED[name]).flatMap((name) => parts[name]()));

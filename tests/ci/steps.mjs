@@ -1,7 +1,7 @@
 // Runs the checks of the project two at a time, shows what they print, and sums up what they counted.
 import { spawn } from "node:child_process";
-import { root } from "../support/install.mjs";
-import { spawnable } from "../support/platform.mjs";
+import { root } from "../../www/scripts/root.mjs";
+import { spawnable } from "../../www/scripts/spawnable.mjs";
 
 /** What the runners that we use print at their end, as [passed, failed] of one match. */
 const COUNTS = [

@@ -5,7 +5,7 @@ import { spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { root } from "../support/install.mjs";
+import { root } from "../../www/scripts/root.mjs";
 import { startCluster, startKafkaCluster, temporaryDirectory } from "../support/processes.mjs";
 import { runTool } from "./tools.mjs";
 

@@ -2,7 +2,7 @@
 import { spawnSync } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { root } from "../support/install.mjs";
+import { root } from "../../www/scripts/root.mjs";
 import { oracleHome } from "../support/processes.mjs";
 
 const SECONDS = 60;

@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
 
 import * as module from "../../www/pkg/codecs.js";
+import { root } from "../../www/scripts/root.mjs";
 import { built } from "../support/binary.mjs";
-import { root } from "../support/install.mjs";
 
 export const CODECS = ["gzip", "snappy", "lz4", "zstd"] as const;
 export type Codec = (typeof CODECS)[number];

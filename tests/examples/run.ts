@@ -8,12 +8,13 @@ import { cpSync, existsSync, readFileSync, readdirSync, rmSync, writeFileSync } 
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
+import { root } from "../../www/scripts/root.mjs";
+import * as toolchain from "../../www/scripts/toolchain.mjs";
 import { buildSteplog, steplog } from "../support/binary.mjs";
 import * as install from "../support/install.mjs";
 import { executable, isWindows } from "../support/platform.mjs";
 import { startSteplog, temporaryDirectory } from "../support/processes.mjs";
 
-const { root } = install;
 const cache = join(root, "target/examples");
 // Cargo takes an unpacked package for a member of our workspace unless it is in a directory named target/package.
 const target = join(cache, "target");
@@ -29,7 +30,7 @@ function run(program: string, args: string[], options: SpawnSyncOptions = {}) {
 }
 
 function cargo(args: string[], options: SpawnSyncOptions = {}) {
-  install.rust();
+  toolchain.rust();
   return run("cargo", args, { env: cargoEnv, ...options });
 }
 

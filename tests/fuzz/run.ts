@@ -8,7 +8,7 @@ import { existsSync, mkdirSync, readFileSync, readdirSync, rmSync } from "node:f
 import { join, relative, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import { parseArgs } from "node:util";
-import { root } from "../support/install.mjs";
+import { root } from "../../www/scripts/root.mjs";
 
 /** Each target with the size of its largest input, in bytes. */
 const TARGETS = new Map([

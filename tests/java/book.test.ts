@@ -4,8 +4,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 
+import { root } from "../../www/scripts/root.mjs";
 import { steplog } from "../support/binary.mjs";
-import { root } from "../support/install.mjs";
 import { startCluster, startSteplog } from "../support/processes.mjs";
 import { compileJava, logDirectory, runJava, runShell } from "./book/runner.js";
 import { type Sample, samples } from "./book/samples.js";

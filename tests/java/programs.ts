@@ -4,8 +4,8 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { readFileSync, readdirSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 
+import { root } from "../../www/scripts/root.mjs";
 import { steplog } from "../support/binary.mjs";
-import { root } from "../support/install.mjs";
 import { oracle, oracleHome, temporaryDirectory } from "../support/processes.mjs";
 
 /** The parts of `steplog list --json` that these tests use. */

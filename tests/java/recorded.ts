@@ -4,7 +4,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 
-import { root } from "../support/install.mjs";
+import { root } from "../../www/scripts/root.mjs";
 import type { Output } from "./launch.js";
 import type { Listed } from "./programs.js";
 

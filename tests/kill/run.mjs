@@ -30,6 +30,6 @@ requireUnix("npm run test:kill", "kcat and Unix signals");
 install.kcat();
 if (!values["no-build"]) buildQuick();
 
-await import("../support/typescript.mjs");
+await import("../../www/scripts/typescript.mjs");
 const { run } = await import(values.pipeline ? "./pipeline.ts" : "./acknowledged.ts");
 await run({ binary: values.binary ?? steplog, nodes, controllers: values.controllers, rounds, seed });

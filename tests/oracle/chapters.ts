@@ -5,6 +5,7 @@ import { readFileSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 
+import { root } from "../../www/scripts/root.mjs";
 import { listed } from "../support/experiments.mjs";
 import * as install from "../support/install.mjs";
 import { java, javaCommand, oracleHome, startKafka, temporaryDirectory } from "../support/processes.mjs";
@@ -115,5 +116,5 @@ const file = {
   observed,
   stable: Object.fromEntries(stable),
 };
-writeFileSync(join(install.root, "tests/oracle/facts/chapters.json"), `${JSON.stringify(file, null, 1)}\n`);
+writeFileSync(join(root, "tests/oracle/facts/chapters.json"), `${JSON.stringify(file, null, 1)}\n`);
 console.log(`wrote tests/oracle/facts/chapters.json: ${stable.length} of ${checks.length} checks agree in all runs`);

@@ -2,6 +2,7 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { root } from "../../www/scripts/root.mjs";
 import * as install from "../support/install.mjs";
 import { java, oracle, oracleHome } from "../support/processes.mjs";
 
@@ -53,6 +54,6 @@ const file = {
   stable,
   varying,
 };
-const path = join(install.root, "tests/oracle/facts/claims.json");
+const path = join(root, "tests/oracle/facts/claims.json");
 writeFileSync(path, `${JSON.stringify(file, null, 1)}\n`);
 console.log(`wrote tests/oracle/facts/claims.json${Object.keys(varying).length > 0 ? ", which varies" : ""}`);

@@ -6,6 +6,8 @@ import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import { parseArgs } from "node:util";
+import { root } from "../../www/scripts/root.mjs";
+import * as toolchain from "../../www/scripts/toolchain.mjs";
 import { buildSteplog, steplog } from "../support/binary.mjs";
 import { broken, experiments, judgedIn, listed, run } from "../support/experiments.mjs";
 import * as install from "../support/install.mjs";
@@ -35,7 +37,7 @@ if (values.binary !== undefined && wanted.join() !== DIRECTORIES) {
 }
 
 install.java();
-install.rust();
+toolchain.rust();
 install.kcat();
 process.env.ORACLE_HOME = oracleHome();
 process.env.ORACLE_PORT = String(PORT);
@@ -44,7 +46,7 @@ process.on("exit", () => oracle(oracleHome(), PORT, "down"));
 if (values.binary === undefined) buildSteplog();
 
 if (values.record !== undefined) process.exit((await record(wanted, PORT)) ? 0 : 1);
-const kafka = join(install.root, "tests/oracle/kafka");
+const kafka = join(root, "tests/oracle/kafka");
 
 /** The commands that do to a node what an experiment's faults want. */
 function hooks({ faults, topics }) {

@@ -4,7 +4,7 @@ import { spawn, spawnSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
-import { root } from "../support/install.mjs";
+import { root } from "../../www/scripts/root.mjs";
 import { frameProxies } from "./frame-proxy.mjs";
 import { javaCommand, oracle, oracleHome, temporaryDirectory } from "../support/processes.mjs";
 

@@ -5,8 +5,8 @@
 import { spawn } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { root } from "../../www/scripts/root.mjs";
 import { experiments, listed } from "../support/experiments.mjs";
-import { root } from "../support/install.mjs";
 import { javaCommand, oracle, oracleHome } from "../support/processes.mjs";
 import { hook, runWithKafkaClient } from "./kafka-client.mjs";
 import { shareClusters } from "./shared-cluster.ts";

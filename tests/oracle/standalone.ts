@@ -2,11 +2,11 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Admin } from "kafkajs";
+import { root } from "../../www/scripts/root.mjs";
 import { java, kafkaClassPath } from "../clients/harness/java.ts";
 import { type Command, Program, run } from "../clients/harness/program.ts";
 import { type Settings, type Target, freePort } from "../clients/harness/target.ts";
 import { newKafka } from "../clients/js/kafka.ts";
-import { root } from "../support/install.mjs";
 import { temporaryDirectory } from "../support/processes.mjs";
 
 export type Implementation = "steplog" | "kafka";

@@ -3,8 +3,8 @@
 import { cpSync, readFileSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
+import { root } from "../../www/scripts/root.mjs";
 import { run } from "../support/experiments.mjs";
-import { root } from "../support/install.mjs";
 import { oracle, oracleHome, startKafka, temporaryDirectory } from "../support/processes.mjs";
 
 const PORT = Number(process.env["ORACLE_PORT"] ?? 21392);

@@ -7,8 +7,8 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { Kafka, logLevel } from "kafkajs";
 
+import { root } from "../../www/scripts/root.mjs";
 import { serveSite } from "../../www/scripts/static-server.ts";
-import { root } from "../support/install.mjs";
 import { isWindows } from "../support/platform.mjs";
 import { expect, expectLessonRuns, expectPlaygroundRuns, printedUrl, test } from "./fixtures.ts";
 import { bin, newDirectory, project, start, steplog } from "./project.ts";

@@ -2,7 +2,7 @@
 import { cpSync, mkdtempSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
-import { root } from "../support/install.mjs";
+import { root } from "../../www/scripts/root.mjs";
 import { isWindows } from "../support/platform.mjs";
 import { expect, test } from "./fixtures.ts";
 import { jsonFields } from "./json-fields.ts";

@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import { cpSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 
-import { root } from "../support/install.mjs";
+import { root } from "../../www/scripts/root.mjs";
 import { expect, test } from "./fixtures.ts";
 import { installed, npm, project, run, tsc } from "./project.ts";
 

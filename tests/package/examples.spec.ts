@@ -3,8 +3,8 @@ import { appendFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Locator, Page } from "@playwright/test";
 
+import { root } from "../../www/scripts/root.mjs";
 import { HTML_LAB, MARKDOWN_LAB } from "../support/doc-examples.ts";
-import { root } from "../support/install.mjs";
 import { findOnPath } from "../support/platform.mjs";
 import { SUB_PATH, expect, expectLessonRuns, expectPlaygroundRuns, printedUrl, test } from "./fixtures.ts";
 import { installExample, npm, run } from "./project.ts";

@@ -3,7 +3,7 @@ import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } fr
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 
-import { root } from "../support/install.mjs";
+import { root } from "../../www/scripts/root.mjs";
 import { expect, test } from "./fixtures.ts";
 import { newDirectory, npm, run } from "./project.ts";
 

@@ -4,8 +4,8 @@ import { once } from "node:events";
 import { cpSync, mkdtempSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 
-import { root } from "../support/install.mjs";
-import { spawnable } from "../support/platform.mjs";
+import { root } from "../../www/scripts/root.mjs";
+import { spawnable } from "../../www/scripts/spawnable.mjs";
 
 export const tarball = process.env["STEPLOG_TARBALL"] ?? "";
 /** It has nothing but the package. */

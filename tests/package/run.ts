@@ -6,7 +6,8 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-import { chromium, root } from "../support/install.mjs";
+import { root } from "../../www/scripts/root.mjs";
+import { chromium } from "../support/install.mjs";
 import { npm } from "./project.ts";
 
 if (!existsSync(join(root, "dist/bin.js"))) {

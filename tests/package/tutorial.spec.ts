@@ -2,7 +2,7 @@
 import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-import { root } from "../support/install.mjs";
+import { root } from "../../www/scripts/root.mjs";
 import { isWindows } from "../support/platform.mjs";
 import { expect, printedUrl, test } from "./fixtures.ts";
 import { bin, newDirectory, run, tarball } from "./project.ts";

@@ -5,7 +5,7 @@ import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { test } from "node:test";
 import { pathToFileURL } from "node:url";
-import { root } from "../support/install.mjs";
+import { root } from "../../www/scripts/root.mjs";
 import { temporaryDirectory } from "../support/processes.mjs";
 
 const scratch = temporaryDirectory("scripts");
@@ -27,7 +27,7 @@ function node(args, { platform = process.platform, ...variables } = {}) {
   return spawnSync(process.execPath, ["--import", pretend, ...args], { cwd: root, env, encoding: "utf8" });
 }
 
-/** Calls an export of a module in tests/support, and prints the result. */
+/** Calls an export of a module, given by its path from tests/support, and prints the result. */
 function call(module, expression, options) {
   const url = JSON.stringify(pathToFileURL(join(root, "tests/support", module)));
   const program = `console.log(String((await import(${url})).${expression}))`;
@@ -72,7 +72,7 @@ test("without apt, the message says what to install", () => {
 test("on Windows npm and npx run as scripts", () => {
   const npm = directoryWith("npm-cli.js", "npx-cli.js");
   const options = { platform: "win32", npm_execpath: join(npm, "npm-cli.js") };
-  const { stdout } = call("platform.mjs", 'spawnable("npx", ["eslint"])', options);
+  const { stdout } = call("../../www/scripts/spawnable.mjs", 'spawnable("npx", ["eslint"])', options);
   assert.equal(stdout.trim(), [process.execPath, join(npm, "npx-cli.js"), "eslint"].join());
 });
 

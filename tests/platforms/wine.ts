@@ -9,6 +9,7 @@ import { afterEach, test } from "node:test";
 import { parseArgs } from "node:util";
 
 import { run as build, targetDirectory } from "../../www/scripts/command.js";
+import * as toolchain from "../../www/scripts/toolchain.mjs";
 import { type Program, eventually, killPrograms, run } from "../clients/harness/program.js";
 import * as install from "../support/install.mjs";
 import { requireLinux } from "../support/platform.mjs";
@@ -16,7 +17,7 @@ import { onDriveC, startWine, wine } from "./wine-prefix.js";
 
 const { values } = parseArgs({ options: { binary: { type: "string" }, "linux-binary": { type: "string" } } });
 requireLinux("npm run test:wine", "Wine");
-install.rust();
+toolchain.rust();
 install.wine();
 install.kcat();
 const BUILD = ["build", "--bin", "steplog"];

@@ -3,15 +3,15 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { root } from "../../www/scripts/root.mjs";
 import { buildSteplog, steplog } from "../support/binary.mjs";
-import * as install from "../support/install.mjs";
 
 const args = process.argv.slice(2);
 buildSteplog();
-const run = (command, ...args) => spawnSync(command, args, { cwd: install.root, stdio: "inherit" }).status ?? 1;
+const run = (command, ...args) => spawnSync(command, args, { cwd: root, stdio: "inherit" }).status ?? 1;
 
 if (args[0] === "--open") {
-  const folder = join(install.root, "target/simulation", `seed-${args[1]}`);
+  const folder = join(root, "target/simulation", `seed-${args[1]}`);
   mkdirSync(folder, { recursive: true });
   const file = join(folder, "experiment.toml");
   writeFileSync(file, execFileSync(steplog, ["simulate", "--print", ...args.slice(1)]));

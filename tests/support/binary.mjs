@@ -1,7 +1,8 @@
 // The native binary that the suites test: the `quick` build, unless STEPLOG_BINARY names another.
 import { spawnSync } from "node:child_process";
 import { join, resolve } from "node:path";
-import { root, rust } from "./install.mjs";
+import { root } from "../../www/scripts/root.mjs";
+import { rust } from "../../www/scripts/toolchain.mjs";
 import { executable } from "./platform.mjs";
 
 /** A program of this Cargo profile, such as `examples/codec`. */

@@ -2,8 +2,8 @@
 import { spawn, spawnSync } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
+import { root } from "../../www/scripts/root.mjs";
 import { steplog } from "./binary.mjs";
-import { root } from "./install.mjs";
 
 export const experiments = readdirSync(join(root, "tests/experiments"), { withFileTypes: true })
   .filter((entry) => entry.isDirectory())

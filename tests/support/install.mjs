@@ -1,30 +1,9 @@
-// What a fresh machine lacks, and how it gets it. Every function checks first and installs only what is missing.
-// Used by `npm start`, `npm test` and the longer commands; nothing here is needed twice.
-import { spawnSync } from "node:child_process";
-import { existsSync, readFileSync } from "node:fs";
-import { homedir } from "node:os";
-import { delimiter, dirname, join } from "node:path";
-import { fileURLToPath } from "node:url";
+// Installs the tools that only tests need. Each function installs only what is missing.
+import { install, rustTargets, version } from "../../www/scripts/toolchain.mjs";
 import { findChromedriver, findChromium, findFirefox, findWebKitDriver } from "./browsers.mjs";
-import { exitUnsupported, findOnPath, isRoot, requireLinux, spawnable } from "./platform.mjs";
-
-export const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
-const cargoBin = join(process.env.CARGO_HOME ?? join(homedir(), ".cargo"), "bin");
-process.env.PATH = `${process.env.PATH}${delimiter}${cargoBin}`;
+import { exitUnsupported, findOnPath, isRoot, requireLinux } from "./platform.mjs";
 
 const WASM_BINDGEN = "0.2.130"; // the same as in Cargo.toml: the runner and the library must agree
-
-/** The program's first line of version output, or null if it cannot be run. */
-function version(program, ...args) {
-  const result = spawnSync(program, args.length ? args : ["--version"], { encoding: "utf8" });
-  return result.status === 0 ? `${result.stdout}${result.stderr}`.split("\n")[0] : null;
-}
-
-function install(what, command, ...args) {
-  console.log(`installing ${what} (once): ${command} ${args.join(" ")}`);
-  const result = spawnSync(...spawnable(command, args), { cwd: root, stdio: ["ignore", "inherit", "inherit"] });
-  if (result.status !== 0) throw new Error(`could not install ${what}; install it by hand and run this again`);
-}
 
 /** `elsewhere` says how to install it on a system without apt. */
 function apt(what, packages, elsewhere) {
@@ -33,18 +12,6 @@ function apt(what, packages, elsewhere) {
     exitUnsupported(`Missing: ${what}. ${elsewhere}\nOn Debian or Ubuntu: apt-get install ${packages.join(" ")}`);
   install("the package lists", ...commands, "update", "-qq");
   install(what, ...commands, "install", "-y", "-qq", "--no-install-recommends", ...packages);
-}
-
-function rustTargets(...wanted) {
-  const targets = spawnSync("rustup", ["target", "list", "--installed"], { cwd: root, encoding: "utf8" });
-  const missing = targets.status === 0 ? wanted.filter((target) => !targets.stdout.includes(target)) : [];
-  for (const target of missing) install(`the target ${target}`, "rustup", "target", "add", target);
-}
-
-/** Rust with the page's target. rust-toolchain.toml names both, so rustup fetches them by itself. */
-export function rust() {
-  if (!version("cargo")) throw new Error("Rust is missing: install rustup from https://rustup.rs and run this again");
-  rustTargets("wasm32-unknown-unknown");
 }
 
 export const WINDOWS_TARGET = "x86_64-pc-windows-gnu";
@@ -61,15 +28,6 @@ export function wine() {
   rustTargets(WINDOWS_TARGET);
   if (!["wine", "wineserver", "x86_64-w64-mingw32-gcc"].every((program) => findOnPath(program)))
     apt("Wine and MinGW-w64", ["wine", "wine64", "gcc-mingw-w64-x86-64"], "Install both with your package manager.");
-}
-
-/** The npm packages of package-lock.json. Compares versions, because every checkout changes file times. */
-export function packages() {
-  const read = (...path) => existsSync(join(root, ...path)) && JSON.parse(readFileSync(join(root, ...path), "utf8"));
-  const missing = ([path, { version, optional }]) =>
-    path && !optional && read(path, "package.json").version !== version;
-  if (Object.entries(read("package-lock.json").packages).some(missing))
-    install("npm packages", "npm", "ci", "--no-audit", "--no-fund");
 }
 
 /** Returns the path of Chromium or Chrome. */

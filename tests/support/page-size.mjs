@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
-import { root } from "./install.mjs";
+import { root } from "../../www/scripts/root.mjs";
 
 /** The budget for the gzipped engine, which the benchmark reports, and the size at which a test fails. */
 export const ENGINE_KB_GOAL = 2000;

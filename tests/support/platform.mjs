@@ -1,6 +1,6 @@
-// What the scripts need to know about the operating system: how to find and start programs, and what cannot run here.
-import { accessSync, constants, existsSync, statSync } from "node:fs";
-import { delimiter, dirname, join } from "node:path";
+// Detects the operating system, finds programs, and exits when a suite is not supported.
+import { accessSync, constants, statSync } from "node:fs";
+import { delimiter, join } from "node:path";
 
 export const isWindows = process.platform === "win32";
 export const isLinux = process.platform === "linux";
@@ -25,22 +25,6 @@ export function isProgram(path) {
 export function findOnPath(...names) {
   const directories = (process.env.PATH ?? "").split(delimiter).filter(Boolean);
   return names.flatMap((name) => directories.map((directory) => join(directory, executable(name)))).find(isProgram);
-}
-
-/**
- * The program and arguments to spawn without a shell. On Windows npm and npx are batch files, which Node does not spawn.
- * @returns {[string, string[]]}
- */
-export function spawnable(program, args) {
-  if (program === "node") return [process.execPath, args];
-  if (!isWindows || !["npm", "npx"].includes(program)) return [program, args];
-  const directories = [
-    dirname(process.env.npm_execpath ?? ""),
-    join(dirname(process.execPath), "node_modules/npm/bin"),
-  ];
-  const script = directories.map((directory) => join(directory, `${program}-cli.js`)).find(existsSync);
-  if (!script) throw new Error(`cannot find ${program}-cli.js. Start this script with npm.`);
-  return [process.execPath, [script, ...args]];
 }
 
 /**

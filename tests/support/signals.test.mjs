@@ -5,7 +5,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { pathToFileURL } from "node:url";
-import { root } from "./install.mjs";
+import { root } from "../../www/scripts/root.mjs";
 
 const program = `
   const { temporaryDirectory } = await import(${JSON.stringify(pathToFileURL(join(root, "tests/support/processes.mjs")))});

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 
 import { Session, initSync } from "../../www/pkg/steplog.js";
-import { root } from "../support/install.mjs";
+import { root } from "../../www/scripts/root.mjs";
 
 test("50 setting changes need about as much memory as 5", () => {
   const { memory } = initSync({ module: readFileSync(join(root, "www/pkg/steplog_bg.wasm")) });

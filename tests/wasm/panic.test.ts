@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 
 import { Session, initSync } from "../../www/pkg/steplog.js";
-import { root } from "../support/install.mjs";
+import { root } from "../../www/scripts/root.mjs";
 
 test("a panic is thrown and logged with its message", (t) => {
   const log = t.mock.method(console, "error", () => undefined);

@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { pathToFileURL } from "node:url";
 
 import type * as Engine from "../../www/pkg/steplog.js";
-import { root } from "../support/install.mjs";
+import { root } from "../../www/scripts/root.mjs";
 
 const WAIT_US = 40_000_000;
 

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 
 import * as reader from "../../www/pkg/steplog.js";
-import { root } from "../support/install.mjs";
+import { root } from "../../www/scripts/root.mjs";
 
 const read = (path: string): Buffer => readFileSync(join(root, path));
 const source = read("tests/experiments/acks-1-loss/experiment.toml").toString();

@@ -4,9 +4,10 @@ import { spawnSync } from "node:child_process";
 import { cpSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
+import { root } from "../../www/scripts/root.mjs";
 import { sandboxArguments } from "../support/browsers.mjs";
 import { SEEDS, experiments, run } from "../support/experiments.mjs";
-import { chromedriver, chromium, root } from "../support/install.mjs";
+import { chromedriver, chromium } from "../support/install.mjs";
 
 async function nativeReport(name: string, seed: number): Promise<unknown> {
   const { report, stderr } = await run(name, "--seed", seed);

@@ -6,13 +6,13 @@ import { test } from "node:test";
 import { gunzipSync } from "node:zlib";
 
 import { Session, type Shot } from "../../www/pkg/steplog.js";
+import { root } from "../../www/scripts/root.mjs";
 import { storyboardDirectory } from "../../www/scripts/storyboards.js";
 import { knobChoices } from "../../www/src/bin/storyboard-file.js";
 import { loadEngine } from "../../www/src/bin/experiment.js";
 import { narrow } from "../../www/src/lab/narrow.js";
 import { phasesOf } from "../../www/src/lab/step-animation.js";
 import type { Storyboard, StoryboardIndex } from "../../www/src/lab/storyboards.js";
-import { root } from "../support/install.mjs";
 
 loadEngine();
 const { lessons } = JSON.parse(readFileSync(join(storyboardDirectory, "index.json"), "utf8")) as StoryboardIndex;

@@ -5,12 +5,12 @@ import { join } from "node:path";
 import { test } from "node:test";
 
 import * as engine from "../../www/pkg/steplog.js";
+import { root } from "../../www/scripts/root.mjs";
 import { CONSOLE_HINTS } from "../../www/src/messages/engine/console.js";
 import { FILE_ERRORS } from "../../www/src/messages/engine/file.js";
 import { PROGRAM_ERRORS } from "../../www/src/messages/engine/program.js";
 import { RUN_ERRORS } from "../../www/src/messages/engine/run.js";
 import { toChinese } from "../../www/src/messages/engine/translate.js";
-import { root } from "../support/install.mjs";
 
 const read = (path: string): string => readFileSync(join(root, path), "utf8");
 

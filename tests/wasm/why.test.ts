@@ -6,10 +6,10 @@ import { test } from "node:test";
 
 import * as codecs from "../../www/pkg/codecs.js";
 import { Session, initSync, setCodecs, type RecordView, type Scene, type Why } from "../../www/pkg/steplog.js";
+import { root } from "../../www/scripts/root.mjs";
 import type { Catalog } from "../../www/src/site/catalog.js";
 import { whyQuery } from "../../www/src/views/why/why-query.js";
 import { causeSentence, linkText } from "../../www/src/views/why/why-text.js";
-import { root } from "../support/install.mjs";
 
 const read = (path: string): Buffer => readFileSync(join(root, "www", path));
 initSync({ module: read("pkg/steplog_bg.wasm") });

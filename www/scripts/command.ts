@@ -4,8 +4,8 @@ import { once } from "node:events";
 import { constants, setPriority } from "node:os";
 import { resolve } from "node:path";
 
-import { root } from "../../tests/support/install.mjs";
-import { spawnable } from "../../tests/support/platform.mjs";
+import { root } from "./root.mjs";
+import { spawnable } from "./spawnable.mjs";
 
 export const targetDirectory = resolve(root, process.env["CARGO_TARGET_DIR"] ?? "target");
 

@@ -3,13 +3,13 @@
 import { existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-import { root } from "../../tests/support/install.mjs";
 import { type CompiledExperiment, compileCatalog } from "../pkg/steplog.js";
 import { didYouMean } from "../src/bin/command.js";
 import { experimentName, readExperiment } from "../src/bin/experiment-file.js";
 import { loadEngine } from "../src/bin/experiment.js";
 import type { Catalog, Entry } from "../src/site/catalog.js";
 import { readGroups } from "./lesson-groups.js";
+import { root } from "./root.mjs";
 import { experimentIndexes } from "./search.js";
 import { inContext } from "./toml-file.js";
 

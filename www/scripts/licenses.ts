@@ -4,7 +4,7 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 
-import { root } from "../../tests/support/install.mjs";
+import { root } from "./root.mjs";
 
 export const rustLicenses = join(root, "www/pkg/licenses.md");
 

@@ -4,10 +4,10 @@ import { join, relative } from "node:path";
 import { type InputOptions, type OutputOptions, rolldown } from "rolldown";
 import { type Rolldown, build } from "vite";
 
-import { root } from "../../tests/support/install.mjs";
 import { dataFiles } from "../src/bin/site-files.js";
 import { run } from "./command.js";
 import { emitDeclarations } from "./declarations.js";
+import { root } from "./root.mjs";
 
 const www = join(root, "www");
 const dist = join(root, "dist");

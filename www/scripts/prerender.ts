@@ -5,11 +5,11 @@ import { dirname, join, relative } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { type Plugin, createServer } from "vite";
 
-import { root } from "../../tests/support/install.mjs";
 import { messageOf } from "../src/error-message.js";
 import { escape } from "../src/escape-html.js";
 import type { Language } from "../src/messages/language.js";
 import type { StaticLab } from "../src/site/static-lab.js";
+import { root } from "./root.mjs";
 
 type Renderer = typeof import("../src/site/static-lab.js");
 type Attributes = Record<string, string>;

@@ -3,7 +3,6 @@ import { readFileSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";
 
-import { root } from "../../tests/support/install.mjs";
 import { didYouMean } from "../src/bin/command.js";
 import type { Language } from "../src/messages/language.js";
 import type { BookSections } from "../src/site/book-files.js";
@@ -12,6 +11,7 @@ import type { SearchDocument, SearchIndex } from "../src/site/search.js";
 import { plainText } from "./book/html.js";
 import { sectionsOf } from "./book/sections.js";
 import { narration } from "./narration.js";
+import { root } from "./root.mjs";
 import { inContext, parseToml } from "./toml-file.js";
 
 const WORDS_FILE = "book/search.toml";

@@ -5,11 +5,11 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { build } from "vite";
 
-import { root } from "../../tests/support/install.mjs";
 import { omggifLicense, rustLicenses } from "./licenses.js";
 import { buildPackage } from "./package.js";
 import { prerenderBook } from "./prerender.js";
 import { step } from "./progress.js";
+import { root } from "./root.mjs";
 import { indexBook } from "./search.js";
 import { unlessUpToDate } from "./up-to-date.js";
 import { bindWasm, compileWasm } from "./wasm.js";

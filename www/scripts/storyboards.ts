@@ -3,10 +3,10 @@ import { createHash } from "node:crypto";
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-import { root } from "../../tests/support/install.mjs";
 import type { CompiledExperiment } from "../pkg/steplog.js";
 import { storyboardFile } from "../src/bin/storyboard-file.js";
 import type { StoryboardIndex } from "../src/lab/storyboards.js";
+import { root } from "./root.mjs";
 
 export const storyboardDirectory = join(root, "www/public/storyboards");
 

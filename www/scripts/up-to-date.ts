@@ -3,8 +3,8 @@ import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 
-import { root } from "../../tests/support/install.mjs";
 import { targetDirectory } from "./command.js";
+import { root } from "./root.mjs";
 
 interface Dependencies {
   /** Files and directories, relative to the repository. */

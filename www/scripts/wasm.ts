@@ -3,9 +3,9 @@ import { rmSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
 
-import { root } from "../../tests/support/install.mjs";
 import { run, targetDirectory } from "./command.js";
 import { writeRustLicenses } from "./licenses.js";
+import { root } from "./root.mjs";
 import { unlessUpToDate } from "./up-to-date.js";
 import { xtask } from "./xtask.js";
 

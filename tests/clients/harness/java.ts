@@ -3,7 +3,7 @@ import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, readdirSync, renameSync } from "node:fs";
 import { join } from "node:path";
-import { root } from "../../support/install.mjs";
+import { root } from "../../../www/scripts/root.mjs";
 import { oracle, oracleHome } from "../../support/processes.mjs";
 import { home } from "../installed.mjs";
 import type { Command } from "./program.ts";

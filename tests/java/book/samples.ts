@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
-import { root } from "../../support/install.mjs";
+import { root } from "../../../www/scripts/root.mjs";
 
 export interface Sample {
   page: string;

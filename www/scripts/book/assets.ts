@@ -2,8 +2,8 @@
 import { join } from "node:path";
 import { type Rolldown, build } from "vite";
 
-import { root } from "../../../tests/support/install.mjs";
 import { noPreloadHelper } from "../no-preload-helper.js";
+import { root } from "../root.mjs";
 
 /** File names in the directory above the two books. */
 export interface Assets {

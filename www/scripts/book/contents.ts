@@ -2,9 +2,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
-import { root } from "../../../tests/support/install.mjs";
 import { escape } from "../../src/escape-html.js";
 import type { Language } from "../../src/messages/language.js";
+import { root } from "../root.mjs";
 
 export interface Link {
   /** Relative to the book of its language. */

@@ -3,9 +3,9 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";
 
-import { root } from "../../../tests/support/install.mjs";
 import { escape } from "../../src/escape-html.js";
 import type { Language } from "../../src/messages/language.js";
+import { root } from "../root.mjs";
 import { inContext } from "../toml-file.js";
 
 const FILE = "tests/fixtures/broker/differences.json";

@@ -3,10 +3,10 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-import { root } from "../../../tests/support/install.mjs";
 import type { Language } from "../../src/messages/language.js";
 import type { BookSections } from "../../src/site/book-files.js";
 import type { Experiments } from "../experiments.js";
+import { root } from "../root.mjs";
 import { xtask } from "../xtask.js";
 import { bundleAssets } from "./assets.js";
 import { readContents } from "./contents.js";

@@ -4,9 +4,9 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";
 
-import { root } from "../../../tests/support/install.mjs";
 import { FinishedRun } from "../../pkg/steplog.js";
 import { type Experiments, findExperiment } from "../experiments.js";
+import { root } from "../root.mjs";
 import { bilingual, inContext, parseToml } from "../toml-file.js";
 import { cell, recorded } from "./recordings.js";
 import { TOOL_OUTPUT, consoleOutput, figureIn, recordedOutput, tool } from "./tool-output.js";

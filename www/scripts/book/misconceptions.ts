@@ -4,10 +4,10 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";
 
-import { root } from "../../../tests/support/install.mjs";
 import { escape } from "../../src/escape-html.js";
 import type { Language } from "../../src/messages/language.js";
 import { type Experiments, findExperiment } from "../experiments.js";
+import { root } from "../root.mjs";
 import { bilingual, inContext, parseToml } from "../toml-file.js";
 import { recorded } from "./recordings.js";
 

@@ -3,7 +3,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
-import { root } from "../../../tests/support/install.mjs";
+import { root } from "../root.mjs";
 import { inContext } from "../toml-file.js";
 
 const FACTS = "tests/oracle/facts";
