@@ -140,7 +140,7 @@ public class Load {
             .mapToDouble(entry -> (Double) entry.getValue().metricValue()).findAny().orElseThrow();
     }
 
-    /** Values of that size, of words and numbers, so that codecs have something to find: a third is left. */
+    /** Values of this size, made of words and numbers, which compress to about a third. */
     static byte[][] texts(int size) {
         Random random = new Random(1);
         String[] words = random.ints(2000, 3, 10).mapToObj(n -> random.ints(n, 'a', 'z' + 1)

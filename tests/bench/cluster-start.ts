@@ -1,4 +1,4 @@
-// How long the npm package takes from its import to a cluster that is ready, each time in a new Node process.
+// The time from importing the npm package to a ready cluster, each time in a new Node process.
 import { execFileSync } from "node:child_process";
 
 import { root } from "../../www/scripts/root.mjs";

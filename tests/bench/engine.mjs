@@ -1,4 +1,4 @@
-// How fast the simulator is, as machine code: all experiments, one after the other, on one core.
+// The speed of the native simulator: all experiments in sequence, on one core.
 import { execFileSync } from "node:child_process";
 import { built } from "../support/binary.mjs";
 

@@ -1,4 +1,4 @@
-// `npm run bench`: the budgets, measured. Prints ratios beside Apache Kafka 4.3.0; nothing here can fail a test.
+// `npm run bench`: measures the performance budgets, and prints ratios to Apache Kafka 4.3.0. It fails no test.
 // docs/benchmarks.md lists the options.
 import { spawnSync } from "node:child_process";
 import { parseArgs } from "node:util";

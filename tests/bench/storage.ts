@@ -223,7 +223,7 @@ async function logRows({ binary, runs }: Options, bytes: number): Promise<Row[]>
     return log.compact();
   });
   const unclean = { ours: median(recoveries.steplog), theirs: median(recoveries.kafka) };
-  // A difference below the noise of a start is no measurement.
+  // A difference below the noise of the startup time is not meaningful.
   const positive = (ms: number) => (ms > 0 ? ms : NaN);
   const recovery = { ours: positive(unclean.ours - clean.ms.ours), theirs: positive(unclean.theirs - clean.ms.theirs) };
   const sizes: [string, string] = [smallLabel, label(log)];

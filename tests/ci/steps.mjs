@@ -1,9 +1,9 @@
-// Runs the checks of the project two at a time, shows what they print, and sums up what they counted.
+// Runs the project's checks two at a time, prints their output, and sums their test counts.
 import { spawn } from "node:child_process";
 import { root } from "../../www/scripts/root.mjs";
 import { spawnable } from "../../www/scripts/spawnable.mjs";
 
-/** What the runners that we use print at their end, as [passed, failed] of one match. */
+/** The summary lines of the test runners. `read` returns [passed, failed] for one match. */
 const COUNTS = [
   { of: /^test result: \w+\. (\d+) passed; (\d+) failed/gm, read: (m) => [Number(m[1]), Number(m[2])] }, // cargo, wasm-bindgen-test
   { of: /^(?:#|ℹ) pass (\d+)$/gm, read: (m) => [Number(m[1]), 0] }, // node --test
@@ -79,8 +79,8 @@ async function schedule(checks) {
 }
 
 /**
- * A check is `{ name, command: [program, ...args], needs: [check…], env?, counts? }`. With `counts` its output
- * must hold a runner's closing line, and those tests are counted; without, the check itself counts as one.
+ * A check is `{ name, command: [program, ...args], needs: [check…], env?, counts? }`. With `counts`, its output must
+ * contain a runner's summary line, whose tests are counted. Otherwise the check counts as one test.
  */
 export async function runAll(checks) {
   const results = [...(await schedule(checks))];

@@ -1,5 +1,5 @@
-// Apache Kafka 4.3.0's own tools on three brokers and a controller, step by step, while brokers die and come back. Ours must make
-// them print what Kafka's cluster makes them print: `tests/oracle/facts/cluster-tools.json`, written by
+// Runs Apache Kafka 4.3.0's own tools on three brokers and a controller, while brokers crash and restart. They must
+// print the same on our cluster as on Kafka's: `tests/oracle/facts/cluster-tools.json`, written by
 //   node tests/clients/cluster-tools.mjs --record
 import { spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
@@ -13,12 +13,12 @@ const FACTS = join(root, "tests/oracle/facts/cluster-tools.json");
 const SETTINGS = {
   "broker.heartbeat.interval.ms": 500,
   "broker.session.timeout.ms": 3000,
-  // Which would otherwise give leaders back at any moment.
+  // Otherwise leadership could move back to the preferred replica at any time.
   "auto.leader.rebalance.enable": false,
 };
 const IN_SYNC_MS_MAX = 60_000;
 
-/** What differs from run to run: ids, addresses, directories, times, and where the metadata log ends. */
+/** Values that differ between runs: ids, addresses, directories, times, and the metadata log's end offset. */
 const VARYING = [
   [/^\tat .*\n/gm, ""],
   [/^\[[-\d]+ [:,\d]+\] /gm, ""],
@@ -30,7 +30,7 @@ const VARYING = [
   [/^(\d+) +\t\S+ *\t.*\t(Leader|Follower|Observer)\s*$/gm, "$1 … $2"],
 ];
 
-/** Who observes a quorum is told in any order. */
+/** A quorum's observers are listed in any order. */
 const sorted = (lines) => lines.toSorted();
 const observersSorted = (lines) =>
   lines.map((line) =>
@@ -47,7 +47,7 @@ const observersSorted = (lines) =>
 async function* steps({ address, ask }) {
   const at = ["--bootstrap-server", address];
   const told = (name, args) => {
-    // This one wants its command first.
+    // kafka-cluster requires its subcommand first.
     const { status, stdout, stderr } = runTool(name, name === "cluster" ? [...args, ...at] : [...at, ...args]);
     const text = `${stdout}${stderr}`.trimEnd() + (status === 0 ? "" : `\n[exit ${status}]`);
     return VARYING.reduce((text, [pattern, instead]) => text.replaceAll(pattern, instead), text).split("\n");
@@ -58,7 +58,7 @@ async function* steps({ address, ask }) {
     const { stdout } = spawnSync("kcat", ["-b", address, "-L", "-t", "orders", "-J"], { encoding: "utf8" });
     return JSON.parse(stdout || '{"topics": [{"partitions": []}]}').topics[0].partitions;
   };
-  /** Until these are the brokers that are in sync, in every partition that they have a replica of. */
+  /** Waits until exactly these brokers are in sync, in every partition that they have a replica of. */
   const inSync = async (...brokers) => {
     const holds = ({ replicas, isrs, leader }) =>
       leader > 0 &&
@@ -163,7 +163,7 @@ async function* steps({ address, ask }) {
     "--add-config",
     "log.retention.ms=2000000",
   );
-  // Before one broker is told otherwise, for any may answer this.
+  // Before one broker's config is changed, since any broker may handle this request.
   yield step("configs --describe, topic", "configs", "--describe", ...orders);
   yield step(
     "configs --alter, one broker",
@@ -185,7 +185,7 @@ async function* steps({ address, ask }) {
   yield step("topics --list", "topics", "--list");
 }
 
-/** Rows as `toolRows` gives them, on a cluster of ours. */
+/** Runs the steps on a steplog cluster, and yields rows like those of `toolRows`. */
 export async function* clusterToolRows(binary) {
   const recorded = new Map(JSON.parse(readFileSync(FACTS, "utf8")).steps.map(({ what, printed }) => [what, printed]));
   const directory = join(temporaryDirectory("cluster-tools"), "cluster");

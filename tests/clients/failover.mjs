@@ -1,15 +1,15 @@
-// Every client on a cluster of three while the leader of what it sends and reads is killed: all 2,000 records must come, once and
+// Runs each client on a cluster of three, and kills the leader of its partition. All 2,000 records must arrive once and
 // in order.
 import { spawn, spawnSync } from "node:child_process";
 import { kcatFailOver } from "./kcat.mjs";
 
-/** So many records are there when the leader dies. */
+/** The number of records in the log when the leader is killed. */
 const BEFORE = 300;
 const PATIENCE_MS = 60_000;
 
 const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 
-/** What a program prints until it ends. */
+/** Runs a program to its end and returns its output. */
 async function output([file, ...args]) {
   const child = spawn(file, args, { stdio: ["ignore", "pipe", "pipe"], timeout: 2 * PATIENCE_MS });
   let [stdout, stderr] = ["", ""];
@@ -19,7 +19,7 @@ async function output([file, ...args]) {
   return { status, stdout, stderr };
 }
 
-/** Kills the leader of the topic's partition once some records are there; gives its id. */
+/** Kills the leader of the topic's partition once it has some records, and returns its id. */
 async function killLeader(cluster, topic) {
   const kcat = (...args) => spawnSync("kcat", ["-b", cluster.address, ...args], { encoding: "utf8" }).stdout;
   const end = () => Number(/offset (\d+)/.exec(kcat("-Q", "-t", `${topic}:0:-1`))?.[1] ?? 0);
@@ -33,7 +33,7 @@ async function killLeader(cluster, topic) {
   return leader;
 }
 
-/** The row of one client; `command(address, topic)` is its program. Without it the client is kcat. */
+/** Returns the row of one client. `command(address, topic)` gives its program; the default is kcat. */
 export async function failOver(cluster, topic, command) {
   const ran = command ? output(command(cluster.address, topic)) : kcatFailOver(cluster.address, topic);
   const what = "the leader dies";

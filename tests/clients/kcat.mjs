@@ -1,4 +1,4 @@
-// kcat against our broker, and as the reader of what clients sent that read only in groups.
+// Tests kcat against our broker. It also reads back the records of clients that consume only in groups.
 import { spawn, spawnSync } from "node:child_process";
 import { digest, records } from "./records.mjs";
 
@@ -12,7 +12,7 @@ function kcat(bootstrap, args, input) {
   return result.stdout.toString();
 }
 
-/** Partition 0 from its beginning: number and SHA-256 of the records' lines. */
+/** Reads partition 0 from the beginning. Returns the number of records and the SHA-256 of their lines. */
 export function readByKcat(bootstrap, topic) {
   return digestOf(kcat(bootstrap, ["-C", "-t", topic, "-p", "0", "-o", "beginning", "-e", "-q", "-J"]));
 }
@@ -27,14 +27,14 @@ function digestOf(lines) {
   return digest(read.map(({ key, payload, headers }) => ({ key, value: payload, headers: pairs(headers) })));
 }
 
-/** What kcat can say on its command line: an empty key or value is null, and all records have the same header. */
+/** Records that kcat's command line can express: an empty key or value is null, and all have the same header. */
 export function* kcatRecords(count) {
   for (const { key, value } of records(count)) yield { key, value, headers: [["h", "1"]] };
 }
 
 const sent = ({ key, value }) => `${key ?? ""}\t${value ?? ""}\n`;
 
-/** Sends one record after the other, and reads them at the same time: meanwhile the leader is killed. */
+/** Produces records one at a time and consumes them concurrently, while the leader is killed. */
 export async function kcatFailOver(bootstrap, topic) {
   const start = (...args) =>
     spawn("kcat", ["-b", bootstrap, "-t", topic, "-p", "0", ...args], {
@@ -55,7 +55,7 @@ export async function kcatFailOver(bootstrap, topic) {
   return digestOf(read);
 }
 
-/** The topics that must be there: kcat makes none. */
+/** The topics to create first, since kcat creates none. */
 export const topics = ["idempotent", "large", ...CODECS.flatMap((codec) => ACKS.map((acks) => `${codec}-${acks}`))].map(
   (name) => `kcat-${name}`,
 );

@@ -1,7 +1,7 @@
-// The records that every client sends, and how what was read is told: a line a record, and the SHA-256 of the lines.
+// The records that every client sends, and their digest: one line per record, and the SHA-256 of the lines.
 import { createHash } from "node:crypto";
 
-/** Keys, values and headers of every kind: with and without, null and not. */
+/** Records with and without keys, values and headers, including a null header value. */
 export function* records(count) {
   for (let i = 0; i < count; i += 1) {
     const key = i % 4 === 0 ? null : `k${i}`;
@@ -30,7 +30,7 @@ export function line({ key, value, headers }) {
   return `${text("k:", key)}\t${text("v:", value)}\t${told.join(",")}\n`;
 }
 
-/** How many records, and the SHA-256 of their lines. */
+/** The number of records, and the SHA-256 of their lines. */
 export function digest(list) {
   const hash = createHash("sha256");
   let count = 0;

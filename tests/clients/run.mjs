@@ -76,7 +76,7 @@ requireKnown("client or program", positionals, suites.flatMap(namesOf));
 install.java();
 install.kcat();
 if (values.binary === steplog) buildSteplog();
-/** What must have been read, by what was asked. kafkajs has no null headers, kcat the same header in all records. */
+/** The records that a row must read. kafkajs has no null headers, and kcat sends the same header in all records. */
 function expected(client, what) {
   const simple = {
     kcat: kcatRecords,
@@ -90,7 +90,7 @@ function expected(client, what) {
   return digest(kind(what === "idempotent, 100,000 records" ? 100_000 : 2_000));
 }
 
-/** What a row came to: "ok", "–" where the client does not offer it, or what is wrong. */
+/** A row's result: "ok", "–" if the client does not support it, or the error. */
 function judge(client, row, address) {
   if (row.missing) return { cell: "–" };
   if (row.error !== undefined) return { cell: "FAILED", why: row.error };
@@ -107,7 +107,7 @@ function judge(client, row, address) {
   return { cell: "ok" };
 }
 
-/** Columns by spaces, a row for each thing that was asked; nothing if nothing was. */
+/** Prints an aligned table with one row per check, or nothing if there are no checks. */
 function printTable(columns, rows) {
   const lines = [
     ["", ...columns],

@@ -18,7 +18,7 @@ export function runTool(name, args, input) {
   });
 }
 
-/** Runs a tool and gives what it printed; its complaints are in the error. */
+/** Runs a tool and returns its output. If it fails, the error contains its messages. */
 function tool(name, args, input) {
   const result = runTool(name, args, input);
   if (result.status !== 0)

@@ -20,7 +20,7 @@ const SETTINGS = {
   "log.flush.offset.checkpoint.interval.ms": 500,
 };
 
-/** The log directory as the page's console names it. */
+/** The log directory's path in the page's console. */
 const LOGS = "/tmp/kafka-logs";
 const SERVER = "--bootstrap-server localhost:9092";
 const describe = (group: string): string => `kafka-consumer-groups.sh ${SERVER} --describe --group ${group}`;

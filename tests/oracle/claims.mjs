@@ -1,4 +1,4 @@
-// `node tests/oracle/claims.mjs`: makes tests/oracle/facts/claims.json again, in three runs on fresh clusters.
+// `node tests/oracle/claims.mjs` records tests/oracle/facts/claims.json, from three runs on fresh clusters.
 import { spawnSync } from "node:child_process";
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -8,7 +8,7 @@ import { java, oracle, oracleHome } from "../support/processes.mjs";
 
 const RUNS = 3;
 const PORT = Number(process.env["ORACLE_PORT"] ?? 21292);
-/** Around the version in which the default of enable.idempotence changed, and where it is often thought to have. */
+/** The versions around the change of enable.idempotence's default, and those that it is often attributed to. */
 const VERSIONS = ["0.11.0.3", "1.1.1", "2.0.1", "2.8.2", "3.0.0", "3.0.1", "3.6.1", "4.3.0"];
 
 install.java();

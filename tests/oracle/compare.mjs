@@ -1,7 +1,7 @@
-// `npm run test:oracle [-- NAME…]`: our clients and our experiments against Apache Kafka 4.3.0. The experiment's cluster
-// section becomes the settings of `tests/oracle/kafka up`, and what befalls its nodes `--on` hooks.
+// `npm run test:oracle [-- NAME…]`: runs our clients and experiments against Apache Kafka 4.3.0. An experiment's
+// cluster section becomes the settings of `tests/oracle/kafka up`, and its node faults become `--on` hooks.
 // The name `directories` moves a data directory between the two brokers (directories.ts); `--binary` picks ours.
-// `npm run test:oracle -- --record NAME…` makes files of recorded facts again (record.mjs).
+// `npm run test:oracle -- --record NAME…` records files of facts again (record.mjs).
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
@@ -48,11 +48,11 @@ if (values.binary === undefined) buildSteplog();
 if (values.record !== undefined) process.exit((await record(wanted, PORT)) ? 0 : 1);
 const kafka = join(root, "tests/oracle/kafka");
 
-/** The commands that do to a node what an experiment's faults want. */
+/** The `--on` hooks that inject an experiment's node faults. */
 function hooks({ faults, topics }) {
   const powerCut = faults.map(({ what }) => what.Down?.how.PowerCut).find((cut) => cut !== undefined);
   const [all, ...names] = powerCut ? unflushed({ topics }, powerCut) : [];
-  // A number is asked for by its place, so that the run can see that it is heeded.
+  // An explicit count is passed as a placeholder, so that the runner can check that the hook uses it.
   const more = { "power-cut": [powerCut?.batches ? "{batches}" : all, ...names].join(" ") };
   return ["kill", "term", "power-cut", "disk-lost", "stop", "cont", "start"].flatMap((event) => [
     "--on",
@@ -60,7 +60,7 @@ function hooks({ faults, topics }) {
   ]);
 }
 
-/** An open port is not enough: until the controller has let a broker in, the others do not list it. */
+/** An open port is not enough: the other brokers do not list a broker until the controller has unfenced it. */
 async function untilAllServe(address) {
   const deadline = Date.now() + SERVE_MS_MAX;
   const serving = () => {

@@ -1,4 +1,4 @@
-// Moves one data directory back and forth between steplog and Apache Kafka. Each must find what the other left.
+// Moves one data directory back and forth between steplog and Apache Kafka. Each must read what the other wrote.
 import assert from "node:assert/strict";
 import { copyFileSync, existsSync, readdirSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -49,7 +49,7 @@ class Scenario {
     this.#producer = new Program([...command, node.address, "payments", "billing"]);
   }
 
-  /** The group resumes after the record of the turn before. */
+  /** The group resumes after the record of the previous round. */
   async group(number: number) {
     if (number === 0) await this.node.createTopic("plain", 1);
     await produce(this.node, "plain", 0, [`turn ${number}`]);
@@ -59,7 +59,7 @@ class Scenario {
     assert.equal((await readValues(this.node, "plain")).length, number + 1);
   }
 
-  /** Commits the transaction that the turn before left open, aborts one, and leaves another open. */
+  /** Commits the transaction that the previous round left open, aborts one, and leaves another open. */
   async transactions(number: number) {
     const send = async (...commands: string[]) => {
       for (const command of commands) assert.equal(await this.#producer.request(command), "ok");

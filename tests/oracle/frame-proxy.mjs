@@ -1,24 +1,24 @@
-// A proxy between Kafka's client and Kafka's broker that knows frames, for recording what an experiment's frame faults do to
-// Kafka itself: hold, cut before, cut after, send again, as docs/experiments.md says.
+// A frame-aware proxy between Kafka's client and broker, for recording the effect of frame faults on Kafka itself:
+// hold, cut before, cut after and send again, as defined in docs/experiments.md.
 import { connect, createServer } from "node:net";
 import { setTimeout as wait } from "node:timers/promises";
 
-/** Where a request's fields are, behind its size. */
+/** Byte positions in a request frame, including its size prefix. */
 const API_KEY = 4;
 const CORRELATION_ID = 8;
 const CLIENT_ID = 12;
-/** And a response's. */
+/** The position of a response's correlation id. */
 const ANSWERED_ID = 4;
 
 /**
- * A proxy in front of each broker, whose own ports are `brokers`. `faults` are the values of `Frame` in `steplog list --json`,
- * each with a unique `index`; frames are counted from `begin(index)` on.
+ * Starts a proxy for each port in `brokers`. `faults` are the values of `Frame` in `steplog list --json`, each with a
+ * unique `index`. A fault counts frames once `begin(index)` is called.
  */
 export async function frameProxies(faults, brokers) {
   const traps = faults.map((fault) => ({ ...fault, seen: 0, isCounting: false }));
   if (traps.some(({ client }) => client.Client === undefined))
     throw new Error("a fault of frames between nodes cannot be recorded");
-  /** What befalls this frame: an action and, in milliseconds, how long it takes. */
+  /** The fault that affects this frame: its action, and its duration in milliseconds. */
   const befalls =
     (node) =>
     (direction, { client, apiKey }) => {
@@ -48,7 +48,7 @@ export async function frameProxies(faults, brokers) {
   };
 }
 
-/** Carries one connection's frames until a cut stops it. */
+/** Forwards one connection's frames until it is cut. */
 function carry(client, broker, befalls) {
   /** Requests by correlation id. */
   const asked = new Map();
@@ -73,7 +73,7 @@ function carry(client, broker, befalls) {
     if (action === "SendAgain") broker.write(frame);
     broker.write(frame);
     if (action === "CutAfter") {
-      // It is to have taken effect: the broker's answer says so, and goes no further.
+      // The request must take effect, so wait for the broker's response and drop it.
       stopped = true;
       request.answered = () => stop(ms);
     }
@@ -91,7 +91,7 @@ function carry(client, broker, befalls) {
   });
 }
 
-/** Cuts what comes into frames; each waits for those before it. As in TCP, a close does not overtake a held frame. */
+/** Splits a stream into frames and handles them in order. As in TCP, a close does not overtake a held frame. */
 function inOrder(socket, close, handle) {
   let buffered = Buffer.alloc(0);
   let before = Promise.resolve();

@@ -1,5 +1,5 @@
-// Runs an experiment on Apache Kafka with Kafka's own clients (programs/experiment/), once: its programs, what its faults do
-// to nodes, its frame faults by proxies. Out: what the programs were told, and the batches that then lie in the leaders' files.
+// Runs an experiment once on Apache Kafka with Kafka's own clients (programs/experiment/): its programs, its node
+// faults, and its frame faults through proxies. Returns the programs' results and the batches in the leaders' files.
 import { spawn, spawnSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -11,13 +11,13 @@ import { javaCommand, oracle, oracleHome, temporaryDirectory } from "../support/
 const PROGRAM = "tests/oracle/programs/experiment";
 /** The node that `kafka up --controller` starts beside the brokers. */
 const CONTROLLER = 100;
-/** Several JVMs on one machine: they start sooner so, and have little to do. */
+/** Faster startup for several short-lived, mostly idle JVMs on one machine. */
 const LIGHT_JVM = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC";
 /** Experiments that run on one cluster at a time. Each is a JVM that mostly waits. */
 const CONCURRENCY = 3;
 const RUN_MS_MAX = 600_000;
 
-/** What `kafka up` needs to know of an experiment's cluster: brokers 1 to N, and node 100 if the controller is one of its own. */
+/** An experiment's cluster, for `kafka up`: brokers 1 to N, and node 100 if the controller is separate. */
 export function cluster({ name, nodes, features = {} }) {
   const brokers = nodes.filter(({ roles }) => roles.includes("broker"));
   const separate = nodes.filter(({ roles }) => !roles.includes("broker"));
@@ -135,7 +135,7 @@ function compiled(directory) {
   return [command, [...LIGHT_JVM.split(" "), ...options.slice(0, classPath + 1), "Experiment"]];
 }
 
-/** Does to a node what a fault wants, when it `begins` or `ends`. */
+/** Applies a fault to a node, when the fault `begins` or `ends`. */
 async function befall(experiment, harm, phase, node, act) {
   if (harm.Pause) return act(phase === "begins" ? "stop" : "cont", node);
   if (!harm.Down) throw new Error(`${experiment.name}: what befalls a link between brokers cannot be recorded`);
@@ -151,13 +151,13 @@ async function befall(experiment, harm, phase, node, act) {
   return act("kill", node);
 }
 
-/** How many batches a power cut takes, and of which topics: those that do not flush each. */
+/** The number of batches that a power cut loses, then the affected topics: those that do not flush every batch. */
 export function unflushed({ topics }, { batches }) {
   const names = topics.filter(({ config }) => config["flush.messages"] !== "1").map(({ name }) => name);
   return [String(batches ?? Number.MAX_SAFE_INTEGER), ...names];
 }
 
-/** `tests/oracle/kafka` without waiting in this thread, which has other steps to give. */
+/** Runs `tests/oracle/kafka` asynchronously, so that this thread can handle other faults meanwhile. */
 export function hook(port, ...args) {
   const env = { ...process.env, ORACLE_HOME: oracleHome(), ORACLE_PORT: String(port) };
   const child = spawn(join(root, "tests/oracle/kafka"), args.map(String), {

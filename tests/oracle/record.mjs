@@ -1,7 +1,6 @@
-// Makes a file of tests/oracle/facts: what Apache Kafka's own client is told. Either it runs an experiment, and the file
-// holds that experiment's programs and what each run of them measured. Or it is one of the four outages, whose programs are
-// older than that: then the file's `setup` says what is done, and its sentences are kept; `observed`, `stable`, `varying`
-// and `texts` are measured anew.
+// Records a file of tests/oracle/facts with Apache Kafka's own client. For an experiment, the file holds its programs
+// and the measurements of each run. The four outages predate experiments: their file's `setup` describes the run and
+// its prose is kept, while `observed`, `stable`, `varying` and `texts` are measured again.
 import { spawn } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -22,7 +21,7 @@ const path = (name) => join(FACTS, `${name}.json`);
 const read = (name) => JSON.parse(readFileSync(path(name), "utf8"));
 const isOutage = (name) => existsSync(path(name)) && read(name).setup?.sends !== undefined;
 
-/** Every experiment, and the files that tell how many sends are made, and how often. */
+/** Every experiment, and the outage files, whose `setup` gives the number and interval of sends. */
 export function recordable() {
   const names = readdirSync(FACTS).flatMap((file) => /^(.+)\.json$/.exec(file)?.[1] ?? []);
   return [...new Set([...experiments, ...names.filter(isOutage)])].sort();
@@ -57,7 +56,7 @@ async function recordExperiments(experiments, port) {
 function writeRecording(experiment, observed) {
   const { name, nodes, features, topics, faults } = experiment;
   const clients = experiment.clients.map(({ name, config, lines }) => ({ name, config, lines }));
-  // What the chapter says is no recording: it is kept.
+  // `book` quotes the chapter and is not recorded, so it is kept.
   const { book } = existsSync(path(name)) ? read(name) : {};
   const file = {
     experiment: name,
@@ -70,7 +69,7 @@ function writeRecording(experiment, observed) {
   console.log(`wrote tests/oracle/facts/${name}.json`);
 }
 
-/** JSON in which what fits into a line stands in one: a send, a step, a batch. */
+/** Formats JSON with each short value on one line, such as a send, a step or a batch. */
 function inLines(value, indent = "") {
   const flat = JSON.stringify(value);
   if (flat.length <= 400 || value === null || typeof value !== "object") return flat;
@@ -105,7 +104,7 @@ async function recordOutage(name, port) {
   console.log(`wrote tests/oracle/facts/${name}.json`);
 }
 
-/** One run: a fresh cluster, the program, the two faults; what came of it. */
+/** Runs the program with both faults on a fresh cluster, and returns the result. */
 async function outage(setup, port) {
   const settings = Object.entries(setup.client).filter(([key]) => key.includes(".") || key === "acks");
   const address = oracle(oracleHome(), port, "up", "1");
@@ -161,7 +160,7 @@ function faults(steps) {
   };
 }
 
-/** Every figure of a run, from what each send() was told and what is in the log. */
+/** Computes a run's figures from the results of the sends and the contents of the log. */
 function summary({ sends, landed, sends_done_ms, elapsed_ms }) {
   const ok = sends.filter((sent) => sent.error_class === null);
   const failed = sends.filter((sent) => sent.error_class !== null);
@@ -210,7 +209,7 @@ function summary({ sends, landed, sends_done_ms, elapsed_ms }) {
 
 const withoutTopic = (message) => message.replaceAll(TOPIC, "{topic}");
 
-/** Failures with one text, whatever numbers stand in it. */
+/** Groups failures by their message, ignoring the numbers in it. */
 function failureKinds(failed) {
   const kinds = new Map();
   for (const { id, error_class, error_message } of failed) {
@@ -223,7 +222,7 @@ function failureKinds(failed) {
   return [...kinds.values()].map(({ ids, ...kind }) => ({ records: ids.length, ...kind, ids: ranges(ids) }));
 }
 
-/** `5 of 1, 1 of 31`: five batches of one record and one of 31 expired. Each record tells the size of its batch. */
+/** `5 of 1, 1 of 31`: five batches of one record and one of 31 expired. Each record's error has its batch's size. */
 function expiredBatches(failed) {
   const sizes = failed.flatMap(({ error_message }) => Number(/^Expiring (\d+) /.exec(error_message)?.[1] ?? []));
   const records = (size) => sizes.filter((other) => other === size).length;
@@ -241,7 +240,7 @@ function ranges(ids) {
   return parts.map(([first, last]) => (first === last ? `${first}` : `${first}-${last}`)).join(",");
 }
 
-/** The plain figures: those that are equal in all runs, and of the others [least, most], or every text seen. */
+/** Splits the scalar figures into stable and varying ones. A varying one becomes [min, max], or every text seen. */
 function compare(observed) {
   const [stable, varying] = [{}, {}];
   const isPlain = (value) => value === null || typeof value !== "object";

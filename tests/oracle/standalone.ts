@@ -1,4 +1,4 @@
-// The single node of Kafka's quickstart, on a directory that steplog and Apache Kafka take turns to serve.
+// The single node of Kafka's quickstart, on a directory that steplog and Apache Kafka serve alternately.
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Admin } from "kafkajs";

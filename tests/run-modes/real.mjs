@@ -1,4 +1,4 @@
-// `npm run test:real`: every experiment that has facts and this run mode, with real processes, in real time.
+// `npm run test:real`: runs every experiment that has facts and supports this run mode, with real processes.
 import { buildSteplog } from "../support/binary.mjs";
 import { broken, judgedIn, run } from "../support/experiments.mjs";
 import { requireUnix } from "../support/platform.mjs";

@@ -1,5 +1,5 @@
-// With real processes, ports, files, clock and signals: hello, and one experiment of each part of the project: an outage,
-// frames that a proxy cuts, a leader crash, a consumer group and transactions.
+// Runs hello and one experiment per area with real processes, ports, files, clock and signals: an outage, frames that a
+// proxy cuts, a leader crash, a consumer group and transactions.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { broken, run } from "../support/experiments.mjs";

@@ -10,7 +10,7 @@ export const built = (profile, program) => join(root, "target", profile, executa
 
 export const steplog = resolve(process.env.STEPLOG_BINARY ?? built("quick", "steplog"));
 
-/** Ends this process if the build fails. */
+/** Exits if the build fails. */
 export function cargoBuild(...args) {
   rust();
   if (spawnSync("cargo", ["build", ...args], { cwd: root, stdio: "inherit" }).status !== 0) process.exit(1);

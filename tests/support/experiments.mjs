@@ -1,4 +1,4 @@
-// The experiments of the project, and how to run one in each place, for the programs below tests/.
+// Lists the built-in experiments and runs them in any run mode, for the test scripts.
 import { spawn, spawnSync } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
@@ -12,10 +12,10 @@ export const experiments = readdirSync(join(root, "tests/experiments"), { withFi
 
 export const SEEDS = [1, 2, 3];
 
-/** The longest experiment in real time takes less than a minute; a machine under load, three. */
+/** The longest experiment takes under a minute in real time, or three on a busy machine. */
 const RUN_MS_MAX = 300_000;
 
-/** `steplog run … --json`: the exit code, the report, and what it said on stderr. */
+/** Runs `steplog run … --json`, and returns the exit code, the report and stderr. */
 export async function run(name, ...args) {
   const child = spawn(steplog, ["run", name, "--json", ...args.map(String)], {
     cwd: root,
@@ -42,13 +42,13 @@ function list() {
   return JSON.parse(result.stdout);
 }
 
-/** The names of the experiments that have this run mode and facts to judge in it. */
+/** The names of the experiments that support this run mode and have facts. */
 export const judgedIn = (place) =>
   list()
     .filter(({ places, facts }) => places.includes(place) && facts.length > 0)
     .map(({ name }) => name);
 
-/** What `steplog list --json` tells of an experiment: its nodes, topics and clients with Kafka's keys. */
+/** An experiment's entry in `steplog list --json`: its nodes, topics and clients with Kafka's keys. */
 export function listed(name) {
   const all = list();
   const found = all.find((experiment) => experiment.name === name);
@@ -56,7 +56,7 @@ export function listed(name) {
   return found;
 }
 
-/** The facts that should hold and do not, one line each. */
+/** The facts that failed, one line each. */
 export const broken = (report) =>
   report.facts
     .filter((fact) => fact.holds === false)

@@ -1,4 +1,4 @@
-// How much a reader loads before the first frame moves: the engine's wasm, as a server sends it.
+// The download size of the wasm modules, gzipped as a server sends them.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";

@@ -1,4 +1,4 @@
-// Starts brokers (ours and Apache Kafka) for the programs below tests/, and measures what they cost.
+// Starts steplog and Apache Kafka brokers for the test scripts, and measures their CPU time and memory.
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, readFileSync, readdirSync, rmSync } from "node:fs";
@@ -10,8 +10,8 @@ import { steplog } from "./binary.mjs";
 
 const TICKS_PER_SECOND = Number(spawnSync("getconf", ["CLK_TCK"], { encoding: "utf8" }).stdout) || 100;
 
-// A signal ends node without its exit listeners, which remove directories and end brokers. So it becomes an exit, with
-// the code that a shell would show.
+// A signal terminates Node without running its exit listeners, which remove directories and stop brokers. So exit
+// explicitly, with the code that a shell would report.
 for (const [signal, code] of [
   ["SIGHUP", 129],
   ["SIGINT", 130],
@@ -22,14 +22,14 @@ for (const [signal, code] of [
 // Each directory and process has its own listener.
 process.setMaxListeners(0);
 
-/** A directory that is removed when the program ends, also by a signal. */
+/** A directory that is removed when the process exits, even on a signal. */
 export function temporaryDirectory(name) {
   const path = mkdtempSync(join(tmpdir(), `steplog-${name}-`));
   process.on("exit", () => rmSync(path, { recursive: true, force: true }));
   return path;
 }
 
-/** A child of ours that says `ready …` once it serves: resolves then, with what it said and how it may be ended. */
+/** Spawns steplog, and resolves once it prints `ready …`, with its address and a function that stops it. */
 function untilReady(binary, command, stdin) {
   const started = performance.now();
   const env = { RUST_LOG: "warn", ...process.env };
@@ -58,7 +58,7 @@ function untilReady(binary, command, stdin) {
 
 const set = (settings) => Object.entries(settings).flatMap(([key, value]) => ["--set", `${key}=${value}`]);
 
-/** Our broker: resolves once it serves, with its address, pid, the milliseconds it took, and `stop()`. */
+/** Starts our broker. Resolves once it is ready, with its address, pid, startup time in ms, and `stop()`. */
 export function startSteplog({ binary = steplog, directory, settings = {}, args = /** @type {string[]} */ ([]) }) {
   const own = { listeners: "PLAINTEXT://127.0.0.1:0", ...(directory && { "log.dirs": directory }) };
   return untilReady(
@@ -68,14 +68,14 @@ export function startSteplog({ binary = steplog, directory, settings = {}, args 
   );
 }
 
-/** Our broker with the settings of a server.properties file alone. */
+/** Starts our broker with only the settings of a server.properties file. */
 export function startSteplogFrom(binary, file) {
   return untilReady(binary, ["broker", file], "ignore");
 }
 
 /**
- * Our cluster, likewise; `address` names every broker. `ask("kill 2")` gives the answer to a command, one after the other, and
- * fails if that is an error; `pids()` gives the processes that run, by node id.
+ * Starts our cluster; `address` lists every broker. `ask("kill 2")` queues a command and returns its reply, or rejects
+ * if that is an error. `pids()` returns the running processes by node id.
  */
 export async function startCluster({
   binary = steplog,
@@ -105,7 +105,7 @@ export async function startCluster({
   return { ...cluster, ask, pids };
 }
 
-/** Runs our copy of the oracle's script and returns what it printed. */
+/** Runs tests/oracle/kafka and returns its output. */
 export function oracle(home, port, ...args) {
   const result = spawnSync(join(root, "tests/oracle/kafka"), args.map(String), {
     env: { ...process.env, ORACLE_HOME: home, ORACLE_PORT: String(port) },
@@ -116,8 +116,8 @@ export function oracle(home, port, ...args) {
 }
 
 /**
- * Apache Kafka 4.3.0 with the same shape as `startSteplog`. Its jars are shared between homes. Its port, as everybody's who
- * starts one, is below 32768: above, the kernel may give it to some client while the node is dead.
+ * Starts Apache Kafka 4.3.0, with the same interface as `startSteplog`. Its jars are shared between homes. Use a port
+ * below 32768: the kernel may assign a higher one to a client while the node is down.
  */
 export function startKafka({ port = 21092, settings = {} }) {
   const home = oracleHome();
@@ -130,8 +130,8 @@ export function startKafka({ port = 21092, settings = {} }) {
 }
 
 /**
- * A cluster of Apache Kafka's with the same shape as `startCluster`, with a separate controller if that is wanted. Its
- * nodes obey the same commands, but `start` is done when the port is open: who serves tells the metadata.
+ * Starts an Apache Kafka cluster, optionally with a separate controller, with the same interface as `startCluster`.
+ * `start` returns once the port is open; check the metadata to see whether the node is serving.
  */
 export function startKafkaCluster({ port = 21092, nodes = 3, controller = false, settings = {} }) {
   const home = oracleHome();
@@ -151,7 +151,7 @@ export function startKafkaCluster({ port = 21092, nodes = 3, controller = false,
   return { address, ask, pids, stop: async () => oracle(home, port, "down") };
 }
 
-/** Where Apache Kafka's jars and state live; fetched from Maven at the first use. */
+/** The directory of Apache Kafka's jars and state. The jars are fetched from Maven on first use. */
 export function oracleHome() {
   return process.env.ORACLE_HOME ?? join(homedir(), ".cache/steplog-kafka");
 }
@@ -170,7 +170,7 @@ export function residentBytes(pid) {
 }
 
 /**
- * The command that runs a Java program below tests/ against kafka-clients 4.3.0: program and arguments.
+ * The program and arguments that run a Java file below tests/ with kafka-clients 4.3.0.
  * @returns {[string, string[]]}
  */
 export function javaCommand(file, ...args) {
@@ -179,7 +179,7 @@ export function javaCommand(file, ...args) {
   return ["java", ["-Xmx512m", log4j, "-Doracle.log=ERROR", "-cp", classPath, join(root, file), ...args.map(String)]];
 }
 
-/** Runs such a program to its end; it prints one JSON object. */
+/** Runs such a program to completion, and returns the JSON object that it prints. */
 export function java(file, ...args) {
   const result = spawnSync(...javaCommand(file, ...args), { encoding: "utf8", maxBuffer: 1 << 26 });
   if (result.status !== 0) throw new Error(`${file} ${args.join(" ")}: ${result.stderr}${result.stdout}`);

@@ -1,4 +1,4 @@
-// A test that is ended, by Ctrl-C or by CI, leaves nothing behind.
+// A test that is interrupted by Ctrl-C or by CI removes its temporary directories.
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { existsSync } from "node:fs";

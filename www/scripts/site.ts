@@ -1,5 +1,5 @@
-// Builds the site into www/dist: the wasm, the compiled experiments and their storyboards, the book in both languages, and the script.
-// The npm package is built from it.
+// Builds the site into www/dist: the wasm, the compiled experiments and their storyboards, the book in both languages,
+// and the script. The npm package is built from it.
 import { appendFileSync, cpSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";

@@ -46,7 +46,7 @@ function redirectDirectories(directory: string): Connect.NextHandleFunction {
 /** `first` sees each request before the files do. */
 export function serveSite(directory: string, port: number, first?: Connect.NextHandleFunction): Promise<PreviewServer> {
   return preview({
-    // vite.config.ts reads files that the build may have yet to write.
+    // vite.config.ts reads files that the build may not have written yet.
     configFile: false,
     appType: "mpa",
     logLevel: "warn",

@@ -29,7 +29,7 @@ export function rustTargets(...wanted) {
   for (const target of missing) install(`the target ${target}`, "rustup", "target", "add", target);
 }
 
-/** Rust with the page's target. rust-toolchain.toml names both, so rustup fetches them by itself. */
+/** Installs the wasm target. rust-toolchain.toml names it and the toolchain, so rustup fetches both automatically. */
 export function rust() {
   if (!version("cargo")) throw new Error("Rust is missing: install rustup from https://rustup.rs and run this again");
   rustTargets("wasm32-unknown-unknown");

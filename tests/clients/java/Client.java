@@ -18,8 +18,8 @@ import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.apache.kafka.common.serialization.*;
 
 /**
- * kafka-clients against our broker; tests/clients/README.md says what is printed. Arguments: bootstrap, a prefix for
- * topics, and "failover" if only that row is wanted. Compiles with 3.6.1 and 4.3.0: what only the newer one has is found by name.
+ * Tests kafka-clients against our broker; tests/clients/README.md describes the output. Arguments: bootstrap, a topic
+ * prefix, and "failover" to run only that row. Compiles with 3.6.1 and 4.3.0, so newer APIs are called by reflection.
  */
 public class Client {
     static String bootstrap, prefix;
@@ -28,7 +28,7 @@ public class Client {
         Object run() throws Exception;
     }
 
-    /** Runs one row. A String that is returned is why it failed, a Read what was read. */
+    /** Runs one row. The call returns a String for a failure, or a Read for the records that it read. */
     static void row(String what, Call call) {
         try {
             Object told = call.run();
@@ -55,7 +55,7 @@ public class Client {
         return text == null ? null : text.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** The records that every client sends; tests/clients/records.mjs has the same. */
+    /** The records that every client sends, as in tests/clients/records.mjs. */
     static ProducerRecord<byte[], byte[]> record(String topic, int i) {
         String key = i % 4 == 0 ? null : "k" + i, value = i % 5 == 2 ? null : "value " + i + "x".repeat(i % 50);
         List<Header> headers = i % 3 == 0
@@ -114,7 +114,7 @@ public class Client {
         return data == null ? "null" : before + new String(data, StandardCharsets.UTF_8);
     }
 
-    /** All that a client may send at once, made as it is sent. */
+    /** Generates the records lazily. */
     static Iterable<ProducerRecord<byte[], byte[]>> records(String topic, int count) {
         return () -> new Iterator<>() {
             int next = 0;
@@ -129,7 +129,7 @@ public class Client {
         };
     }
 
-    /** Sends one record after the other, and reads them at the same time: meanwhile the leader is killed. */
+    /** Produces records one at a time and consumes them concurrently, while the leader is killed. */
     static Read failOver(String topic) throws Exception {
         Iterator<ProducerRecord<byte[], byte[]>> records = records(topic, 2_000).iterator();
         Iterable<ProducerRecord<byte[], byte[]>> slowly = () -> new Iterator<>() {
@@ -248,7 +248,7 @@ public class Client {
         });
         row("DescribeAcls", () -> refused(SecurityDisabledException.class, () -> admin.describeAcls(AclBindingFilter.ANY).values().get()));
         row("DescribeClientQuotas", () -> admin.describeClientQuotas(ClientQuotaFilter.all()).entities().get().isEmpty() ? null : "there are quotas");
-        // On a connection without authentication that is what Kafka says first, whether tokens are configured or not.
+        // Kafka returns this error on an unauthenticated connection, whether or not tokens are configured.
         row("DescribeDelegationToken", () -> refused(UnsupportedByAuthenticationException.class, () -> admin.describeDelegationToken().delegationTokens().get()));
         row("DeleteTopics", () -> {
             admin.deleteTopics(List.of(topic)).all().get();
@@ -256,7 +256,7 @@ public class Client {
         });
     }
 
-    /** Of 4.x only. */
+    /** Requires 4.x. */
     static String listConfigResources(Admin admin) throws Exception {
         Object result = Admin.class.getMethod("listConfigResources").invoke(admin);
         Object future = result.getClass().getMethod("all").invoke(result);
@@ -264,7 +264,7 @@ public class Client {
         return found.stream().anyMatch(resource -> resource.toString().contains(prefix)) ? null : "the altered topic is not among " + found;
     }
 
-    /** Whether a call fails as it must where nothing of its kind is configured. */
+    /** Checks that a call fails with `wanted`, as it must when its feature is not configured. */
     static String refused(Class<?> wanted, Call call) throws Exception {
         try {
             call.run();

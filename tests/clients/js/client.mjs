@@ -1,5 +1,5 @@
-// kafkajs against our broker; tests/clients/README.md says what is printed. It reads only in groups, so kcat reads what
-// it sent. Arguments: bootstrap, prefix, and "failover" if only that row is wanted.
+// Tests kafkajs against our broker; tests/clients/README.md describes the output. kafkajs consumes only in groups, so
+// kcat reads the records back. Arguments: bootstrap, prefix, and "failover" to run only that row.
 import kafkajs from "kafkajs";
 import { LARGE, records } from "../records.mjs";
 
@@ -18,7 +18,7 @@ const {
 const CODECS = { none: CompressionTypes.None, gzip: CompressionTypes.GZIP };
 const ACKS = { 0: 0, 1: 1, all: -1 };
 
-/** Runs one row. A string that is returned is why it failed; a number, how many records kcat is to read from `topic`. */
+/** Runs one row. The call returns a string for a failure, or the number of records for kcat to read from `topic`. */
 async function row(what, call, topic) {
   let told = {};
   try {
@@ -46,7 +46,7 @@ async function main() {
       key,
       value,
       partition: 0,
-      // kafkajs has no null in headers: it writes an empty text there. So only the first header is sent.
+      // kafkajs writes a null header value as an empty string, so only the first header is sent.
       headers: Object.fromEntries(headers.filter(([, content]) => content !== null)),
     }));
   const send = async (topic, list, settings, batch = 10_000) => {
@@ -61,7 +61,7 @@ async function main() {
   };
 
   if (only === "failover") {
-    // One record after the other: meanwhile the leader is killed.
+    // Produces records one at a time, while the leader is killed.
     await row("the leader dies", () => send(prefix, records(2_000), { idempotent: true, acks: -1 }, 1), prefix);
     return admin.disconnect();
   }

@@ -1,6 +1,6 @@
-"""confluent-kafka against our broker; tests/clients/README.md says what is printed.
+"""Tests confluent-kafka against our broker; tests/clients/README.md describes the output.
 
-Arguments: bootstrap, prefix, and "failover" if only that row is wanted.
+Arguments: bootstrap, prefix, and "failover" to run only that row.
 """
 
 import hashlib
@@ -39,7 +39,7 @@ SECONDS = 20
 
 
 def row(what, call):
-    """A string that is returned is why it failed, a dict what was read."""
+    """The call returns a string for a failure, or a dict for the records that it read."""
     try:
         told = call()
         if isinstance(told, str):
@@ -50,7 +50,7 @@ def row(what, call):
 
 
 def records(count):
-    """tests/clients/records.mjs has the same."""
+    """The same records as in tests/clients/records.mjs."""
     for i in range(count):
         key = None if i % 4 == 0 else f"k{i}"
         value = None if i % 5 == 2 else f"value {i}{'x' * (i % 50)}"
@@ -86,7 +86,7 @@ def round_trip(topic, all_records, **settings):
 
 
 def fail_over(topic):
-    """Sends one record after the other, and reads them at the same time: meanwhile the leader is killed."""
+    """Produces records one at a time and consumes them concurrently, while the leader is killed."""
 
     def slowly():
         for record in records(2_000):
@@ -187,7 +187,7 @@ def administer(admin, topic):
         every = AclBindingFilter(
             ResourceType.ANY, None, ResourcePatternType.ANY, None, None, AclOperation.ANY, AclPermissionType.ANY
         )
-        # librdkafka drops the broker's SECURITY_DISABLED: of Apache Kafka, too, it tells an empty list.
+        # librdkafka ignores the broker's SECURITY_DISABLED and returns an empty list, on Apache Kafka too.
         found = admin.describe_acls(every).result(SECONDS)
         return None if found == [] else f"{found}"
 

@@ -18,7 +18,7 @@ async function startWorker(target: Target) {
     `listeners=http://${host}`,
     "exactly.once.source.support=enabled",
     "plugin.discovery=service_load",
-    // By default a dead worker's tasks are reassigned after five minutes.
+    // By default a crashed worker's tasks are reassigned after five minutes.
     "scheduled.rebalance.max.delay.ms=0",
     ...["key", "value"].map((part) => `${part}.converter=org.apache.kafka.connect.storage.StringConverter`),
     ...["config", "offset", "status"].flatMap((store) => [

@@ -140,7 +140,7 @@ export async function transactions(context: Context) {
         return inParallel(context, subset)("coordinator killed", (pipeline) => pipeline.commitOpenTransaction());
       };
       await withNodeKilled(target, coordinator, async () => {
-        // Some clients exhaust their default retries before the controller notices a dead broker.
+        // Some clients exhaust their default retries before the controller notices a crashed broker.
         if (target.nodes > 1) await firstPartitionLeader(target, "__transaction_state", coordinator);
         await commitOpenTransactions(false);
       });

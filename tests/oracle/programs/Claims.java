@@ -14,17 +14,17 @@ import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
 /**
- * What no experiment records: interceptors that change the configuration, callbacks of failures, removed partitioners,
- * internal topics, min.insync.replicas above the replica count, a static member's close(), and since which version
- * idempotence is the default.
- * Arguments: bootstrap, and one jar of each kafka-clients to be asked. Prints one JSON object.
+ * Records what no experiment covers: interceptors that change the configuration, callbacks on failure, removed
+ * partitioners, internal topics, min.insync.replicas above the replica count, a static member's close(), and the
+ * version in which idempotence became the default.
+ * Arguments: bootstrap, and the jar of each kafka-clients version to check. Prints one JSON object.
  */
 public class Claims {
     static final Map<String, Object> STRINGS = Map.of(
         "key.serializer", "org.apache.kafka.common.serialization.StringSerializer",
         "value.serializer", "org.apache.kafka.common.serialization.StringSerializer");
 
-    /** Writes other settings into what configure() is given, and keeps what the other methods are told. */
+    /** Modifies the settings passed to configure(), and records the arguments of the other methods. */
     public static class Meddler implements ProducerInterceptor<String, String> {
         static final List<Map<String, Object>> acknowledged = new CopyOnWriteArrayList<>();
         static String meddling;
@@ -56,7 +56,7 @@ public class Claims {
         public void close() {}
     }
 
-    /** What a callback or an interceptor hears, and on which thread. */
+    /** The arguments of a callback or an interceptor, and the thread that called it. */
     static Map<String, Object> told(RecordMetadata metadata, Exception error) {
         Map<String, Object> told = new LinkedHashMap<>();
         told.put("metadata", metadata == null ? null : metadata.topic() + "-" + metadata.partition());
@@ -90,7 +90,7 @@ public class Claims {
         System.out.println(new ObjectMapper().writeValueAsString(found));
     }
 
-    /** An acks=0 producer would be told no offset; this one has acks=all, whatever the interceptor writes. */
+    /** An acks=0 producer would report no offset. This one keeps acks=all, whatever the interceptor sets. */
     static Map<String, Object> interceptor(String bootstrap) throws Exception {
         Map<String, Object> found = new LinkedHashMap<>();
         Map<String, Object> settings = settings(
@@ -177,7 +177,9 @@ public class Claims {
         return found;
     }
 
-    /** Which topics a broker calls internal. Those of groups are there once a group has committed; the rest is made here. */
+    /**
+     * Which topics a broker marks as internal. The offsets topic exists after a commit; the others are created here.
+     */
     static Map<String, Object> internalTopics(Admin admin, String bootstrap) throws Exception {
         List<String> names = List.of("__consumer_offsets", "__transaction_state", "__share_group_state", "__remote_log_metadata", "claims");
         for (String name : names)
@@ -191,7 +193,7 @@ public class Claims {
         return found;
     }
 
-    /** Of each version's client, with nothing set but addresses and serializers. */
+    /** Whether each version's producer is idempotent, with only addresses and serializers configured. */
     static Map<String, Object> idempotence(String[] args) throws Exception {
         Map<String, Object> found = new LinkedHashMap<>();
         List<URL> others = new ArrayList<>();
@@ -219,7 +221,7 @@ public class Claims {
         return found;
     }
 
-    /** A producer that numbers its batches has a transaction manager, and one that does not has none. */
+    /** Only an idempotent producer has a transaction manager. */
     static boolean isIdempotent(Object producer) throws Exception {
         Field field = producer.getClass().getDeclaredField("transactionManager");
         field.setAccessible(true);

@@ -11,8 +11,8 @@ import org.apache.kafka.common.protocol.*;
 import org.apache.kafka.common.requests.*;
 
 /**
- * Asks one fresh broker about topics and configurations, good and bad, request after request, and notes what it answers
- * in Kafka's own JSON.
+ * Sends valid and invalid topic and config requests to one fresh broker, and records the responses in Kafka's own JSON
+ * format.
  * Arguments: host:port of the broker, the file to write.
  */
 @SuppressWarnings("unchecked")
@@ -59,7 +59,7 @@ public class ConfigReplies {
             entry.put("reply", "nothing");
         }
         System.out.println(name + " -> " + shortened(answer.toString()));
-        // The broker replays what was committed before it answers, yet not what a config means to its parts.
+        // The broker replays committed metadata before it responds, but its components apply a config change later.
         Thread.sleep(120);
         return answer;
     }
@@ -107,7 +107,7 @@ public class ConfigReplies {
         }
     }
 
-    /** A topic that is refused, or not, for one config. */
+    /** Validates a CreateTopics request for each value of one config. */
     static void config(String key, String... values) throws Exception {
         for (String value : values) {
             create(key + "=" + value, 7, true, topic("checked", 1, 1, set(key, value)));

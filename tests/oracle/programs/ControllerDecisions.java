@@ -25,17 +25,17 @@ import org.apache.kafka.server.common.*;
 import org.apache.kafka.timeline.SnapshotRegistry;
 
 /**
- * Asks the classes of Kafka's controller what they decide. A cluster of brokers that come, go, stop in order or not, lose
- * disks and disagree is played at random in memory, without a network; every request, its answer and the records that it
- * leads to are noted. The package is Kafka's own: these classes are open to nobody else.
- * Arguments: the file to write, how many clusters, how many steps in each.
+ * Records the decisions of Kafka's controller classes. Simulates a random cluster in memory, whose brokers register,
+ * shut down, crash, lose disks and send inconsistent requests. Records each request with its response and metadata
+ * records. It is in Kafka's own package because these classes are package-private.
+ * Arguments: the output file, the number of clusters, and the steps per cluster.
  */
 public class ControllerDecisions {
     static final ObjectMapper MAPPER = new ObjectMapper();
     static final String CLUSTER = "AAAAAAAAAAAAAAAAAAAAAA";
     static final long SESSION_MS = 9000;
 
-    /** Time that stands still until it is moved. */
+    /** A manually advanced clock. */
     static class Clock implements Time {
         long ms = 1000;
         public long milliseconds() { return ms; }
@@ -44,7 +44,7 @@ public class ControllerDecisions {
         public void waitObject(Object object, Supplier<Boolean> condition, long deadlineMs) { }
     }
 
-    /** Notes what it gives, so that another placer can be given the same. */
+    /** Records the numbers that it returns, so that another replica placer can replay them. */
     static class Draws extends Random {
         final List<Integer> given = new ArrayList<>();
         Draws(long seed) { super(seed); }
@@ -55,7 +55,7 @@ public class ControllerDecisions {
         }
     }
 
-    /** A broker as it sees itself. */
+    /** A broker's local state. */
     static class Node {
         final int id;
         final String rack;
@@ -157,7 +157,7 @@ public class ControllerDecisions {
         return HexFormat.of().formatHex(buffer.array());
     }
 
-    /** What ControllerApis and QuorumController make of a request. */
+    /** Handles a request as ControllerApis and QuorumController do. */
     ApiMessage ask(ApiMessage request) throws Exception {
         ApiKeys key = ApiKeys.forId(request.apiKey());
         short version = key.latestVersion();
@@ -282,7 +282,7 @@ public class ControllerDecisions {
             node.alive = true;
             node.stopping = false;
             node.cleanEpoch = -1;
-            if (chance(0.1)) ask(request); // The answer was lost: the same life says it again.
+            if (chance(0.1)) ask(request); // The response was lost: the same incarnation retries.
         }
     }
 
@@ -310,7 +310,7 @@ public class ControllerDecisions {
         return places;
     }
 
-    /** A leader asks for another ISR, now and then with something wrong. */
+    /** A leader requests an ISR change, sometimes an invalid one. */
     void alterPartition() throws Exception {
         Place place = pick(partitions());
         PartitionRegistration partition = place.partition;
@@ -412,7 +412,7 @@ public class ControllerDecisions {
         Place place = pick(partitions());
         List<Place> all = partitions().stream().filter(other -> other.topic.equals(place.topic)).collect(Collectors.toList());
         int now = all.size();
-        // Kafka gives new partitions as many replicas as any of the old ones has: whichever its hash map gives first.
+        // Kafka gives new partitions the replica count of whichever existing partition its hash map returns first.
         if (now > 5 || all.stream().map(other -> other.partition.replicas.length).distinct().count() > 1) return;
         int more = chance(0.1) ? 0 : 1 + random.nextInt(2);
         var topic = new CreatePartitionsRequestData.CreatePartitionsTopic().setName(chance(0.03) ? "nowhere" : place.topic).
@@ -434,8 +434,8 @@ public class ControllerDecisions {
     void configure() throws Exception {
         boolean all = chance(0.2);
         boolean minimum = all || chance(0.6);
-        // After a ClearElr Kafka's index of who is eligible where is out of step: it can write a change twice, or look at
-        // partitions that do not concern it.
+        // After a ClearElr, Kafka's index of eligible replicas is stale: it can write a change twice, or visit
+        // unrelated partitions.
         if (minimum && partitions().stream().anyMatch(place -> place.partition.elr.length > 0)) return;
         var config = new IncrementalAlterConfigsRequestData.AlterableConfig().setName(minimum ? "min.insync.replicas" : "unclean.leader.election.enable").
             setConfigOperation((byte) (!all && chance(0.2) ? 1 : 0)).
@@ -447,7 +447,7 @@ public class ControllerDecisions {
         ask(request);
     }
 
-    /** Eligible leader replicas are switched on or off; before, a broker may have had its own idea of the smallest ISR. */
+    /** Enables or disables eligible leader replicas. Before enabling, sets min.insync.replicas on one broker. */
     void switchElr() throws Exception {
         boolean on = features.isElrFeatureEnabled();
         if (!on && !cluster.brokerRegistrations().isEmpty()) {
@@ -514,7 +514,8 @@ public class ControllerDecisions {
                 try {
                     new ControllerDecisions(out, seed, seed % 4 != 0).play(Integer.parseInt(arguments[2]));
                 } catch (IllegalArgumentException stumbled) {
-                    // Kafka's controller asks where a replica lies that was reassigned after it had led last. Here this story ends.
+                    // Kafka's controller throws when it looks up a last known leader that was reassigned. The scenario
+                    // ends here.
                     System.err.println("cluster " + seed + ": " + stumbled.getMessage());
                 }
             }

@@ -191,7 +191,7 @@ public class Directories {
             new AccessControlEntry("User:" + user, "*", AclOperation.READ, AclPermissionType.ALLOW));
     }
 
-    /** Records that need SASL or an older Kafka to come about. */
+    /** Records that only occur with SASL or an older Kafka. */
     static void writeRareRecords() throws IOException {
         Files.createDirectories(root.resolve("rare"));
         try (var writer = BatchFileWriter.open(root.resolve("rare/bootstrap.checkpoint"))) {

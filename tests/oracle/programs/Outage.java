@@ -9,13 +9,15 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.*;
 
 /**
- * Sends numbered records at an interval, whatever happens to the broker meanwhile, and notes what each send was told;
- * then reads what is in the log.
+ * Sends numbered records at a fixed interval, regardless of broker failures, and records the result of each send. Then
+ * reads the log.
  * Arguments: bootstrap, topic, sends, interval in ms, then producer settings as key=value.
  * Prints `begin EPOCH_MS` when the first send is about to be called, and one JSON object at its end.
  */
 public class Outage {
-    /** What one send() was told. Times are milliseconds since the first send(); the callback may come on another thread. */
+    /**
+     * The result of one send(). Times are milliseconds since the first send(). The callback may run on another thread.
+     */
     static final class Sent {
         public int id;
         public long send_ms, blocked_ms;
@@ -80,7 +82,7 @@ public class Outage {
         return sent;
     }
 
-    /** The numbers of the records in the log, in its order. */
+    /** The numbers of the records, in log order. */
     static List<Integer> landed(String bootstrap, String topic) {
         List<Integer> ids = new ArrayList<>();
         var partition = List.of(new TopicPartition(topic, 0));

@@ -1,4 +1,4 @@
-// Bundles the book's own script and stylesheet. They are apart from the site's, which the npm package includes.
+// Bundles the book's script and stylesheet. They are separate from the site's, which the npm package includes.
 import { join } from "node:path";
 import { type Rolldown, build } from "vite";
 

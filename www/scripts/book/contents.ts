@@ -35,7 +35,7 @@ export function readContents(language: Language): Part[] {
 interface Position {
   /** The page that is shown. */
   url: string;
-  /** The way from there to the top of the book. */
+  /** The relative path from that page to the book's root. */
   up: string;
   /** The entry that is expanded, and the links below it. */
   expanded: string;

@@ -1,4 +1,4 @@
-// The book's page on where steplog differs from Apache Kafka, from the list that the tests hold the broker to.
+// The book's page on where steplog differs from Apache Kafka, from the list that the broker's tests enforce.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";

@@ -5,7 +5,7 @@ const ENTITIES: Record<string, string> = { amp: "&", lt: "<", gt: ">", quot: '"'
 export const textContent = (html: string): string =>
   html.replace(/<[^>]*>/g, "").replace(/&([#\w]+);/g, (entity, name: string) => ENTITIES[name] ?? entity);
 
-/** As one line, with a space between table cells. */
+/** The text as one line, with a space between table cells. */
 export const plainText = (html: string): string =>
   textContent(html.replace(/<\/t[dh]>|<br>/g, " "))
     .replace(/\s+/g, " ")

@@ -1,6 +1,6 @@
 // Groups each lesson of a chapter with the text that discusses it, so that a wide screen can show them side by side.
 
-/** With the link below it. A playground needs the whole width. */
+/** Matches a lesson and the link below it. Playgrounds are excluded, because they need the whole width. */
 const LESSON = /(<step-lab experiment="[^"]+">.*?<\/step-lab>(?:\s*<p class="lesson-link">.*?<\/p>)?)/s;
 const LAST_PARAGRAPH = /<p>(?:(?!<p>).)*<\/p>\s*$/s;
 

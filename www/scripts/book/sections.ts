@@ -4,13 +4,13 @@ import type { BookSection } from "../../src/site/book-files.js";
 import { plainText } from "./html.js";
 
 export interface Section extends BookSection {
-  /** Of its heading, from 1 to 3. */
+  /** The level of its heading, from 1 to 3. */
   level: number;
-  /** Between its heading and the next one. */
+  /** The HTML between its heading and the next one. */
   html: string;
 }
 
-/** As mdBook writes it. The headings in a lab's picture have no link. */
+/** A heading as mdBook writes it. The headings in a lab's picture have no link. */
 const HEADING = /<h([1-3]) id="([^"]+)"><a class="header"[^>]*>(.*?)<\/a><\/h\1>/gs;
 
 /** `html` is the page's text, or the whole page. */

@@ -1,5 +1,5 @@
-// franz-go against our broker; tests/clients/README.md says what is printed. Arguments: bootstrap, prefix, and "failover" if
-// only that row is wanted.
+// Tests franz-go against our broker; tests/clients/README.md describes the output. Arguments: bootstrap, prefix, and
+// "failover" to run only that row.
 package main
 
 import (
@@ -22,7 +22,7 @@ const patience = 20 * time.Second
 
 var bootstrap, prefix string
 
-// What was read: a number of records and the SHA-256 of their lines.
+// The number of records read, and the SHA-256 of their lines.
 type read struct {
 	Count  int    `json:"count"`
 	Sha256 string `json:"sha256"`
@@ -48,7 +48,7 @@ func check(what string, call func(ctx context.Context) error) {
 	row(what, func(ctx context.Context) (*read, error) { return nil, call(ctx) })
 }
 
-// The i-th record; tests/clients/records.mjs has the same.
+// The i-th record, as in tests/clients/records.mjs.
 func record(topic string, i int) *kgo.Record {
 	r := &kgo.Record{Topic: topic, Partition: 0}
 	if i%4 != 0 {
@@ -101,7 +101,7 @@ func roundTrip(ctx context.Context, topic string, all []*kgo.Record, options ...
 	return readBack(ctx, topic, len(all))
 }
 
-// Sends one record after the other, and reads them at the same time: meanwhile the leader is killed.
+// Produces records one at a time and consumes them concurrently, while the leader is killed.
 func failOver(topic string) (*read, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), 60*time.Second)
 	defer cancel()
@@ -203,7 +203,7 @@ func main() {
 	})
 	row("1 MB record", func(ctx context.Context) (*read, error) {
 		large := &kgo.Record{Topic: names[1], Key: []byte("big"), Value: []byte(strings.Repeat("abcdefghij", 100_000))}
-		// Its own limit is 1,000,012 bytes for a batch, of which the batch itself takes some.
+		// franz-go's default limit is 1,000,012 bytes per batch, including the batch's overhead.
 		return roundTrip(ctx, names[1], []*kgo.Record{large}, kgo.ProducerBatchCompression(kgo.NoCompression()),
 			kgo.ProducerBatchMaxBytes(1_048_576))
 	})

@@ -20,7 +20,7 @@ import org.apache.kafka.common.serialization.*;
 import org.apache.kafka.common.utils.Exit;
 import org.apache.kafka.common.utils.Utils;
 
-/** Handle five, commit three, die; read again. Then how much one poll can bring back. args: boot | boot child */
+/** Processes five records, commits three, crashes, and reads again. Then measures poll sizes. args: boot | boot child */
 public class AtLeastOnce {
     static final String T = "lab-semantics-alo", G = "lab.alo";
 

@@ -20,7 +20,7 @@ import org.apache.kafka.common.serialization.*;
 import org.apache.kafka.common.utils.Exit;
 import org.apache.kafka.common.utils.Utils;
 
-/** Commit first, handle after, die in between; the same group starts again. args: boot | boot child */
+/** Commits, crashes before processing, and restarts in the same group. args: boot | boot child */
 public class AtMostOnce {
     static final String T = "lab-semantics-amo", G = "lab.amo";
 

@@ -20,7 +20,7 @@ import org.apache.kafka.common.serialization.*;
 import org.apache.kafka.common.utils.Exit;
 import org.apache.kafka.common.utils.Utils;
 
-/** A producer dies inside a transaction; the same transactional.id starts again. args: boot [transaction.version] | boot child TOPIC ID */
+/** A producer crashes in a transaction, and restarts with the same transactional.id. args: boot [transaction.version] | boot child TOPIC ID */
 public class CrashMidTxn {
     static Admin a;
 
@@ -62,7 +62,7 @@ public class CrashMidTxn {
         o.put("read_committed", Lab.readAll(t, 0, "read_committed"));
         o.put("read_uncommitted", Lab.readAll(t, 0, "read_uncommitted"));
         p.close();
-        // crash with the transaction closed by nobody: close() of a live producer with an open transaction
+        // close() of a live producer with an open transaction
         KafkaProducer<String, String> q = Lab.producer("transactional.id", id + "-close");
         q.initTransactions();
         q.beginTransaction();
@@ -80,7 +80,7 @@ public class CrashMidTxn {
         String ts = Lab.dump("--transaction-log-decoder", "--deep-iteration", "--files", Lab.dir(1, "__transaction_state-" + Math.abs(id.hashCode()) % 50) + "/00000000000000000000.log");
         Lab.save("transaction_state", ts);
         o.put("transaction_state", ts.lines().filter(l -> l.startsWith("| ")).map(l -> l.replaceAll("\\b1[78]\\d{11}\\b", "<ms>")).collect(Collectors.toList()));
-        // broker killed while a transaction is open: it comes back with the transaction still open
+        // broker killed while a transaction is open: the transaction is still open after the restart
         KafkaProducer<String, String> b = Lab.producer("transactional.id", id + "-broker");
         b.initTransactions();
         b.beginTransaction();

@@ -187,7 +187,7 @@ public class Groups {
             take();
             o.put("commit_mid_rebalance_" + kind, mm);
         }
-        // 4. session timeout of a dead member; static members
+        // 4. session timeout of a crashed member; static members
         Map<String, Object> sm = Lab.map("dynamic_child", Lab.child("child", "g4", "dead-dyn", "-"));
         t0 = System.currentTimeMillis();
         Lab.until(20000, () -> state("dead-dyn").equals("Empty"));
@@ -214,7 +214,7 @@ public class Groups {
         a.removeMembersFromConsumerGroup("fence-static", new RemoveMembersFromConsumerGroupOptions(List.of(new MemberToRemove("one")))).all().get();
         sm.put("state_after_removal", state("fence-static"));
         o.put("sessions", sm);
-        // 5. configuration refusals
+        // 5. rejected configurations
         o.put("protocol_consumer_with_assignor", Lab.attempt(() -> { Lab.consumer("group.id", "z", "group.protocol", "consumer", "partition.assignment.strategy", "org.apache.kafka.clients.consumer.RangeAssignor").close(); return null; }));
         o.put("protocol_consumer_with_session_timeout", Lab.attempt(() -> { Lab.consumer("group.id", "z", "group.protocol", "consumer", "session.timeout.ms", 10000).close(); return null; }));
         o.put("remote_assignor_with_classic", Lab.attempt(() -> { Lab.consumer("group.id", "z", "group.remote.assignor", "range").close(); return null; }));

@@ -20,7 +20,7 @@ import org.apache.kafka.common.serialization.*;
 import org.apache.kafka.common.utils.Exit;
 import org.apache.kafka.common.utils.Utils;
 
-/** Shared plumbing: clients with short settings, the command-line tools run in this process, JSON out. */
+/** Shared code: client factories, in-process command-line tools, and JSON output. */
 final class Lab {
     static final ObjectMapper JSON = new ObjectMapper();
     static String boot;
@@ -173,7 +173,7 @@ final class Lab {
         return System.currentTimeMillis() - t0;
     }
 
-    /** This same program again in a JVM of its own; its stdout lines. */
+    /** Runs this program in a child JVM, and returns the lines of its stdout. */
     static List<String> child(String... args) throws Exception {
         List<String> c = new ArrayList<>(List.of("java", "-Xmx128m", "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"), System.getenv("LAB_PROG"), boot));
         c.addAll(List.of(args));

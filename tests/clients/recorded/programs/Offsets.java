@@ -20,7 +20,7 @@ import org.apache.kafka.common.serialization.*;
 import org.apache.kafka.common.utils.Exit;
 import org.apache.kafka.common.utils.Utils;
 
-/** Where a consumer starts, moves and gives up; and what the offset tools print. args: boot */
+/** A consumer's start position, seeks and offset errors, and the output of the offset tools. args: boot */
 public class Offsets {
     static Admin a;
     static final TopicPartition TP = new TopicPartition("off", 0);

@@ -20,7 +20,7 @@ import org.apache.kafka.common.serialization.*;
 import org.apache.kafka.common.utils.Exit;
 import org.apache.kafka.common.utils.Utils;
 
-/** Plays short transaction scripts; after each step the high watermark and the last stable offset of every partition. args: boot INPUT.json
+/** Runs short transaction scripts. After each step, records the high watermark and the last stable offset of every partition. args: boot INPUT.json
  *  steps: "init a" | "begin a" | "send a PARTITION VALUE" | "plain PARTITION VALUE" | "offsets a PARTITION OFFSET" | "commit a" | "abort a"; a second "init a" is a new instance */
 public class TxnScripts {
     static Admin a;

@@ -13,13 +13,13 @@ import org.apache.kafka.common.record.internal.*;
 import org.apache.kafka.common.requests.*;
 
 /**
- * What an admin client's program asks the cluster (crate/src/experiment/question.rs). Single requests over connections of
- * their own: Kafka's Admin tells neither the leader epoch nor what one replica has. A broker that does not answer within a
- * second is dead or stopped; then another is asked, and a replica counts as silent.
+ * Runs the cluster queries of an admin client's program (crate/src/experiment/question.rs). Sends each request on its
+ * own connection, because Kafka's Admin exposes neither the leader epoch nor a single replica's state. A broker that
+ * does not respond within a second counts as down or paused: the next one is tried, and its replica counts as silent.
  */
 final class Cluster implements Closeable {
     private static final int PATIENCE_MS = 1000;
-    /** As long as a raw request lets the broker wait for replicas. */
+    /** How long the broker may wait for replicas on a raw request. */
     private static final int PRODUCE_TIMEOUT_MS = 3000;
     private static final int CONSUMER = -1, DEBUGGING = -2;
     private static final long LATEST = -1, EARLIEST = -2;
@@ -37,7 +37,7 @@ final class Cluster implements Closeable {
         first = bootstrap.peek();
     }
 
-    /** The fields of the answer; null if there is none now. */
+    /** The fields of the result, or null if it is currently unavailable. */
     Map<String, Object> ask(String what, TopicPartition of) throws InterruptedException {
         try {
             return switch (what) {
@@ -61,7 +61,7 @@ final class Cluster implements Closeable {
         return answer;
     }
 
-    /** One record for a partition, sent to the first bootstrap server whoever leads, and what it was answered. */
+    /** Sends one record to the first bootstrap server, even if that is not the leader, and returns the response. */
     Map<String, Object> produce(TopicPartition to, short acks, String value) throws IOException {
         var records = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(value.getBytes()));
         var topics = new ProduceRequestData.TopicProduceDataCollection();
@@ -103,7 +103,7 @@ final class Cluster implements Closeable {
             "voters", ids.apply(state.currentVoters()), "observers", ids.apply(state.observers()));
     }
 
-    /** What each replica has, asked of that very broker. */
+    /** The state of each replica, requested from its own broker. */
     private Map<String, Object> logs(TopicPartition of) throws IOException {
         var told = new LinkedHashMap<String, Object>();
         var names = List.of("log_start", "log_end", "high_watermark", "digest", "epochs");
@@ -160,7 +160,7 @@ final class Cluster implements Closeable {
                 .setCurrentLeaderEpoch(-1).setLastFetchedEpoch(-1).setLogStartOffset(-1).setPartitionMaxBytes(1 << 20);
             var data = new FetchRequestData().setReplicaId(CONSUMER).setMaxWaitMs(0).setMinBytes(0).setMaxBytes(1 << 20)
                 .setSessionEpoch(-1).setTopics(List.of(new FetchRequestData.FetchTopic().setTopic(of.topic()).setPartitions(List.of(partition))));
-            // The last version that calls topics by name.
+            // The last version that identifies topics by name.
             var response = (FetchResponse) ask(broker, new FetchRequest(data, (short) 12), ApiKeys.FETCH, 12);
             var found = response.data().responses().get(0).partitions().get(0);
             if (found.errorCode() != 0) throw new IOException("error " + found.errorCode());
@@ -179,14 +179,14 @@ final class Cluster implements Closeable {
         var partition = new ListOffsetsRequestData.ListOffsetsPartition().setPartitionIndex(of.partition()).setTimestamp(timestamp).setCurrentLeaderEpoch(-1);
         var topic = new ListOffsetsRequestData.ListOffsetsTopic().setName(of.topic()).setPartitions(List.of(partition));
         var data = new ListOffsetsRequestData().setReplicaId(who).setTopics(List.of(topic));
-        // Its builders know no debugging replica.
+        // The request's builders do not support the debugging replica id.
         var request = ListOffsetsRequest.parse(MessageUtil.toByteBufferAccessor(data, (short) 7), (short) 7);
         var found = ((ListOffsetsResponse) ask(broker, request, ApiKeys.LIST_OFFSETS, 7)).topics().get(0).partitions().get(0);
         if (found.errorCode() != 0) throw new IOException("error " + found.errorCode());
         return found.offset();
     }
 
-    /** A broker's address as the cluster gives it to clients; null for one that is not alive to it. */
+    /** A broker's advertised address, or null if the metadata does not list it. */
     private InetSocketAddress node(int id) throws IOException {
         var data = new MetadataRequestData().setTopics(List.of()).setAllowAutoTopicCreation(false);
         var response = (MetadataResponse) anybody(new MetadataRequest(data, (short) 12), ApiKeys.METADATA, 12);

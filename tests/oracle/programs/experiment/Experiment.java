@@ -9,15 +9,16 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TopicExistsException;
 
 /**
- * Runs an experiment's programs with Kafka's own clients, as the step list of `steplog list --json` says.
+ * Runs an experiment's programs with Kafka's own clients, from the step list of `steplog list --json`.
  * Arguments: bootstrap, and a file with one element of that list.
- * Prints `begin EPOCH_MS` at t = 0, when the topics exist and every producer knows those that it sends to; what {@link Faults}
- * want of whoever runs this; and at its end one JSON object: each send and what it was told, what was printed and kept,
- * where the drained logs lie (who runs this reads them from the brokers' files), and when each program ended.
+ * Prints `begin EPOCH_MS` at t = 0, when the topics exist and every producer has their metadata. Then prints the
+ * commands of {@link Faults} for the parent process, and finally one JSON object: each send and its result, the printed
+ * and stored values, the location of the drained logs (the parent reads them from the brokers' files), and when each
+ * program ended.
  */
 public class Experiment {
     public static void main(String[] args) throws Exception {
-        // Kafka looks for the interceptors' classes there.
+        // Kafka loads the interceptors' classes with the context class loader.
         Thread.currentThread().setContextClassLoader(Experiment.class.getClassLoader());
         String bootstrap = args[0];
         JsonNode experiment = new ObjectMapper().readTree(new File(args[1]));
@@ -39,7 +40,7 @@ public class Experiment {
         System.exit(0);
     }
 
-    /** Done when every replica is in sync. */
+    /** Returns when every replica is in sync. */
     static void createTopics(String bootstrap, JsonNode topics) throws Exception {
         try (var admin = Admin.create(Map.of("bootstrap.servers", bootstrap)); var cluster = new Cluster(bootstrap)) {
             for (JsonNode topic : topics) {
@@ -47,7 +48,7 @@ public class Experiment {
                 try {
                     admin.createTopics(List.of(newTopic(topic).configs(settings(topic.get("config"))))).all().get();
                 } catch (ExecutionException error) {
-                    // The cluster is new: its own client has asked twice, because the first answer was slow.
+                    // A new cluster responds slowly, so the client may have retried the request.
                     if (!(error.getCause() instanceof TopicExistsException)) throw error;
                 }
                 for (int partition = 0; partition < topic.get("partitions").asInt(); partition++) {
@@ -61,7 +62,7 @@ public class Experiment {
         }
     }
 
-    /** Whose files hold what the programs drained: each partition with its leader and the offsets that consumers can read. */
+    /** Each partition that the programs drained, with its leader and the offsets that consumers can read. */
     static List<Map<String, Object>> drained(String bootstrap, JsonNode topics) throws Exception {
         List<Map<String, Object>> drained = new ArrayList<>();
         try (var cluster = new Cluster(bootstrap)) {
@@ -79,7 +80,7 @@ public class Experiment {
         return drained;
     }
 
-    /** Of a `[[topic]]` or of `create_topic(…)`: both have these fields. */
+    /** Accepts a `[[topic]]` or a `create_topic(…)`: both have these fields. */
     static NewTopic newTopic(JsonNode topic) {
         String name = topic.get("name").asText();
         JsonNode assignment = topic.path("assignment");

@@ -2,11 +2,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.*;
 
 /**
- * The expressions that programs and faults wait for, as crate/src/experiment/expression.rs defines them; of these only what
- * can be known while a run goes on. What has not been measured has no value (null), and neither has what is computed from it.
+ * Evaluates the expressions that programs and faults wait for (crate/src/experiment/expression.rs), limited to those
+ * that are known during a run. A value that has not been measured is null, and so is anything computed from it.
  */
 final class Expressions {
-    /** What the cluster says now: a field of an answer. */
+    /** Runs a cluster query and returns one field of the result. */
     interface Asked {
         Object field(JsonNode question, String field) throws Exception;
     }

@@ -3,9 +3,9 @@ import java.io.*;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Waits for the instants and conditions of an experiment's faults. What befalls the cluster is not done here: who runs this
- * reads `fault INDEX begins NODE` and `fault INDEX ends NODE`, does it, and answers `dead NODE` and `serving NODE` on
- * standard input. NODE is −1 where a fault has none.
+ * Waits for the times and conditions of an experiment's faults. The parent process injects them: it reads `fault INDEX
+ * begins NODE` and `fault INDEX ends NODE`, applies the fault, and replies with `dead NODE` and `serving NODE` on
+ * standard input. NODE is −1 for a fault without a node.
  */
 final class Faults implements Runnable {
     private final int index;
@@ -54,7 +54,7 @@ final class Faults implements Runnable {
         }
     }
 
-    /** Gives the instant. `At` counts from t = 0, `After` from `since`. */
+    /** Returns the time at which the wait ends. `At` counts from t = 0, `After` from `since`. */
     private static double waitFor(JsonNode when, double since) throws Exception {
         if (when.has("Once")) {
             while (!Expressions.holds(when.get("Once"), null)) Thread.sleep(2);

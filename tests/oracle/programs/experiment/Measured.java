@@ -2,9 +2,9 @@ import java.util.*;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
-/** What a run measured: the programs fill it, conditions read it, and at the end it is printed. Times are ms since t = 0. */
+/** A run's measurements: written by programs, read by conditions, and printed at the end. Times are ms since t = 0. */
 final class Measured {
-    /** What one send() was told. The callback may come on another thread. */
+    /** The result of one send(). The callback may run on another thread. */
     static final class Sent {
         public String client, topic, key, value;
         public double sent_ms, returned_ms = -1, told_ms = -1;
@@ -122,7 +122,7 @@ final class Measured {
         return kept.getOrDefault(name, Map.of()).get(field);
     }
 
-    /** Whether the client's own n-th send has come so far. */
+    /** Whether the client's n-th send has reached this state. */
     static synchronized boolean hasComeTo(String fate, String client, long n) {
         var sent = sends.stream().filter(one -> one.client.equals(client)).skip(n).findFirst();
         return sent.isPresent() && switch (fate) {

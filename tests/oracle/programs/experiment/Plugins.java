@@ -4,9 +4,9 @@ import org.apache.kafka.clients.producer.*;
 import org.apache.kafka.common.Cluster;
 import org.apache.kafka.common.utils.Utils;
 
-/** What a program adds to its producer: rules of a partitioner, and interceptors. Kafka makes them from their classes' names. */
+/** A program's partitioner and interceptors. Kafka instantiates them by class name. */
 public final class Plugins {
-    /** A program's partitioner: the rule that fits first counts. */
+    /** A program's partitioner. The first matching rule applies. */
     public static final class Rules implements Partitioner {
         static final String SETTING = "experiment.partitioner";
         JsonNode rules;
@@ -34,7 +34,7 @@ public final class Plugins {
         public void close() {}
     }
 
-    /** One of a program's interceptors. Kafka makes it from its class's name, so each is a class of its own. */
+    /** One of a program's interceptors. Kafka instantiates it by class name, so each needs its own class. */
     public abstract static class Hooks implements ProducerInterceptor<String, String> {
         static final String SETTING = "experiment.interceptors";
         final int index;
@@ -45,7 +45,7 @@ public final class Plugins {
             this.index = index;
         }
 
-        /** Prints, up to a throw. */
+        /** Runs the hooks for `when`, until one throws. */
         void run(String when, Map<String, String> words) {
             for (JsonNode hook : hooks) {
                 if (!hook.get("when").asText().equals(when)) continue;

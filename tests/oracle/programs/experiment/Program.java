@@ -14,7 +14,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.serialization.*;
 
-/** One client's program: its steps, and where it is in them. */
+/** One client's program: its steps and its current position. */
 final class Program implements Runnable {
     final String name, bootstrap;
     final JsonNode steps, counterNames, tableNames, keptNames, answerNames;
@@ -22,12 +22,12 @@ final class Program implements Runnable {
     final JsonNode client, producerClient;
     Map<String, String> config;
     KafkaProducer<String, String> producer;
-    /** An admin client's; and what it and raw clients ask with. Null for others. */
+    /** `admin` is for admin clients, `cluster` for admin and raw clients. Otherwise null. */
     final Admin admin;
     final Cluster cluster;
-    /** That of its polls. */
+    /** The consumer that this program polls. */
     KafkaConsumer<String, String> consumer;
-    /** What was polled or drained last. */
+    /** The records of the last poll or drain. */
     List<ConsumerRecord<String, String>> records = List.of();
     final ControlFlow flow = new ControlFlow(this);
     final Database database = new Database(this);
@@ -93,7 +93,7 @@ final class Program implements Runnable {
         return consumer;
     }
 
-    /** The program's partitioner and interceptors, which find their rules among the settings. */
+    /** The program's partitioner and interceptors, which read their rules from the settings. */
     Map<String, Object> withPlugins(JsonNode client) {
         Map<String, Object> settings = new HashMap<>(client == this.client ? config : configOf(client));
         JsonNode partitioner = client.path("partitioner"), interceptors = client.path("interceptors");
@@ -132,7 +132,7 @@ final class Program implements Runnable {
         Measured.ended(name);
     }
 
-    /** How long after an answer that was not the wanted one the cluster is asked again. */
+    /** The delay before a query is repeated after an unwanted result. */
     static final int AGAIN_AFTER_MS = 100;
 
     static TopicPartition partition(JsonNode of) {
@@ -145,13 +145,13 @@ final class Program implements Runnable {
         else consumer().seekToBeginning(List.of(partition));
     }
 
-    /** A field of what the cluster says now. */
+    /** Runs a cluster query and returns one field of the result. */
     Object ask(JsonNode question, String field) throws InterruptedException {
         var answer = cluster.ask(question.get("asks").asText(), question.get("of").isNull() ? null : partition(question.get("of")));
         return answer == null ? null : answer.get(field);
     }
 
-    /** Asks until there is an answer. */
+    /** Repeats the query until it has a result. */
     void keep(JsonNode step, JsonNode of) throws InterruptedException {
         JsonNode question = of.get("question");
         TopicPartition about = question.get("of").isNull() ? null : partition(question.get("of"));
@@ -159,7 +159,7 @@ final class Program implements Runnable {
         act(step, "Ok", turn(), Map.of());
     }
 
-    /** Of what a raw request can say, recordings know acks; the rest is recorded in facts/produce-replies.json. */
+    /** Supports only the field acks. The other fields of a raw request are recorded in facts/produce-replies.json. */
     void produceRaw(JsonNode of) throws Exception {
         short acks = -1;
         for (JsonNode field : of.get("fields")) {
@@ -255,7 +255,7 @@ final class Program implements Runnable {
         }
     }
 
-    /** Runs one step; returns which comes next. */
+    /** Runs one step, and returns the index of the next. */
     int step(int at) throws Exception {
         JsonNode step = steps.get(at), what = step.get("what");
         String kind = variant(what);
@@ -319,7 +319,7 @@ final class Program implements Runnable {
         if (us > 0) TimeUnit.MICROSECONDS.sleep(us);
     }
 
-    /** Who runs this reads the broker's files; a program that goes through the records reads them itself. */
+    /** The parent process reads the broker's files. A program that iterates over the records also consumes them. */
     void drain(String topic) {
         Measured.drains(topic);
         boolean readsThem = false;
@@ -451,7 +451,7 @@ final class Program implements Runnable {
         return size == null || size.isNull() ? text : text + ".".repeat(Math.max(0, size.asInt() - text.length()));
     }
 
-    /** As given, or by default. */
+    /** The configured value, or the default. */
     String setting(String key) {
         var known = (client == producerClient ? ProducerConfig.configDef() : ConsumerConfig.configDef()).configKeys().get(key);
         return config.getOrDefault(key, ConfigDef.convertToString(known.defaultValue, known.type));
