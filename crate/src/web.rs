@@ -7,6 +7,7 @@ mod catalog;
 mod challenge;
 mod cluster;
 pub mod codecs;
+mod commands;
 mod files;
 mod live;
 mod panic;

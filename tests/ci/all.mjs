@@ -54,7 +54,7 @@ const parts = {
   real: () => [...quick.real, nodeTests("cleanup after signals", "tests/support/signals.test.mjs")],
   package: () => {
     install.chromium();
-    return [tests("npm package", `${typescript} tests/package/run.ts`, page)];
+    return [tests("npm package", `${typescript} tests/package/run.ts`, page, native)];
   },
   lint: () => [
     check("clippy", "cargo clippy --workspace --all-targets -- -D warnings"),
@@ -108,7 +108,7 @@ const parts = {
   },
   tarball: () => {
     install.chromium();
-    return [tests("npm package in other projects", `${typescript} tests/package/run.ts --all`, page)];
+    return [tests("npm package in other projects", `${typescript} tests/package/run.ts --all`, page, native)];
   },
   platforms: () => {
     install.crossTargets();

@@ -60,11 +60,14 @@ fn the_json_report_has_exactly_the_documented_keys() {
     let fact = |name: &str| facts.iter().find(|fact| fact["name"] == name).unwrap_or_else(|| panic!("{name}"));
     for fact in facts {
         let keys: Vec<&str> = fact.as_object().unwrap().keys().map(String::as_str).collect();
-        assert_eq!(keys, ["name", "kind", "value", "expected", "holds", "book"]);
+        let mut documented = vec!["name", "kind", "value", "expected", "holds", "book", "expected_text"];
+        documented.extend((fact["value"].is_array() || fact["value"].is_string()).then_some("value_text"));
+        assert_eq!(keys, documented);
         assert_eq!(fact["holds"], if fact["kind"] == "timing" { Json::Null } else { Json::from(true) }, "{fact}");
     }
     assert_eq!((&fact("sent")["value"], &fact("sent")["book"]), (&Json::from(400), &Json::from(400)));
     assert_eq!(fact("lost")["expected"], serde_json::json!({ "min": 1 }));
+    assert_eq!(fact("lost")["expected_text"], "≥ 1");
     assert_eq!(fact("elapsed")["book"], 27335);
 }
 

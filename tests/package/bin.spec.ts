@@ -9,6 +9,7 @@ import { Kafka, logLevel } from "kafkajs";
 
 import { root } from "../../www/scripts/root.mjs";
 import { serveSite } from "../../www/scripts/static-server.ts";
+import { steplog as nativeBinary } from "../support/binary.mjs";
 import { isWindows } from "../support/platform.mjs";
 import { expect, expectLessonRuns, expectPlaygroundRuns, printedUrl, test } from "./fixtures.ts";
 import { bin, newDirectory, project, start, steplog } from "./project.ts";
@@ -31,66 +32,77 @@ test("run applies knobs and a seed to a built-in experiment", async () => {
   expect(JSON.parse(stdout)).toMatchObject({ ok: true, knobs: { acks: "all" }, facts });
 });
 
-test("run prints a lesson's counters and its last sentence, as plain text", async () => {
-  const { stdout } = await steplog(root, "run", "acks-and-failover");
-  expect(stdout).toMatch(/\n\ncounters\n( {2}\w+: \d+\n)+\nlast step\n {2}[^\n*`]+ are lost\.[^\n*`]+\n\n/);
-  expect(stdout).toMatch(/^ {2}lost: [1-9]/m);
-  expect((await steplog(root, "run", "acks-and-failover", "--knob", "acks=all")).stdout).toContain("  lost: 0\n");
+test("run --json keeps the text fields of release 0.2.0", async () => {
+  const { facts } = JSON.parse((await steplog(root, "run", "hello", "--json")).stdout) as { facts: { name: string }[] };
+  const fact = (name: string): unknown => facts.find((other) => other.name === name);
+  expect(fact("offsets")).toMatchObject({ value_text: "[0, 1, 2]", expected_text: "[0, 1, 2]" });
+  expect(fact("batch_bytes")).toMatchObject({ value: 72, expected_text: "72" });
+  expect(fact("batch_bytes")).not.toHaveProperty("value_text");
 });
 
-test("run prints the totals and the summary of an experiment without facts or narration", async () => {
-  const file = `about = "A shop sends three orders."\n${ORDERS.replace(/\[\[fact.*/s, "")}`;
-  const { stdout } = await steplog(withFile(file), "run", "mine.toml");
-  expect(stdout).toContain("counters\n  acknowledged: 3\n  in the log: 3\n\nabout\n  A shop sends three orders.\n");
+test("run takes a time limit in every spelling of release 0.2.0", async () => {
+  const limits = { "1.5 min": 0, "0.0005ms": 1, "99999999999999999999s": 0 };
+  for (const [limit, status] of Object.entries(limits))
+    expect(await steplog(root, "run", "hello", "--time-limit", limit), limit).toMatchObject({ status });
 });
 
 const killWhen = (condition: string): string => `[[fault]]\nkind = "kill"\nnode = 1\nwhen = "${condition}"\n`;
 
-const RUNS: [what: string, file: string | Buffer, status: number, output: RegExp][] = [
-  ["facts that hold", ORDERS, 0, /acknowledged +structural +3 +3 +yes.*1 of 1 structural facts hold/s],
-  ["a file in UTF-16", Buffer.from(`\ufeff${ORDERS}`, "utf16le"), 0, /1 of 1/],
-  ["a fact that does not hold", ORDERS.replace("expected = 3", "expected = 4"), 1, /3 +4 +NO/],
-  [
-    "a program that fails",
-    ORDERS.replace("close", "close\nawait send(orders, late)"),
-    1,
-    /FAILED: a program failed.*client Shop failed at line 4 of its program \(`await send\(orders, late\)`\)/s,
-  ],
-  [
-    "a program that takes too long",
-    ORDERS.replace("close", "wait 61 s"),
-    1,
-    /no fact was checked.*time limit of 60 s.*client Shop did not finish: it is still at line 3 /s,
-  ],
-  [
-    "a fault that never begins",
-    `${ORDERS}${killWhen("count(ok) == 3")}${killWhen("count(ok) == 40")}`,
-    0,
-    /1 of 2 faults never began.*warning: fault 2 never began/s,
-  ],
-  [
-    "a step that is never reached",
+const FILES = {
+  "orders.toml": ORDERS,
+  "utf-16.toml": Buffer.from(`\ufeff${ORDERS}`, "utf16le"),
+  "wrong-fact.toml": ORDERS.replace("expected = 3", "expected = 4"),
+  "failing.toml": ORDERS.replace("close", "close\nawait send(orders, late)"),
+  "slow.toml": ORDERS.replace("close", "wait 61 s"),
+  "unused-fault.toml": `${ORDERS}${killWhen("count(ok) == 3")}${killWhen("count(ok) == 40")}`,
+  "unreached-step.toml":
     ORDERS + ["start", "count(ok) == 4", "end"].map((when) => `[[step]]\nwhen = "${when}"\ntext = "a"\n`).join(""),
-    0,
-    /warning: step 2: never reached/,
-  ],
-  ["a mistake", ORDERS.replace("kind =", "knid ="), 2, /mine\.toml:9:1: .*kind/],
-  ["another run mode", `places = ["real"]\n${ORDERS}`, 3, /does not support the run mode/],
+  "real-only.toml": `places = ["real"]\n${ORDERS}`,
+};
+
+const COMMAND_LINES: [line: string, status: number, output: RegExp][] = [
+  ["run acks-and-failover --knob acks=all", 0, /\ncounters\n.* {2}lost: 0\n.*\nlast step\n/s],
+  ["run acks-1-loss --knob acks=all --seed 2 --json", 0, /"knobs":\{[^}]*"acks":"all"/],
+  ["run hello --full", 0, /\nfetched batches\n/],
+  ["run utf-16.toml", 0, /acknowledged +structural +3 +3 +yes.*1 of 1 structural facts hold/s],
+  ["run wrong-fact.toml", 1, /3 +4 +NO/],
+  ["run failing.toml", 1, /FAILED: a program failed.*client Shop failed at line 4 of its program/s],
+  ["run failing.toml --json", 1, /"errors":\["client Shop failed/],
+  ["run slow.toml --time-limit 1min", 1, /time limit of 60\.000 s.*Shop did not finish: it is still at line 3 /s],
+  ["run slow.toml --until 3.2s", 0, /stopped by --until.*warning: client Shop did not finish/s],
+  ["run unused-fault.toml", 0, /1 of 2 faults never began.*warning: fault 2 never began: its `when`/s],
+  ["run real-only.toml", 3, /does not support the run mode/],
+  ["run acks-1-loss --knob acks=2", 2, /knob `acks` has no value `2`/],
+  ["explain acks-and-failover --knob acks=all --lang zh", 0, /--knob acks=all.*Step 1 of.*\p{Script=Han}/su],
+  ["explain acks-and-failover --all", 0, /--knob acks=1.*--knob acks=all|--knob acks=all.*--knob acks=1/s],
+  ["explain orders.toml", 0, /At the end of the run/],
+  ["explain unreached-step.toml", 1, /step 2: never reached/],
+  ["explain failing.toml", 1, /the program of Shop failed/],
 ];
 
-for (const [what, file, status, output] of RUNS)
-  test(`run exits with ${status} for ${what}`, async () => {
-    const result = await steplog(withFile(file), "run", "mine.toml", "--time-limit", "1min");
+for (const [line, status, output] of COMMAND_LINES)
+  test(`${line} prints what the native command prints, and exits with ${status}`, async () => {
+    const [directory, args] = [newDirectory(), line.split(" ")];
+    for (const [name, content] of Object.entries(FILES)) writeFileSync(join(directory, name), content);
+    const result = await steplog(directory, ...args);
+    expect(result).toEqual(await start(directory, nativeBinary, ...args).ended);
     expect(result.stdout + result.stderr).toMatch(output);
     expect(result.status).toBe(status);
   });
+
+test("run names the line of a mistake in a file", async () => {
+  const result = await steplog(withFile(ORDERS.replace("kind =", "knid =")), "run", "mine.toml");
+  expect(result).toMatchObject({ status: 2, stderr: expect.stringMatching(/mine\.toml:9:1: .*kind/) });
+});
 
 test("a bad command line gets an explanation and the native exit code", async () => {
   const cases: [string, number, string][] = [
     ["rn", 2, "did you mean `run`?"],
     ["run helo", 2, "did you mean `hello`?"],
     ["run hello --sed 1", 2, "did you mean `--seed`?"],
-    ["run acks-1-loss --knob acks=2", 2, "acks"],
+    ["run hello --time-limit 5", 2, "expected a duration"],
+    ["run hello --until 1s --time-limit 2s", 2, "--until cannot be used with --time-limit"],
+    ["explain acks-1-loss --all --knob acks=all", 2, "--all cannot be used with --knob"],
     ["run hello --real", 3, "cargo install"],
     ["dump-log", 3, "needs the native steplog binary"],
     ["broker --port 0 --topic orders", 2, "NAME:PARTITIONS"],

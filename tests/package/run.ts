@@ -7,11 +7,16 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 import { root } from "../../www/scripts/root.mjs";
+import { steplog } from "../support/binary.mjs";
 import { chromium } from "../support/install.mjs";
 import { npm } from "./project.ts";
 
 if (!existsSync(join(root, "dist/bin.js"))) {
   console.error("dist has no package. Run `npm run build` first.");
+  process.exit(2);
+}
+if (!existsSync(steplog)) {
+  console.error(`The tests compare the package with ${steplog}, which is missing. Run \`npm test -- build\` first.`);
   process.exit(2);
 }
 chromium();

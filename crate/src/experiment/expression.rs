@@ -353,13 +353,11 @@ impl Expr {
     }
 
     /// Whether it uses a list of sends that only `drain` measures.
-    #[cfg(not(target_arch = "wasm32"))]
     pub(crate) fn needs_drain(&self) -> bool {
         self.uses(&[Ids::Log, Ids::Landed, Ids::LandedTwice, Ids::Lost, Ids::FailedButLanded])
     }
 
     /// Whether it uses one of these lists of sends.
-    #[cfg(not(target_arch = "wasm32"))]
     pub(crate) fn uses(&self, lists: &[Ids]) -> bool {
         match self {
             Expr::Ids(ids) => lists.contains(ids),

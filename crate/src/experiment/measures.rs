@@ -177,7 +177,6 @@ impl Measures {
     }
 
     /// If `expr` uses a list that has no value because equal sends cannot be told apart: the first of those sends.
-    #[cfg(not(target_arch = "wasm32"))]
     pub(crate) fn ambiguous_send(&self, expr: &Expr) -> Option<&Sent> {
         let drained = self.drained.as_ref().filter(|_| expr.needs_drain());
         let ambiguous = drained.and_then(|drained| identity::drained(&self.sends, drained).err());

@@ -45,7 +45,6 @@ pub use member::{BadConfig, ClientConfig, Member};
 pub use names::Names;
 pub use question::{Answer, Asks, Field, Question};
 pub use report::{Judged, Ran, Report};
-#[cfg(not(target_arch = "wasm32"))]
 pub(crate) use runner::unfinished::Unfinished;
 pub use runner::{DatabaseWrite, FaultTransition, Order, ProcessedRecord, Programs};
 pub(crate) use runner::{FaultStep, FaultStepKind, ProcessIds};

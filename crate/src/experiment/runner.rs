@@ -35,7 +35,6 @@ mod running;
 mod tally;
 #[cfg(test)]
 mod tests;
-#[cfg(not(target_arch = "wasm32"))]
 pub(super) mod unfinished;
 
 pub use database::DatabaseWrite;

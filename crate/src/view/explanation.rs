@@ -1,7 +1,11 @@
 //! Plays a lesson to its end without a page, and keeps the scene of each step.
 
+mod picture;
+mod text;
+
 use std::sync::Arc;
 
+pub(crate) use self::text::{Language, explain};
 use super::run::WarmUp;
 use super::{Narrator, Scene, SceneOptions, StepView, Unplayable};
 use crate::experiment::Variant;
@@ -26,7 +30,7 @@ impl Explanation {
     }
 
     /// `seed` replaces the experiment's own.
-    pub(crate) fn with_seed(
+    pub(super) fn with_seed(
         variant: &Variant,
         seed: Option<u64>,
         options: &SceneOptions,

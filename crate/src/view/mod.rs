@@ -13,7 +13,10 @@
 //! | `scene` | what the cluster view draws |
 //! | `narration` | finds the event of each step of a lesson, and fills in its text |
 //! | `storyboard` | the scenes that lead from one step to the next, with the messages and waits between them |
-//! | `explanation` | a lesson played to its end, for `steplog explain` |
+//! | `explanation` | a lesson played to its end, and the text of `steplog explain` |
+//! | `report` | the report of `steplog run`, as text or JSON |
+//! | `output` | what these two commands print, and their exit status |
+//! | `table` | the command line's tables |
 //! | `inspect` | the bytes of a frame or segment beside their fields |
 //! | `files` | a partition's directory: segments, indexes and lookups |
 //! | `file_text` | a log's batches as dump-log prints them, and their bytes |
@@ -24,7 +27,7 @@
 
 mod action;
 mod difference;
-mod explanation;
+pub(crate) mod explanation;
 mod file_text;
 pub mod files;
 mod inspect;
@@ -32,6 +35,8 @@ mod link;
 mod log_sizes;
 mod narration;
 mod observer;
+pub(crate) mod output;
+pub(crate) mod report;
 mod run;
 mod scene;
 pub mod session;
@@ -39,6 +44,7 @@ mod snapshot;
 mod state;
 mod story;
 mod storyboard;
+pub(crate) mod table;
 mod viewer;
 mod why;
 

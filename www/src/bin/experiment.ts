@@ -16,8 +16,9 @@ export const packagedSite = fileURLToPath(new URL("site", import.meta.url));
 
 export const EXPERIMENT_OPTIONS = { knob: { type: "string", multiple: true }, seed: { type: "string" } } as const;
 
-export const EXPERIMENT_HELP = `\
-      --knob <NAME=VALUE>  Set one of the experiment's knobs, e.g. acks=all. Can be repeated
+export const KNOB_HELP = "      --knob <NAME=VALUE>  Set one of the experiment's knobs, e.g. acks=all. Can be repeated";
+
+export const EXPERIMENT_HELP = `${KNOB_HELP}
       --seed <SEED>        Use this random seed instead of the experiment's`;
 
 export interface Experiment {
@@ -37,10 +38,11 @@ export function loadEngine(): void {
   engine.setCodecs(codecs.compress, codecs.decompress);
 }
 
+export const knobsOf = (texts?: string[]): Record<string, string> => pairs("--knob", texts, "acks=all");
+
 export function openExperiment(nameOrPath: string, options: { knob?: string[]; seed?: string }): Experiment {
-  const [knobs, seed] = [pairs("--knob", options.knob, "acks=all"), seedOf(options.seed)];
-  loadEngine();
-  const source = find(nameOrPath);
+  const [knobs, seed] = [knobsOf(options.knob), seedOf(options.seed)];
+  const source = loadExperiment(nameOrPath);
   try {
     return { ...source, session: new engine.Session(source.compiled, seed, knobs) };
   } catch (error) {
@@ -48,7 +50,9 @@ export function openExperiment(nameOrPath: string, options: { knob?: string[]; s
   }
 }
 
-function find(given: string): { compiled: Uint8Array; toml?: string } {
+/** Also loads the engine. */
+export function loadExperiment(given: string): Omit<Experiment, "session"> {
+  loadEngine();
   const names = readCatalog().experiments.map(({ name }) => name);
   if (names.includes(given)) return { compiled: readFileSync(join(packagedSite, "experiments", `${given}.bin`)) };
   if (!/[/\\.]/.test(given) && !existsSync(given)) {

@@ -2,7 +2,6 @@
 
 import { type Command, parse } from "./command.js";
 import { readCatalog } from "./experiment.js";
-import { table } from "./table.js";
 
 export const list: Command = {
   help: `List the built-in experiments
@@ -11,7 +10,12 @@ Usage: steplog list`,
 
   async execute(args) {
     parse(args, { options: {}, native: ["json"] });
-    console.log(table([["name", "title"], ...readCatalog().experiments.map(({ name, title }) => [name, title.en])]));
+    const { experiments } = readCatalog();
+    const width = Math.max(...experiments.map(({ name }) => name.length));
+    const row = (name: string, title: string): string => `${name.padEnd(width)}   ${title}`;
+    const rows = experiments.map(({ name, title }) => row(name, title.en));
+    const rule = "─".repeat(Math.max(...rows.map(({ length }) => length)));
+    console.log([row("name", "title"), rule, ...rows].join("\n"));
     return 0;
   },
 };

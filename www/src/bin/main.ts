@@ -6,6 +6,7 @@ import { readFileSync } from "node:fs";
 import { messageOf } from "../error-message.js";
 import { broker } from "./broker.js";
 import { type Command, INSTALL_NATIVE, UsageError, didYouMean, needsNative } from "./command.js";
+import { explain } from "./explain.js";
 import { exportCommand } from "./export.js";
 import { html } from "./html.js";
 import { lab } from "./lab.js";
@@ -14,11 +15,11 @@ import { newCommand } from "./new.js";
 import { run } from "./run.js";
 
 const COMMANDS = new Map<string, Command>(
-  Object.entries({ broker, export: exportCommand, html, lab, list, new: newCommand, run }),
+  Object.entries({ broker, explain, export: exportCommand, html, lab, list, new: newCommand, run }),
 );
 
 const NATIVE_COMMANDS = [
-  ...["cluster", "decode", "dump-log", "explain", "java", "log-sizes", "simulate", "trace"],
+  ...["cluster", "decode", "dump-log", "java", "log-sizes", "simulate", "trace"],
   ...["topics", "console-producer", "console-consumer", "consumer-groups", "configs", "get-offsets", "transactions"],
   ...["leader-election", "delete-records", "metadata-quorum"],
 ];
@@ -28,7 +29,7 @@ const HELP = `A Kafka you can step through (the npm package, which runs on WebAs
 Usage: steplog <COMMAND>
 
 Commands:
-${[...COMMANDS].map(([name, { help }]) => `  ${name.padEnd(8)}${help.split("\n")[0]}`).join("\n")}
+${[...COMMANDS].map(([name, { help }]) => `  ${name.padEnd(9)}${help.split("\n")[0]}`).join("\n")}
 
 Options:
   -h, --help     Print help, also after a command

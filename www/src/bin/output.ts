@@ -1,7 +1,16 @@
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 
+import type { CommandOutput } from "../../pkg/steplog.js";
 import { messageOf } from "../error-message.js";
+
+/** Prints the output of a command that the engine has run, and returns its exit code. */
+export function printOutput({ stdout, stderr, status }: CommandOutput): number {
+  // Unlike a stream, the console ignores a closed pipe. It adds the last line break again.
+  if (stdout) console.log(stdout.slice(0, -1));
+  if (stderr) console.error(stderr.slice(0, -1));
+  return status;
+}
 
 /** Writes a command's result, with its directory, and says so. */
 export function writeOutput(path: string, content: string | Buffer): void {

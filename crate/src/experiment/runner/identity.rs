@@ -10,7 +10,6 @@ use crate::record::Batch;
 
 /// Sends with the same topic and value cannot be told apart.
 #[derive(Debug, Clone, Copy)]
-#[cfg_attr(target_arch = "wasm32", expect(dead_code, reason = "only the command line explains it"))]
 pub(in crate::experiment) struct Ambiguous {
     pub first_send: usize,
 }

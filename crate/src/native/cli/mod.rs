@@ -15,11 +15,9 @@ mod list;
 mod log_sizes;
 mod memory_limit;
 mod new;
-mod report;
 mod run;
 mod server_stop;
 mod simulate;
-mod table;
 mod tools;
 mod topics;
 mod trace;
@@ -34,6 +32,7 @@ use clap::{Parser, Subcommand};
 use super::random_seed;
 use crate::pasted::note_on_arguments;
 use crate::tools::{AbsentTool, ToolKind, script_name};
+use crate::view::output::{ExitStatus, Output};
 
 /// How a command ended. Scripts rely on the exit codes.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -73,6 +72,18 @@ impl Outcome {
 /// Prints a result. The reader may close the pipe early (`steplog list | head -1`).
 fn print(text: &str) {
     let _ = std::io::stdout().write_all(text.as_bytes());
+}
+
+/// Prints the output of a command that the npm package has too.
+fn print_output(Output { stdout, stderr, status }: Output) -> Outcome {
+    print(&stdout);
+    let _ = std::io::stderr().write_all(stderr.as_bytes());
+    match status {
+        ExitStatus::Success => Outcome::Success,
+        ExitStatus::Failed => Outcome::Failed(String::new()),
+        ExitStatus::Invalid => Outcome::Wrong(String::new()),
+        ExitStatus::Unsupported => Outcome::CannotDo(String::new()),
+    }
 }
 
 #[derive(Debug, Parser)]

@@ -3,13 +3,12 @@
 use std::sync::Arc;
 
 use super::knobs::Knobs;
-use super::report::{self, Conclusion, Ending, Run};
-use super::{Outcome, print};
+use super::{Outcome, print_output};
 use crate::experiment::syntax::duration;
-use crate::experiment::{Lab, Measures, Ran, Report, RunMode, Unfinished, Variant};
+use crate::experiment::{Ran, Report, RunMode, Variant};
 use crate::native::run_mode::{self, Hooks, RunModeError};
 use crate::node::{Address, Duration};
-use crate::sim::NoTrace;
+use crate::view::report::{self, RunOptions, RunResults};
 
 const AFTER_HELP: &str = "\
 Examples:
@@ -61,16 +60,9 @@ pub struct Arguments {
 }
 
 impl Arguments {
-    fn limit(&self) -> Duration {
-        self.until.unwrap_or(self.time_limit)
-    }
-
-    fn ending(&self, ended: bool) -> Ending {
-        match (ended, self.until) {
-            (true, _) => Ending::Ended,
-            (false, Some(_)) => Ending::Stopped,
-            (false, None) => Ending::TimedOut(self.time_limit),
-        }
+    fn options(&self) -> RunOptions {
+        let Arguments { seed, until, time_limit, full, json, .. } = *self;
+        RunOptions { seed, until, time_limit, full, json }
     }
 }
 
@@ -96,42 +88,22 @@ pub fn execute(arguments: Arguments) -> Outcome {
         Ok(variant) => variant,
         Err(error) => return Outcome::Wrong(error),
     };
-    let experiment = &variant.experiment;
-    let mode = match (arguments.real, &arguments.bootstrap) {
-        (true, _) => RunMode::Real,
-        (_, Some(_)) => RunMode::Bootstrap,
-        _ => RunMode::Run,
-    };
-    if let Some(left) = experiment.left_out.iter().find(|left| left.place == mode) {
-        let (name, mode, reason) = (&experiment.name, mode.name(), &left.reason.en);
-        return Outcome::CannotDo(format!("{name} does not support the run mode `{mode}`: {reason}"));
+    match (arguments.real, &arguments.bootstrap) {
+        (true, _) => run_in_real_time(&arguments, &variant, RunMode::Real),
+        (_, Some(_)) => run_in_real_time(&arguments, &variant, RunMode::Bootstrap),
+        _ => print_output(report::simulate(&variant, &arguments.options())),
     }
-    match mode {
-        RunMode::Real | RunMode::Bootstrap => run_in_real_time(&arguments, &variant, mode),
-        RunMode::Page | RunMode::Run => simulate(&arguments, &variant),
-    }
-}
-
-/// The simulator: the same trace as in the page.
-fn simulate(arguments: &Arguments, variant: &Variant) -> Outcome {
-    let mut lab = match Lab::new(Arc::new(variant.experiment.clone()), arguments.seed) {
-        Ok(lab) => lab,
-        Err(error) => return Outcome::Wrong(error.to_string()),
-    };
-    if let Err(error) = lab.warm_up(&mut NoTrace) {
-        return Outcome::Failed(error.to_string());
-    }
-    lab.run(Some(arguments.limit()), &mut NoTrace);
-    let programs = lab.programs();
-    let report = lab.report(RunMode::Run, programs.ended());
-    finish(arguments, variant, report, programs.measures(), programs.ended(), &programs.unfinished(), &[])
 }
 
 /// Our nodes as processes, or an existing cluster.
 fn run_in_real_time(arguments: &Arguments, variant: &Variant, mode: RunMode) -> Outcome {
+    if let Some(error) = report::unsupported(&variant.experiment, mode) {
+        return print_output(error);
+    }
+    let options = arguments.options();
     let experiment = Arc::new(variant.experiment.clone());
     let seed = arguments.seed.unwrap_or(experiment.seed);
-    let limit = Some(arguments.limit());
+    let limit = Some(options.limit());
     let ran = match &arguments.bootstrap {
         Some(address) => match Hooks::parse(&arguments.on) {
             Ok(hooks) => run_mode::run_on_cluster(Arc::clone(&experiment), seed, limit, address, hooks),
@@ -145,40 +117,16 @@ fn run_in_real_time(arguments: &Arguments, variant: &Variant, mode: RunMode) -> 
     match ran {
         Ok((ran, unfinished)) => {
             let head = Ran { seed, place: mode, trace_hash: 0, elapsed: ran.elapsed, judged: ran.ended };
-            let report = Report::of(&experiment, &ran.measures, head);
-            finish(arguments, variant, report, &ran.measures, ran.ended, &unfinished, &ran.remarks)
+            let results = RunResults {
+                report: Report::of(&experiment, &ran.measures, head),
+                measures: &ran.measures,
+                ended: ran.ended,
+                unfinished: &unfinished,
+                remarks: &ran.remarks,
+            };
+            print_output(report::render(variant, &options, results))
         }
         Err(RunModeError::CannotDo(text)) => Outcome::CannotDo(text),
         Err(error) => Outcome::Failed(error.to_string()),
     }
-}
-
-/// Prints the report on stdout, and remarks, warnings and errors on stderr.
-fn finish(
-    arguments: &Arguments,
-    variant: &Variant,
-    report: Report,
-    measures: &Measures,
-    ended: bool,
-    unfinished: &[Unfinished],
-    remarks: &[String],
-) -> Outcome {
-    let run = Run::new(variant, report, measures, arguments.ending(ended), unfinished);
-    match arguments.json {
-        true => print(&format!("{}\n", report::json(&run))),
-        false => {
-            let conclusion = match run.report.place {
-                _ if run.ending != Ending::Ended => Conclusion::default(),
-                RunMode::Page | RunMode::Run => Conclusion::simulated(variant, arguments.seed),
-                RunMode::Real | RunMode::Bootstrap => Conclusion::measured(variant, measures),
-            };
-            print(&report::text(&run, &conclusion, arguments.full));
-        }
-    }
-    let warnings = run.warnings.iter().map(|warning| format!("steplog: warning: {warning}"));
-    let errors = run.errors.iter().map(|error| format!("steplog: {error}"));
-    for lines in [remarks.to_vec(), warnings.collect(), errors.collect()] {
-        eprint!("{}", report::lines(lines, arguments.full));
-    }
-    if run.report.ok { Outcome::Success } else { Outcome::Failed(String::new()) }
 }

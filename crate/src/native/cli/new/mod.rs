@@ -3,8 +3,8 @@
 use std::fs::File;
 use std::io::{ErrorKind, Write};
 
-use super::explain::Language;
 use super::{Outcome, print};
+use crate::view::explanation::Language;
 
 /// Write a small, commented lesson to start from.
 #[derive(Debug, clap::Args)]

@@ -1,17 +1,13 @@
 //! The report for a terminal. Unless it is `full`, every part has a bounded length.
 
-use std::collections::BTreeMap;
-
 use super::Conclusion;
 use super::findings::{Ending, Run, seconds};
 use super::trace_hash;
 use crate::experiment::expression::{Expr, Value};
 use crate::experiment::{Expected, Experiment, Fact, FactKind, Judged, Measures, RunMode};
-use crate::native::cli::table;
+use crate::ordered::BTreeMap;
 use crate::view::file_text;
-
-/// A longer value continues in the next line of its cell.
-const CELL_WIDTH: u16 = 48;
+use crate::view::table::Table;
 
 const LINES_MAX: usize = 20;
 const ITEMS_MAX: usize = 12;
@@ -88,8 +84,8 @@ pub fn lines(mut lines: Vec<String>, full: bool) -> String {
 fn facts(run: &Run<'_>, full: bool) -> String {
     let facts = &run.report.facts;
     let columns = if facts.iter().any(|fact| fact.book.is_some()) { 6 } else { 5 };
-    let mut table = table::new(&["fact", "kind", "value", "expected", "holds", "published"][..columns]);
-    table::wrap(&mut table, 2..=5, CELL_WIDTH);
+    let mut table = Table::new(&["fact", "kind", "value", "expected", "holds", "published"][..columns]);
+    table.wrapped = 2..columns;
     let mut is_shortened = false;
     let mut show = |value: &Value| {
         let shown = literal(value, full);
@@ -122,7 +118,7 @@ fn facts(run: &Run<'_>, full: bool) -> String {
         ];
         table.add_row(&row[..columns]);
     }
-    table::text(&table) + if is_shortened { " (--full shows the shortened values)\n" } else { "" }
+    table.text() + if is_shortened { " (--full shows the shortened values)\n" } else { "" }
 }
 
 /// A value as it is written in an experiment file.
@@ -190,14 +186,16 @@ fn has_batch_fact(experiment: &Experiment, topic: &str) -> bool {
 
 /// Each distinct exception with the ids of its sends, in the order of the first of them.
 fn exceptions(measures: &Measures, full: bool) -> Vec<String> {
-    let mut ids: BTreeMap<String, Vec<i64>> = BTreeMap::new();
+    let mut found: Vec<(String, Vec<i64>)> = Vec::new();
+    let mut indexes: BTreeMap<String, usize> = BTreeMap::new();
     for id in (0..).take(measures.sends.len()) {
-        if let Some(exception) = measures.exception_of(id) {
-            ids.entry(exception).or_default().push(id);
+        let Some(exception) = measures.exception_of(id) else { continue };
+        let index = *indexes.entry(exception.clone()).or_insert(found.len());
+        match found.get_mut(index) {
+            Some((_, ids)) => ids.push(id),
+            None => found.push((exception, vec![id])),
         }
     }
-    let mut found = Vec::from_iter(ids);
-    found.sort_by_key(|(_, ids)| ids.first().copied());
     let line = |(exception, ids): &(String, Vec<i64>)| {
         format!("{}: {}", list(ids, i64::to_string, full), printable(exception, full))
     };

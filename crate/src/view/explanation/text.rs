@@ -1,0 +1,72 @@
+//! What `steplog explain` prints: a lesson's narration, and the mistakes in it.
+
+use super::Explanation;
+use super::picture::picture;
+use crate::experiment::{Text, Variant};
+use crate::view::SceneOptions;
+use crate::view::output::{ExitStatus, Output};
+
+/// The columns of a log and the items of a list, about as many as the page shows.
+const COLUMNS: usize = 12;
+const LIST_ITEMS: usize = 10;
+
+#[derive(Debug, Clone, Copy)]
+#[cfg_attr(not(target_arch = "wasm32"), derive(clap::ValueEnum))]
+pub(crate) enum Language {
+    En,
+    Zh,
+}
+
+impl Language {
+    pub(super) fn of(self, text: &Text) -> &str {
+        match self {
+            Language::En => &text.en,
+            Language::Zh => &text.zh,
+        }
+    }
+}
+
+/// Plays each variant. `name` is the lesson's name or path on the command line.
+pub(crate) fn explain(name: &str, variants: &[Variant], language: Language) -> Output {
+    let (mut stdout, mut problems) = (String::new(), Vec::new());
+    for variant in variants {
+        let choices = variant.choices.iter().map(|(name, value)| format!(" --knob {name}={value}"));
+        let heading = format!("{name}{}", choices.collect::<String>());
+        stdout += &format!("== {heading}: {}\n\n", language.of(&variant.experiment.title));
+        let found = match Explanation::of(variant, &SceneOptions::new(COLUMNS, LIST_ITEMS)) {
+            Ok(explanation) => {
+                stdout += &steps(variant, &explanation, language);
+                explanation.problems
+            }
+            Err(error) => vec![error.to_string()],
+        };
+        problems.extend(found.iter().map(|problem| format!("\n  {heading}: {problem}")));
+    }
+    let error = match problems.len() {
+        0 => return Output { stdout, stderr: String::new(), status: ExitStatus::Success },
+        1 => format!("1 problem{}", problems.concat()),
+        count => format!("{count} problems{}", problems.concat()),
+    };
+    Output { stdout, ..Output::error(ExitStatus::Failed, &error) }
+}
+
+fn steps(variant: &Variant, explanation: &Explanation, language: Language) -> String {
+    let draw = |scene| picture(scene, variant.presentation.cells, language);
+    let count = variant.presentation.steps.len();
+    let mut text = String::new();
+    for (number, (step, scene)) in (1..).zip(&explanation.steps) {
+        let (seconds, ms) = (step.us / 1_000_000, step.us / 1000 % 1000);
+        text += &format!("Step {number} of {count}, at {seconds}.{ms:03} s (event {})\n", step.event);
+        text += &format!("  {}\n", language.of(&step.text));
+        if let Some(question) = &step.question {
+            let choices: Vec<&str> = question.choices.iter().map(|choice| language.of(choice)).collect();
+            let answer = explanation.answer.and_then(|answer| choices.get(answer)).unwrap_or(&"?");
+            text += &format!("  {} [{}] Answer: {answer}\n", language.of(&question.text), choices.join(" | "));
+        }
+        text += &format!("\n{}\n", draw(scene));
+    }
+    if count == 0 || explanation.steps.len() < count {
+        text += &format!("At the end of the run\n\n{}\n", draw(&explanation.end));
+    }
+    text
+}

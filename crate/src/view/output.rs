@@ -1,0 +1,29 @@
+//! What a command prints, as data. The native command and the npm package's only write it out.
+
+use std::fmt::Display;
+
+/// The discriminants are the exit codes.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum ExitStatus {
+    Success = 0,
+    /// The experiment ran and failed.
+    Failed = 1,
+    /// The command line or the experiment is invalid.
+    Invalid = 2,
+    /// The experiment does not support the run mode.
+    Unsupported = 3,
+}
+
+/// Each text is empty, or ends with a line break.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Output {
+    pub stdout: String,
+    pub stderr: String,
+    pub status: ExitStatus,
+}
+
+impl Output {
+    pub fn error(status: ExitStatus, error: &dyn Display) -> Output {
+        Output { stdout: String::new(), stderr: format!("steplog: {error}\n"), status }
+    }
+}

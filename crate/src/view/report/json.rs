@@ -1,0 +1,100 @@
+//! The contract of `run --json`. The keys are printed in the order of the fields.
+
+use serde::Serialize;
+
+use super::findings::Run;
+use super::trace_hash;
+use crate::experiment::expression::Value;
+use crate::experiment::{Expected, Judged};
+use crate::ordered::BTreeMap;
+
+#[derive(Serialize)]
+struct JsonReport<'a> {
+    experiment: &'a str,
+    knobs: &'a BTreeMap<String, String>,
+    seed: u64,
+    place: &'a str,
+    ok: bool,
+    trace_hash: String,
+    elapsed_virtual_ms: u64,
+    facts: Vec<JsonFact<'a>>,
+    errors: &'a [String],
+    warnings: &'a [String],
+}
+
+#[derive(Serialize)]
+struct JsonFact<'a> {
+    name: &'a str,
+    kind: &'a str,
+    value: Option<JsonValue<'a>>,
+    expected: JsonValue<'a>,
+    holds: Option<bool>,
+    book: Option<JsonValue<'a>>,
+    /// This and `value_text` are from release 0.2.0 of the npm package.
+    expected_text: String,
+    /// Only for a list or a text.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    value_text: Option<String>,
+}
+
+#[derive(Serialize)]
+#[serde(untagged)]
+enum JsonValue<'a> {
+    Int(i64),
+    Bool(bool),
+    List(&'a [i64]),
+    Text(&'a str),
+    Texts(&'a [String]),
+    Range {
+        #[serde(skip_serializing_if = "Option::is_none")]
+        min: Option<i64>,
+        #[serde(skip_serializing_if = "Option::is_none")]
+        max: Option<i64>,
+    },
+}
+
+/// One line, with its line break.
+pub(super) fn json(run: &Run<'_>) -> String {
+    let Run { variant, report, errors, warnings, .. } = run;
+    let document = JsonReport {
+        experiment: &report.experiment,
+        knobs: &variant.choices,
+        seed: report.seed,
+        place: report.place.name(),
+        ok: report.ok,
+        trace_hash: trace_hash(report),
+        elapsed_virtual_ms: report.elapsed.as_ms(),
+        facts: report.facts.iter().map(fact).collect(),
+        errors,
+        warnings,
+    };
+    // serde_json fails only on a map whose keys are not strings.
+    serde_json::to_string(&document).unwrap_or_default() + "\n"
+}
+
+fn fact(judged: &Judged) -> JsonFact<'_> {
+    let list_or_text = judged.value.as_ref().filter(|value| !matches!(value, Value::Int(_) | Value::Bool(_)));
+    JsonFact {
+        name: &judged.name,
+        kind: judged.kind.name(),
+        value: judged.value.as_ref().map(value),
+        expected: match &judged.expected {
+            Expected::Value(expected) => value(expected),
+            Expected::Range { min, max } => JsonValue::Range { min: *min, max: *max },
+        },
+        holds: judged.holds,
+        book: judged.book.as_ref().map(value),
+        expected_text: judged.expected.to_string(),
+        value_text: list_or_text.map(Value::to_string),
+    }
+}
+
+fn value(value: &Value) -> JsonValue<'_> {
+    match value {
+        Value::Int(int) => JsonValue::Int(*int),
+        Value::Bool(truth) => JsonValue::Bool(*truth),
+        Value::List(list) => JsonValue::List(list),
+        Value::Text(text) => JsonValue::Text(text),
+        Value::Texts(texts) => JsonValue::Texts(texts),
+    }
+}

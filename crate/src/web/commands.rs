@@ -1,0 +1,69 @@
+//! The exports for the npm package's `steplog run` and `steplog explain`. They block until the run has ended.
+
+use serde::Serialize;
+use tsify::{Ts, Tsify};
+use wasm_bindgen::prelude::*;
+
+use super::{Knobs, Result, to_js};
+use crate::experiment::{Lesson, Variant};
+use crate::node::Duration;
+use crate::view::explanation::{Language, explain};
+use crate::view::output::{ExitStatus, Output};
+use crate::view::report::{self, RunOptions};
+
+/// What the native command prints, and its exit code. Each text is empty, or ends with a line break.
+#[derive(Serialize, Tsify)]
+pub struct CommandOutput {
+    stdout: String,
+    stderr: String,
+    status: u32,
+}
+
+/// The arguments are the options of `steplog run`.
+#[wasm_bindgen(js_name = runCommand)]
+pub fn run_command(
+    compiled: &[u8],
+    knobs: Ts<Knobs>,
+    seed: Option<u64>,
+    until_us: Option<f64>,
+    time_limit_us: f64,
+    full: bool,
+    json: bool,
+) -> Result<Ts<CommandOutput>> {
+    let duration = |us: f64| Duration::from_us(us as u64);
+    let options = RunOptions { seed, until: until_us.map(duration), time_limit: duration(time_limit_us), full, json };
+    let lesson = Lesson::from_bytes(compiled)?;
+    output_to_js(match chosen_variant(&lesson, &knobs.to_rust()?) {
+        Ok(variant) => report::simulate(variant, &options),
+        Err(error) => error,
+    })
+}
+
+/// `name` is for the headings. `lang` is `en` or `zh`. With `all`, `knobs` has no effect.
+#[wasm_bindgen(js_name = explainCommand)]
+pub fn explain_command(
+    compiled: &[u8],
+    knobs: Ts<Knobs>,
+    name: &str,
+    lang: &str,
+    all: bool,
+) -> Result<Ts<CommandOutput>> {
+    let language = if lang == "zh" { Language::Zh } else { Language::En };
+    let lesson = Lesson::from_bytes(compiled)?;
+    let variants = match all {
+        true => Ok(lesson.variants.as_slice()),
+        false => chosen_variant(&lesson, &knobs.to_rust()?).map(std::slice::from_ref),
+    };
+    output_to_js(match variants {
+        Ok(variants) => explain(name, variants, language),
+        Err(error) => error,
+    })
+}
+
+fn chosen_variant<'a>(lesson: &'a Lesson, knobs: &Knobs) -> std::result::Result<&'a Variant, Output> {
+    lesson.variant(&knobs.0).map_err(|error| Output::error(ExitStatus::Invalid, &format!("{}: {error}", lesson.name)))
+}
+
+fn output_to_js(Output { stdout, stderr, status }: Output) -> Result<Ts<CommandOutput>> {
+    to_js(CommandOutput { stdout, stderr, status: status as u32 })
+}
