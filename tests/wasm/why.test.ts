@@ -1,4 +1,5 @@
 // "Why" begins with a sentence that names the fault and the setting, for every anomaly of every experiment.
+// Its links, and the marks of every lesson, have complete texts.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -7,6 +8,9 @@ import { test } from "node:test";
 import * as codecs from "../../www/pkg/codecs.js";
 import { Session, initSync, setCodecs, type RecordView, type Scene, type Why } from "../../www/pkg/steplog.js";
 import { root } from "../../www/scripts/root.mjs";
+import { markFacts, markSentence } from "../../www/src/captions.js";
+import { faultMessages } from "../../www/src/messages/faults.js";
+import { sequenceMessages } from "../../www/src/messages/sequence.js";
 import type { Catalog } from "../../www/src/site/catalog.js";
 import { whyQuery } from "../../www/src/views/why/why-query.js";
 import { causeSentence, linkText } from "../../www/src/views/why/why-text.js";
@@ -68,6 +72,21 @@ function knobChoices(name: string): Record<string, string>[] {
 
 const { experiments } = JSON.parse(read("public/experiments/index.json").toString()) as Catalog;
 
+/** A text that is missing, or that reads a quantity which its event does not have. */
+const INCOMPLETE = /^$|undefined|NaN/;
+
+function assertMarksHaveTexts(session: Session, name: string): void {
+  const timeline = session.timeline();
+  const ofEachKind = new Map(session.sequence(0, false).marks.map((mark) => [mark.kind, mark]));
+  for (const [kind, mark] of ofEachKind)
+    for (const language of ["en", "zh"] as const) {
+      const run = { first: mark, last: mark, count: 1 };
+      const label = mark.verb ? faultMessages[mark.verb][language].label : sequenceMessages[language].mark[kind];
+      for (const text of [markSentence(run, timeline, language), label?.(markFacts(run, timeline, language)) ?? ""])
+        assert.doesNotMatch(text, INCOMPLETE, `${name}, ${kind}: ${text}`);
+    }
+}
+
 test("every anomaly at every step of every experiment, with every knob value, has a fault and a setting", () => {
   const marks = new Set<string | undefined>();
   // A twin's knobs select the same runs as those of its original. A playground has no end.
@@ -79,7 +98,7 @@ test("every anomaly at every step of every experiment, with every knob value, ha
       for (let step = 0; step <= steps; step++) {
         if (step < steps) session.seekStep(step);
         else session.seekEnd();
-        for (const { record, why, en, zh } of explain(session)) {
+        for (const { record, why, chain, en, zh } of explain(session)) {
           const where = `${name} ${JSON.stringify(knobs)}, step ${String(step)}, ${JSON.stringify(record)}: ${en}`;
           marks.add(record.mark);
           assert.ok(why.cause, where);
@@ -91,8 +110,10 @@ test("every anomaly at every step of every experiment, with every knob value, ha
           const settings = (sentence: string): string[] => (sentence.match(/`[^`]+`/g) ?? []).sort();
           assert.notDeepEqual(settings(en), [], where);
           assert.deepEqual(settings(zh), settings(en), where);
+          for (const clause of [...chain, zh]) assert.doesNotMatch(clause, INCOMPLETE, `${where} ${clause}`);
         }
       }
+      if (steps > 0) assertMarksHaveTexts(session, name);
       session.free();
     }
   assert.deepEqual([...marks].sort(), ["duplicate", "lost", "reordered", "skipped"]);

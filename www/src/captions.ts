@@ -1,7 +1,8 @@
-// Turns the marks of one event into a caption. This is part of the first load, so it imports no view code.
+// Turns the marks of one event into a caption. It loads with the engine: the first load must not import it.
 
-import type { MarkView, TimelineInfo } from "./engine/index.js";
+import type { MarkView, Quantities, TimelineInfo } from "./engine/index.js";
 import { captionMessages } from "./messages/captions.js";
+import { faultMessages } from "./messages/faults.js";
 import type { Language } from "./messages/language.js";
 
 /** Consecutive marks of one lane that are described together, such as the acknowledgements of one batch. */
@@ -11,12 +12,10 @@ export interface MarkRun {
   count: number;
 }
 
-/** What a message about a run is built from. `a` and `b` are the first mark's; their meaning depends on its kind. */
-export interface MarkFacts {
-  a: number;
-  b: number;
-  /** The last mark's `b`: the end of a range of offsets. */
-  lastB: number;
+/** What a message about a run is built from. The quantities are the first mark's. */
+export interface MarkFacts extends Omit<Quantities, "lastOffset"> {
+  /** The end of the run's range of offsets. */
+  lastOffset: number | undefined;
   count: number;
   detail: string;
   /** The quoted values of the first and the last record. Empty if the record has no value. */
@@ -80,14 +79,18 @@ export function extendRun(run: MarkRun, mark: MarkView): boolean {
   return true;
 }
 
+const lastOffsetOf = ({ quantities }: MarkView): number | undefined => quantities.lastOffset ?? quantities.offset;
+
 function continues(last: MarkView, mark: MarkView): boolean {
   if (last.kind !== mark.kind || last.lane !== mark.lane) return false;
   if (last.partition !== mark.partition || last.detail !== mark.detail) return false;
   switch (mark.kind) {
     case "appended":
-      return mark.a === last.b + 1;
-    case "ok":
-      return mark.b < 0 ? last.b < 0 : mark.b === last.b + 1;
+    case "ok": {
+      // With acks=0, neither has an offset.
+      const previous = lastOffsetOf(last);
+      return mark.quantities.offset === (previous === undefined ? undefined : previous + 1);
+    }
     case "send-called":
     case "failed":
     case "waiting-for-metadata":
@@ -98,23 +101,24 @@ function continues(last: MarkView, mark: MarkView): boolean {
 }
 
 export function markFacts({ first, last, count }: MarkRun, timeline: TimelineInfo, language: Language): MarkFacts {
-  const isLink = first.kind === "link-cut" || first.kind === "link-mended";
+  const { peerLane } = first.quantities;
   return {
-    a: first.a,
-    b: first.b,
-    lastB: last.b,
+    ...first.quantities,
+    lastOffset: lastOffsetOf(last),
     count,
     detail: first.detail,
     record: quoted(first.record),
     lastRecord: quoted(last.record),
     partition: first.partition ?? "",
     who: laneName(timeline, first.lane, language),
-    peer: isLink && first.a >= 0 ? laneName(timeline, first.a, language) : "",
+    peer: peerLane === undefined ? "" : laneName(timeline, peerLane, language),
   };
 }
 
 export function markSentence(run: MarkRun, timeline: TimelineInfo, language: Language): string {
-  return captionMessages[language].mark[run.first.kind](markFacts(run, timeline, language));
+  const { kind, verb } = run.first;
+  const sentence = verb ? faultMessages[verb][language].caption : captionMessages[language].mark[kind];
+  return sentence?.(markFacts(run, timeline, language)) ?? "";
 }
 
 /** One or two plain sentences about these marks, failures preferred. Empty if there are no marks. */

@@ -21,11 +21,9 @@ impl Difference {
         let (mut here, there) = (foreground_marks(new), foreground_marks(old));
         here.retain(|mark| mark.event != action_event);
         // String ids are local to a story, so the texts are compared.
-        let text = |story: &Story, mark: &Mark| match mark.kind {
-            kind if kind.has_text() => story.strings.get(mark.b as usize).cloned(),
-            _ => Some(mark.b.to_string()),
+        let same = |a: &Mark, b: &Mark| {
+            (a.lane, a.kind, a.quantities(), new.text_of(a)) == (b.lane, b.kind, b.quantities(), old.text_of(b))
         };
-        let same = |a: &Mark, b: &Mark| (a.lane, a.kind, a.a) == (b.lane, b.kind, b.a) && text(new, a) == text(old, b);
         let common = here.iter().zip(&there).take_while(|(a, b)| a.at == b.at && same(a, b)).count();
         let (a, b) = (here.get(common), there.get(common));
         match (a, b) {

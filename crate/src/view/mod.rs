@@ -3,6 +3,8 @@
 //! | file | one idea |
 //! |---|---|
 //! | `story` | a run as rows, built event by event: lanes, frames, marks, records |
+//! | `quantity` | names for the numbers of marks, links and violations |
+//! | `fault` | how each fault is shown |
 //! | `run` | one history, computed event by event, and a position in it |
 //! | `action` | what a reader can do |
 //! | `session` | a lesson in the page: a journal of actions and one run, computed in slices |
@@ -28,6 +30,7 @@
 mod action;
 mod difference;
 pub(crate) mod explanation;
+mod fault;
 mod file_text;
 pub mod files;
 mod inspect;
@@ -36,6 +39,7 @@ mod log_sizes;
 mod narration;
 mod observer;
 pub(crate) mod output;
+mod quantity;
 pub(crate) mod report;
 mod run;
 mod scene;

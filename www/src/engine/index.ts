@@ -28,12 +28,17 @@ async function loadWasm<Bindings extends { default: InitWasm }>(
   return bindings;
 }
 
+/** Only a session has marks, so their texts load with the engine. Undefined until then. */
+export let captions: typeof import("../captions.js") | undefined;
+
 export const loadEngine = once(async () => {
-  const [engine, { toChinese }] = await Promise.all([
+  const [engine, { toChinese }, captionsModule] = await Promise.all([
     loadWasm(loadChunk(import("../../pkg/steplog.js")), engineFile, (response) => void engineDownload.follow(response)),
     loadChunk(import("../messages/engine/translate.js")),
+    loadChunk(import("../captions.js")),
   ]);
   translateWith(toChinese);
+  captions = captionsModule;
   return engine;
 });
 

@@ -2,8 +2,7 @@
 
 import { html, nothing, type TemplateResult } from "lit";
 
-import { caption } from "../captions.js";
-import type { RecordView, Scene, StepView, TimelineInfo } from "../engine/index.js";
+import { captions, type RecordView, type Scene, type StepView, type TimelineInfo } from "../engine/index.js";
 import { renderMarkup } from "../markup.js";
 import { labMessages } from "../messages/lab.js";
 import type { Language } from "../messages/language.js";
@@ -113,7 +112,7 @@ function eventText(player: Player, scene: Scene, language: Language): TemplateRe
   const isAsWritten = isPlain && lesson.knobs.every(({ value, default: usual }) => value === usual);
   if (opening && isAsWritten) return html`<p>${(lesson.opening?.question ?? lesson.about)[language]}</p>`;
   if (position.atEnd && isAsWritten) return conclusion(player, scene, language);
-  const latest = position.atEnd ? text.runEnds : caption(session?.latestMarks() ?? [], timeline, language);
+  const latest = position.atEnd ? text.runEnds : captions?.caption(session?.latestMarks() ?? [], timeline, language);
   return html`<p>${latest || text.runStarts} ${whyLink(player, scene, language)}</p>
     ${position.atEnd && isPlain ? failedFacts(player, language) : nothing}
     ${

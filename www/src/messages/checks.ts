@@ -33,12 +33,12 @@ const en = {
 
   violations: "Violated guarantees",
   violation: {
-    "acknowledged-lost": ({ partition, a, b, node }: Violation): string =>
-      `${partition} lost ${b} acknowledged ${b === 1 ? "record at" : "records from"} offset ${a} when broker ${node} became the leader.`,
-    "logs-differ": ({ partition, a, node }: Violation): string =>
-      `At offset ${a} of ${partition}, broker ${node} has a different record from the one that was committed.`,
-    "two-leaders": ({ partition, a, node }: Violation): string =>
-      `Broker ${node} is a second leader of ${partition} in epoch ${a}.`,
+    "acknowledged-lost": ({ partition, node, quantities: { offset, records } }: Violation): string =>
+      `${partition} lost ${records} acknowledged ${records === 1 ? "record at" : "records from"} offset ${offset} when broker ${node} became the leader.`,
+    "logs-differ": ({ partition, node, quantities: { offset } }: Violation): string =>
+      `At offset ${offset} of ${partition}, broker ${node} has a different record from the one that was committed.`,
+    "two-leaders": ({ partition, node, quantities: { leaderEpoch } }: Violation): string =>
+      `Broker ${node} is a second leader of ${partition} in epoch ${leaderEpoch}.`,
   },
   failures: "Programs that failed",
 
@@ -76,10 +76,12 @@ const zh: typeof en = {
 
   violations: "被违反的保证",
   violation: {
-    "acknowledged-lost": ({ partition, a, b, node }) =>
-      `Broker ${node} 成为 leader 后，${partition} 从位移 ${a} 起丢失了 ${b} 条已确认的记录。`,
-    "logs-differ": ({ partition, a, node }) => `Broker ${node} 上 ${partition} 位移 ${a} 的记录与已提交的不一致。`,
-    "two-leaders": ({ partition, a, node }) => `${partition} 在纪元 ${a} 出现了第二个 leader：broker ${node}。`,
+    "acknowledged-lost": ({ partition, node, quantities: { offset, records } }) =>
+      `Broker ${node} 成为 leader 后，${partition} 从位移 ${offset} 起丢失了 ${records} 条已确认的记录。`,
+    "logs-differ": ({ partition, node, quantities: { offset } }) =>
+      `Broker ${node} 上 ${partition} 位移 ${offset} 的记录与已提交的不一致。`,
+    "two-leaders": ({ partition, node, quantities: { leaderEpoch } }) =>
+      `${partition} 在纪元 ${leaderEpoch} 出现了第二个 leader：broker ${node}。`,
   },
   failures: "运行失败的程序",
 

@@ -1,11 +1,22 @@
-// Phrases and parsers shared by the two tables that describe marks: captions and the sequence diagram.
+// Phrases and parsers shared by the tables that describe events: captions, the sequence diagram, "why" and faults.
 
+import type { Quantities } from "../engine/index.js";
+import { duration } from "../format.js";
 import type { Language } from "./language.js";
 
-export const offsets: Record<Language, (first: number, last: number) => string> = {
+export const offsets: Record<Language, (first: number | undefined, last: number | undefined) => string> = {
   en: (first, last) => (first === last ? `offset ${first}` : `offsets ${first}–${last}`),
   zh: (first, last) => (first === last ? `位移 ${first}` : `位移 ${first}–${last}`),
 };
+
+export function durationOf(ms = 0): string {
+  return duration(ms * 1e3);
+}
+
+/** The last offset that a truncation removed. */
+export function lastTruncated({ previousEndOffset = 0 }: Pick<Quantities, "previousEndOffset">): number {
+  return previousEndOffset - 1;
+}
 
 /** `TimeoutException: Expiring…` → `TimeoutException`. */
 export function exceptionName(detail: string): string {

@@ -2,9 +2,17 @@
 
 import type { MarkFacts } from "../captions.js";
 import type { MarkView } from "../engine/index.js";
-import { duration } from "../format.js";
+import type { TextsByKind } from "./faults.js";
 import type { Language } from "./language.js";
-import { exceptionName, offsets, parsePartitions, parseProcessed, parseState } from "./marks.js";
+import {
+  durationOf,
+  exceptionName,
+  lastTruncated,
+  offsets,
+  parsePartitions,
+  parseProcessed,
+  parseState,
+} from "./marks.js";
 
 interface SequenceMessages {
   diagram: string;
@@ -15,7 +23,7 @@ interface SequenceMessages {
   later: (span: string) => string;
   /** Prefixes a label with its partition. */
   inPartition: (partition: string, label: string) => string;
-  mark: Record<MarkView["kind"], (facts: MarkFacts) => string>;
+  mark: TextsByKind<MarkView["kind"], MarkFacts>;
 }
 
 /** `“a”`, `“a”, “b”` or `“a”…“f”`. Empty if the records have no values. */
@@ -37,46 +45,34 @@ const en: SequenceMessages = {
   mark: {
     "send-called": (m) => `send ${recordsEn(m)}`,
     ok: (m) =>
-      m.b < 0 ? `${recordsEn(m)} reported as sent` : `${recordsEn(m)} acknowledged, ${offsets.en(m.b, m.lastB)}`,
+      m.offset === undefined
+        ? `${recordsEn(m)} reported as sent`
+        : `${recordsEn(m)} acknowledged, ${offsets.en(m.offset, m.lastOffset)}`,
     failed: (m) => `${recordsEn(m)} failed${m.detail && `: ${exceptionName(m.detail)}`}`,
     "waiting-for-metadata": () => "waiting for metadata",
-    "batch-expired": (m) => `batch expired after ${duration(m.b * 1e3)}`,
-    "batch-retried": (m) => `retry ${m.a}${m.detail && ` after ${m.detail}`}`,
+    "batch-expired": (m) => `batch expired after ${durationOf(m.ms)}`,
+    "batch-retried": (m) => `retry ${m.attempt}${m.detail && ` after ${m.detail}`}`,
     rebootstrapped: () => "metadata discarded",
     disconnected: () => "disconnected",
-    "connection-failed": (m) => (m.a < 0 ? "cannot connect" : `cannot connect to node ${m.a}`),
-    polled: (m) => (m.a === 1 ? "polled 1 record" : `polled ${m.a} records`),
+    "connection-failed": (m) => (m.nodeId === undefined ? "cannot connect" : `cannot connect to node ${m.nodeId}`),
+    polled: (m) => (m.records === 1 ? "polled 1 record" : `polled ${m.records} records`),
     flushed: () => "flush() returned",
     closed: () => "closed",
     configured: (m) => m.detail,
-    appended: (m) => `${offsets.en(m.a, m.lastB)} written`,
-    "duplicate-batch": (m) => `duplicate of offset ${m.a} discarded`,
+    appended: (m) => `${offsets.en(m.offset, m.lastOffset)} written`,
+    "duplicate-batch": (m) => `duplicate of offset ${m.offset} discarded`,
     refused: (m) => `rejected: ${m.detail}`,
-    "high-watermark": (m) => `high watermark ${m.a}`,
-    "log-loaded": (m) => `log loaded, end offset ${m.a}${m.b > 0 ? `, ${m.b} bytes truncated` : ""}`,
+    "high-watermark": (m) => `high watermark ${m.offset}`,
+    "log-loaded": (m) => `log loaded, end offset ${m.logEndOffset}${m.bytes ? `, ${m.bytes} bytes truncated` : ""}`,
     "topic-created": () => "topic created",
-    "became-leader": (m) => `leader in epoch ${m.a}`,
+    "became-leader": (m) => `leader in epoch ${m.leaderEpoch}`,
     serving: () => "ready",
     "connection-refused": () => "connection closed",
-    "producer-id-assigned": (m) => `producer ID ${m.a} assigned`,
-    truncated: (m) => `${offsets.en(m.a, m.b - 1)} truncated`,
-    dying: () => "not responding",
-    killed: () => "crashed",
-    started: () => "starting",
-    continued: () => "resumed",
-    "shutting-down": () => "shutting down",
-    "power-cut": () => "power cut",
-    "disk-lost": () => "disk lost",
-    "link-cut": (m) => (m.peer ? `link to ${m.peer} cut` : "link cut"),
-    "link-mended": (m) => (m.peer ? `link to ${m.peer} restored` : "link restored"),
-    "log-dir-failed": () => "log directory failed",
-    held: (m) => `frame delayed by ${duration(m.a * 1e3)}`,
-    "cut-before": () => "connection cut before delivery",
-    "cut-after": () => "connection to be cut after delivery",
-    "sent-again": () => "request delivered twice",
-    "commit-marker": (m) => `COMMIT marker at offset ${m.a}`,
-    "abort-marker": (m) => `ABORT marker at offset ${m.a}`,
-    "group-state": (m) => `${m.detail}, generation ${m.a}`,
+    "producer-id-assigned": (m) => `producer ID ${m.producerId} assigned`,
+    truncated: (m) => `${offsets.en(m.logEndOffset, lastTruncated(m))} truncated`,
+    "commit-marker": (m) => `COMMIT marker at offset ${m.offset}`,
+    "abort-marker": (m) => `ABORT marker at offset ${m.offset}`,
+    "group-state": (m) => `${m.detail}, generation ${m.generation}`,
     "member-joined": (m) => `${m.detail} joined`,
     "member-left": (m) => `${m.detail} left`,
     "session-timed-out": (m) => `${m.detail} removed: session timeout`,
@@ -87,11 +83,11 @@ const en: SequenceMessages = {
       const { name, partitions } = parsePartitions(m.detail);
       return `${name} assigned ${partitions || "no partitions"}`;
     },
-    "offset-committed": (m) => `${m.detail}: offset ${m.a} committed`,
-    "offset-pending": (m) => `${m.detail}: offset ${m.a} pending in transaction`,
+    "offset-committed": (m) => `${m.detail}: offset ${m.committedOffset} committed`,
+    "offset-pending": (m) => `${m.detail}: offset ${m.committedOffset} pending in transaction`,
     "offset-deleted": (m) => `${m.detail}: committed offset deleted`,
-    "transaction-state": (m) => `${m.detail}, epoch ${m.a}`,
-    "transaction-timed-out": (m) => `${m.detail} timed out after ${duration(m.a * 1e3)}`,
+    "transaction-state": (m) => `${m.detail}, epoch ${m.producerEpoch}`,
+    "transaction-timed-out": (m) => `${m.detail} timed out after ${durationOf(m.ms)}`,
     "coordinator-failed": () => "coordinator unavailable",
     called: (m) => m.detail,
     "call-failed": (m) => exceptionName(m.detail),
@@ -114,48 +110,37 @@ const zh: SequenceMessages = {
   inPartition: (partition, label) => `${partition}：${label}`,
   mark: {
     "send-called": (m) => `发送 ${recordsZh(m)}`,
-    ok: (m) => (m.b < 0 ? `${recordsZh(m)}报告发送成功` : `${recordsZh(m)}已确认，${offsets.zh(m.b, m.lastB)}`),
+    ok: (m) =>
+      m.offset === undefined
+        ? `${recordsZh(m)}报告发送成功`
+        : `${recordsZh(m)}已确认，${offsets.zh(m.offset, m.lastOffset)}`,
     failed: (m) => `${recordsZh(m)}发送失败${m.detail && `：${exceptionName(m.detail)}`}`,
     "waiting-for-metadata": () => "等待元数据",
-    "batch-expired": (m) => `批次在 ${duration(m.b * 1e3)} 后过期`,
-    "batch-retried": (m) => `第 ${m.a} 次重试${m.detail && `：${m.detail}`}`,
+    "batch-expired": (m) => `批次在 ${durationOf(m.ms)} 后过期`,
+    "batch-retried": (m) => `第 ${m.attempt} 次重试${m.detail && `：${m.detail}`}`,
     rebootstrapped: () => "丢弃元数据",
     disconnected: () => "连接断开",
-    "connection-failed": (m) => (m.a < 0 ? "连接失败" : `无法连接节点 ${m.a}`),
-    polled: (m) => `拉取到 ${m.a} 条记录`,
+    "connection-failed": (m) => (m.nodeId === undefined ? "连接失败" : `无法连接节点 ${m.nodeId}`),
+    polled: (m) => `拉取到 ${m.records} 条记录`,
     flushed: () => "flush() 返回",
     closed: () => "已关闭",
     configured: (m) => m.detail,
-    appended: (m) => `写入${offsets.zh(m.a, m.lastB)}`,
-    "duplicate-batch": (m) => `丢弃重复批次（位移 ${m.a}）`,
+    appended: (m) => `写入${offsets.zh(m.offset, m.lastOffset)}`,
+    "duplicate-batch": (m) => `丢弃重复批次（位移 ${m.offset}）`,
     refused: (m) => `拒绝写入：${m.detail}`,
-    "high-watermark": (m) => `高水位 ${m.a}`,
-    "log-loaded": (m) => `加载日志，末端位移 ${m.a}${m.b > 0 ? `，截掉 ${m.b} 字节` : ""}`,
+    "high-watermark": (m) => `高水位 ${m.offset}`,
+    "log-loaded": (m) => `加载日志，末端位移 ${m.logEndOffset}${m.bytes ? `，截掉 ${m.bytes} 字节` : ""}`,
     "topic-created": () => "创建 topic",
-    "became-leader": (m) => `成为 leader，纪元 ${m.a}`,
+    "became-leader": (m) => `成为 leader，纪元 ${m.leaderEpoch}`,
     serving: () => "就绪",
     "connection-refused": () => "关闭连接",
-    "producer-id-assigned": (m) => `分配生产者 ID ${m.a}`,
-    truncated: (m) => `截断${offsets.zh(m.a, m.b - 1)}`,
-    dying: () => "停止响应",
-    killed: () => "宕机",
-    started: () => "启动",
-    continued: () => "恢复运行",
-    "shutting-down": () => "正常关闭",
-    "power-cut": () => "断电",
-    "disk-lost": () => "磁盘损坏",
-    "link-cut": (m) => (m.peer ? `与 ${m.peer} 的网络中断` : "网络中断"),
-    "link-mended": (m) => (m.peer ? `与 ${m.peer} 的网络恢复` : "网络恢复"),
-    "log-dir-failed": () => "日志目录故障",
-    held: (m) => `帧延迟 ${duration(m.a * 1e3)}`,
-    "cut-before": () => "送达前连接断开",
-    "cut-after": () => "送达后连接将断开",
-    "sent-again": () => "请求重复送达",
-    "commit-marker": (m) => `COMMIT 标记，位移 ${m.a}`,
-    "abort-marker": (m) => `ABORT 标记，位移 ${m.a}`,
+    "producer-id-assigned": (m) => `分配生产者 ID ${m.producerId}`,
+    truncated: (m) => `截断${offsets.zh(m.logEndOffset, lastTruncated(m))}`,
+    "commit-marker": (m) => `COMMIT 标记，位移 ${m.offset}`,
+    "abort-marker": (m) => `ABORT 标记，位移 ${m.offset}`,
     "group-state": (m) => {
       const { id, state } = parseState(m.detail);
-      return `${id}：${state}，第 ${m.a} 代`;
+      return `${id}：${state}，第 ${m.generation} 代`;
     },
     "member-joined": (m) => `${m.detail} 加入`,
     "member-left": (m) => `${m.detail} 离开`,
@@ -167,14 +152,14 @@ const zh: SequenceMessages = {
       const { name, partitions } = parsePartitions(m.detail);
       return partitions ? `${name} 分配到 ${partitions}` : `${name} 没有分配到分区`;
     },
-    "offset-committed": (m) => `${m.detail}：提交位移 ${m.a}`,
-    "offset-pending": (m) => `${m.detail}：位移 ${m.a} 等待事务提交`,
+    "offset-committed": (m) => `${m.detail}：提交位移 ${m.committedOffset}`,
+    "offset-pending": (m) => `${m.detail}：位移 ${m.committedOffset} 等待事务提交`,
     "offset-deleted": (m) => `${m.detail}：删除已提交位移`,
     "transaction-state": (m) => {
       const { id, state } = parseState(m.detail);
-      return `${id}：${state}，纪元 ${m.a}`;
+      return `${id}：${state}，纪元 ${m.producerEpoch}`;
     },
-    "transaction-timed-out": (m) => `事务 ${m.detail} 超时（${duration(m.a * 1e3)}）`,
+    "transaction-timed-out": (m) => `事务 ${m.detail} 超时（${durationOf(m.ms)}）`,
     "coordinator-failed": () => "协调器不可用",
     called: (m) => m.detail,
     "call-failed": (m) => exceptionName(m.detail),

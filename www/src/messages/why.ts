@@ -1,13 +1,14 @@
 // The text of a "why": a sentence for each reason, and a clause for each link of the chain below it.
 
-import type { WhyReason, WhyStep } from "../engine/index.js";
-import { duration } from "../format.js";
+import type { Quantities, WhyReason, WhyStep } from "../engine/index.js";
+import type { TextsByKind } from "./faults.js";
 import type { Language } from "./language.js";
+import { durationOf } from "./marks.js";
 
-interface Link extends Pick<WhyStep, "a" | "b" | "detail"> {
+export interface Link extends Quantities, Pick<WhyStep, "kind" | "detail"> {
   /** The lane's name. */
   who: string;
-  /** The name of lane `a`: the other end of a cut link. */
+  /** The name of the other end of a cut link. */
   peer: string;
   /** A frame that arrives at a client is the Produce response. One that arrives at a broker is the request. */
   isClient: boolean;
@@ -31,7 +32,7 @@ interface WhyMessages {
   /** Before a link that is not a cause of the one above it. */
   earlier: string;
   later: string;
-  link: Record<WhyStep["kind"], (link: Link) => string>;
+  link: TextsByKind<WhyStep["kind"], Link>;
 }
 
 const frameEn = ({ isClient }: Link): string => (isClient ? "the response" : "the request");
@@ -107,45 +108,37 @@ const en: WhyMessages = {
   link: {
     "send-called": (link) => `${link.who} called send() for ${recordEn(link)}`,
     ok: (link) =>
-      link.b < 0
+      link.offset === undefined
         ? `${link.who} reported ${recordEn(link)} as sent`
-        : `${link.who} reported ${recordEn(link)} as acknowledged at offset ${link.b}`,
+        : `${link.who} reported ${recordEn(link)} as acknowledged at offset ${link.offset}`,
     failed: (link) => `${link.who} reported ${recordEn(link)} as failed${link.detail && `: ${link.detail}`}`,
     written: ({ who }) => `${who} wrote the request to its socket's send buffer`,
     "frame-sent": ({ who }) => `${who} sent the request`,
     "frame-delivered": (link) => `${frameEn(link)} reached ${link.who}`,
     "frame-lost": (link) => `${link.who} never read ${frameEn(link)} from its socket`,
     "frame-cut": (link) => `${frameEn(link)} to ${link.who} was lost with its connection`,
-    appended: ({ who, a }) => `${who} wrote the batch at offset ${a}`,
-    "new-leader": (link) => `${link.who} became the leader in epoch ${link.a} without ${recordEn(link)}`,
-    dying: ({ who }) => `${who} stopped responding while its socket still accepted data`,
-    killed: ({ who }) => `${who} crashed`,
-    held: ({ a }) => `the network delayed the frame by ${duration(a * 1e3)}`,
-    cut: () => "the connection was cut",
-    "sent-again": () => "the request was delivered twice",
-    timeout: ({ who, b }) => `the batch expired in ${who} after ${duration(b * 1e3)}`,
+    appended: ({ who, offset }) => `${who} wrote the batch at offset ${offset}`,
+    "new-leader": (link) => `${link.who} became the leader in epoch ${link.leaderEpoch} without ${recordEn(link)}`,
+    timeout: ({ who, ms }) => `the batch expired in ${who} after ${durationOf(ms)}`,
     "waiting-for-metadata": ({ who }) => `${who} was waiting for the topic's metadata`,
-    paused: ({ who }) => `${who} paused`,
-    "shut-down": ({ who }) => `${who} shut down`,
-    "power-cut": ({ who }) => `${who} lost power`,
-    "disk-lost": ({ who }) => `${who} lost its disk`,
-    "log-dir-failed": ({ who }) => `${who} lost a log directory`,
-    "link-cut": ({ who, peer }) => `the link between ${who} and ${peer} was cut`,
     disconnected: ({ who }) => `the connection of ${who} was closed`,
     "request-failed": ({ detail }) => `the request failed with ${detail}`,
-    "isr-shrank": ({ who, a }) => `the ISR shrank to ${a === 1 ? `${who} alone` : `${a} replicas`}`,
+    "isr-shrank": ({ who, replicas }) =>
+      `the ISR shrank to ${replicas === 1 ? `${who} alone` : `${replicas} replicas`}`,
     "leader-moved": ({ who }) => `the controller moved the leadership away from ${who}`,
-    recovered: ({ who, a, b }) =>
-      b > 0
-        ? `${who} restarted and truncated a torn batch of ${b} bytes, so its log ends at offset ${a}`
-        : `${who} restarted with ${a === 0 ? "an empty log" : `a log that ends at offset ${a}`}`,
-    truncated: (link) => `${link.who} truncated its log to offset ${link.a} and removed ${recordEn(link)}`,
-    "will-truncate": (link) => `${link.who} will truncate its log to offset ${link.a} and remove ${recordEn(link)}`,
+    recovered: ({ who, logEndOffset, bytes }) =>
+      bytes
+        ? `${who} restarted and truncated a torn batch of ${bytes} bytes, so its log ends at offset ${logEndOffset}`
+        : `${who} restarted with ${logEndOffset === 0 ? "an empty log" : `a log that ends at offset ${logEndOffset}`}`,
+    truncated: (link) => `${link.who} truncated its log to offset ${link.logEndOffset} and removed ${recordEn(link)}`,
+    "will-truncate": (link) =>
+      `${link.who} will truncate its log to offset ${link.logEndOffset} and remove ${recordEn(link)}`,
     "sent-by-application": ({ who }) => `${who} called send() with the same key and value`,
     polled: (link) => `poll() returned ${recordEn(link)} to ${link.who}`,
     processed: (link) => `${link.who} processed ${recordEn(link)}`,
-    committed: ({ who, a }) => `${who} stored ${a} as the group's committed offset`,
-    "offset-reset": ({ a }) => `the group's committed offset was ${a < 0 ? "deleted" : `set back to ${a}`}`,
+    committed: ({ who, committedOffset }) => `${who} stored ${committedOffset} as the group's committed offset`,
+    "offset-reset": ({ offset }) =>
+      `the group's committed offset was ${offset === undefined ? "deleted" : `set back to ${offset}`}`,
     sought: ({ who }) => `${who} moved its position back`,
     closed: ({ who }) => `${who} closed`,
     "left-group": ({ who }) => `${who} left its group`,
@@ -224,43 +217,33 @@ const zh: WhyMessages = {
   later: "之后，",
   link: {
     "send-called": (link) => `${link.who} 调用 send() 发送${recordZh(link)}`,
-    ok: (link) => `${link.who} 报告${recordZh(link)}发送成功${link.b < 0 ? "" : `，位移 ${link.b}`}`,
+    ok: (link) =>
+      `${link.who} 报告${recordZh(link)}发送成功${link.offset === undefined ? "" : `，位移 ${link.offset}`}`,
     failed: (link) => `${link.who} 报告${recordZh(link)}发送失败${link.detail && `：${link.detail}`}`,
     written: ({ who }) => `${who} 把请求写入了 socket 发送缓冲区`,
     "frame-sent": ({ who }) => `${who} 发出了请求`,
     "frame-delivered": (link) => `${link.who} 收到了${frameZh(link)}`,
     "frame-lost": (link) => `${link.who} 没有从 socket 读取${frameZh(link)}`,
     "frame-cut": (link) => `发往 ${link.who} 的${frameZh(link)}随连接断开而丢失`,
-    appended: ({ who, a }) => `${who} 在位移 ${a} 处写入了批次`,
-    "new-leader": (link) => `${link.who} 成为 leader（纪元 ${link.a}），但它没有${recordZh(link)}`,
-    dying: ({ who }) => `${who} 停止响应，但 socket 仍在接收数据`,
-    killed: ({ who }) => `${who} 宕机`,
-    held: ({ a }) => `这一帧在网络中延迟了 ${duration(a * 1e3)}`,
-    cut: () => "连接被断开",
-    "sent-again": () => "请求被重复送达",
-    timeout: ({ who, b }) => `${who} 的批次等待 ${duration(b * 1e3)} 后过期`,
+    appended: ({ who, offset }) => `${who} 在位移 ${offset} 处写入了批次`,
+    "new-leader": (link) => `${link.who} 成为 leader（纪元 ${link.leaderEpoch}），但它没有${recordZh(link)}`,
+    timeout: ({ who, ms }) => `${who} 的批次等待 ${durationOf(ms)} 后过期`,
     "waiting-for-metadata": ({ who }) => `${who} 在等待 topic 的元数据`,
-    paused: ({ who }) => `${who} 暂停`,
-    "shut-down": ({ who }) => `${who} 正常关闭`,
-    "power-cut": ({ who }) => `${who} 断电`,
-    "disk-lost": ({ who }) => `${who} 磁盘损坏`,
-    "log-dir-failed": ({ who }) => `${who} 的日志目录发生故障`,
-    "link-cut": ({ who, peer }) => `${who} 与 ${peer} 之间的网络中断`,
     disconnected: ({ who }) => `${who} 的连接被关闭`,
     "request-failed": ({ detail }) => `请求因 ${detail} 失败`,
-    "isr-shrank": ({ who, a }) => `ISR 收缩到${a === 1 ? `只剩 ${who}` : ` ${a} 个副本`}`,
+    "isr-shrank": ({ who, replicas }) => `ISR 收缩到${replicas === 1 ? `只剩 ${who}` : ` ${replicas} 个副本`}`,
     "leader-moved": ({ who }) => `controller 把 leader 从 ${who} 切换到其他副本`,
-    recovered: ({ who, a, b }) =>
-      b > 0
-        ? `${who} 重启并截断了 ${b} 字节的不完整批次，日志末端位移为 ${a}`
-        : `${who} 重启后${a === 0 ? "日志为空" : `日志末端位移为 ${a}`}`,
-    truncated: (link) => `${link.who} 把日志截断到位移 ${link.a}，删除了${recordZh(link)}`,
-    "will-truncate": (link) => `${link.who} 随后会把日志截断到位移 ${link.a}，删除${recordZh(link)}`,
+    recovered: ({ who, logEndOffset, bytes }) =>
+      bytes
+        ? `${who} 重启并截断了 ${bytes} 字节的不完整批次，日志末端位移为 ${logEndOffset}`
+        : `${who} 重启后${logEndOffset === 0 ? "日志为空" : `日志末端位移为 ${logEndOffset}`}`,
+    truncated: (link) => `${link.who} 把日志截断到位移 ${link.logEndOffset}，删除了${recordZh(link)}`,
+    "will-truncate": (link) => `${link.who} 随后会把日志截断到位移 ${link.logEndOffset}，删除${recordZh(link)}`,
     "sent-by-application": ({ who }) => `${who} 用相同的 key 和 value 调用了 send()`,
     polled: (link) => `${link.who} 的 poll() 返回了${recordZh(link)}`,
     processed: (link) => `${link.who} 处理了${recordZh(link)}`,
-    committed: ({ who, a }) => `${who} 保存了消费组提交的位移 ${a}`,
-    "offset-reset": ({ a }) => `消费组已提交的位移被${a < 0 ? "删除" : `重置为 ${a}`}`,
+    committed: ({ who, committedOffset }) => `${who} 保存了消费组提交的位移 ${committedOffset}`,
+    "offset-reset": ({ offset }) => `消费组已提交的位移被${offset === undefined ? "删除" : `重置为 ${offset}`}`,
     sought: ({ who }) => `${who} 回退了消费位置`,
     closed: ({ who }) => `${who} 关闭`,
     "left-group": ({ who }) => `${who} 离开消费组`,

@@ -6,6 +6,7 @@ use super::{Session, SessionError};
 use crate::experiment::expression::Value;
 use crate::experiment::{Expected, Fact, FactKind, Judged, RunMode, Text};
 use crate::sim::{Breach, Broken};
+use crate::view::quantity::{Quantities, Quantity};
 use crate::view::run::Run;
 
 #[derive(Debug, Clone, PartialEq, Serialize)]
@@ -75,8 +76,11 @@ pub struct Violation {
     pub kind: ViolationKind,
     pub partition: String,
     /// See [`ViolationKind`]; likewise `b` and `node`. −1 if unused.
+    #[cfg_attr(target_arch = "wasm32", serde(skip))]
     pub a: i64,
+    #[cfg_attr(target_arch = "wasm32", serde(skip))]
     pub b: i64,
+    quantities: Quantities,
     pub node: i32,
 }
 
@@ -146,6 +150,11 @@ fn violation(run: &Run, us: i64, broken: &Broken) -> Violation {
         Breach::LogsDiffer { offset, node } => (ViolationKind::LogsDiffer, offset, -1, node),
         Breach::TwoLeaders { leader_epoch, second, .. } => (ViolationKind::TwoLeaders, leader_epoch.into(), -1, second),
     };
+    let names: &[Quantity] = match kind {
+        ViolationKind::AcknowledgedLost => &[Quantity::Offset, Quantity::Records],
+        ViolationKind::LogsDiffer => &[Quantity::Offset],
+        ViolationKind::TwoLeaders => &[Quantity::LeaderEpoch],
+    };
     Violation {
         event: broken.event.ordinal,
         us,
@@ -153,6 +162,7 @@ fn violation(run: &Run, us: i64, broken: &Broken) -> Violation {
         partition: format!("{}-{}", broken.partition.topic, broken.partition.partition),
         a,
         b,
+        quantities: Quantities::new(names, a, b),
         node: run.frontier().servers().iter().find(|(_, of)| **of == process).map_or(-1, |(id, _)| *id),
     }
 }

@@ -4,8 +4,10 @@ use serde::Serialize;
 
 use super::{Session, SessionError};
 use crate::node::{Command, Input};
-use crate::sim::{EventKind, WriteId};
+use crate::sim::{EventKind, Fault, Verb, WriteId};
+use crate::view::fault::{Appearance, fault_at};
 use crate::view::observer::display_text;
+use crate::view::quantity::{Quantities, Quantity};
 use crate::view::run::Run;
 use crate::view::story::{DELIVERED, IN_FLIGHT};
 use crate::view::{FrameKind, FrameRow, FrameSource, MarkKind};
@@ -74,11 +76,17 @@ pub struct MarkView {
     pub lane: usize,
     pub kind: MarkKind,
     /// See [`MarkKind`]; likewise `b`. −1 if unused.
+    #[cfg_attr(target_arch = "wasm32", serde(skip))]
     pub a: i64,
+    #[cfg_attr(target_arch = "wasm32", serde(skip))]
     pub b: i64,
+    quantities: Quantities,
+    /// For a fault.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    verb: Option<Verb>,
     /// The mark's text, or the name of its error code.
     pub detail: String,
-    /// The record's value, if `a` is a record.
+    /// The record's value, for a mark about one record.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub record: Option<String>,
     /// `orders-0`, for a mark about a log.
@@ -124,13 +132,9 @@ fn frame_view(run: &Run, id: usize, frame: &FrameRow) -> FrameView {
 fn mark_view(run: &Run, index: usize) -> MarkView {
     let story = run.story();
     let mark = &story.marks[index];
-    let detail = match mark.kind {
-        MarkKind::Refused => ErrorCode(mark.a as i16).name(),
-        MarkKind::BatchRetried => ErrorCode(mark.b as i16).name(),
-        _ => story.text_of(mark).unwrap_or_default(),
-    };
-    let has_record =
-        matches!(mark.kind, MarkKind::SendCalled | MarkKind::Ok | MarkKind::Failed | MarkKind::WaitingForMetadata);
+    let quantities = mark.quantities();
+    let detail = quantities.error_code().map(ErrorCode::name).or_else(|| story.text_of(mark));
+    let fault = fault_at(run, mark.event).filter(|fault| Appearance::of(fault).mark == mark.kind);
     MarkView {
         event: mark.event,
         us: mark.at,
@@ -138,8 +142,10 @@ fn mark_view(run: &Run, index: usize) -> MarkView {
         kind: mark.kind,
         a: mark.a,
         b: mark.b,
-        detail: detail.to_owned(),
-        record: has_record.then(|| record_value(run, mark.a)).flatten(),
+        quantities,
+        verb: fault.as_ref().map(Fault::verb),
+        detail: detail.unwrap_or_default().to_owned(),
+        record: quantities.get(Quantity::RecordId).and_then(|record| record_value(run, record)),
         partition: story.partition_of(index).map(|shown| format!("{}-{}", shown.topic, shown.partition)),
         background: mark.background,
     }

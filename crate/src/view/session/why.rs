@@ -3,9 +3,13 @@
 use serde::Serialize;
 
 use super::{Session, SessionError};
+use crate::sim::{Fault, Verb};
+use crate::view::fault::{Appearance, fault_at};
+use crate::view::quantity::Quantities;
+use crate::view::run::Run;
 use crate::view::why::explain;
 pub use crate::view::why::{Anomaly, WhyQuery, WhyReason};
-use crate::view::{Story, WhyKind, WhyLink};
+use crate::view::{WhyKind, WhyLink};
 use crate::wire::ErrorCode;
 
 #[derive(Debug, Clone, PartialEq, Serialize)]
@@ -40,28 +44,33 @@ pub struct WhyStep {
     pub lane: Option<usize>,
     pub kind: WhyKind,
     /// As for the mark of the same name; likewise `b`.
+    #[cfg_attr(target_arch = "wasm32", serde(skip))]
     pub a: i64,
+    #[cfg_attr(target_arch = "wasm32", serde(skip))]
     pub b: i64,
+    quantities: Quantities,
+    /// For a fault.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    verb: Option<Verb>,
     /// The exception of a failed send, or the error of a failed request.
     pub detail: String,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub frame: Option<usize>,
 }
 
-fn step(story: &Story, WhyLink { event, at, lane, kind, a, b, frame }: WhyLink) -> WhyStep {
-    let detail = match kind {
-        WhyKind::Failed => story.string(b).unwrap_or_default(),
-        WhyKind::RequestFailed => ErrorCode(a as i16).name(),
-        _ => "",
-    };
-    WhyStep { event, us: at, lane, kind, a, b, detail: detail.to_owned(), frame }
+fn step(run: &Run, link: WhyLink) -> WhyStep {
+    let quantities = link.quantities();
+    let detail = quantities.error_code().map(ErrorCode::name).or_else(|| run.story().string(link.text_id()?));
+    let WhyLink { event, at, lane, kind, a, b, frame } = link;
+    let verb = fault_at(run, event).filter(|fault| Appearance::of(fault).why == Some(kind)).as_ref().map(Fault::verb);
+    WhyStep { event, us: at, lane, kind, a, b, quantities, verb, detail: detail.unwrap_or_default().to_owned(), frame }
 }
 
 impl Session {
     /// The causes of a record's state at the position. Empty if nothing is known yet.
     pub fn why(&self, record: usize) -> Result<Vec<WhyStep>, SessionError> {
         let run = self.run()?;
-        Ok(run.why(record).into_iter().map(|link| step(run.story(), link)).collect())
+        Ok(run.why(record).into_iter().map(|link| step(run, link)).collect())
     }
 
     /// As [`Session::why`] for one copy of a record, and with the cause of its anomaly.
@@ -70,8 +79,8 @@ impl Session {
         let run = self.run()?;
         let finding = explain(run, query);
         Ok(Why {
-            cause: finding.cause.map(|(fault, reason)| WhyCause { fault: step(run.story(), fault), reason }),
-            steps: finding.links.into_iter().map(|link| step(run.story(), link)).collect(),
+            cause: finding.cause.map(|(fault, reason)| WhyCause { fault: step(run, fault), reason }),
+            steps: finding.links.into_iter().map(|link| step(run, link)).collect(),
         })
     }
 }

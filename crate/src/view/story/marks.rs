@@ -1,23 +1,24 @@
-//! The marks beside the lanes: the results of a program's calls, changes to logs, and faults.
+//! Marks: the events that are drawn on a lane, such as call results, log changes and faults.
 
 use super::StoryBuilder;
 use super::coordination::Label;
 use crate::experiment::Lab;
 use crate::node::{CallId, Command, EffectKind, Input, Note, Reply, TopicPartition};
-use crate::sim::{Event, EventKind, Fault, FrameAction, WriteId};
+use crate::sim::{Event, EventKind, Fault, WriteId};
+use crate::view::fault::{Appearance, lane_process, parameter};
 
-/// What a mark says, and the meaning of its `a` and `b`. From `GroupState` on, `b` is the index of a text.
+/// The type of a mark, which defines its `a` and `b`. From `GroupState` on, `b` is an index into the story's strings.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "kebab-case")]
 pub enum MarkKind {
-    /// a: record.
+    /// a: record id.
     SendCalled = 0,
-    /// a: record, b: offset (−1 with acks=0).
+    /// a: record id, b: offset (−1 with acks=0).
     Ok = 1,
-    /// a: record, b: index of the exception text.
+    /// a: record id, b: index of the exception text.
     Failed = 2,
-    /// a: record.
+    /// a: record id.
     WaitingForMetadata = 3,
     /// a: records in the batch, b: its age in ms.
     BatchExpired = 4,
@@ -25,7 +26,7 @@ pub enum MarkKind {
     BatchRetried = 5,
     Rebootstrapped = 6,
     Disconnected = 7,
-    /// a: node id.
+    /// a: node id, which is negative for a bootstrap server.
     ConnectionFailed = 8,
     /// a: number of records, b: first offset.
     Polled = 9,
@@ -41,7 +42,7 @@ pub enum MarkKind {
     Refused = 22,
     /// a: offset.
     HighWatermark = 23,
-    /// a: log end offset, b: bytes cut from a torn tail.
+    /// a: log end offset, b: bytes that recovery truncated.
     LogLoaded = 24,
     /// a: number of partitions.
     TopicCreated = 25,
@@ -51,8 +52,9 @@ pub enum MarkKind {
     ConnectionRefused = 28,
     /// a: producer id.
     ProducerIdAssigned = 29,
-    /// a: new log end offset, b: the old one.
+    /// a: new log end offset, b: previous log end offset.
     Truncated = 30,
+    /// The process is paused, or stops responding before it is killed.
     Dying = 40,
     Killed = 41,
     Started = 42,
@@ -74,7 +76,7 @@ pub enum MarkKind {
     AbortMarker = 55,
     /// a: generation; text: `group: state`.
     GroupState = 60,
-    /// Text of this and the next five: the client id.
+    /// Text: the client id. Likewise up to `GroupFull`.
     MemberJoined = 61,
     MemberLeft = 62,
     SessionTimedOut = 63,
@@ -83,10 +85,11 @@ pub enum MarkKind {
     GroupFull = 66,
     /// a: generation; text: the client id and its partitions.
     MemberAssigned = 67,
-    /// a: offset. Text of this and the next two: the partition.
+    /// a: offset; text: the partition.
     OffsetCommitted = 68,
-    /// Sent to a transaction. a: offset.
+    /// An offset commit in an open transaction. a: offset; text: the partition.
     OffsetPending = 69,
+    /// Text: the partition.
     OffsetDeleted = 70,
     /// a: producer epoch; text: `transactional id: state`.
     TransactionState = 71,
@@ -103,12 +106,7 @@ pub enum MarkKind {
 }
 
 impl MarkKind {
-    /// Whether a mark's `b` is an index into the story's strings.
-    pub(in crate::view) const fn has_text(self) -> bool {
-        matches!(self, MarkKind::Failed) || self as u8 >= MarkKind::GroupState as u8
-    }
-
-    /// Whether a reader who steps by moments stops here: what happens rarely and changes the story.
+    /// Whether it is a key event, at which stepping by moments stops. Frequent, routine events are not.
     pub(in crate::view) const fn is_moment(self) -> bool {
         use MarkKind::{
             Appended, BatchRetried, ConnectionFailed, Disconnected, HighWatermark, Ok, ProducerIdAssigned, SendCalled,
@@ -129,33 +127,34 @@ impl MarkKind {
     }
 }
 
+/// An event on a lane.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Mark {
     pub event: u64,
     pub at: i64,
     pub lane: usize,
     pub kind: MarkKind,
-    /// −1 where nothing is told.
+    /// See [`MarkKind`]; likewise `b`. −1 if unused.
     pub a: i64,
     pub b: i64,
-    /// Folded unless asked for.
+    /// Whether it is hidden by default.
     pub background: bool,
 }
 
 impl StoryBuilder {
     pub(super) fn observe_marks(&mut self, event: &Event, lab: &Lab) {
         let process = match &event.what {
-            // A frame fault is shown beside the sender, and a cut link beside its first end.
+            // A frame fault is shown in the sender's lane.
             EventKind::Fault(Fault::Frame { write, .. }) => {
                 let mut frames = self.frames.all().iter().rev();
                 frames.find(|frame| WriteId::of(frame.write) == Some(*write)).map(|frame| frame.from)
             }
-            EventKind::Fault(Fault::CutLink { between, .. } | Fault::MendLink { between, .. }) => Some(between.0),
+            EventKind::Fault(fault) => lane_process(fault),
             _ => event.process(),
         };
         let Some(lane) = process.and_then(|process| self.lane(process)) else { return };
         match &event.what {
-            // A terminal starts and ends its process for each command.
+            // A terminal starts and kills its process for each command, which is not a failure.
             EventKind::Fault(_) if self.terminals.contains(&lane) => {}
             EventKind::Fault(fault) => self.mark_fault(lane, fault),
             EventKind::Handled { process, input, effects } => {
@@ -198,33 +197,12 @@ impl StoryBuilder {
     }
 
     fn mark_fault(&mut self, lane: usize, fault: &Fault) {
-        let lane_of = |process| self.lane(process).map_or(-1, |lane| lane as i64);
-        let (kind, a) = match fault {
-            Fault::Die { .. } | Fault::Stop(_) => (MarkKind::Dying, -1),
-            Fault::Kill(_) => (MarkKind::Killed, -1),
-            Fault::Continue(_) => (MarkKind::Continued, -1),
-            Fault::Start { .. } => (MarkKind::Started, -1),
-            Fault::Shutdown(_) => (MarkKind::ShuttingDown, -1),
-            Fault::PowerCut { .. } | Fault::TornWrite { .. } => (MarkKind::PowerCut, -1),
-            Fault::LoseDisk(_) => (MarkKind::DiskLost, -1),
-            Fault::FailLogDir { .. } => (MarkKind::LogDirFailed, -1),
-            Fault::CutLink { between, .. } => (MarkKind::LinkCut, lane_of(between.1)),
-            Fault::MendLink { between, .. } => (MarkKind::LinkMended, lane_of(between.1)),
-            Fault::Frame { action, .. } => {
-                let kind = match action {
-                    FrameAction::Hold(_) => MarkKind::Held,
-                    FrameAction::CutBefore(_) => MarkKind::CutBefore,
-                    FrameAction::CutAfter(_) => MarkKind::CutAfter,
-                    FrameAction::SendAgain => MarkKind::SentAgain,
-                };
-                (kind, action.span().as_ms() as i64)
-            }
-        };
-        // A `restart` after `close` kills a client that has already ended, which is no crash.
+        let (kind, a) = (Appearance::of(fault).mark, parameter(fault, |process| self.lane(process)));
+        // A `restart` after `close` kills a client that is already closed. That is not shown as a crash.
         self.mark(lane, kind, a, -1, kind == MarkKind::Killed && self.closed[lane]);
     }
 
-    /// The record that a lane's call sent, or −1.
+    /// The id of the record that a call sent, or −1.
     fn record_of(&self, lane: usize, call: CallId) -> i64 {
         self.records.sent_by(lane, call).map_or(-1, |record| record as i64)
     }
@@ -289,7 +267,7 @@ impl StoryBuilder {
         self.mark(lane, kind, a, b, background);
     }
 
-    /// Marks a note about the log of a shown partition. `marker` says whether an append is a commit or an abort marker.
+    /// Adds a mark for a note about a shown partition. `marker` is `Some(is_commit)` for a transaction marker.
     fn mark_log(&mut self, lane: usize, note: &Note, marker: Option<bool>) {
         let (partition, kind, a, b) = match note {
             Note::Appended { partition, base_offset, last_offset, .. } => {
@@ -315,7 +293,7 @@ impl StoryBuilder {
         let Some(partition) = self.partition(partition) else { return };
         let state = &mut self.partitions[partition];
         let background = match note {
-            // A follower's append repeats the leader's.
+            // Only the leader's append is shown.
             Note::Appended { .. } if state.leader.is_some_and(|leader| leader != lane) => return,
             Note::BecameLeader { .. } => {
                 state.leader = Some(lane);

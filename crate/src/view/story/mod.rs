@@ -293,12 +293,7 @@ impl Story {
 
     /// The text that a mark refers to, if it has one.
     pub(super) fn text_of(&self, mark: &Mark) -> Option<&str> {
-        let index = match mark.kind {
-            MarkKind::Configured => mark.a,
-            kind if kind.has_text() => mark.b,
-            _ => return None,
-        };
-        self.string(index)
+        self.string(mark.text_id()?)
     }
 
     /// The partition that the mark with this index is about, if it is a log mark.

@@ -3,6 +3,7 @@
 use super::{Outage, StoryBuilder};
 use crate::node::Note;
 use crate::sim::{Event, EventKind, Fault};
+use crate::view::fault::Appearance;
 
 impl StoryBuilder {
     pub(super) fn observe_outages(&mut self, event: &Event) {
@@ -25,16 +26,7 @@ impl StoryBuilder {
             // A `restart` after `close` kills a client that has already ended.
             (EventKind::Fault(Fault::Kill(_)), _) if self.closed[lane] => {}
             // A controlled shutdown counts from its start, although the broker serves until it has moved its leaders.
-            (
-                EventKind::Fault(
-                    Fault::Kill(_)
-                    | Fault::Shutdown(_)
-                    | Fault::PowerCut { .. }
-                    | Fault::TornWrite { .. }
-                    | Fault::LoseDisk(_),
-                ),
-                _,
-            ) => {
+            (EventKind::Fault(fault), _) if Appearance::of(fault).status.is_some() => {
                 self.paused.retain(|outage| Some(*outage) != last);
                 match last.filter(|last| outages[*last].start.is_none()) {
                     Some(last) => outages[last].dead = at,

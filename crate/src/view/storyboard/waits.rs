@@ -11,6 +11,7 @@ use crate::node::{Command, DeletionReason, Input, Note, TopicPartition};
 use crate::sim::EventKind;
 use crate::view::observer::history::{Leadership, node_of};
 use crate::view::observer::logs::Metadata;
+use crate::view::quantity::Quantity;
 use crate::view::run::Run;
 use crate::view::session::{SettingKind, setting_keys};
 use crate::view::story::DELIVERED;
@@ -189,14 +190,16 @@ impl StepEvents<'_> {
         let (own, text) = (self.card(mark.lane)?, self.story.text_of(mark).unwrap_or_default());
         let expired = |kind, key| Some(self.client_limit(mark.lane, key)?.expired(kind, own, mark.at));
         let earlier = || self.marks(0..mark.event).rev();
+        let quantities = mark.quantities();
         match mark.kind {
             MarkKind::BatchExpired => expired(WaitKind::Delivery, "delivery.timeout.ms"),
-            MarkKind::BatchRetried if ErrorCode(mark.b as i16) == ErrorCode::REQUEST_TIMED_OUT => {
+            MarkKind::BatchRetried if quantities.error_code() == Some(ErrorCode::REQUEST_TIMED_OUT) => {
                 expired(WaitKind::Response, "request.timeout.ms")
             }
             MarkKind::Failed => {
-                let blocked =
-                    earlier().find(|other| other.kind == MarkKind::WaitingForMetadata && other.a == mark.a)?;
+                let record = |mark: &Mark| mark.quantities().get(Quantity::RecordId);
+                let mut waiting = earlier().filter(|other| other.kind == MarkKind::WaitingForMetadata);
+                let blocked = waiting.find(|other| record(other) == record(mark))?;
                 expired(WaitKind::Metadata, "max.block.ms").filter(|wait| blocked.at >= wait.from_us - WAIT_US_MIN)
             }
             MarkKind::Continued if !self.is_client(mark.lane) => self.wait_for_resumed_follower(mark),
@@ -219,14 +222,17 @@ impl StepEvents<'_> {
                 let wait = self.client_limit(member, "max.poll.interval.ms")?.expired(WaitKind::Poll, text, mark.at);
                 (self.run.at_event(*called) <= wait.from_us + WAIT_US_MIN).then_some(wait)
             }
-            MarkKind::GroupState if mark.a == 1 && text.ends_with("CompletingRebalance") => {
+            MarkKind::GroupState
+                if quantities.get(Quantity::Generation) == Some(1) && text.ends_with("CompletingRebalance") =>
+            {
                 let began = earlier().find(|other| other.kind == MarkKind::GroupState)?;
                 let limit = self.node_limit(Role::Broker, "group.initial.rebalance.delay.ms")?;
                 (limit.1 > 0 && mark.at - began.at >= limit.us())
                     .then(|| limit.wait(WaitKind::MoreMembers, "", began.at, mark.at))
             }
             MarkKind::TransactionTimedOut => {
-                Some(Limit("transaction.timeout.ms", mark.a).expired(WaitKind::Transaction, text, mark.at))
+                let limit = Limit("transaction.timeout.ms", quantities.get(Quantity::Ms)?);
+                Some(limit.expired(WaitKind::Transaction, text, mark.at))
             }
             _ => None,
         }
@@ -303,9 +309,8 @@ impl StepEvents<'_> {
 
     /// The lane's latest fault before an event.
     fn last_fault(&self, lane: usize, before: u64) -> Option<&Mark> {
-        let concerns = |mark: &&Mark| mark.lane == lane || mark.kind == MarkKind::LinkCut && mark.a == lane as i64;
-        let mut own = self.story.marks.iter().filter(|mark| mark.event < before).filter(concerns);
-        own.rfind(|mark| is_fault(mark.kind))
+        let mut faults = self.story.marks.iter().filter(|mark| mark.event < before && is_fault(mark.kind));
+        faults.rfind(|mark| mark.lane == lane || mark.quantities().get(Quantity::PeerLane) == Some(lane as i64))
     }
 
     fn configures(&self, lane: usize, keys: &[&str]) -> bool {

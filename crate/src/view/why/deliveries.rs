@@ -9,6 +9,7 @@ use crate::sim::{Event, EventKind, Fault, ProcessId};
 use crate::view::observer::consumption::Consumed;
 use crate::view::observer::display_text;
 use crate::view::observer::history::client_of;
+use crate::view::quantity::Quantity;
 
 /// An event in which a client polled or processed the record.
 #[derive(Clone, Copy)]
@@ -41,7 +42,7 @@ pub(super) fn skipped(past: &Past<'_>, client: usize, query: &WhyQuery) -> Optio
     past.observer.consumed(client)?.into_iter().find(is_queried)?;
     let poll = consumer.polls().into_iter().rfind(|poll| poll.client == client)?;
     let later = || between(past, poll.event.id.ordinal, u64::MAX);
-    let commit = later().find_map(|event| consumer.commit(event).filter(|commit| commit.a > consumer.offset))?;
+    let commit = later().find_map(|event| consumer.commit(event).filter(|commit| consumer.is_covered_by(commit)))?;
     let is_commit_call = |event: &Event| {
         let owner = event.process().and_then(|process| client_of(past.lab(), process));
         owner.is_some_and(|owner| past.lab().programs().owner_of(owner) == client)
@@ -136,6 +137,11 @@ impl<'b, 'a> Consumer<'b, 'a> {
             }
             _ => None,
         })
+    }
+
+    /// Whether a committed offset is beyond the record.
+    fn is_covered_by(&self, commit: &WhyLink) -> bool {
+        commit.quantities().get(Quantity::CommittedOffset).is_some_and(|offset| offset > self.offset)
     }
 
     fn is_own(&self, group: &str, partition: &TopicPartition) -> bool {
@@ -238,7 +244,7 @@ impl<'b, 'a> Consumer<'b, 'a> {
         if is_transactional {
             return Some(WhyReason::TransactionNotCommitted);
         }
-        if last_commit.is_some_and(|commit| commit.a > self.offset && commit.event < fault.event) {
+        if last_commit.is_some_and(|commit| self.is_covered_by(commit) && commit.event < fault.event) {
             return None;
         }
         let is_poll = |event: &&Event| {

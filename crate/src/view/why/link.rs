@@ -1,7 +1,5 @@
 //! The links of a chain of causes.
 
-use crate::sim::{Fault, FrameAction};
-
 /// What happened at a link.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, serde::Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
@@ -62,24 +60,6 @@ pub enum WhyKind {
 }
 
 impl WhyKind {
-    /// `None` for the end of a fault.
-    pub(super) fn of_fault(fault: &Fault) -> Option<WhyKind> {
-        Some(match fault {
-            Fault::Kill(_) => WhyKind::Killed,
-            Fault::Die { .. } => WhyKind::Dying,
-            Fault::Stop(_) => WhyKind::Paused,
-            Fault::Shutdown(_) => WhyKind::ShutDown,
-            Fault::PowerCut { .. } | Fault::TornWrite { .. } => WhyKind::PowerCut,
-            Fault::LoseDisk(_) => WhyKind::DiskLost,
-            Fault::FailLogDir { .. } => WhyKind::LogDirFailed,
-            Fault::CutLink { .. } => WhyKind::LinkCut,
-            Fault::Frame { action: FrameAction::Hold(_), .. } => WhyKind::Held,
-            Fault::Frame { action: FrameAction::CutBefore(_) | FrameAction::CutAfter(_), .. } => WhyKind::Cut,
-            Fault::Frame { action: FrameAction::SendAgain, .. } => WhyKind::SentAgain,
-            Fault::Start { .. } | Fault::Continue(_) | Fault::MendLink { .. } => return None,
-        })
-    }
-
     pub const fn name(self) -> &'static str {
         match self {
             WhyKind::SendCalled => "send-called",

@@ -87,9 +87,7 @@ pub(super) fn explain(past: &Past<'_>, send: &Send) -> Option<Finding> {
 impl<'a> Replicas<'_, 'a> {
     fn observe(&mut self, event: &'a Event) {
         let Some(node) = event.process().and_then(|process| node_of(self.past.lab(), process)) else { return };
-        if let EventKind::Fault(
-            Fault::PowerCut { .. } | Fault::TornWrite { .. } | Fault::LoseDisk(_) | Fault::FailLogDir { .. },
-        ) = event.what
+        if matches!(event.what, EventKind::Fault(fault) if fault.disk_loss().is_some())
             && let Some(RecordCopy::Kept(fault)) = self.copies.get_mut(&node)
         {
             *fault = Some(event);

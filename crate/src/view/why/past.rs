@@ -5,6 +5,7 @@ use crate::experiment::Lab;
 use crate::node::EventId;
 use crate::sim::{Event, EventKind, Events, Fault, ProcessId};
 use crate::view::Story;
+use crate::view::fault::{Appearance, lane_process, parameter};
 use crate::view::observer::Observer;
 use crate::view::run::Run;
 
@@ -68,18 +69,15 @@ impl<'a> Past<'a> {
     /// The link of an event that begins a fault.
     pub fn fault(&self, event: &Event) -> Option<WhyLink> {
         let EventKind::Fault(fault) = &event.what else { return None };
-        let link = self.link(event, WhyKind::of_fault(fault)?);
-        Some(match *fault {
-            Fault::Frame { write, action } => {
+        let link = self.link(event, Appearance::of(fault).why?);
+        let (lane, frame) = match *fault {
+            Fault::Frame { write, .. } => {
                 let frame = self.story().frame_of(write);
-                let lane = frame.and_then(|frame| Some(self.story().frame(frame)?.to));
-                WhyLink { lane, a: action.span().as_ms() as i64, frame, ..link }
+                (frame.and_then(|frame| Some(self.story().frame(frame)?.to)), frame)
             }
-            Fault::CutLink { between: (one, other), .. } => {
-                WhyLink { lane: self.lane(one), a: self.lane(other).map_or(-1, |lane| lane as i64), ..link }
-            }
-            _ => link,
-        })
+            _ => (lane_process(fault).and_then(|process| self.lane(process)), None),
+        };
+        Some(WhyLink { lane, a: parameter(fault, |process| self.lane(process)), frame, ..link })
     }
 
     /// The faults of processes and links that were in effect at some time from event `from` to event `to`, oldest first.
@@ -88,7 +86,7 @@ impl<'a> Past<'a> {
         for event in self.events().take_while(|event| event.id.ordinal <= to) {
             match event.what {
                 EventKind::Fault(Fault::Frame { .. }) => {}
-                EventKind::Fault(fault) if WhyKind::of_fault(&fault).is_some() => outages.push((fault, event)),
+                EventKind::Fault(fault) if Appearance::of(&fault).why.is_some() => outages.push((fault, event)),
                 EventKind::Fault(end) if event.id.ordinal < from => outages.retain(|(fault, _)| !ends(&end, fault)),
                 _ => {}
             }

@@ -10,6 +10,7 @@ import { customElement } from "../../custom-element.js";
 import type { Position, Session, TimelineInfo } from "../../engine/index.js";
 import { clock, duration, seconds } from "../../format.js";
 import { command } from "../../lab/commands.js";
+import { faultMessages } from "../../messages/faults.js";
 import type { Language } from "../../messages/language.js";
 import { sequenceMessages } from "../../messages/sequence.js";
 import { shared } from "../../theme.js";
@@ -149,8 +150,9 @@ export class StepSequence extends LitElement {
 
   #markLabel(run: MarkRun): string {
     const text = sequenceMessages[this.language];
-    const { kind, partition } = run.first;
-    const label = text.mark[kind](markFacts(run, this.timeline, this.language));
+    const { kind, verb, partition } = run.first;
+    const message = verb ? faultMessages[verb][this.language].label : text.mark[kind];
+    const label = message?.(markFacts(run, this.timeline, this.language)) ?? "";
     return partition && this.#hasSeveralPartitions ? text.inPartition(partition, label) : label;
   }
 

@@ -2,8 +2,9 @@
 
 import { laneName, quoted } from "../../captions.js";
 import type { TimelineInfo, WhyCause, WhyStep } from "../../engine/index.js";
+import { faultMessages } from "../../messages/faults.js";
 import type { Language } from "../../messages/language.js";
-import { whyMessages, type Facts } from "../../messages/why.js";
+import { whyMessages, type Facts, type Link } from "../../messages/why.js";
 
 type Kind = WhyStep["kind"];
 
@@ -44,14 +45,19 @@ export function connective(
 }
 
 export function linkText(step: WhyStep, { timeline, label, language }: Context): string {
+  const { kind, verb, detail, quantities } = step;
   const lane = step.lane ?? -1;
-  return whyMessages[language].link[step.kind]({
-    ...step,
+  const link: Link = {
+    ...quantities,
+    kind,
+    detail,
     who: laneName(timeline, lane, language),
-    peer: laneName(timeline, step.a, language),
+    peer: laneName(timeline, quantities.peerLane ?? -1, language),
     isClient: timeline.lanes[lane]?.kind === "client",
     value: quoted(label),
-  });
+  };
+  const clause = verb ? faultMessages[verb][language].why : whyMessages[language].link[kind];
+  return clause?.(link) ?? "";
 }
 
 const escapeMarkup = (text: string): string => text.replace(/[\\*`]/g, "\\$&");

@@ -22,6 +22,7 @@ use crate::node::{EffectKind, Input, Note, TopicPartition};
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::sim::{Event, EventKind, Fault, FrameAction, LostWhy, ProcessId, WriteId};
 use crate::view::Status;
+use crate::view::fault::Appearance;
 use crate::view::run::Recording;
 
 /// A live run is summarized once it has sent, appended and received more records than this in all.
@@ -118,29 +119,18 @@ impl History {
 
     fn fault(&mut self, event: &Event, fault: Fault, lab: &Lab, recording: &Recording) {
         let ordered = |(a, b): (ProcessId, ProcessId)| (a.min(b), a.max(b));
-        let (process, status) = match fault {
-            Fault::Kill(process) => (process, Status::Crashed),
-            Fault::Shutdown(process) => (process, Status::ShutDown),
-            Fault::PowerCut { process, .. } | Fault::TornWrite { process, .. } => (process, Status::PowerCut),
-            Fault::LoseDisk(process) => (process, Status::DiskLost),
+        match fault {
             Fault::Start { process, .. } => {
                 if let Some(client) = client_of(lab, process).filter(|_| self.went_down.contains_key(&process)) {
                     self.restart(client);
                 }
-                return;
             }
-            Fault::CutLink { between, .. } => return self.cut_links.push(ordered(between)),
-            Fault::MendLink { between, .. } => return self.cut_links.retain(|link| *link != ordered(between)),
-            Fault::Frame { write, action: FrameAction::Hold(_) } => {
-                self.frame_faults.insert(write);
-                return;
-            }
-            Fault::Die { .. }
-            | Fault::Stop(_)
-            | Fault::Continue(_)
-            | Fault::Frame { .. }
-            | Fault::FailLogDir { .. } => return,
-        };
+            Fault::CutLink { between, .. } => self.cut_links.push(ordered(between)),
+            Fault::MendLink { between, .. } => self.cut_links.retain(|link| *link != ordered(between)),
+            Fault::Frame { write, action: FrameAction::Hold(_) } => _ = self.frame_faults.insert(write),
+            _ => {}
+        }
+        let Some((process, status)) = fault.process().zip(Appearance::of(&fault).status) else { return };
         self.went_down.insert(process, status);
         if let Some(client) = client_of(lab, process).and_then(|client| self.clients.get_mut(client)) {
             client.crash_line = match event.cause.and_then(|cause| recording.event(cause.event.ordinal)) {
@@ -148,7 +138,7 @@ impl History {
                 _ => None,
             };
         }
-        if matches!(status, Status::PowerCut | Status::DiskLost) {
+        if fault.disk_loss().is_some() {
             let node = node_of(lab, process);
             for leader in self.partitions.values_mut().filter_map(|partition| partition.last_leader.as_mut()) {
                 leader.lost_data |= Some(leader.node) == node;

@@ -1,0 +1,219 @@
+// The texts of each fault, by verb. crate/src/view/fault.rs assigns its kinds, which determine its colour.
+
+import type { MarkFacts } from "../captions.js";
+import type { Verb } from "../engine/index.js";
+import type { Language } from "./language.js";
+import { durationOf } from "./marks.js";
+import type { Link } from "./why.js";
+
+/** The kinds of marks and links that come with a verb. */
+type FaultKind =
+  | "dying"
+  | "killed"
+  | "started"
+  | "continued"
+  | "shutting-down"
+  | "power-cut"
+  | "disk-lost"
+  | "link-cut"
+  | "link-mended"
+  | "log-dir-failed"
+  | "held"
+  | "cut-before"
+  | "cut-after"
+  | "sent-again"
+  | "cut"
+  | "paused"
+  | "shut-down";
+
+/** A text for each kind that is not a fault. */
+export type TextsByKind<Kind extends string, Facts> = {
+  [Key in Exclude<Kind, FaultKind>]: (facts: Facts) => string;
+} & { [Key in FaultKind]?: undefined };
+
+interface FaultMessages {
+  /** A complete sentence. */
+  caption: (facts: MarkFacts) => string;
+  /** A few words for the sequence diagram. */
+  label: (facts: MarkFacts) => string;
+  /** A clause that follows "because". Undefined for an action that ends a fault. */
+  why: ((link: Link) => string) | undefined;
+}
+
+const peerZh = ({ peer }: MarkFacts): string => (peer ? ` ${peer} ` : "另一个节点");
+
+const cutLink: Record<Language, FaultMessages> = {
+  en: {
+    caption: (m) => `The network between ${m.who} and ${m.peer || "another node"} was cut.`,
+    label: (m) => (m.peer ? `link to ${m.peer} cut` : "link cut"),
+    why: ({ who, peer }) => `the link between ${who} and ${peer} was cut`,
+  },
+  zh: {
+    caption: (m) => `${m.who} 与${peerZh(m)}之间的网络中断。`,
+    label: (m) => (m.peer ? `与 ${m.peer} 的网络中断` : "网络中断"),
+    why: ({ who, peer }) => `${who} 与 ${peer} 之间的网络中断`,
+  },
+};
+
+export const faultMessages: Record<Verb, Record<Language, FaultMessages>> = {
+  kill: {
+    en: {
+      caption: (m) => `${m.who} crashed.`,
+      label: () => "crashed",
+      why: ({ who }) => `${who} crashed`,
+    },
+    zh: {
+      caption: (m) => `${m.who} 宕机。`,
+      label: () => "宕机",
+      why: ({ who }) => `${who} 宕机`,
+    },
+  },
+  shutdown: {
+    en: {
+      caption: (m) => `${m.who} began a controlled shutdown.`,
+      label: () => "shutting down",
+      why: ({ who }) => `${who} shut down`,
+    },
+    zh: {
+      caption: (m) => `${m.who} 开始正常关闭。`,
+      label: () => "正常关闭",
+      why: ({ who }) => `${who} 正常关闭`,
+    },
+  },
+  "power-cut": {
+    en: {
+      caption: (m) => `${m.who} lost power, and with it any data not flushed to disk.`,
+      label: () => "power cut",
+      why: ({ who }) => `${who} lost power`,
+    },
+    zh: {
+      caption: (m) => `${m.who} 断电，尚未刷盘的数据丢失。`,
+      label: () => "断电",
+      why: ({ who }) => `${who} 断电`,
+    },
+  },
+  "disk-lost": {
+    en: {
+      caption: (m) => `${m.who} lost its disk and all data on it.`,
+      label: () => "disk lost",
+      why: ({ who }) => `${who} lost its disk`,
+    },
+    zh: {
+      caption: (m) => `${m.who} 的磁盘损坏，数据全部丢失。`,
+      label: () => "磁盘损坏",
+      why: ({ who }) => `${who} 磁盘损坏`,
+    },
+  },
+  restart: {
+    en: {
+      caption: (m) => `${m.who} is starting.`,
+      label: () => "starting",
+      why: undefined,
+    },
+    zh: {
+      caption: (m) => `${m.who} 正在启动。`,
+      label: () => "启动",
+      why: undefined,
+    },
+  },
+  pause: {
+    en: {
+      caption: (m) => `${m.who} stopped responding, but its connections stay open.`,
+      label: () => "not responding",
+      why: ({ who, kind }) =>
+        kind === "dying" ? `${who} stopped responding while its socket still accepted data` : `${who} paused`,
+    },
+    zh: {
+      caption: (m) => `${m.who} 停止响应，但连接没有断开。`,
+      label: () => "停止响应",
+      why: ({ who, kind }) => (kind === "dying" ? `${who} 停止响应，但 socket 仍在接收数据` : `${who} 暂停`),
+    },
+  },
+  resume: {
+    en: {
+      caption: (m) => `${m.who} resumed.`,
+      label: () => "resumed",
+      why: undefined,
+    },
+    zh: {
+      caption: (m) => `${m.who} 恢复运行。`,
+      label: () => "恢复运行",
+      why: undefined,
+    },
+  },
+  "log-dir-fails": {
+    en: {
+      caption: (m) => `A log directory of ${m.who} failed.`,
+      label: () => "log directory failed",
+      why: ({ who }) => `${who} lost a log directory`,
+    },
+    zh: {
+      caption: (m) => `${m.who} 的一个日志目录发生故障。`,
+      label: () => "日志目录故障",
+      why: ({ who }) => `${who} 的日志目录发生故障`,
+    },
+  },
+  // The engine reports an isolation as one cut link for each peer.
+  isolate: cutLink,
+  "cut-link": cutLink,
+  heal: {
+    en: {
+      caption: (m) => `The network between ${m.who} and ${m.peer || "another node"} was restored.`,
+      label: (m) => (m.peer ? `link to ${m.peer} restored` : "link restored"),
+      why: undefined,
+    },
+    zh: {
+      caption: (m) => `${m.who} 与${peerZh(m)}之间的网络恢复。`,
+      label: (m) => (m.peer ? `与 ${m.peer} 的网络恢复` : "网络恢复"),
+      why: undefined,
+    },
+  },
+  hold: {
+    en: {
+      caption: (m) => `The network is delaying a frame from ${m.who} by ${durationOf(m.ms)}.`,
+      label: (m) => `frame delayed by ${durationOf(m.ms)}`,
+      why: ({ ms }) => `the network delayed the frame by ${durationOf(ms)}`,
+    },
+    zh: {
+      caption: (m) => `${m.who} 发出的一帧在网络中延迟 ${durationOf(m.ms)}。`,
+      label: (m) => `帧延迟 ${durationOf(m.ms)}`,
+      why: ({ ms }) => `这一帧在网络中延迟了 ${durationOf(ms)}`,
+    },
+  },
+  "cut-before": {
+    en: {
+      caption: (m) => `The connection was cut before a frame from ${m.who} arrived.`,
+      label: () => "connection cut before delivery",
+      why: () => "the connection was cut",
+    },
+    zh: {
+      caption: (m) => `${m.who} 发出的一帧还没送达，连接就断开了。`,
+      label: () => "送达前连接断开",
+      why: () => "连接被断开",
+    },
+  },
+  "cut-after": {
+    en: {
+      caption: (m) => `The connection is cut right after a frame from ${m.who} arrives.`,
+      label: () => "connection to be cut after delivery",
+      why: () => "the connection was cut",
+    },
+    zh: {
+      caption: (m) => `${m.who} 发出的一帧送达后，连接随即断开。`,
+      label: () => "送达后连接将断开",
+      why: () => "连接被断开",
+    },
+  },
+  "send-again": {
+    en: {
+      caption: (m) => `A request from ${m.who} is delivered twice.`,
+      label: () => "request delivered twice",
+      why: () => "the request was delivered twice",
+    },
+    zh: {
+      caption: (m) => `${m.who} 的一个请求被重复送达。`,
+      label: () => "请求重复送达",
+      why: () => "请求被重复送达",
+    },
+  },
+};
