@@ -6,7 +6,7 @@
 //! `connections` are NetworkClient, `metadata` is Metadata, `producer/` is KafkaProducer with its accumulator and
 //! sender, and `consumer/` is KafkaConsumer with its fetcher and group membership.
 
-mod admin;
+pub(crate) mod admin;
 mod backoff;
 pub mod config;
 mod connections;
@@ -22,10 +22,9 @@ mod outbox;
 mod plugins;
 mod producer;
 mod raw;
-pub(crate) mod requester;
 pub(crate) mod topics;
 
-use self::admin::Admin;
+use self::admin::AdminClient;
 use self::consumer::Consumer;
 use self::outbox::Outbox;
 use self::producer::Producer;
@@ -52,7 +51,7 @@ pub struct Client {
 enum Kind {
     Producer(Box<Producer>),
     Consumer(Box<Consumer>),
-    Admin(Box<Admin>),
+    Admin(Box<AdminClient>),
     Raw(Box<Raw>),
 }
 
@@ -94,7 +93,7 @@ impl Client {
     /// An admin client.
     pub fn admin(name: &str, config: AdminConfig, seed: u64) -> Client {
         let client_id = client_id(name, &config.connection.client_id);
-        Client { kind: Kind::Admin(Box::new(Admin::new(client_id, config, &Rng::new(seed)))) }
+        Client { kind: Kind::Admin(Box::new(AdminClient::new(client_id, &config, &Rng::new(seed)))) }
     }
 
     /// A client that sends Produce requests exactly as specified. It accepts the admin client's configs.
@@ -141,10 +140,14 @@ impl Node for Client {
         let ms = match &self.kind {
             Kind::Producer(producer) => producer.next_timeout_ms(),
             Kind::Consumer(consumer) => consumer.next_timeout_ms(),
-            Kind::Admin(admin) => admin.next_timeout_ms(),
+            Kind::Admin(admin) => return admin.next_timeout(),
             Kind::Raw(raw) => raw.next_timeout_ms(),
         };
-        // Clients use whole milliseconds. A negative deadline is due immediately.
-        ms.map(|ms| Instant(u64::try_from(ms).unwrap_or(0).saturating_mul(1000)))
+        ms.map(instant)
     }
+}
+
+/// Clients use whole milliseconds. A negative deadline is due immediately.
+fn instant(ms: i64) -> Instant {
+    Instant(u64::try_from(ms).unwrap_or(0).saturating_mul(1000))
 }

@@ -1,16 +1,14 @@
 //! kafka-delete-records (DeleteRecordsCommand).
 
-use super::admin::{Admin, REQUEST_TIMEOUT_MS};
+use super::admin::{Admin, REQUEST_TIMEOUT_MS, requests};
 use super::console::{Invocation, Step, Stop};
 use super::java;
 use super::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, JSON, Usage};
 use super::partitions_json;
-use crate::client::topics::{by_topic, display};
+use crate::client::topics::display;
 use crate::node::TopicPartition;
 use crate::ordered::BTreeMap;
-use crate::wire::messages::delete_records::{
-    DeleteRecordsPartition, DeleteRecordsRequest, DeleteRecordsResponse, DeleteRecordsTopic,
-};
+use crate::wire::messages::delete_records::DeleteRecordsResponse;
 
 pub const USAGE: Usage = Usage {
     name: "delete-records",
@@ -34,19 +32,8 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let partitions: Vec<_> = offsets.keys().cloned().collect();
     let results = admin.call("deleteRecords", |attempt| {
         attempt.on_leaders(&partitions, |attempt, leader, partitions| {
-            let entries = partitions.iter().map(|partition| {
-                (
-                    partition,
-                    DeleteRecordsPartition {
-                        partition_index: partition.partition,
-                        offset: offsets[partition],
-                        ..Default::default()
-                    },
-                )
-            });
-            let topics =
-                by_topic(entries, |name, partitions| DeleteRecordsTopic { name, partitions, ..Default::default() });
-            let request = DeleteRecordsRequest { topics, timeout_ms: REQUEST_TIMEOUT_MS, ..Default::default() };
+            let entries: Vec<_> = partitions.iter().map(|partition| (partition, offsets[partition])).collect();
+            let request = requests::delete_records(&entries, REQUEST_TIMEOUT_MS);
             let response: DeleteRecordsResponse = attempt.send(Some(leader), request)?;
             let results = response.topics.iter().flat_map(|topic| {
                 topic.partitions.iter().map(|entry| {

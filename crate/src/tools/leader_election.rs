@@ -1,15 +1,15 @@
 //! kafka-leader-election (LeaderElectionCommand).
 
-use super::admin::{Admin, REQUEST_TIMEOUT_MS, check, result};
+use super::admin::{Admin, REQUEST_TIMEOUT_MS, check, requests, result};
 use super::console::{Invocation, Step, Stop};
 use super::java::{self, hash_order};
 use super::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, JSON, PROPERTIES, Usage};
 use super::partitions_json;
 use super::table::join;
-use crate::client::topics::{display, indexes_by_topic};
+use crate::client::topics::display;
 use crate::node::TopicPartition;
 use crate::wire::ErrorCode;
-use crate::wire::messages::elect_leaders::{ElectLeadersRequest, ElectLeadersResponse, TopicPartitions};
+use crate::wire::messages::elect_leaders::ElectLeadersResponse;
 
 pub const USAGE: Usage = Usage {
     name: "leader-election",
@@ -37,21 +37,18 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
         return Err(format!("Missing required option(s): {missing}").into());
     }
     let type_name = options.required("election-type")?.to_ascii_uppercase();
-    let election_type = match type_name.as_str() {
-        "PREFERRED" => 0,
-        "UNCLEAN" => 1,
+    let unclean = match type_name.as_str() {
+        "PREFERRED" => false,
+        "UNCLEAN" => true,
         _ => return Err("The value of --election-type must be preferred or unclean".into()),
     };
-    let topic_partitions = scope(invocation)?.map(|partitions| {
-        indexes_by_topic(&partitions, |topic, partitions| TopicPartitions { topic, partitions, ..Default::default() })
-    });
+    let partitions = scope(invocation)?;
     if invocation.uses_deprecated("admin.config", "command-config")? {
         admin.console.println(
             "Option --admin.config has been deprecated and will be removed in a future version. Use --command-config instead.",
         );
     }
-    let request =
-        ElectLeadersRequest { election_type, topic_partitions, timeout_ms: REQUEST_TIMEOUT_MS, ..Default::default() };
+    let request = requests::elect_leaders(partitions.as_deref(), unclean, REQUEST_TIMEOUT_MS);
     let results = admin.call("electLeaders", |attempt| {
         let response: ElectLeadersResponse = attempt.send(None, request.clone())?;
         check(response.error_code, None)?;

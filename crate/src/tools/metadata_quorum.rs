@@ -1,12 +1,10 @@
 //! kafka-metadata-quorum (MetadataQuorumCommand).
 
-use super::admin::{Admin, check};
+use super::admin::{Admin, check, requests};
 use super::console::{Invocation, Step, Stop};
 use super::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, Usage};
 use super::table::{join, row, tabbed};
-use crate::wire::messages::describe_quorum::{
-    AskedPartition, AskedTopic, DescribeQuorumRequest, DescribeQuorumResponse, Node, PartitionData, ReplicaState,
-};
+use crate::wire::messages::describe_quorum::{DescribeQuorumResponse, Node, PartitionData, ReplicaState};
 
 pub const USAGE: Usage = Usage {
     name: "metadata-quorum",
@@ -37,13 +35,7 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     }
     let (cluster_id, response) = admin.call("describeMetadataQuorum", |attempt| {
         let cluster_id = attempt.metadata(Some(Default::default()))?.cluster_id.unwrap_or_default();
-        let topic = AskedTopic {
-            topic_name: "__cluster_metadata".to_owned(),
-            partitions: vec![AskedPartition::default()],
-            ..Default::default()
-        };
-        let response: DescribeQuorumResponse =
-            attempt.send(None, DescribeQuorumRequest { topics: vec![topic], ..Default::default() })?;
+        let response: DescribeQuorumResponse = attempt.send(None, requests::describe_quorum())?;
         check(response.error_code, response.error_message.as_deref())?;
         for partition in response.topics.iter().flat_map(|topic| &topic.partitions) {
             check(partition.error_code, partition.error_message.as_deref())?;

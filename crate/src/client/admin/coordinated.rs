@@ -1,124 +1,65 @@
-//! Admin calls that go to a group or transaction coordinator.
+//! The admin commands that go to a group or transaction coordinator.
 
-use crate::client::coordinator::{Coordinator, CoordinatorKey};
-use crate::client::decode_assignment;
+use super::attempt::{Attempt, Attempted, Failure, retry_if_possible};
+use super::outgoing::Route;
+use super::requests;
+use crate::client::coordinator::CoordinatorKey;
 use crate::client::exceptions::{check, exception_with};
-use crate::client::group_offsets::{self, LAST_VERSION_BY_NAME};
-use crate::client::network::{Completion, Network, Request, Sent};
-use crate::client::outbox::Outbox;
-use crate::client::topics;
-use crate::node::{
-    AdminCommand, CallId, GroupDescription, GroupMetadata, MemberDescription, Reply, TopicPartition,
-    TransactionDescription,
-};
+use crate::client::network::Completion;
+use crate::client::{decode_assignment, group_offsets, topics};
+use crate::node::{GroupDescription, MemberDescription, Reply, TopicPartition, TransactionDescription};
 use crate::wire::ErrorCode;
 use crate::wire::messages::consumer_group_describe::{ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse};
 use crate::wire::messages::describe_groups::{DescribeGroupsRequest, DescribeGroupsResponse};
 use crate::wire::messages::describe_transactions::{DescribeTransactionsRequest, DescribeTransactionsResponse};
 
-#[derive(Debug, Clone)]
-enum Operation {
-    /// Tried first, as in Kafka: the caller does not know the group's protocol.
-    DescribeConsumerGroup,
-    DescribeClassicGroup,
-    ListOffsets {
-        require_stable: bool,
-    },
-    AlterOffsets(Vec<(TopicPartition, i64)>),
-    DescribeTransaction,
+/// As in Kafka, ConsumerGroupDescribe is tried first: the caller does not know the group's protocol.
+pub(super) fn describe_group(group: &str, attempt: &mut Attempt<'_>) -> Attempted<Reply> {
+    let request = ConsumerGroupDescribeRequest { group_ids: vec![group.to_owned()], ..Default::default() };
+    let mut described = consumer_group(attempt.send_to(group_route(group), request)?);
+    if matches!(described, Err(ErrorCode::GROUP_ID_NOT_FOUND | ErrorCode::UNSUPPORTED_VERSION)) {
+        let request = DescribeGroupsRequest { groups: vec![group.to_owned()], ..Default::default() };
+        described = classic_group(attempt.send_to(group_route(group), request)?);
+    }
+    described.map(Reply::Group).map_err(|error| failure(error, not_found(error, group)))
 }
 
-#[derive(Debug, Clone)]
-pub(super) struct CoordinatedCall {
-    pub coordinator: Coordinator,
-    /// The group id or transactional id.
-    id: String,
-    operation: Operation,
-    not_before_ms: i64,
+pub(super) fn list_offsets(group: &str, require_stable: bool, attempt: &mut Attempt<'_>) -> Attempted<Reply> {
+    let done = attempt.send_to(group_route(group), group_offsets::fetch_request(group, None, require_stable))?;
+    group_offsets::fetch_result(done).map(group_offsets::reply).map_err(|error| failure(error, not_found(error, group)))
 }
 
-impl CoordinatedCall {
-    /// `None` if the command needs no coordinator.
-    pub fn of(command: &AdminCommand) -> Option<CoordinatedCall> {
-        let (id, operation) = match command.clone() {
-            AdminCommand::DescribeGroup { group } => (group, Operation::DescribeConsumerGroup),
-            AdminCommand::ListGroupOffsets { group, require_stable } => {
-                (group, Operation::ListOffsets { require_stable })
-            }
-            AdminCommand::AlterGroupOffsets { group, offsets } => (group, Operation::AlterOffsets(offsets)),
-            AdminCommand::DescribeTransaction { transactional_id } => {
-                (transactional_id, Operation::DescribeTransaction)
-            }
-            _ => return None,
-        };
-        let key = match operation {
-            Operation::DescribeTransaction => CoordinatorKey::Transaction(id.clone()),
-            _ => CoordinatorKey::Group(id.clone()),
-        };
-        Some(CoordinatedCall { coordinator: Coordinator::new(key), id, operation, not_before_ms: i64::MIN })
-    }
+pub(super) fn alter_offsets(
+    group: &str,
+    offsets: &[(TopicPartition, i64)],
+    attempt: &mut Attempt<'_>,
+) -> Attempted<Reply> {
+    let done = attempt.send_to(group_route(group), requests::alter_group_offsets(group, offsets))?;
+    group_offsets::commit_result(done).map(|()| Reply::Done).map_err(|error| {
+        let partitions = topics::display_all(offsets.iter().map(|(partition, _)| partition));
+        failure(error, Some(format!("Failed altering group offsets for the following partitions: {partitions}")))
+    })
+}
 
-    /// Returns whether the request was sent.
-    pub fn send(&mut self, call: CallId, network: &mut Network, outbox: &mut Outbox<'_>) -> bool {
-        if !network.reached(self.not_before_ms, outbox) {
-            return false;
-        }
-        let Some(node) = self.coordinator.ready(network, outbox) else { return false };
-        let (sent, request, id) = (Sent::to(node), Request::Admin(call), self.id.clone());
-        let by_name = Sent { latest: LAST_VERSION_BY_NAME, ..sent };
-        match &self.operation {
-            Operation::DescribeConsumerGroup => {
-                let body = ConsumerGroupDescribeRequest { group_ids: vec![id], ..Default::default() };
-                network.submit(sent, request, body, outbox);
-            }
-            Operation::DescribeClassicGroup => {
-                network.submit(sent, request, DescribeGroupsRequest { groups: vec![id], ..Default::default() }, outbox);
-            }
-            Operation::ListOffsets { require_stable } => {
-                network.submit(by_name, request, group_offsets::fetch_request(&id, None, *require_stable), outbox);
-            }
-            Operation::AlterOffsets(offsets) => {
-                let body =
-                    group_offsets::commit_request(GroupMetadata::new(id), &group_offsets::without_epochs(offsets));
-                network.submit(by_name, request, body, outbox);
-            }
-            Operation::DescribeTransaction => {
-                let body = DescribeTransactionsRequest { transactional_ids: vec![id], ..Default::default() };
-                network.submit(sent, request, body, outbox);
-            }
-        }
-        true
-    }
+pub(super) fn describe_transaction(id: &str, attempt: &mut Attempt<'_>) -> Attempted<Reply> {
+    let request = DescribeTransactionsRequest { transactional_ids: vec![id.to_owned()], ..Default::default() };
+    let done = attempt.send_to(Route::Coordinator(CoordinatorKey::Transaction(id.to_owned())), request)?;
+    transaction(done).map(Reply::Transaction).map_err(|error| failure(error, not_found(error, id)))
+}
 
-    /// The call's reply, or `None` if another request is needed.
-    pub fn on_response(&mut self, done: &Completion, retry_at_ms: i64) -> Option<Reply> {
-        let result = match self.operation {
-            Operation::DescribeConsumerGroup => consumer_group(done).map(Reply::Group),
-            Operation::DescribeClassicGroup => classic_group(done).map(Reply::Group),
-            Operation::ListOffsets { .. } => group_offsets::fetch_result(done).map(group_offsets::reply),
-            Operation::AlterOffsets(_) => group_offsets::commit_result(done).map(|()| Reply::Done),
-            Operation::DescribeTransaction => transaction(done).map(Reply::Transaction),
-        };
-        let Err(error) = result else { return result.ok() };
-        let message = match (&self.operation, error) {
-            (Operation::DescribeConsumerGroup, ErrorCode::GROUP_ID_NOT_FOUND | ErrorCode::UNSUPPORTED_VERSION) => {
-                self.operation = Operation::DescribeClassicGroup;
-                return None;
-            }
-            _ if error.is_retriable() && error != ErrorCode::UNKNOWN_TOPIC_OR_PARTITION => {
-                self.coordinator.on_error(done.node, error);
-                self.not_before_ms = retry_at_ms;
-                return None;
-            }
-            (Operation::AlterOffsets(offsets), _) => {
-                let partitions = topics::display_all(offsets.iter().map(|(partition, _)| partition));
-                Some(format!("Failed altering group offsets for the following partitions: {partitions}"))
-            }
-            (_, ErrorCode::GROUP_ID_NOT_FOUND) => Some(format!("Group {} not found.", self.id)),
-            _ => None,
-        };
-        Some(Reply::Failed(exception_with(error, message.as_deref())))
+fn group_route(group: &str) -> Route {
+    Route::Coordinator(CoordinatorKey::Group(group.to_owned()))
+}
+
+fn failure(error: ErrorCode, message: Option<String>) -> Failure {
+    match retry_if_possible(error.0) {
+        Ok(()) => exception_with(error, message.as_deref()).into(),
+        Err(_) => Failure::Resend(error),
     }
+}
+
+fn not_found(error: ErrorCode, group: &str) -> Option<String> {
+    (error == ErrorCode::GROUP_ID_NOT_FOUND).then(|| format!("Group {group} not found."))
 }
 
 fn first<T>(results: Vec<T>) -> Result<T, ErrorCode> {

@@ -1,141 +1,42 @@
-//! Maps admin commands to requests, and responses to replies.
+//! Builds the requests that both admin commands and the tools send.
 
-use bytes::Bytes;
-
-use super::{configs, partitions};
-use crate::client::exceptions;
-use crate::client::network::{Network, Request, Sent, UnsupportedVersion};
-use crate::client::outbox::Outbox;
-use crate::node::{AdminCommand, CallId, ConfigResource, NewTopic, Reply, TopicPartition};
-use crate::wire::messages::create_partitions::{
-    CreatePartitionsRequest, CreatePartitionsResponse, CreatePartitionsTopic,
+use crate::client::group_offsets;
+use crate::client::topics::{by_topic, indexes_by_topic};
+use crate::node::{GroupMetadata, NewTopic, TopicPartition};
+use crate::wire::messages::configs::{
+    DescribeConfigsRequest, DescribeConfigsResource, IncrementalAlterConfigsRequest, IncrementalAlterConfigsResource,
+    IncrementalAlterableConfig,
 };
 use crate::wire::messages::create_topics::{
-    CreatableReplicaAssignment, CreatableTopic, CreatableTopicConfig, CreateTopicsRequest, CreateTopicsResponse,
+    CreatableReplicaAssignment, CreatableTopic, CreatableTopicConfig, CreateTopicsRequest,
 };
-use crate::wire::messages::delete_topics::{DeleteTopicState, DeleteTopicsRequest, DeleteTopicsResponse};
-use crate::wire::{ErrorCode, Message, decode_response};
+use crate::wire::messages::delete_records::{DeleteRecordsPartition, DeleteRecordsRequest, DeleteRecordsTopic};
+use crate::wire::messages::delete_topics::{DeleteTopicState, DeleteTopicsRequest};
+use crate::wire::messages::describe_quorum::{AskedPartition, AskedTopic, DescribeQuorumRequest};
+use crate::wire::messages::describe_topic_partitions::{DescribeTopicPartitionsRequest, TopicRequest};
+use crate::wire::messages::elect_leaders::{ElectLeadersRequest, TopicPartitions};
+use crate::wire::messages::list_offsets::{ListOffsetsPartition, ListOffsetsRequest, ListOffsetsTopic};
+use crate::wire::messages::offset_commit::OffsetCommitRequest;
+use crate::wire::messages::reassignments::{
+    AlterPartitionReassignmentsRequest, ReassignablePartition, ReassignableTopic,
+};
 
-/// The first DeleteTopics version that accepts topic ids as well as names.
-const FIRST_DELETION_BY_ID: i16 = 6;
+/// Timestamps of ListOffsets.
+pub const LATEST: i64 = -1;
+pub const EARLIEST: i64 = -2;
 
-/// The node that a request must be sent to.
-pub(super) enum Destination<'a> {
-    /// A specific broker, because only it knows its own configs and logs.
-    Node(i32),
-    Leader(&'a TopicPartition),
-    AnyNode,
-}
+/// A consumer's `replica_id`.
+pub(super) const CONSUMER: i32 = -1;
 
-pub(super) fn destination(command: &AdminCommand) -> Destination<'_> {
-    match command {
-        AdminCommand::DescribeConfigs { resource: ConfigResource::Broker(node) }
-        | AdminCommand::AlterConfigs { resource: ConfigResource::Broker(node), .. }
-        | AdminCommand::ListOffset { of: Some(node), .. }
-        | AdminCommand::FetchReplica { of: node, .. } => Destination::Node(*node),
-        AdminCommand::ListOffset { partition, of: None, .. }
-        | AdminCommand::LastStableOffset { partition }
-        | AdminCommand::DeleteRecords { partition, .. } => Destination::Leader(partition),
-        _ => Destination::AnyNode,
-    }
-}
+/// `AlterConfigOp.OpType`.
+const SET: i8 = 0;
+const DELETE: i8 = 1;
 
-/// Sends a call's request to a ready node.
-pub(super) fn send(
-    network: &mut Network,
-    sent: Sent<'_>,
-    call: CallId,
-    command: &AdminCommand,
-    timeout_ms: i32,
-    outbox: &mut Outbox<'_>,
-) -> Result<(), UnsupportedVersion> {
-    let request = Request::Admin(call);
-    match command {
-        AdminCommand::CreateTopics { topics } => {
-            let topics = topics.iter().map(creatable).collect();
-            let build = |_| CreateTopicsRequest { topics, timeout_ms, ..Default::default() };
-            network.send(sent, request, build, outbox)
-        }
-        AdminCommand::DeleteTopics { topics } => {
-            let by_name = |name: &String| DeleteTopicState { name: Some(name.clone()), ..Default::default() };
-            let build = |version| match version < FIRST_DELETION_BY_ID {
-                true => DeleteTopicsRequest { topic_names: topics.clone(), timeout_ms, ..Default::default() },
-                false => DeleteTopicsRequest {
-                    topics: topics.iter().map(by_name).collect(),
-                    timeout_ms,
-                    ..Default::default()
-                },
-            };
-            network.send(sent, request, build, outbox)
-        }
-        AdminCommand::CreatePartitions { topic, total } => {
-            let topic = CreatePartitionsTopic { name: topic.clone(), count: *total, ..Default::default() };
-            let build = |_| CreatePartitionsRequest { topics: vec![topic], timeout_ms, ..Default::default() };
-            network.send(sent, request, build, outbox)
-        }
-        AdminCommand::DescribeCluster | AdminCommand::DescribeConfigs { .. } | AdminCommand::AlterConfigs { .. } => {
-            configs::send(network, sent, request, command, outbox)
-        }
-        command => partitions::send(network, sent, request, command, timeout_ms, outbox),
-    }
-}
+/// A key with its new value, or with `None` to delete it.
+pub type ConfigChange<'a> = (&'a str, Option<&'a str>);
 
-/// Converts a response to a reply. `None` means retry: the response is malformed or has a retriable error.
-pub(super) fn reply(command: &AdminCommand, frame: &Bytes, version: i16) -> Option<Reply> {
-    match command {
-        AdminCommand::CreateTopics { .. } => {
-            let body: CreateTopicsResponse = read(frame, version)?;
-            done(body.topics.iter().map(|topic| (topic.error_code, topic.error_message.as_deref())))
-        }
-        AdminCommand::DeleteTopics { .. } => {
-            let body: DeleteTopicsResponse = read(frame, version)?;
-            done(body.responses.iter().map(|topic| (topic.error_code, topic.error_message.as_deref())))
-        }
-        AdminCommand::CreatePartitions { .. } => {
-            let body: CreatePartitionsResponse = read(frame, version)?;
-            done(body.results.iter().map(|topic| (topic.error_code, topic.error_message.as_deref())))
-        }
-        AdminCommand::DescribeCluster | AdminCommand::DescribeConfigs { .. } | AdminCommand::AlterConfigs { .. } => {
-            configs::reply(command, frame, version)
-        }
-        command => partitions::reply(command, frame, version),
-    }
-}
-
-pub(super) fn read<M: Message>(frame: &Bytes, version: i16) -> Option<M> {
-    decode_response::<M>(frame, version).ok().map(|(_, body)| body)
-}
-
-/// `Reply::Done`, or the first error among the results.
-pub(super) fn done<'a>(mut results: impl Iterator<Item = (i16, Option<&'a str>)>) -> Option<Reply> {
-    let failed = results.find(|(error, _)| ErrorCode(*error).is_error());
-    controller_reply(failed.unwrap_or_default(), Reply::Done)
-}
-
-/// Converts the result of a controller operation. Other than the two errors below, even a retriable error is final,
-/// because the operation may have been applied.
-pub(super) fn controller_reply((error, message): (i16, Option<&str>), reply: Reply) -> Option<Reply> {
-    match ErrorCode(error) {
-        ErrorCode::NOT_CONTROLLER | ErrorCode::THROTTLING_QUOTA_EXCEEDED => None,
-        _ => Some(final_reply(error, message, reply)),
-    }
-}
-
-/// Converts a result to a reply without retrying on any error.
-pub(super) fn final_reply(error: i16, message: Option<&str>, reply: Reply) -> Reply {
-    let error = ErrorCode(error);
-    match error.is_error() {
-        false => reply,
-        true => Reply::Failed(exceptions::exception_with(error, message)),
-    }
-}
-
-pub(super) fn reply_or_retry((error, message): (i16, Option<&str>), reply: Reply) -> Option<Reply> {
-    match ErrorCode(error) {
-        // The caller retries.
-        code if code.is_retriable() && code != ErrorCode::UNKNOWN_TOPIC_OR_PARTITION => None,
-        _ => Some(final_reply(error, message, reply)),
-    }
+pub fn create_topics(topics: &[NewTopic], timeout_ms: i32) -> CreateTopicsRequest {
+    CreateTopicsRequest { topics: topics.iter().map(creatable).collect(), timeout_ms, ..Default::default() }
 }
 
 fn creatable(topic: &NewTopic) -> CreatableTopic {
@@ -159,4 +60,87 @@ fn creatable(topic: &NewTopic) -> CreatableTopic {
         configs: topic.configs.iter().map(config).collect(),
         ..Default::default()
     }
+}
+
+/// For version 6 and later.
+pub fn delete_topics(names: &[String], timeout_ms: i32) -> DeleteTopicsRequest {
+    let topics = names.iter().map(|name| DeleteTopicState { name: Some(name.clone()), ..Default::default() });
+    DeleteTopicsRequest { topics: topics.collect(), timeout_ms, ..Default::default() }
+}
+
+pub fn describe_topic_partitions(names: &[String]) -> DescribeTopicPartitionsRequest {
+    let topics = names.iter().map(|name| TopicRequest { name: name.clone(), ..Default::default() });
+    DescribeTopicPartitionsRequest { topics: topics.collect(), ..Default::default() }
+}
+
+pub fn describe_configs(resource_type: i8, names: &[String], include_synonyms: bool) -> DescribeConfigsRequest {
+    let resource =
+        |name: &String| DescribeConfigsResource { resource_type, resource_name: name.clone(), ..Default::default() };
+    DescribeConfigsRequest { resources: names.iter().map(resource).collect(), include_synonyms, ..Default::default() }
+}
+
+/// `deleted_value` is sent as the value of a deleted key: null by a command, and empty by a tool.
+pub fn alter_configs(
+    resource_type: i8,
+    name: &str,
+    changes: &[ConfigChange<'_>],
+    deleted_value: Option<&str>,
+) -> IncrementalAlterConfigsRequest {
+    let configs = changes.iter().map(|&(key, value)| IncrementalAlterableConfig {
+        name: key.to_owned(),
+        config_operation: if value.is_some() { SET } else { DELETE },
+        value: value.or(deleted_value).map(str::to_owned),
+        ..Default::default()
+    });
+    let (resource_name, configs) = (name.to_owned(), configs.collect());
+    let resource = IncrementalAlterConfigsResource { resource_type, resource_name, configs, ..Default::default() };
+    IncrementalAlterConfigsRequest { resources: vec![resource], ..Default::default() }
+}
+
+pub fn describe_quorum() -> DescribeQuorumRequest {
+    let partitions = vec![AskedPartition::default()];
+    let topic = AskedTopic { topic_name: "__cluster_metadata".to_owned(), partitions, ..Default::default() };
+    DescribeQuorumRequest { topics: vec![topic], ..Default::default() }
+}
+
+/// `None` stands for all partitions.
+pub fn elect_leaders(partitions: Option<&[TopicPartition]>, unclean: bool, timeout_ms: i32) -> ElectLeadersRequest {
+    let topic = |topic, partitions| TopicPartitions { topic, partitions, ..Default::default() };
+    let topic_partitions = partitions.map(|partitions| indexes_by_topic(partitions, topic));
+    ElectLeadersRequest { election_type: unclean.into(), topic_partitions, timeout_ms, ..Default::default() }
+}
+
+/// Each partition with the first offset to keep.
+pub fn delete_records(offsets: &[(&TopicPartition, i64)], timeout_ms: i32) -> DeleteRecordsRequest {
+    let entries = offsets.iter().map(|&(partition, offset)| {
+        (partition, DeleteRecordsPartition { partition_index: partition.partition, offset, ..Default::default() })
+    });
+    let topics = by_topic(entries, |name, partitions| DeleteRecordsTopic { name, partitions, ..Default::default() });
+    DeleteRecordsRequest { topics, timeout_ms, ..Default::default() }
+}
+
+/// Each partition with its new replicas, or with `None` to cancel its reassignment.
+pub fn reassign(
+    targets: &[(&TopicPartition, Option<&Vec<i32>>)],
+    timeout_ms: i32,
+) -> AlterPartitionReassignmentsRequest {
+    let entries = targets.iter().map(|&(partition, replicas)| {
+        let replicas = replicas.cloned();
+        (partition, ReassignablePartition { partition_index: partition.partition, replicas, ..Default::default() })
+    });
+    let topics = by_topic(entries, |name, partitions| ReassignableTopic { name, partitions, ..Default::default() });
+    AlterPartitionReassignmentsRequest { topics, timeout_ms, ..Default::default() }
+}
+
+/// As a `read_uncommitted` consumer sends it.
+pub fn list_offsets(partitions: &[TopicPartition], timestamp: i64, timeout_ms: i32) -> ListOffsetsRequest {
+    let entries = partitions.iter().map(|partition| {
+        (partition, ListOffsetsPartition { partition_index: partition.partition, timestamp, ..Default::default() })
+    });
+    let topics = by_topic(entries, |name, partitions| ListOffsetsTopic { name, partitions, ..Default::default() });
+    ListOffsetsRequest { replica_id: CONSUMER, topics, timeout_ms, ..Default::default() }
+}
+
+pub fn alter_group_offsets(group: &str, offsets: &[(TopicPartition, i64)]) -> OffsetCommitRequest {
+    group_offsets::commit_request(GroupMetadata::new(group.to_owned()), &group_offsets::without_epochs(offsets))
 }

@@ -227,9 +227,14 @@ impl Network {
     pub fn submit(&mut self, sent: Sent<'_>, request: Request, body: impl Message, outbox: &mut Outbox<'_>) {
         self.acted = true;
         if self.send(sent, request.clone(), |_| body, outbox).is_err() {
-            let (node, sent_by) = (sent.node, outbox.event());
-            self.failed.push(Completion { request, node, version: -1, outcome: Outcome::Unsupported, sent_by });
+            self.fail_unsupported(sent.node, request, outbox);
         }
+    }
+
+    /// Completes a request that could not be sent, in the next `poll`.
+    pub fn fail_unsupported(&mut self, node: i32, request: Request, outbox: &Outbox<'_>) {
+        let sent_by = outbox.event();
+        self.failed.push(Completion { request, node, version: -1, outcome: Outcome::Unsupported, sent_by });
     }
 
     /// Closes a connection. Its requests complete in the next `poll`.
@@ -248,11 +253,24 @@ impl Network {
         body: &M,
         outbox: &mut Outbox<'_>,
     ) -> Result<(), UnsupportedVersion> {
+        let encode = |header: &RequestHeader| wire::encode_request(header, body).ok();
+        self.send_encoded(sent, purpose, M::SCHEMA.kind.key(), version, &encode, outbox)
+    }
+
+    /// Not generic, so that it is compiled once rather than per message type.
+    fn send_encoded(
+        &mut self,
+        sent: Sent<'_>,
+        purpose: Purpose,
+        api_key: i16,
+        version: i16,
+        encode: &dyn Fn(&RequestHeader) -> Option<Vec<Slice>>,
+        outbox: &mut Outbox<'_>,
+    ) -> Result<(), UnsupportedVersion> {
         let connection = self.connections.get_mut(&sent.node).ok_or(UnsupportedVersion)?;
         let conn = connection.conn().ok_or(UnsupportedVersion)?;
         let correlation_id = self.next_correlation_id;
         self.next_correlation_id = self.next_correlation_id.checked_add(1).unwrap_or(0);
-        let api_key = M::SCHEMA.kind.key();
         let header = RequestHeader {
             request_api_key: api_key,
             request_api_version: version,
@@ -261,7 +279,7 @@ impl Network {
             ..Default::default()
         };
         // Encoding fails only for a value that this version cannot represent.
-        let chunks = wire::encode_request(&header, body).map_err(|_| UnsupportedVersion)?;
+        let chunks = encode(&header).ok_or(UnsupportedVersion)?;
         connection.bytes_sent += chunks.iter().map(Slice::size_in_bytes).sum::<u64>();
         let now_ms = outbox.now_ms();
         connection.last_used_ms = now_ms;

@@ -2,8 +2,7 @@
 
 use regex_lite::Regex;
 
-use super::{Admin, REQUEST_TIMEOUT_MS, check};
-use crate::client::topics::by_topic;
+use super::{Admin, ConfigChange, PartitionResults, REQUEST_TIMEOUT_MS, check, requests};
 use crate::node::pattern::whole_name_regex;
 use crate::node::{ClusterNode, Exception, TopicPartition};
 use crate::ordered::BTreeMap;
@@ -12,34 +11,19 @@ use crate::wire::messages::administration::log_dirs::{
     DescribeLogDirsRequest, DescribeLogDirsResponse, DescribeLogDirsResult,
 };
 use crate::wire::messages::configs::{
-    DescribeConfigsRequest, DescribeConfigsResource, DescribeConfigsResourceResult, DescribeConfigsResponse,
-    IncrementalAlterConfigsRequest, IncrementalAlterConfigsResource, IncrementalAlterConfigsResponse,
-    IncrementalAlterableConfig,
+    DescribeConfigsResourceResult, DescribeConfigsResponse, IncrementalAlterConfigsResponse,
 };
 use crate::wire::messages::describe_cluster::{DescribeClusterRequest, DescribeClusterResponse};
 use crate::wire::messages::list_groups::{ListGroupsRequest, ListGroupsResponse, ListedGroup};
-use crate::wire::messages::list_offsets::{
-    ListOffsetsPartition, ListOffsetsRequest, ListOffsetsResponse, ListOffsetsTopic,
-};
+use crate::wire::messages::list_offsets::ListOffsetsResponse;
 use crate::wire::messages::metadata::{MetadataResponsePartition, MetadataResponseTopic};
 use crate::wire::messages::reassignments::{
     ListPartitionReassignmentsRequest, ListPartitionReassignmentsResponse, OngoingPartitionReassignment,
 };
 use crate::wire::{ErrorCode, Uuid};
 
-/// Timestamps of ListOffsets.
-pub const LATEST: i64 = -1;
-pub const EARLIEST: i64 = -2;
-
-/// AlterConfigOp.OpType.
-const SET: i8 = 0;
-const DELETE: i8 = 1;
-
-/// A key with its new value, or with `None` to delete it.
-pub type ConfigChange<'a> = (&'a str, Option<&'a str>);
 /// By topic and partition.
 pub type Reassignments = BTreeMap<(String, i32), OngoingPartitionReassignment>;
-pub type PartitionResults<T> = BTreeMap<TopicPartition, Result<T, Exception>>;
 
 #[derive(Debug, Clone)]
 pub struct Topic {
@@ -117,16 +101,7 @@ impl Admin<'_> {
         include_synonyms: bool,
     ) -> Step<BTreeMap<String, Vec<DescribeConfigsResourceResult>>> {
         self.call("describeConfigs", |attempt| {
-            let resource = |name: &String| DescribeConfigsResource {
-                resource_type,
-                resource_name: name.clone(),
-                ..Default::default()
-            };
-            let request = DescribeConfigsRequest {
-                resources: names.iter().map(resource).collect(),
-                include_synonyms,
-                ..Default::default()
-            };
+            let request = requests::describe_configs(resource_type, names, include_synonyms);
             let broker = broker.map(|id| attempt.broker(id)).transpose()?;
             let response: DescribeConfigsResponse = attempt.send(broker.as_ref(), request)?;
             let results = response.results.into_iter().map(|result| {
@@ -146,20 +121,8 @@ impl Admin<'_> {
         changes: &[ConfigChange<'_>],
     ) -> Step<()> {
         self.call("incrementalAlterConfigs", |attempt| {
-            let configs = changes.iter().map(|(key, value)| IncrementalAlterableConfig {
-                name: (*key).to_owned(),
-                config_operation: if value.is_some() { SET } else { DELETE },
-                value: Some(value.unwrap_or_default().to_owned()),
-                ..Default::default()
-            });
-            let resource = IncrementalAlterConfigsResource {
-                resource_type,
-                resource_name: name.to_owned(),
-                configs: configs.collect(),
-                ..Default::default()
-            };
+            let request = requests::alter_configs(resource_type, name, changes, Some(""));
             let broker = broker.map(|id| attempt.broker(id)).transpose()?;
-            let request = IncrementalAlterConfigsRequest { resources: vec![resource], ..Default::default() };
             let response: IncrementalAlterConfigsResponse = attempt.send(broker.as_ref(), request)?;
             response.responses.iter().try_for_each(|entry| check(entry.error_code, entry.error_message.as_deref()))
         })
@@ -224,16 +187,7 @@ impl Admin<'_> {
     pub fn list_offsets(&mut self, partitions: &[TopicPartition], timestamp: i64) -> Step<PartitionResults<i64>> {
         self.call("listOffsets", |attempt| {
             attempt.on_leaders(partitions, |attempt, leader, partitions| {
-                let entries = partitions.iter().map(|partition| {
-                    (
-                        partition,
-                        ListOffsetsPartition { partition_index: partition.partition, timestamp, ..Default::default() },
-                    )
-                });
-                let topics =
-                    by_topic(entries, |name, partitions| ListOffsetsTopic { name, partitions, ..Default::default() });
-                let request =
-                    ListOffsetsRequest { replica_id: -1, topics, timeout_ms: REQUEST_TIMEOUT_MS, ..Default::default() };
+                let request = requests::list_offsets(partitions, timestamp, REQUEST_TIMEOUT_MS);
                 let response: ListOffsetsResponse = attempt.send(Some(leader), request)?;
                 let results = response.topics.iter().flat_map(|topic| {
                     topic.partitions.iter().map(|entry| {

@@ -2,23 +2,21 @@
 //!
 //! Such a tool is a plain function over [`Admin`]. It stops at the first call that has no result, and runs again from
 //! the top when that call can make progress. Its whole state is therefore a list of results, which a keyframe can clone.
-//! A call is in turn a function of the responses so far ([`Attempt`]); it starts over after a retriable error, until
-//! its deadline.
+//! A call is in turn a function of the responses so far ([`Attempt`]), which the [`AdminClient`] runs.
 
-mod attempt;
 mod calls;
 
 use std::any::Any;
 use std::sync::Arc;
 
-pub use self::attempt::{Attempt, Attempted, check, result, retry_if_possible};
-pub use self::calls::{ConfigChange, EARLIEST, LATEST, PartitionResults, Reassignments, Topic, TopicFilter};
+pub use self::calls::{Reassignments, Topic, TopicFilter};
+pub(crate) use crate::client::admin::requests::{self, ConfigChange, EARLIEST, LATEST};
+pub(crate) use crate::client::admin::{Attempt, Attempted, PartitionResults, check, result, retry_if_possible};
 
-use self::attempt::Failure;
 use super::console::{Console, Invocation, Step, Stop};
 use crate::client::AdminConfig;
-use crate::client::requester::{Outgoing, Requester, Response};
-use crate::node::{At, Duration, Effect, Exception, Input, Instant};
+use crate::client::admin::AdminClient;
+use crate::node::{At, CallId, Duration, Effect, Exception, Input, Instant, Rng};
 
 /// The `timeout_ms` of requests that have one: the default of `request.timeout.ms`.
 pub const REQUEST_TIMEOUT_MS: i32 = 30_000;
@@ -28,20 +26,11 @@ pub type Main = fn(&Invocation, &mut Admin<'_>) -> Step<()>;
 /// The result of a call of any type.
 type Value = Arc<dyn Any + Send + Sync>;
 
-/// The call in progress.
-#[derive(Debug, Clone)]
-struct Call {
-    deadline: Instant,
-    responses: Vec<Response>,
-    retry_at: Option<Instant>,
-    to_send: Option<Outgoing>,
-}
-
 #[derive(Debug, Clone, Default)]
 struct Progress {
-    client: Option<(Requester, AdminConfig)>,
+    /// Created by the first call. From then on a call is in progress until the script ends.
+    client: Option<AdminClient>,
     results: Vec<Result<Value, Exception>>,
-    call: Option<Call>,
 }
 
 /// A tool's access to the cluster and the terminal.
@@ -51,7 +40,7 @@ pub struct Admin<'a> {
     pub timeout_ms: Option<u64>,
     invocation: &'a Invocation,
     progress: &'a mut Progress,
-    now: Instant,
+    at: At,
     next_result: usize,
 }
 
@@ -74,26 +63,8 @@ impl Admin<'_> {
 
     fn call_erased(&mut self, name: &str, attempt: &dyn Fn(&mut Attempt<'_>) -> Attempted<Value>) -> Step<Value> {
         if self.next_result == self.progress.results.len() {
-            let (timeout, backoff) = self.connect()?;
-            let new = || Call { deadline: self.now + timeout, responses: Vec::new(), retry_at: None, to_send: None };
-            let call = self.progress.call.get_or_insert_with(new);
-            let result = match attempt(&mut Attempt::new(&call.responses)) {
-                Ok(value) => Ok(value),
-                Err(Failure::Fatal(exception)) => Err(exception),
-                Err(_) if self.now >= call.deadline => {
-                    let message = format!("Timed out waiting for a node assignment. Call: {name}");
-                    Err(Exception::new("TimeoutException", message))
-                }
-                Err(Failure::Send(request)) => {
-                    (call.to_send, call.retry_at) = (Some(request), None);
-                    return Err(Stop::Pending);
-                }
-                Err(Failure::Retry) => {
-                    (call.responses, call.retry_at) = (Vec::new(), Some(self.now + backoff));
-                    return Err(Stop::Pending);
-                }
-            };
-            self.progress.call = None;
+            let (id, timeout, at) = (CallId(self.next_result as u64), self.timeout_ms.map(Duration::from_ms), self.at);
+            let result = self.client()?.poll(id, name, timeout, attempt, at).ok_or(Stop::Pending)?;
             self.progress.results.push(result);
             self.console.muted = false;
         }
@@ -101,19 +72,16 @@ impl Admin<'_> {
         Ok(self.progress.results[self.next_result - 1].clone()?)
     }
 
-    /// Creates the client on first use. Returns the timeout of a call and the backoff between its attempts.
-    fn connect(&mut self) -> Step<(Duration, Duration)> {
-        let (_, config) = match &mut self.progress.client {
-            Some(client) => client,
+    fn client(&mut self) -> Step<&mut AdminClient> {
+        match &mut self.progress.client {
+            Some(client) => Ok(client),
             none => {
                 let config = self.invocation.properties(&["command-config", "admin.config"], &[])?;
                 let config = AdminConfig::parse(&self.invocation.client_config(config, "adminclient-1")?)?;
-                let client_id = config.connection.client_id.clone();
-                none.insert((Requester::new(client_id, &config.connection, self.invocation.environment.seed), config))
+                let rng = Rng::new(self.invocation.environment.seed);
+                Ok(none.insert(AdminClient::new(config.connection.client_id.clone(), &config, &rng)))
             }
-        };
-        let timeout_ms = self.timeout_ms.unwrap_or(config.default_api_timeout_ms.unsigned_abs());
-        Ok((Duration::from_ms(timeout_ms), Duration::from_ms(config.connection.retry_backoff_ms.unsigned_abs().max(1))))
+        }
     }
 }
 
@@ -129,31 +97,30 @@ impl Script {
         Script { main, invocation: Arc::new(invocation), progress: Progress::default() }
     }
 
-    pub fn handle(&mut self, at: At, mut input: Input, console: &mut Console, out: &mut Vec<Effect>) {
+    pub fn handle(&mut self, at: At, input: Input, console: &mut Console, out: &mut Vec<Effect>) {
+        // The terminal's commands are not for the client.
+        let mut input = if matches!(input, Input::Command(..)) { Input::Tick } else { input };
         loop {
-            if let Progress { client: Some((requester, _)), call: Some(call), .. } = &mut self.progress {
-                let response = requester.handle(at, input, out);
-                if response.is_none() && at.now.mono < call.next_timeout() {
+            if let Some(client) = &mut self.progress.client {
+                client.handle(at, input, out);
+                if !client.needs_poll(at) {
                     return;
                 }
-                call.responses.extend(response);
             }
-            self.run(at.now.mono, console);
-            let Progress { client: Some((requester, _)), call: Some(call), .. } = &mut self.progress else { return };
-            let Some(request) = call.to_send.take() else { return };
-            requester.start(request);
+            self.run(at, console);
+            if !self.progress.client.as_ref().is_some_and(AdminClient::has_unsent) {
+                return;
+            }
             input = Input::Tick;
         }
     }
 
-    fn run(&mut self, now: Instant, console: &mut Console) {
+    fn run(&mut self, at: At, console: &mut Console) {
         // Everything up to the call in progress was printed by an earlier run.
-        console.muted = self.progress.call.is_some();
+        console.muted = self.progress.client.is_some();
         let (invocation, progress) = (&*self.invocation, &mut self.progress);
-        let result = (self.main)(
-            invocation,
-            &mut Admin { console, timeout_ms: None, invocation, progress, now, next_result: 0 },
-        );
+        let result =
+            (self.main)(invocation, &mut Admin { console, timeout_ms: None, invocation, progress, at, next_result: 0 });
         console.muted = false;
         match result {
             Ok(()) => console.exit(0),
@@ -167,14 +134,6 @@ impl Script {
     }
 
     pub fn next_timeout(&self) -> Option<Instant> {
-        let network_ms = self.progress.client.as_ref().and_then(|(requester, _)| requester.next_timeout_ms());
-        let network = network_ms.map(|ms| Instant::ZERO + Duration::from_ms(ms.max(0).unsigned_abs()));
-        self.progress.call.iter().map(Call::next_timeout).chain(network).min()
-    }
-}
-
-impl Call {
-    fn next_timeout(&self) -> Instant {
-        self.retry_at.map_or(self.deadline, |retry_at| retry_at.min(self.deadline))
+        self.progress.client.as_ref()?.next_timeout()
     }
 }

@@ -1,19 +1,17 @@
 //! Admin calls to group coordinators.
 
 use crate::client::decode_assignment;
-use crate::client::topics::{by_topic, flatten};
+use crate::client::topics::flatten;
 use crate::node::{ClusterNode, Exception, TopicPartition};
 use crate::ordered::BTreeMap;
-use crate::tools::admin::{Admin, check, result, retry_if_possible};
+use crate::tools::admin::{Admin, check, requests, result, retry_if_possible};
 use crate::tools::console::Step;
 use crate::wire::ErrorCode;
 use crate::wire::messages::consumer_group_describe::{
     self, ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse,
 };
 use crate::wire::messages::describe_groups::{self, DescribeGroupsRequest, DescribeGroupsResponse};
-use crate::wire::messages::offset_commit::{
-    OffsetCommitRequest, OffsetCommitRequestPartition, OffsetCommitRequestTopic, OffsetCommitResponse,
-};
+use crate::wire::messages::offset_commit::OffsetCommitResponse;
 use crate::wire::messages::offset_fetch::{OffsetFetchRequest, OffsetFetchRequestGroup, OffsetFetchResponse};
 
 /// A group of either protocol. Epochs and target assignments exist only with KIP-848.
@@ -152,21 +150,10 @@ pub fn committed_offsets(admin: &mut Admin<'_>, ids: &[String]) -> Step<BTreeMap
 }
 
 pub fn alter_offsets(admin: &mut Admin<'_>, group: &str, offsets: &BTreeMap<TopicPartition, i64>) -> Step<()> {
+    let offsets: Vec<_> = offsets.iter().map(|(partition, offset)| (partition.clone(), *offset)).collect();
     admin.call("alterConsumerGroupOffsets", |attempt| {
-        let entries = offsets.iter().map(|(partition, offset)| {
-            (
-                partition,
-                OffsetCommitRequestPartition {
-                    partition_index: partition.partition,
-                    committed_offset: *offset,
-                    ..Default::default()
-                },
-            )
-        });
-        let topics =
-            by_topic(entries, |name, partitions| OffsetCommitRequestTopic { name, partitions, ..Default::default() });
         let coordinator = attempt.group_coordinator(group)?;
-        let request = OffsetCommitRequest { group_id: group.to_owned(), topics, ..Default::default() };
+        let request = requests::alter_group_offsets(group, &offsets);
         let response: OffsetCommitResponse = attempt.send(Some(&coordinator), request)?;
         response.topics.iter().flat_map(|topic| &topic.partitions).try_for_each(|entry| check(entry.error_code, None))
     })

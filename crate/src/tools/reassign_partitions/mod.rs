@@ -7,7 +7,7 @@ mod throttles;
 
 use self::log_dirs::Locations;
 use self::plan::Assignment;
-use super::admin::{Admin, REQUEST_TIMEOUT_MS, Reassignments, check, result};
+use super::admin::{Admin, REQUEST_TIMEOUT_MS, Reassignments, check, requests, result};
 use super::console::{Invocation, Step, Stop, rethrow};
 use super::java;
 use super::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, JSON, Options, Usage};
@@ -17,7 +17,6 @@ use crate::node::{Exception, TopicPartition};
 use crate::ordered::BTreeSet;
 use crate::wire::messages::reassignments::{
     AlterPartitionReassignmentsRequest, AlterPartitionReassignmentsResponse, OngoingPartitionReassignment,
-    ReassignablePartition, ReassignableTopic,
 };
 
 pub const USAGE: Usage = Usage {
@@ -233,20 +232,10 @@ fn rollback_plan(plan: &[Assignment], admin: &mut Admin<'_>) -> Step<Vec<Assignm
 
 /// Starts each reassignment, or cancels it if it has no replicas. Returns a line for each rejected partition.
 fn alter(plan: &[Assignment], allow_replication_factor_change: bool, admin: &mut Admin<'_>) -> Step<Vec<String>> {
-    let mut request = AlterPartitionReassignmentsRequest {
-        timeout_ms: REQUEST_TIMEOUT_MS,
-        allow_replication_factor_change,
-        ..Default::default()
-    };
-    for targets in plan::by_topic(plan) {
-        let mut topic = ReassignableTopic { name: targets[0].partition.topic.clone(), ..Default::default() };
-        for Assignment { partition, replicas, .. } in targets {
-            let replicas = (!replicas.is_empty()).then(|| replicas.clone());
-            let entry = ReassignablePartition { partition_index: partition.partition, replicas, ..Default::default() };
-            topic.partitions.push(entry);
-        }
-        request.topics.push(topic);
-    }
+    let targets =
+        plan.iter().map(|target| (&target.partition, (!target.replicas.is_empty()).then_some(&target.replicas)));
+    let request = requests::reassign(&targets.collect::<Vec<_>>(), REQUEST_TIMEOUT_MS);
+    let request = AlterPartitionReassignmentsRequest { allow_replication_factor_change, ..request };
     admin.call("alterPartitionReassignments", |attempt| {
         let response: AlterPartitionReassignmentsResponse = attempt.send(None, request.clone())?;
         check(response.error_code, response.error_message.as_deref())?;

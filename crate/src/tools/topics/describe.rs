@@ -3,7 +3,7 @@
 use crate::client::exceptions::illegal_argument;
 use crate::config::ConfigSource;
 use crate::ordered::BTreeMap;
-use crate::tools::admin::{Admin, Topic, check};
+use crate::tools::admin::{Admin, Topic, check, requests};
 use crate::tools::configs::TOPIC;
 use crate::tools::console::Step;
 use crate::tools::java::{hash_order, presized_hash_order};
@@ -12,7 +12,7 @@ use crate::tools::table::join;
 use crate::wire::Uuid;
 use crate::wire::messages::describe_topic_partitions::DescribeTopicPartitionsResponsePartition as Partition;
 use crate::wire::messages::describe_topic_partitions::{
-    DescribeTopicPartitionsRequest, DescribeTopicPartitionsResponse, TopicRequest,
+    DescribeTopicPartitionsRequest, DescribeTopicPartitionsResponse,
 };
 use crate::wire::messages::reassignments::OngoingPartitionReassignment;
 
@@ -134,9 +134,10 @@ fn from_metadata(topic: &Topic) -> Vec<Partition> {
 fn describe_partitions(names: &[String], limit: i32, admin: &mut Admin<'_>) -> Step<BTreeMap<String, Vec<Partition>>> {
     admin.call("describeTopicPartitions", |attempt| {
         let mut described: BTreeMap<String, Vec<Partition>> = BTreeMap::new();
-        let topics = names.iter().map(|name| TopicRequest { name: name.clone(), ..Default::default() }).collect();
-        let mut request =
-            DescribeTopicPartitionsRequest { topics, response_partition_limit: limit, ..Default::default() };
+        let mut request = DescribeTopicPartitionsRequest {
+            response_partition_limit: limit,
+            ..requests::describe_topic_partitions(names)
+        };
         while let Some(response) =
             attempt.send_if_supported::<DescribeTopicPartitionsResponse>(None, request.clone())?
         {

@@ -2,22 +2,20 @@
 
 mod describe;
 
-use super::admin::{Admin, Attempted, REQUEST_TIMEOUT_MS, Topic, TopicFilter, result, retry_if_possible};
+use super::admin::{Admin, Attempted, REQUEST_TIMEOUT_MS, Topic, TopicFilter, requests, result, retry_if_possible};
 use super::console::{Invocation, Step, Stop, catch, rethrow};
 use super::java;
 use super::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, Options, Usage};
 use super::table::join;
 use crate::client::exceptions::illegal_argument;
-use crate::node::Exception;
+use crate::node::{Exception, NewTopic};
 use crate::ordered::BTreeMap;
 use crate::wire::ErrorCode;
 use crate::wire::messages::create_partitions::{
     CreatePartitionsAssignment, CreatePartitionsRequest, CreatePartitionsResponse, CreatePartitionsTopic,
 };
-use crate::wire::messages::create_topics::{
-    CreatableReplicaAssignment, CreatableTopic, CreatableTopicConfig, CreateTopicsRequest, CreateTopicsResponse,
-};
-use crate::wire::messages::delete_topics::{DeleteTopicState, DeleteTopicsRequest, DeleteTopicsResponse};
+use crate::wire::messages::create_topics::CreateTopicsResponse;
+use crate::wire::messages::delete_topics::DeleteTopicsResponse;
 
 pub const USAGE: Usage = Usage {
     name: "topics",
@@ -148,7 +146,7 @@ fn replica_assignment(options: &Options) -> Result<Vec<Vec<i32>>, Exception> {
     Ok(assignment)
 }
 
-fn topic_configs(options: &Options) -> Result<Vec<CreatableTopicConfig>, Exception> {
+fn topic_configs(options: &Options) -> Result<Vec<(String, String)>, Exception> {
     let mut configs = BTreeMap::new();
     for pair in options.values("config") {
         let Some((name, value)) = pair.split_once('=').filter(|(_, value)| !value.is_empty() && !value.contains('='))
@@ -157,9 +155,9 @@ fn topic_configs(options: &Options) -> Result<Vec<CreatableTopicConfig>, Excepti
                 "requirement failed: Invalid topic config: all configs to be added must be in the format \"key=val\".",
             ));
         };
-        configs.insert(name.trim().to_owned(), Some(value.trim().to_owned()));
+        configs.insert(name.trim().to_owned(), value.trim().to_owned());
     }
-    Ok(configs.into_iter().map(|(name, value)| CreatableTopicConfig { name, value, ..Default::default() }).collect())
+    Ok(configs.into_iter().collect())
 }
 
 /// The controller's decision is final even if its error is retriable, because it may have been carried out.
@@ -172,12 +170,7 @@ fn decision(error_code: i16, message: Option<&str>) -> Attempted<()> {
 
 fn create(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
     let name = options.required("topic")?;
-    let assignments = (0..).zip(replica_assignment(options)?);
-    let assignments = assignments.map(|(partition_index, broker_ids)| CreatableReplicaAssignment {
-        partition_index,
-        broker_ids,
-        ..Default::default()
-    });
+    let assignment = replica_assignment(options)?;
     let configs = topic_configs(options)?;
     if name.contains(['.', '_']) {
         admin.console.println(
@@ -190,21 +183,13 @@ fn create(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
         Some(Ok(factor @ 1..)) => factor,
         Some(_) => return Err(illegal_argument("The replication factor must be between 1 and 32767 inclusive").into()),
     };
-    let num_partitions = match options.number("partitions")? {
+    let partitions = match options.number("partitions")? {
         Some(..1) => return Err(illegal_argument("The partitions must be greater than 0").into()),
         count => count.unwrap_or(-1),
     };
-    let topic = CreatableTopic {
-        name: name.to_owned(),
-        num_partitions,
-        replication_factor,
-        assignments: assignments.collect(),
-        configs,
-        ..Default::default()
-    };
+    let topics = [NewTopic { name: name.to_owned(), partitions, replication_factor, assignment, configs }];
     let created = admin.call("createTopics", |attempt| {
-        let request =
-            CreateTopicsRequest { topics: vec![topic.clone()], timeout_ms: REQUEST_TIMEOUT_MS, ..Default::default() };
+        let request = requests::create_topics(&topics, REQUEST_TIMEOUT_MS);
         let response: CreateTopicsResponse = attempt.send(None, request)?;
         response.topics.iter().try_for_each(|topic| decision(topic.error_code, topic.error_message.as_deref()))
     });
@@ -237,14 +222,12 @@ fn alter(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
 }
 
 fn delete(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
-    let topics = existing(options, admin)?.into_iter();
-    let topics = topics.map(|topic| DeleteTopicState { name: Some(topic.name), ..Default::default() }).collect();
-    let request = DeleteTopicsRequest { topics, timeout_ms: REQUEST_TIMEOUT_MS, ..Default::default() };
-    if request.topics.is_empty() {
+    let names: Vec<String> = existing(options, admin)?.into_iter().map(|topic| topic.name).collect();
+    if names.is_empty() {
         return Ok(());
     }
     admin.call("deleteTopics", |attempt| {
-        let response: DeleteTopicsResponse = attempt.send(None, request.clone())?;
+        let response: DeleteTopicsResponse = attempt.send(None, requests::delete_topics(&names, REQUEST_TIMEOUT_MS))?;
         response.responses.iter().try_for_each(|topic| decision(topic.error_code, topic.error_message.as_deref()))
     })
 }

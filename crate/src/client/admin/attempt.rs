@@ -1,10 +1,10 @@
 //! One attempt of an admin call: its requests, and the lookups of leaders and coordinators that route them.
 
-use std::fmt::Debug;
+use std::sync::Arc;
 
-use super::PartitionResults;
+use super::outgoing::{Outgoing, Route};
 use crate::client::exceptions::{exception, exception_with};
-use crate::client::requester::{Outgoing, Response};
+use crate::client::network::{Completion, Outcome};
 use crate::node::{Address, ClusterNode, Exception, TopicPartition};
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::wire::messages::find_coordinator::{FindCoordinatorRequest, FindCoordinatorResponse};
@@ -16,7 +16,10 @@ use crate::wire::{ApiKey, ErrorCode, Message, decode_response};
 pub enum Failure {
     /// It needs the response to this request.
     Send(Outgoing),
+    /// The call starts over after the backoff.
     Retry,
+    /// A coordinator's retriable error: only the latest request is repeated after the backoff.
+    Resend(ErrorCode),
     Fatal(Exception),
 }
 
@@ -27,6 +30,7 @@ impl From<Exception> for Failure {
 }
 
 pub type Attempted<T> = Result<T, Failure>;
+pub type PartitionResults<T> = BTreeMap<TopicPartition, Result<T, Exception>>;
 
 /// Starts the attempt over if the error is retriable. An unknown topic is reported at once.
 pub fn retry_if_possible(error_code: i16) -> Attempted<()> {
@@ -47,36 +51,54 @@ pub fn check(error_code: i16, message: Option<&str>) -> Attempted<()> {
 }
 
 /// The responses to an attempt's requests so far.
-pub struct Attempt<'a>(std::slice::Iter<'a, Response>);
+pub struct Attempt<'a>(std::slice::Iter<'a, Completion>);
 
 impl<'a> Attempt<'a> {
-    pub(super) fn new(responses: &'a [Response]) -> Attempt<'a> {
+    pub(super) fn new(responses: &'a [Completion]) -> Attempt<'a> {
         Attempt(responses.iter())
+    }
+
+    /// Sends the request that `build` makes from the API version and the milliseconds left until the deadline.
+    pub(super) fn exchange<M: Message>(
+        &mut self,
+        route: Route,
+        build: impl Fn(i16, i32) -> M + Send + Sync + 'static,
+    ) -> Attempted<&'a Completion> {
+        let Some(done) = self.0.next() else { return Err(Failure::Send(Outgoing { route, body: Arc::new(build) })) };
+        Ok(done)
+    }
+
+    pub(super) fn send_to(
+        &mut self,
+        route: Route,
+        request: impl Message + Clone + Send + Sync + 'static,
+    ) -> Attempted<&'a Completion> {
+        self.exchange(route, move |_, _| request.clone())
     }
 
     /// Sends a request to a broker, or with `None` to any. The result is `None` if the broker lacks the API.
     pub fn send_if_supported<R: Message>(
         &mut self,
         broker: Option<&ClusterNode>,
-        request: impl Message + Clone + Debug + Send + Sync + 'static,
+        request: impl Message + Clone + Send + Sync + 'static,
     ) -> Attempted<Option<R>> {
-        match self.0.next() {
-            None => Err(Failure::Send(Outgoing::new(broker.cloned(), request))),
-            Some(Response::Lost) => Err(Failure::Retry),
-            Some(Response::Unsupported) => Ok(None),
-            Some(Response::Frame { frame, version }) => match decode_response(frame, *version) {
+        let done = self.send_to(broker.cloned().map_or(Route::AnyBroker, Route::Resolved), request)?;
+        match &done.outcome {
+            Outcome::Response(frame) => match decode_response(frame, done.version) {
                 Ok((_, response)) => Ok(Some(response)),
                 Err(error) => Err(Exception::new("KafkaException", format!("Cannot read a response: {error}")).into()),
             },
+            Outcome::Unsupported => Ok(None),
+            Outcome::Written | Outcome::Disconnected | Outcome::TimedOut => Err(Failure::Retry),
         }
     }
 
     pub fn send<R: Message>(
         &mut self,
         broker: Option<&ClusterNode>,
-        request: impl Message + Clone + Debug + Send + Sync + 'static,
+        request: impl Message + Clone + Send + Sync + 'static,
     ) -> Attempted<R> {
-        self.send_if_supported(broker, request)?.ok_or_else(|| unsupported(ApiKey(R::SCHEMA.kind.key())))
+        self.send_if_supported(broker, request)?.ok_or_else(|| unsupported(ApiKey(R::SCHEMA.kind.key()).name()).into())
     }
 
     /// `None` requests all topics.
@@ -167,12 +189,11 @@ impl<'a> Attempt<'a> {
     }
 }
 
-fn unsupported(api: ApiKey) -> Failure {
-    let message = format!("The node does not support {}", api.name());
-    Exception::new("UnsupportedVersionException", message).into()
+pub(super) fn unsupported(name: &str) -> Exception {
+    Exception::new("UnsupportedVersionException", format!("The node does not support {name}"))
 }
 
-fn node(id: i32, host: &str, port: i32) -> ClusterNode {
+pub(super) fn node(id: i32, host: &str, port: i32) -> ClusterNode {
     ClusterNode { id, address: Address { host: host.to_owned(), port: u16::try_from(port).unwrap_or(0) } }
 }
 

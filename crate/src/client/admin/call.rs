@@ -1,0 +1,175 @@
+//! One admin call in progress: its deadline, its backoff, and the routing of its next request.
+//!
+//! Commands and tools differ in a few details of timing and causes. Trace hashes and share links depend on them.
+
+use super::attempt::{Attempt, Attempted, Failure};
+use super::outgoing::{Outgoing, Route};
+use crate::client::coordinator::Coordinator;
+use crate::client::network::{Completion, Network, Request, Sent, UnsupportedVersion};
+use crate::client::outbox::Outbox;
+use crate::node::{AdminCommand, At, CallId, Duration, EventId, Exception, Instant};
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum State {
+    /// The function runs next at this time.
+    Due(Instant),
+    /// `contacted`: a connection to the request's broker has been attempted.
+    Unsent {
+        contacted: bool,
+    },
+    InFlight,
+}
+
+#[derive(Debug, Clone)]
+pub(super) struct Call {
+    pub id: CallId,
+    /// `None` for a tool's call.
+    pub command: Option<AdminCommand>,
+    pub called_by: EventId,
+    pub coordinator: Option<Coordinator>,
+    deadline: Instant,
+    backoff: Duration,
+    state: State,
+    /// The latest request.
+    request: Option<Outgoing>,
+    responses: Vec<Completion>,
+}
+
+impl Call {
+    pub fn new(id: CallId, command: Option<AdminCommand>, timeout: Duration, backoff: Duration, at: At) -> Call {
+        Call {
+            id,
+            deadline: now(command.as_ref(), at) + timeout,
+            command,
+            called_by: at.event,
+            coordinator: None,
+            backoff,
+            state: State::Due(Instant::ZERO),
+            request: None,
+            responses: Vec::new(),
+        }
+    }
+
+    pub fn is_due(&self, at: At) -> bool {
+        matches!(self.state, State::Due(due) if due <= at.now.mono)
+    }
+
+    pub fn is_unsent(&self) -> bool {
+        matches!(self.state, State::Unsent { .. })
+    }
+
+    pub fn is_expired(&self, at: At) -> bool {
+        self.deadline <= at.now.mono
+    }
+
+    pub fn next_timeout(&self) -> Instant {
+        if let State::Due(due) = self.state { due.min(self.deadline) } else { self.deadline }
+    }
+
+    /// The events that the result waited for.
+    pub fn causes(&self) -> [EventId; 2] {
+        [self.called_by, self.responses.last().map_or(self.called_by, |done| done.sent_by)]
+    }
+
+    /// Whether it is a command that needs no coordinator, and therefore has one request.
+    fn is_direct(&self) -> bool {
+        self.command.is_some() && self.coordinator.is_none()
+    }
+
+    pub fn on_response(&mut self, done: Completion) {
+        self.responses.push(done);
+        self.state = State::Due(Instant::ZERO);
+    }
+
+    /// Runs the call's function with the responses so far. Without a result, prepares a request or starts the backoff.
+    pub fn resume<T>(
+        &mut self,
+        function: impl FnOnce(&mut Attempt<'_>) -> Attempted<T>,
+        network: &mut Network,
+        at: At,
+    ) -> Option<Result<T, Exception>> {
+        let attempted = function(&mut Attempt::new(&self.responses));
+        match attempted {
+            Ok(value) => return Some(Ok(value)),
+            Err(Failure::Fatal(exception)) => return Some(Err(exception)),
+            Err(Failure::Send(request)) => {
+                (self.request, self.state) = (Some(request), State::Unsent { contacted: false });
+            }
+            Err(Failure::Retry) => self.start_over(network, at),
+            Err(Failure::Resend(error)) => {
+                if let (Some(done), Some(coordinator)) = (self.responses.pop(), &mut self.coordinator) {
+                    coordinator.on_error(done.node, error);
+                }
+                self.back_off(at);
+            }
+        }
+        None
+    }
+
+    fn start_over(&mut self, network: &mut Network, at: At) {
+        if matches!(self.request, Some(Outgoing { route: Route::Leader(_), .. })) {
+            network.metadata.request_update();
+        }
+        self.responses.clear();
+        self.back_off(at);
+    }
+
+    fn back_off(&mut self, at: At) {
+        let backoff = if self.is_direct() { self.backoff } else { self.backoff.max(Duration::from_ms(1)) };
+        self.state = State::Due(now(self.command.as_ref(), at) + backoff);
+    }
+
+    /// Sends the request if its broker is ready. Returns whether the call made progress. Only a direct command fails
+    /// here: any other function gets an unsupported version as a response, since it may have a fallback.
+    pub fn send(&mut self, network: &mut Network, outbox: &mut Outbox<'_>) -> Result<bool, UnsupportedVersion> {
+        let (State::Unsent { contacted }, Some(request)) = (self.state, &self.request) else { return Ok(false) };
+        let now_ms = outbox.now_ms();
+        let node = match &request.route {
+            Route::AnyBroker => network.least_loaded_node(now_ms),
+            Route::Broker(node) => network.metadata.nodes().contains_key(node).then_some(*node),
+            Route::Leader(partition) => {
+                network.metadata.add(&partition.topic, now_ms);
+                network.metadata.leader(partition)
+            }
+            Route::Coordinator(key) => {
+                self.coordinator.get_or_insert_with(|| Coordinator::new(key.clone())).ready(network, outbox)
+            }
+            Route::Resolved(broker) if contacted && network.is_disconnected(broker.id) => {
+                self.start_over(network, outbox.at);
+                return Ok(true);
+            }
+            Route::Resolved(broker) => {
+                network.add_coordinator(broker.id, broker.address.clone());
+                Some(broker.id)
+            }
+        };
+        let Some(node) = node else {
+            match request.route {
+                Route::Broker(_) | Route::Leader(_) => network.metadata.request_update(),
+                Route::AnyBroker if self.command.is_none() => network.wake_at(Some(network.retry_at_ms(outbox))),
+                _ => {}
+            }
+            return Ok(false);
+        };
+        if !network.ready_or_wake(node, outbox) {
+            self.state = State::Unsent { contacted: !network.is_disconnected(node) };
+            return Ok(false);
+        }
+        let left = Duration(self.deadline.0.saturating_sub(now(self.command.as_ref(), outbox.at).0));
+        let timeout_ms = i32::try_from(left.as_ms()).unwrap_or(i32::MAX);
+        let earlier = self.is_direct().then_some(self.called_by);
+        let sent = Sent { earlier: earlier.as_slice(), ..Sent::to(node) };
+        match request.body.send(network, sent, self.id, timeout_ms, outbox) {
+            Err(unsupported) if self.is_direct() => return Err(unsupported),
+            Err(UnsupportedVersion) => network.fail_unsupported(node, Request::Admin(self.id), outbox),
+            Ok(()) => {}
+        }
+        self.state = State::InFlight;
+        Ok(true)
+    }
+}
+
+/// A command's timers count whole milliseconds.
+fn now(command: Option<&AdminCommand>, at: At) -> Instant {
+    if command.is_some() { Instant(at.now.mono.0 / 1000 * 1000) } else { at.now.mono }
+}

@@ -1,0 +1,290 @@
+//! Each [`AdminCommand`] as a function of its responses. Those for a coordinator are in `coordinated`.
+//!
+//! Two have no equivalent in Kafka's Admin API: listing the offsets of a specific replica, as Kafka's debugging tools
+//! do, and fetching from a specific replica, as consumers fetch from followers.
+
+use std::slice;
+
+use bytes::Bytes;
+
+use super::attempt::{Attempt, Attempted, Failure, check, node, retry_if_possible};
+use super::outgoing::Route;
+use super::{coordinated, requests};
+use crate::client::exceptions::{self, exception_with};
+use crate::disk::Slice;
+use crate::node::{
+    AdminCommand, ConfigEntry, ConfigResource, Exception, NewTopic, PartitionState, QuorumState, ReplicaRead, Reply,
+    TopicPartition,
+};
+use crate::wire::messages::configs::{DescribeConfigsResponse, IncrementalAlterConfigsResponse};
+use crate::wire::messages::create_partitions::{
+    CreatePartitionsRequest, CreatePartitionsResponse, CreatePartitionsTopic,
+};
+use crate::wire::messages::create_topics::CreateTopicsResponse;
+use crate::wire::messages::delete_records::DeleteRecordsResponse;
+use crate::wire::messages::delete_topics::{DeleteTopicsRequest, DeleteTopicsResponse};
+use crate::wire::messages::describe_cluster::{DescribeClusterRequest, DescribeClusterResponse};
+use crate::wire::messages::describe_quorum::{DescribeQuorumResponse, ReplicaState};
+use crate::wire::messages::describe_topic_partitions::DescribeTopicPartitionsResponse;
+use crate::wire::messages::elect_leaders::ElectLeadersResponse;
+use crate::wire::messages::fetch::{FetchPartition, FetchRequest, FetchResponse, FetchTopic};
+use crate::wire::messages::list_offsets::{ListOffsetsRequest, ListOffsetsResponse};
+use crate::wire::messages::reassignments::AlterPartitionReassignmentsResponse;
+use crate::wire::{ErrorCode, Message};
+
+/// The first DeleteTopics version that accepts topic ids as well as names.
+const FIRST_DELETION_BY_ID: i16 = 6;
+
+/// The `replica_id` with which ListOffsets reads any replica's log.
+const DEBUGGING: i32 = -2;
+
+const READ_UNCOMMITTED: i8 = 0;
+const READ_COMMITTED: i8 = 1;
+
+/// The consumer's default `max.partition.fetch.bytes`.
+const FETCH_BYTES_MAX: i32 = 1_048_576;
+
+pub(super) fn run(command: AdminCommand, attempt: &mut Attempt<'_>) -> Attempted<Reply> {
+    match command {
+        AdminCommand::CreateTopics { topics } => create_topics(topics, attempt),
+        AdminCommand::DeleteTopics { topics } => delete_topics(topics, attempt),
+        AdminCommand::CreatePartitions { topic, total } => create_partitions(topic, total, attempt),
+        AdminCommand::DescribeCluster => describe_cluster(attempt),
+        AdminCommand::DescribeConfigs { resource } => describe_configs(resource, attempt),
+        AdminCommand::AlterConfigs { resource, changes } => alter_configs(resource, changes, attempt),
+        AdminCommand::ElectLeaders { partition, unclean } => elect_leader(partition, unclean, attempt),
+        AdminCommand::DeleteRecords { partition, offset } => delete_records(partition, offset, attempt),
+        AdminCommand::Reassign { partition, replicas } => reassign(partition, replicas, attempt),
+        AdminCommand::DescribePartition { partition } => describe_partition(partition, attempt),
+        AdminCommand::CountPartitions { topic } => count_partitions(topic, attempt),
+        AdminCommand::DescribeQuorum => describe_quorum(attempt),
+        AdminCommand::ListOffset { partition, timestamp, of } => {
+            list_offset(partition, timestamp, READ_UNCOMMITTED, of, attempt)
+        }
+        AdminCommand::LastStableOffset { partition } => {
+            list_offset(partition, requests::LATEST, READ_COMMITTED, None, attempt)
+        }
+        AdminCommand::FetchReplica { partition, offset, of } => fetch_replica(partition, offset, of, attempt),
+        AdminCommand::DescribeGroup { group } => coordinated::describe_group(&group, attempt),
+        AdminCommand::ListGroupOffsets { group, require_stable } => {
+            coordinated::list_offsets(&group, require_stable, attempt)
+        }
+        AdminCommand::AlterGroupOffsets { group, offsets } => coordinated::alter_offsets(&group, &offsets, attempt),
+        AdminCommand::DescribeTransaction { transactional_id } => {
+            coordinated::describe_transaction(&transactional_id, attempt)
+        }
+    }
+}
+
+/// Retries if the response is lost or malformed.
+fn send<M: Message, R: Message>(
+    attempt: &mut Attempt<'_>,
+    route: Route,
+    build: impl Fn(i16, i32) -> M + Send + Sync + 'static,
+) -> Attempted<R> {
+    attempt.exchange(route, build)?.response().map_err(|_| Failure::Retry)
+}
+
+/// Retries if the response lacks the entry.
+fn first<T>(entries: Vec<T>) -> Attempted<T> {
+    entries.into_iter().next().ok_or(Failure::Retry)
+}
+
+/// Fails on any error. Unlike [`check`], it keeps an empty message.
+fn check_final(error_code: i16, message: Option<&str>) -> Attempted<()> {
+    exceptions::check(error_code).map_err(|error| exception_with(error, message).into())
+}
+
+/// The first error among the results of a controller operation. Other than the two errors below, even a retriable error
+/// is final, because the operation may have been applied.
+fn controller_reply(results: impl IntoIterator<Item = (i16, Option<String>)>) -> Attempted<Reply> {
+    for (error_code, message) in results {
+        if matches!(ErrorCode(error_code), ErrorCode::NOT_CONTROLLER | ErrorCode::THROTTLING_QUOTA_EXCEEDED) {
+            return Err(Failure::Retry);
+        }
+        check_final(error_code, message.as_deref())?;
+    }
+    Ok(Reply::Done)
+}
+
+fn create_topics(topics: Vec<NewTopic>, attempt: &mut Attempt<'_>) -> Attempted<Reply> {
+    let build = move |_, timeout_ms| requests::create_topics(&topics, timeout_ms);
+    let response: CreateTopicsResponse = send(attempt, Route::AnyBroker, build)?;
+    controller_reply(response.topics.into_iter().map(|topic| (topic.error_code, topic.error_message)))
+}
+
+fn delete_topics(names: Vec<String>, attempt: &mut Attempt<'_>) -> Attempted<Reply> {
+    let build = move |version: i16, timeout_ms| match version < FIRST_DELETION_BY_ID {
+        true => DeleteTopicsRequest { topic_names: names.clone(), timeout_ms, ..Default::default() },
+        false => requests::delete_topics(&names, timeout_ms),
+    };
+    let response: DeleteTopicsResponse = send(attempt, Route::AnyBroker, build)?;
+    controller_reply(response.responses.into_iter().map(|topic| (topic.error_code, topic.error_message)))
+}
+
+fn create_partitions(name: String, count: i32, attempt: &mut Attempt<'_>) -> Attempted<Reply> {
+    let topic = CreatePartitionsTopic { name, count, ..Default::default() };
+    let build =
+        move |_, timeout_ms| CreatePartitionsRequest { topics: vec![topic.clone()], timeout_ms, ..Default::default() };
+    let response: CreatePartitionsResponse = send(attempt, Route::AnyBroker, build)?;
+    controller_reply(response.results.into_iter().map(|topic| (topic.error_code, topic.error_message)))
+}
+
+fn describe_cluster(attempt: &mut Attempt<'_>) -> Attempted<Reply> {
+    let response: DescribeClusterResponse = send(attempt, Route::AnyBroker, |_, _| DescribeClusterRequest::default())?;
+    retry_if_possible(response.error_code)?;
+    check_final(response.error_code, response.error_message.as_deref())?;
+    Ok(Reply::Cluster(
+        response.brokers.iter().map(|broker| node(broker.broker_id, &broker.host, broker.port)).collect(),
+    ))
+}
+
+/// The route, type and name of a resource. Only a broker itself knows its configs.
+fn locate(resource: ConfigResource) -> (Route, i8, String) {
+    match resource {
+        ConfigResource::Topic(name) => (Route::AnyBroker, 2, name),
+        ConfigResource::Broker(id) => (Route::Broker(id), 4, id.to_string()),
+        ConfigResource::ClusterDefault => (Route::AnyBroker, 4, String::new()),
+    }
+}
+
+fn describe_configs(resource: ConfigResource, attempt: &mut Attempt<'_>) -> Attempted<Reply> {
+    let (route, resource_type, name) = locate(resource);
+    let build = move |_, _| requests::describe_configs(resource_type, slice::from_ref(&name), false);
+    let response: DescribeConfigsResponse = send(attempt, route, build)?;
+    let result = first(response.results)?;
+    check(result.error_code, result.error_message.as_deref())?;
+    let entries = result.configs.into_iter().map(|config| ConfigEntry {
+        name: config.name,
+        value: config.value,
+        is_sensitive: config.is_sensitive,
+    });
+    Ok(Reply::Configs(entries.collect()))
+}
+
+fn alter_configs(
+    resource: ConfigResource,
+    changes: Vec<(String, Option<String>)>,
+    attempt: &mut Attempt<'_>,
+) -> Attempted<Reply> {
+    let (route, resource_type, name) = locate(resource);
+    let response: IncrementalAlterConfigsResponse = send(attempt, route, move |_, _| {
+        let changes: Vec<_> = changes.iter().map(|(key, value)| (key.as_str(), value.as_deref())).collect();
+        requests::alter_configs(resource_type, &name, &changes, None)
+    })?;
+    controller_reply(response.responses.into_iter().map(|resource| (resource.error_code, resource.error_message)))
+}
+
+fn elect_leader(partition: TopicPartition, unclean: bool, attempt: &mut Attempt<'_>) -> Attempted<Reply> {
+    let build = move |_, timeout_ms| requests::elect_leaders(Some(slice::from_ref(&partition)), unclean, timeout_ms);
+    let response: ElectLeadersResponse = send(attempt, Route::AnyBroker, build)?;
+    // A partition-level result is final. Only a top-level error is retried.
+    match response.replica_election_results.first().and_then(|topic| topic.partition_result.first()) {
+        Some(result) => check_final(result.error_code, result.error_message.as_deref())?,
+        None => check(response.error_code, None)?,
+    }
+    Ok(Reply::Done)
+}
+
+fn delete_records(partition: TopicPartition, offset: i64, attempt: &mut Attempt<'_>) -> Attempted<Reply> {
+    let route = Route::Leader(partition.clone());
+    let build = move |_, timeout_ms| requests::delete_records(&[(&partition, offset)], timeout_ms);
+    let response: DeleteRecordsResponse = send(attempt, route, build)?;
+    check(first(first(response.topics)?.partitions)?.error_code, None)?;
+    Ok(Reply::Done)
+}
+
+fn reassign(partition: TopicPartition, replicas: Vec<i32>, attempt: &mut Attempt<'_>) -> Attempted<Reply> {
+    let build = move |_, timeout_ms| requests::reassign(&[(&partition, Some(&replicas))], timeout_ms);
+    let response: AlterPartitionReassignmentsResponse = send(attempt, Route::AnyBroker, build)?;
+    let result = response.responses.into_iter().next().and_then(|topic| topic.partitions.into_iter().next());
+    let top_level = (response.error_code, response.error_message);
+    controller_reply([result.map_or(top_level, |result| (result.error_code, result.error_message))])
+}
+
+fn describe_topic(name: String, attempt: &mut Attempt<'_>) -> Attempted<DescribeTopicPartitionsResponse> {
+    send(attempt, Route::AnyBroker, move |_, _| requests::describe_topic_partitions(slice::from_ref(&name)))
+}
+
+fn describe_partition(partition: TopicPartition, attempt: &mut Attempt<'_>) -> Attempted<Reply> {
+    let topic = first(describe_topic(partition.topic, attempt)?.topics)?;
+    let found = topic.partitions.into_iter().find(|found| found.partition_index == partition.partition);
+    // A new topic may not have reached this broker yet.
+    let found = found.ok_or(Failure::Retry)?;
+    check(topic.error_code, None)?;
+    Ok(Reply::Partition(PartitionState {
+        leader: found.leader_id,
+        leader_epoch: found.leader_epoch,
+        replicas: found.replica_nodes,
+        isr: found.isr_nodes,
+        eligible_leader_replicas: found.eligible_leader_replicas.unwrap_or_default(),
+        last_known_elr: found.last_known_elr.unwrap_or_default(),
+    }))
+}
+
+fn count_partitions(name: String, attempt: &mut Attempt<'_>) -> Attempted<Reply> {
+    let response = describe_topic(name, attempt)?;
+    if response.next_cursor.is_some() {
+        let message = "The topic has more partitions than one response holds.".to_owned();
+        return Err(Exception::new("KafkaException", message).into());
+    }
+    let topic = first(response.topics)?;
+    check(topic.error_code, None)?;
+    Ok(Reply::Partitions(i32::try_from(topic.partitions.len()).unwrap_or(i32::MAX)))
+}
+
+fn describe_quorum(attempt: &mut Attempt<'_>) -> Attempted<Reply> {
+    let response: DescribeQuorumResponse = send(attempt, Route::AnyBroker, |_, _| requests::describe_quorum())?;
+    let partition = response.topics.first().and_then(|topic| topic.partitions.first());
+    check(partition.map_or(response.error_code, |partition| partition.error_code), None)?;
+    let ids = |replicas: &[ReplicaState]| replicas.iter().map(|replica| replica.replica_id).collect();
+    let state = partition.map(|partition| QuorumState {
+        leader: partition.leader_id,
+        leader_epoch: partition.leader_epoch,
+        voters: ids(&partition.current_voters),
+        observers: ids(&partition.observers),
+    });
+    Ok(Reply::Quorum(state.unwrap_or_default()))
+}
+
+/// The request goes to the leader, or to the broker `of`, whose errors are final.
+fn list_offset(
+    partition: TopicPartition,
+    timestamp: i64,
+    isolation_level: i8,
+    of: Option<i32>,
+    attempt: &mut Attempt<'_>,
+) -> Attempted<Reply> {
+    let route = of.map_or_else(|| Route::Leader(partition.clone()), Route::Broker);
+    let response: ListOffsetsResponse = send(attempt, route, move |_, timeout_ms| ListOffsetsRequest {
+        replica_id: if of.is_some() { DEBUGGING } else { requests::CONSUMER },
+        isolation_level,
+        ..requests::list_offsets(slice::from_ref(&partition), timestamp, timeout_ms)
+    })?;
+    let found = first(first(response.topics)?.partitions)?;
+    if of.is_none() {
+        retry_if_possible(found.error_code)?;
+    }
+    check_final(found.error_code, None)?;
+    Ok(Reply::Offset(found.offset))
+}
+
+fn fetch_replica(partition: TopicPartition, offset: i64, of: i32, attempt: &mut Attempt<'_>) -> Attempted<Reply> {
+    let response: FetchResponse = send(attempt, Route::Broker(of), move |_, _| {
+        let partitions = vec![FetchPartition {
+            partition: partition.partition,
+            fetch_offset: offset,
+            partition_max_bytes: FETCH_BYTES_MAX,
+            ..Default::default()
+        }];
+        let topic = FetchTopic { topic: partition.topic.clone(), partitions, ..Default::default() };
+        FetchRequest { topics: vec![topic], ..Default::default() }
+    })?;
+    let found = first(first(response.responses)?.partitions)?;
+    check_final(found.error_code, None)?;
+    let records = match found.records {
+        Some(Slice::Bytes(bytes)) => bytes,
+        _ => Bytes::new(),
+    };
+    Ok(Reply::Replica(ReplicaRead { high_watermark: found.high_watermark, records }))
+}

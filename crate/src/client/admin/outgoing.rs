@@ -1,0 +1,70 @@
+//! An admin request of any API, with its route.
+
+use std::fmt;
+use std::sync::Arc;
+
+use crate::client::coordinator::CoordinatorKey;
+use crate::client::group_offsets::LAST_VERSION_BY_NAME;
+use crate::client::network::{Network, Request, Sent, UnsupportedVersion};
+use crate::client::outbox::Outbox;
+use crate::node::{CallId, ClusterNode, TopicPartition};
+use crate::wire::{ApiKey, Message};
+
+/// The last Fetch version that identifies topics by name.
+const LAST_FETCH_BY_NAME: i16 = 12;
+
+#[derive(Debug, Clone)]
+pub(crate) struct Outgoing {
+    pub(super) route: Route,
+    pub(super) body: Arc<dyn Body>,
+}
+
+#[derive(Debug, Clone)]
+pub(super) enum Route {
+    /// Also for controller requests, which brokers forward.
+    AnyBroker,
+    /// Waits until the cached metadata lists the broker.
+    Broker(i32),
+    /// The leader in the cached metadata. A retry refreshes it.
+    Leader(TopicPartition),
+    /// Looked up for each call, and again after an error that suggests it has moved.
+    Coordinator(CoordinatorKey),
+    /// A broker that the call has looked up itself. If the connection fails, the call starts over.
+    Resolved(ClusterNode),
+}
+
+/// A function that builds a request when it is sent, from the API version and the milliseconds left until the deadline.
+pub(super) trait Body: Send + Sync {
+    fn send(
+        &self,
+        network: &mut Network,
+        sent: Sent<'_>,
+        call: CallId,
+        timeout_ms: i32,
+        outbox: &mut Outbox<'_>,
+    ) -> Result<(), UnsupportedVersion>;
+}
+
+impl<M: Message, F: Fn(i16, i32) -> M + Send + Sync> Body for F {
+    fn send(
+        &self,
+        network: &mut Network,
+        sent: Sent<'_>,
+        call: CallId,
+        timeout_ms: i32,
+        outbox: &mut Outbox<'_>,
+    ) -> Result<(), UnsupportedVersion> {
+        let latest = match ApiKey(M::SCHEMA.kind.key()) {
+            ApiKey::OFFSET_COMMIT | ApiKey::OFFSET_FETCH => LAST_VERSION_BY_NAME,
+            ApiKey::FETCH => LAST_FETCH_BY_NAME,
+            _ => i16::MAX,
+        };
+        network.send(Sent { latest, ..sent }, Request::Admin(call), |version| self(version, timeout_ms), outbox)
+    }
+}
+
+impl fmt::Debug for dyn Body {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str("Body")
+    }
+}
