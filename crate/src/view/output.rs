@@ -24,6 +24,18 @@ pub(crate) struct Output {
 
 impl Output {
     pub fn error(status: ExitStatus, error: &dyn Display) -> Output {
-        Output { stdout: String::new(), stderr: format!("steplog: {error}\n"), status }
+        Output { stdout: String::new(), stderr: escape_controls(&format!("steplog: {error}\n")), status }
     }
+}
+
+/// Escapes the control characters that a terminal would interpret, except line breaks.
+pub(super) fn escape_controls(text: &str) -> String {
+    let mut escaped = String::new();
+    for c in text.chars() {
+        match c.is_control() && c != '\n' {
+            true => escaped.extend(c.escape_default()),
+            false => escaped.push(c),
+        }
+    }
+    escaped
 }

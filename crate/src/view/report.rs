@@ -1,6 +1,4 @@
 //! What `steplog run` prints: a report as text for people, or as JSON for scripts.
-//!
-//! In: a variant to simulate, or the results of a run in real time. Out: an [`Output`].
 
 mod conclusion;
 mod findings;
@@ -11,7 +9,7 @@ use std::sync::Arc;
 
 use self::conclusion::Conclusion;
 use self::findings::{Ending, Run};
-use super::output::{ExitStatus, Output};
+use super::output::{ExitStatus, Output, escape_controls};
 use crate::experiment::{Experiment, Lab, Measures, Report, RunMode, Unfinished, Variant};
 use crate::node::Duration;
 use crate::sim::NoTrace;
@@ -94,13 +92,14 @@ pub(crate) fn render(variant: &Variant, options: &RunOptions, results: RunResult
                 RunMode::Page | RunMode::Run => Conclusion::simulated(variant, options.seed),
                 RunMode::Real | RunMode::Bootstrap => Conclusion::measured(variant, measures),
             };
-            text::text(&run, &conclusion, options.full)
+            escape_controls(&text::text(&run, &conclusion, options.full))
         }
     };
     let mut stderr = String::new();
     for (prefix, lines) in [("", remarks), ("steplog: warning: ", &run.warnings[..]), ("steplog: ", &run.errors[..])] {
         stderr += &text::lines(lines.iter().map(|line| format!("{prefix}{line}")).collect(), options.full);
     }
+    let stderr = escape_controls(&stderr);
     Output { stdout, stderr, status: if run.report.ok { ExitStatus::Success } else { ExitStatus::Failed } }
 }
 

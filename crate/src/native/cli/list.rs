@@ -8,7 +8,7 @@ use serde_json::{Value as Json, json};
 use super::{Outcome, print};
 use crate::experiment::{Client, Experiment, Knob, Lesson, Role, RunMode, ServerNode, Topic};
 use crate::native::experiment;
-use crate::view::table::Table;
+use crate::view::table;
 
 /// List the built-in experiments.
 #[derive(Debug, clap::Args)]
@@ -33,12 +33,12 @@ pub fn execute(arguments: Arguments) -> Outcome {
 }
 
 fn table_text(experiments: &[(&Lesson, &Experiment)]) -> String {
-    let mut table = Table::new(&["name", "title", "run modes", "knobs (default first)"]);
+    let mut table = table::new(&["name", "title", "run modes", "knobs (default first)"]);
     for (lesson, experiment) in experiments {
         let knobs = lesson.knobs.iter().map(knob_text).collect::<Vec<_>>().join(" ");
         table.add_row([&experiment.name, &experiment.title.en, &run_modes(experiment).join(", "), &knobs]);
     }
-    table.text()
+    table::text(&table)
 }
 
 fn json_text(experiments: &[(&Lesson, &Experiment)]) -> String {

@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 
 use clap::ArgGroup;
+use comfy_table::{CellAlignment, Table};
 use serde_json::{Map, Value as Json, json};
 
 use super::{Outcome, print};
@@ -10,8 +11,7 @@ use crate::record::{
     Batch, BatchBuilder, Batches, Codec, Compression, CompressionRatio, HeaderRef, ProducerIdentity,
     RECORD_BATCH_OVERHEAD,
 };
-use crate::view::table::Table;
-use crate::view::{BATCH_HEADER, BatchSizes, FieldSize, RECORD_FIELDS};
+use crate::view::{BATCH_HEADER, BatchSizes, FieldSize, RECORD_FIELDS, table};
 
 /// Show a batch's size, field by field.
 #[derive(Debug, clap::Args)]
@@ -162,8 +162,8 @@ fn remark(is_header: bool, field: &str) -> &'static str {
 
 /// A table of each field's size, count and total bytes, over all batches.
 fn fields_text(batches: &[(u64, BatchSizes)]) -> String {
-    let mut table = Table::new(&["field", "each", "count", "bytes", ""]);
-    table.right_aligned = 1..4;
+    let mut table = table::new(&["field", "each", "count", "bytes", ""]);
+    align_right(&mut table, 1..4);
     let count = batches.len() as u64;
     let header = RECORD_BATCH_OVERHEAD as u64 * count;
     table.add_row(["batch header", "61", &count.to_string(), &header.to_string(), ""]);
@@ -192,7 +192,7 @@ fn fields_text(batches: &[(u64, BatchSizes)]) -> String {
         0 => overhead,
         records => format!("{overhead}, {} per record", tenths(rest, records)),
     };
-    format!("{}\n{text}\n", table.text())
+    format!("{}\n{text}\n", table::text(&table))
 }
 
 fn all_fields(batches: &[(u64, BatchSizes)]) -> [FieldSize; RECORD_FIELDS.len()] {
@@ -218,8 +218,8 @@ fn batches_text(batches: &[(u64, BatchSizes)]) -> String {
         "compressed",
         "bytes",
     ];
-    let mut table = Table::new(&headings);
-    table.right_aligned = 0..headings.len();
+    let mut table = table::new(&headings);
+    align_right(&mut table, 0..headings.len());
     let mut row = |labels: [String; 4], batches: &[(u64, BatchSizes)]| {
         let sum = |of: &dyn Fn(&BatchSizes) -> u64| batches.iter().map(|(_, batch)| of(batch)).sum::<u64>();
         let parts: [u64; 3] = std::array::from_fn(|i| sum(&|batch| batch.keys_values_headers()[i]));
@@ -250,7 +250,15 @@ fn batches_text(batches: &[(u64, BatchSizes)]) -> String {
     if batches.len() != 1 {
         row(["total".to_string(), String::new(), records.to_string(), String::new()], batches);
     }
-    table.text()
+    table::text(&table)
+}
+
+fn align_right(table: &mut Table, columns: std::ops::Range<usize>) {
+    for index in columns {
+        if let Some(column) = table.column_mut(index) {
+            column.set_cell_alignment(CellAlignment::Right);
+        }
+    }
 }
 
 /// The size of one occurrence, or a range if the sizes differ.

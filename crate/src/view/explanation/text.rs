@@ -4,7 +4,7 @@ use super::Explanation;
 use super::picture::picture;
 use crate::experiment::{Text, Variant};
 use crate::view::SceneOptions;
-use crate::view::output::{ExitStatus, Output};
+use crate::view::output::{ExitStatus, Output, escape_controls};
 
 /// The columns of a log and the items of a list, about as many as the page shows.
 const COLUMNS: usize = 12;
@@ -42,6 +42,7 @@ pub(crate) fn explain(name: &str, variants: &[Variant], language: Language) -> O
         };
         problems.extend(found.iter().map(|problem| format!("\n  {heading}: {problem}")));
     }
+    let stdout = escape_controls(&stdout);
     let error = match problems.len() {
         0 => return Output { stdout, stderr: String::new(), status: ExitStatus::Success },
         1 => format!("1 problem{}", problems.concat()),

@@ -7,7 +7,11 @@ use crate::experiment::expression::{Expr, Value};
 use crate::experiment::{Expected, Experiment, Fact, FactKind, Judged, Measures, RunMode};
 use crate::ordered::BTreeMap;
 use crate::view::file_text;
-use crate::view::table::Table;
+use crate::view::output::escape_controls;
+use crate::view::table;
+
+/// A longer value continues in the next line of its cell.
+const CELL_WIDTH: u16 = 48;
 
 const LINES_MAX: usize = 20;
 const ITEMS_MAX: usize = 12;
@@ -84,8 +88,8 @@ pub fn lines(mut lines: Vec<String>, full: bool) -> String {
 fn facts(run: &Run<'_>, full: bool) -> String {
     let facts = &run.report.facts;
     let columns = if facts.iter().any(|fact| fact.book.is_some()) { 6 } else { 5 };
-    let mut table = Table::new(&["fact", "kind", "value", "expected", "holds", "published"][..columns]);
-    table.wrapped = 2..columns;
+    let mut table = table::new(&["fact", "kind", "value", "expected", "holds", "published"][..columns]);
+    table::wrap(&mut table, 2..=5, CELL_WIDTH);
     let mut is_shortened = false;
     let mut show = |value: &Value| {
         let shown = literal(value, full);
@@ -118,7 +122,7 @@ fn facts(run: &Run<'_>, full: bool) -> String {
         ];
         table.add_row(&row[..columns]);
     }
-    table.text() + if is_shortened { " (--full shows the shortened values)\n" } else { "" }
+    table::text(&table) + if is_shortened { " (--full shows the shortened values)\n" } else { "" }
 }
 
 /// A value as it is written in an experiment file.
@@ -140,17 +144,11 @@ fn list<T>(items: &[T], show: impl Fn(&T) -> String, full: bool) -> String {
     }
 }
 
-/// One line without control characters, which a terminal would interpret.
+/// One line, of bounded length unless it is `full`.
 fn printable(text: &str, full: bool) -> String {
     let mut characters = text.chars();
-    let mut line = String::new();
-    for c in characters.by_ref().take(if full { usize::MAX } else { CHARACTERS_MAX }) {
-        match c.is_control() {
-            true => line.extend(c.escape_default()),
-            false => line.push(c),
-        }
-    }
-    line + if characters.next().is_some() { "…" } else { "" }
+    let line: String = characters.by_ref().take(if full { usize::MAX } else { CHARACTERS_MAX }).collect();
+    escape_controls(&line).replace('\n', "\\n") + if characters.next().is_some() { "…" } else { "" }
 }
 
 /// Where a list that does not hold first differs from the expected one: the table may have elided that item.
