@@ -4,6 +4,7 @@
 //! faults have fired. Every pair has its own listener, which identifies the connecting side. Frames are forwarded whole.
 
 mod cut_links;
+mod in_flight;
 
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
@@ -19,6 +20,7 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::{Notify, Semaphore, mpsc};
 
 pub use self::cut_links::CutLinks;
+use self::in_flight::InFlight;
 use crate::experiment::{Direction, Experiment, FaultKind, FrameFault, Party, Role};
 use crate::native::logging::{NETWORK, Throttle};
 use crate::native::nodes::HOST;
@@ -174,8 +176,7 @@ struct Pair {
 /// What both directions of one connection share.
 #[derive(Default)]
 struct Shared {
-    /// API keys of requests without a response yet, by correlation id.
-    in_flight: RefCell<BTreeMap<i32, i16>>,
+    in_flight: RefCell<InFlight>,
     /// For each duplicated request, whether its first response has been forwarded.
     duplicated: RefCell<BTreeMap<i32, bool>>,
     stop: StopFlag,
@@ -329,12 +330,12 @@ impl Pair {
             Direction::Request => {
                 let key = i16::from_be_bytes(*frame.get(4..)?.first_chunk()?);
                 let correlation_id = int_at(frame, 8)?;
-                shared.in_flight.borrow_mut().insert(correlation_id, key);
+                shared.in_flight.borrow_mut().push(correlation_id, key);
                 (key, correlation_id)
             }
             Direction::Response => {
                 let correlation_id = int_at(frame, 4)?;
-                (shared.in_flight.borrow_mut().remove(&correlation_id)?, correlation_id)
+                (shared.in_flight.borrow_mut().complete(correlation_id)?, correlation_id)
             }
         };
         let action = self.injector.count(|fault| {
