@@ -148,7 +148,7 @@ impl Programs {
                     return self.drained(client, drain);
                 }
                 if now.since(drain.last_batch_at) >= IDLE_TIMEOUT {
-                    let what = format!("drain({}): no records for {} s", drain.topic, IDLE_TIMEOUT.as_ms() / 1000);
+                    let what = format!("drain({}): no records for {} s", drain.name, IDLE_TIMEOUT.as_ms() / 1000);
                     self.fail(client, what);
                     return State::Ended;
                 }

@@ -111,6 +111,20 @@ fn a_topic_suffix_is_hidden_from_the_programs() {
 }
 
 #[test]
+fn a_drain_that_times_out_names_its_topic_without_the_suffix() {
+    let mut programs = Programs::new(experiment("drain(t)")).with_topic_suffix("-x1");
+    let mut out = Vec::new();
+    programs.begin(Instant(0), &mut out);
+    let ends = Reply::Offsets(vec![(TopicPartition { topic: "t-x1".to_string(), partition: 0 }, 1)]);
+    for reply in [Reply::Partitions(1), Reply::Done, Reply::Done, ends] {
+        programs.reply(Instant(0), 0, out.remove(0).call, &reply, &mut out);
+    }
+    let nothing = Reply::Polled { records: Vec::new(), batches: Vec::new() };
+    programs.reply(Instant(20_000_000), 0, out.remove(0).call, &nothing, &mut out);
+    assert_eq!(programs.measures().failures[0].what, "drain(t): no records for 20 s");
+}
+
+#[test]
 fn an_exception_outside_a_send_ends_the_run_and_names_its_line() {
     let mut programs = Programs::new(experiment("flush"));
     let mut out = Vec::new();
