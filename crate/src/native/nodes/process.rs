@@ -18,8 +18,8 @@ use crate::sim::Verb;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum ProcessEvent {
     /// The node is ready. Holds the HOST:PORT of its first listener.
-    Serves(String),
-    Ended {
+    Ready(String),
+    Exited {
         how: String,
         /// Whether it was killed or terminated through its [`NodeProcess`].
         is_requested: bool,
