@@ -25,11 +25,7 @@ pub fn check_client_metrics(subscription: &str, configs: &BTreeMap<String, Strin
     if let Some(name) = configs.keys().find(|name| CLIENT_METRICS_KEYS.find(name).is_none()) {
         return request(format!("Unknown client metrics configuration: {name}"));
     }
-    for (name, value) in configs {
-        if let Some(Err(error)) = CLIENT_METRICS_KEYS.find(name).map(|key| value::check(&key, value)) {
-            return config(error.to_string());
-        }
-    }
+    value::check_all(CLIENT_METRICS_KEYS, configs).or_else(|error| config(error.to_string()))?;
     let interval = configs.get("interval.ms").and_then(|value| value.trim().parse::<i32>().ok());
     if let Some(interval) = interval.filter(|interval| !(100..=3_600_000).contains(interval)) {
         return request(format!(

@@ -43,11 +43,7 @@ pub fn check_group_configs(own: &BTreeMap<String, String>, broker: BrokerConfigs
     if let Some(name) = own.keys().find(|name| GROUP_KEYS.find(name).is_none()) {
         return conflict(format!("Unknown group config name: {name}"));
     }
-    for (name, value) in own {
-        if let Some(key) = GROUP_KEYS.find(name) {
-            value::check(&key, value)?;
-        }
-    }
+    value::check_all(GROUP_KEYS, own)?;
     let number = |key: &Key| -> i64 {
         group_value(key, Some(own), broker).0.and_then(|value| value.trim().parse().ok()).unwrap_or_default()
     };

@@ -165,10 +165,14 @@ impl Table {
 
     /// The key that `name` most likely misspells; `None` if no key is within a few edits.
     pub fn nearest(self, name: &str) -> Option<&'static str> {
-        let edits_max = (1 + name.len() / 8).min(3);
-        let candidates = self.keys().map(|key| (strsim::levenshtein(key.name, name), key.name));
-        candidates.min().filter(|(edits, _)| *edits <= edits_max).map(|(_, key)| key)
+        nearest(name, self.keys().map(|key| key.name), (1 + name.len() / 8).min(3))
     }
+}
+
+/// The known name with the smallest edit distance, unless that is above `distance_max`.
+pub(crate) fn nearest<'a>(name: &str, known: impl Iterator<Item = &'a str>, distance_max: usize) -> Option<&'a str> {
+    let distances = known.map(|known| (strsim::levenshtein(known, name), known));
+    distances.min().filter(|(distance, _)| *distance <= distance_max).map(|(_, known)| known)
 }
 
 /// `str::split_once` for constants. The second part is empty if there is no separator.

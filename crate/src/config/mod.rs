@@ -21,10 +21,12 @@ pub use client_metrics::check_client_metrics;
 pub use dynamic::check_broker_change;
 pub(crate) use group::GroupConfigs;
 pub use group::{check_group_configs, group_value};
+pub(crate) use key::nearest;
 pub use key::{BROKER_KEYS, CLIENT_METRICS_KEYS, GROUP_KEYS, Key, QUOTA_KEYS, TOPIC_KEYS, Table, Type};
 pub use topic::{TopicConfig, TopicConfigs, broker_name_of, check_topic_configs};
 use typed::Value;
 pub(crate) use typed::{BrokerKey, broker_key, group_key, topic_key};
+pub(crate) use value::invalid;
 pub use value::{ConfigError, list, shown};
 
 /// `process.roles`.
@@ -131,7 +133,7 @@ impl ServerConfig {
         let mut voters = parse_voters(&values.get(broker_key!("controller.quorum.voters" as Vec<String>)))?;
         let bootstrap = values.get(broker_key!("controller.quorum.bootstrap.servers" as Vec<String>));
         for entry in &bootstrap {
-            Address::parse(entry).map_err(|why| value::invalid("controller.quorum.bootstrap.servers", entry, why))?;
+            Address::parse(entry).map_err(|why| invalid("controller.quorum.bootstrap.servers", entry, why))?;
         }
         if voters.is_empty() && process_roles.controller && bootstrap.len() > 1 {
             return Err(ConfigError::NotYet(
@@ -290,11 +292,7 @@ fn parse_roles(values: &Values<'_>) -> Result<ProcessRoles, ConfigError> {
     let roles = values.required(broker_key!("process.roles" as Option<Vec<String>>))?;
     let roles: Vec<&str> = roles.iter().map(String::as_str).collect();
     if let Some(stray) = roles.iter().find(|role| !["broker", "controller"].contains(role)) {
-        return Err(ConfigError::Invalid {
-            key: "process.roles".to_string(),
-            value: (*stray).to_string(),
-            why: "expected broker, controller or both".to_string(),
-        });
+        return Err(invalid("process.roles", *stray, "expected broker, controller or both"));
     }
     let roles = ProcessRoles { broker: roles.contains(&"broker"), controller: roles.contains(&"controller") };
     if roles.broker || roles.controller { Ok(roles) } else { Err(ConfigError::Missing { key: "process.roles" }) }
@@ -304,7 +302,7 @@ fn parse_roles(values: &Values<'_>) -> Result<ProcessRoles, ConfigError> {
 fn parse_voters(entries: &[String]) -> Result<BTreeMap<i32, Address>, ConfigError> {
     let mut voters = BTreeMap::new();
     for entry in entries {
-        let invalid = |why: String| value::invalid("controller.quorum.voters", entry, why);
+        let invalid = |why: String| invalid("controller.quorum.voters", entry, why);
         let form = "expected ID@HOST:PORT, e.g. 1@localhost:9093";
         let voter = entry.split_once('@').and_then(|(id, address)| Some((id.trim().parse().ok()?, address)));
         let (id, address) = voter.ok_or_else(|| invalid(form.to_owned()))?;
@@ -373,11 +371,7 @@ fn names(listeners: &[Listener]) -> String {
 fn parse_listeners(values: &Values<'_>, key: BrokerKey<Option<Vec<String>>>) -> Result<Vec<Listener>, ConfigError> {
     let mut listeners: Vec<Listener> = Vec::new();
     for entry in values.get(key).unwrap_or_default() {
-        let invalid = |why: &str| ConfigError::Invalid {
-            key: key.name().to_string(),
-            value: entry.to_string(),
-            why: why.to_string(),
-        };
+        let invalid = |why: &str| invalid(key.name(), &entry, why);
         let parts = entry.split_once("://").filter(|(_, address)| address.contains(':'));
         let (name, address) =
             parts.ok_or_else(|| invalid("expected NAME://HOST:PORT, e.g. PLAINTEXT://localhost:9092"))?;

@@ -55,16 +55,10 @@ pub fn broker_name_of(topic_key: &str) -> Option<&'static str> {
 /// keys (`LogConfig.validate`).
 pub fn check_topic_configs(configs: &BTreeMap<String, String>, broker: BrokerConfigs<'_>) -> Result<(), ConfigError> {
     let conflict = |text: String| Err(ConfigError::Conflict(text));
-    for name in configs.keys() {
-        if TOPIC_KEYS.find(name).is_none() {
-            return conflict(format!("Unknown topic config name: {name}"));
-        }
+    if let Some(name) = configs.keys().find(|name| TOPIC_KEYS.find(name).is_none()) {
+        return conflict(format!("Unknown topic config name: {name}"));
     }
-    for (name, value) in configs {
-        if let Some(key) = TOPIC_KEYS.find(name) {
-            value::check(&key, value)?;
-        }
-    }
+    value::check_all(TOPIC_KEYS, configs)?;
     let layers = TopicConfigs { topic: Some(configs), broker };
     let (min, max) = (
         layers.get(topic_key!("min.compaction.lag.ms" as i64)),

@@ -4,8 +4,8 @@ use std::cmp::Ordering;
 use std::fmt;
 
 use super::decimal::Decimal;
-use super::key::{Key, Type};
-use crate::ordered::BTreeSet;
+use super::key::{Key, Table, Type};
+use crate::ordered::{BTreeMap, BTreeSet};
 
 /// Why a configuration is invalid. Displays as Kafka's `ConfigException` message.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -51,7 +51,7 @@ impl fmt::Display for ConfigError {
 
 impl std::error::Error for ConfigError {}
 
-pub(super) fn invalid(key: &str, value: impl Into<String>, why: impl Into<String>) -> ConfigError {
+pub(crate) fn invalid(key: &str, value: impl Into<String>, why: impl Into<String>) -> ConfigError {
     ConfigError::Invalid { key: key.to_string(), value: value.into(), why: why.into() }
 }
 
@@ -67,6 +67,11 @@ pub fn check(key: &Key, value: &str) -> Result<String, ConfigError> {
     }
     check_valid(key, &parsed)?;
     Ok(parsed)
+}
+
+/// Validates the value of each key that `table` has.
+pub(super) fn check_all(table: Table, configs: &BTreeMap<String, String>) -> Result<(), ConfigError> {
+    configs.iter().try_for_each(|(name, value)| table.find(name).map_or(Ok(()), |key| check(&key, value).map(drop)))
 }
 
 /// The value in canonical form, as DescribeConfigs returns it.

@@ -210,10 +210,22 @@ impl AnswerField {
 /// What an expression is evaluated against: the [`Measures`] for a fact, or the simulator for narration.
 pub(crate) trait Context {
     fn measures(&self) -> &Measures;
-    fn ids(&self, ids: Ids) -> Option<Vec<i64>>;
-    fn texts(&self, texts: Texts) -> Option<Vec<String>>;
-    fn batches(&self) -> Option<&[FetchedBatch]>;
-    fn observe(&self, observation: Observation, arguments: &[Argument]) -> Option<Value>;
+
+    fn ids(&self, ids: Ids) -> Option<Vec<i64>> {
+        Measures::ids(self.measures(), ids)
+    }
+
+    fn texts(&self, texts: Texts) -> Option<Vec<String>> {
+        Measures::texts(self.measures(), texts)
+    }
+
+    fn batches(&self) -> Option<&[FetchedBatch]> {
+        Some(&self.measures().drained.as_ref()?.batches)
+    }
+
+    fn observe(&self, _: Observation, _: &[Argument]) -> Option<Value> {
+        None
+    }
 
     /// The length of a list, if it is known without building the list. Conditions are evaluated after every event.
     fn known_length(&self, list: &Expr) -> Option<usize> {
@@ -234,22 +246,6 @@ pub(crate) trait Context {
 impl Context for Measures {
     fn measures(&self) -> &Measures {
         self
-    }
-
-    fn ids(&self, ids: Ids) -> Option<Vec<i64>> {
-        Measures::ids(self, ids)
-    }
-
-    fn texts(&self, texts: Texts) -> Option<Vec<String>> {
-        Measures::texts(self, texts)
-    }
-
-    fn batches(&self) -> Option<&[FetchedBatch]> {
-        Some(&self.drained.as_ref()?.batches)
-    }
-
-    fn observe(&self, _: Observation, _: &[Argument]) -> Option<Value> {
-        None
     }
 }
 

@@ -104,6 +104,16 @@ pub enum Role {
     Controller,
 }
 
+impl Role {
+    /// Its name in `process.roles`.
+    pub(crate) const fn name(self) -> &'static str {
+        match self {
+            Role::Broker => "broker",
+            Role::Controller => "controller",
+        }
+    }
+}
+
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Topic {
     pub name: String,

@@ -1,11 +1,12 @@
 //! Runs one of our clients over TCP on its own thread, for Rust programs.
 
+use std::collections::BTreeMap;
 use std::io;
 use std::sync::mpsc::{Receiver, channel};
 use std::time::{Duration, Instant};
 
-use super::shell::{self, Clock, Handle, Parts, Report};
-use crate::client::Client;
+use super::shell::{self, Clock, Handle, Parts, Report, Routes};
+use crate::client::{AdminConfig, Client};
 use crate::node::{CallId, Command, Reply};
 
 /// A running client. Dropping it stops it at once. Submit [`Command::Close`] first to send buffered records.
@@ -20,17 +21,9 @@ impl NativeClient {
     /// Starts a client's thread. Fails if the system is out of threads or file descriptors.
     pub fn start(client: Client) -> io::Result<NativeClient> {
         let (sender, replies) = channel();
-        let handle = shell::spawn("client", move || Parts {
-            node: client,
-            flusher: Box::new(|_, _| Box::new(|| Ok(()))),
-            clock: Clock::starting_now(),
-            routes: shell::Routes::default(),
-            report: Box::new(move |report| {
-                if let Report::Reply(call, reply) = report {
-                    // It fails only after the client was dropped.
-                    let _ = sender.send((call, reply));
-                }
-            }),
+        let handle = spawn("client", client, Clock::starting_now(), Routes::default(), move |call, reply| {
+            // It fails only after the client was dropped.
+            let _ = sender.send((call, reply));
         })?;
         Ok(NativeClient { handle, replies, next_call: 0 })
     }
@@ -59,4 +52,32 @@ impl NativeClient {
             }
         }
     }
+}
+
+/// Starts a client's thread, on which `on_reply` receives its replies.
+pub(super) fn spawn(
+    name: &str,
+    node: Client,
+    clock: Clock,
+    routes: Routes,
+    on_reply: impl Fn(CallId, Reply) + Send + 'static,
+) -> io::Result<Handle> {
+    let report = Box::new(move |report: Report| {
+        if let Report::Reply(call, reply) = report {
+            on_reply(call, reply);
+        }
+    });
+    shell::spawn(name, move || Parts { node, flusher: shell::no_flusher(), clock, routes, report })
+}
+
+/// Runs `calls` with a new admin client, on a thread that may block.
+pub(super) async fn with_admin<T: Send + 'static>(
+    bootstrap: String,
+    calls: impl FnOnce(NativeClient) -> Result<T, String> + Send + 'static,
+) -> Result<T, String> {
+    let keys = BTreeMap::from([("bootstrap.servers".to_owned(), bootstrap)]);
+    let config = AdminConfig::parse(&keys).map_err(|error| error.to_string())?;
+    let admin = Client::admin("steplog", config, super::random_seed());
+    let run = move || NativeClient::start(admin).map_err(|error| error.to_string()).and_then(calls);
+    tokio::task::spawn_blocking(run).await.map_err(|error| error.to_string())?
 }

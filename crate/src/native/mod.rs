@@ -34,6 +34,11 @@ mod text;
 #[doc(hidden)]
 pub use self::run_mode as place;
 
+/// A runtime on the calling thread, with sockets, timers and signals.
+fn runtime() -> std::io::Result<tokio::runtime::Runtime> {
+    tokio::runtime::Builder::new_current_thread().enable_all().build()
+}
+
 /// Seeds the ids and jitter of a node. It must differ between nodes; nothing secret depends on it.
 fn random_seed() -> u64 {
     use std::hash::{BuildHasher, Hasher};

@@ -23,19 +23,11 @@ const RESPONSE_BYTES_MAX: u32 = 64 * 1024 * 1024;
 
 const REQUEST_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(5);
 
-/// A registered, unfenced broker.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Broker {
-    pub node: i32,
-    pub address: Address,
-}
-
-pub async fn brokers(bootstrap: &str) -> io::Result<Vec<Broker>> {
-    let brokers = metadata(bootstrap, Some(Vec::new())).await?.brokers.into_iter().map(|broker| Broker {
-        node: broker.node_id,
-        address: Address { host: broker.host, port: u16::try_from(broker.port).unwrap_or(0) },
-    });
-    Ok(brokers.collect())
+/// The addresses of the registered, unfenced brokers, by id.
+pub async fn brokers(bootstrap: &str) -> io::Result<BTreeMap<i32, Address>> {
+    let brokers = metadata(bootstrap, Some(Vec::new())).await?.brokers.into_iter();
+    let address = |host: String, port: i32| Address { host, port: u16::try_from(port).unwrap_or(0) };
+    Ok(brokers.map(|broker| (broker.node_id, address(broker.host, broker.port))).collect())
 }
 
 pub async fn topics(bootstrap: &str) -> io::Result<Vec<String>> {

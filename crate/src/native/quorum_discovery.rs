@@ -43,7 +43,7 @@ struct Quorum {
 /// Waits for an active controller, and sets `voters` and `cluster_id`. The error is a message for the user.
 pub(super) fn discover_quorum(config: &mut ServerConfig) -> Result<Discovery, String> {
     let servers = config.get(broker_key!("controller.quorum.bootstrap.servers" as Vec<String>));
-    let found = tokio::runtime::Builder::new_current_thread().enable_all().build().and_then(|runtime| {
+    let found = super::runtime().and_then(|runtime| {
         runtime.block_on(async {
             let mut signals = StopSignals::install()?;
             Ok(tokio::select! {

@@ -3,6 +3,7 @@
 use std::str::FromStr;
 
 use super::FileKind;
+use crate::config::nearest;
 
 /// Placeholders that mark a flag's value as the path of a file.
 pub const PROPERTIES: &str = "PROPERTIES-FILE";
@@ -208,12 +209,6 @@ impl Options {
             None => Ok(()),
         }
     }
-}
-
-/// The known name with the smallest edit distance, unless that is above `distance_max`.
-pub fn nearest<'a>(name: &str, known: impl Iterator<Item = &'a str>, distance_max: usize) -> Option<&'a str> {
-    let distances = known.map(|known| (strsim::levenshtein(known, name), known));
-    distances.min().filter(|(distance, _)| *distance <= distance_max).map(|(_, known)| known)
 }
 
 fn missing(name: &str) -> String {

@@ -223,9 +223,7 @@ impl<'t, 'n> Parser<'t, 'n> {
 
     fn not(&mut self) -> Result<Typed, SyntaxError> {
         self.deeper(|parser| {
-            let place = parser.cursor.place();
-            let (operand, found) = parser.level(COMPARISON)?;
-            parser.expect(place, found, Type::Truth, "what follows `not`")?;
+            let operand = parser.operand(COMPARISON, Type::Truth, "what follows `not`")?;
             Ok((Expr::Not(Box::new(operand)), Type::Truth))
         })
     }
@@ -252,6 +250,13 @@ impl<'t, 'n> Parser<'t, 'n> {
             return Ok(());
         }
         Err(self.cursor.error_at(place, format!("this is {found}, but {of} must be {wanted}")))
+    }
+
+    /// An expression of this level that must have the type `wanted`.
+    fn operand(&mut self, level: usize, wanted: Type, of: &str) -> Result<Expr, SyntaxError> {
+        let place = self.cursor.place();
+        let (expr, found) = self.level(level)?;
+        self.expect(place, found, wanted, of).map(|()| expr)
     }
 
     fn unary(&mut self) -> Result<Typed, SyntaxError> {
@@ -427,9 +432,7 @@ impl<'t, 'n> Parser<'t, 'n> {
 
     /// A list argument and the comma after it.
     fn ids_of(&mut self, function: &str) -> Result<Expr, SyntaxError> {
-        let place = self.cursor.place();
-        let (ids, found) = self.level(0)?;
-        self.expect(place, found, Type::List, &format!("argument 1 of `{function}`"))?;
+        let ids = self.operand(0, Type::List, &format!("argument 1 of `{function}`"))?;
         self.close(",")?;
         Ok(ids)
     }
@@ -454,13 +457,11 @@ impl<'t, 'n> Parser<'t, 'n> {
 
     /// A node id, or an expression that evaluates to one.
     fn node(&mut self) -> Result<Expr, SyntaxError> {
-        let place = self.cursor.place();
+        self.cursor.skip_spaces();
         if self.cursor.rest().starts_with(|c: char| c.is_ascii_digit()) {
             return Ok(Expr::Value(Value::Int(self.names.node(&mut self.cursor)?.into())));
         }
-        let (node, found) = self.level(0)?;
-        self.expect(place, found, Type::Number, "a node")?;
-        Ok(node)
+        self.operand(0, Type::Number, "a node")
     }
 
     /// A field that `wait until` queries from the cluster.

@@ -23,6 +23,8 @@ mod template;
 pub use announced::Announced;
 use plugins::Plugin;
 
+type Read<T> = Result<T, SyntaxError>;
+
 /// What a line can begin with.
 pub(crate) const STATEMENTS: &[&str] = &[
     "repeat",
@@ -94,17 +96,7 @@ pub(crate) fn parse_all(client: &str, kind: ClientKind, text: &str, names: &Name
         names,
         kind,
         plugin: None,
-        program: Program {
-            client: client.to_string(),
-            lines: Vec::new(),
-            steps: Vec::new(),
-            counters: Vec::new(),
-            answers: Vec::new(),
-            kept: Vec::new(),
-            tables: Vec::new(),
-            partitioner: None,
-            interceptors: Vec::new(),
-        },
+        program: Program { client: client.to_string(), ..Program::default() },
         open: Vec::new(),
         last: None,
         indents: Vec::new(),
@@ -399,6 +391,15 @@ fn index_of(names: &mut Vec<String>, name: &str) -> u32 {
 
 fn expect(cursor: &mut Cursor<'_>, token: &str) -> Result<(), SyntaxError> {
     if cursor.take(token) { Ok(()) } else { Err(cursor.error(format!("expected `{token}`"))) }
+}
+
+/// One or more items with commas between them.
+fn separated<T>(cursor: &mut Cursor<'_>, item: impl Fn(&mut Cursor<'_>) -> Read<T>) -> Read<Vec<T>> {
+    let mut items = vec![item(cursor)?];
+    while cursor.take(",") {
+        items.push(item(cursor)?);
+    }
+    Ok(items)
 }
 
 fn expect_end(cursor: &mut Cursor<'_>) -> Result<(), SyntaxError> {

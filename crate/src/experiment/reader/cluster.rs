@@ -14,7 +14,7 @@ use crate::metadata::SUPPORTED_FEATURES;
 use crate::node::Rule;
 use crate::raft::METADATA_TOPIC;
 
-const ROLES: [(&str, Role); 2] = [("broker", Role::Broker), ("controller", Role::Controller)];
+pub(super) const ROLES: [(&str, Role); 2] = [("broker", Role::Broker), ("controller", Role::Controller)];
 
 /// The settings of each node, topic and client, and where its table is. Parallel to their lists in the experiment.
 #[derive(Default)]

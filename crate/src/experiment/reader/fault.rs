@@ -1,5 +1,6 @@
 //! `[[fault]]` → [`Fault`].
 
+use super::cluster::ROLES;
 use super::scenario::Reader;
 use super::section::Section;
 use super::source::Read;
@@ -203,7 +204,7 @@ impl<'a> Reader<'a> {
         let apis: Vec<(&str, i16)> = api::all().iter().map(|api| (api.name, api.key.0)).collect();
         let api_key = section.word("api", &apis)?;
         let listener = match section.value("listener") {
-            Some(_) => section.word("listener", &[("broker", Role::Broker), ("controller", Role::Controller)])?,
+            Some(_) => section.word("listener", &ROLES)?,
             None => {
                 let is_broker = nodes.iter().any(|one| one.id == node && one.roles.contains(&Role::Broker));
                 if is_broker { Role::Broker } else { Role::Controller }

@@ -24,13 +24,8 @@ fn known(kind: ClientKind) -> Vec<KnownKey> {
 
 /// The exception that a client's constructor throws. An error that Kafka does not have gets the class `Refused`.
 pub(super) fn construct(kind: ClientKind, config: &BTreeMap<String, Option<String>>) -> Option<Exception> {
-    let mut given = BTreeMap::from([("bootstrap.servers".to_string(), "localhost:9092".to_string())]);
-    for (key, value) in config {
-        match value {
-            Some(value) => given.insert(key.clone(), value.clone()),
-            None => given.remove(key),
-        };
-    }
+    let defaults = BTreeMap::from([("bootstrap.servers".to_string(), "localhost:9092".to_string())]);
+    let given = Client { name: String::new(), kind, config: defaults }.with_overrides(config).config;
     let refused = match kind {
         ClientKind::Producer => ProducerSettings::parse(&given).err(),
         ClientKind::Consumer => ConsumerSettings::parse(&given).err(),

@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use crate::experiment::expression::{Argument, Context, Expr, Ids, Observation, Texts, Value};
+use crate::experiment::expression::{Context, Expr, Ids, Value};
 use crate::experiment::{Measures, Sent};
-use crate::node::{ConsumerRecord, FetchedBatch};
+use crate::node::ConsumerRecord;
 use crate::ordered::BTreeMap;
 
 /// The lists that a send joins when it completes.
@@ -59,22 +59,6 @@ struct Tallied<'a> {
 impl Context for Tallied<'_> {
     fn measures(&self) -> &Measures {
         self.measures
-    }
-
-    fn ids(&self, ids: Ids) -> Option<Vec<i64>> {
-        self.measures.ids(ids)
-    }
-
-    fn texts(&self, texts: Texts) -> Option<Vec<String>> {
-        self.measures.texts(texts)
-    }
-
-    fn batches(&self) -> Option<&[FetchedBatch]> {
-        self.measures.batches()
-    }
-
-    fn observe(&self, _: Observation, _: &[Argument]) -> Option<Value> {
-        None
     }
 
     fn known_length(&self, list: &Expr) -> Option<usize> {

@@ -8,8 +8,8 @@ use std::fmt::{Display, Write};
 pub(super) use self::expression::{duration, quoted, word};
 use self::expression::{expression, literal};
 use super::{
-    ADMIN, Client, ClientKind, ConsoleSetup, Direction, Expected, Experiment, Fact, FactKind, Fault, FaultKind,
-    FrameFault, NodeSelector, Party, Role, Source, Text, Topic, Until, When,
+    ADMIN, Client, ClientKind, ConsoleSetup, Direction, Expected, Experiment, Fact, Fault, FaultKind, FrameFault,
+    NodeSelector, Party, Source, Text, Topic, Until, When,
 };
 use crate::node::{Duration, Rule};
 use crate::ordered::BTreeMap;
@@ -46,10 +46,6 @@ fn localized(Text { en, zh }: &Text) -> String {
 
 fn source(Source { file, pointer }: &Source) -> String {
     string(&format!("{file}#{pointer}"))
-}
-
-fn role(role: Role) -> &'static str {
-    if role == Role::Broker { "broker" } else { "controller" }
 }
 
 fn party(party: &Party) -> String {
@@ -157,7 +153,7 @@ impl Writer {
         for node in &cluster.nodes {
             self.table("[[cluster.node]]");
             self.value("id", node.id);
-            self.value("roles", list(node.roles.iter().map(|one| string(role(*one)))));
+            self.value("roles", list(node.roles.iter().map(|one| string(one.name()))));
             let mut own = node.config.clone();
             own.retain(|key, _| !shared.contains_key(key));
             self.config("[cluster.node.config]", &own);
@@ -242,7 +238,7 @@ impl Writer {
         }
         self.value("client", party(&fault.client));
         self.value("node", fault.node);
-        self.text("listener", role(fault.listener));
+        self.text("listener", fault.listener.name());
         self.text("api", ApiKey(fault.api_key).name());
         self.text("direction", if fault.direction == Direction::Request { "request" } else { "response" });
         self.value("nth", fault.nth);
@@ -253,7 +249,7 @@ impl Writer {
         self.text("name", &fact.name);
         self.value("text", localized(&fact.text));
         self.text("is", &expression(&fact.is));
-        self.text("kind", if fact.kind == FactKind::Structural { "structural" } else { "timing" });
+        self.text("kind", fact.kind.name());
         match &fact.expected {
             Expected::Value(value) => self.value("expected", literal(value, string)),
             Expected::Range { min: None, max: None } => {}

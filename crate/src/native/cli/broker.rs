@@ -94,29 +94,21 @@ fn parse_route(text: &str) -> Result<(Address, Address), String> {
     Ok((Address::parse(from)?, Address::parse(to)?))
 }
 
-pub fn execute(arguments: Arguments) -> Outcome {
+pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
     arguments.log.install();
-    let mut config = match configure(&arguments) {
-        Ok(config) => config,
-        Err(message) => return Outcome::Wrong(message),
-    };
-    if let Some(Err(message)) = arguments.parent.map(exit_with_parent) {
-        return Outcome::Failed(message);
-    }
+    let mut config = configure(&arguments).map_err(Outcome::Wrong)?;
+    arguments.parent.map_or(Ok(()), exit_with_parent).map_err(Outcome::Failed)?;
     os::raise_open_file_limit();
-    if let Err(error) = make_paths_absolute(&mut config) {
-        return Outcome::Failed(format!("cannot resolve log.dirs: {error}"));
-    }
+    make_paths_absolute(&mut config).map_err(|error| Outcome::failed("cannot resolve log.dirs", error))?;
     // A broker registers its ports before it listens on them.
     let listeners = config.listeners.iter_mut().chain(&mut config.controller_listeners);
     let _held: Vec<_> = listeners.map(|listener| choose_port(&mut listener.address)).collect();
     advertise_chosen_ports(&mut config);
     let _span = logging::enter_node(config.node_id);
     if config.voters.is_empty() {
-        match discover_quorum(&mut config) {
-            Ok(Discovery::Found) => {}
-            Ok(Discovery::Interrupted) => return Outcome::Success,
-            Err(message) => return Outcome::Failed(message),
+        match discover_quorum(&mut config).map_err(Outcome::Failed)? {
+            Discovery::Found => {}
+            Discovery::Interrupted => return Ok(()),
         }
     }
     let routes: Routes = arguments.routes.into_iter().collect();
@@ -124,29 +116,17 @@ pub fn execute(arguments: Arguments) -> Outcome {
     if arguments.memory {
         log_start(&config, true);
         let server = Server::new(config, MemoryDisk::new(), seed);
-        return serve(
-            server,
-            Box::new(|_, _| Box::new(|| Ok(()))),
-            Server::apply_memory_limit,
-            None,
-            routes,
-            arguments.topics,
-        );
+        return serve(server, shell::no_flusher(), Server::apply_memory_limit, None, routes, arguments.topics);
     }
-    let mut disk = match open_disk(&config) {
-        Ok(disk) => disk,
-        Err(DiskError::Locked { path }) => {
-            return Outcome::Failed(format!(
-                "another process is using {path}. Stop it, or choose another directory with --set log.dirs=DIR."
-            ));
-        }
-        Err(error) => return Outcome::Failed(format!("cannot use log.dirs={}: {error}", config.metadata_log_dir)),
-    };
+    let mut disk = open_disk(&config).map_err(|error| match error {
+        DiskError::Locked { path } => Outcome::Failed(format!(
+            "another process is using {path}. Stop it, or choose another directory with --set log.dirs=DIR."
+        )),
+        error => Outcome::failed(&format!("cannot use log.dirs={}", config.metadata_log_dir), error),
+    })?;
     if let Some(file) = arguments.flushes {
-        disk = match FlushLog::open(&file) {
-            Ok(flush_log) => disk.telling_flushes(flush_log),
-            Err(error) => return Outcome::Failed(format!("cannot use {}: {error}", file.display())),
-        };
+        let failed = |error| Outcome::failed(&format!("cannot use {}", file.display()), error);
+        disk = disk.telling_flushes(FlushLog::open(&file).map_err(failed)?);
     }
     log_start(&config, false);
     let write_buffer = Some(disk.buffer_appends());
@@ -224,11 +204,8 @@ fn serve<D: Disk + 'static>(
     write_buffer: Option<Arc<WriteBuffer>>,
     routes: Routes,
     topics: Vec<NewTopic>,
-) -> Outcome {
-    let runtime = match tokio::runtime::Builder::new_current_thread().enable_all().build() {
-        Ok(runtime) => runtime,
-        Err(error) => return Outcome::Failed(format!("cannot start the runtime: {error}")),
-    };
+) -> Result<(), Outcome> {
+    let runtime = super::runtime().map_err(|error| Outcome::failed("cannot start the runtime", error))?;
     let directory = server.config().metadata_log_dir.clone();
     let mut dynamic = DynamicLimits::default();
     let limits = shell_limits(
@@ -255,10 +232,10 @@ fn serve<D: Disk + 'static>(
     });
     // A running fsync must not delay the exit: the kernel finishes it.
     runtime.shutdown_background();
-    end.map_or_else(Outcome::Failed, |end| outcome_of(end, &directory))
+    check_end(end.map_err(Outcome::Failed)?, &directory).map_err(Outcome::Failed)
 }
 
-fn outcome_of(end: End, directory: &str) -> Outcome {
+fn check_end(end: End, directory: &str) -> Result<(), String> {
     // The server names the files in the metadata log's directory by relative paths.
     let located = |text: String| match text.contains(directory) || Path::new(&text).is_absolute() {
         true => text,
@@ -267,16 +244,16 @@ fn outcome_of(end: End, directory: &str) -> Outcome {
     match end {
         End::Exited { why: ExitReason::Shutdown, .. } => {
             info!(target: SERVER, "Shutdown complete");
-            Outcome::Success
+            Ok(())
         }
-        End::Exited { why: ExitReason::BadDirectory(text), .. } => Outcome::Failed(located(text)),
-        End::Exited { why: ExitReason::StorageFailed(text), .. } => Outcome::Failed(format!("storage failed: {text}")),
-        End::ListenFailed { address, error } => Outcome::Failed(format!(
+        End::Exited { why: ExitReason::BadDirectory(text), .. } => Err(located(text)),
+        End::Exited { why: ExitReason::StorageFailed(text), .. } => Err(format!("storage failed: {text}")),
+        End::ListenFailed { address, error } => Err(format!(
             "cannot listen on {address}: {}. Choose another address with --set listeners=PLAINTEXT://HOST:PORT; port 0 \
              picks a free port.",
             if error.kind() == io::ErrorKind::AddrInUse { "the port is in use".to_owned() } else { error.to_string() }
         )),
-        End::Stopped => Outcome::Failed(String::new()),
+        End::Stopped => Err(String::new()),
     }
 }
 

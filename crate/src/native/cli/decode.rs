@@ -42,8 +42,8 @@ pub struct Arguments {
     json: bool,
 }
 
-pub fn execute(arguments: Arguments) -> Outcome {
-    decode(&arguments).map_or_else(Outcome::Wrong, |()| Outcome::Success)
+pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
+    decode(&arguments).map_err(Outcome::Wrong)
 }
 
 fn decode(arguments: &Arguments) -> Result<(), String> {

@@ -20,7 +20,7 @@ pub struct Arguments {
     arguments: Vec<String>,
 }
 
-pub fn execute(arguments: Arguments) -> Outcome {
+pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
     let mut write_error = None;
     let code = dump_log::run(&arguments.arguments, &mut FileSystem, &mut |stream, text| {
         let written = match stream {
@@ -31,9 +31,9 @@ pub fn execute(arguments: Arguments) -> Outcome {
         if write_error.is_some() { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
     });
     match write_error.filter(|error| error.kind() != ErrorKind::BrokenPipe) {
-        Some(error) => Outcome::Failed(format!("cannot write the output: {error}")),
-        None if code == 0 => Outcome::Success,
-        None => Outcome::Failed(String::new()),
+        Some(error) => Err(Outcome::failed("cannot write the output", error)),
+        None if code == 0 => Ok(()),
+        None => Err(Outcome::Failed(String::new())),
     }
 }
 

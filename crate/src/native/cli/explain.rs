@@ -20,13 +20,10 @@ pub struct Arguments {
     all: bool,
 }
 
-pub fn execute(arguments: Arguments) -> Outcome {
+pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
     let variants = match arguments.all {
         true => experiment::load(&arguments.name).map(|lesson| lesson.variants),
         false => arguments.knobs.variant_of(&arguments.name).map(|variant| vec![variant]),
     };
-    match variants {
-        Ok(variants) => print_output(explain(&arguments.name, &variants, arguments.lang)),
-        Err(error) => Outcome::Wrong(error),
-    }
+    print_output(explain(&arguments.name, &variants.map_err(Outcome::Wrong)?, arguments.lang))
 }

@@ -22,22 +22,14 @@ pub struct Arguments {
     out: Option<PathBuf>,
 }
 
-pub fn execute(arguments: Arguments) -> Outcome {
-    let experiment = match arguments.knobs.variant_of(&arguments.name) {
-        Ok(variant) => variant.experiment,
-        Err(message) => return Outcome::Wrong(message),
-    };
-    let listings = match select(&experiment, arguments.client.as_deref()) {
-        Ok(listings) => listings,
-        Err(message) => return Outcome::Wrong(message),
-    };
-    match &arguments.out {
-        Some(directory) => write(directory, &listings),
-        None => {
-            print(&listings.into_iter().map(|listing| listing.complete).collect::<Vec<_>>().join("\n"));
-            Outcome::Success
-        }
+pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
+    let experiment = arguments.knobs.variant_of(&arguments.name).map_err(Outcome::Wrong)?.experiment;
+    let listings = select(&experiment, arguments.client.as_deref()).map_err(Outcome::Wrong)?;
+    if let Some(directory) = &arguments.out {
+        return write(directory, &listings);
     }
+    print(&listings.into_iter().map(|listing| listing.complete).collect::<Vec<_>>().join("\n"));
+    Ok(())
 }
 
 fn select(experiment: &Experiment, wanted: Option<&str>) -> Result<Vec<JavaListing>, String> {
@@ -60,22 +52,21 @@ fn select(experiment: &Experiment, wanted: Option<&str>) -> Result<Vec<JavaListi
     })
 }
 
-fn write(directory: &Path, listings: &[JavaListing]) -> Outcome {
+fn write(directory: &Path, listings: &[JavaListing]) -> Result<(), Outcome> {
     let path_of = |listing: &JavaListing| directory.join(format!("{}.java", listing.class_name));
     if let Some(path) = listings.iter().map(path_of).find(|path| is_foreign(path)) {
-        return Outcome::Wrong(format!(
+        return Err(Outcome::Wrong(format!(
             "{} was not written by `steplog java`, and would be overwritten. Move it, or choose another --out.",
             path.display()
-        ));
+        )));
     }
     for listing in listings {
         let path = path_of(listing);
-        if let Err(error) = std::fs::create_dir_all(directory).and_then(|()| std::fs::write(&path, &listing.complete)) {
-            return Outcome::Failed(format!("cannot write {}: {error}", path.display()));
-        }
+        let written = std::fs::create_dir_all(directory).and_then(|()| std::fs::write(&path, &listing.complete));
+        written.map_err(|error| Outcome::failed(&format!("cannot write {}", path.display()), error))?;
         print(&format!("{}\n", path.display()));
     }
-    Outcome::Success
+    Ok(())
 }
 
 /// Whether a file exists that lacks the first line of a generated program.

@@ -24,38 +24,21 @@ pub struct Arguments {
     site: Option<PathBuf>,
 }
 
-pub fn execute(Arguments { port, watch, site }: Arguments) -> Outcome {
-    let site = match find_site(site) {
-        Ok(site) => site,
-        Err(problem) => return Outcome::Wrong(format!("{problem}. {HOW_TO_GET_THE_SITE}")),
-    };
+pub fn execute(Arguments { port, watch, site }: Arguments) -> Result<(), Outcome> {
+    let site = find_site(site).map_err(|problem| Outcome::Wrong(format!("{problem}. {HOW_TO_GET_THE_SITE}")))?;
     if let Some(file) = watch.as_ref().filter(|file| !file.is_file()) {
-        return Outcome::Wrong(format!(
-            "--watch {}: no such file. Give the path of an experiment file.",
-            file.display()
-        ));
+        let message = format!("--watch {}: no such file. Give the path of an experiment file.", file.display());
+        return Err(Outcome::Wrong(message));
     }
-    let runtime = match tokio::runtime::Builder::new_current_thread().enable_all().build() {
-        Ok(runtime) => runtime,
-        Err(error) => return Outcome::Failed(format!("cannot start: {error}")),
-    };
+    let runtime = super::runtime().map_err(|error| Outcome::failed("cannot start the runtime", error))?;
     runtime.block_on(async {
-        let signals = match StopSignals::install() {
-            Ok(signals) => signals,
-            Err(error) => return Outcome::Failed(format!("cannot install signal handlers: {error}")),
-        };
-        match LabServer::bind(port, site, watch).await {
-            Ok((server, listener)) => {
-                print(&format!("{}\n", server.url()));
-                match server.serve(listener, signals).await {
-                    Ok(()) => Outcome::Success,
-                    Err(error) => Outcome::Failed(format!("cannot accept connections: {error}")),
-                }
-            }
-            Err(error) => {
-                Outcome::Failed(format!("cannot listen on port {port}: {error}. Choose another with --port."))
-            }
-        }
+        let signals =
+            StopSignals::install().map_err(|error| Outcome::failed("cannot install signal handlers", error))?;
+        let (server, listener) = LabServer::bind(port, site, watch).await.map_err(|error| {
+            Outcome::Failed(format!("cannot listen on port {port}: {error}. Choose another with --port."))
+        })?;
+        print(&format!("{}\n", server.url()));
+        server.serve(listener, signals).await.map_err(|error| Outcome::failed("cannot accept connections", error))
     })
 }
 

@@ -18,18 +18,12 @@ pub struct Arguments {
     json: bool,
 }
 
-pub fn execute(arguments: Arguments) -> Outcome {
-    let lessons = match experiment::all_lessons() {
-        Ok(lessons) => lessons,
-        Err(error) => return Outcome::Wrong(error.to_string()),
-    };
+pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
+    let lessons = experiment::all_lessons().map_err(Outcome::wrong)?;
     let with_default = |lesson| Lesson::variant(lesson, &BTreeMap::new()).map(|default| (lesson, &default.experiment));
-    let experiments: Vec<(&Lesson, &Experiment)> = match lessons.iter().map(with_default).collect() {
-        Ok(experiments) => experiments,
-        Err(error) => return Outcome::Wrong(error.to_string()),
-    };
+    let experiments = lessons.iter().map(with_default).collect::<Result<Vec<_>, _>>().map_err(Outcome::wrong)?;
     print(&if arguments.json { json_text(&experiments) } else { table_text(&experiments) });
-    Outcome::Success
+    Ok(())
 }
 
 fn table_text(experiments: &[(&Lesson, &Experiment)]) -> String {
@@ -76,11 +70,7 @@ fn run_modes(experiment: &Experiment) -> Vec<&'static str> {
 }
 
 fn node(node: &ServerNode) -> Json {
-    let role = |role: &Role| match role {
-        Role::Broker => "broker",
-        Role::Controller => "controller",
-    };
-    json!({ "id": node.id, "roles": node.roles.iter().map(role).collect::<Vec<_>>(), "config": node.config })
+    json!({ "id": node.id, "roles": node.roles.iter().copied().map(Role::name).collect::<Vec<_>>(), "config": node.config })
 }
 
 /// Its program's steps are those of [`crate::experiment::program::What`].

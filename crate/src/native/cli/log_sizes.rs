@@ -61,15 +61,12 @@ fn parse_codec(name: &str) -> Result<CodecOption, String> {
         .ok_or_else(|| "expected one of none, gzip, snappy, lz4, zstd".to_owned())
 }
 
-pub fn execute(arguments: Arguments) -> Outcome {
+pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
     let read = match &arguments.file {
         Some(file) => read_file(file),
         None => build(&arguments).map(|batch| (vec![(0, batch)], None)),
     };
-    let (batches, failure) = match read {
-        Ok(read) => read,
-        Err(text) => return Outcome::Wrong(text),
-    };
+    let (batches, failure) = read.map_err(Outcome::Wrong)?;
     if arguments.json {
         print(&format!("{}\n", to_json(&batches)));
     } else if !batches.is_empty() || failure.is_none() {
@@ -77,7 +74,7 @@ pub fn execute(arguments: Arguments) -> Outcome {
         let list = arguments.file.map(|_| format!("{empty}{}\n", batches_text(&batches)));
         print(&format!("{}{}", list.unwrap_or_default(), fields_text(&batches)));
     }
-    failure.map_or(Outcome::Success, Outcome::Wrong)
+    failure.map_or(Ok(()), |message| Err(Outcome::Wrong(message)))
 }
 
 /// Batches with their positions, and the error that stopped reading, if any.

@@ -1,6 +1,6 @@
 //! The command line: parsing, dispatch and exit codes.
 //!
-//! One file per subcommand. A subcommand prints its result on stdout, everything else on stderr, and returns an
+//! One file per subcommand. A subcommand prints its result on stdout, everything else on stderr, and fails with an
 //! [`Outcome`]; only [`main`] turns that into an exit code.
 
 mod broker;
@@ -23,13 +23,14 @@ mod topics;
 mod trace;
 
 use std::ffi::OsString;
+use std::fmt::Display;
 use std::io::Write;
 use std::process::ExitCode;
 
 use clap::error::{ContextKind, ErrorKind};
 use clap::{Parser, Subcommand};
 
-use super::random_seed;
+use super::{random_seed, runtime};
 use crate::pasted::note_on_arguments;
 use crate::tools::{AbsentTool, ToolKind, script_name};
 use crate::view::output::{ExitStatus, Output};
@@ -49,6 +50,14 @@ pub enum Outcome {
 }
 
 impl Outcome {
+    fn failed(what: &str, error: impl Display) -> Outcome {
+        Outcome::Failed(format!("{what}: {error}"))
+    }
+
+    fn wrong(error: impl Display) -> Outcome {
+        Outcome::Wrong(error.to_string())
+    }
+
     fn exit(self) -> ExitCode {
         let (code, text) = match self {
             Outcome::Success => (0, String::new()),
@@ -75,14 +84,14 @@ fn print(text: &str) {
 }
 
 /// Prints the output of a command that the npm package has too.
-fn print_output(Output { stdout, stderr, status }: Output) -> Outcome {
+fn print_output(Output { stdout, stderr, status }: Output) -> Result<(), Outcome> {
     print(&stdout);
     let _ = std::io::stderr().write_all(stderr.as_bytes());
     match status {
-        ExitStatus::Success => Outcome::Success,
-        ExitStatus::Failed => Outcome::Failed(String::new()),
-        ExitStatus::Invalid => Outcome::Wrong(String::new()),
-        ExitStatus::Unsupported => Outcome::CannotDo(String::new()),
+        ExitStatus::Success => Ok(()),
+        ExitStatus::Failed => Err(Outcome::Failed(String::new())),
+        ExitStatus::Invalid => Err(Outcome::Wrong(String::new())),
+        ExitStatus::Unsupported => Err(Outcome::CannotDo(String::new())),
     }
 }
 
@@ -161,7 +170,7 @@ pub fn main() -> ExitCode {
         Ok(cli) => cli.command,
         Err(error) => return invalid_command_line(&error).exit(),
     };
-    let outcome = match command {
+    let result = match command {
         Command::Broker(arguments) | Command::ServerStart(arguments) => broker::execute(arguments),
         Command::Cluster(arguments) => cluster::execute(arguments),
         Command::Decode(arguments) => decode::execute(arguments),
@@ -178,7 +187,7 @@ pub fn main() -> ExitCode {
         Command::Trace(arguments) => trace::execute(arguments),
         Command::Tool(arguments) => return tools::execute(arguments),
     };
-    outcome.exit()
+    result.err().unwrap_or(Outcome::Success).exit()
 }
 
 /// Clap also reports `--help` and `--version` as errors.

@@ -83,11 +83,8 @@ fn parse_bootstrap(text: &str) -> Result<String, String> {
     Ok(text.to_string())
 }
 
-pub fn execute(arguments: Arguments) -> Outcome {
-    let variant = match arguments.knobs.variant_of(&arguments.name) {
-        Ok(variant) => variant,
-        Err(error) => return Outcome::Wrong(error),
-    };
+pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
+    let variant = arguments.knobs.variant_of(&arguments.name).map_err(Outcome::Wrong)?;
     match (arguments.real, &arguments.bootstrap) {
         (true, _) => run_in_real_time(&arguments, &variant, RunMode::Real),
         (_, Some(_)) => run_in_real_time(&arguments, &variant, RunMode::Bootstrap),
@@ -96,7 +93,7 @@ pub fn execute(arguments: Arguments) -> Outcome {
 }
 
 /// Our nodes as processes, or an existing cluster.
-fn run_in_real_time(arguments: &Arguments, variant: &Variant, mode: RunMode) -> Outcome {
+fn run_in_real_time(arguments: &Arguments, variant: &Variant, mode: RunMode) -> Result<(), Outcome> {
     if let Some(error) = report::unsupported(&variant.experiment, mode) {
         return print_output(error);
     }
@@ -104,29 +101,25 @@ fn run_in_real_time(arguments: &Arguments, variant: &Variant, mode: RunMode) -> 
     let experiment = Arc::new(variant.experiment.clone());
     let seed = arguments.seed.unwrap_or(experiment.seed);
     let limit = Some(options.limit());
-    let ran = match &arguments.bootstrap {
-        Some(address) => match Hooks::parse(&arguments.on) {
-            Ok(hooks) => run_mode::run_on_cluster(Arc::clone(&experiment), seed, limit, address, hooks),
-            Err(error) => return Outcome::Wrong(error.to_string()),
-        },
-        None => match std::env::current_exe() {
-            Ok(steplog) => run_mode::run_processes(Arc::clone(&experiment), seed, limit, &steplog),
-            Err(error) => return Outcome::Failed(format!("cannot find the steplog executable: {error}")),
-        },
+    let ran = if let Some(address) = &arguments.bootstrap {
+        let hooks = Hooks::parse(&arguments.on).map_err(Outcome::wrong)?;
+        run_mode::run_on_cluster(Arc::clone(&experiment), seed, limit, address, hooks)
+    } else {
+        let steplog =
+            std::env::current_exe().map_err(|error| Outcome::failed("cannot find the steplog executable", error))?;
+        run_mode::run_processes(Arc::clone(&experiment), seed, limit, &steplog)
     };
-    match ran {
-        Ok((ran, unfinished)) => {
-            let head = Ran { seed, place: mode, trace_hash: 0, elapsed: ran.elapsed, judged: ran.ended };
-            let results = RunResults {
-                report: Report::of(&experiment, &ran.measures, head),
-                measures: &ran.measures,
-                ended: ran.ended,
-                unfinished: &unfinished,
-                remarks: &ran.remarks,
-            };
-            print_output(report::render(variant, &options, results))
-        }
-        Err(RunModeError::CannotDo(text)) => Outcome::CannotDo(text),
-        Err(error) => Outcome::Failed(error.to_string()),
-    }
+    let (ran, unfinished) = ran.map_err(|error| match error {
+        RunModeError::CannotDo(text) => Outcome::CannotDo(text),
+        error => Outcome::Failed(error.to_string()),
+    })?;
+    let head = Ran { seed, place: mode, trace_hash: 0, elapsed: ran.elapsed, judged: ran.ended };
+    let results = RunResults {
+        report: Report::of(&experiment, &ran.measures, head),
+        measures: &ran.measures,
+        ended: ran.ended,
+        unfinished: &unfinished,
+        remarks: &ran.remarks,
+    };
+    print_output(report::render(variant, &options, results))
 }

@@ -23,12 +23,9 @@ pub struct Arguments {
     node_id: Option<i32>,
 }
 
-pub fn execute(arguments: Arguments) -> Outcome {
-    let directory = match log_directory(&arguments) {
-        Ok(directory) => directory,
-        Err(message) => return Outcome::Wrong(message),
-    };
-    stop(&directory, arguments.node_id).map_or_else(Outcome::Failed, |()| Outcome::Success)
+pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
+    let directory = log_directory(&arguments).map_err(Outcome::Wrong)?;
+    stop(&directory, arguments.node_id).map_err(Outcome::Failed)
 }
 
 fn log_directory(arguments: &Arguments) -> Result<PathBuf, String> {

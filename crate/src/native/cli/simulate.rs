@@ -45,19 +45,16 @@ fn rule_named(name: &str) -> Result<Rule, String> {
     found.map(|text| text.rule).ok_or_else(|| format!("expected one of {}", known()))
 }
 
-pub fn execute(arguments: Arguments) -> Outcome {
+pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
     let Arguments { experiment, seeds, from, without, each_rule, print: wanted, trace } = arguments;
     if let Some(seed) = wanted {
         print(&write(seed, without));
-        return Outcome::Success;
+        return Ok(());
     }
     let rules = Rule::ALL.iter().filter(|text| each_rule || Some(text.rule) == without);
     let rules: Vec<&RuleText> = rules.collect();
     let (passed, failed) = if rules.is_empty() || trace.is_some() {
-        let given = match experiment.as_deref().map(experiment::find).transpose() {
-            Ok(given) => given.map(Arc::new),
-            Err(error) => return Outcome::Wrong(error.to_string()),
-        };
+        let given = experiment.as_deref().map(experiment::find).transpose().map_err(Outcome::wrong)?.map(Arc::new);
         let (from, seeds) = trace.map_or((from, seeds.unwrap_or(200)), |seed| (seed, 1));
         let log = trace.map(|_| print as EventLog);
         let progress = if trace.is_some() { ProgressBar::hidden() } else { progress_bar(seeds, String::new()) };
@@ -88,7 +85,7 @@ pub fn execute(arguments: Arguments) -> Outcome {
         (detected, rules.len() as u64 - detected)
     };
     print(&format!("{passed} passed, {failed} failed\n"));
-    if failed == 0 { Outcome::Success } else { Outcome::Failed(String::new()) }
+    if failed == 0 { Ok(()) } else { Err(Outcome::Failed(String::new())) }
 }
 
 /// Draws on stderr, and only if that is a terminal.

@@ -72,8 +72,7 @@ pub fn subcommand(kind: ToolKind) -> &'static str {
 /// The exit code is that of Kafka's tool.
 pub fn execute(Arguments { kind, args }: Arguments) -> ExitCode {
     let code = environment(kind, &args).and_then(|environment| {
-        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
-        let code = runtime.and_then(|runtime| {
+        let code = super::runtime().and_then(|runtime| {
             let code = runtime.block_on(run(kind, Tool::new(kind, &args, environment)));
             // Do not wait for a name lookup that is still running.
             runtime.shutdown_background();
@@ -121,7 +120,7 @@ async fn run(kind: ToolKind, tool: Tool) -> io::Result<i32> {
     });
     let parts = Parts {
         node: tool,
-        flusher: Box::new(|_, _| Box::new(|| Ok(()))),
+        flusher: shell::no_flusher(),
         clock: Clock::starting_now(),
         routes: shell::Routes::default(),
         report,

@@ -1,11 +1,8 @@
 //! `--topic`: topics to create before a broker or a cluster reports that it is ready.
 
-use std::collections::BTreeMap;
 use std::time::Duration;
 
-use super::random_seed;
-use crate::client::{AdminConfig, Client};
-use crate::native::client::NativeClient;
+use crate::native::client::with_admin;
 use crate::node::{AdminCommand, Command, NewTopic, Reply};
 
 pub const FORM: &str = "NAME:PARTITIONS[:REPLICAS]";
@@ -39,11 +36,7 @@ pub fn parse(text: &str) -> Result<NewTopic, String> {
 
 /// Creates topics with our admin client. Existing topics are left unchanged.
 pub async fn create(bootstrap: String, topics: Vec<NewTopic>) -> Result<(), String> {
-    let keys = BTreeMap::from([("bootstrap.servers".to_owned(), bootstrap)]);
-    let config = AdminConfig::parse(&keys).map_err(|error| error.to_string())?;
-    let create_all = move || -> Result<(), String> {
-        let admin = NativeClient::start(Client::admin("steplog", config, random_seed()));
-        let mut admin = admin.map_err(|error| error.to_string())?;
+    with_admin(bootstrap, move |mut admin| {
         // One by one: a call reports only its first failure.
         topics.into_iter().try_for_each(|topic| {
             let create = AdminCommand::CreateTopics { topics: vec![topic] };
@@ -54,6 +47,6 @@ pub async fn create(bootstrap: String, topics: Vec<NewTopic>) -> Result<(), Stri
                 _ => Err("timed out waiting for the broker".to_owned()),
             }
         })
-    };
-    tokio::task::spawn_blocking(create_all).await.unwrap_or_else(|error| Err(error.to_string()))
+    })
+    .await
 }

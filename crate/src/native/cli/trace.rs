@@ -33,15 +33,9 @@ pub struct Arguments {
     json: bool,
 }
 
-pub fn execute(arguments: Arguments) -> Outcome {
-    let experiment = match arguments.knobs.variant_of(&arguments.name) {
-        Ok(variant) => Arc::new(variant.experiment),
-        Err(error) => return Outcome::Wrong(error),
-    };
-    let mut lab = match Lab::new(experiment, arguments.seed) {
-        Ok(lab) => lab,
-        Err(error) => return Outcome::Wrong(error.to_string()),
-    };
+pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
+    let experiment = arguments.knobs.variant_of(&arguments.name).map_err(Outcome::Wrong)?.experiment;
+    let mut lab = Lab::new(Arc::new(experiment), arguments.seed).map_err(Outcome::wrong)?;
     let mut store = Store::default();
     let warm = lab.warm_up(&mut store);
     if warm.is_ok() {
@@ -52,11 +46,8 @@ pub fn execute(arguments: Arguments) -> Outcome {
         }
     }
     if let Some(failure) = lab.programs().measures().failures.last().filter(|_| lab.programs().is_stopped()) {
-        return Outcome::Failed(format!(
-            "{}. --until prints the events before {} ms.",
-            failure.what,
-            lab.elapsed().as_ms()
-        ));
+        let message = format!("{}. --until prints the events before {} ms.", failure.what, lab.elapsed().as_ms());
+        return Err(Outcome::Failed(message));
     }
     let describer = Describer { frames: Frames::of(store.events()), store: &store, lab: &lab };
     let mut text = String::new();
@@ -71,10 +62,7 @@ pub fn execute(arguments: Arguments) -> Outcome {
         }
     }
     print(&text);
-    match warm {
-        Ok(()) => Outcome::Success,
-        Err(error) => Outcome::Failed(error.to_string()),
-    }
+    warm.map_err(|error| Outcome::Failed(error.to_string()))
 }
 
 struct Describer<'a> {

@@ -6,8 +6,9 @@ use tokio::sync::mpsc;
 
 use super::RunModeError;
 use crate::experiment::{ClientConfig, Order, Party, Programs};
+use crate::native;
 use crate::native::proxy::Proxies;
-use crate::native::shell::{self, Clock, Handle, Parts, Report};
+use crate::native::shell::{Clock, Handle};
 use crate::node::{CallId, Command, Instant, Reply, Rng};
 
 #[derive(Debug)]
@@ -57,17 +58,9 @@ impl Clients {
         let node = config.make(&client.name, seeds.next_u64());
         let (sender, clock) = (self.sender.clone(), self.clock);
         let routes = proxies.routes(&Party::Client(client.name.clone()));
-        let handle = shell::spawn(&client.name, move || Parts {
-            node,
-            flusher: Box::new(|_, _| Box::new(|| Ok(()))),
-            clock,
-            routes,
-            report: Box::new(move |report| {
-                if let Report::Reply(call, reply) = report {
-                    // It fails only after the run has ended.
-                    let _ = sender.send(ClientReply { at: clock.now().mono, client: index, call, reply });
-                }
-            }),
+        let handle = native::client::spawn(&client.name, node, clock, routes, move |call, reply| {
+            // It fails only after the run has ended.
+            let _ = sender.send(ClientReply { at: clock.now().mono, client: index, call, reply });
         });
         self.handles.insert(index, handle.map_err(|error| RunModeError::failed("cannot start a client", error))?);
         Ok(())

@@ -1,22 +1,18 @@
 //! Whether a foreign cluster is configured as an experiment wants it: every key that the experiment gives a node, by our
 //! own admin client. A key that differs would make the run tell of something else.
 
-use std::collections::BTreeMap;
-
 use super::RunModeError;
 use crate::broker::config::{BROKER_KEYS, shown};
-use crate::client::{AdminConfig, Client};
-use crate::experiment::{Experiment, Role};
-use crate::native::client::NativeClient;
+use crate::experiment::Experiment;
+use crate::native::client::with_admin;
 use crate::native::probe;
 use crate::node::{AdminCommand, Command, ConfigEntry, ConfigResource, Reply};
 
-const ANSWER_WITHIN: std::time::Duration = std::time::Duration::from_secs(10);
+const RESPONSE_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(10);
 
 /// Asks each broker that the experiment configures.
 pub async fn compare_keys(experiment: &Experiment, bootstrap: &str) -> Result<(), RunModeError> {
-    let brokers = experiment.cluster.nodes.iter().filter(|node| node.roles.contains(&Role::Broker));
-    for node in brokers.filter(|node| !node.config.is_empty()) {
+    for node in experiment.brokers().filter(|node| !node.config.is_empty()) {
         let found = configs_of(node.id, bootstrap).await?;
         for (key, wanted) in &node.config {
             compare(node.id, key, wanted, &found)?;
@@ -62,19 +58,11 @@ fn compare(node: i32, key: &str, wanted: &str, found: &[ConfigEntry]) -> Result<
 
 /// What is in force on a broker.
 async fn configs_of(node: i32, bootstrap: &str) -> Result<Vec<ConfigEntry>, RunModeError> {
-    let failed = |why: &str| RunModeError::failed(&format!("cannot read the configuration of broker {node}"), why);
-    let keys = BTreeMap::from([("bootstrap.servers".to_owned(), bootstrap.to_owned())]);
-    let config = AdminConfig::parse(&keys).map_err(|error| failed(&error.to_string()))?;
-    let ask = move || {
-        let mut admin = NativeClient::start(Client::admin("steplog", config, 0))?;
-        let command = AdminCommand::DescribeConfigs { resource: ConfigResource::Broker(node) };
-        std::io::Result::Ok(admin.ask(Command::Admin(command), ANSWER_WITHIN))
-    };
-    match tokio::task::spawn_blocking(ask).await {
-        Ok(Ok(Some(Reply::Configs(entries)))) => Ok(entries),
-        Ok(Ok(Some(Reply::Failed(exception)))) => Err(failed(&exception.to_string())),
-        Ok(Ok(_)) => Err(failed("no response within 10 s")),
-        Ok(Err(error)) => Err(failed(&error.to_string())),
-        Err(error) => Err(failed(&error.to_string())),
-    }
+    let describe = Command::Admin(AdminCommand::DescribeConfigs { resource: ConfigResource::Broker(node) });
+    let entries = with_admin(bootstrap.to_owned(), move |mut admin| match admin.ask(describe, RESPONSE_TIMEOUT) {
+        Some(Reply::Configs(entries)) => Ok(entries),
+        Some(Reply::Failed(exception)) => Err(exception.to_string()),
+        _ => Err("no response within 10 s".to_owned()),
+    });
+    entries.await.map_err(|why| RunModeError::failed(&format!("cannot read the configuration of broker {node}"), why))
 }

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use tokio::sync::mpsc;
 
 use super::{Cluster, NODE_VERBS, NodeChange, NodeEvent, RunModeError, comparison, node_faults};
-use crate::experiment::{Experiment, FaultKind, Measures, Party, Role};
+use crate::experiment::{Experiment, FaultKind, Measures, Party};
 use crate::native::shell::Clock;
 use crate::native::{os, probe};
 use crate::node::{Address, Instant};
@@ -99,11 +99,9 @@ impl ExternalCluster {
             let message = "--bootstrap cannot inject faults between nodes: use --real";
             return Err(RunModeError::CannotDo(message.to_owned()));
         }
-        let brokers = probe::brokers(bootstrap)
+        let addresses = probe::brokers(bootstrap)
             .await
             .map_err(|error| RunModeError::failed(&format!("cannot reach a Kafka cluster at {bootstrap}"), error))?;
-        let addresses: BTreeMap<i32, Address> =
-            brokers.into_iter().map(|broker| (broker.node, broker.address)).collect();
         compare_nodes(experiment, &addresses)?;
         comparison::compare_keys(experiment, bootstrap).await?;
         comparison::compare_features(experiment, bootstrap).await?;
@@ -129,8 +127,7 @@ fn is_between_nodes(kind: &FaultKind) -> bool {
 
 /// Checks that the cluster has the experiment's broker ids.
 fn compare_nodes(experiment: &Experiment, found: &BTreeMap<i32, Address>) -> Result<(), RunModeError> {
-    let brokers = experiment.cluster.nodes.iter().filter(|node| node.roles.contains(&Role::Broker));
-    let wanted: BTreeSet<i32> = brokers.map(|node| node.id).collect();
+    let wanted: BTreeSet<i32> = experiment.brokers().map(|node| node.id).collect();
     let found: BTreeSet<i32> = found.keys().copied().collect();
     if wanted == found {
         return Ok(());
@@ -223,7 +220,7 @@ async fn wait_until_serving(node: i32, address: Address, clock: Clock, events: m
     let address = format!("{}:{}", address.host, address.port);
     while !events.is_closed() {
         if let Ok(brokers) = probe::brokers(&address).await
-            && brokers.iter().any(|broker| broker.node == node)
+            && brokers.contains_key(&node)
         {
             let _ = events.send(NodeEvent { at: clock.now().mono, node, change: NodeChange::Serving });
             return;

@@ -226,10 +226,7 @@ fn reject_unavailable_signals(experiment: &Experiment) -> Result<(), RunModeErro
 }
 
 fn block_on<T>(run: impl Future<Output = Result<T, RunModeError>>) -> Result<T, RunModeError> {
-    let runtime = tokio::runtime::Builder::new_current_thread()
-        .enable_all()
-        .build()
-        .map_err(|error| RunModeError::failed("cannot start the async runtime", error))?;
+    let runtime = super::runtime().map_err(|error| RunModeError::failed("cannot start the async runtime", error))?;
     tokio::task::LocalSet::new().block_on(&runtime, run)
 }
 

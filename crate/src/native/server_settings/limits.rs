@@ -5,7 +5,7 @@ use std::net::{IpAddr, ToSocketAddrs};
 
 use tracing::warn;
 
-use crate::config::{BrokerConfigs, ConfigError, Listener, ServerConfig, broker_key};
+use crate::config::{BrokerConfigs, ConfigError, Listener, ServerConfig, broker_key, invalid};
 use crate::native::logging::CONFIG;
 use crate::native::os;
 use crate::native::shell::{ConnectionLimits, Limits, ListenerLimits, Refresh, RequestLimits};
@@ -34,11 +34,6 @@ pub(super) fn check_and_store(
     config: &mut ServerConfig,
     of_listeners: BTreeMap<String, String>,
 ) -> Result<(), ConfigError> {
-    let invalid = |key: &str, value: &str, why: &str| ConfigError::Invalid {
-        key: key.to_owned(),
-        value: value.to_owned(),
-        why: why.to_owned(),
-    };
     for (key, value) in of_listeners {
         let limit = value.trim().parse::<i32>().ok().and_then(|limit| usize::try_from(limit).ok());
         let limit = limit.ok_or_else(|| invalid(&key, &value, "expected a number from 0 to 2147483647"))?;
@@ -52,7 +47,7 @@ pub(super) fn check_and_store(
     let queued = config.get(broker_key!("queued.max.request.bytes" as i64));
     if (1..i64::from(config.socket_request_max_bytes)).contains(&queued) {
         let why = "queued.max.request.bytes must be larger or equal to socket.request.max.bytes";
-        return Err(invalid("queued.max.request.bytes", &queued.to_string(), why));
+        return Err(invalid("queued.max.request.bytes", queued.to_string(), why));
     }
     Ok(())
 }

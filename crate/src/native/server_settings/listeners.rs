@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::net::IpAddr;
 
-use crate::config::{ConfigError, Listener, ServerConfig, list};
+use crate::config::{ConfigError, Listener, ServerConfig, invalid, list};
 use crate::node::Address;
 
 const PROTOCOL_MAP: &str = "listener.security.protocol.map";
@@ -26,7 +26,7 @@ pub(super) fn check_protocols(config: &ServerConfig, has_own_controller_names: b
             }
             _ => {
                 let why = format!("expected NAME:PROTOCOL, where PROTOCOL is one of {}", PROTOCOLS.join(", "));
-                return Err(ConfigError::Invalid { key: PROTOCOL_MAP.to_owned(), value: entry.to_owned(), why });
+                return Err(invalid(PROTOCOL_MAP, entry, why));
             }
         }
     }
@@ -38,7 +38,7 @@ pub(super) fn check_protocols(config: &ServerConfig, has_own_controller_names: b
     }
     let Some((key, name)) = names.into_iter().find(|(_, name)| !mapped.contains(name)) else { return Ok(()) };
     let why = format!("No security protocol defined for listener {name}. Add {name}:PLAINTEXT to {PROTOCOL_MAP}.");
-    Err(ConfigError::Invalid { key: key.to_owned(), value: config.value(key).unwrap_or_default().to_owned(), why })
+    Err(invalid(key, config.value(key).unwrap_or_default(), why))
 }
 
 /// Kafka refuses to advertise a literal 0.0.0.0, though it accepts an empty host. The parsed listeners no longer tell the two apart.
@@ -63,7 +63,7 @@ pub(super) fn check_routable(config: &ServerConfig, keys: &BTreeMap<String, Stri
     let why = format!(
         "advertised.listeners cannot use the nonroutable meta-address 0.0.0.0. Use a routable IP address.{advice}"
     );
-    Err(ConfigError::Invalid { key: key.to_owned(), value: entry.to_owned(), why })
+    Err(invalid(key, entry, why))
 }
 
 /// Replaces wildcard hosts in advertised addresses (`ListenerInfo.withWildcardHostnamesResolved`).

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::broker::ConfigError;
+use crate::config::{ConfigError, invalid};
 
 const PROTOCOL_MAP: &str = "listener.security.protocol.map";
 const INTER_BROKER_PROTOCOL: &str = "security.inter.broker.protocol";
@@ -34,7 +34,7 @@ pub(super) fn reject_unsupported(properties: &BTreeMap<String, String>) -> Resul
     require_plaintext(INTER_BROKER_PROTOCOL, protocol, protocol)?;
     let Some(key) = CLASS_KEYS.into_iter().find(|key| !value(key).is_empty()) else { return Ok(()) };
     let why = "steplog cannot run this class and would allow every request. Remove the key to run without it.";
-    Err(ConfigError::Invalid { key: key.to_owned(), value: value(key).to_owned(), why: why.to_owned() })
+    Err(invalid(key, value(key), why))
 }
 
 /// Splits `NAME`, `NAME:PROTOCOL` or `NAME://host:port` after the name.
@@ -47,5 +47,5 @@ fn require_plaintext(key: &str, value: &str, protocol: &str) -> Result<(), Confi
         return Ok(());
     };
     let why = format!("steplog does not support {protocol}. Use PLAINTEXT, which has no encryption or authentication.");
-    Err(ConfigError::Invalid { key: key.to_owned(), value: value.to_owned(), why })
+    Err(invalid(key, value, why))
 }

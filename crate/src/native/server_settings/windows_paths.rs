@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::config::ConfigError;
+use crate::config::{ConfigError, invalid};
 
 const KEYS: [&str; 3] = ["log.dirs", "log.dir", "metadata.log.dir"];
 const ADVICE: &str = r"In a properties file a backslash starts an escape: write C:/kafka/logs or C:\\kafka\\logs.";
@@ -10,8 +10,7 @@ const ADVICE: &str = r"In a properties file a backslash starts an escape: write 
 pub(super) fn check(keys: &BTreeMap<String, String>) -> Result<(), ConfigError> {
     for (key, value) in KEYS.into_iter().filter_map(|key| keys.get_key_value(key)) {
         if let Some(problem) = value.split(',').find_map(|path| problem_of(path.trim())) {
-            let why = format!("{problem}. {ADVICE}");
-            return Err(ConfigError::Invalid { key: key.clone(), value: format!("{value:?}"), why });
+            return Err(invalid(key, format!("{value:?}"), format!("{problem}. {ADVICE}")));
         }
     }
     Ok(())

@@ -34,7 +34,7 @@ where
 {
     let (orders, receiver) = mpsc::unbounded_channel();
     let thread = std::thread::Builder::new().name(name.to_owned()).spawn(move || {
-        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
+        let runtime = crate::native::runtime()?;
         let (limits, parts) = build();
         Ok(runtime.block_on(drive_within(limits, parts, receiver)))
     })?;

@@ -54,6 +54,11 @@ pub type FlushJob = Box<dyn FnOnce() -> Result<(), DiskError> + Send>;
 /// Creates the job for an [`EffectKind::Flush`] of one of the node's files. Called on the node's thread.
 pub type Flusher<N> = Box<dyn Fn(&N, FileId) -> FlushJob>;
 
+/// The flusher of a node that has no files.
+pub(super) fn no_flusher<N: 'static>() -> Flusher<N> {
+    Box::new(|_, _| Box::new(|| Ok(())))
+}
+
 /// Maps an address to the proxy to connect to instead. Other addresses are connected to directly.
 pub type Routes = BTreeMap<Address, Address>;
 

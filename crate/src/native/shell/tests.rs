@@ -39,7 +39,7 @@ where
     let (seen, inputs) = channel();
     let handle = spawn("test", move || Parts {
         node: Scripted { rule, timeout: None, seen },
-        flusher: Box::new(|_, _| Box::new(|| Ok(()))),
+        flusher: no_flusher(),
         clock: Clock::starting_now(),
         routes: Routes::default(),
         report: Box::new(|_| {}),

@@ -31,7 +31,7 @@ impl Parser<'_, '_> {
     }
 
     fn argument(&mut self, function: &str, parameter: Parameter) -> Result<Argument, SyntaxError> {
-        let place = self.cursor.place();
+        self.cursor.skip_spaces();
         Ok(match parameter {
             Parameter::Partition => Argument::Partition(self.names.partition(&mut self.cursor)?),
             Parameter::ClientOrNode if self.cursor.clone().run(is_name).parse::<i32>().is_ok() => {
@@ -44,15 +44,9 @@ impl Parser<'_, '_> {
                 name => Argument::Name(name.to_string()),
             },
             Parameter::Table => Argument::Name(self.table()?),
-            Parameter::Ids => {
-                let (ids, found) = self.level(0)?;
-                self.expect(place, found, Type::List, &format!("argument 1 of `{function}`"))?;
-                Argument::Value(ids)
-            }
+            Parameter::Ids => Argument::Value(self.operand(0, Type::List, &format!("argument 1 of `{function}`"))?),
             Parameter::Integer => {
-                let (number, found) = self.level(0)?;
-                self.expect(place, found, Type::Number, &format!("argument 2 of `{function}`"))?;
-                Argument::Value(number)
+                Argument::Value(self.operand(0, Type::Number, &format!("argument 2 of `{function}`"))?)
             }
             Parameter::MarkKind => Argument::MarkKind(self.one_of("kind of event", MARK_KINDS)?),
             Parameter::Api => {

@@ -2,10 +2,11 @@
 
 use super::commands::Call;
 use super::outcome::Outcome;
+use crate::config::nearest;
 use crate::experiment::Lab;
 use crate::sh::{self, Operation, Word};
 use crate::tools::command_line::{Launch, command_names};
-use crate::tools::{AbsentTool, ToolKind, nearest};
+use crate::tools::{AbsentTool, ToolKind};
 
 pub(super) const NO_ZOOKEEPER: &str = "this step is not needed: Kafka 4 has no ZooKeeper";
 pub(super) const INSTALLED: &str = "this step is not needed: Kafka is installed and running";

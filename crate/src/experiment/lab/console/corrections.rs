@@ -6,11 +6,12 @@ use super::Arguments;
 use super::commands::Call;
 use super::outcome::{Offer, Outcome};
 use super::spelling::{BOOTSTRAP, is_placeholder, topic_configs_as_configs_tool, update_flags};
+use crate::config::nearest;
 use crate::controller::check_topic_name;
 use crate::experiment::Lab;
 use crate::server::{GroupSnapshot, Server};
 use crate::sh::{Field, quote};
-use crate::tools::{FileKind, INTERRUPTED, ToolKind, nearest};
+use crate::tools::{FileKind, INTERRUPTED, ToolKind};
 
 const SECURITY_KEYS: [&str; 3] = ["security.protocol", "sasl.", "ssl."];
 

@@ -15,7 +15,7 @@ const COMMANDS_MAX: usize = 5_000;
 /// Of the arguments, and of what the shell's own commands print.
 const BYTES_MAX: usize = 8 << 20;
 
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Default)]
 pub(in crate::experiment::lab) struct Job {
     script: Arc<Script>,
     next: usize,
@@ -38,21 +38,7 @@ pub(in crate::experiment::lab) struct Job {
 
 impl Job {
     pub(super) fn new(script: Script, status: i32) -> Job {
-        Job {
-            script: Arc::new(script),
-            next: 0,
-            status,
-            statement: String::new(),
-            captures: Vec::new(),
-            outputs: BTreeMap::new(),
-            loops: Vec::new(),
-            pipeline: Pipeline::default(),
-            has_process: false,
-            reads_terminal: false,
-            said: BTreeSet::new(),
-            commands: 0,
-            bytes: 0,
-        }
+        Job { script: Arc::new(script), status, ..Job::default() }
     }
 
     /// Nothing runs after the current process.

@@ -134,7 +134,7 @@ impl Lab {
         let mut table = format!("{:<15}{:<15}{:<20}STATUS\n", "NAMES", "IMAGE", "ROLES");
         for node in &self.experiment().cluster.nodes {
             let Some(&process) = self.servers.get(&node.id) else { continue };
-            let roles = node.roles.iter().map(|role| if *role == Role::Broker { "broker" } else { "controller" });
+            let roles = node.roles.iter().copied().map(Role::name);
             let Some(run) = self.world.lives(process).last() else { continue };
             let seconds = |since| self.world.now().since(since).as_ms() / 1_000;
             let status = match (self.world.state(process), run.dead_at) {

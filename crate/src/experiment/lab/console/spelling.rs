@@ -2,9 +2,10 @@
 
 use super::Arguments;
 use super::arguments::flag_name;
+use crate::config::nearest;
 use crate::node::Address;
 use crate::sh::Field;
-use crate::tools::{ToolKind, nearest};
+use crate::tools::ToolKind;
 
 pub(super) const BOOTSTRAP: [&str; 2] = ["--bootstrap-server", "localhost:9092"];
 

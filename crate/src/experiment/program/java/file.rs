@@ -4,7 +4,7 @@ use super::admin::new_topic;
 use super::condition::{owner, predecessors};
 use super::source::{Line, collect_identifiers, comment, layout, list, pascal_case, string};
 use super::writer::Writer;
-use crate::experiment::{ClientKind, Experiment, Role, Topic};
+use crate::experiment::{ClientKind, Experiment, Topic};
 use crate::node::NewTopic;
 
 /// Fields and helpers. A section starts with `# NAME` and is included if the code uses that identifier, so it must come
@@ -120,12 +120,11 @@ fn main_method(writer: &Writer<'_>, experiment: &Experiment) -> String {
 
 /// The comment that says how to run the program, and how it differs from the experiment.
 fn header(writer: &Writer<'_>, experiment: &Experiment, class: &str, state: Option<&str>, is_ascii: bool) -> String {
-    let brokers = experiment.cluster.nodes.iter().filter(|node| node.roles.contains(&Role::Broker));
-    let mut cluster = match brokers.clone().count() {
+    let mut cluster = match experiment.brokers().count() {
         1 => "steplog broker --memory".to_string(),
         count => format!("steplog cluster {count} --port 9092"),
     };
-    for (key, value) in brokers.take(1).flat_map(|node| &node.config) {
+    for (key, value) in experiment.brokers().take(1).flat_map(|node| &node.config) {
         cluster += &format!(" --set {key}={value}");
     }
     let encoding = if is_ascii { "" } else { " -Dfile.encoding=UTF-8" };

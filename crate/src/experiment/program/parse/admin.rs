@@ -1,11 +1,9 @@
 //! Parses the statements with which an admin client changes the cluster, such as `elect(t-0, unclean)`.
 
-use super::{Parser, expect};
+use super::{Parser, Read, expect, separated};
 use crate::experiment::ClientKind;
-use crate::experiment::syntax::{Cursor, SyntaxError, is_bare, is_name, is_word};
+use crate::experiment::syntax::{Cursor, is_bare, is_name, is_word};
 use crate::node::{AdminCommand, ConfigResource, NewTopic};
-
-type Read<T> = Result<T, SyntaxError>;
 
 /// A key and its value; `None` deletes the key.
 type Change = (String, Option<String>);
@@ -28,11 +26,7 @@ impl Parser<'_> {
                     false => ConfigResource::Topic(self.names.topic(cursor)?.to_string()),
                 };
                 expect(cursor, ",")?;
-                let mut changes = vec![change(cursor)?];
-                while cursor.take(",") {
-                    changes.push(change(cursor)?);
-                }
-                AdminCommand::AlterConfigs { resource, changes }
+                AdminCommand::AlterConfigs { resource, changes: separated(cursor, change)? }
             }
             _ => {
                 let partition = self.names.partition(cursor)?;
@@ -76,10 +70,7 @@ fn new_topic(cursor: &mut Cursor<'_>) -> Read<NewTopic> {
             topic.replication_factor = number(cursor)?;
         } else if cursor.take_word("assignment") {
             expect(cursor, "[")?;
-            topic.assignment.push(nodes(cursor)?);
-            while cursor.take(",") {
-                topic.assignment.push(nodes(cursor)?);
-            }
+            topic.assignment.extend(separated(cursor, nodes)?);
             expect(cursor, "]")?;
         } else {
             let place = cursor.place();
@@ -94,10 +85,7 @@ fn new_topic(cursor: &mut Cursor<'_>) -> Read<NewTopic> {
 /// `[1, 2]`.
 fn nodes(cursor: &mut Cursor<'_>) -> Read<Vec<i32>> {
     expect(cursor, "[")?;
-    let mut nodes = vec![number(cursor)?];
-    while cursor.take(",") {
-        nodes.push(number(cursor)?);
-    }
+    let nodes = separated(cursor, number::<i32>)?;
     expect(cursor, "]")?;
     Ok(nodes)
 }

@@ -1,12 +1,10 @@
 //! Parses the statements of consumers and transactional producers.
 
-use super::{Parser, admin, expect};
+use super::{Parser, Read, admin, expect, separated};
 use crate::experiment::program::{ConsumerCall, Offsets, PollGoal, StartAt, StatementKind, TransactionCall};
-use crate::experiment::syntax::{Cursor, SyntaxError, is_identifier, is_name, is_word};
+use crate::experiment::syntax::{Cursor, is_identifier, is_name, is_word};
 use crate::experiment::{Asks, ClientKind};
 use crate::node::TopicPartition;
-
-type Read<T> = Result<T, SyntaxError>;
 
 impl Parser<'_> {
     pub(super) fn consumer_call(&self, cursor: &mut Cursor<'_>, place: usize, word: &str) -> Read<StatementKind> {
@@ -31,11 +29,7 @@ impl Parser<'_> {
             // A regular expression has its own escapes.
             ConsumerCall::SubscribePattern(pattern.text.to_string())
         } else {
-            let mut topics = vec![self.names.topic(cursor)?.to_string()];
-            while cursor.take(",") {
-                topics.push(self.names.topic(cursor)?.to_string());
-            }
-            ConsumerCall::Subscribe(topics)
+            ConsumerCall::Subscribe(separated(cursor, |cursor| self.names.topic(cursor).map(str::to_string))?)
         };
         expect(cursor, ")")?;
         Ok(call)

@@ -1,6 +1,6 @@
 //! `partitioner:` and `interceptor Name:` with the lines below them.
 
-use super::{Parser, expect};
+use super::{Parser, expect, separated};
 use crate::experiment::ClientKind;
 use crate::experiment::program::plugins::{Calls, Does, Hook, Interceptor, Key, PartitionerRules, To, When};
 use crate::experiment::syntax::{Cursor, SyntaxError, did_you_mean, is_bare, is_word};
@@ -80,13 +80,7 @@ impl Parser<'_> {
         expect(cursor, ":")?;
         let to = match cursor.take_word("hash") {
             false => To::Partition(partition(cursor)?),
-            true => {
-                let mut over = vec![partition(cursor)?];
-                while cursor.take(",") {
-                    over.push(partition(cursor)?);
-                }
-                To::Hash(over)
-            }
+            true => To::Hash(separated(cursor, partition)?),
         };
         if let Some(partitioner) = &mut self.program.partitioner {
             partitioner.rules.push((key, to));

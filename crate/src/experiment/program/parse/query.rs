@@ -1,13 +1,11 @@
 //! Parses statements that store a result under a name, such as `g = group(billing)`.
 
-use super::{Parser, expect};
+use super::{Parser, Read, expect};
 use crate::experiment::program::statement::QUERIES;
 use crate::experiment::program::{Query, StatementKind};
 use crate::experiment::suffix::INTERNAL_TOPICS;
-use crate::experiment::syntax::{Cursor, SyntaxError, did_you_mean, is_bare, is_name, is_word};
+use crate::experiment::syntax::{Cursor, did_you_mean, is_bare, is_name, is_word};
 use crate::experiment::{Asks, ClientKind, Question};
-
-type Read<T> = Result<T, SyntaxError>;
 
 /// The result type of the keyword after `name =`.
 pub(super) fn result_type(keyword: &str) -> Option<Asks> {

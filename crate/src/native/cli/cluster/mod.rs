@@ -62,19 +62,16 @@ pub struct Arguments {
     log: logging::Options,
 }
 
-pub fn execute(arguments: Arguments) -> Outcome {
+pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
     arguments.log.install();
-    let runtime = match tokio::runtime::Builder::new_current_thread().enable_all().build() {
-        Ok(runtime) => runtime,
-        Err(error) => return Outcome::Failed(format!("cannot start the runtime: {error}")),
-    };
+    let runtime = super::runtime().map_err(|error| Outcome::failed("cannot start the runtime", error))?;
     let outcome = tokio::task::LocalSet::new().block_on(&runtime, start_and_run(arguments));
     // A topic that is still being created must not delay the end.
     runtime.shutdown_background();
     outcome
 }
 
-async fn start_and_run(arguments: Arguments) -> Outcome {
+async fn start_and_run(arguments: Arguments) -> Result<(), Outcome> {
     let Arguments { brokers, controllers, memory, mut topics, directory, links, port, log, .. } = arguments;
     let timeouts = topology::FAST_FAILOVER.iter().filter(|_| arguments.fast_failover);
     let timeouts = timeouts.map(|(key, value)| format!("{key}={value}"));
@@ -82,55 +79,38 @@ async fn start_and_run(arguments: Arguments) -> Outcome {
     for topic in topics.iter_mut().filter(|topic| topic.replication_factor == topics::DEFAULT_REPLICAS) {
         topic.replication_factor = i16::try_from(brokers).unwrap_or(REPLICAS).min(REPLICAS);
     }
-    let temporary = match directory.is_none().then(|| TemporaryDirectory::create("cluster")).transpose() {
-        Ok(temporary) => temporary,
-        Err(error) => return Outcome::Failed(format!("cannot create a temporary directory: {error}")),
-    };
+    let temporary = directory.is_none().then(|| TemporaryDirectory::create("cluster")).transpose();
+    let temporary = temporary.map_err(|error| Outcome::failed("cannot create a temporary directory", error))?;
     let directory = temporary.as_ref().map(|temporary| temporary.path().to_owned()).or(directory).unwrap_or_default();
-    let _lock = match file_disk::lock(&directory) {
-        Ok(lock) => lock,
-        Err(DiskError::Locked { path }) => {
-            return Outcome::Failed(format!(
-                "another cluster is using {path}. Stop it, or choose another --directory."
-            ));
+    let _lock = file_disk::lock(&directory).map_err(|error| match error {
+        DiskError::Locked { path } => {
+            Outcome::Failed(format!("another cluster is using {path}. Stop it, or choose another --directory."))
         }
-        Err(error) => return Outcome::Failed(format!("cannot use --directory {error}")),
-    };
+        error => Outcome::Failed(format!("cannot use --directory {error}")),
+    })?;
     let roles = topology::roles(brokers, controllers);
     // Kept as long as there are nodes.
-    let ports = match layout::ports(&roles, port.filter(|port| *port != 0)) {
-        Ok(ports) => ports,
-        Err(outcome) => return outcome,
-    };
-    let properties = match layout::write(&roles, &ports, &set, &directory) {
-        Ok(properties) => properties,
-        Err(outcome) => return outcome,
-    };
+    let ports = layout::ports(&roles, port.filter(|port| *port != 0))?;
+    let properties = layout::write(&roles, &ports, &set, &directory)?;
     if let Some((_, first)) = properties.first_key_value() {
         logging::warn_about_ignored_keys(&first.config, &first.unknown_keys);
     }
     if temporary.is_some() && !memory {
         tracing::info!(target: logging::SERVER, "Using a temporary directory that is deleted on exit; --directory keeps the data");
     }
-    let steplog = match std::env::current_exe() {
-        Ok(steplog) => steplog,
-        Err(error) => return Outcome::Failed(format!("cannot find the steplog executable: {error}")),
-    };
-    let mut signals = match StopSignals::install() {
-        Ok(signals) => signals,
-        Err(error) => return Outcome::Failed(format!("cannot install signal handlers: {error}")),
-    };
+    let steplog =
+        std::env::current_exe().map_err(|error| Outcome::failed("cannot find the steplog executable", error))?;
+    let mut signals =
+        StopSignals::install().map_err(|error| Outcome::failed("cannot install signal handlers", error))?;
     let mut proxies = None;
     if links {
-        match Proxies::between_nodes(&roles, |id, role| ports.address(id, role)).await {
-            Ok(between) => proxies = Some(between),
-            Err(error) => return Outcome::Failed(format!("cannot start the proxies for --links: {error}")),
-        }
+        let between = Proxies::between_nodes(&roles, |id, role| ports.address(id, role)).await;
+        proxies = Some(between.map_err(|error| Outcome::failed("cannot start the proxies for --links", error))?);
     }
     let (mut nodes, mut events) = Nodes::new(&steplog, &roles, &properties, memory, log, proxies);
     let outcome = tokio::select! {
-        Err(text) = run(&mut nodes, &mut events, topics) => Outcome::Failed(text),
-        _ = signals.next() => Outcome::Success,
+        Err(text) = run(&mut nodes, &mut events, topics) => Err(Outcome::Failed(text)),
+        _ = signals.next() => Ok(()),
     };
     end(&mut nodes, &mut events, &mut signals).await;
     outcome

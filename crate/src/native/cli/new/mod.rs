@@ -16,24 +16,22 @@ pub struct Arguments {
     lang: Language,
 }
 
-pub fn execute(Arguments { name, lang }: Arguments) -> Outcome {
+pub fn execute(Arguments { name, lang }: Arguments) -> Result<(), Outcome> {
     let stem = name.strip_suffix(".toml").unwrap_or(&name);
     if stem.is_empty() || stem.ends_with(['/', '\\']) {
-        return Outcome::Wrong("expected the lesson's name, e.g. `steplog new my-lesson`".to_string());
+        return Err(Outcome::wrong("expected the lesson's name, e.g. `steplog new my-lesson`"));
     }
     let path = format!("{stem}.toml");
     let text = match lang {
         Language::En => include_str!("en.toml"),
         Language::Zh => include_str!("zh.toml"),
     };
-    match File::create_new(&path).and_then(|mut file| file.write_all(text.as_bytes())) {
-        Ok(()) => {
-            print(&format!("Wrote {path}. To see it while you edit it: steplog lab --watch {path}\n"));
-            Outcome::Success
+    File::create_new(&path).and_then(|mut file| file.write_all(text.as_bytes())).map_err(|error| {
+        match error.kind() {
+            ErrorKind::AlreadyExists => Outcome::Wrong(format!("{path} already exists: choose another name")),
+            _ => Outcome::failed(&format!("cannot write {path}"), error),
         }
-        Err(error) if error.kind() == ErrorKind::AlreadyExists => {
-            Outcome::Wrong(format!("{path} already exists: choose another name"))
-        }
-        Err(error) => Outcome::Failed(format!("cannot write {path}: {error}")),
-    }
+    })?;
+    print(&format!("Wrote {path}. To see it while you edit it: steplog lab --watch {path}\n"));
+    Ok(())
 }
