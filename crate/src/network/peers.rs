@@ -291,12 +291,11 @@ impl Peers {
                 Ok(None) => break true,
                 Ok(Some(frame)) => {
                     let correlation_id = frame.first_chunk().map(|id| i32::from_be_bytes(*id));
-                    match peer.in_flight.pop_front() {
-                        Some(request) if Some(request.correlation_id) == correlation_id => {
-                            completed.push((request, frame));
-                        }
-                        // The response is unsolicited or has the wrong correlation id.
-                        _ => break false,
+                    match peer.in_flight.pop_front_if(|request| Some(request.correlation_id) == correlation_id) {
+                        Some(request) => completed.push((request, frame)),
+                        // The response is unsolicited or has the wrong correlation id. The oldest request stays in
+                        // flight, so that it fails with the others when the connection is closed.
+                        None => break false,
                     }
                 }
                 Err(_) => break false,
@@ -374,4 +373,32 @@ fn write(out: &mut Outbox<'_>, conn: ConnId, request: &Request, chunks: Vec<Slic
     let Request { api_key, version: api_version, correlation_id, .. } = *request;
     out.note(Note::RequestSent { conn, api_key, api_version, correlation_id, batches: Vec::new() });
     out.emit(EffectKind::Send { conn, chunks });
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::node::{At, Now};
+
+    #[test]
+    fn a_wrong_correlation_id_closes_the_connection_and_fails_every_pending_request() {
+        let at = At { event: EventId::default(), now: Now { mono: Instant::ZERO, wall_ms: 0 } };
+        let mut effects = Vec::new();
+        let out = &mut Outbox::new(at, &mut effects);
+        let (conn, address) = (ConnId(1), Address { host: "broker-2".to_owned(), port: 9092 });
+        let (body, timeout) = (ApiVersionsRequest::default(), Duration::from_ms(1000));
+        let mut peers = Peers::new(1);
+        let [first, second, third] =
+            std::array::from_fn(|_| peers.send(out, Channel::Replicas(2), &address, 0, &body, timeout));
+        peers.handle(out, &Input::Opened { conn, by: OpenedBy::Connect(ConnectToken(0)), peer: address });
+
+        // Two frames of 4 bytes. The first has the correlation id 0, and the second has 7 instead of 1.
+        let bytes = Bytes::from_static(&[0, 0, 0, 4, 0, 0, 0, 0, 0, 0, 0, 4, 0, 0, 0, 7]);
+        peers.handle(out, &Input::Bytes { conn, bytes });
+
+        let results = std::iter::from_fn(|| peers.next_response());
+        let results: Vec<_> = results.map(|result| (result.number, result.response.is_some())).collect();
+        assert_eq!(results, [(first, true), (second, false), (third, false)]);
+        assert_eq!(effects.last().map(|effect| &effect.kind), Some(&EffectKind::Close(conn)));
+    }
 }
