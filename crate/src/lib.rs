@@ -27,7 +27,7 @@
 //!
 //! A module imports only from those before it: `disk`, `record`, `wire`, `node`, `config`, `log`, `metadata`, `raft`,
 //! `controller`, `coordinator`, `network`, `broker`, `server`, `client`, `tools`, `sim`, `experiment`, `embedded`,
-//! `view`, `web`, `native`.
+//! `view`, `web`, `native`, `compat`.
 
 #![forbid(unsafe_code)]
 #![warn(clippy::iter_over_hash_type)]
@@ -36,6 +36,7 @@ pub mod broker;
 pub mod client;
 #[cfg(not(target_arch = "wasm32"))]
 pub mod codecs;
+mod compat;
 pub mod config;
 pub mod controller;
 mod coordinator;
@@ -55,8 +56,6 @@ pub mod record;
 pub mod server;
 mod sh;
 pub mod sim;
-#[doc(hidden)]
-pub mod sorted;
 pub mod tools;
 pub mod view;
 #[cfg(target_arch = "wasm32")]
@@ -73,6 +72,4 @@ pub use std::collections as ordered;
 pub use web::codecs;
 
 #[doc(hidden)]
-pub mod small_crc32c {
-    pub use crc32c::{crc32c, crc32c_append};
-}
+pub use crate::compat::{small_crc32c, sorted};

@@ -2,11 +2,9 @@
 
 use std::path::{Path, PathBuf};
 
-const LAYERS: [&str; 26] = [
+const LAYERS: [&str; 25] = [
     "pasted",
     "sh",
-    "sorted",
-    "small_crc32c",
     "codecs",
     "disk",
     "record",
@@ -29,6 +27,7 @@ const LAYERS: [&str; 26] = [
     "view",
     "web",
     "native",
+    "compat",
 ];
 
 fn layer(module: &str) -> Option<usize> {

@@ -2,6 +2,7 @@
 
 mod application_programs;
 mod clients;
+mod compat;
 mod conditions;
 mod embedded;
 mod experiment_format;

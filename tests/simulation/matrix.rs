@@ -12,8 +12,9 @@ use std::{panic, thread};
 
 use steplog::experiment::{Experiment, FactKind, Lab, Lesson, RunMode, Variant};
 use steplog::native::experiment;
-use steplog::node::{Duration, Input};
-use steplog::sim::{Event, EventKind, NoTrace, Store, Timeline, Trace, TraceHash};
+use steplog::node::Input;
+use steplog::sim::{Event, EventKind, NoTrace, Trace, TraceHash};
+use steplog::view::session::Session;
 
 const SEEDS: [u64; 3] = [1, 2, 3];
 
@@ -42,44 +43,61 @@ fn check_facts(variant: &Variant, lab: &Lab, label: &str) {
     }
 }
 
-fn hash_after_seeking(experiment: &Arc<Experiment>, seed: u64) -> TraceHash {
-    let name = &experiment.name;
-    let mut warm_up = Store::default();
-    let lab = warmed_up(experiment, seed, &mut warm_up);
-    let start = lab.begun().unwrap_or_default();
-    let mut timeline = Timeline::new(seed, name, lab, warm_up);
-    timeline.set_keyframe_every(100);
-    for ms in [5_000, 100, 26_000, 3_050, 0, 14_000, 4_999, 60_000] {
-        timeline.seek(start + Duration::from_ms(ms)).unwrap_or_else(|error| panic!("{name}: {error}"));
+/// Checks a run that has ended. Returns the trace hash after each event.
+fn check_run(variant: &Variant, lab: &Lab, events: &[&Event]) -> Vec<u64> {
+    let (name, seed) = (&variant.experiment.name, lab.seed());
+    let label = format!("{name}, seed {seed}");
+    check_facts(variant, lab, &label);
+    let (mut hash, mut hashes) = (TraceHash::default(), Vec::new());
+    for event in events {
+        hash.event(event);
+        hashes.push(hash.value());
     }
-    timeline.seek_ordinal(u64::MAX).unwrap_or_else(|error| panic!("{name}: {error}"));
-    timeline.state().world().trace_hash()
+    assert_eq!(lab.world().trace_hash(), hash, "{label}: hash of the stored events");
+    assert_eq!(command_line_hash(name, seed), hash.value(), "{label}: hash of `steplog run`");
+    hashes
 }
 
+/// Every seek replays from a keyframe or from the previous position, and must reach the hash of the first run.
+fn check_seeks(session: &mut Session, hashes: &[u64], name: &str) {
+    let check_position = |session: &Session| {
+        let event = session.position().unwrap().event;
+        assert_eq!(session.hash().unwrap(), hashes[event as usize], "{name}: hash after seeking to event {event}");
+    };
+    for ms in [5_000, 100, 26_000, 3_050, 0, 14_000, 4_999, 60_000] {
+        session.seek(ms * 1_000).unwrap_or_else(|error| panic!("{name}: {error}"));
+        check_position(session);
+    }
+    // A seek to the last event replays nothing.
+    session.seek_event(hashes.len() as u64 - 2).unwrap_or_else(|error| panic!("{name}: {error}"));
+    check_position(session);
+}
+
+/// The first seed runs in a session, as in the page.
 fn check_default(variant: &Variant) {
     let experiment = &Arc::new(variant.experiment.clone());
     let name = &experiment.name;
     let seeds = if experiment.facts.is_empty() { &SEEDS[..1] } else { &SEEDS };
-    let mut has_frames = false;
-    let run = |&seed: &u64| {
-        let label = format!("{name}, seed {seed}");
-        let mut events: Vec<Event> = Vec::new();
-        let mut lab = warmed_up(experiment, seed, &mut events);
-        lab.run(None, &mut events);
-        check_facts(variant, &lab, &label);
-        has_frames |=
-            events.iter().any(|event| matches!(event.what, EventKind::Handled { input: Input::Bytes { .. }, .. }));
 
-        let mut hash = TraceHash::default();
-        events.iter().for_each(|event| hash.event(event));
-        assert_eq!(lab.world().trace_hash(), hash, "{label}: hash of the stored events");
-        assert_eq!(command_line_hash(name, seed), hash.value(), "{label}: hash of `steplog run`");
-        hash
-    };
-    let hashes: Vec<TraceHash> = seeds.iter().map(run).collect();
+    let mut session = Session::new(variant.experiment.clone().into(), Some(seeds[0]), &BTreeMap::new()).unwrap();
+    session.work(&mut || false).unwrap_or_else(|error| panic!("{name}: {error}"));
+    session.seek_event(u64::MAX).unwrap();
+    let events: Vec<&Event> = (0..).map_while(|ordinal| session.event(ordinal)).collect();
+    let has_frames =
+        events.iter().any(|event| matches!(event.what, EventKind::Handled { input: Input::Bytes { .. }, .. }));
+    let hashes = check_run(variant, session.lab().unwrap(), &events);
+    check_seeks(&mut session, &hashes, name);
+    drop(session);
+
+    let mut traces = BTreeSet::from([hashes.last().copied()]);
+    for seed in &seeds[1..] {
+        let mut events: Vec<Event> = Vec::new();
+        let mut lab = warmed_up(experiment, *seed, &mut events);
+        lab.run(None, &mut events);
+        traces.insert(check_run(variant, &lab, &events.iter().collect::<Vec<_>>()).pop());
+    }
     // The seed has no effect on a run without frames.
-    assert_eq!(BTreeSet::from_iter(&hashes).len(), if has_frames { seeds.len() } else { 1 }, "{name}: distinct traces");
-    assert_eq!(hash_after_seeking(experiment, SEEDS[0]), hashes[0], "{name}: hash after seeking");
+    assert_eq!(traces.len(), if has_frames { seeds.len() } else { 1 }, "{name}: distinct traces");
 }
 
 fn check(lesson: &Lesson) {

@@ -158,12 +158,6 @@ impl Controller {
         }
     }
 
-    /// The released name of [`Controller::load_snapshot`].
-    #[doc(hidden)]
-    pub fn take_snapshot(&mut self, end_offset: i64, records: &[Arc<MetadataRecord>]) {
-        self.load_snapshot(end_offset, records);
-    }
-
     /// Removes and returns the responses whose records are committed at `high_watermark`.
     pub fn answers_up_to(&mut self, high_watermark: i64) -> Vec<Answer> {
         let due = self.waiting.partition_point(|waiting| waiting.end_offset <= high_watermark);

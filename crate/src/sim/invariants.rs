@@ -165,10 +165,6 @@ impl Invariants {
         &self.broken
     }
 
-    pub fn into_broken(self) -> Vec<Broken> {
-        self.broken
-    }
-
     /// Removes and returns the violations found since the last call.
     pub fn take_broken(&mut self) -> Vec<Broken> {
         std::mem::take(&mut self.broken)

@@ -22,9 +22,9 @@
 //! | `trace` | events and their store |
 //! | `hash` | the trace hash |
 //! | `frames` | frames reconstructed from a trace |
-//! | `provenance` | the causal chain of an event |
+//! | `provenance` | the direct causes of an event |
 //! | `invariants` | the invariant checker |
-//! | `journal`, `timeline` | user actions; keyframes, seeking, branching and stepping |
+//! | `replay` | the interface for replaying from a keyframe |
 
 mod carry;
 mod event_size;
@@ -33,15 +33,14 @@ mod frame_fault;
 mod frames;
 mod hash;
 mod invariants;
-mod journal;
 mod link;
 mod machine;
 mod network;
 mod process;
 mod provenance;
 mod queue;
+mod replay;
 mod silence;
-mod timeline;
 mod trace;
 mod trap;
 mod verb;
@@ -52,12 +51,11 @@ pub use frame_fault::{FrameAction, WriteId};
 pub use frames::*;
 pub use hash::*;
 pub use invariants::{Breach, Broken, Invariants};
-pub use journal::*;
 pub use link::LinkSpec;
 pub use machine::*;
 pub use process::{Life, ProcessId, ProcessSpec, ProcessState};
 pub use provenance::*;
-pub use timeline::*;
+pub use replay::{ReplayDiverged, Replayable};
 pub use trace::*;
 pub use trap::Trap;
 pub use verb::Verb;
@@ -65,3 +63,7 @@ pub use world::*;
 
 #[doc(hidden)]
 pub use self::{EventKind as What, ReplayDiverged as Astray};
+#[doc(hidden)]
+pub use crate::compat::timeline::{Journal, KEYFRAME_EVERY, Position, Taken, Timeline};
+#[doc(hidden)]
+pub use crate::compat::trace::{Link, why};

@@ -1,4 +1,4 @@
-//! Traces an event back through its recorded causes.
+//! The recorded causes of an event.
 
 use super::trace::{Event, EventKind, Events};
 use crate::node::{EffectKind, EventId, Note};
@@ -35,33 +35,4 @@ pub fn causes(events: &impl Events, event: &Event, followed: impl Fn(&EffectKind
         }
     }
     seen
-}
-
-/// One link of a causal chain.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Link {
-    pub event: EventId,
-    /// The causes other than the next link. Each starts its own chain.
-    pub also: Vec<EventId>,
-}
-
-/// The causal chain from `event` back to its root cause, starting with `event` and at most `limit` links long.
-pub fn why(events: &impl Events, event: EventId, limit: usize) -> Vec<Link> {
-    let mut chain = Vec::new();
-    let mut next = Some(event);
-    while let Some(id) = next
-        && chain.len() < limit
-        && let Some(event) = events.get(id)
-    {
-        // Follow all effects of the first event. Of earlier events, only the effect that the chain passes through is
-        // relevant.
-        let is_first = chain.is_empty();
-        let mut also = causes(events, event, |_| is_first);
-        next = event.cause.is_some().then(|| also.first().copied()).flatten();
-        if next.is_some() {
-            also.remove(0);
-        }
-        chain.push(Link { event: id, also });
-    }
-    chain
 }

@@ -106,19 +106,6 @@ impl Event {
         })
     }
 
-    /// Whether the event delivers, buffers or loses a frame.
-    pub fn is_frame(&self) -> bool {
-        matches!(
-            self.what,
-            EventKind::Handled { input: Input::Bytes { .. }, .. } | EventKind::Buffered { .. } | EventKind::Lost { .. }
-        )
-    }
-
-    /// Whether a client program moves to another line.
-    pub fn is_line(&self) -> bool {
-        matches!(self.what, EventKind::Line { .. })
-    }
-
     /// The effects of a handled input; none for any other event.
     pub fn effects(&self) -> &[Effect] {
         match &self.what {
@@ -164,15 +151,11 @@ pub trait Events {
 /// The events of one branch, starting at its fork.
 #[derive(Debug, Clone, Default)]
 pub struct Store {
-    first: u64,
-    events: Vec<Event>,
+    pub(crate) first: u64,
+    pub(crate) events: Vec<Event>,
 }
 
 impl Store {
-    pub fn starting_at(first: u64) -> Store {
-        Store { first, events: Vec::new() }
-    }
-
     /// The ordinals that are recorded here.
     pub fn ordinals(&self) -> Range<u64> {
         self.first..self.first + self.events.len() as u64
@@ -185,11 +168,6 @@ impl Store {
 
     pub fn events(&self) -> &[Event] {
         &self.events
-    }
-
-    /// The ordinal of the first event after `instant`, or the end of the range if there is none.
-    pub fn first_after(&self, instant: Instant) -> u64 {
-        self.first + self.events.partition_point(|event| event.at <= instant) as u64
     }
 }
 

@@ -37,7 +37,6 @@ mod transactions;
 
 pub(crate) use self::absent::AbsentTool;
 pub(crate) use self::console::{HINT_PREFIX, INTERRUPTED, STDIN};
-pub(crate) use self::options::nearest;
 pub use self::tool::Tool;
 
 use self::options::{Options, Usage};
@@ -69,21 +68,6 @@ pub enum ToolKind {
 }
 
 impl ToolKind {
-    /// The tools of the first release that had any. Its length is part of its type, so it cannot grow.
-    #[doc(hidden)]
-    pub const ALL: [ToolKind; 10] = [
-        ToolKind::Topics,
-        ToolKind::ConsoleProducer,
-        ToolKind::ConsoleConsumer,
-        ToolKind::ConsumerGroups,
-        ToolKind::Configs,
-        ToolKind::GetOffsets,
-        ToolKind::Transactions,
-        ToolKind::LeaderElection,
-        ToolKind::DeleteRecords,
-        ToolKind::MetadataQuorum,
-    ];
-
     pub(crate) const KINDS: &[ToolKind] = &[
         ToolKind::Topics,
         ToolKind::ConsoleProducer,

@@ -82,7 +82,7 @@ impl FrameFaultKind {
 
 /// A position that does not depend on ordinals.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub(super) struct TimePosition {
+pub(crate) struct TimePosition {
     /// Microseconds since t = 0.
     pub us: i64,
     /// How many events of that microsecond have happened.
@@ -91,7 +91,7 @@ pub(super) struct TimePosition {
 
 /// An action and where it was taken. Knobs and settings have the default position.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct Entry {
+pub(crate) struct Entry {
     pub position: TimePosition,
     pub action: UserAction,
 }
@@ -103,7 +103,7 @@ impl Entry {
 }
 
 impl UserAction {
-    pub(super) fn client_setting(Setting { client, key, value }: Setting) -> UserAction {
+    pub(crate) fn client_setting(Setting { client, key, value }: Setting) -> UserAction {
         UserAction::Setting { target: Target::Client { name: client }, key, value }
     }
 }

@@ -8,7 +8,7 @@
 //! | `run` | one history, computed event by event, and a position in it |
 //! | `action` | what a reader can do |
 //! | `session` | a lesson in the page: a journal of actions and one run, computed in slices |
-//! | `viewer` | whole runs, one for each branch |
+//! | `unplayable` | the errors of a run |
 //! | `state` | groups, transactions and application state at a position |
 //! | `snapshot` | a run between two events, read-only |
 //! | `observer` | what is true at a snapshot: logs, the outcome of each send, the values of narration expressions |
@@ -23,37 +23,34 @@
 //! | `files` | a partition's directory: segments, indexes and lookups |
 //! | `file_text` | a log's batches as dump-log prints them, and their bytes |
 //! | `log_sizes` | how many bytes of a batch each of its fields takes |
-//! | `difference` | where two branches first differ |
 //! | `link` | a reader's actions as the text of a share link, and back |
 //! | `why` | why a record's fate is what it is |
 
-mod action;
-mod difference;
+pub(crate) mod action;
 pub(crate) mod explanation;
 mod fault;
 mod file_text;
 pub mod files;
 mod inspect;
-mod link;
+pub(crate) mod link;
 mod log_sizes;
 mod narration;
 mod observer;
 pub(crate) mod output;
 mod quantity;
 pub(crate) mod report;
-mod run;
+pub(crate) mod run;
 mod scene;
 pub mod session;
 mod snapshot;
-mod state;
+pub(crate) mod state;
 mod story;
 mod storyboard;
 pub(crate) mod table;
-mod viewer;
+mod unplayable;
 mod why;
 
 pub use action::{FrameFaultKind, Target, UserAction};
-pub use difference::Difference;
 pub use explanation::Explanation;
 pub use file_text::file_text;
 pub use inspect::{BATCH_HEADER, Field, Inspected, frame_fields};
@@ -62,15 +59,20 @@ pub(crate) use narration::Narrator;
 pub use narration::{QuestionView, StepView};
 pub use scene::types::*;
 pub(crate) use snapshot::Snapshot;
-pub use state::{
-    ApplicationView, CoordinatorView, GroupView, MarkerView, MemberView, OffsetView, ProcessedView, RowView, StateView,
-    TransactionView, TransactionalLogView,
-};
+pub use state::{CoordinatorView, GroupView, MarkerView, MemberView, OffsetView, RowView, TransactionView};
 pub use story::*;
 #[doc(hidden)]
 pub use storyboard::Shot;
-pub use viewer::{Acted, BranchShown, Unplayable, Viewer, ViewerAction};
+pub use unplayable::Unplayable;
 pub use why::{WhyKind, WhyLink};
 
 #[doc(hidden)]
 pub use self::ViewerAction as Deed;
+#[doc(hidden)]
+pub use crate::compat::difference::Difference;
+#[doc(hidden)]
+pub use crate::compat::state::{ApplicationView, ProcessedView, StateView, TransactionalLogView};
+#[doc(hidden)]
+pub use crate::compat::story::RecordState;
+#[doc(hidden)]
+pub use crate::compat::viewer::{Acted, BranchShown, Viewer, ViewerAction};

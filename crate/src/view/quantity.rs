@@ -67,7 +67,7 @@ impl Serialize for Quantities {
 }
 
 impl Mark {
-    pub(super) fn quantities(&self) -> Quantities {
+    pub(crate) fn quantities(&self) -> Quantities {
         use MarkKind as Kind;
         let names: &[Quantity] = match self.kind {
             Kind::SendCalled | Kind::Failed | Kind::WaitingForMetadata => &[Quantity::RecordId],

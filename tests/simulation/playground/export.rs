@@ -5,7 +5,6 @@ use steplog::experiment::NodeCommand::{Isolate, Kill, Reconnect, Start};
 use steplog::experiment::TransactionControl::{Abort, Begin, Commit};
 use steplog::experiment::expression::Value;
 use steplog::experiment::{Experiment, RunMode};
-use steplog::view::Viewer;
 
 use super::*;
 
@@ -17,13 +16,15 @@ pub(super) fn compile(text: &str) -> Lesson {
 /// Runs the file as `steplog run` does, and returns its facts and the playground that it opens as, at its end.
 fn run(text: &str) -> (BTreeMap<String, Option<Value>>, Playground) {
     let lesson = compile(text);
-    let mut viewer = Viewer::open(lesson.variants[0].experiment.clone(), None).unwrap();
-    viewer.seek(i64::MAX).unwrap();
-    let programs = viewer.lab().programs();
+    let mut session = Session::new(lesson.variants[0].experiment.clone().into(), None, &BTreeMap::new()).unwrap();
+    session.work(&mut || false).unwrap();
+    session.seek(i64::MAX).unwrap();
+    let lab = session.lab().unwrap();
+    let programs = lab.programs();
     assert!(programs.ended() && programs.measures().failures.is_empty(), "{:?}\n{text}", programs.measures().failures);
-    let facts = viewer.lab().report(RunMode::Run, true).facts.into_iter().map(|fact| (fact.name, fact.value));
+    let facts = lab.report(RunMode::Run, true).facts.into_iter().map(|fact| (fact.name, fact.value));
     let mut playground = Playground::of(lesson);
-    playground.go_to(viewer.at());
+    playground.go_to(session.position().unwrap().us);
     (facts.collect(), playground)
 }
 

@@ -1,9 +1,8 @@
-//! The simulator, driven through its public API with toy nodes: links, faults, determinism, time travel.
+//! The simulator, driven through its public API with toy nodes: links, faults and determinism.
 
 mod determinism;
 mod faults;
 mod frame_faults;
 mod links;
 mod silence;
-mod time_travel;
 mod toy;

@@ -1,67 +1,69 @@
 //! Consumer groups and processed records in the view model. The figures are the facts recorded from Apache Kafka.
 
-use steplog::experiment::Setting;
 use steplog::native::experiment;
 use steplog::node::GroupState;
-use steplog::view::{FrameKind, MarkKind, Viewer};
+use steplog::view::{FrameKind, MarkKind, RecordMark};
 use steplog::wire::ApiKey;
 
-use super::{final_state, open, states_at, texts};
+use super::session::apply;
+use super::{
+    client, final_scene, offsets, open, open_experiment, reconfigure, records, scene, scenes_at_visible, texts,
+};
 
 #[test]
 fn at_most_once_has_committed_five_and_processed_three_when_it_crashes() {
-    let mut viewer = open("at-most-once");
-    assert_eq!(viewer.state().groups, []);
-    let state = states_at(&mut viewer, MarkKind::Killed).remove(0);
-    let [group] = &state.groups[..] else { panic!("{state:?}") };
+    let mut session = open("at-most-once");
+    assert_eq!(scene(&session).groups, []);
+    let crashed = scenes_at_visible(&mut session, MarkKind::Killed).remove(0);
+    let [group] = &crashed.groups[..] else { panic!("{:?}", crashed.groups) };
     assert_eq!((group.id.as_str(), group.protocol, group.state), ("shipping", "classic", GroupState::Stable));
     assert_eq!((group.coordinator.node, group.generation, group.assignor.as_deref()), (1, 1, Some("range")));
     let ([member], [offset]) = (&group.members[..], &group.offsets[..]) else { panic!("{group:?}") };
     assert_eq!((member.client_id.as_str(), &member.assignment[0]), ("Consumer", &offset.partition));
     assert_eq!((offset.committed, offset.lag), (Some(5), Some(0)));
-    let consumer = state.applications.iter().find(|application| application.name == "Consumer").unwrap();
-    assert_eq!(consumer.processed.iter().map(|record| record.offset).collect::<Vec<_>>(), [0, 1, 2]);
-    assert_eq!(texts(&viewer, MarkKind::SessionTimedOut), ["Consumer"]);
-    assert!(viewer.story().outages[0].serving.is_some(), "the restart ends the consumer's outage");
+    let listed = records(client(&crashed, "Consumer").processed.as_ref().unwrap());
+    let processed = listed.filter(|record| record.mark != Some(RecordMark::Skipped));
+    assert_eq!(processed.map(|record| record.offset.unwrap()).collect::<Vec<_>>(), [0, 1, 2]);
+    assert_eq!(texts(&session, MarkKind::SessionTimedOut), ["Consumer"]);
+    assert!(session.timeline().unwrap().outages[0].serving_us.is_some(), "the restart ends the consumer's outage");
 }
 
 #[test]
 fn at_least_once_processes_two_records_again_after_the_restart() {
-    let mut viewer = open("at-least-once");
-    let state = final_state(&mut viewer);
-    let offset = &state.groups[0].offsets[0];
-    assert_eq!((state.groups[0].state, offset.committed, offset.lag), (GroupState::Empty, Some(3), Some(2)));
-    let processed = state.applications.iter().flat_map(|application| &application.processed);
-    let repeated: Vec<_> =
-        processed.filter(|record| record.repeated).map(|record| (record.offset, record.restarts)).collect();
-    assert_eq!(repeated, [(3, 1), (4, 1)]);
-    assert_eq!(texts(&viewer, MarkKind::Processed), ["payments-0 @0–4", "payments-0 @3–4"]);
+    let mut session = open("at-least-once");
+    let end = final_scene(&mut session);
+    let offset = &end.groups[0].offsets[0];
+    assert_eq!((end.groups[0].state, offset.committed, offset.lag), (GroupState::Empty, Some(3), Some(2)));
+    assert_eq!(offsets(records(client(&end, "Consumer").processed.as_ref().unwrap()), RecordMark::Duplicate), [3, 4]);
+    assert_eq!(texts(&session, MarkKind::Processed), ["payments-0 @0–4", "payments-0 @3–4"]);
+    let scenes = scenes_at_visible(&mut session, MarkKind::Processed);
+    assert_eq!(scenes.iter().map(|scene| client(scene, "Consumer").restarts).collect::<Vec<_>>(), [0, 1]);
 }
 
 #[test]
 fn a_branch_keeps_what_was_processed_before_it_forked() {
-    let mut viewer = open("at-least-once");
-    viewer.seek(viewer.story().outages[0].dead + 1_000_000).unwrap();
-    viewer.set(Setting { client: "Consumer".into(), key: "fetch.max.bytes".into(), value: "99999".into() }).unwrap();
-    let states = states_at(&mut viewer, MarkKind::Processed);
-    let counts = states.iter().map(|state| state.applications.iter().map(|program| program.processed.len()).sum());
-    assert_eq!(counts.collect::<Vec<usize>>(), [5, 7]);
+    let mut session = open("at-least-once");
+    session.seek(session.timeline().unwrap().outages[0].dead_us + 1_000_000).unwrap();
+    apply(&mut session, reconfigure("Consumer", "fetch.max.bytes", "99999"));
+    let scenes = scenes_at_visible(&mut session, MarkKind::Processed);
+    assert_eq!(scenes.iter().map(|scene| scene.totals.processed).collect::<Vec<_>>(), [5, 7]);
 }
 
 #[test]
 fn a_rebalance_shows_target_assignments_and_only_the_heartbeats_that_matter() {
-    let mut viewer = open("rebalance");
-    let groups = states_at(&mut viewer, MarkKind::MemberAssigned).into_iter().flat_map(|state| state.groups);
+    let mut session = open("rebalance");
+    let groups = scenes_at_visible(&mut session, MarkKind::MemberAssigned).into_iter().flat_map(|scene| scene.groups);
     let mut members = groups.filter(|group| group.protocol == "consumer").flat_map(|group| group.members);
     assert!(members.any(|member| (member.assignment.len(), member.target_assignment.len()) == (4, 2)));
-    for (index, frame) in viewer.story().frames.iter().enumerate() {
-        if (ApiKey(frame.api_key), frame.kind) == (ApiKey::HEARTBEAT, FrameKind::Response) {
-            let bytes = viewer.frame(index).unwrap().bytes;
-            assert_eq!(frame.background, bytes.ends_with(&[0, 0, 0]), "folded unless it has an error code");
-        }
+    session.seek(i64::MAX).unwrap();
+    let mut heartbeats = session.sequence(i64::MIN, false).unwrap().frames;
+    heartbeats.retain(|frame| frame.api == ApiKey::HEARTBEAT.name());
+    for frame in heartbeats.iter().filter(|frame| frame.kind == FrameKind::Response) {
+        let bytes = session.frame(frame.id).unwrap().bytes;
+        assert_eq!(frame.background, bytes.ends_with(&[0, 0, 0]), "folded unless it has an error code");
     }
-    assert!(viewer.story().frames.iter().any(|frame| ApiKey(frame.api_key) == ApiKey::HEARTBEAT && !frame.background));
-    assert_eq!(viewer.story().outages, [], "a restart after close is no crash");
+    assert!(heartbeats.iter().any(|frame| !frame.background));
+    assert_eq!(session.timeline().unwrap().outages, [], "a restart after close is no crash");
 }
 
 /// "a" hashes to 97, so the group is stored in partition 1 of 3.
@@ -102,11 +104,11 @@ at = "2 s"
 
 #[test]
 fn a_group_appears_once_and_keeps_its_offset_when_its_coordinator_is_killed() {
-    let mut viewer = Viewer::open(experiment::read("failover", "failover", FAILOVER).unwrap(), None).unwrap();
-    let (before, after) = (states_at(&mut viewer, MarkKind::Killed).remove(0), final_state(&mut viewer));
+    let mut session = open_experiment(experiment::read("failover", "failover", FAILOVER).unwrap());
+    let (before, after) = (scenes_at_visible(&mut session, MarkKind::Killed).remove(0), final_scene(&mut session));
     let ([old], [new]) = (&before.groups[..], &after.groups[..]) else { panic!("{before:?} {after:?}") };
     assert_eq!((old.coordinator.running, new.coordinator.running, new.coordinator.partition), (false, true, 1));
     assert_ne!(old.coordinator.node, new.coordinator.node);
     assert_eq!(new.offsets[0].committed, Some(0));
-    assert_eq!(states_at(&mut viewer, MarkKind::Appended), [], "appends to __consumer_offsets are not drawn");
+    assert_eq!(scenes_at_visible(&mut session, MarkKind::Appended), [], "appends to __consumer_offsets are not drawn");
 }

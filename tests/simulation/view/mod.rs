@@ -5,37 +5,104 @@ mod endless;
 mod files;
 mod groups;
 mod lessons;
-mod links;
+pub(crate) mod links;
 mod producer;
 mod replicas;
 mod scenes;
 mod session;
+mod time_travel;
 mod transactions;
 
+use steplog::experiment::Experiment;
 use steplog::native::experiment;
-use steplog::view::{MarkKind, StateView, Viewer};
+use steplog::view::session::{FactValue, Session};
+use steplog::view::{
+    ClientView, ListItem, MarkKind, RecordList, RecordMark, RecordView, ReplicaView, Scene, SceneOptions, UserAction,
+};
 
-fn open(name: &str) -> Viewer {
-    Viewer::open(experiment::find(name).unwrap(), None).unwrap()
+/// Computes the run to its end, and moves to its opening instant.
+fn open_experiment(experiment: Experiment) -> Session {
+    let opening_us = experiment.opening.at.0 as i64;
+    let mut session = session::start(experiment.into());
+    session.seek(opening_us).unwrap();
+    session
 }
 
-fn final_state(viewer: &mut Viewer) -> StateView {
-    viewer.seek(i64::MAX).unwrap();
-    viewer.state()
+fn open(name: &str) -> Session {
+    open_experiment(experiment::find(name).unwrap())
 }
 
-/// The state right after each visible mark of a kind.
-fn states_at(viewer: &mut Viewer, kind: MarkKind) -> Vec<StateView> {
-    let marks = viewer.story().marks.clone();
-    let states = marks.iter().filter(|mark| mark.kind == kind && !mark.background).map(|mark| {
-        viewer.seek_event(mark.event).unwrap();
-        viewer.state()
+fn at_end(name: &str) -> Session {
+    let mut session = open(name);
+    session.seek(i64::MAX).unwrap();
+    session
+}
+
+fn reconfigure(client: &str, key: &str, value: &str) -> UserAction {
+    UserAction::Reconfigure { client: client.into(), key: key.into(), value: value.into() }
+}
+
+/// Wide enough to have no gaps.
+fn scene(session: &Session) -> Scene {
+    session.scene(&SceneOptions::new(1000, 1000)).unwrap()
+}
+
+fn final_scene(session: &mut Session) -> Scene {
+    session.seek(i64::MAX).unwrap();
+    scene(session)
+}
+
+/// The scene right after each of these events.
+fn scenes_after(session: &mut Session, events: Vec<u64>) -> Vec<Scene> {
+    let scenes = events.into_iter().map(|event| {
+        session.seek_event(event).unwrap();
+        scene(session)
     });
-    states.collect()
+    scenes.collect()
 }
 
-/// The texts of the visible marks of a kind.
-fn texts(viewer: &Viewer, kind: MarkKind) -> Vec<&str> {
-    let marks = viewer.story().marks.iter().filter(|mark| mark.kind == kind && !mark.background);
-    marks.map(|mark| viewer.story().strings[mark.b as usize].as_str()).collect()
+/// The scene right after each visible mark of a kind.
+fn scenes_at_visible(session: &mut Session, kind: MarkKind) -> Vec<Scene> {
+    let marks = session.story().unwrap().marks.iter().filter(|mark| mark.kind == kind && !mark.background);
+    let events = marks.map(|mark| mark.event).collect();
+    scenes_after(session, events)
+}
+
+/// The texts of the visible marks of a kind, in the whole run.
+fn texts(session: &Session, kind: MarkKind) -> Vec<&str> {
+    let story = session.story().unwrap();
+    let marks = story.marks.iter().filter(|mark| mark.kind == kind && !mark.background);
+    marks.map(|mark| story.strings[mark.b as usize].as_str()).collect()
+}
+
+/// The value of a numeric fact at the end of the run.
+fn fact(session: &Session, name: &str) -> i64 {
+    let fact = session.checks().unwrap().facts.into_iter().find(|fact| fact.name == name).unwrap();
+    let Some(FactValue::Number(number)) = fact.value else { panic!("{fact:?}") };
+    number
+}
+
+fn client<'a>(scene: &'a Scene, name: &str) -> &'a ClientView {
+    scene.clients.iter().find(|client| client.name == name).unwrap()
+}
+
+fn records(list: &RecordList) -> impl Iterator<Item = &RecordView> {
+    list.items.iter().filter_map(|item| match item {
+        ListItem::Record { record } => Some(&**record),
+        _ => None,
+    })
+}
+
+fn cells(replica: &ReplicaView) -> impl Iterator<Item = &RecordView> {
+    replica.cells.iter().flatten()
+}
+
+fn offsets<'a>(records: impl Iterator<Item = &'a RecordView>, mark: RecordMark) -> Vec<i64> {
+    records.filter(|record| record.mark == Some(mark)).filter_map(|record| record.offset).collect()
+}
+
+/// The ids of a producer's acknowledged records that have this mark.
+fn acknowledged(scene: &Scene, producer: &str, mark: Option<RecordMark>) -> Vec<usize> {
+    let marked = records(&client(scene, producer).acknowledged).filter(|record| record.mark == mark);
+    marked.map(|record| record.record.unwrap()).collect()
 }

@@ -1,62 +1,63 @@
-//! Replication in the viewer: replica logs, elections, ISR changes and invariant violations.
+//! Replication in a session: replica logs, elections, ISR changes and invariant violations.
 
-use steplog::experiment::expression::Value;
 use steplog::native::experiment;
-use steplog::sim::Breach;
-use steplog::view::{RecordState, Viewer, WhyKind};
+use steplog::view::session::{LaneKind, Session, ViolationKind};
+use steplog::view::{RecordMark, ReplicaView, Scene, WhyKind};
 
-fn at_end(name: &str) -> Viewer {
-    let mut viewer = Viewer::open(experiment::find(name).unwrap(), None).unwrap();
-    viewer.seek(viewer.story().end).unwrap();
-    viewer
+use super::session::{apply, finish};
+use super::{acknowledged, at_end, cells, fact, open, open_experiment, reconfigure, scene};
+
+/// Of the first partition.
+fn replica(scene: &Scene, node: i32) -> &ReplicaView {
+    scene.partitions[0].replicas.iter().find(|replica| replica.node == node).unwrap()
 }
 
 #[test]
 fn an_acks_1_record_is_lost_when_a_replica_without_it_is_elected() {
-    let mut viewer = at_end("acks-1-loss");
-    let fact = viewer.report().facts.into_iter().find(|fact| fact.name == "lost").unwrap();
-    let Some(Value::Int(lost)) = fact.value else { panic!("{fact:?}") };
+    let session = at_end("acks-1-loss");
+    let lost = fact(&session, "lost");
     assert!(lost > 0);
-    let violations = viewer.story().broken.clone();
+    let violations = session.checks().unwrap().violations;
     let [violation] = &violations[..] else { panic!("{violations:?}") };
-    let Breach::AcknowledgedLost { offset, records, .. } = violation.how else { panic!("{violation:?}") };
-    assert_eq!(i64::from(records), lost);
+    assert_eq!((violation.kind, violation.b), (ViolationKind::AcknowledgedLost, lost));
 
-    let record = viewer.records().find(|(_, record)| record.ok.is_some_and(|(_, acked)| acked == offset)).unwrap().0;
-    let state = |viewer: &Viewer| viewer.story().records[record].state(viewer.ordinal());
-    assert_eq!(state(&viewer), Some(RecordState::Lost));
-    let why: Vec<WhyKind> = viewer.why(record).iter().map(|link| link.kind).collect();
+    let records = &session.story().unwrap().records;
+    let record = records.iter().position(|record| record.ok.is_some_and(|(_, offset)| offset == violation.a)).unwrap();
+    assert!(acknowledged(&scene(&session), "AcksLab", Some(RecordMark::Lost)).contains(&record));
+    let why: Vec<WhyKind> = session.why(record).unwrap().iter().map(|step| step.kind).collect();
     assert!(why.starts_with(&[WhyKind::Truncated, WhyKind::NewLeader]), "{why:?}");
     assert!(why.contains(&WhyKind::Killed) && why.contains(&WhyKind::SendCalled), "{why:?}");
 
     // Until that event, the record is in the log of the leader that acknowledged it.
-    viewer.seek_event(violation.event.ordinal - 1).unwrap();
-    assert_eq!(state(&viewer), Some(RecordState::OkInLog));
-    viewer.seek_event(violation.event.ordinal).unwrap();
-    assert_eq!(state(&viewer), Some(RecordState::Lost));
+    assert!(records[record].landing(violation.event).is_some());
+    assert_eq!(records[record].landing(violation.event + 1), None);
 }
 
 #[test]
 fn the_old_leader_has_another_epoch_at_the_lost_offset_until_it_truncates() {
-    let mut viewer = at_end("acks-1-loss");
-    let violation = viewer.story().broken[0].clone();
-    let Breach::AcknowledgedLost { offset, .. } = violation.how else { panic!("{violation:?}") };
-    let epoch_at = |viewer: &Viewer, node: i32| {
-        let (ends, _) = viewer.replica(0, node).unwrap();
-        let entry = ends.epochs.iter().rfind(|entry| entry.start_offset <= offset && offset < ends.log_end_offset);
-        entry.map(|entry| entry.epoch)
+    let mut session = at_end("acks-1-loss");
+    let violation = session.checks().unwrap().violations.remove(0);
+    assert_eq!(violation.kind, ViolationKind::AcknowledgedLost);
+    // On node 1 and on the current leader.
+    let epochs = |session: &Session| {
+        let scene = scene(session);
+        [1, scene.partitions[0].leader.unwrap()].map(|node| {
+            let cell = cells(replica(&scene, node)).find(|cell| cell.offset == Some(violation.a));
+            cell.map(|cell| cell.batch.unwrap().leader_epoch)
+        })
     };
-    let leader = viewer.decided(0).unwrap().leader;
-    assert_eq!(epoch_at(&viewer, 1), epoch_at(&viewer, leader), "in the end they agree again");
-    viewer.seek_event(violation.event.ordinal).unwrap();
-    assert_eq!(epoch_at(&viewer, 1), Some(0));
-    assert_ne!(epoch_at(&viewer, viewer.decided(0).unwrap().leader), Some(0));
+    let [old, new] = epochs(&session);
+    assert_eq!(old, new, "in the end they agree again");
+    session.seek_event(violation.event).unwrap();
+    let [old, new] = epochs(&session);
+    assert_eq!(old, Some(0));
+    assert_ne!(new, Some(0));
 }
 
 #[test]
 fn elections_and_isr_changes_are_listed_once_and_in_order() {
-    let viewer = at_end("acks-1-loss");
-    let decisions = &viewer.story().decisions;
+    let session = open("acks-1-loss");
+    let decisions = &session.story().unwrap().decisions;
     assert_eq!((decisions[0].leader, &decisions[0].in_sync_replicas[..]), (1, &[1, 2, 3][..]));
     assert!(decisions[0].at < 0, "the first election is during the warm-up");
     assert!(decisions.windows(2).all(|two| two[0].at <= two[1].at && two[0].event < two[1].event));
@@ -68,20 +69,20 @@ fn elections_and_isr_changes_are_listed_once_and_in_order() {
 
 #[test]
 fn switching_to_acks_all_before_the_crash_violates_no_invariant() {
-    let mut viewer = Viewer::open(experiment::find("acks-1-loss").unwrap(), None).unwrap();
-    let (client, key, value) = ("AcksLab".to_owned(), "acks".to_owned(), "all".to_owned());
-    viewer.set(steplog::experiment::Setting { client, key, value }).unwrap();
-    assert_eq!(viewer.story().broken, []);
-    viewer.switch(0).unwrap();
-    assert_eq!(viewer.story().broken.len(), 1);
+    let mut session = open("acks-1-loss");
+    apply(&mut session, reconfigure("AcksLab", "acks", "all"));
+    assert_eq!(session.checks().unwrap().violations, []);
+    session.switch_to(0).unwrap();
+    finish(&mut session);
+    assert_eq!(session.checks().unwrap().violations.len(), 1);
 }
 
 #[test]
 fn a_controller_that_is_not_in_focus_is_not_drawn() {
     let experiment = experiment::find("acks-1-loss").unwrap();
     assert!(experiment.cluster.nodes.iter().any(|node| node.id == 100) && !experiment.focus.nodes.contains(&100));
-    let viewer = Viewer::open(experiment, None).unwrap();
-    let servers = viewer.story().lanes.iter().filter(|lane| lane.client.is_none());
+    let lanes = open_experiment(experiment).timeline().unwrap().lanes;
+    let servers = lanes.iter().filter(|lane| lane.kind != LaneKind::Client);
     assert_eq!(servers.map(|lane| lane.name.as_str()).collect::<Vec<_>>(), ["1", "2", "3"]);
 }
 
@@ -89,19 +90,17 @@ fn a_controller_that_is_not_in_focus_is_not_drawn() {
 /// watermark one fetch response after the fetch that raised it (`Partition.fetchRecords` reads first).
 #[test]
 fn a_reader_can_step_through_the_chapters_high_watermark() {
-    let mut viewer = at_end("high-watermark");
-    let end = viewer.ordinal();
-    viewer.seek(0).unwrap();
+    let mut session = at_end("high-watermark");
+    let last = session.position().unwrap().event;
+    session.seek(0).unwrap();
     let mut seen = Vec::new();
-    while viewer.ordinal() < end {
-        let ends = [1, 2, 3].map(|node| {
-            let (ends, _) = viewer.replica(0, node).unwrap();
-            (ends.log_end_offset, ends.high_watermark)
-        });
+    for event in session.position().unwrap().event..last {
+        session.seek_event(event).unwrap();
+        let scene = scene(&session);
+        let ends = [1, 2, 3].map(|node| replica(&scene, node)).map(|log| (log.log_end, log.high_watermark));
         if seen.last() != Some(&ends) {
             seen.push(ends);
         }
-        viewer.seek_event(viewer.ordinal()).unwrap();
     }
     let chapter = [
         [(2, 0), (2, 0), (0, 0)],

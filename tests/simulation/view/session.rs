@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use steplog::experiment::{Lesson, Setting};
+use steplog::experiment::Lesson;
 use steplog::native::experiment;
 use steplog::view::session::{FrameOutcome, FrameView, Progress, Session, SessionError, SettingKind, setting_keys};
-use steplog::view::{ClientRole, FrameFaultKind, MarkKind, SceneOptions, Target, UserAction, Viewer};
+use steplog::view::{ClientRole, FrameFaultKind, MarkKind, SceneOptions, Target, UserAction};
 
 /// Broker 2 is paused from 50 ms to 2050 ms. Three records are sent at 100 ms, and the last step is at 600 ms.
 const LESSON: &str = r#"
@@ -46,7 +46,7 @@ pub(super) fn finish(session: &mut Session) -> Progress {
     session.work(&mut || false).unwrap()
 }
 
-fn start(lesson: Lesson) -> Session {
+pub(super) fn start(lesson: Lesson) -> Session {
     let mut session = Session::new(lesson, None, &BTreeMap::new()).unwrap();
     finish(&mut session);
     session
@@ -61,12 +61,12 @@ fn work_events(session: &mut Session, mut events: u32) -> Progress {
     session.work(should_pause).unwrap()
 }
 
-fn apply(session: &mut Session, action: UserAction) {
+pub(super) fn apply(session: &mut Session, action: UserAction) {
     session.apply(action).unwrap();
     finish(session);
 }
 
-fn final_hash(session: &mut Session) -> u64 {
+pub(super) fn final_hash(session: &mut Session) -> u64 {
     finish(session);
     session.seek_event(u64::MAX).unwrap();
     session.hash().unwrap()
@@ -76,7 +76,7 @@ fn knob(value: &str) -> UserAction {
     UserAction::Knob { name: "acks".into(), value: value.into() }
 }
 
-fn setting(target: Target, key: &str, value: &str) -> UserAction {
+pub(super) fn setting(target: Target, key: &str, value: &str) -> UserAction {
     UserAction::Setting { target, key: key.into(), value: value.into() }
 }
 
@@ -89,16 +89,16 @@ fn topic() -> Target {
 }
 
 fn reconfigure(key: &str, value: &str) -> UserAction {
-    UserAction::Reconfigure { client: "Producer".into(), key: key.into(), value: value.into() }
+    super::reconfigure("Producer", key, value)
 }
 
 /// The Produce requests with this record, up to the end of the run.
-fn produce_requests(session: &mut Session, value: &str) -> Vec<FrameView> {
+pub(super) fn produce_requests(session: &mut Session, value: &str) -> Vec<FrameView> {
     session.seek_event(u64::MAX).unwrap();
     session.sequence(0, true).unwrap().frames.into_iter().filter(|frame| frame.records == [value]).collect()
 }
 
-fn frame_fault(session: &mut Session, value: &str, fault: FrameFaultKind) -> UserAction {
+pub(super) fn frame_fault(session: &mut Session, value: &str, fault: FrameFaultKind) -> UserAction {
     UserAction::FrameFault { frame: produce_requests(session, value)[0].name.clone().unwrap(), fault, span_us: 0 }
 }
 
@@ -210,7 +210,7 @@ fn a_setting_that_keeps_the_cluster_from_starting_is_undone() {
 }
 
 #[test]
-fn actions_during_a_run_give_the_viewers_trace_and_survive_links_and_switches() {
+fn actions_give_the_trace_of_an_edited_experiment_and_survive_links_and_switches() {
     let mut session = start(lesson());
     apply(&mut session, setting(topic(), "retention.ms", "5000000"));
     apply(&mut session, setting(Target::Brokers, "num.partitions", "2"));
@@ -240,12 +240,12 @@ fn actions_during_a_run_give_the_viewers_trace_and_survive_links_and_switches() 
     for node in &mut experiment.cluster.nodes {
         node.config.insert("num.partitions".into(), "2".into());
     }
-    let mut viewer = Viewer::open(experiment, None).unwrap();
-    assert_eq!(viewer.apply_link(&link[2..3]), 1);
-    viewer.seek(105_000).unwrap();
-    viewer.set(Setting { client: "Producer".into(), key: "linger.ms".into(), value: "50".into() }).unwrap();
-    viewer.seek(i64::MAX).unwrap();
-    assert_eq!(viewer.lab().world().trace_hash().value(), hash);
+    let mut edited = start(experiment.into());
+    edited.open_link(&link[2..3]).unwrap();
+    assert!(finish(&mut edited).unapplied.is_empty());
+    edited.seek(105_000).unwrap();
+    apply(&mut edited, reconfigure("linger.ms", "50"));
+    assert_eq!(final_hash(&mut edited), hash);
 }
 
 #[test]

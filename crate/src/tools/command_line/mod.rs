@@ -1,10 +1,10 @@
 //! The commands of the page's console, in the spellings that tutorials print.
 
 mod launch;
-mod single;
 
 pub(crate) use self::launch::{DUMP_LOG, Launch};
-pub use self::single::{CommandLine, Program, parse};
+#[doc(hidden)]
+pub use crate::compat::command_line::{CommandLine, Program, parse};
 pub(super) use crate::sh::base_name;
 
 use super::ToolKind;

@@ -18,17 +18,15 @@
 mod control;
 mod version_1;
 
-pub(super) use version_1::Translation;
+pub(crate) use version_1::Translation;
 
 use std::fmt;
 
-use super::Viewer;
 use super::action::{Entry, FrameFaultKind, Target, TimePosition, UserAction};
-use super::run::Placement;
 use crate::experiment::{Experiment, Setting};
 
-/// A link is limited to this many of the actions that each compute a whole run: settings, and any in a [`Viewer`].
-pub(super) const ACTIONS_MAX: usize = 100;
+/// A link is limited to this many of the actions that each compute a whole run, such as settings.
+pub(crate) const ACTIONS_MAX: usize = 100;
 
 impl fmt::Display for Entry {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -52,7 +50,7 @@ impl fmt::Display for Entry {
 
 impl Entry {
     /// `None` if the text is malformed, or names a client or topic that the experiment does not have.
-    pub(super) fn parse(text: &str, experiment: &Experiment) -> Option<Entry> {
+    pub(crate) fn parse(text: &str, experiment: &Experiment) -> Option<Entry> {
         let (kind, rest) = text.split_once('.')?;
         let setting = |target, text| {
             let (key, value) = assignment(text)?;
@@ -111,47 +109,4 @@ fn strip_name<'a>(text: &'a str, names: &mut dyn Iterator<Item = &String>) -> Op
 fn client_setting(text: &str, experiment: &Experiment) -> Option<Setting> {
     let (client, rest) = strip_name(text, &mut experiment.clients.iter().map(|client| &client.name))?;
     assignment(rest).map(|(key, value)| Setting { client, key, value })
-}
-
-impl Viewer {
-    /// The actions that led to the current branch, as a share link holds them.
-    pub fn link_actions(&self) -> Vec<String> {
-        let settings = self.initial_settings().into_iter().map(UserAction::client_setting).map(Entry::from_start);
-        settings.chain(self.run().entries()).map(|entry| entry.to_string()).collect()
-    }
-
-    /// Applies the actions of a share link in order, at most 100, and returns how many were applied. It stops at the
-    /// first that is malformed or has no counterpart in this run, because later ones depend on it. Knobs, topic settings,
-    /// broker settings and direct control need a [`super::session::Session`].
-    pub fn apply_link(&mut self, actions: &[String]) -> usize {
-        actions.iter().take(ACTIONS_MAX).map_while(|action| self.apply_action(action)).count()
-    }
-
-    /// As [`Viewer::apply_link`], for a link of release 0.1.0 on a newly opened viewer. `hash` is the link's experiment
-    /// hash, and `table` the experiment's translation table, or empty if it has none.
-    pub fn apply_version_1_link(&mut self, table: &str, hash: &str, actions: &[String]) -> usize {
-        let mut translation = Translation::new(table, hash, actions, self.experiment(), self.lab().seed());
-        let placements = loop {
-            if let Some(placements) = translation.advance() {
-                break placements;
-            }
-        };
-        placements.iter().take(ACTIONS_MAX).map_while(|placement| self.place(placement)).count()
-    }
-
-    fn apply_action(&mut self, text: &str) -> Option<()> {
-        let entry = Entry::parse(text, self.experiment())?;
-        match entry.action {
-            UserAction::Setting { target: Target::Client { name }, key, value } => {
-                self.rerun_with(Setting { client: name, key, value }).ok()
-            }
-            UserAction::Control(_) => None,
-            _ => self.place(&Placement::Named(entry)),
-        }
-    }
-
-    fn place(&mut self, placement: &Placement) -> Option<()> {
-        let intervention = self.run_mut().locate(placement)?;
-        self.fork(intervention).ok()
-    }
 }

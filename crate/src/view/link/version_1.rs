@@ -85,7 +85,7 @@ fn parse_action(text: &str, experiment: &Experiment) -> Option<Placement> {
 }
 
 /// Turns a version 1 link into placements, one event of the verifying run at a time.
-pub(in crate::view) struct Translation {
+pub(crate) struct Translation {
     /// The link's actions by ordinal.
     placements: Vec<Placement>,
     /// The link's.

@@ -8,7 +8,7 @@ use crate::view::action::{Entry, FrameFaultKind, TimePosition, UserAction};
 
 /// An action in terms of one run.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(in crate::view) enum Intervention {
+pub(crate) enum Intervention {
     Reconfigure(Setting),
     FrameFault(WriteId, FrameAction),
     Control(Control),
@@ -16,7 +16,7 @@ pub(in crate::view) enum Intervention {
 
 /// An action that is to be replayed.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(in crate::view) enum Placement {
+pub(crate) enum Placement {
     Named(Entry),
     /// From a version 1 link: when this many events have happened.
     AtOrdinal(u64, Intervention),

@@ -4,9 +4,12 @@
 //! Sizes are estimated from the events and the disks, so that every build discards and stops at the same event.
 
 use super::Run;
-use crate::sim::{Event, KEYFRAME_EVERY};
+use crate::sim::Event;
 use crate::view::observer::history::History;
 use crate::view::story::{StoryBuilder, StoryCheckpoint};
+
+/// The fewest events between two keyframes. They replay in well under a millisecond.
+const KEYFRAME_EVERY: u64 = 256;
 
 /// The most events between two checkpoints of a live run, which has a keyframe at each and no others.
 const CHECKPOINT_EVERY: u64 = 8 * KEYFRAME_EVERY;
@@ -151,7 +154,7 @@ impl Run {
     }
 
     /// The history before the events that a seek can reach; before the warm-up, unless a live run has discarded it.
-    pub fn oldest_history(&self) -> &History {
+    pub(in crate::view) fn oldest_history(&self) -> &History {
         &self.checkpoints[0].history
     }
 

@@ -106,7 +106,7 @@ fn timed_write(story: &Story, name: &str) -> Option<WriteId> {
 
 impl Run {
     /// Names the frames that the story has gained, unless it has discarded any.
-    pub(super) fn update_names(&self) {
+    pub(crate) fn update_names(&self) {
         if self.recording.first_stored() == 0 && self.story().frame(0).is_some() {
             self.names.borrow_mut().update(self.story(), &self.recording);
         }

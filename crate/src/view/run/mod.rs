@@ -10,7 +10,7 @@ mod frame_names;
 mod recording;
 mod samples;
 
-pub(super) use actions::{Intervention, Placement};
+pub(crate) use actions::{Intervention, Placement};
 pub(super) use recording::{Processing, Recording};
 pub(super) use samples::Sample;
 
@@ -34,7 +34,7 @@ use crate::sim::{Event, ReplayDiverged, Replayable};
 const HORIZON_US_MAX: i64 = 365 * 24 * 3_600_000_000;
 
 /// Simulates the cluster's startup, up to t = 0.
-pub(super) struct WarmUp {
+pub(crate) struct WarmUp {
     lab: Lab,
     events: Vec<Event>,
 }
@@ -78,11 +78,11 @@ impl WarmUp {
 }
 
 #[derive(Clone)]
-pub(super) struct Run {
+pub(crate) struct Run {
     recording: Recording,
     /// t = 0.
     begun: Instant,
-    builder: StoryBuilder,
+    pub(crate) builder: StoryBuilder,
     /// Of the same events as the story.
     history: History,
     /// Computed on demand. Unused while the position is the end of the story.
@@ -136,13 +136,6 @@ impl Run {
             self.samples.update(self.recording.frontier(), &self.history);
         }
         has_advanced
-    }
-
-    /// Computes the run to its end, and sorts the story's frames.
-    pub fn complete(&mut self) {
-        while self.advance() {}
-        self.update_names();
-        self.builder.story.sort_frames();
     }
 
     /// Makes the run live, and sets how far [`Run::advance`] computes it.

@@ -14,7 +14,7 @@ const CHECK_EVERY: u64 = 32;
 
 /// The records that a program processed during an event. Processing has no event of its own.
 #[derive(Debug, Clone)]
-pub(in crate::view) struct Processing {
+pub(crate) struct Processing {
     pub event: u64,
     pub client: usize,
     pub group: Option<String>,
@@ -341,5 +341,32 @@ impl RecordedAction {
 impl Events for Recording {
     fn get(&self, id: EventId) -> Option<&Event> {
         self.event(id.ordinal)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::experiment::reader::read_default;
+
+    const EXPERIMENT: &str = r#"
+        title = { en = "t", zh = "t" }
+        about = { en = "a", zh = "a" }
+        cluster.node = [{ id = 1, roles = ["broker", "controller"] }]
+        topic = [{ name = "t", assignment = [[1]] }]
+        client = [{ name = "p", kind = "producer", program = "flush" }]
+    "#;
+
+    #[test]
+    fn a_replay_that_differs_from_the_first_run_is_an_error() {
+        let mut lab = Lab::new(read_default("t", "t.toml", EXPERIMENT, None).unwrap().into(), None).unwrap();
+        let mut events: Vec<Event> = Vec::new();
+        lab.warm_up(&mut events).unwrap();
+        let mut recording = Recording::new(lab, events);
+        while recording.checks.len() < 2 && recording.compute_until(Instant(u64::MAX), usize::MAX) {}
+        recording.checks[0].1 ^= 1;
+        let ordinal = recording.checks[0].0;
+        assert_eq!(recording.seek_ordinal(ordinal - 1), Ok(()));
+        assert_eq!(recording.seek_ordinal(ordinal), Err(ReplayDiverged { branch: 0, ordinal }));
     }
 }

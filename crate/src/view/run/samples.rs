@@ -55,7 +55,7 @@ impl Samples {
 
 impl Run {
     /// The last sample at or before `us`, or else the oldest.
-    pub fn sample(&self, us: i64) -> Option<&Sample> {
+    pub(in crate::view) fn sample(&self, us: i64) -> Option<&Sample> {
         let samples = &self.samples.0;
         samples.get(samples.partition_point(|sample| sample.us <= us).saturating_sub(1))
     }

@@ -12,7 +12,7 @@ use super::narration::format_value;
 use super::observer::Observer;
 use super::observer::consumption::Consumed;
 use super::observer::history::{OlderRecords, client_of, node_of};
-use super::{Snapshot, Viewer, state};
+use super::{Snapshot, state};
 use crate::config::broker_key;
 use crate::experiment::expression::{Expr, Value};
 use crate::experiment::{ClientKind, Presentation, Role, Text};
@@ -25,18 +25,6 @@ const HEARTBEAT_DELAY_MAX: Duration = Duration::from_ms(500);
 
 /// Whether a topic is drawn.
 type TopicFilter<'a> = &'a dyn Fn(&str) -> bool;
-
-impl Viewer {
-    /// The scene at the position.
-    pub fn scene(&self, presentation: &Presentation, options: &SceneOptions) -> Scene {
-        self.snapshot().scene(presentation, options)
-    }
-
-    /// The value at the position of an expression read by [`crate::experiment::expression::observation`].
-    pub fn evaluate(&self, expression: &Expr) -> Option<Value> {
-        expression.evaluate(&Observer::new(self.snapshot()))
-    }
-}
 
 impl Snapshot<'_> {
     pub fn scene(&self, presentation: &Presentation, options: &SceneOptions) -> Scene {
@@ -69,6 +57,10 @@ impl Snapshot<'_> {
 
     pub fn outcome(&self, presentation: &Presentation) -> Outcome {
         Observer::new(*self).outcome(presentation)
+    }
+
+    pub fn evaluate(&self, expression: &Expr) -> Option<Value> {
+        expression.evaluate(&Observer::new(*self))
     }
 }
 

@@ -39,9 +39,11 @@ use self::journal::Journal;
 use self::replay::Replay;
 use super::link::Translation;
 use super::run::Run;
-use super::{Inspected, Scene, SceneOptions, Shot, StepKind, storyboard};
-use crate::experiment::{Lesson, Variant};
+use super::{Inspected, Scene, SceneOptions, Shot, StepKind, Story, storyboard};
+use crate::experiment::expression::{Expr, Value};
+use crate::experiment::{Lab, Lesson, Variant};
 use crate::ordered::BTreeMap;
+use crate::sim::Event;
 
 pub struct Session {
     lesson: Lesson,
@@ -240,5 +242,29 @@ impl Session {
     /// The trace hash of the events up to the position.
     pub fn hash(&self) -> Result<u64, SessionError> {
         Ok(self.run()?.lab().world().trace_hash().value())
+    }
+}
+
+/// For tests.
+#[doc(hidden)]
+impl Session {
+    /// The rows of all computed events.
+    pub fn story(&self) -> Result<&Story, SessionError> {
+        Ok(self.run()?.story())
+    }
+
+    /// The state at the position.
+    pub fn lab(&self) -> Result<&Lab, SessionError> {
+        Ok(self.run()?.lab())
+    }
+
+    /// `None` if it has not been computed, or has been discarded.
+    pub fn event(&self, ordinal: u64) -> Option<&Event> {
+        self.run().ok()?.event(ordinal)
+    }
+
+    /// The value of a narration expression at the position.
+    pub fn evaluate(&self, expression: &Expr) -> Result<Option<Value>, SessionError> {
+        Ok(self.run()?.snapshot().evaluate(expression))
     }
 }

@@ -60,7 +60,7 @@ pub struct OffsetView {
 }
 
 /// Sorted by id.
-pub(in crate::view) fn groups(lab: &Lab) -> Vec<GroupView> {
+pub(crate) fn groups(lab: &Lab) -> Vec<GroupView> {
     let snapshots = servers(lab).flat_map(|(node, server)| server.groups().into_iter().map(move |group| (node, group)));
     let mut groups: Vec<_> = snapshots.filter_map(|(node, snapshot)| group(lab, node, snapshot)).collect();
     groups.sort_by(|a, b| a.id.cmp(&b.id));

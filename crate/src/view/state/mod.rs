@@ -1,41 +1,27 @@
-//! The state of groups, transactions and applications at the viewer's position.
+//! The state of a lab's groups, transactions, logs and database.
 
-mod applications;
+mod database;
 mod groups;
 mod segments;
 mod transactions;
 
-pub use applications::{ApplicationView, ProcessedView, RowView};
-pub(super) use applications::{database, uncommitted_rows};
-pub(super) use groups::groups;
+pub use database::RowView;
+pub(crate) use database::{database, uncommitted_rows};
+pub(crate) use groups::groups;
 pub use groups::{GroupView, MemberView, OffsetView};
-pub(super) use segments::{batches_from, segments};
-pub(super) use transactions::{MARKER_BYTES, marker_at, transactions};
-pub use transactions::{MarkerView, TransactionView, TransactionalLogView};
+pub(crate) use segments::{batches_from, segments};
+pub(super) use transactions::{MARKER_BYTES, marker_at};
+pub use transactions::{MarkerView, TransactionView};
+pub(crate) use transactions::{marker, transactions};
 
 use serde::Serialize;
 
-use super::Viewer;
 use crate::broker::{PartitionEnds, Server};
 use crate::config::BrokerKey;
 use crate::coordinator::partition_for;
 use crate::disk::MemoryDisk;
 use crate::experiment::Lab;
 use crate::sim::ProcessState;
-
-/// See [`Viewer::state`].
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
-pub struct StateView {
-    pub groups: Vec<GroupView>,
-    pub transactions: Vec<TransactionView>,
-    /// Parallel to the story's partitions. `None` without a leader, or before the first transactional write.
-    pub logs: Vec<Option<TransactionalLogView>>,
-    /// Parallel to the experiment's programs.
-    pub applications: Vec<ApplicationView>,
-    /// The committed rows of the programs' database, by table.
-    pub database: Vec<RowView>,
-}
 
 /// The broker that coordinates a group or a transactional id.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
@@ -68,17 +54,4 @@ fn coordinator(lab: &Lab, node: i32, id: &str, topic: &str, partitions: BrokerKe
     let partition = partition_for(id, lab.world().machine(process)?.as_server()?.config().get(partitions));
     let running = lab.world().state(process) == ProcessState::Running;
     (latest_leader(lab, topic, partition)?.0 == node).then_some(CoordinatorView { node, partition, running })
-}
-
-impl Viewer {
-    /// Groups, transactions and application state at the position.
-    pub fn state(&self) -> StateView {
-        StateView {
-            groups: groups::groups(self.lab()),
-            transactions: transactions::transactions(self.lab()),
-            logs: (0..self.story().partitions.len()).map(|partition| transactions::log(self, partition)).collect(),
-            applications: applications::applications(self.lab()),
-            database: applications::database(self.lab()),
-        }
-    }
 }

@@ -12,7 +12,7 @@ const INDEX_INTERVAL_BYTES: u64 = 4_096;
 const INDEX_ENTRY_BYTES: usize = 8;
 
 /// A `.log` file.
-pub(in crate::view) struct Segment<'a> {
+pub(crate) struct Segment<'a> {
     pub base_offset: i64,
     disk: &'a MemoryDisk,
     path: &'a str,
@@ -20,7 +20,7 @@ pub(in crate::view) struct Segment<'a> {
 }
 
 /// In offset order.
-pub(in crate::view) fn segments<'a>(server: &'a Server<MemoryDisk>, topic: &str, partition: i32) -> Vec<Segment<'a>> {
+pub(crate) fn segments<'a>(server: &'a Server<MemoryDisk>, topic: &str, partition: i32) -> Vec<Segment<'a>> {
     let (name, disk) = (log_directory_name(topic, partition), server.disk());
     let in_other_log_dirs = server.config().log_dirs.iter().map(|log_dir| format!("{log_dir}/{name}"));
     let mut directories = std::iter::once(name.clone()).chain(in_other_log_dirs);
@@ -33,7 +33,7 @@ pub(in crate::view) fn segments<'a>(server: &'a Server<MemoryDisk>, topic: &str,
 }
 
 /// The batches from `offset` on, after some earlier ones. The last batch of the segment of `offset` is always included.
-pub(in crate::view) fn batches_from(segments: &[Segment<'_>], offset: i64) -> impl Iterator<Item = Batch<Bytes>> {
+pub(crate) fn batches_from(segments: &[Segment<'_>], offset: i64) -> impl Iterator<Item = Batch<Bytes>> {
     let first = segments.partition_point(|segment| segment.base_offset <= offset).saturating_sub(1);
     segments[first..].iter().flat_map(move |segment| segment.batches_from(offset))
 }

@@ -1,16 +1,13 @@
-//! Transactions: the coordinator's state, and the markers, aborted records and last stable offset of each partition.
+//! Transactions: the coordinator's state, and the markers in the logs.
 
 use bytes::Bytes;
 use serde::Serialize;
 
 use super::{CoordinatorView, batches_from, coordinator, segments, servers};
-use crate::broker::Server;
 use crate::config::broker_key;
-use crate::disk::MemoryDisk;
 use crate::experiment::Lab;
 use crate::node::TopicPartition;
 use crate::record::{Batch, EndTransactionMarker};
-use crate::view::{ShownPartition, Viewer};
 
 /// The size of a transaction marker: a batch header of 61 bytes and a control record of 17.
 pub(in crate::view) const MARKER_BYTES: u32 = 78;
@@ -32,20 +29,6 @@ pub struct TransactionView {
     pub partitions: Vec<TopicPartition>,
 }
 
-/// The transactions in the log of a partition's leader.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-#[serde(rename_all = "camelCase")]
-#[non_exhaustive]
-pub struct TransactionalLogView {
-    /// The first offset that a `read_committed` consumer cannot read.
-    pub last_stable_offset: i64,
-    pub markers: Vec<MarkerView>,
-    /// The offsets of aborted records.
-    pub aborted: Vec<i64>,
-    /// The offsets of records whose transaction has no marker yet.
-    pub open: Vec<i64>,
-}
-
 /// A COMMIT or ABORT control record.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
@@ -59,7 +42,7 @@ pub struct MarkerView {
 }
 
 /// Sorted by id.
-pub(in crate::view) fn transactions(lab: &Lab) -> Vec<TransactionView> {
+pub(crate) fn transactions(lab: &Lab) -> Vec<TransactionView> {
     let partitions = broker_key!("transaction.state.log.num.partitions" as i32);
     let mut views = Vec::new();
     for (node, server) in servers(lab) {
@@ -79,28 +62,6 @@ pub(in crate::view) fn transactions(lab: &Lab) -> Vec<TransactionView> {
     views
 }
 
-pub(super) fn log(viewer: &Viewer, partition: usize) -> Option<TransactionalLogView> {
-    let shown = viewer.story().partitions.get(partition)?;
-    let server = viewer.lab().world().machine(viewer.leader(partition)?.1)?.as_server()?;
-    let batches = transactional_batches(server, shown);
-    if batches.is_empty() {
-        return None;
-    }
-    let markers: Vec<_> = batches.iter().filter_map(marker).collect();
-    let (mut aborted, mut open) = (Vec::new(), Vec::new());
-    for batch in batches.iter().filter(|batch| !batch.is_control_batch()) {
-        let offsets = batch.base_offset()..batch.next_offset();
-        let later = &markers[markers.partition_point(|marker| marker.offset < offsets.end)..];
-        match later.iter().find(|marker| marker.producer_id == batch.producer_id()) {
-            Some(marker) if marker.committed => {}
-            Some(_) => aborted.extend(offsets),
-            None => open.extend(offsets),
-        }
-    }
-    let last_stable_offset = server.partition_transactions(&shown.topic, shown.partition)?.last_stable_offset;
-    Some(TransactionalLogView { last_stable_offset, markers, aborted, open })
-}
-
 /// The marker that the leader of this epoch wrote at an offset, from any replica that has it.
 pub(in crate::view) fn marker_at(
     lab: &Lab,
@@ -116,7 +77,8 @@ pub(in crate::view) fn marker_at(
     })
 }
 
-fn marker(batch: &Batch<Bytes>) -> Option<MarkerView> {
+/// `None` unless it is a control batch with a marker.
+pub(crate) fn marker(batch: &Batch<Bytes>) -> Option<MarkerView> {
     Some(MarkerView {
         committed: batch.is_control_batch().then(|| EndTransactionMarker::of(batch))??.committed,
         offset: batch.base_offset(),
@@ -124,9 +86,4 @@ fn marker(batch: &Batch<Bytes>) -> Option<MarkerView> {
         producer_epoch: batch.producer_epoch(),
         leader_epoch: batch.partition_leader_epoch(),
     })
-}
-
-/// In offset order.
-fn transactional_batches(server: &Server<MemoryDisk>, partition: &ShownPartition) -> Vec<Batch<Bytes>> {
-    batches_from(&segments(server, &partition.topic, partition.partition), 0).filter(Batch::is_transactional).collect()
 }

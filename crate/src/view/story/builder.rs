@@ -18,8 +18,8 @@ use crate::view::run::Processing;
 const VIOLATIONS_MAX: usize = 1_000;
 
 #[derive(Clone)]
-pub(in crate::view) struct StoryBuilder {
-    pub(in crate::view) story: Story,
+pub(crate) struct StoryBuilder {
+    pub(crate) story: Story,
     /// A live run shows every user topic and added node, whatever the experiment's focus.
     pub(in crate::view) is_live: bool,
     pub(super) experiment: Arc<Experiment>,
@@ -48,7 +48,7 @@ pub(in crate::view) struct StoryBuilder {
 
 impl StoryBuilder {
     /// An empty story of the run whose t = 0 is `begun`.
-    pub(in crate::view) fn new(lab: &Lab, begun: Instant) -> StoryBuilder {
+    pub(crate) fn new(lab: &Lab, begun: Instant) -> StoryBuilder {
         let mut builder = StoryBuilder {
             story: Story::default(),
             experiment: lab.experiment().clone(),
@@ -73,13 +73,7 @@ impl StoryBuilder {
     }
 
     /// Adds the next event. `lab` is at or after it, and `events` has the earlier ones.
-    pub(in crate::view) fn observe(
-        &mut self,
-        event: &Event,
-        lab: &Lab,
-        events: &dyn Events,
-        processing: &[Processing],
-    ) {
+    pub(crate) fn observe(&mut self, event: &Event, lab: &Lab, events: &dyn Events, processing: &[Processing]) {
         let (ordinal, at) = (event.id.ordinal, self.at(event));
         if self.story.events.end == 0 {
             (self.story.events.start, self.story.start) = (ordinal, at.min(0));

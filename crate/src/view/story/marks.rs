@@ -107,7 +107,7 @@ pub enum MarkKind {
 
 impl MarkKind {
     /// Whether it is a key event, at which stepping by moments stops. Frequent, routine events are not.
-    pub(in crate::view) const fn is_moment(self) -> bool {
+    pub(crate) const fn is_moment(self) -> bool {
         use MarkKind::{
             Appended, BatchRetried, ConnectionFailed, Disconnected, HighWatermark, Ok, ProducerIdAssigned, SendCalled,
             TopicCreated,

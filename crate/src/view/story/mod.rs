@@ -16,21 +16,20 @@ mod records;
 mod steps;
 mod topology;
 
-pub(super) use builder::StoryBuilder;
+pub(crate) use builder::StoryBuilder;
 pub(super) use checkpoint::StoryCheckpoint;
 pub(super) use frames::{DELIVERED, IN_FLIGHT, sent_bytes};
 pub use frames::{FrameKind, FrameRow, FrameSource};
 pub use marks::{Mark, MarkKind};
-pub use records::{Landing, RecordState, RecordStory};
+pub use records::{Landing, RecordStory};
 pub use steps::StepKind;
 
 use std::collections::BinaryHeap;
 use std::ops::Range;
 
-use crate::experiment::Lab;
-use crate::node::{EventId, Instant};
+use crate::node::Instant;
 use crate::ordered::BTreeMap;
-use crate::sim::{Broken, Cause, Event, Events, ProcessId, WriteId};
+use crate::sim::{Broken, Cause, ProcessId, WriteId};
 
 /// One participant of the diagram.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -83,7 +82,7 @@ pub struct LineChange {
 pub struct Story {
     pub lanes: Vec<Lane>,
     pub partitions: Vec<ShownPartition>,
-    /// By the instant of sending. While a story is being built, in the order in which they became known.
+    /// In the order in which they became known. `Viewer` and `Story::tell` sort them by the instant of sending.
     pub frames: Vec<FrameRow>,
     /// By event.
     pub marks: Vec<Mark>,
@@ -105,7 +104,7 @@ pub struct Story {
     /// The ordinals of its events.
     events: Range<u64>,
     /// The frame id of each write, sorted by write.
-    writes: Vec<(Cause, usize)>,
+    pub(crate) writes: Vec<(Cause, usize)>,
     /// Mark ids and indices into `partitions`, for the marks that are about a log. Sorted.
     mark_partitions: Vec<(usize, usize)>,
     /// Parallel to `lanes`: when each was added, or 0.
@@ -129,27 +128,7 @@ pub fn since(begun: Instant, at: Instant) -> i64 {
     at.0 as i64 - begun.0 as i64
 }
 
-/// Events in the order of their ordinals.
-struct EventList<'a>(&'a [&'a Event]);
-
-impl Events for EventList<'_> {
-    fn get(&self, id: EventId) -> Option<&Event> {
-        self.0.get(self.0.binary_search_by_key(&id.ordinal, |event| event.id.ordinal).ok()?).copied()
-    }
-}
-
 impl Story {
-    /// The story of these events, which are consecutive. `lab` may be at any position in their run; transaction markers
-    /// that it has not written yet appear as ordinary appends.
-    pub fn tell(lab: &Lab, begun: Instant, events: &[&Event]) -> Story {
-        let mut builder = StoryBuilder::new(lab, begun);
-        for event in events {
-            builder.observe(event, lab, &EventList(events), &[]);
-        }
-        builder.story.sort_frames();
-        builder.story
-    }
-
     /// How many events of the run it covers.
     pub(super) fn next_ordinal(&self) -> u64 {
         self.events.end
@@ -206,24 +185,11 @@ impl Story {
     }
 
     /// Sorts frame ids by the instant of sending.
-    pub(super) fn in_sending_order(&self, frames: Vec<usize>) -> Vec<usize> {
+    pub(crate) fn in_sending_order(&self, frames: Vec<usize>) -> Vec<usize> {
         let key = |id: usize| self.frame(id).map(|frame| (frame.sent, frame.event, frame.end, id));
         // A heap compiles to a fifth of the code of a sort.
         let keys: BinaryHeap<_> = frames.into_iter().filter_map(key).collect();
         keys.into_sorted_vec().into_iter().map(|(.., index)| index).collect()
-    }
-
-    /// Renumbers the frames by the instant of sending. No event may be added afterwards.
-    pub(super) fn sort_frames(&mut self) {
-        let order = self.in_sending_order((0..self.frames.len()).collect());
-        let mut moved_to = vec![0; order.len()];
-        for (new, old) in order.iter().enumerate() {
-            moved_to[*old] = new;
-        }
-        self.frames = order.iter().map(|old| self.frames[*old]).collect();
-        for (_, index) in &mut self.writes {
-            *index = moved_to[*index];
-        }
     }
 
     /// Distinct instants at which something is drawn, ascending.
@@ -249,13 +215,8 @@ impl Story {
         beats
     }
 
-    /// The instants of a lane's first and last activity.
-    pub fn span(&self, lane: usize, fold: bool) -> Option<(i64, i64)> {
-        self.spans().get(lane)?[usize::from(fold)]
-    }
-
     /// By lane: its span with background traffic, and without.
-    pub(super) fn spans(&self) -> Vec<[Option<(i64, i64)>; 2]> {
+    pub(crate) fn spans(&self) -> Vec<[Option<(i64, i64)>; 2]> {
         let mut spans = vec![[None; 2]; self.lanes.len()];
         let mut extend = |lane: usize, from: i64, to: i64, background: bool| {
             for span in &mut spans[lane][..if background { 1 } else { 2 }] {
@@ -273,12 +234,6 @@ impl Story {
         spans
     }
 
-    /// The instants of key events, such as faults, ascending.
-    pub fn moments(&self) -> Vec<i64> {
-        let moments = self.marks.iter().filter(|mark| mark.kind.is_moment() && !mark.background);
-        moments.map(|mark| mark.at).collect()
-    }
-
     /// The id of the frame that an effect sent.
     pub fn frame_written(&self, write: Cause) -> Option<usize> {
         let at = self.writes.binary_search_by_key(&write, |(write, _)| *write).ok()?;
@@ -292,7 +247,7 @@ impl Story {
     }
 
     /// The text that a mark refers to, if it has one.
-    pub(super) fn text_of(&self, mark: &Mark) -> Option<&str> {
+    pub(crate) fn text_of(&self, mark: &Mark) -> Option<&str> {
         self.string(mark.text_id()?)
     }
 

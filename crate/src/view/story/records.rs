@@ -41,54 +41,11 @@ pub struct RecordStory {
     pub carried_by: Vec<usize>,
 }
 
-/// A record's state at a position.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum RecordState {
-    Pending = 0,
-    OkOnTheWay = 1,
-    InLog = 2,
-    OkInLog = 3,
-    Lost = 4,
-    Failed = 5,
-    FailedButInLog = 6,
-}
-
 impl RecordStory {
-    /// Its state when `ordinal` events have happened; `None` before it was sent.
-    pub fn state(&self, ordinal: u64) -> Option<RecordState> {
-        let happened = |event: u64| event < ordinal;
-        if !happened(self.sent) {
-            return None;
-        }
-        let in_log = self.landing(ordinal).is_some();
-        let ok = self.ok.is_some_and(|(event, _)| happened(event));
-        let failed = self.failed.is_some_and(|(event, _)| happened(event));
-        let lost = self.lost.filter(|_| self.landings.is_empty()).is_some_and(happened) || self.gone(ordinal).is_some();
-        Some(match (ok, failed, in_log) {
-            (_, true, true) => RecordState::FailedButInLog,
-            (_, true, false) => RecordState::Failed,
-            (true, _, true) => RecordState::OkInLog,
-            (true, _, false) if lost => RecordState::Lost,
-            (true, _, false) => RecordState::OkOnTheWay,
-            (false, _, true) => RecordState::InLog,
-            (false, _, false) => RecordState::Pending,
-        })
-    }
-
     /// Its first copy in the leader's log when `ordinal` events have happened.
     pub fn landing(&self, ordinal: u64) -> Option<&Landing> {
         let is_there = |landing: &&Landing| landing.event < ordinal && landing.gone.is_none_or(|gone| gone >= ordinal);
         self.landings.iter().find(is_there)
-    }
-
-    /// Its first copy that an election has lost by then.
-    pub(in crate::view) fn gone(&self, ordinal: u64) -> Option<&Landing> {
-        self.landings.iter().find(|landing| landing.gone.is_some_and(|gone| gone < ordinal))
-    }
-
-    /// Its offset when `ordinal` events have happened; −1 while it is in no log.
-    pub fn offset(&self, ordinal: u64) -> i64 {
-        self.landing(ordinal).map_or(-1, |landing| landing.offset)
     }
 }
 

@@ -1,8 +1,8 @@
-//! The released interface for programs that run tools themselves: one command, without variables or files.
+//! For programs that run tools themselves: parses one command, without variables or files.
 
-use super::{DUMP_LOG, DockerVerb, Launch};
 use crate::sh::{self, Command, Operation, SyntaxError, Word};
 use crate::tools::ToolKind;
+use crate::tools::command_line::{DUMP_LOG, DockerVerb, Launch};
 
 const ONE_COMMAND: &str = "expected one command without redirections; only `echo` and `printf` can feed a tool";
 
@@ -40,6 +40,23 @@ pub enum Program {
         names: Vec<String>,
     },
     DockerPs,
+}
+
+impl ToolKind {
+    /// The tools of the first release that had any. Its length is part of its type, so it cannot grow.
+    #[doc(hidden)]
+    pub const ALL: [ToolKind; 10] = [
+        ToolKind::Topics,
+        ToolKind::ConsoleProducer,
+        ToolKind::ConsoleConsumer,
+        ToolKind::ConsumerGroups,
+        ToolKind::Configs,
+        ToolKind::GetOffsets,
+        ToolKind::Transactions,
+        ToolKind::LeaderElection,
+        ToolKind::DeleteRecords,
+        ToolKind::MetadataQuorum,
+    ];
 }
 
 /// Parses one command. Continued lines are joined with `\n`. The error is a message for the user.

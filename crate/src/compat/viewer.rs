@@ -1,57 +1,32 @@
 //! Whole runs of an experiment, one for each branch, and one position in them.
 //!
-//! Every method that starts a run or acts on one computes it to its end. [`super::session`] does the same in slices.
+//! Every method that starts a run or acts on one computes it to its end. A `Session` does the same in slices.
 
-use super::run::{Intervention, Run, WarmUp};
-use super::story::{RecordStory, StepKind, Story};
-use super::{Difference, FrameRow, Inspected, RecordState, Snapshot, WhyLink};
+use super::difference::Difference;
+use super::story::RecordState;
 use crate::broker::PartitionEnds;
-use crate::controller::PartitionRegistration;
-use crate::experiment::{BadConfig, Experiment, Lab, Report, RunMode, Setting, WarmUpError};
+use crate::experiment::expression::{Expr, Value};
+use crate::experiment::{BadConfig, Experiment, Lab, Presentation, Report, RunMode, Setting};
+use crate::metadata::PartitionRegistration;
 use crate::sim::{FrameAction, ProcessId, ReplayDiverged, WriteId};
+use crate::view::run::{Intervention, Run, WarmUp};
+use crate::view::{FrameRow, Inspected, RecordStory, Scene, SceneOptions, StepKind, Story, Unplayable, WhyLink};
 
-/// Why an experiment cannot be opened, or a position not be reached.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Unplayable {
-    Config(BadConfig),
-    Cold(WarmUpError),
-    /// A defect of the engine.
-    Astray(ReplayDiverged),
-}
-
-impl std::fmt::Display for Unplayable {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        match self {
-            Unplayable::Config(error) => error.fmt(f),
-            Unplayable::Cold(error) => error.fmt(f),
-            Unplayable::Astray(error) => error.fmt(f),
-        }
-    }
-}
-
-impl std::error::Error for Unplayable {}
-
-impl From<ReplayDiverged> for Unplayable {
-    fn from(astray: ReplayDiverged) -> Unplayable {
-        Unplayable::Astray(astray)
-    }
-}
-
-/// One course of the run.
+/// One branch of the run.
 pub struct BranchShown {
-    /// Which one it left; none for the first.
+    /// `None` for the first branch.
     pub parent: Option<u32>,
-    /// What the reader did that began it.
+    /// The action that created it.
     pub acted: Option<Acted>,
-    /// Where it first differs from the one that it left.
+    /// Where it first differs from its parent.
     pub differs: Option<Difference>,
-    /// How it ends.
+    /// The report at its end.
     pub ends: Option<Report>,
-    /// What becomes of each record.
+    /// The final state of each record.
     pub fates: Vec<Option<RecordState>>,
 }
 
-/// Something that the reader did.
+/// A reader's action.
 #[derive(Clone)]
 pub struct Acted {
     pub at: i64,
@@ -92,14 +67,22 @@ fn compute(experiment: Experiment, seed: Option<u64>) -> Result<Run, Unplayable>
     let mut warm_up = WarmUp::new(experiment.into(), seed)?;
     loop {
         if let Some(mut run) = warm_up.advance()? {
-            run.complete();
+            complete(&mut run);
             return Ok(run);
         }
     }
 }
 
+/// Computes a run to its end, and sorts its frames.
+fn complete(run: &mut Run) {
+    while run.advance() {}
+    // Names count the frames in their original order.
+    run.update_names();
+    run.builder.story.sort_frames();
+}
+
 impl Viewer {
-    /// Runs the experiment to its end and stands at its opening instant. `seed` replaces the experiment's own.
+    /// Runs the experiment to its end and moves to its opening instant. `seed` replaces the experiment's own.
     pub fn open(experiment: Experiment, seed: Option<u64>) -> Result<Viewer, Unplayable> {
         let opening = experiment.opening.at;
         let mut run = compute(experiment, seed)?;
@@ -131,10 +114,6 @@ impl Viewer {
     /// The state at the position.
     pub fn lab(&self) -> &Lab {
         self.run().lab()
-    }
-
-    pub(crate) fn snapshot(&self) -> Snapshot<'_> {
-        self.run().snapshot()
     }
 
     /// Microseconds since t = 0.
@@ -239,7 +218,7 @@ impl Viewer {
         };
         let mut run = self.run().clone();
         run.act(intervention);
-        run.complete();
+        complete(&mut run);
         run.seek_event(run.action_event().unwrap_or(ordinal))?;
         self.add_branch(run, ordinal, deed.map(|deed| Acted { at, ordinal, deed }));
         Ok(())
@@ -304,6 +283,16 @@ impl Viewer {
     /// The facts as far as they are known at the position. They are judged only at the end of the first branch.
     pub fn report(&self) -> Report {
         self.lab().report(RunMode::Page, self.at_end() && self.branch() == 0)
+    }
+
+    /// The scene at the position.
+    pub fn scene(&self, presentation: &Presentation, options: &SceneOptions) -> Scene {
+        self.run().snapshot().scene(presentation, options)
+    }
+
+    /// The value at the position of an expression read by [`crate::experiment::expression::observation`].
+    pub fn evaluate(&self, expression: &Expr) -> Option<Value> {
+        self.run().snapshot().evaluate(expression)
     }
 
     /// The bytes of one of the story's frames, with their fields.

@@ -1,6 +1,6 @@
 //! Where two branches first differ: the first mark that one has and the other lacks, or has at another time.
 
-use super::story::{Mark, Story};
+use crate::view::{Mark, Story};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Difference {

@@ -1,0 +1,30 @@
+//! What only programs written against an earlier release need. Nothing else in the crate calls it.
+//!
+//! Each item keeps its released path through a hidden re-export, and a method through an `impl` block here.
+//!
+//! | Module | Released as | Replaced by |
+//! |---|---|---|
+//! | `viewer`, `links`, `difference` | `view::Viewer` | `view::session::Session` |
+//! | `state` | `Viewer::state` | `Session::scene` |
+//! | `story` | `view::RecordState`, methods of `Story` and `RecordStory` | `Session::sequence`, `Session::scene` |
+//! | `timeline` | `sim::Timeline`, `sim::Journal` | `view::session::Session` |
+//! | `trace` | `sim::why`, methods of `Event`, `Store` and `Invariants` | `sim::causes` |
+//! | `command_line` | `tools::command_line::parse`, `ToolKind::ALL` | the console of `Session` |
+//! | `controller` | `Controller::take_snapshot` | `Controller::load_snapshot` |
+//! | `sorted` | `sorted` | `ordered` |
+//! | `small_crc32c` | `small_crc32c` | `checksum` |
+
+pub mod command_line;
+mod controller;
+pub mod difference;
+mod links;
+pub mod sorted;
+pub mod state;
+pub mod story;
+pub mod timeline;
+pub mod trace;
+pub mod viewer;
+
+pub mod small_crc32c {
+    pub use crc32c::{crc32c, crc32c_append};
+}

@@ -1,0 +1,95 @@
+//! Stories of whole runs, and summaries of their rows.
+
+use crate::experiment::Lab;
+use crate::node::{EventId, Instant};
+use crate::sim::{Event, Events};
+use crate::view::{RecordStory, Story, StoryBuilder};
+
+/// Events in the order of their ordinals.
+struct EventList<'a>(&'a [&'a Event]);
+
+impl Events for EventList<'_> {
+    fn get(&self, id: EventId) -> Option<&Event> {
+        self.0.get(self.0.binary_search_by_key(&id.ordinal, |event| event.id.ordinal).ok()?).copied()
+    }
+}
+
+#[doc(hidden)]
+impl Story {
+    /// The story of these events, which are consecutive. `lab` may be at any position in their run; transaction markers
+    /// that it has not written yet appear as ordinary appends.
+    pub fn tell(lab: &Lab, begun: Instant, events: &[&Event]) -> Story {
+        let mut builder = StoryBuilder::new(lab, begun);
+        for event in events {
+            builder.observe(event, lab, &EventList(events), &[]);
+        }
+        builder.story.sort_frames();
+        builder.story
+    }
+
+    /// Renumbers the frames by the instant of sending. No event may be added afterwards.
+    pub(super) fn sort_frames(&mut self) {
+        let order = self.in_sending_order((0..self.frames.len()).collect());
+        let mut moved_to = vec![0; order.len()];
+        for (new, old) in order.iter().enumerate() {
+            moved_to[*old] = new;
+        }
+        self.frames = order.iter().map(|old| self.frames[*old]).collect();
+        for (_, index) in &mut self.writes {
+            *index = moved_to[*index];
+        }
+    }
+
+    /// The instants of a lane's first and last activity.
+    pub fn span(&self, lane: usize, fold: bool) -> Option<(i64, i64)> {
+        self.spans().get(lane)?[usize::from(fold)]
+    }
+
+    /// The instants of key events, such as faults, ascending.
+    pub fn moments(&self) -> Vec<i64> {
+        let moments = self.marks.iter().filter(|mark| mark.kind.is_moment() && !mark.background);
+        moments.map(|mark| mark.at).collect()
+    }
+}
+
+/// A record's state at a position.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum RecordState {
+    Pending = 0,
+    OkOnTheWay = 1,
+    InLog = 2,
+    OkInLog = 3,
+    Lost = 4,
+    Failed = 5,
+    FailedButInLog = 6,
+}
+
+#[doc(hidden)]
+impl RecordStory {
+    /// Its state when `ordinal` events have happened; `None` before it was sent.
+    pub fn state(&self, ordinal: u64) -> Option<RecordState> {
+        let happened = |event: u64| event < ordinal;
+        if !happened(self.sent) {
+            return None;
+        }
+        let in_log = self.landing(ordinal).is_some();
+        let ok = self.ok.is_some_and(|(event, _)| happened(event));
+        let failed = self.failed.is_some_and(|(event, _)| happened(event));
+        let lost = self.lost.filter(|_| self.landings.is_empty()).is_some_and(happened)
+            || self.landings.iter().any(|landing| landing.gone.is_some_and(happened));
+        Some(match (ok, failed, in_log) {
+            (_, true, true) => RecordState::FailedButInLog,
+            (_, true, false) => RecordState::Failed,
+            (true, _, true) => RecordState::OkInLog,
+            (true, _, false) if lost => RecordState::Lost,
+            (true, _, false) => RecordState::OkOnTheWay,
+            (false, _, true) => RecordState::InLog,
+            (false, _, false) => RecordState::Pending,
+        })
+    }
+
+    /// Its offset when `ordinal` events have happened; −1 while it is in no log.
+    pub fn offset(&self, ordinal: u64) -> i64 {
+        self.landing(ordinal).map_or(-1, |landing| landing.offset)
+    }
+}

@@ -1,0 +1,42 @@
+//! What a simulation must provide so that it can be replayed from a keyframe.
+
+use super::trace::Trace;
+use crate::node::Instant;
+
+/// A world together with the runner of its programs.
+///
+/// It must be deterministic: the same steps and actions must lead to the same state, regardless of any cloning in
+/// between.
+pub trait Replayable: Clone {
+    /// A user action.
+    type Action: Clone + std::fmt::Debug;
+
+    /// Executes exactly one event. Returns false if there are no more events.
+    fn step(&mut self, trace: &mut dyn Trace) -> bool;
+
+    /// Schedules an action at `at`, which must not precede the last event. It takes effect in later steps.
+    fn act(&mut self, at: Instant, action: &Self::Action);
+
+    /// The number of events so far.
+    fn next_ordinal(&self) -> u64;
+    fn now(&self) -> Instant;
+    fn state_hash(&self) -> u64;
+
+    /// Assigns subsequent events to this branch.
+    fn set_branch(&mut self, branch: u32);
+}
+
+/// A replay reached a different state than the first execution. This is always a bug in the engine, not a user error.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct ReplayDiverged {
+    pub branch: u32,
+    pub ordinal: u64,
+}
+
+impl std::fmt::Display for ReplayDiverged {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "the replay of branch {} differs from its first run before event {}", self.branch, self.ordinal)
+    }
+}
+
+impl std::error::Error for ReplayDiverged {}

@@ -1,0 +1,27 @@
+//! The rows of the programs' database.
+
+use serde::Serialize;
+
+use crate::experiment::{DatabaseWrite, Lab};
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[non_exhaustive]
+pub struct RowView {
+    pub table: String,
+    pub key: String,
+    /// `None` for an uncommitted delete.
+    pub value: Option<String>,
+}
+
+pub(crate) fn uncommitted_rows(lab: &Lab, client: usize) -> Vec<RowView> {
+    let row = |DatabaseWrite { table, key, value, .. }| RowView { table, key, value };
+    lab.programs().uncommitted_writes(client).iter().cloned().map(row).collect()
+}
+
+pub(crate) fn database(lab: &Lab) -> Vec<RowView> {
+    let rows = lab.programs().measures().tables.iter().flat_map(|(table, rows)| {
+        rows.iter().cloned().map(|(key, value)| RowView { table: table.clone(), key, value: Some(value) })
+    });
+    rows.collect()
+}
