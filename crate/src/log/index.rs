@@ -6,29 +6,33 @@
 use super::entry_file::EntryFile;
 use crate::disk::{Disk, DiskError, FileId};
 
-/// `.index`: relative offset and position, each 4 bytes.
+/// An index entry that takes `BYTES` bytes in its file.
+pub(super) trait Entry<const BYTES: usize>: Copy {
+    /// The start of the segment, which stands in for the last entry of an empty index.
+    fn start(base_offset: i64) -> Self;
+
+    fn decode(base_offset: i64, bytes: [u8; BYTES]) -> Self;
+
+    fn offset(self) -> i64;
+}
+
+/// What both indexes have in common (AbstractIndex).
 #[derive(Debug, Clone)]
-pub(super) struct OffsetIndex {
+pub(super) struct Index<E, const BYTES: usize> {
     base_offset: i64,
-    file: EntryFile<8>,
-    last: OffsetPosition,
+    file: EntryFile<BYTES>,
+    last: E,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) struct OffsetPosition {
-    pub offset: i64,
-    pub position: u64,
-}
-
-impl OffsetIndex {
-    pub fn new(path: String, base_offset: i64, bytes_max: u64) -> OffsetIndex {
-        let last = OffsetPosition { offset: base_offset, position: 0 };
-        OffsetIndex { base_offset, file: EntryFile::new(path, bytes_max), last }
+impl<E: Entry<BYTES>, const BYTES: usize> Index<E, BYTES> {
+    pub fn new(path: String, base_offset: i64, bytes_max: u64) -> Self {
+        Index { base_offset, file: EntryFile::new(path, bytes_max), last: E::start(base_offset) }
     }
 
     pub fn load(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
         self.file.load(disk)?;
-        self.reload_last(disk)
+        self.last = self.entry_before(disk, self.file.entries())?;
+        Ok(())
     }
 
     /// False also if there is no file.
@@ -36,7 +40,7 @@ impl OffsetIndex {
         self.file.has_whole_entries(disk)
     }
 
-    pub fn last(&self) -> OffsetPosition {
+    pub fn last(&self) -> E {
         self.last
     }
 
@@ -48,6 +52,77 @@ impl OffsetIndex {
         self.file.preallocate(disk).map(|_| ())
     }
 
+    /// Drops entries at or after `offset`.
+    pub fn truncate_to(&mut self, disk: &mut dyn Disk, offset: i64) -> Result<(), DiskError> {
+        let kept = self.file.partition_point(disk, |entry| self.decode(entry).offset() < offset)?;
+        self.file.truncate(disk, kept)?;
+        self.last = self.entry_before(disk, kept)?;
+        self.preallocate(disk)
+    }
+
+    pub fn write_due(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
+        self.file.write_due(disk)
+    }
+
+    pub fn finish(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
+        self.file.finish(disk)
+    }
+
+    pub fn size_in_bytes(&self) -> u64 {
+        self.file.size_in_bytes()
+    }
+
+    /// Clears all entries before a rebuild.
+    pub fn reset(&mut self) {
+        self.last = E::start(self.base_offset);
+        self.file.start_over();
+    }
+
+    pub fn close(&mut self, disk: &mut dyn Disk) {
+        self.file.close(disk);
+    }
+
+    /// The entry before a slot, or the segment's start for slot 0.
+    fn entry_before(&self, disk: &dyn Disk, slot: u64) -> Result<E, DiskError> {
+        match slot.checked_sub(1) {
+            Some(slot) => Ok(self.decode(self.file.entry(disk, slot)?)),
+            None => Ok(E::start(self.base_offset)),
+        }
+    }
+
+    fn decode(&self, entry: [u8; BYTES]) -> E {
+        E::decode(self.base_offset, entry)
+    }
+}
+
+/// `.index`: relative offset and position, each 4 bytes.
+pub(super) type OffsetIndex = Index<OffsetPosition, 8>;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) struct OffsetPosition {
+    pub offset: i64,
+    pub position: u64,
+}
+
+impl Entry<8> for OffsetPosition {
+    fn start(base_offset: i64) -> Self {
+        OffsetPosition { offset: base_offset, position: 0 }
+    }
+
+    fn decode(base_offset: i64, bytes: [u8; 8]) -> Self {
+        let [relative, position] = [0, 4].map(|at| i32::from_be_bytes(std::array::from_fn(|i| bytes[at + i])));
+        OffsetPosition {
+            offset: base_offset.wrapping_add(i64::from(relative)),
+            position: u64::try_from(position).unwrap_or(0),
+        }
+    }
+
+    fn offset(self) -> i64 {
+        self.offset
+    }
+}
+
+impl OffsetIndex {
     pub fn is_full(&self) -> bool {
         self.file.entries() >= self.file.entries_max
     }
@@ -78,10 +153,7 @@ impl OffsetIndex {
         if self.file.entries() == 0 || offset >= self.last.offset {
             return Ok(self.last);
         }
-        match self.file.partition_point(disk, |entry| self.decode(entry).offset <= offset)? {
-            0 => Ok(OffsetPosition { offset: self.base_offset, position: 0 }),
-            found => Ok(self.decode(self.file.entry(disk, found - 1)?)),
-        }
+        self.entry_before(disk, self.file.partition_point(disk, |entry| self.decode(entry).offset <= offset)?)
     }
 
     /// The offset of the first entry at or after a file position.
@@ -96,61 +168,10 @@ impl OffsetIndex {
         };
         (slot < self.file.entries()).then(|| Ok(self.decode(self.file.entry(disk, slot)?).offset)).transpose()
     }
-
-    /// Drops entries at or after `offset`.
-    pub fn truncate_to(&mut self, disk: &mut dyn Disk, offset: i64) -> Result<(), DiskError> {
-        let kept = self.file.partition_point(disk, |entry| self.decode(entry).offset < offset)?;
-        self.file.truncate(disk, kept)?;
-        self.reload_last(disk)?;
-        self.file.preallocate(disk).map(|_| ())
-    }
-
-    pub fn write_due(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
-        self.file.write_due(disk)
-    }
-
-    pub fn finish(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
-        self.file.finish(disk)
-    }
-
-    pub fn size_in_bytes(&self) -> u64 {
-        self.file.size_in_bytes()
-    }
-
-    /// Clears all entries before a rebuild.
-    pub fn reset(&mut self) {
-        self.last = OffsetPosition { offset: self.base_offset, position: 0 };
-        self.file.start_over();
-    }
-
-    pub fn close(&mut self, disk: &mut dyn Disk) {
-        self.file.close(disk);
-    }
-
-    fn reload_last(&mut self, disk: &dyn Disk) -> Result<(), DiskError> {
-        self.last = match self.file.entries().checked_sub(1) {
-            Some(slot) => self.decode(self.file.entry(disk, slot)?),
-            None => OffsetPosition { offset: self.base_offset, position: 0 },
-        };
-        Ok(())
-    }
-
-    fn decode(&self, entry: [u8; 8]) -> OffsetPosition {
-        let [relative, position] = [0, 4].map(|at| i32::from_be_bytes(std::array::from_fn(|i| entry[at + i])));
-        OffsetPosition {
-            offset: self.base_offset.wrapping_add(i64::from(relative)),
-            position: u64::try_from(position).unwrap_or(0),
-        }
-    }
 }
 
 /// `.timeindex`: timestamp (8 bytes) and relative offset (4).
-#[derive(Debug, Clone)]
-pub(super) struct TimeIndex {
-    base_offset: i64,
-    file: EntryFile<12>,
-    last: TimestampOffset,
-}
+pub(super) type TimeIndex = Index<TimestampOffset, 12>;
 
 /// A timestamp and the last offset of the batch that has it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -159,37 +180,28 @@ pub(super) struct TimestampOffset {
     pub offset: i64,
 }
 
+impl Entry<12> for TimestampOffset {
+    fn start(base_offset: i64) -> Self {
+        TimestampOffset { timestamp: -1, offset: base_offset }
+    }
+
+    fn decode(base_offset: i64, bytes: [u8; 12]) -> Self {
+        let relative = i32::from_be_bytes(std::array::from_fn(|i| bytes[8 + i]));
+        TimestampOffset {
+            timestamp: i64::from_be_bytes(std::array::from_fn(|i| bytes[i])),
+            offset: base_offset.wrapping_add(i64::from(relative)),
+        }
+    }
+
+    fn offset(self) -> i64 {
+        self.offset
+    }
+}
+
 impl TimeIndex {
-    pub fn new(path: String, base_offset: i64, bytes_max: u64) -> TimeIndex {
-        let file = EntryFile::new(path, bytes_max);
-        TimeIndex { base_offset, file, last: TimestampOffset { timestamp: -1, offset: base_offset } }
-    }
-
-    pub fn load(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
-        self.file.load(disk)?;
-        self.reload_last(disk)
-    }
-
-    /// False also if there is no file.
-    pub fn has_whole_entries(&self, disk: &dyn Disk) -> Result<bool, DiskError> {
-        self.file.has_whole_entries(disk)
-    }
-
-    pub fn file_id(&self) -> Option<FileId> {
-        self.file.file
-    }
-
-    pub fn preallocate(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
-        self.file.preallocate(disk).map(|_| ())
-    }
-
     /// Full one entry early: the last slot is reserved for the entry that is written when the segment becomes inactive.
     pub fn is_full(&self) -> bool {
         self.file.entries() + 1 >= self.file.entries_max
-    }
-
-    pub fn last(&self) -> TimestampOffset {
-        self.last
     }
 
     /// Appends an entry if its timestamp is larger than the last one's.
@@ -210,55 +222,7 @@ impl TimeIndex {
 
     /// The last entry whose timestamp is at most `timestamp`, or (−1, base offset).
     pub fn lookup(&self, disk: &dyn Disk, timestamp: i64) -> Result<TimestampOffset, DiskError> {
-        match self.file.partition_point(disk, |entry| self.decode(entry).timestamp <= timestamp)? {
-            0 => Ok(TimestampOffset { timestamp: -1, offset: self.base_offset }),
-            found => Ok(self.decode(self.file.entry(disk, found - 1)?)),
-        }
-    }
-
-    /// Drops entries at or after `offset`.
-    pub fn truncate_to(&mut self, disk: &mut dyn Disk, offset: i64) -> Result<(), DiskError> {
-        let kept = self.file.partition_point(disk, |entry| self.decode(entry).offset < offset)?;
-        self.file.truncate(disk, kept)?;
-        self.reload_last(disk)?;
-        self.file.preallocate(disk).map(|_| ())
-    }
-
-    pub fn write_due(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
-        self.file.write_due(disk)
-    }
-
-    pub fn finish(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
-        self.file.finish(disk)
-    }
-
-    pub fn size_in_bytes(&self) -> u64 {
-        self.file.size_in_bytes()
-    }
-
-    pub fn reset(&mut self) {
-        self.last = TimestampOffset { timestamp: -1, offset: self.base_offset };
-        self.file.start_over();
-    }
-
-    pub fn close(&mut self, disk: &mut dyn Disk) {
-        self.file.close(disk);
-    }
-
-    fn reload_last(&mut self, disk: &dyn Disk) -> Result<(), DiskError> {
-        self.last = match self.file.entries().checked_sub(1) {
-            Some(slot) => self.decode(self.file.entry(disk, slot)?),
-            None => TimestampOffset { timestamp: -1, offset: self.base_offset },
-        };
-        Ok(())
-    }
-
-    fn decode(&self, entry: [u8; 12]) -> TimestampOffset {
-        let relative = i32::from_be_bytes(std::array::from_fn(|i| entry[8 + i]));
-        TimestampOffset {
-            timestamp: i64::from_be_bytes(std::array::from_fn(|i| entry[i])),
-            offset: self.base_offset.wrapping_add(i64::from(relative)),
-        }
+        self.entry_before(disk, self.file.partition_point(disk, |entry| self.decode(entry).timestamp <= timestamp)?)
     }
 }
 
