@@ -51,58 +51,47 @@ fn invalid<T>(text: impl Into<String>) -> Result<T, Rejection> {
     Err((ErrorCode::INVALID_REQUEST, Some(text.into())))
 }
 
-pub(crate) fn handle_incremental_alter_configs(
-    metadata: &MetadataCache,
-    controller: &mut ControllerClient,
-    connections: &mut Connections,
-    log_level: &mut String,
-    cx: &mut Context<'_>,
-    request: RequestId,
-    mut body: IncrementalAlterConfigsRequest,
-) {
-    let validate_only = body.validate_only;
-    let results = check_each(
-        &mut body.resources,
-        |resource| (resource.resource_type, &resource.resource_name),
-        |resource| preprocess(metadata, log_level, resource, validate_only),
-    );
-    let done = body.resources.is_empty();
-    let call = AlterConfigsCall { request, is_incremental: true, results };
-    forward_remaining(metadata, controller, connections, cx, call, &body, done);
+/// The parts of the broker that AlterConfigs and IncrementalAlterConfigs need.
+pub(crate) struct ConfigsHandler<'a> {
+    pub metadata: &'a MetadataCache,
+    pub controller: &'a mut ControllerClient,
+    pub connections: &'a mut Connections,
+    pub log_level: &'a mut String,
 }
 
-pub(crate) fn handle_alter_configs(
-    metadata: &MetadataCache,
-    controller: &mut ControllerClient,
-    connections: &mut Connections,
-    cx: &mut Context<'_>,
-    request: RequestId,
-    mut body: AlterConfigsRequest,
-) {
-    let results = check_each(
-        &mut body.resources,
-        |resource| (resource.resource_type, &resource.resource_name),
-        |resource| preprocess_replacement(metadata, resource).err(),
-    );
-    let done = body.resources.is_empty();
-    let call = AlterConfigsCall { request, is_incremental: false, results };
-    forward_remaining(metadata, controller, connections, cx, call, &body, done);
-}
+impl ConfigsHandler<'_> {
+    pub fn handle_incremental(
+        &mut self,
+        cx: &mut Context<'_>,
+        request: RequestId,
+        mut body: IncrementalAlterConfigsRequest,
+    ) {
+        let validate_only = body.validate_only;
+        let results = check_each(
+            &mut body.resources,
+            |resource| (resource.resource_type, &resource.resource_name),
+            |resource| preprocess(self.metadata, self.log_level, resource, validate_only),
+        );
+        self.forward_remaining(cx, AlterConfigsCall { request, is_incremental: true, results }, &body);
+    }
 
-fn forward_remaining<M: Message>(
-    metadata: &MetadataCache,
-    controller: &mut ControllerClient,
-    connections: &mut Connections,
-    cx: &mut Context<'_>,
-    call: AlterConfigsCall,
-    rest: &M,
-    done: bool,
-) {
-    match encode_controller_request(metadata.config.node_id, rest).filter(|_| !done) {
-        None => send_response(connections, cx, call, &[]),
-        Some(frame) => {
-            let cause = call.request.cause;
-            controller.forward(frame, ControllerCall::AlterConfigs(call), cause, cx.now());
+    pub fn handle_replacement(&mut self, cx: &mut Context<'_>, request: RequestId, mut body: AlterConfigsRequest) {
+        let results = check_each(
+            &mut body.resources,
+            |resource| (resource.resource_type, &resource.resource_name),
+            |resource| preprocess_replacement(self.metadata, resource).err(),
+        );
+        self.forward_remaining(cx, AlterConfigsCall { request, is_incremental: false, results }, &body);
+    }
+
+    fn forward_remaining<M: Message>(&mut self, cx: &mut Context<'_>, call: AlterConfigsCall, rest: &M) {
+        let has_remaining = call.results.iter().any(|result| result.outcome.is_none());
+        match encode_controller_request(self.metadata.config.node_id, rest).filter(|_| has_remaining) {
+            None => send_response(self.connections, cx, call, &[]),
+            Some(frame) => {
+                let cause = call.request.cause;
+                self.controller.forward(frame, ControllerCall::AlterConfigs(call), cause, cx.now());
+            }
         }
     }
 }

@@ -5,7 +5,7 @@ use crate::broker::replica::{DelayedId, PartitionKey};
 use crate::network::Context;
 use crate::ordered::BTreeSet;
 
-use super::delete_records::{DelayedDeleteRecords, expire_delete_records, try_complete_delete_records};
+use super::delete_records::DelayedDeleteRecords;
 use super::fetch::DelayedFetch;
 use super::produce::DelayedProduce;
 use super::write_txn_markers::DelayedMarkers;
@@ -60,8 +60,7 @@ impl Broker {
             Delayed::Fetch(fetch) => self.fetch_handler().try_complete(cx, fetch).map(Delayed::Fetch),
             Delayed::Markers(markers) => self.marker_handler().try_complete(cx, markers).map(Delayed::Markers),
             Delayed::DeleteRecords(delete) => {
-                try_complete_delete_records(&self.metadata, &self.replicas, &mut self.connections, cx, delete)
-                    .map(Delayed::DeleteRecords)
+                self.delete_records_handler().try_complete(cx, delete).map(Delayed::DeleteRecords)
             }
         }
     }
@@ -72,7 +71,7 @@ impl Broker {
                 Delayed::Produce(produce) => self.produce_handler().expire(cx, produce),
                 Delayed::Fetch(fetch) => self.fetch_handler().complete(cx, fetch),
                 Delayed::Markers(markers) => self.marker_handler().complete(cx, markers),
-                Delayed::DeleteRecords(delete) => expire_delete_records(&mut self.connections, cx, delete),
+                Delayed::DeleteRecords(delete) => self.delete_records_handler().expire(cx, delete),
             }
         }
     }

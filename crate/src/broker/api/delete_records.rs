@@ -47,103 +47,102 @@ impl DelayedDeleteRecords {
     }
 }
 
-pub(crate) fn handle_delete_records(
-    metadata: &MetadataCache,
-    replicas: &mut ReplicaManager,
-    connections: &mut Connections,
-    cx: &mut Context<'_>,
-    request: RequestId,
-    body: &DeleteRecordsRequest,
-) {
-    let mut topics = Vec::with_capacity(body.topics.len());
-    let mut waiting = BTreeMap::new();
-    for (topic_at, topic) in body.topics.iter().enumerate() {
-        let mut partitions = Vec::with_capacity(topic.partitions.len());
-        let requested =
-            topic.partitions.iter().enumerate().map(|(at, requested)| ((requested.partition_index, at), requested));
-        let by_index: BTreeMap<(i32, usize), &DeleteRecordsPartition> = requested.collect();
-        for (partition_at, requested) in by_index.into_values().enumerate() {
-            let (low_watermark, error) = match delete_records(metadata, replicas, cx, &topic.name, requested) {
-                Ok(Deleted { key, low_watermark, required_offset }) => {
-                    if low_watermark < required_offset {
-                        waiting.insert(key, (topic_at, partition_at, required_offset));
+/// The parts of the broker that DeleteRecords needs.
+pub(crate) struct DeleteRecordsHandler<'a> {
+    pub metadata: &'a MetadataCache,
+    pub replicas: &'a mut ReplicaManager,
+    pub connections: &'a mut Connections,
+}
+
+impl DeleteRecordsHandler<'_> {
+    pub fn handle(&mut self, cx: &mut Context<'_>, request: RequestId, body: &DeleteRecordsRequest) {
+        let mut topics = Vec::with_capacity(body.topics.len());
+        let mut waiting = BTreeMap::new();
+        for (topic_at, topic) in body.topics.iter().enumerate() {
+            let mut partitions = Vec::with_capacity(topic.partitions.len());
+            let requested =
+                topic.partitions.iter().enumerate().map(|(at, requested)| ((requested.partition_index, at), requested));
+            let by_index: BTreeMap<(i32, usize), &DeleteRecordsPartition> = requested.collect();
+            for (partition_at, requested) in by_index.into_values().enumerate() {
+                let (low_watermark, error) = match self.delete(cx, &topic.name, requested) {
+                    Ok(Deleted { key, low_watermark, required_offset }) => {
+                        if low_watermark < required_offset {
+                            waiting.insert(key, (topic_at, partition_at, required_offset));
+                        }
+                        (low_watermark, ErrorCode::NONE)
                     }
-                    (low_watermark, ErrorCode::NONE)
-                }
-                Err(error) => (INVALID_LOW_WATERMARK, error),
-            };
-            partitions.push(DeleteRecordsPartitionResult {
-                partition_index: requested.partition_index,
-                low_watermark,
-                error_code: error.0,
-                ..Default::default()
-            });
+                    Err(error) => (INVALID_LOW_WATERMARK, error),
+                };
+                partitions.push(DeleteRecordsPartitionResult {
+                    partition_index: requested.partition_index,
+                    low_watermark,
+                    error_code: error.0,
+                    ..Default::default()
+                });
+            }
+            topics.push(DeleteRecordsTopicResult { name: topic.name.clone(), partitions, ..Default::default() });
         }
-        topics.push(DeleteRecordsTopicResult { name: topic.name.clone(), partitions, ..Default::default() });
-    }
-    let response = DeleteRecordsResponse { topics, ..Default::default() };
-    if waiting.is_empty() {
-        return connections.respond(cx, request, &response);
-    }
-    let timeout = Duration::from_ms(u64::try_from(body.timeout_ms).unwrap_or(0));
-    let wait =
-        Wait { partitions: waiting.keys().copied().collect(), deadline: cx.now() + timeout, conn: Some(request.conn) };
-    replicas.purgatory.add(wait, Delayed::DeleteRecords(DelayedDeleteRecords { request, response, waiting }));
-}
-
-/// Responds if all partitions are done. Returns the operation if it must keep waiting.
-pub(crate) fn try_complete_delete_records(
-    metadata: &MetadataCache,
-    replicas: &ReplicaManager,
-    connections: &mut Connections,
-    cx: &mut Context<'_>,
-    mut delete: DelayedDeleteRecords,
-) -> Option<DelayedDeleteRecords> {
-    for (key, slot) in std::mem::take(&mut delete.waiting) {
-        match replicas.low_watermark(&metadata.image, key, cx.now()) {
-            Err(error) => delete.set(slot, error, Some(INVALID_LOW_WATERMARK)),
-            Ok(reached) if reached >= slot.2 => delete.set(slot, ErrorCode::NONE, Some(reached)),
-            Ok(_) => _ = delete.waiting.insert(key, slot),
+        let response = DeleteRecordsResponse { topics, ..Default::default() };
+        if waiting.is_empty() {
+            return self.connections.respond(cx, request, &response);
         }
+        let timeout = Duration::from_ms(u64::try_from(body.timeout_ms).unwrap_or(0));
+        let wait = Wait {
+            partitions: waiting.keys().copied().collect(),
+            deadline: cx.now() + timeout,
+            conn: Some(request.conn),
+        };
+        self.replicas.purgatory.add(wait, Delayed::DeleteRecords(DelayedDeleteRecords { request, response, waiting }));
     }
-    if !delete.waiting.is_empty() {
-        return Some(delete);
-    }
-    connections.respond(cx, delete.request, &delete.response);
-    None
-}
 
-/// Responds with REQUEST_TIMED_OUT for the partitions whose low watermark has not reached the offset.
-pub(crate) fn expire_delete_records(
-    connections: &mut Connections,
-    cx: &mut Context<'_>,
-    mut delete: DelayedDeleteRecords,
-) {
-    for slot in std::mem::take(&mut delete.waiting).into_values() {
-        delete.set(slot, ErrorCode::REQUEST_TIMED_OUT, None);
+    /// Responds if all partitions are done. Returns the operation if it must keep waiting.
+    pub fn try_complete(
+        &mut self,
+        cx: &mut Context<'_>,
+        mut delete: DelayedDeleteRecords,
+    ) -> Option<DelayedDeleteRecords> {
+        for (key, slot) in std::mem::take(&mut delete.waiting) {
+            match self.replicas.low_watermark(&self.metadata.image, key, cx.now()) {
+                Err(error) => delete.set(slot, error, Some(INVALID_LOW_WATERMARK)),
+                Ok(reached) if reached >= slot.2 => delete.set(slot, ErrorCode::NONE, Some(reached)),
+                Ok(_) => _ = delete.waiting.insert(key, slot),
+            }
+        }
+        if !delete.waiting.is_empty() {
+            return Some(delete);
+        }
+        self.connections.respond(cx, delete.request, &delete.response);
+        None
     }
-    connections.respond(cx, delete.request, &delete.response);
-}
 
-/// An offset below the log start offset succeeds and changes nothing.
-fn delete_records(
-    metadata: &MetadataCache,
-    replicas: &mut ReplicaManager,
-    cx: &mut Context<'_>,
-    topic: &str,
-    requested: &DeleteRecordsPartition,
-) -> Result<Deleted, ErrorCode> {
-    let key = metadata.partition_key(topic, requested.partition_index)?;
-    if is_internal(topic) {
-        return Err(ErrorCode::INVALID_TOPIC_EXCEPTION);
+    /// Responds with REQUEST_TIMED_OUT for the partitions whose low watermark has not reached the offset.
+    pub fn expire(&mut self, cx: &mut Context<'_>, mut delete: DelayedDeleteRecords) {
+        for slot in std::mem::take(&mut delete.waiting).into_values() {
+            delete.set(slot, ErrorCode::REQUEST_TIMED_OUT, None);
+        }
+        self.connections.respond(cx, delete.request, &delete.response);
     }
-    let high_watermark = replicas.led_partition(key)?.high_watermark();
-    if metadata.image.topic_configs(topic, &metadata.config).get(topic_key!("cleanup.policy" as Vec<String>))
-        == ["compact"]
-    {
-        return Err(ErrorCode::POLICY_VIOLATION);
+
+    /// An offset below the log start offset succeeds and changes nothing.
+    fn delete(
+        &mut self,
+        cx: &mut Context<'_>,
+        topic: &str,
+        requested: &DeleteRecordsPartition,
+    ) -> Result<Deleted, ErrorCode> {
+        let DeleteRecordsHandler { metadata, replicas, .. } = self;
+        let key = metadata.partition_key(topic, requested.partition_index)?;
+        if is_internal(topic) {
+            return Err(ErrorCode::INVALID_TOPIC_EXCEPTION);
+        }
+        let high_watermark = replicas.led_partition(key)?.high_watermark();
+        let configs = metadata.image.topic_configs(topic, &metadata.config);
+        if configs.get(topic_key!("cleanup.policy" as Vec<String>)) == ["compact"] {
+            return Err(ErrorCode::POLICY_VIOLATION);
+        }
+        let offset = if requested.offset == HIGH_WATERMARK { high_watermark } else { requested.offset };
+        replicas.delete_records(cx, key, offset)?;
+        let low_watermark = replicas.low_watermark(&metadata.image, key, cx.now())?;
+        Ok(Deleted { key, low_watermark, required_offset: offset })
     }
-    let offset = if requested.offset == HIGH_WATERMARK { high_watermark } else { requested.offset };
-    replicas.delete_records(cx, key, offset)?;
-    Ok(Deleted { key, low_watermark: replicas.low_watermark(&metadata.image, key, cx.now())?, required_offset: offset })
 }

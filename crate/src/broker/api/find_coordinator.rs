@@ -1,10 +1,12 @@
 //! FindCoordinator. A key's coordinator is the leader of its partition in an internal topic, which the first request
 //! creates.
 
+use super::INVALID_REQUEST_TEXT;
 use crate::broker::controller_client::ControllerClient;
 use crate::broker::coordinators::InternalTopic;
 use crate::broker::metadata_cache::MetadataCache;
 use crate::network::connections::RequestId;
+use crate::node::Address;
 use crate::wire::messages::find_coordinator::{Coordinator, FindCoordinatorRequest, FindCoordinatorResponse};
 use crate::wire::{ErrorCode, Uuid};
 
@@ -29,8 +31,14 @@ pub(crate) fn handle_find_coordinator(
     } else {
         body.coordinator_keys.as_slice()
     };
-    let mut found: Vec<Coordinator> =
-        keys.iter().map(|key| coordinator(metadata, controller, request, body.key_type, key)).collect();
+    let coordinator = |key: &String| {
+        let no_node = Coordinator { key: key.clone(), node_id: -1, port: -1, ..Default::default() };
+        match coordinator_address(metadata, controller, request, body.key_type, key) {
+            Ok((node_id, Address { host, port })) => Coordinator { node_id, host, port: i32::from(port), ..no_node },
+            Err(error) => Coordinator { error_code: error.0, ..no_node },
+        }
+    };
+    let mut found: Vec<Coordinator> = keys.iter().map(coordinator).collect();
     let is_malformed = !(GROUP..=SHARE).contains(&body.key_type);
     let mut response = FindCoordinatorResponse::default();
     if request.api_version < FIRST_BATCHED {
@@ -51,28 +59,13 @@ pub(crate) fn handle_find_coordinator(
     response
 }
 
-fn coordinator(
-    metadata: &MetadataCache,
-    controller: &mut ControllerClient,
-    request: RequestId,
-    key_type: i8,
-    key: &str,
-) -> Coordinator {
-    let found = coordinator_address(metadata, controller, request, key_type, key);
-    let no_node = Coordinator { key: key.to_string(), node_id: -1, port: -1, ..Default::default() };
-    match found {
-        Ok((node_id, address)) => Coordinator { node_id, host: address.host, port: i32::from(address.port), ..no_node },
-        Err(error) => Coordinator { error_code: error.0, ..no_node },
-    }
-}
-
 fn coordinator_address(
     metadata: &MetadataCache,
     controller: &mut ControllerClient,
     request: RequestId,
     key_type: i8,
     key: &str,
-) -> Result<(i32, crate::node::Address), ErrorCode> {
+) -> Result<(i32, Address), ErrorCode> {
     let topic = match key_type {
         GROUP => InternalTopic::ConsumerOffsets,
         TRANSACTION => InternalTopic::TransactionState,
@@ -86,10 +79,6 @@ fn coordinator_address(
     let address = metadata.image.brokers.get(&id).and_then(|broker| metadata.endpoint(broker, request.listener));
     Ok((id, address.ok_or(ErrorCode::COORDINATOR_NOT_AVAILABLE)?))
 }
-
-const INVALID_REQUEST_TEXT: &str = "This most likely occurs because of a request being malformed by the client library \
-                                    or the message was sent to an incompatible broker. See the broker logs for more \
-                                    details.";
 
 /// `group:topic id:partition`; the group may have colons of its own (`SharePartitionKey.getInstance`).
 fn is_share_key(key: &str) -> bool {

@@ -1,5 +1,6 @@
 //! DescribeConfigs and ListConfigResources: config values and their sources (`kafka.server.ConfigHelper`).
 
+use crate::broker::api::INVALID_REQUEST_TEXT;
 use crate::broker::api::alter_configs::ROOT_LOGGER;
 use crate::broker::metadata_cache::MetadataCache;
 use crate::config::{
@@ -18,9 +19,6 @@ use crate::wire::messages::configs::{
     ListConfigResourcesResponse,
 };
 
-/// Kafka's default message for INVALID_REQUEST.
-const MALFORMED: &str = "This most likely occurs because of a request being malformed by the client library or the \
-                         message was sent to an incompatible broker. See the broker logs for more details.";
 /// The resource types that can be listed, each with the first version that supports it.
 const LISTED: [(i8, i16); 5] = [
     (GROUP_RESOURCE, 1),
@@ -48,7 +46,7 @@ impl Configured<'_> {
         let spoilt = !body.resources.iter().all(is_known);
         let describe = |resource: &DescribeConfigsResource| {
             let described = match spoilt {
-                true => Err((ErrorCode::INVALID_REQUEST, MALFORMED.to_string())),
+                true => Err((ErrorCode::INVALID_REQUEST, INVALID_REQUEST_TEXT.to_string())),
                 false => self.describe(resource, body.include_synonyms),
             };
             let (configs, (error, text)) = match described {

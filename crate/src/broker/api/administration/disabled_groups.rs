@@ -11,10 +11,10 @@ use crate::wire::messages::administration::streams_group_heartbeat::{
 
 const DISABLED: i16 = ErrorCode::UNSUPPORTED_VERSION.0;
 
-pub(super) fn handle_share_group_heartbeat(_body: &ShareGroupHeartbeatRequest) -> ShareGroupHeartbeatResponse {
+pub(crate) fn handle_share_group_heartbeat(_body: &ShareGroupHeartbeatRequest) -> ShareGroupHeartbeatResponse {
     ShareGroupHeartbeatResponse { error_code: DISABLED, ..Default::default() }
 }
 
-pub(super) fn handle_streams_group_heartbeat(_body: &StreamsGroupHeartbeatRequest) -> StreamsGroupHeartbeatResponse {
+pub(crate) fn handle_streams_group_heartbeat(_body: &StreamsGroupHeartbeatRequest) -> StreamsGroupHeartbeatResponse {
     StreamsGroupHeartbeatResponse { error_code: DISABLED, ..Default::default() }
 }

@@ -148,51 +148,38 @@ pub(crate) fn handle_describe_user_scram_credentials(
 }
 
 /// The response of a broker or controller to a SASL or ACL request; `None` for other or malformed requests.
-pub(crate) fn without_security(body: &RequestFrame) -> Option<Bytes> {
-    match body.api_key() {
-        ApiKey::SASL_HANDSHAKE => {
-            body.read::<SaslHandshakeRequest>()?;
-            let error_code = ErrorCode::ILLEGAL_SASL_STATE.0;
-            body.response(&SaslHandshakeResponse { error_code, ..Default::default() })
-        }
-        ApiKey::SASL_AUTHENTICATE => {
-            body.read::<SaslAuthenticateRequest>()?;
-            let text = "SaslAuthenticate request received after successful authentication";
-            let response = SaslAuthenticateResponse {
-                error_code: ErrorCode::ILLEGAL_SASL_STATE.0,
-                error_message: Some(text.to_string()),
-                ..Default::default()
-            };
-            body.response(&response)
-        }
-        ApiKey::DESCRIBE_ACLS => {
-            body.read::<DescribeAclsRequest>()?;
-            let response = DescribeAclsResponse {
-                error_code: ErrorCode::SECURITY_DISABLED.0,
-                error_message: Some("No Authorizer is configured on the broker".to_string()),
-                ..Default::default()
-            };
-            body.response(&response)
-        }
-        ApiKey::CREATE_ACLS => {
-            let requested = body.read::<CreateAclsRequest>()?.creations.len();
+pub(crate) fn without_security(request: &RequestFrame) -> Option<Bytes> {
+    match request.api_key() {
+        ApiKey::SASL_HANDSHAKE => request.serve(|_: &SaslHandshakeRequest| SaslHandshakeResponse {
+            error_code: ErrorCode::ILLEGAL_SASL_STATE.0,
+            ..Default::default()
+        }),
+        ApiKey::SASL_AUTHENTICATE => request.serve(|_: &SaslAuthenticateRequest| SaslAuthenticateResponse {
+            error_code: ErrorCode::ILLEGAL_SASL_STATE.0,
+            error_message: Some("SaslAuthenticate request received after successful authentication".to_string()),
+            ..Default::default()
+        }),
+        ApiKey::DESCRIBE_ACLS => request.serve(|_: &DescribeAclsRequest| DescribeAclsResponse {
+            error_code: ErrorCode::SECURITY_DISABLED.0,
+            error_message: Some("No Authorizer is configured on the broker".to_string()),
+            ..Default::default()
+        }),
+        ApiKey::CREATE_ACLS => request.serve(|body: &CreateAclsRequest| {
             let refused = AclCreationResult {
                 error_code: ErrorCode::SECURITY_DISABLED.0,
                 error_message: Some(NO_AUTHORIZER.to_string()),
                 ..Default::default()
             };
-            body.response(&CreateAclsResponse { results: vec![refused; requested], ..Default::default() })
-        }
-        ApiKey::DELETE_ACLS => {
-            let requested = body.read::<DeleteAclsRequest>()?.filters.len();
+            CreateAclsResponse { results: vec![refused; body.creations.len()], ..Default::default() }
+        }),
+        ApiKey::DELETE_ACLS => request.serve(|body: &DeleteAclsRequest| {
             let refused = DeleteAclsFilterResult {
                 error_code: ErrorCode::SECURITY_DISABLED.0,
                 error_message: Some(NO_AUTHORIZER.to_string()),
                 ..Default::default()
             };
-            let response = DeleteAclsResponse { filter_results: vec![refused; requested], ..Default::default() };
-            body.response(&response)
-        }
+            DeleteAclsResponse { filter_results: vec![refused; body.filters.len()], ..Default::default() }
+        }),
         _ => None,
     }
 }
