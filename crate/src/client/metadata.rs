@@ -320,10 +320,7 @@ impl Metadata {
         self.equivalent_responses += 1;
 
         let racks = response.brokers.iter().filter_map(|broker| Some((broker.node_id, broker.rack.clone()?))).collect();
-        let brokers = response.brokers.into_iter().filter_map(|broker| {
-            let port = u16::try_from(broker.port).ok()?;
-            Some((broker.node_id, Address { host: broker.host, port }))
-        });
+        let brokers = response.brokers.into_iter().filter_map(|node| node_address(node.node_id, node.host, node.port));
         let mut topics = BTreeMap::new();
         let mut returned = BTreeSet::new();
         self.errors.clear();
@@ -441,4 +438,9 @@ impl Metadata {
             }
         }
     }
+}
+
+/// The id and address of a node in a response; `None` if its port is out of range.
+pub(super) fn node_address(id: i32, host: String, port: i32) -> Option<(i32, Address)> {
+    Some((id, Address { host, port: u16::try_from(port).ok()? }))
 }

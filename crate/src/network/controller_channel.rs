@@ -179,12 +179,7 @@ fn unwrap_response(request: &ControllerRequest, frame: Bytes, version: i16) -> U
 
 /// Encodes a node's request in the latest version of its API, which every controller of this release supports.
 pub(crate) fn encode_controller_request<M: Message>(node_id: i32, body: &M) -> Option<bytes::Bytes> {
-    let header = RequestHeader {
-        request_api_key: M::SCHEMA.kind.key(),
-        request_api_version: M::SCHEMA.last_version,
-        client_id: Some(node_id.to_string()),
-        ..Default::default()
-    };
+    let header = RequestHeader::new(M::SCHEMA.kind.key(), M::SCHEMA.last_version, 0, node_id.to_string());
     without_size(encode_request(&header, body).ok()?)
 }
 

@@ -20,8 +20,6 @@ use crate::wire::{RequestFrame, RequestHeader, encode_request};
 
 use super::controller_channel::Role;
 
-const SOFTWARE_NAME: &str = "steplog";
-
 /// The purpose of a connection and the id of the remote node. Each channel has its own connection.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Channel {
@@ -87,7 +85,7 @@ impl Peer {
     }
 }
 
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Default)]
 pub(crate) struct Peers {
     node_id: i32,
     peers: BTreeMap<Channel, Peer>,
@@ -101,16 +99,7 @@ pub(crate) struct Peers {
 
 impl Peers {
     pub fn new(node_id: i32) -> Peers {
-        Peers {
-            node_id,
-            peers: BTreeMap::new(),
-            by_conn: BTreeMap::new(),
-            by_token: BTreeMap::new(),
-            next_token: 0,
-            next_number: 0,
-            next_correlation_id: 0,
-            responses: VecDeque::new(),
-        }
+        Peers { node_id, ..Default::default() }
     }
 
     /// Queues a request, connecting if necessary. Returns the number that its [`PeerResponse`] will have.
@@ -183,13 +172,7 @@ impl Peers {
             Channel::Markers(_) => format!("broker-{id}-txn-marker-sender"),
             Channel::Verification(_) => format!("AddPartitionsManager-client-{id}"),
         };
-        RequestHeader {
-            request_api_key: api_key,
-            request_api_version: version,
-            correlation_id: self.correlation_id(),
-            client_id: Some(client_id),
-            ..Default::default()
-        }
+        RequestHeader::new(api_key, version, self.correlation_id(), client_id)
     }
 
     fn queue(&mut self, out: &mut Outbox<'_>, to: Channel, address: &Address, request: Request, frame: Vec<Slice>) {
@@ -258,11 +241,7 @@ impl Peers {
         self.by_conn.insert(conn, channel);
         // A follower derives the leader's API versions from the cluster metadata.
         let negotiates = !matches!(channel, Channel::Replicas(_));
-        let body = ApiVersionsRequest {
-            client_software_name: SOFTWARE_NAME.to_owned(),
-            client_software_version: env!("CARGO_PKG_VERSION").to_owned(),
-            ..Default::default()
-        };
+        let body = api_versions_request();
         let version = ApiVersionsRequest::SCHEMA.last_version;
         let header = self.header(channel, ApiVersionsRequest::SCHEMA.kind.key(), version);
         let Some(peer) = self.peers.get_mut(&channel) else { return };
@@ -366,6 +345,15 @@ impl Peers {
 
     pub fn next_timeout(&self) -> Option<Instant> {
         self.peers.values().filter_map(Peer::deadline).min()
+    }
+}
+
+/// The first request on a connection, from a node or a client.
+pub(crate) fn api_versions_request() -> ApiVersionsRequest {
+    ApiVersionsRequest {
+        client_software_name: "steplog".to_owned(),
+        client_software_version: env!("CARGO_PKG_VERSION").to_owned(),
+        ..Default::default()
     }
 }
 

@@ -25,6 +25,13 @@ message! {
     }
 }
 
+impl RequestHeader {
+    pub(crate) fn new(request_api_key: i16, request_api_version: i16, correlation_id: i32, client_id: String) -> Self {
+        let client_id = Some(client_id);
+        RequestHeader { request_api_key, request_api_version, correlation_id, client_id, ..Default::default() }
+    }
+}
+
 pub const fn request_header_version(flexible: bool) -> i16 {
     if flexible { 2 } else { 1 }
 }

@@ -10,7 +10,7 @@ use super::subscription::{FetchState, Position};
 use super::{Consumer, Request};
 use crate::client::config::IsolationLevel;
 use crate::client::drive;
-use crate::client::metadata::NewLeader;
+use crate::client::metadata::{NewLeader, node_address};
 use crate::client::network::{Completion, Outcome, Sent};
 use crate::client::outbox::Outbox;
 use crate::disk::Slice;
@@ -174,12 +174,9 @@ impl Consumer {
             fetch.read_replica = Some(data.preferred_read_replica).filter(|replica| *replica >= 0);
             self.buffer.push_back(fetch);
         }
-        let nodes = response.node_endpoints.into_iter().filter_map(|node| {
-            let port = u16::try_from(node.port).ok()?;
-            Some((node.node_id, Address { host: node.host, port }))
-        });
-        let nodes = nodes.collect();
-        self.network.metadata.update_leadership(new_leaders, nodes, outbox.event());
+        let nodes =
+            response.node_endpoints.into_iter().filter_map(|node| node_address(node.node_id, node.host, node.port));
+        self.network.metadata.update_leadership(new_leaders, nodes.collect(), outbox.event());
     }
 
     /// Takes up to max.poll.records from the buffer. An error that follows some records is deferred to the next

@@ -5,11 +5,10 @@ use bytes::Bytes;
 use super::{Completion, Network, Purpose, Sent, UnsupportedVersion};
 use crate::client::connections::State;
 use crate::client::outbox::Outbox;
+use crate::network::peers::api_versions_request;
 use crate::node::{ConnId, ConnectToken, EffectKind, EventId};
 use crate::wire::messages::api_versions::{ApiVersionsRequest, ApiVersionsResponse};
 use crate::wire::{self, ApiKey, ErrorCode, Message};
-
-const SOFTWARE_NAME: &str = "steplog";
 
 impl Network {
     pub(super) fn opened(&mut self, conn: ConnId, token: ConnectToken, outbox: &mut Outbox<'_>) {
@@ -31,14 +30,9 @@ impl Network {
     }
 
     fn ask_api_versions(&mut self, node: i32, version: i16, cause: EventId, outbox: &mut Outbox<'_>) {
-        let body = ApiVersionsRequest {
-            client_software_name: SOFTWARE_NAME.to_owned(),
-            client_software_version: env!("CARGO_PKG_VERSION").to_owned(),
-            ..Default::default()
-        };
         let sent = Sent { earlier: &[cause], ..Sent::to(node) };
         // Cannot fail: the connection is open and this client chose the version.
-        let _ = self.send_frame(sent, Purpose::ApiVersions, version, &body, outbox);
+        let _ = self.send_frame(sent, Purpose::ApiVersions, version, &api_versions_request(), outbox);
     }
 
     pub(super) fn on_api_versions_response(

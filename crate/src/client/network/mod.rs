@@ -271,13 +271,7 @@ impl Network {
         let conn = connection.conn().ok_or(UnsupportedVersion)?;
         let correlation_id = self.next_correlation_id;
         self.next_correlation_id = self.next_correlation_id.checked_add(1).unwrap_or(0);
-        let header = RequestHeader {
-            request_api_key: api_key,
-            request_api_version: version,
-            correlation_id,
-            client_id: Some(self.client_id.clone()),
-            ..Default::default()
-        };
+        let header = RequestHeader::new(api_key, version, correlation_id, self.client_id.clone());
         // Encoding fails only for a value that this version cannot represent.
         let chunks = encode(&header).ok_or(UnsupportedVersion)?;
         connection.bytes_sent += chunks.iter().map(Slice::size_in_bytes).sum::<u64>();

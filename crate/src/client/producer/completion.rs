@@ -4,11 +4,11 @@
 use super::batch::BatchId;
 use super::idempotence::{ProducerIdAndEpoch, State};
 use super::{Producer, Request};
-use crate::client::metadata::NewLeader;
+use crate::client::metadata::{NewLeader, node_address};
 use crate::client::network::{Completion, Outcome};
 use crate::client::outbox::Outbox;
 use crate::client::{drive, exceptions};
-use crate::node::{Address, EventId, Exception, Note, RecordMetadata, Reply, TopicPartition};
+use crate::node::{EventId, Exception, Note, RecordMetadata, Reply, TopicPartition};
 use crate::ordered::BTreeMap;
 use crate::wire;
 use crate::wire::ErrorCode;
@@ -159,12 +159,9 @@ impl Producer {
         for id in ids {
             self.complete_batch(id, PartitionResponse::of(ErrorCode::UNKNOWN_TOPIC_ID, None), sent_by, outbox);
         }
-        let nodes = response.node_endpoints.into_iter().filter_map(|node| {
-            let port = u16::try_from(node.port).ok()?;
-            Some((node.node_id, Address { host: node.host, port }))
-        });
-        let nodes = nodes.collect();
-        self.network.metadata.update_leadership(new_leaders, nodes, outbox.event());
+        let nodes =
+            response.node_endpoints.into_iter().filter_map(|node| node_address(node.node_id, node.host, node.port));
+        self.network.metadata.update_leadership(new_leaders, nodes.collect(), outbox.event());
     }
 
     /// Completes, retries, splits or fails a batch (Sender.completeBatch).

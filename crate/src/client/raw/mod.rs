@@ -198,13 +198,7 @@ impl Raw {
     ) {
         let correlation_id = self.new_correlation_id();
         let key = M::SCHEMA.kind.key();
-        let header = RequestHeader {
-            request_api_key: key,
-            request_api_version: version,
-            correlation_id,
-            client_id: Some(self.client_id.clone()),
-            ..Default::default()
-        };
+        let header = RequestHeader::new(key, version, correlation_id, self.client_id.clone());
         // Encoding cannot fail: these bodies are valid for their versions.
         let chunks = encode_request(&header, body).unwrap_or_default();
         self.send(conn, (ApiKey(key), version, correlation_id), chunks, earlier, outbox);

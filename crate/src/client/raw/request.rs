@@ -5,7 +5,7 @@ use bytes::Bytes;
 use crate::checksum::crc32c;
 use crate::disk::Slice;
 use crate::node::{RawField, RawProduce, raw_records};
-use crate::record::{BatchBuilder, ProducerIdentity, record_size};
+use crate::record::{BatchBuilder, ProducerIdentity, RECORD_BATCH_OVERHEAD, record_size};
 use crate::wire::messages::produce::{PartitionProduceData, ProduceRequest, TopicProduceData};
 use crate::wire::{ApiKey, RequestHeader, Uuid, encode_request};
 
@@ -38,7 +38,6 @@ const HEADER: [(RawField, usize, usize); 10] = [
 ];
 const LENGTH: std::ops::Range<usize> = 8..12;
 const CRC: std::ops::Range<usize> = 17..21;
-const HEADER_BYTES: usize = 61;
 
 pub(super) fn version(produce: &RawProduce) -> i16 {
     produce.get(RawField::Version).and_then(|version| i16::try_from(version).ok()).unwrap_or(DEFAULT_VERSION)
@@ -54,13 +53,7 @@ pub(super) fn frame(produce: &RawProduce, client_id: &str, correlation_id: i32, 
     // For an unsupported version, encode the nearest supported one and patch the header below. Brokers reject the
     // request without reading the body.
     let written = version.clamp(FIRST_VERSION, LAST_VERSION);
-    let header = RequestHeader {
-        request_api_key: ApiKey::PRODUCE.0,
-        request_api_version: written,
-        correlation_id,
-        client_id: Some(client_id.to_owned()),
-        ..Default::default()
-    };
+    let header = RequestHeader::new(ApiKey::PRODUCE.0, written, correlation_id, client_id.to_owned());
     let index = produce.get(RawField::Partition).and_then(|index| i32::try_from(index).ok());
     let records = records(produce, wall_ms).map(Slice::Bytes);
     let data =
@@ -134,10 +127,10 @@ fn batch(produce: &RawProduce, wall_ms: i64) -> Vec<u8> {
 
 /// Pads the value of a batch's only record so that the batch is `size` bytes long. A larger batch is left unchanged.
 fn pad_value(value: &mut Vec<u8>, key: Option<&[u8]>, size: usize) {
-    let size_with = |value: &[u8]| HEADER_BYTES + record_size(0, 0, key, Some(value), std::iter::empty());
+    let size_with = |value: &[u8]| RECORD_BATCH_OVERHEAD + record_size(0, 0, key, Some(value), std::iter::empty());
     // Padding can lengthen the varint length prefixes of the value and the record, so trim any excess.
     value.resize(value.len() + size.saturating_sub(size_with(value)), b'x');
-    while size_with(value) > size && size > HEADER_BYTES && value.last() == Some(&b'x') {
+    while size_with(value) > size && size > RECORD_BATCH_OVERHEAD && value.last() == Some(&b'x') {
         value.pop();
     }
 }
