@@ -20,9 +20,10 @@ const SHUTDOWN_HEARTBEAT: Duration = Duration::from_ms(50);
 /// How long a controlled shutdown waits for the controller's approval (`KafkaBroker.shutdown`).
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_ms(300_000);
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
 pub(crate) enum BrokerState {
     /// Catching up with the metadata and loading the logs.
+    #[default]
     Starting,
     Registering,
     /// Registered and fenced.
@@ -35,7 +36,7 @@ pub(crate) enum BrokerState {
     Stopping,
 }
 
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Default)]
 pub(crate) struct Lifecycle {
     pub stage: BrokerState,
     /// −1 until registered.
@@ -63,20 +64,7 @@ pub(crate) struct Lifecycle {
 
 impl Lifecycle {
     pub fn new(incarnation_id: Uuid, previous_broker_epoch: i64) -> Lifecycle {
-        Lifecycle {
-            stage: BrokerState::Starting,
-            broker_epoch: -1,
-            incarnation_id,
-            previous_broker_epoch,
-            next_heartbeat: None,
-            heartbeat_in_flight: false,
-            failures_reported: 0,
-            failure_due: None,
-            shutdown_due: None,
-            is_shutdown_known: false,
-            is_publishing: false,
-            shutdown: None,
-        }
+        Lifecycle { broker_epoch: -1, incarnation_id, previous_broker_epoch, ..Default::default() }
     }
 
     pub fn next_timeout(&self) -> Option<Instant> {

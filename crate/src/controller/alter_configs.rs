@@ -9,7 +9,8 @@ use crate::wire::messages::configs::{
 };
 use crate::wire::messages::metadata_records::ClearElrRecord;
 
-use super::configs::{Changes, ConfigControl, MIN_INSYNC_REPLICAS, Refusal, Resource};
+use super::configs::{Changes, ConfigControl, MIN_INSYNC_REPLICAS, Resource};
+use super::requests::ApiError;
 
 /// `AlterConfigOp.OpType`.
 pub const SET: i8 = 0;
@@ -46,7 +47,7 @@ impl ConfigControl<'_> {
 
     fn apply<'r>(
         &self,
-        resources: impl Iterator<Item = (Resource<'r>, Result<Changes, Refusal>)>,
+        resources: impl Iterator<Item = (Resource<'r>, Result<Changes, ApiError>)>,
         validate_only: bool,
     ) -> (Vec<AlterConfigsResourceResponse>, Vec<MetadataRecord>) {
         let mut records = Vec::new();
@@ -79,7 +80,7 @@ impl ConfigControl<'_> {
         &self,
         resource: Resource<'_>,
         change: &IncrementalAlterableConfig,
-    ) -> Result<(String, Option<String>), Refusal> {
+    ) -> Result<(String, Option<String>), ApiError> {
         let name = change.name.clone();
         let given = change.value.as_deref().unwrap_or_default();
         let operation = match change.config_operation {

@@ -8,6 +8,7 @@ use crate::ordered::BTreeMap;
 use crate::wire::ErrorCode;
 use crate::wire::messages::metadata_records::ConfigRecord;
 
+use super::requests::ApiError;
 use super::topics::check_topic_name;
 
 pub(super) const MIN_INSYNC_REPLICAS: &str = "min.insync.replicas";
@@ -21,8 +22,6 @@ pub struct Resource<'a> {
     pub name: &'a str,
 }
 
-/// An error code, with Kafka's message if it has one.
-pub(super) type Refusal = (ErrorCode, Option<String>);
 /// New values by key; `None` deletes.
 pub(super) type Changes = Vec<(String, Option<String>)>;
 
@@ -43,7 +42,7 @@ impl ConfigControl<'_> {
         resource: Resource<'_>,
         changes: Changes,
         is_new: bool,
-    ) -> Result<Vec<MetadataRecord>, Refusal> {
+    ) -> Result<Vec<MetadataRecord>, ApiError> {
         let config = |text: String| Err((ErrorCode::INVALID_CONFIG, Some(text)));
         let current = self.current(resource);
         let mut all = current.cloned().unwrap_or_default();
@@ -88,7 +87,7 @@ impl ConfigControl<'_> {
     }
 
     /// `ControllerConfigurationValidator`.
-    fn check_rules(&self, resource: Resource<'_>, all: &BTreeMap<String, String>) -> Result<(), Refusal> {
+    fn check_rules(&self, resource: Resource<'_>, all: &BTreeMap<String, String>) -> Result<(), ApiError> {
         let request = |text: &str| Err((ErrorCode::INVALID_REQUEST, Some(text.to_string())));
         let invalid = |error: &dyn ToString| (ErrorCode::INVALID_CONFIG, Some(error.to_string()));
         let broker = self.image.broker_configs(self.server);
@@ -113,7 +112,7 @@ impl ConfigControl<'_> {
         }
     }
 
-    fn check_existence(&self, resource: Resource<'_>) -> Result<(), Refusal> {
+    fn check_existence(&self, resource: Resource<'_>) -> Result<(), ApiError> {
         match resource.kind {
             TOPIC_RESOURCE if self.image.topic(resource.name).is_none() => {
                 let text = format!("The topic '{}' does not exist.", resource.name);

@@ -11,7 +11,8 @@ use crate::wire::messages::metadata_records::RemoveTopicRecord;
 use crate::wire::{ErrorCode, Uuid};
 
 use super::replica_limit::ReplicaLimit;
-use super::topics::{ALL_FENCED, TopicControl, check_manual_replicas};
+use super::requests::ApiError;
+use super::topics::{ALL_FENCED, TopicControl};
 
 /// The most records that one request may produce (`QuorumController.MAX_RECORDS_PER_USER_OP`).
 const RECORDS_PER_REQUEST_MAX: usize = 10_000;
@@ -157,7 +158,7 @@ impl TopicControl<'_> {
         requested: &CreatePartitionsTopic,
         records_so_far: usize,
         limit: &mut ReplicaLimit,
-    ) -> Result<Vec<MetadataRecord>, (ErrorCode, Option<String>)> {
+    ) -> Result<Vec<MetadataRecord>, ApiError> {
         let refuse = |error: ErrorCode, text: String| Err((error, Some(text)));
         let Some(topic) = self.image.topic(&requested.name) else {
             return Err((ErrorCode::UNKNOWN_TOPIC_OR_PARTITION, None));
@@ -194,17 +195,8 @@ impl TopicControl<'_> {
             }
             Some(given) => {
                 for (index, assignment) in (existing..).zip(given) {
-                    check_manual_replicas(self.image, &assignment.broker_ids, Some(factor))
+                    self.check_new_replicas(index, &assignment.broker_ids, Some(factor))
                         .map_err(|(error, text)| (error, Some(text)))?;
-                    if !assignment.broker_ids.iter().any(|replica| self.image.is_active(*replica)) {
-                        return refuse(
-                            ErrorCode::INVALID_REPLICA_ASSIGNMENT,
-                            format!(
-                                "All brokers specified in the manual partition assignment for partition {index} are \
-                                 fenced or in controlled shutdown."
-                            ),
-                        );
-                    }
                 }
                 given.iter().map(|assignment| assignment.broker_ids.clone()).collect()
             }

@@ -206,20 +206,32 @@ impl TopicControl<'_> {
             if partitions.contains_key(&index) {
                 return assignment(format!("Found multiple manual partition assignments for partition {index}"));
             }
-            check_manual_replicas(self.image, &given.broker_ids, factor)?;
+            self.check_new_replicas(index, &given.broker_ids, factor)?;
             factor = Some(given.broker_ids.len());
-            if !given.broker_ids.iter().any(|replica| self.image.is_active(*replica)) {
-                return assignment(format!(
-                    "All brokers specified in the manual partition assignment for partition {index} are fenced or in \
-                     controlled shutdown."
-                ));
-            }
             partitions.insert(index, given.broker_ids.clone());
         }
         if !(0..).zip(partitions.keys()).all(|(expected, index)| expected == *index) {
             return assignment("partitions should be a consecutive 0-based integer sequence".to_string());
         }
         Ok(partitions.into_values().collect())
+    }
+
+    /// Validates the manual assignment of a new partition, which needs an active replica to lead it.
+    pub(super) fn check_new_replicas(
+        &self,
+        index: i32,
+        replicas: &[i32],
+        factor: Option<usize>,
+    ) -> Result<(), Refusal> {
+        check_manual_replicas(self.image, replicas, factor)?;
+        if replicas.iter().any(|replica| self.image.is_active(*replica)) {
+            return Ok(());
+        }
+        let text = format!(
+            "All brokers specified in the manual partition assignment for partition {index} are fenced or in \
+             controlled shutdown."
+        );
+        Err((ErrorCode::INVALID_REPLICA_ASSIGNMENT, text))
     }
 
     pub(super) fn partition_record(&self, topic_id: Uuid, partition_id: i32, replicas: Vec<i32>) -> PartitionRecord {

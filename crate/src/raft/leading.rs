@@ -37,11 +37,18 @@ impl WaitingFetch {
     }
 }
 
-/// The records or the divergence to return in a Fetch response.
+/// The error, the records or the divergence to return in a Fetch response.
 #[derive(Debug, Default)]
 struct FetchResult {
+    error: ErrorCode,
     records: Records,
     divergence: Option<Divergence>,
+}
+
+impl FetchResult {
+    fn empty(error: ErrorCode) -> FetchResult {
+        FetchResult { error, ..Default::default() }
+    }
 }
 
 impl Quorum {
@@ -83,7 +90,7 @@ impl Quorum {
             && partition.fetch_offset >= 0
             && (0..=partition.current_leader_epoch).contains(&partition.last_fetched_epoch);
         if !is_valid {
-            return Ok(Some(self.fetch_response(request, ErrorCode::INVALID_REQUEST, FetchResult::default())));
+            return Ok(Some(self.fetch_response(request, FetchResult::empty(ErrorCode::INVALID_REQUEST))));
         }
         let replica = ReplicaKey {
             id: if request.version() >= 15 { body.replica_state.replica_id } else { body.replica_id },
@@ -93,36 +100,28 @@ impl Quorum {
         let known = partition.high_watermark;
         let fetch =
             WaitingFetch { token, request: request.clone(), replica, partition, bytes_max: body.max_bytes, due };
-        let (error, found) = match self.try_fetch(disk, at, &fetch)? {
-            Ok(found) => (ErrorCode::NONE, found),
-            Err(error) => (error, FetchResult::default()),
-        };
-        let can_respond = error != ErrorCode::NONE
+        let found = self.try_fetch(disk, at, &fetch)?;
+        let can_respond = found.error != ErrorCode::NONE
             || found.records.size_in_bytes() > 0
             || found.divergence.is_some()
             || known < self.high_watermark.unwrap_or(-1);
         if can_respond || body.max_wait_ms == 0 {
-            return Ok(Some(self.fetch_response(request, error, found)));
+            return Ok(Some(self.fetch_response(request, found)));
         }
         self.waiting.push(fetch);
         Ok(None)
     }
 
     /// Reads the records for a fetch and updates the replica's progress, which may advance the high watermark.
-    fn try_fetch(
-        &mut self,
-        disk: &mut dyn Disk,
-        at: At,
-        fetch: &WaitingFetch,
-    ) -> Result<Result<FetchResult, ErrorCode>, QuorumError> {
+    fn try_fetch(&mut self, disk: &mut dyn Disk, at: At, fetch: &WaitingFetch) -> Result<FetchResult, QuorumError> {
         if let Err(error) = self.check_leader(fetch.partition.current_leader_epoch) {
-            return Ok(Err(error));
+            return Ok(FetchResult::empty(error));
         }
         let offset = fetch.offset();
         let divergence = self.log.find_divergence(offset, fetch.partition.last_fetched_epoch);
         // The fetch offset of a diverging log must not count towards the high watermark.
         if divergence.is_some() {
-            return Ok(Ok(FetchResult { divergence, ..Default::default() }));
+            return Ok(FetchResult { divergence, ..Default::default() });
         }
         let records = self.log.read(disk, offset, fetch.bytes_max)?;
         let end_offset = self.log.end_offset();
@@ -134,12 +133,12 @@ impl Quorum {
             leadership.record_fetch(&self.config, fetch.replica, offset, end_offset, at);
             self.advance_high_watermark(disk, at)?;
         }
-        Ok(Ok(FetchResult { records, divergence: None }))
+        Ok(FetchResult { records, ..Default::default() })
     }
 
-    fn fetch_response(&self, request: &RequestFrame, error: ErrorCode, found: FetchResult) -> Option<Bytes> {
+    fn fetch_response(&self, request: &RequestFrame, found: FetchResult) -> Option<Bytes> {
         let leader_id = self.election.leader.unwrap_or(-1);
-        let high_watermark = self.high_watermark.filter(|_| error == ErrorCode::NONE);
+        let high_watermark = self.high_watermark.filter(|_| found.error == ErrorCode::NONE);
         let (mut diverging_epoch, mut snapshot_id) = (EpochEndOffset::default(), SnapshotId::default());
         match found.divergence {
             Some(Divergence::Epoch(end)) => {
@@ -151,7 +150,7 @@ impl Quorum {
             None => {}
         }
         let partition = PartitionData {
-            error_code: error.0,
+            error_code: found.error.0,
             high_watermark: high_watermark.unwrap_or(-1),
             log_start_offset: self.log.start_offset(),
             diverging_epoch,
@@ -187,15 +186,10 @@ impl Quorum {
         at: At,
         are_due: impl Fn(&WaitingFetch) -> bool,
     ) -> Result<(), QuorumError> {
-        let (due, waiting) = std::mem::take(&mut self.waiting).into_iter().partition(are_due);
-        self.waiting = waiting;
-        let due: Vec<WaitingFetch> = due;
+        let due: Vec<WaitingFetch> = self.waiting.extract_if(.., |fetch| are_due(fetch)).collect();
         for fetch in due {
-            let (error, found) = match self.try_fetch(disk, at, &fetch)? {
-                Ok(found) => (ErrorCode::NONE, found),
-                Err(error) => (error, FetchResult::default()),
-            };
-            let frame = self.fetch_response(&fetch.request, error, found);
+            let found = self.try_fetch(disk, at, &fetch)?;
+            let frame = self.fetch_response(&fetch.request, found);
             self.answers.push_back((fetch.token, frame));
         }
         Ok(())
@@ -212,13 +206,10 @@ impl Quorum {
     }
 
     fn complete_fetches_empty(&mut self, error: ErrorCode, are_due: impl Fn(&WaitingFetch) -> bool) {
-        for fetch in std::mem::take(&mut self.waiting) {
-            if are_due(&fetch) {
-                let frame = self.fetch_response(&fetch.request, error, FetchResult::default());
-                self.answers.push_back((fetch.token, frame));
-            } else {
-                self.waiting.push(fetch);
-            }
+        let due: Vec<WaitingFetch> = self.waiting.extract_if(.., |fetch| are_due(fetch)).collect();
+        for fetch in due {
+            let frame = self.fetch_response(&fetch.request, FetchResult::empty(error));
+            self.answers.push_back((fetch.token, frame));
         }
     }
 

@@ -226,23 +226,17 @@ impl Quorum {
         api_key: ApiKey,
         frame: &Bytes,
     ) -> Result<bool, QuorumError> {
-        let (status, granted) = match api_key {
-            ApiKey::VOTE => match read_response::<VoteResponse>(frame) {
-                Some((body, status)) => {
-                    let voted = metadata_partition!(body.topics, topic_name, partition_index);
-                    (status, voted.is_some_and(|voted| voted.vote_granted))
-                }
-                None => return Ok(false),
-            },
-            ApiKey::BEGIN_QUORUM_EPOCH => match read_response::<BeginQuorumEpochResponse>(frame) {
-                Some((_, status)) => (status, true),
-                None => return Ok(false),
-            },
-            _ => match read_response::<EndQuorumEpochResponse>(frame) {
-                Some((_, status)) => (status, true),
-                None => return Ok(false),
-            },
+        let response = match api_key {
+            ApiKey::VOTE => read_response::<VoteResponse>(frame).map(|(body, status)| {
+                let voted = metadata_partition!(body.topics, topic_name, partition_index);
+                (status, voted.is_some_and(|voted| voted.vote_granted))
+            }),
+            ApiKey::BEGIN_QUORUM_EPOCH => {
+                read_response::<BeginQuorumEpochResponse>(frame).map(|(_, status)| (status, true))
+            }
+            _ => read_response::<EndQuorumEpochResponse>(frame).map(|(_, status)| (status, true)),
         };
+        let Some((status, granted)) = response else { return Ok(false) };
         if let Some(skip_backoff) = self.handle_common_response(now.mono, status) {
             return Ok(skip_backoff);
         }

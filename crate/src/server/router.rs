@@ -159,30 +159,18 @@ impl Router {
             Input::Slice(SliceToken::GENERATE_SNAPSHOT) => {
                 self.quorum.tick(cx.disk, &mut cx.out).map_err(storage_failure)?
             }
-            Input::Slice(SliceToken::MOVE_LOG) => {
-                if let Some(broker) = &mut self.broker {
-                    broker.replicas.continue_moves(cx, &broker.metadata.image);
-                }
-            }
-            Input::Slice(SliceToken::PUBLISH_METADATA) => {
-                if let Some(broker) = &mut self.broker {
-                    broker.continue_publishing(cx);
-                }
-            }
-            Input::Slice(SliceToken::CLEAN_LOG) => {
-                if let Some(broker) = &mut self.broker {
-                    broker.replicas.continue_cleaning(cx);
-                }
-            }
-            Input::Slice(SliceToken::LOAD_COORDINATOR) => {
-                if let Some((coordinators, mut host)) = self.broker.as_mut().map(Broker::coordinators_with_host) {
-                    coordinators.continue_loading(cx, &mut host);
-                }
-            }
-            // `SliceToken::LOAD_LOGS`, the only other token that a server emits.
-            Input::Slice(_) => {
-                if let Some(broker) = &mut self.broker {
-                    broker.continue_loading(cx).map_err(StartError::exit_reason)?;
+            Input::Slice(token) => {
+                let Some(broker) = &mut self.broker else { return Ok(()) };
+                match token {
+                    SliceToken::MOVE_LOG => broker.replicas.continue_moves(cx, &broker.metadata.image),
+                    SliceToken::PUBLISH_METADATA => broker.continue_publishing(cx),
+                    SliceToken::CLEAN_LOG => broker.replicas.continue_cleaning(cx),
+                    SliceToken::LOAD_COORDINATOR => {
+                        let (coordinators, mut host) = broker.coordinators_with_host();
+                        coordinators.continue_loading(cx, &mut host);
+                    }
+                    // `SliceToken::LOAD_LOGS`, the only other token that a server emits.
+                    _ => broker.continue_loading(cx).map_err(StartError::exit_reason)?,
                 }
             }
             Input::Tick => self.tick(cx)?,

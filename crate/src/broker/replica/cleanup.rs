@@ -23,7 +23,7 @@ const SEGMENTS_PER_SLICE: usize = 16;
 const RESCHEDULE_INTERVAL: Duration = Duration::from_ms(60_000);
 
 /// A task that may run at `first + k * interval`.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Default)]
 pub(super) struct Periodic {
     first: Instant,
     interval: Duration,

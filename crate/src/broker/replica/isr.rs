@@ -28,7 +28,7 @@ pub(crate) struct IsrChange {
 }
 
 /// The proposed ISR changes of all partitions.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Default)]
 pub(crate) struct IsrChanges {
     started: Instant,
     next_number: u64,
@@ -50,14 +50,7 @@ struct Proposal {
 
 impl IsrChanges {
     pub fn new(started: Instant) -> IsrChanges {
-        IsrChanges {
-            started,
-            next_number: 0,
-            proposed: BTreeMap::new(),
-            in_flight: false,
-            retry: None,
-            next_check: None,
-        }
+        IsrChanges { started, ..Default::default() }
     }
 
     pub fn next_timeout(&self) -> Option<Instant> {

@@ -27,7 +27,7 @@ pub(super) enum FlushPurpose {
     Awaited,
 }
 
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Default)]
 pub(super) struct StorageTasks {
     /// Queued and in flight.
     flushes: BTreeMap<(PartitionKey, FlushToken), FlushPurpose>,
@@ -44,14 +44,8 @@ impl StorageTasks {
         // With the default interval Kafka never checks `flush.ms`. We then flush without an extra delay.
         let interval_ms = Some(config.get(broker_key!("log.flush.scheduler.interval.ms" as i64)));
         let interval_ms = interval_ms.filter(|ms| (0..i64::MAX).contains(ms)).unwrap_or(0);
-        StorageTasks {
-            flushes: BTreeMap::new(),
-            queued: VecDeque::new(),
-            in_flight: BTreeMap::new(),
-            next_flush: 0,
-            flush_timers: BTreeSet::new(),
-            flush_scheduler: Periodic::new(now, Duration::from_ms(interval_ms.unsigned_abs())),
-        }
+        let flush_scheduler = Periodic::new(now, Duration::from_ms(interval_ms.unsigned_abs()));
+        StorageTasks { flush_scheduler, ..Default::default() }
     }
 
     pub fn next_timeout(&self) -> Option<Instant> {
