@@ -41,7 +41,7 @@ fn main() -> Result<(), Box<dyn Error>> {
     while running() {
         let burst = BURST.min(done + UNACKNOWLEDGED_MAX - sent);
         for id in sent..sent + burst {
-            producer.give(Command::Send(record(topic, id, partitions)));
+            producer.submit(Command::Send(record(topic, id, partitions)));
         }
         sent += burst;
         std::thread::sleep(burst_interval);
@@ -50,7 +50,7 @@ fn main() -> Result<(), Box<dyn Error>> {
     while done < sent {
         done += drain_replies(&producer, Duration::from_secs(150))?;
     }
-    producer.ask(Command::Close { timeout: Span::from_ms(10_000) }, Duration::from_secs(15));
+    producer.call(Command::Close { timeout: Span::from_ms(10_000) }, Duration::from_secs(15));
     Ok(())
 }
 

@@ -32,7 +32,7 @@ type Result<T> = std::result::Result<T, Box<dyn Error>>;
 /// Makes a call and unwraps the expected variant of its reply.
 macro_rules! call {
     ($client:expr, $command:expr, $reply:pat => $value:expr) => {
-        match $client.ask($command, REPLY_TIMEOUT) {
+        match $client.call($command, REPLY_TIMEOUT) {
             Some($reply) => $value,
             other => return Err(format!("{}: {other:?}", stringify!($command)).into()),
         }
@@ -109,7 +109,7 @@ impl Worker {
             let key = if id.is_multiple_of(UNIQUE_KEY_EVERY) { id } else { id % REPEATED_KEYS };
             for topic in &self.topics {
                 // A failed send fails the commit.
-                self.producer.give(Command::Send(ProducerRecord {
+                self.producer.submit(Command::Send(ProducerRecord {
                     topic: topic.clone(),
                     partition: Some(input.partition.partition),
                     key: Some(key.to_string().into()),

@@ -32,14 +32,14 @@ impl Producer {
             value: Some(value.to_vec().into()),
             ..ProducerRecord::default()
         };
-        self.0.ask(Command::Send(record), TIMEOUT)
+        self.0.call(Command::Send(record), TIMEOUT)
     }
 }
 
 pub fn administer(bootstrap: &str, command: AdminCommand) -> Reply {
     let config = AdminConfig::parse(&keys(bootstrap, &[])).expect("a valid configuration");
     let mut admin = NativeClient::start(Client::admin("test", config, 1)).expect("a client can be started");
-    admin.ask(Command::Admin(command), TIMEOUT).expect("a reply")
+    admin.call(Command::Admin(command), TIMEOUT).expect("a reply")
 }
 
 /// Creates a topic with one partition on these brokers.
@@ -62,11 +62,11 @@ pub fn read(bootstrap: &str, topic: &str, count: usize) -> Vec<Vec<u8>> {
     let config = ConsumerConfig::parse(&keys(bootstrap, &[])).expect("a valid configuration");
     let mut consumer = NativeClient::start(Client::consumer("test", config, 1)).expect("a client can be started");
     let partition = TopicPartition { topic: topic.to_owned(), partition: 0 };
-    consumer.ask(Command::Assign { partitions: vec![partition.clone()] }, TIMEOUT).expect("a reply");
-    consumer.ask(Command::Seek { partition, to: SeekTo::Beginning }, TIMEOUT).expect("a reply");
+    consumer.call(Command::Assign { partitions: vec![partition.clone()] }, TIMEOUT).expect("a reply");
+    consumer.call(Command::Seek { partition, to: SeekTo::Beginning }, TIMEOUT).expect("a reply");
     let mut values = Vec::new();
     while values.len() < count {
-        match consumer.ask(Command::Poll { timeout: Span::from_ms(10_000) }, TIMEOUT) {
+        match consumer.call(Command::Poll { timeout: Span::from_ms(10_000) }, TIMEOUT) {
             Some(Reply::Polled { records, .. }) if !records.is_empty() => {
                 values.extend(records.into_iter().map(|record| record.value.unwrap_or_default().to_vec()));
             }
@@ -138,7 +138,7 @@ fn an_admin_client_changes_topics_and_configurations() {
     let broker = Broker::start(&["--memory"]);
     let config = AdminConfig::parse(&keys(&broker.address, &[])).expect("a valid configuration");
     let mut admin = NativeClient::start(Client::admin("test", config, 1)).expect("a client can be started");
-    let mut call = |command: AdminCommand| admin.ask(Command::Admin(command), TIMEOUT).expect("a reply");
+    let mut call = |command: AdminCommand| admin.call(Command::Admin(command), TIMEOUT).expect("a reply");
     let failure = |reply: Reply| match reply {
         Reply::Failed(exception) => exception.to_string(),
         other => panic!("{other:?}"),

@@ -132,8 +132,8 @@ fn rebalances_are_logged() {
     let consumer = Client::consumer_from("test", settings.unwrap(), ConsumerPlugins::default(), 1);
     let mut consumer = NativeClient::start(consumer).unwrap();
     let to = node::SubscribeTo::Topics(vec!["orders".to_owned()]);
-    consumer.ask(node::Command::Subscribe { to, listener: false }, TIMEOUT).unwrap();
-    consumer.ask(node::Command::Poll { timeout: node::Duration::from_ms(20_000) }, TIMEOUT).unwrap();
+    consumer.call(node::Command::Subscribe { to, listener: false }, TIMEOUT).unwrap();
+    consumer.call(node::Command::Poll { timeout: node::Duration::from_ms(20_000) }, TIMEOUT).unwrap();
     let log = stop(broker);
     for message in ["Member joined", "Rebalance started", "Group is stable"] {
         assert_logged(&log, &[message, "group=\"billing\""]);

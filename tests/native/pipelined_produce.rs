@@ -63,7 +63,7 @@ fn stored(directory: &Path) -> i64 {
         let file = bytes::Bytes::from(std::fs::read(segment(directory, partition)).unwrap());
         let batches = Batches::new(file).map_while(Result::ok).zip(0i64..);
         let is_right = |(batch, number): &(steplog::record::Batch<bytes::Bytes>, i64)| {
-            let ends_with_value = batch.packed_records().ends_with(&[&number.to_be_bytes()[..], &[0]].concat());
+            let ends_with_value = batch.compressed_records().ends_with(&[&number.to_be_bytes()[..], &[0]].concat());
             batch.is_crc_valid() && batch.base_offset() == *number && ends_with_value
         };
         batches.take_while(is_right).count() as i64

@@ -19,7 +19,7 @@ export async function frameProxies(faults, brokers) {
   if (traps.some(({ client }) => client.Client === undefined))
     throw new Error("a fault of frames between nodes cannot be recorded");
   /** The fault that affects this frame: its action, and its duration in milliseconds. */
-  const befalls =
+  const faultFor =
     (node) =>
     (direction, { client, apiKey }) => {
       const fits = traps.filter(
@@ -38,7 +38,7 @@ export async function frameProxies(faults, brokers) {
     };
   const servers = [...brokers].map(([node, port]) => [
     node,
-    createServer((client) => carry(client, connect(port, "127.0.0.1"), befalls(node))),
+    createServer((client) => carry(client, connect(port, "127.0.0.1"), faultFor(node))),
   ]);
   for (const [, server] of servers) await new Promise((resolve) => server.listen(0, "127.0.0.1", resolve));
   return {
@@ -49,7 +49,7 @@ export async function frameProxies(faults, brokers) {
 }
 
 /** Forwards one connection's frames until it is cut. */
-function carry(client, broker, befalls) {
+function carry(client, broker, faultFor) {
   /** Requests by correlation id. */
   const asked = new Map();
   let stopped = false;
@@ -67,7 +67,7 @@ function carry(client, broker, befalls) {
     const name = frame.toString("utf8", CLIENT_ID + 2, CLIENT_ID + 2 + length);
     const request = { client: name, apiKey: frame.readInt16BE(API_KEY), answers: 0 };
     asked.set(frame.readInt32BE(CORRELATION_ID), request);
-    const [action, ms] = befalls("Request", request);
+    const [action, ms] = faultFor("Request", request);
     if (action === "Hold") await wait(ms);
     if (action === "CutBefore") return stop(ms);
     if (action === "SendAgain") broker.write(frame);
@@ -83,7 +83,7 @@ function carry(client, broker, befalls) {
     request.answers += 1;
     if (request.answered) return request.answered();
     if (stopped || request.answers > 1) return;
-    const [action, ms] = befalls("Response", request);
+    const [action, ms] = faultFor("Response", request);
     if (action === "Hold") await wait(ms);
     if (action === "CutBefore") return stop(ms);
     client.write(frame);

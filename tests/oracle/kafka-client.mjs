@@ -108,7 +108,7 @@ export async function runPrograms(experiment, { port, address, proxies }) {
       if (word === "begin") begun = Number(what);
       if (word !== "fault") continue;
       if (experiment.faults[what].what.Frame) proxies.begin(`${experiment.name}/${what}`);
-      else befall(experiment, experiment.faults[what].what, phase, Number(node), act);
+      else injectFault(experiment, experiment.faults[what].what, phase, Number(node), act);
     }
   });
   const code = await new Promise((resolve) => child.once("close", resolve));
@@ -136,9 +136,9 @@ function compiled(directory) {
 }
 
 /** Applies a fault to a node, when the fault `begins` or `ends`. */
-async function befall(experiment, harm, phase, node, act) {
+async function injectFault(experiment, harm, phase, node, act) {
   if (harm.Pause) return act(phase === "begins" ? "stop" : "cont", node);
-  if (!harm.Down) throw new Error(`${experiment.name}: what befalls a link between brokers cannot be recorded`);
+  if (!harm.Down) throw new Error(`${experiment.name}: a fault on a link between brokers cannot be recorded`);
   if (phase === "ends") return act("start", node);
   const { how } = harm.Down;
   if (how === "Shutdown") return act("term", node);

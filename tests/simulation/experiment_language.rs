@@ -155,8 +155,8 @@ fn invalid_cluster_topic_and_fault_keys_are_reported_with_a_hint() {
     let real = file("[cluster]\nrules_off = [\"truncation-by-leader-epoch\"]", TOPIC)
         .replace("\"page\", \"run\"", "\"page\", \"run\", \"real\"")
         .replacen("[[left_out]]\nplace = \"real\"\nreason = { en = \"r\", zh = \"r\" }\n", "", 1);
-    let error = read("made-up", "experiment.toml", &real).expect_err("real nodes keep every rule");
-    assert!(error.message.contains("real nodes keep every rule"), "{error}");
+    let error = read("made-up", "experiment.toml", &real).expect_err("rules cannot be disabled on real nodes");
+    assert!(error.message.contains("rules cannot be disabled on real nodes"), "{error}");
 }
 
 pub fn measured(rest: &str) -> Measures {
@@ -185,8 +185,8 @@ fn a_node_expression_is_evaluated_when_its_own_fault_begins() {
 }
 
 fn holds(measures: &Measures, condition: &str) -> bool {
-    use steplog::experiment::{Asks, Names, expression};
-    let kept = vec![("x", Asks::Describe), ("ends", Asks::Offsets), ("held", Asks::Logs)];
+    use steplog::experiment::{Names, QueryKind, expression};
+    let kept = vec![("x", QueryKind::Describe), ("ends", QueryKind::Offsets), ("held", QueryKind::Logs)];
     let names = Names { kept, nodes: vec![1], labels: vec!["over"], ..Names::default() };
     expression::parse(condition, &names).unwrap_or_else(|error| panic!("{condition}: {error}")).holds(measures)
 }

@@ -6,8 +6,8 @@ use std::collections::BTreeMap;
 use serde_json::Value as Json;
 use steplog::experiment::expression::{Type, Value};
 use steplog::experiment::program::StatementKind;
-use steplog::experiment::{Acked, Answer, Drained, Experiment, Measures, Outcome, Sent, Thrown};
-use steplog::node::{Duration, FetchedBatch, RawAnswer, TopicPartition};
+use steplog::experiment::{Acked, Drained, Experiment, Measures, Outcome, QueryResult, Sent, Thrown};
+use steplog::node::{Duration, FetchedBatch, RawResponse, TopicPartition};
 use steplog::record::Batch;
 
 /// The logs come from the broker's files, in the order in which the programs drain the topics.
@@ -58,8 +58,8 @@ fn entries(json: &Json) -> impl Iterator<Item = (String, &Json)> {
     json.as_object().into_iter().flatten().map(|(name, value)| (name.clone(), value))
 }
 
-fn raw_response(json: &Json) -> RawAnswer {
-    RawAnswer::Answered {
+fn raw_response(json: &Json) -> RawResponse {
+    RawResponse::Answered {
         error_code: json["error_code"].as_i64().unwrap() as i16,
         base_offset: json["base_offset"].as_i64().unwrap(),
         record_errors: json["record_errors"].as_i64().unwrap() as u32,
@@ -67,7 +67,7 @@ fn raw_response(json: &Json) -> RawAnswer {
 }
 
 /// A stored result, field by field.
-fn kept(experiment: &Experiment, name: &str, json: &Json) -> Answer {
+fn kept(experiment: &Experiment, name: &str, json: &Json) -> QueryResult {
     let mut results = experiment.programs.iter().flat_map(|program| &program.kept);
     let fields = results.find(|(known, _)| known == name).into_iter().flat_map(|(_, asks)| asks.fields());
     let value = |json: &Json, of: Type| match of {

@@ -240,8 +240,8 @@ impl Broker {
 
     pub fn check_log_dir_failure_timeout(&mut self, cx: &mut Context<'_>) {
         if self.lifecycle.failure_due.is_some_and(|due| due <= cx.now()) {
-            let error =
-                "no controller has heard of it within log.dir.failure.timeout.ms, so the broker ends".to_string();
+            let error = "no controller acknowledged the failure within log.dir.failure.timeout.ms, so the broker exits"
+                .to_string();
             let log_dir =
                 self.replicas.logs.dirs.offline().next().map(|log_dir| log_dir.path.clone()).unwrap_or_default();
             cx.out.note(Note::LogDirFailed { log_dir, error });

@@ -10,14 +10,14 @@
 //! | `timeline` | `sim::Timeline`, `sim::Journal` | `view::session::Session` |
 //! | `trace` | `sim::why`, methods of `Event`, `Store` and `Invariants` | `sim::causes` |
 //! | `command_line` | `tools::command_line::parse`, `ToolKind::ALL` | the console of `Session` |
-//! | `controller` | `Controller::take_snapshot` | `Controller::load_snapshot` |
+//! | `renamed` | earlier names of methods | the method that each one calls |
 //! | `sorted` | `sorted` | `ordered` |
 //! | `small_crc32c` | `small_crc32c` | `checksum` |
 
 pub mod command_line;
-mod controller;
 pub mod difference;
 mod links;
+mod renamed;
 pub mod sorted;
 pub mod state;
 pub mod story;

@@ -1,7 +1,7 @@
 //! Queries on events and their store.
 
 use crate::node::{EventId, Input, Instant};
-use crate::sim::{Broken, Event, EventKind, Events, Invariants, Store, causes};
+use crate::sim::{Event, EventKind, Events, InvariantViolation, Invariants, Store, causes};
 
 /// One link of a causal chain.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -62,7 +62,7 @@ impl Store {
 
 #[doc(hidden)]
 impl Invariants {
-    pub fn into_broken(mut self) -> Vec<Broken> {
-        self.take_broken()
+    pub fn into_broken(mut self) -> Vec<InvariantViolation> {
+        self.take_violations()
     }
 }

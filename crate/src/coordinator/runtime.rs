@@ -331,7 +331,7 @@ fn replay_batch<S: Shard>(shard: &mut S, batch: &Batch<Bytes>) -> Result<(), Str
         return Ok(());
     }
     let transaction = batch.is_transactional().then(|| batch.producer_id());
-    let records = batch.unpacked_records(DECOMPRESSED_BYTES_MAX).map_err(|error| error.to_string())?;
+    let records = batch.decompressed_records(DECOMPRESSED_BYTES_MAX).map_err(|error| error.to_string())?;
     for record in batch.records_in(&records) {
         let record = record.map_err(|error| error.to_string())?;
         // Copied, so that the shard's state does not keep a whole read buffer alive.

@@ -245,12 +245,12 @@ impl Cluster {
     }
 
     fn state(&self, broker: ProcessId) -> BrokerState {
-        let has_served = self.world.lives(broker).last().is_some_and(|life| life.serving_at.is_some());
+        let has_served = self.world.runs(broker).last().is_some_and(|life| life.serving_at.is_some());
         match self.world.state(broker) {
             ProcessState::Down if self.powered_off.contains(&broker) => BrokerState::PoweredOff,
             ProcessState::Down => BrokerState::Down,
             ProcessState::Stopped => BrokerState::Paused,
-            _ if self.world.is_ending(broker) => BrokerState::Stopping,
+            _ if self.world.is_shutting_down(broker) => BrokerState::Stopping,
             _ if has_served => BrokerState::Running,
             _ => BrokerState::Starting,
         }
@@ -265,7 +265,8 @@ impl Cluster {
         let found = self.broker_processes().find(|(id, _)| *id == broker);
         let (_, process) = found.ok_or_else(|| format!("there is no broker {broker}"))?;
         let is_isolated = self.isolated.contains(&process);
-        if let Some(obstacle) = command.obstacle(self.world.state(process), self.world.is_ending(process), is_isolated)
+        if let Some(obstacle) =
+            command.obstacle(self.world.state(process), self.world.is_shutting_down(process), is_isolated)
         {
             return Err(format!("broker {broker} {obstacle}"));
         }

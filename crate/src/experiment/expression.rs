@@ -26,6 +26,9 @@ pub use parse::{condition, condition_in, is_measured, node, observation, parse};
 pub(crate) use parse::{typed, vocabulary};
 pub use record::RecordField;
 
+#[doc(hidden)]
+pub use self::SendState as Fate;
+
 /// The value of an expression.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Value {
@@ -56,7 +59,7 @@ pub enum Expr {
     Asked(Question, Field),
     Rows(String),
     /// Whether a client's n-th send has reached this state.
-    Fate(Fate, String, u64),
+    Fate(SendState, String, u64),
     Reached(String),
     ReachedAt(String),
     DeadAt(Box<Expr>),
@@ -130,7 +133,7 @@ pub enum AnswerField {
 
 /// The state of a send, as its program sees it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Fate {
+pub enum SendState {
     /// `send()` was called.
     Sent,
     /// The callback reported success.
@@ -194,8 +197,9 @@ impl BatchField {
     ];
 }
 
-impl Fate {
-    pub const ALL: [(&'static str, Fate); 3] = [("sent", Fate::Sent), ("acked", Fate::Acked), ("failed", Fate::Failed)];
+impl SendState {
+    pub const ALL: [(&'static str, SendState); 3] =
+        [("sent", SendState::Sent), ("acked", SendState::Acked), ("failed", SendState::Failed)];
 }
 
 impl AnswerField {

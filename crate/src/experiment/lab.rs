@@ -330,7 +330,7 @@ impl Lab {
             Some(Change::Fault(fault)) => self.on_fault(at, fault),
             Some(Change::Exited { process, .. }) => {
                 if let Some(node) = self.node_of(process) {
-                    self.programs.node_died(at, node);
+                    self.programs.on_node_stopped(at, node);
                 }
             }
             Some(Change::Serving(process)) => self.on_serving(at, event, process),
@@ -364,7 +364,7 @@ impl Lab {
 
     fn on_serving(&mut self, at: Instant, event: EventId, process: ProcessId) {
         if let Some(node) = self.node_of(process) {
-            self.programs.node_serves(at, node);
+            self.programs.on_node_serving(at, node);
         }
         if let Phase::Servers(missing) = self.phase {
             self.phase = Phase::Servers(missing - 1);
@@ -430,7 +430,7 @@ impl Lab {
             self.reload_node_config(process);
         }
         if let Some(node) = fault.process().filter(|_| fault.is_crash()).and_then(|process| self.node_of(process)) {
-            self.programs.node_died(at, node);
+            self.programs.on_node_stopped(at, node);
         }
         let index = match fault {
             sim::Fault::Frame { write, .. } => self.world.trap_of(write).and_then(|trap| self.traps.get(trap)).copied(),

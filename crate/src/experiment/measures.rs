@@ -4,10 +4,10 @@
 
 use std::sync::Arc;
 
-use super::expression::{AnswerField, BatchField, Expr, Fate, Ids, Texts, Value};
-use super::question::{Answer, Question};
+use super::expression::{AnswerField, BatchField, Expr, Ids, SendState, Texts, Value};
+use super::question::{QueryResult, Question};
 use super::runner::identity;
-use crate::node::{Duration, FetchedBatch, RawAnswer};
+use crate::node::{Duration, FetchedBatch, RawResponse};
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::record::{Batch, Record};
 
@@ -29,11 +29,11 @@ pub struct Measures {
     pub ended: BTreeMap<String, Duration>,
     pub counters: BTreeMap<String, i64>,
     /// Responses to raw requests, by the name that stores them.
-    pub answers: BTreeMap<String, Vec<RawAnswer>>,
+    pub answers: BTreeMap<String, Vec<RawResponse>>,
     /// The results of queries and of `handle`, by name.
-    pub kept: BTreeMap<String, Answer>,
+    pub kept: BTreeMap<String, QueryResult>,
     /// The latest result of each query of a `wait until`.
-    pub asked: BTreeMap<Question, Answer>,
+    pub asked: BTreeMap<Question, QueryResult>,
     /// When a program first reached a label.
     pub reached: BTreeMap<String, Duration>,
     /// The toy database: each table's rows, key and value.
@@ -79,11 +79,11 @@ impl Sent {
         }
     }
 
-    pub(super) fn has(&self, fate: Fate) -> bool {
+    pub(super) fn has(&self, fate: SendState) -> bool {
         self.is_in(match fate {
-            Fate::Sent => Ids::Sent,
-            Fate::Acked => Ids::Ok,
-            Fate::Failed => Ids::Failed,
+            SendState::Sent => Ids::Sent,
+            SendState::Acked => Ids::Ok,
+            SendState::Failed => Ids::Failed,
         })
     }
 
@@ -218,7 +218,7 @@ impl Measures {
         for batch in &self.drained.as_ref()?.batches {
             let batch = Batch::new(&batch.bytes).ok()?;
             // No size limit is needed: the consumer has already decompressed this batch.
-            let decompressed = batch.unpacked_records(i32::MAX as usize).ok()?;
+            let decompressed = batch.decompressed_records(i32::MAX as usize).ok()?;
             for record in batch.records_in(&decompressed) {
                 let bytes = what(&record.ok()?);
                 texts.push(bytes.map_or_else(|| "null".to_string(), |b| String::from_utf8_lossy(b).into_owned()));
@@ -243,11 +243,11 @@ impl Measures {
 
     /// One field of each response that is stored under this name.
     pub(super) fn answers(&self, name: &str, field: AnswerField) -> Option<Vec<i64>> {
-        let of = |answer: &RawAnswer| match (field, *answer) {
-            (AnswerField::ErrorCode, RawAnswer::Answered { error_code, .. }) => Some(error_code.into()),
-            (AnswerField::BaseOffset, RawAnswer::Answered { base_offset, .. }) => Some(base_offset),
-            (AnswerField::RecordErrors, RawAnswer::Answered { record_errors, .. }) => Some(record_errors.into()),
-            (AnswerField::Closed, answer) => Some((answer == RawAnswer::Closed).into()),
+        let of = |answer: &RawResponse| match (field, *answer) {
+            (AnswerField::ErrorCode, RawResponse::Answered { error_code, .. }) => Some(error_code.into()),
+            (AnswerField::BaseOffset, RawResponse::Answered { base_offset, .. }) => Some(base_offset),
+            (AnswerField::RecordErrors, RawResponse::Answered { record_errors, .. }) => Some(record_errors.into()),
+            (AnswerField::Closed, answer) => Some((answer == RawResponse::Closed).into()),
             _ => None,
         };
         Some(self.answers.get(name)?.iter().filter_map(of).collect())

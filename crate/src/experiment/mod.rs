@@ -43,7 +43,7 @@ pub use measures::*;
 pub(crate) use member::simulated_address;
 pub use member::{BadConfig, ClientConfig, Member};
 pub use names::Names;
-pub use question::{Answer, Asks, Field, Question};
+pub use question::{Field, QueryKind, QueryResult, Question};
 pub use report::{Judged, Ran, Report};
 pub(crate) use runner::unfinished::Unfinished;
 pub use runner::{DatabaseWrite, FaultTransition, Order, ProcessedRecord, Programs};
@@ -52,6 +52,6 @@ pub use schema::*;
 
 #[doc(hidden)]
 pub use self::{
-    FaultKind as Harm, FaultTransition as Turn, NodeSelector as Whom, RunMode as Place, StopMode as Death,
-    WarmUpError as Cold,
+    FaultKind as Harm, FaultTransition as Turn, NodeSelector as Whom, QueryKind as Asks, QueryResult as Answer,
+    RunMode as Place, StopMode as Death, WarmUpError as Cold,
 };

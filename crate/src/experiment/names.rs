@@ -1,6 +1,6 @@
 //! The names of an experiment that its programs and expressions may use, and how each is read.
 
-use super::question::Asks;
+use super::question::QueryKind;
 use super::syntax::{Cursor, SyntaxError, did_you_mean, excerpt, is_bare, is_identifier, is_word};
 use crate::node::TopicPartition;
 
@@ -18,7 +18,7 @@ pub struct Names<'a> {
     /// The names that store responses to raw requests.
     pub answers: Vec<&'a str>,
     /// The names that store query results.
-    pub kept: Vec<(&'a str, Asks)>,
+    pub kept: Vec<(&'a str, QueryKind)>,
     pub tables: Vec<&'a str>,
     /// Whether an expression may query the cluster.
     pub asks: bool,

@@ -19,7 +19,12 @@ impl NodeCommand {
     }
 
     /// Why it does not apply to a node in this state, such as `is down`.
-    pub(crate) fn obstacle(self, state: ProcessState, is_ending: bool, is_isolated: bool) -> Option<&'static str> {
+    pub(crate) fn obstacle(
+        self,
+        state: ProcessState,
+        is_shutting_down: bool,
+        is_isolated: bool,
+    ) -> Option<&'static str> {
         let obstacle = match (self, state) {
             (NodeCommand::Isolate, _) if is_isolated => "is already isolated",
             (NodeCommand::Reconnect, _) if !is_isolated => "is not isolated",
@@ -29,7 +34,7 @@ impl NodeCommand {
             (_, ProcessState::Stopped) => "is paused",
             (_, ProcessState::Booting) => "is starting",
             (NodeCommand::Resume, _) => "is not paused",
-            (NodeCommand::Start | NodeCommand::ShutDown, _) if is_ending => "is shutting down",
+            (NodeCommand::Start | NodeCommand::ShutDown, _) if is_shutting_down => "is shutting down",
             (NodeCommand::Start, _) => "is already running",
             (NodeCommand::Pause | NodeCommand::ShutDown, _) => "",
         };

@@ -10,7 +10,7 @@ use crate::node::TopicPartition;
 
 /// A kind of query.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub enum Asks {
+pub enum QueryKind {
     /// A partition's leader, replicas and ISR (DescribeTopicPartitions).
     Describe,
     /// A partition's earliest and latest offsets (ListOffsets, sent to the leader).
@@ -31,13 +31,20 @@ pub enum Asks {
     GroupMetadata,
 }
 
-impl Asks {
+impl QueryKind {
     /// The keyword of each query in a program.
-    pub const ALL: [(&'static str, Asks); 4] =
-        [("describe", Asks::Describe), ("offsets", Asks::Offsets), ("logs", Asks::Logs), ("quorum", Asks::Quorum)];
+    pub const ALL: [(&'static str, QueryKind); 4] = [
+        ("describe", QueryKind::Describe),
+        ("offsets", QueryKind::Offsets),
+        ("logs", QueryKind::Logs),
+        ("quorum", QueryKind::Quorum),
+    ];
 
     pub fn is_about_a_partition(self) -> bool {
-        matches!(self, Asks::Describe | Asks::Offsets | Asks::Logs | Asks::Markers | Asks::Position)
+        matches!(
+            self,
+            QueryKind::Describe | QueryKind::Offsets | QueryKind::Logs | QueryKind::Markers | QueryKind::Position
+        )
     }
 
     /// The name, identifier and type of each field of this result.
@@ -49,7 +56,7 @@ impl Asks {
 
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Question {
-    pub asks: Asks,
+    pub asks: QueryKind,
     /// Without the run's suffix; `None` for a query about the quorum.
     pub of: Option<TopicPartition>,
 }
@@ -104,58 +111,58 @@ impl Field {
 
     /// Each field's name, identifier, query and type.
     #[rustfmt::skip]
-    pub const ALL: [(&'static str, Field, Asks, Type); 17] = [
-        ("leader", Field::Leader, Asks::Describe, Type::Number),
-        ("leader_epoch", Field::LeaderEpoch, Asks::Describe, Type::Number),
-        ("replicas", Field::Replicas, Asks::Describe, Type::List),
-        ("isr", Field::Isr, Asks::Describe, Type::List),
-        ("elr", Field::Elr, Asks::Describe, Type::List),
-        ("last_known_elr", Field::LastKnownElr, Asks::Describe, Type::List),
-        ("earliest", Field::Earliest, Asks::Offsets, Type::Number),
-        ("latest", Field::Latest, Asks::Offsets, Type::Number),
-        ("log_start", Field::LogStart, Asks::Logs, Type::List),
-        ("log_end", Field::LogEnd, Asks::Logs, Type::List),
-        ("high_watermark", Field::HighWatermark, Asks::Logs, Type::List),
-        ("digest", Field::Digest, Asks::Logs, Type::List),
-        ("epochs", Field::Epochs, Asks::Logs, Type::Texts),
-        ("controller", Field::Controller, Asks::Quorum, Type::Number),
-        ("controller_epoch", Field::ControllerEpoch, Asks::Quorum, Type::Number),
-        ("voters", Field::Voters, Asks::Quorum, Type::List),
-        ("observers", Field::Observers, Asks::Quorum, Type::List),
+    pub const ALL: [(&'static str, Field, QueryKind, Type); 17] = [
+        ("leader", Field::Leader, QueryKind::Describe, Type::Number),
+        ("leader_epoch", Field::LeaderEpoch, QueryKind::Describe, Type::Number),
+        ("replicas", Field::Replicas, QueryKind::Describe, Type::List),
+        ("isr", Field::Isr, QueryKind::Describe, Type::List),
+        ("elr", Field::Elr, QueryKind::Describe, Type::List),
+        ("last_known_elr", Field::LastKnownElr, QueryKind::Describe, Type::List),
+        ("earliest", Field::Earliest, QueryKind::Offsets, Type::Number),
+        ("latest", Field::Latest, QueryKind::Offsets, Type::Number),
+        ("log_start", Field::LogStart, QueryKind::Logs, Type::List),
+        ("log_end", Field::LogEnd, QueryKind::Logs, Type::List),
+        ("high_watermark", Field::HighWatermark, QueryKind::Logs, Type::List),
+        ("digest", Field::Digest, QueryKind::Logs, Type::List),
+        ("epochs", Field::Epochs, QueryKind::Logs, Type::Texts),
+        ("controller", Field::Controller, QueryKind::Quorum, Type::Number),
+        ("controller_epoch", Field::ControllerEpoch, QueryKind::Quorum, Type::Number),
+        ("voters", Field::Voters, QueryKind::Quorum, Type::List),
+        ("observers", Field::Observers, QueryKind::Quorum, Type::List),
     ];
 }
 
 /// Fields that are read only from a stored result. Those of [`Field::ALL`] are also functions in `wait until`.
-const STORED_FIELDS: &[(&str, Field, Asks, Type)] = &[
-    ("count", Field::Count, Asks::Records, Type::Number),
-    ("offsets", Field::Offsets, Asks::Records, Type::List),
-    ("partitions", Field::Partitions, Asks::Records, Type::List),
-    ("values", Field::Values, Asks::Records, Type::Texts),
-    ("state", Field::State, Asks::Group, Type::Text),
-    ("protocol", Field::Protocol, Asks::Group, Type::Text),
-    ("assignor", Field::Assignor, Asks::Group, Type::Text),
-    ("coordinator", Field::Coordinator, Asks::Group, Type::Number),
-    ("members", Field::Members, Asks::Group, Type::Texts),
-    ("assignment", Field::Assignment, Asks::Group, Type::Texts),
-    ("partition_counts", Field::PartitionCounts, Asks::Group, Type::List),
-    ("committed", Field::Committed, Asks::Group, Type::List),
-    ("lag", Field::Lag, Asks::Group, Type::List),
-    ("state", Field::State, Asks::Transaction, Type::Text),
-    ("coordinator", Field::Coordinator, Asks::Transaction, Type::Number),
-    ("producer_id", Field::ProducerId, Asks::Transaction, Type::Number),
-    ("producer_epoch", Field::ProducerEpoch, Asks::Transaction, Type::Number),
-    ("partitions", Field::Partitions, Asks::Transaction, Type::Texts),
-    ("states", Field::States, Asks::TransactionLog, Type::Texts),
-    ("count", Field::Count, Asks::Markers, Type::Number),
-    ("offsets", Field::Offsets, Asks::Markers, Type::List),
-    ("types", Field::Types, Asks::Markers, Type::Texts),
-    ("producer_epochs", Field::ProducerEpochs, Asks::Markers, Type::List),
-    ("last_stable_offset", Field::LastStableOffset, Asks::Markers, Type::Number),
-    ("high_watermark", Field::HighWatermark, Asks::Markers, Type::Number),
-    ("offset", Field::Offset, Asks::Position, Type::Number),
-    ("offsets", Field::Offsets, Asks::EndOffsets, Type::List),
-    ("generation", Field::Generation, Asks::GroupMetadata, Type::Number),
+const STORED_FIELDS: &[(&str, Field, QueryKind, Type)] = &[
+    ("count", Field::Count, QueryKind::Records, Type::Number),
+    ("offsets", Field::Offsets, QueryKind::Records, Type::List),
+    ("partitions", Field::Partitions, QueryKind::Records, Type::List),
+    ("values", Field::Values, QueryKind::Records, Type::Texts),
+    ("state", Field::State, QueryKind::Group, Type::Text),
+    ("protocol", Field::Protocol, QueryKind::Group, Type::Text),
+    ("assignor", Field::Assignor, QueryKind::Group, Type::Text),
+    ("coordinator", Field::Coordinator, QueryKind::Group, Type::Number),
+    ("members", Field::Members, QueryKind::Group, Type::Texts),
+    ("assignment", Field::Assignment, QueryKind::Group, Type::Texts),
+    ("partition_counts", Field::PartitionCounts, QueryKind::Group, Type::List),
+    ("committed", Field::Committed, QueryKind::Group, Type::List),
+    ("lag", Field::Lag, QueryKind::Group, Type::List),
+    ("state", Field::State, QueryKind::Transaction, Type::Text),
+    ("coordinator", Field::Coordinator, QueryKind::Transaction, Type::Number),
+    ("producer_id", Field::ProducerId, QueryKind::Transaction, Type::Number),
+    ("producer_epoch", Field::ProducerEpoch, QueryKind::Transaction, Type::Number),
+    ("partitions", Field::Partitions, QueryKind::Transaction, Type::Texts),
+    ("states", Field::States, QueryKind::TransactionLog, Type::Texts),
+    ("count", Field::Count, QueryKind::Markers, Type::Number),
+    ("offsets", Field::Offsets, QueryKind::Markers, Type::List),
+    ("types", Field::Types, QueryKind::Markers, Type::Texts),
+    ("producer_epochs", Field::ProducerEpochs, QueryKind::Markers, Type::List),
+    ("last_stable_offset", Field::LastStableOffset, QueryKind::Markers, Type::Number),
+    ("high_watermark", Field::HighWatermark, QueryKind::Markers, Type::Number),
+    ("offset", Field::Offset, QueryKind::Position, Type::Number),
+    ("offsets", Field::Offsets, QueryKind::EndOffsets, Type::List),
+    ("generation", Field::Generation, QueryKind::GroupMetadata, Type::Number),
 ];
 
 /// The result of a query.
-pub type Answer = Vec<(Field, Value)>;
+pub type QueryResult = Vec<(Field, Value)>;

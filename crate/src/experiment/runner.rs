@@ -11,7 +11,7 @@ use std::sync::Arc;
 
 use super::program::{Program, StatementKind};
 use super::suffix::{ID_KEYS, Suffix};
-use super::{ADMIN, Asks, Client, ClientKind, Experiment, Failure, Measures, When};
+use super::{ADMIN, Client, ClientKind, Experiment, Failure, Measures, QueryKind, When};
 use crate::node::{AdminCommand, CallId, Command, ConsumerRecord, Duration, Exception, Instant, NewTopic, Reply};
 use crate::ordered::{BTreeMap, BTreeSet};
 
@@ -95,7 +95,7 @@ impl Programs {
             Running::new(program, experiment.clients.iter().position(|other| Some(other.name.as_str()) == producer))
         };
         let results = experiment.programs.iter().flat_map(|program| &program.kept);
-        let handled = results.filter(|(_, asks)| *asks == Asks::Records);
+        let handled = results.filter(|(_, asks)| *asks == QueryKind::Records);
         let kept = handled.map(|(name, _)| (name.clone(), records::no_records())).collect();
         let counters = experiment.programs.iter().flat_map(|program| &program.counters);
         let counters = counters.map(|counter| (counter.clone(), 0)).collect();
@@ -287,14 +287,14 @@ impl Programs {
     }
 
     /// Records that a node's process has stopped.
-    pub fn node_died(&mut self, now: Instant, node: i32) {
+    pub fn on_node_stopped(&mut self, now: Instant, node: i32) {
         if let Some(begun) = self.begun {
             self.measures.dead_at.entry(node).or_insert(now.since(begun));
         }
     }
 
     /// Records that a node is serving again. Ignored unless it had stopped.
-    pub fn node_serves(&mut self, now: Instant, node: i32) {
+    pub fn on_node_serving(&mut self, now: Instant, node: i32) {
         if let Some(begun) = self.begun
             && self.measures.dead_at.contains_key(&node)
         {

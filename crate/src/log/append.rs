@@ -359,7 +359,7 @@ impl Log {
             self.producers.check(self.name(), batch, first_offset)?;
         }
         let header = batch.stored_header(first_offset, leader_epoch, timestamp_type, max_timestamp);
-        let parts = [&header, batch.packed_records()];
+        let parts = [&header, batch.compressed_records()];
         // A coordinator's records and a transaction's must reach the files in order with those of other partitions.
         let bytes = match origin == Origin::Client && !batch.is_transactional() {
             true => AppendedBytes::Buffered(&header, batch.bytes().slice(header.len()..)),

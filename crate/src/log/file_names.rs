@@ -65,7 +65,7 @@ pub fn parse_log_directory_name(name: &str) -> Option<(&str, i32)> {
 }
 
 /// Whether [`log_directory_put_aside`] can give this name with this suffix.
-pub(crate) fn is_put_aside(name: &str, suffix: &str) -> bool {
+pub(crate) fn has_unique_suffix(name: &str, suffix: &str) -> bool {
     name.strip_suffix(suffix).and_then(|name| name.rsplit_once('.')).is_some_and(|(log, id)| {
         let is_id = id.len() == 32 && id.bytes().all(|byte| matches!(byte, b'0'..=b'9' | b'a'..=b'f'));
         is_id && parse_log_directory_name(log).is_some()

@@ -41,7 +41,7 @@ pub use file_names::{
     DELETE_SUFFIX, FUTURE_SUFFIX, LOG_SUFFIX, STRAY_SUFFIX, log_directory_name, log_directory_put_aside, log_name,
     parse_log_directory_name, segment_file,
 };
-pub(crate) use file_names::{is_put_aside, offset_of};
+pub(crate) use file_names::{has_unique_suffix, offset_of};
 pub use partition_log::{Log, LogError, OffsetMetadata};
 pub(crate) use producers::Origin;
 pub use producers::{BatchMetadata, ProducerState, ProducerStates};

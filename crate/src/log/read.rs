@@ -175,7 +175,7 @@ fn first_record(
         let base_offset = batch.base_offset();
         let leader_epoch = batch.partition_leader_epoch();
         // No size limit: the batch was decompressed and validated when it was produced.
-        let decompressed = batch.unpacked_records(i32::MAX as usize);
+        let decompressed = batch.decompressed_records(i32::MAX as usize);
         let decompressed = decompressed.map_err(|error| ReadError::Records { base_offset, error })?;
         for record in batch.records_in(&decompressed) {
             let record = record.map_err(|error| ReadError::Records { base_offset, error })?;

@@ -7,7 +7,7 @@ use super::append::{AppendError, InvalidRecord};
 use super::partition_log::Log;
 use crate::record::{
     Batch, BatchBuilder, Codec, Compression, CompressionRatio, CompressionType, NO_TIMESTAMP, ProducerIdentity, Record,
-    RecordError, Refused, TimestampType, unpacked_bytes_max,
+    RecordError, Refused, TimestampType, decompressed_bytes_max,
 };
 
 /// Validation stops at this many invalid records. A compressed batch can hold millions, and each gets a message.
@@ -29,8 +29,8 @@ impl Log {
         };
         let target = self.config.compression.unwrap_or(source.map_or(Compression::NONE, Compression::of));
         let in_place = source == target.codec || batch.is_control_batch();
-        let limit = unpacked_bytes_max(self.config.max_message_bytes);
-        let decompressed = batch.unpacked_records(limit).map_err(|error| self.malformed(error))?;
+        let limit = decompressed_bytes_max(self.config.max_message_bytes);
+        let decompressed = batch.decompressed_records(limit).map_err(|error| self.malformed(error))?;
         let mut builder = (!in_place).then(|| BatchBuilder::new().compressed(target, CompressionRatio::ONE));
         let mut max_timestamp = NO_TIMESTAMP;
         let mut offsets_are_wrong = false;
@@ -83,7 +83,7 @@ impl Log {
         let topic_partition = self.name().to_owned();
         match error {
             RecordError::Packed { refused: Refused::TooLarge, .. } => {
-                let max = unpacked_bytes_max(self.config.max_message_bytes) as u64;
+                let max = decompressed_bytes_max(self.config.max_message_bytes) as u64;
                 AppendError::UnpackedTooLarge { topic_partition, max }
             }
             // Java throws an EOFException for a truncated gzip stream, which Kafka reports as INVALID_RECORD.

@@ -29,7 +29,7 @@ impl NativeClient {
     }
 
     /// Submits a command. Its replies arrive through [`NativeClient::next_reply`].
-    pub fn give(&mut self, command: Command) -> CallId {
+    pub fn submit(&mut self, command: Command) -> CallId {
         let call = CallId(self.next_call);
         self.next_call += 1;
         self.handle.command(call, command);
@@ -42,8 +42,8 @@ impl NativeClient {
     }
 
     /// Submits a command and waits for its reply, or for a send's callback. Replies to other calls are dropped.
-    pub fn ask(&mut self, command: Command, timeout: Duration) -> Option<Reply> {
-        let submitted = self.give(command);
+    pub fn call(&mut self, command: Command, timeout: Duration) -> Option<Reply> {
+        let submitted = self.submit(command);
         let deadline = Instant::now() + timeout;
         loop {
             match self.next_reply(deadline.saturating_duration_since(Instant::now()))? {

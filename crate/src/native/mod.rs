@@ -19,7 +19,7 @@ mod lab;
 mod logging;
 mod nodes;
 mod os;
-mod power_cut;
+pub(crate) mod power_cut;
 mod probe;
 mod proxy;
 mod quorum_discovery;

@@ -4,7 +4,7 @@
 use bytes::Bytes;
 
 use super::{
-    Address, ConsoleInput, ConsoleOutput, Duration, GroupDescription, GroupMetadata, RawAnswer, RawProduce,
+    Address, ConsoleInput, ConsoleOutput, Duration, GroupDescription, GroupMetadata, RawProduce, RawResponse,
     RebalanceEvent, SubscribeTo, TransactionDescription,
 };
 use crate::ordered::BTreeMap;
@@ -380,7 +380,7 @@ pub enum Reply {
         batches: Vec<FetchedBatch>,
     },
     Offsets(Vec<(TopicPartition, i64)>),
-    Produced(RawAnswer),
+    Produced(RawResponse),
     /// The brokers of a cluster.
     Cluster(Vec<ClusterNode>),
     Configs(Vec<ConfigEntry>),

@@ -24,10 +24,13 @@ pub use group::*;
 pub use input::*;
 pub use note::*;
 pub use outbox::Outbox;
-pub use raw::{RawAnswer, RawDomain, RawField, RawProduce, records as raw_records};
+pub use raw::{RawDomain, RawField, RawProduce, RawResponse, records as raw_records};
 pub use rng::Rng;
 pub use rule::{Invariant, Rule, RuleText, Rules};
 pub use time::*;
+
+#[doc(hidden)]
+pub use self::RawResponse as RawAnswer;
 
 /// A state machine that a shell drives.
 pub trait Node {

@@ -21,7 +21,7 @@ impl RawProduce {
 
 /// The result of a [`RawProduce`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
-pub enum RawAnswer {
+pub enum RawResponse {
     Answered {
         error_code: i16,
         /// −1 with most errors.

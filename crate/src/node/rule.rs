@@ -55,11 +55,11 @@ pub enum Invariant {
 impl std::fmt::Display for Invariant {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str(match self {
-            Invariant::OneLeaderPerEpoch => "an epoch has one leader",
-            Invariant::LogsAgree => "logs agree up to the high watermark",
+            Invariant::OneLeaderPerEpoch => "each leader epoch has one leader",
+            Invariant::LogsAgree => "replica logs match up to the high watermark",
             Invariant::AcknowledgedIsKept => "no acknowledged record is lost",
-            Invariant::InSyncHasCommitted => "whoever is in sync has all that is committed",
-            Invariant::NothingTakenInVain => "no record is taken that could not be committed",
+            Invariant::InSyncHasCommitted => "every ISR member has all committed records",
+            Invariant::NothingTakenInVain => "no acks=all write is appended below min.insync.replicas",
             Invariant::NoAbortedReads => "read_committed consumers see only committed records",
             Invariant::AtomicTransactions => "a transaction commits on all of its partitions or on none",
             Invariant::ExactlyOnce => "every input record is processed exactly once",

@@ -15,7 +15,7 @@ use super::snapshots::{Snapshot, decode_snapshot};
 use super::voter_records::VoterRecords;
 
 /// The reason why the node must not start on this directory, if any.
-pub(crate) fn refusal(disk: &mut dyn Disk, config: &ServerConfig) -> Result<Option<String>, QuorumError> {
+pub(crate) fn startup_error(disk: &mut dyn Disk, config: &ServerConfig) -> Result<Option<String>, QuorumError> {
     let Metadata { acls, voters } = Metadata::read(disk)?;
     let other_voters = voters.voter_ids().filter(|ids| !ids.iter().eq(config.voters.keys()));
     Ok(acls.refusal().or_else(|| {

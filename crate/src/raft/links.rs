@@ -80,9 +80,9 @@ impl RequestManager {
     }
 
     /// Completes an in-flight request and returns its destination and API; `None` if it is no longer tracked.
-    pub fn answered(&mut self, answered: u64) -> Option<(i32, ApiKey)> {
+    pub fn complete(&mut self, completed: u64) -> Option<(i32, ApiKey)> {
         let found = self.requests.iter().find_map(|state| match *state {
-            RequestState::Waiting { to, number, api_key } if number == answered => Some((to, api_key)),
+            RequestState::Waiting { to, number, api_key } if number == completed => Some((to, api_key)),
             _ => None,
         })?;
         self.remove(found.0);

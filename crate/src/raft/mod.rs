@@ -45,7 +45,7 @@ use self::log::MetadataLog;
 use self::roles::Role;
 
 pub use config::{QuorumConfig, SnapshotConfig};
-pub(crate) use directory_check::refusal;
+pub(crate) use directory_check::startup_error;
 pub use links::QuorumSend;
 pub use messages::QuorumRequest;
 pub(crate) use snapshots::read_bootstrap_records;
@@ -93,7 +93,7 @@ impl fmt::Display for QuorumError {
             }
             QuorumError::CommittedIsGone { diverging_at, high_watermark } => write!(
                 f,
-                "the leader's log parts from ours at offset {diverging_at}, which is below the high watermark \
+                "the leader's log diverges from the local log at offset {diverging_at}, below the high watermark \
                  {high_watermark}"
             ),
         }
@@ -230,8 +230,8 @@ impl Quorum {
         SERVED.contains(&key)
     }
 
-    /// Handles a request from a node or tool. [`Quorum::next_answer`] returns the response with the same token; a Fetch
-    /// response may be delayed.
+    /// Handles a request from a node or tool. [`Quorum::next_response`] returns the response with the same token; a
+    /// Fetch response may be delayed.
     pub fn request(
         &mut self,
         disk: &mut dyn Disk,
@@ -257,17 +257,17 @@ impl Quorum {
     }
 
     /// The next response frame, without the size prefix. A frame of `None` means that the connection must be closed.
-    pub fn next_answer(&mut self) -> Option<(u64, Option<Bytes>)> {
+    pub fn next_response(&mut self) -> Option<(u64, Option<Bytes>)> {
         self.answers.pop_front()
     }
 
-    /// The next outbound request. The caller must report its result to [`Quorum::answered`].
+    /// The next outbound request. The caller must report its result to [`Quorum::handle_response`].
     pub fn next_send(&mut self) -> Option<QuorumSend> {
         self.requests.sends.pop_front()
     }
 
     /// Handles a response frame, without the size prefix; `None` means a connection failure or timeout.
-    pub fn answered(
+    pub fn handle_response(
         &mut self,
         disk: &mut dyn Disk,
         out: &mut Outbox<'_>,
@@ -275,7 +275,7 @@ impl Quorum {
         frame: Option<Bytes>,
     ) -> Result<(), QuorumError> {
         let now = out.at().now;
-        if let Some((from, api_key)) = self.requests.answered(number) {
+        if let Some((from, api_key)) = self.requests.complete(number) {
             let Some(frame) = frame else {
                 self.requests.unreachable(from, now.mono);
                 return self.poll(disk, out);

@@ -184,20 +184,20 @@ impl<T: AsRef<[u8]>> Batch<T> {
     /// Iterates over the records of an uncompressed batch. Control and metadata batches are never compressed.
     pub fn records(&self) -> Result<Records<'_>, RecordError> {
         match self.compression_type() {
-            CompressionType::None => Ok(self.records_in(self.packed_records())),
+            CompressionType::None => Ok(self.records_in(self.compressed_records())),
             packed => Err(RecordError::Compressed { compression: packed }),
         }
     }
 
     /// The decompressed bytes of the records. Fails if compressed records expand beyond `limit`; see
-    /// [`unpacked_bytes_max`].
+    /// [`decompressed_bytes_max`].
     ///
-    /// [`unpacked_bytes_max`]: super::unpacked_bytes_max
-    pub fn unpacked_records(&self, limit: usize) -> Result<Cow<'_, [u8]>, RecordError> {
-        decompress(self.compression_type(), self.packed_records(), limit)
+    /// [`decompressed_bytes_max`]: super::decompressed_bytes_max
+    pub fn decompressed_records(&self, limit: usize) -> Result<Cow<'_, [u8]>, RecordError> {
+        decompress(self.compression_type(), self.compressed_records(), limit)
     }
 
-    /// Iterates over the records in the result of [`Batch::unpacked_records`].
+    /// Iterates over the records in the result of [`Batch::decompressed_records`].
     pub fn records_in<'a>(&self, unpacked: &'a [u8]) -> Records<'a> {
         Records::new(
             unpacked,
@@ -209,7 +209,7 @@ impl<T: AsRef<[u8]>> Batch<T> {
     }
 
     /// The bytes after the header, compressed or not.
-    pub fn packed_records(&self) -> &[u8] {
+    pub fn compressed_records(&self) -> &[u8] {
         self.0.as_ref().get(RECORD_BATCH_OVERHEAD..).unwrap_or_default()
     }
 
@@ -232,7 +232,7 @@ impl<T: AsRef<[u8]>> Batch<T> {
             put(&mut header, MAX_TIMESTAMP_OFFSET, max_timestamp.to_be_bytes());
             let crc = crate::checksum::crc32c_append(
                 crate::checksum::crc32c(&header[ATTRIBUTES_OFFSET..]),
-                self.packed_records(),
+                self.compressed_records(),
             );
             put(&mut header, CRC_OFFSET, crc.to_be_bytes());
         }
@@ -248,7 +248,7 @@ impl<T: AsRef<[u8]>> Batch<T> {
         };
         let timestamps = records.iter().map(|record| record.timestamp);
         let base_timestamp = delete_horizon_ms.or(timestamps.clone().next()).unwrap_or(super::NO_TIMESTAMP);
-        let mut body = Vec::with_capacity(self.packed_records().len());
+        let mut body = Vec::with_capacity(self.compressed_records().len());
         for record in records {
             let offset_delta = record.offset.wrapping_sub(self.base_offset()) as i32;
             let timestamp_delta = record.timestamp.wrapping_sub(base_timestamp);

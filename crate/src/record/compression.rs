@@ -83,7 +83,7 @@ pub(super) fn decompress(
 
 /// The limit on a batch's decompressed size, given the limit on its compressed size. Kafka has none, although 1 MB of
 /// zstd can expand to 32 GB. Real records rarely compress by more than 10:1, so this rejects only decompression bombs.
-pub fn unpacked_bytes_max(batch_bytes_max: u64) -> usize {
+pub fn decompressed_bytes_max(batch_bytes_max: u64) -> usize {
     const RATIO_MAX: u64 = 64;
     /// Keeps small limits such as `max.message.bytes=2000` from rejecting highly compressible records.
     const BATCH_BYTES_MIN: u64 = 2 << 20;

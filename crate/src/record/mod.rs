@@ -18,11 +18,14 @@ mod varint;
 pub use batch::*;
 pub use batches::{BatchError, Batches, MIN_RECORD_OVERHEAD, without_last_batches};
 pub use builder::{BatchBuilder, HeaderRef, ProducerIdentity, one_record_size_upper_bound, record_size};
-pub use compression::{Codec, Compression, CompressionRatio, CompressionType, Refused, unpacked_bytes_max};
+pub use compression::{Codec, Compression, CompressionRatio, CompressionType, Refused, decompressed_bytes_max};
 pub use control::{ControlRecordType, EndTransactionMarker, end_transaction_marker_batch};
 pub(crate) use legacy::is_legacy_message;
 pub use records::{Headers, Record, RecordError, Records};
 pub use varint::{put_uvarint, put_varlong, read_uvarint, read_varint, read_varlong, size_of_varint, size_of_varlong};
+
+#[doc(hidden)]
+pub use self::decompressed_bytes_max as unpacked_bytes_max;
 
 /// An absent producer id, sequence, timestamp or epoch is −1 on the wire.
 pub const NO_PRODUCER_ID: i64 = -1;

@@ -53,7 +53,7 @@ fn storage_failure(error: QuorumError) -> ExitReason {
 
 impl Router {
     pub fn start(cx: &mut Context<'_>, config: Arc<ServerConfig>, seed: &Rng) -> Result<Box<Router>, ExitReason> {
-        if let Some(why) = crate::raft::refusal(cx.disk, &config).map_err(storage_failure)? {
+        if let Some(why) = crate::raft::startup_error(cx.disk, &config).map_err(storage_failure)? {
             return Err(ExitReason::BadDirectory(why));
         }
         let mut rng = seed.fork("broker");
@@ -211,7 +211,7 @@ impl Router {
             broker.log_dir_failed(cx, &error)?;
         } else if let Some(event) = self.quorum.next_event() {
             self.handle_quorum_event(cx, event)?;
-        } else if let Some((token, frame)) = self.quorum.next_answer() {
+        } else if let Some((token, frame)) = self.quorum.next_response() {
             let cause = cx.event();
             self.respond(cx, Answer { token, frame, cause });
         } else if let Some(send) = self.quorum.next_send() {
@@ -359,7 +359,9 @@ impl Router {
         match completed.channel {
             Channel::Quorum(_) => {
                 let Some(number) = self.quorum_numbers.remove(&completed.number) else { return Ok(()) };
-                self.quorum.answered(cx.disk, &mut cx.out, number, completed.response).map_err(storage_failure)?;
+                self.quorum
+                    .handle_response(cx.disk, &mut cx.out, number, completed.response)
+                    .map_err(storage_failure)?;
             }
             Channel::Controller(role, _) => {
                 if let Some(channel) = self.channel(role) {

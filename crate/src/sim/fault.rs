@@ -2,7 +2,7 @@
 
 use super::frame_fault::{FrameAction, WriteId};
 use super::machine::{DiskLoss, Machine};
-use super::process::{Life, ProcessId, ProcessState};
+use super::process::{ProcessId, ProcessRun, ProcessState};
 use super::queue::{Item, QueuedCommand};
 use super::trace::{Cause, EventKind, LostWhy, Trace};
 use super::world::{Change, Stepped, World};
@@ -194,7 +194,13 @@ impl<M: Machine> World<M> {
         }
         let Some(owner) = self.process_mut(process) else { return };
         owner.state = ProcessState::Booting;
-        owner.lives.push(Life { spawned_at: now, started_at: None, serving_at: None, dead_at: None, exit_code: None });
+        owner.lives.push(ProcessRun {
+            spawned_at: now,
+            started_at: None,
+            serving_at: None,
+            dead_at: None,
+            exit_code: None,
+        });
         let run = owner.run_number();
         self.queue.push(now + boot, Some(by.into()), Item::Boot { process, run });
     }

@@ -95,7 +95,7 @@ const AFTER_HOLD: Duration = Duration::from_us(1);
 
 impl<M: Machine> World<M> {
     /// Whether the frame is still in transit, so that a fault can affect it.
-    pub fn is_under_way(&self, write: WriteId) -> bool {
+    pub fn is_in_flight(&self, write: WriteId) -> bool {
         self.in_transit(write).is_some()
     }
 

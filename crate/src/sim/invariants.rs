@@ -14,15 +14,15 @@ use crate::ordered::{BTreeMap, BTreeSet};
 
 /// A violation of an invariant.
 #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize)]
-pub struct Broken {
+pub struct InvariantViolation {
     /// The event that caused the violation.
     pub event: EventId,
     pub partition: TopicPartition,
-    pub how: Breach,
+    pub how: Violation,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize)]
-pub enum Breach {
+pub enum Violation {
     /// A second node became leader in the same epoch.
     TwoLeaders { leader_epoch: i32, first: ProcessId, second: ProcessId },
     /// Below its high watermark, this node has a different batch than the replica that committed the offset first.
@@ -153,7 +153,7 @@ pub struct Invariants {
     nodes: Vec<Option<ProcessId>>,
     /// The ordinal of `nodes[0]`.
     first_event: u64,
-    broken: Vec<Broken>,
+    broken: Vec<InvariantViolation>,
     deleted_topics: BTreeSet<String>,
     /// The brokers that have reported the creation of each topic.
     created_topics: BTreeSet<(String, ProcessId)>,
@@ -161,12 +161,12 @@ pub struct Invariants {
 
 impl Invariants {
     /// The violations so far, in chronological order.
-    pub fn broken(&self) -> &[Broken] {
+    pub fn broken(&self) -> &[InvariantViolation] {
         &self.broken
     }
 
     /// Removes and returns the violations found since the last call.
-    pub fn take_broken(&mut self) -> Vec<Broken> {
+    pub fn take_violations(&mut self) -> Vec<InvariantViolation> {
         std::mem::take(&mut self.broken)
     }
 
@@ -314,7 +314,7 @@ impl Invariants {
         }
         replica.compared = replica.compared.max(high_watermark);
         if let Some(offset) = differs {
-            self.report_violation(event, partition, Breach::LogsDiffer { offset, node });
+            self.report_violation(event, partition, Violation::LogsDiffer { offset, node });
         }
     }
 
@@ -356,20 +356,20 @@ impl Invariants {
             }
         }
         if first != node {
-            self.report_violation(event, partition, Breach::TwoLeaders { leader_epoch, first, second: node });
+            self.report_violation(event, partition, Violation::TwoLeaders { leader_epoch, first, second: node });
         }
         if let Some((offset, acknowledged)) = lost {
             self.report_violation(
                 event,
                 partition,
-                Breach::AcknowledgedLost { offset, records, leader: node, acknowledged },
+                Violation::AcknowledgedLost { offset, records, leader: node, acknowledged },
             );
         }
     }
 
-    fn report_violation(&mut self, event: EventId, partition: &TopicPartition, how: Breach) {
+    fn report_violation(&mut self, event: EventId, partition: &TopicPartition, how: Violation) {
         if self.covers(partition) {
-            self.broken.push(Broken { event, partition: partition.clone(), how });
+            self.broken.push(InvariantViolation { event, partition: partition.clone(), how });
         }
     }
 }
@@ -385,7 +385,7 @@ mod tests {
     }
 
     /// Checks a trace with one event per (process, effect) pair. Each event is caused by the previous one.
-    fn violations(steps: Vec<(u32, EffectKind)>) -> Vec<Breach> {
+    fn violations(steps: Vec<(u32, EffectKind)>) -> Vec<Violation> {
         let mut invariants = Invariants::default();
         for (ordinal, (process, kind)) in (0..).zip(steps) {
             let id = EventId { branch: 0, ordinal };
@@ -422,7 +422,7 @@ mod tests {
         let broken =
             violations(vec![(1, leads(0)), (1, appended(0, 0)), (9, acknowledged(0)), (2, leads(1)), (3, leads(2))]);
         let acknowledged = EventId { branch: 0, ordinal: 2 };
-        let lost = Breach::AcknowledgedLost { offset: 0, records: 1, leader: ProcessId(2), acknowledged };
+        let lost = Violation::AcknowledgedLost { offset: 0, records: 1, leader: ProcessId(2), acknowledged };
         assert_eq!(broken, [lost]);
     }
 
@@ -441,12 +441,12 @@ mod tests {
         let both = vec![(1, appended(0, 0)), (2, appended(0, 1)), (1, high_watermark(1))];
         assert_eq!(violations(both.clone()), []);
         let below = both.into_iter().chain([(2, high_watermark(1))]).collect();
-        assert_eq!(violations(below), [Breach::LogsDiffer { offset: 0, node: ProcessId(2) }]);
+        assert_eq!(violations(below), [Violation::LogsDiffer { offset: 0, node: ProcessId(2) }]);
     }
 
     #[test]
     fn an_epoch_has_one_leader() {
-        let second = Breach::TwoLeaders { leader_epoch: 3, first: ProcessId(1), second: ProcessId(2) };
+        let second = Violation::TwoLeaders { leader_epoch: 3, first: ProcessId(1), second: ProcessId(2) };
         assert_eq!(violations(vec![(1, leads(3)), (1, leads(3)), (2, leads(3))]), [second]);
     }
 }

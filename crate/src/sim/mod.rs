@@ -8,12 +8,12 @@
 //! | Module | Contents |
 //! |---|---|
 //! | `world` | processes, clock and the step function |
-//! | `carry` | execution of a node's effects |
+//! | `effects` | execution of a node's effects |
 //! | `network` | TCP handshakes, delivery, resets and data loss |
 //! | `link` | one TCP connection: buffers, window, order, bandwidth |
 //! | `fault` | process, disk and link faults |
 //! | `verb` | the names of faults |
-//! | `silence` | network partitions, powered-off hosts and retransmission |
+//! | `partition` | network partitions, powered-off hosts and retransmission |
 //! | `frame_fault` | faults on one frame: hold, cut before, cut after, send again |
 //! | `trap` | injects a frame fault into the n-th matching frame |
 //! | `process` | the state of a process and the history of its runs |
@@ -26,7 +26,7 @@
 //! | `invariants` | the invariant checker |
 //! | `replay` | the interface for replaying from a keyframe |
 
-mod carry;
+mod effects;
 mod event_size;
 mod fault;
 mod frame_fault;
@@ -36,11 +36,11 @@ mod invariants;
 mod link;
 mod machine;
 mod network;
+mod partition;
 mod process;
 mod provenance;
 mod queue;
 mod replay;
-mod silence;
 mod trace;
 mod trap;
 mod verb;
@@ -50,10 +50,10 @@ pub use fault::*;
 pub use frame_fault::{FrameAction, WriteId};
 pub use frames::*;
 pub use hash::*;
-pub use invariants::{Breach, Broken, Invariants};
+pub use invariants::{InvariantViolation, Invariants, Violation};
 pub use link::LinkSpec;
 pub use machine::*;
-pub use process::{Life, ProcessId, ProcessSpec, ProcessState};
+pub use process::{ProcessId, ProcessRun, ProcessSpec, ProcessState};
 pub use provenance::*;
 pub use replay::{ReplayDiverged, Replayable};
 pub use trace::*;
@@ -62,7 +62,9 @@ pub use verb::Verb;
 pub use world::*;
 
 #[doc(hidden)]
-pub use self::{EventKind as What, ReplayDiverged as Astray};
+pub use self::{
+    EventKind as What, InvariantViolation as Broken, ProcessRun as Life, ReplayDiverged as Astray, Violation as Breach,
+};
 #[doc(hidden)]
 pub use crate::compat::timeline::{Journal, KEYFRAME_EVERY, Position, Taken, Timeline};
 #[doc(hidden)]

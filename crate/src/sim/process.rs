@@ -47,7 +47,7 @@ pub enum ProcessState {
 
 /// The timestamps and exit code of one run of a process.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Life {
+pub struct ProcessRun {
     pub spawned_at: Instant,
     /// When the node was created, after the boot time.
     pub started_at: Option<Instant>,
@@ -63,7 +63,7 @@ pub(super) struct Process<M> {
     pub spec: ProcessSpec,
     pub machine: M,
     pub state: ProcessState,
-    pub lives: Vec<Life>,
+    pub lives: Vec<ProcessRun>,
     /// The bound listeners, by port.
     pub listeners: BTreeMap<u16, ListenerId>,
     pub timer: Timer,

@@ -2,9 +2,9 @@
 
 use super::hash::TraceHash;
 use super::link::{Connection, LinkSpec};
-use super::process::{Life, Process, ProcessId, ProcessSpec, ProcessState};
+use super::partition::Outages;
+use super::process::{Process, ProcessId, ProcessRun, ProcessSpec, ProcessState};
 use super::queue::{Entry, Item, Queue, QueuedCommand};
-use super::silence::Outages;
 use super::trace::{Cause, Event, EventKind, Trace};
 use super::trap::Traps;
 use super::{Fault, Machine};
@@ -43,7 +43,7 @@ pub struct Stepped {
 /// A state change that a runner can wait for.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Change {
-    /// A fault was injected. [`World::lives`] and [`World::state`] return the resulting state.
+    /// A fault was injected. [`World::runs`] and [`World::state`] return the resulting state.
     Fault(Fault),
     Booted(ProcessId),
     /// The process reported that it is serving.
@@ -500,12 +500,12 @@ impl<M: Machine> World<M> {
     }
 
     /// Whether a controlled shutdown of the process is in progress.
-    pub(crate) fn is_ending(&self, process: ProcessId) -> bool {
+    pub(crate) fn is_shutting_down(&self, process: ProcessId) -> bool {
         self.process(process).is_some_and(|process| process.shutting_down)
     }
 
     /// All runs of the process, oldest first.
-    pub fn lives(&self, process: ProcessId) -> &[Life] {
+    pub fn runs(&self, process: ProcessId) -> &[ProcessRun] {
         self.process(process).map_or(&[], |process| &process.lives)
     }
 

@@ -153,8 +153,8 @@ pub(super) fn add_batch(
     if batch.compression_type() != CompressionType::None {
         fields.push(Field {
             name: "records".to_owned(),
-            value: format!("{}, {} B", batch.compression_type().name(), batch.packed_records().len()),
-            start: at + bytes.len() - batch.packed_records().len(),
+            value: format!("{}, {} B", batch.compression_type().name(), batch.compressed_records().len()),
+            start: at + bytes.len() - batch.compressed_records().len(),
             end: at + bytes.len(),
             depth: depth + 1,
         });

@@ -1,6 +1,6 @@
 //! The encoded size of each record field, summed over a batch.
 
-use crate::record::{Batch, CompressionType, RecordError, read_varint, read_varlong, unpacked_bytes_max};
+use crate::record::{Batch, CompressionType, RecordError, decompressed_bytes_max, read_varint, read_varlong};
 
 /// The fields of a record in wire order. The last four are repeated for each header.
 pub const RECORD_FIELDS: [&str; 13] = [
@@ -71,7 +71,7 @@ pub struct BatchSizes {
 impl BatchSizes {
     /// Reads the whole batch; an error names the record that cannot be read.
     pub fn of<T: AsRef<[u8]>>(batch: &Batch<T>) -> Result<BatchSizes, RecordError> {
-        let decompressed = batch.unpacked_records(unpacked_bytes_max(batch.size_in_bytes()))?;
+        let decompressed = batch.decompressed_records(decompressed_bytes_max(batch.size_in_bytes()))?;
         for record in batch.records_in(&decompressed) {
             record?;
         }
@@ -81,7 +81,7 @@ impl BatchSizes {
             record_count: batch.record_count(),
             compression: batch.compression_type(),
             bytes: batch.size_in_bytes(),
-            packed: batch.packed_records().len() as u64,
+            packed: batch.compressed_records().len() as u64,
             fields: [FieldSize::default(); RECORD_FIELDS.len()],
         };
         let mut rest = decompressed.as_ref();

@@ -249,7 +249,7 @@ fn an_envelope_with_a_request_that_is_not_forwardable_is_rejected() {
     let mut shell = Shell::start(config(&[]));
     for inner in [frame(0, 1, &ApiVersionsRequest::default()), frame(12, 1, &FetchRequest::default())] {
         let envelope = EnvelopeRequest { request_data: inner.slice(4..), ..Default::default() };
-        let response: EnvelopeResponse = shell.ask_at(CONTROLLER_LISTENER, 0, &envelope);
+        let response: EnvelopeResponse = shell.request_at(CONTROLLER_LISTENER, 0, &envelope);
         assert_eq!(ErrorCode(response.error_code), ErrorCode::INVALID_REQUEST);
     }
 }
@@ -266,7 +266,7 @@ fn remove_raft_voter_is_validated_and_then_rejected_as_unsupported() {
         (RemoveRaftVoterRequest { voter_directory_id: Uuid::ZERO, ..good.clone() }, ErrorCode::INVALID_REQUEST),
         (good, ErrorCode::UNSUPPORTED_VERSION),
     ] {
-        assert_eq!(ErrorCode(shell.ask::<RemoveRaftVoterResponse>(0, &request).error_code), error);
+        assert_eq!(ErrorCode(shell.request::<RemoveRaftVoterResponse>(0, &request).error_code), error);
     }
 }
 

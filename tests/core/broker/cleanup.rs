@@ -32,7 +32,7 @@ fn produce(shell: &mut Shell, topic: &str, key: &str) {
     let partition = PartitionProduceData { index: 0, records, ..Default::default() };
     let topic = TopicProduceData { name: topic.to_string(), partition_data: vec![partition], ..Default::default() };
     let request = ProduceRequest { acks: -1, timeout_ms: 1000, topic_data: vec![topic], ..Default::default() };
-    assert_eq!(shell.ask::<ProduceResponse>(9, &request).responses[0].partition_responses[0].error_code, 0);
+    assert_eq!(shell.request::<ProduceResponse>(9, &request).responses[0].partition_responses[0].error_code, 0);
 }
 
 /// Advances to this many milliseconds after the start, and takes the notes about cleanup.
@@ -174,7 +174,7 @@ fn a_segment_that_was_active_during_delete_records_is_deleted_at_the_first_check
         (0..2).for_each(|_| produce(&mut shell, "t", "a"));
         let partitions = vec![DeleteRecordsPartition { offset: -1, ..Default::default() }];
         let topics = vec![DeleteRecordsTopic { name: "t".to_string(), partitions, ..Default::default() }];
-        shell.ask::<DeleteRecordsResponse>(2, &DeleteRecordsRequest { topics, ..Default::default() });
+        shell.request::<DeleteRecordsResponse>(2, &DeleteRecordsRequest { topics, ..Default::default() });
         set(&mut shell, TOPIC, "t", "cleanup.policy", policy);
         assert_eq!(notes_until(&mut shell, 2000), [], "{policy}: the active segment stays");
         produce(&mut shell, "t", "b");

@@ -33,7 +33,7 @@ fn coordinator(followers: &[i32]) -> Shell {
         ..Default::default()
     };
     let created: CreateTopicsResponse =
-        shell.ask(7, &CreateTopicsRequest { topics: vec![topic], ..Default::default() });
+        shell.request(7, &CreateTopicsRequest { topics: vec![topic], ..Default::default() });
     assert_eq!(created.topics[0].error_code, 0);
     shell
 }
@@ -88,7 +88,7 @@ pub fn the_lowest_member_id_becomes_the_next_leader() -> bool {
     shell.wait(Duration::from_ms(7_000));
     let [leader, others @ ..] =
         conns.map(|conn| receive::<JoinGroupResponse>(&mut shell, conn, JOIN_VERSION).member_id);
-    shell.ask::<LeaveGroupResponse>(
+    shell.request::<LeaveGroupResponse>(
         0,
         &LeaveGroupRequest { group_id: "g".into(), member_id: leader, ..Default::default() },
     );
@@ -99,20 +99,20 @@ pub fn the_lowest_member_id_becomes_the_next_leader() -> bool {
 pub fn some_re2_syntax_is_rejected() -> bool {
     [r"\Qorders\E", r"\p{L}+"].into_iter().all(|regex| {
         let request = ConsumerGroupHeartbeatRequest { subscribed_topic_regex: Some(regex.into()), ..consumer_join() };
-        let response: ConsumerGroupHeartbeatResponse = coordinator(&[]).ask(1, &request);
+        let response: ConsumerGroupHeartbeatResponse = coordinator(&[]).request(1, &request);
         response.error_code == ErrorCode::INVALID_REGULAR_EXPRESSION.0
     })
 }
 
 pub fn remaining_classic_members_must_rejoin() -> bool {
     let mut shell = coordinator(&[]);
-    shell.ask::<ConsumerGroupHeartbeatResponse>(1, &consumer_join());
-    let JoinGroupResponse { member_id, generation_id, .. } = shell.ask(JOIN_VERSION, &classic_join(""));
+    shell.request::<ConsumerGroupHeartbeatResponse>(1, &consumer_join());
+    let JoinGroupResponse { member_id, generation_id, .. } = shell.request(JOIN_VERSION, &classic_join(""));
     let heartbeat = HeartbeatRequest { group_id: "g".into(), member_id, generation_id, ..Default::default() };
-    assert_eq!(shell.ask::<HeartbeatResponse>(4, &heartbeat).error_code, 0);
-    shell.ask::<ConsumerGroupHeartbeatResponse>(
+    assert_eq!(shell.request::<HeartbeatResponse>(4, &heartbeat).error_code, 0);
+    shell.request::<ConsumerGroupHeartbeatResponse>(
         1,
         &ConsumerGroupHeartbeatRequest { member_epoch: -1, ..consumer_join() },
     );
-    shell.ask::<HeartbeatResponse>(4, &heartbeat).error_code == ErrorCode::REBALANCE_IN_PROGRESS.0
+    shell.request::<HeartbeatResponse>(4, &heartbeat).error_code == ErrorCode::REBALANCE_IN_PROGRESS.0
 }

@@ -4,7 +4,7 @@ use bytes::Bytes;
 use steplog::broker::{ConfigError, ServerConfig};
 use steplog::disk::{Disk, MemoryDisk, read_file};
 use steplog::log::{Log, LogConfig};
-use steplog::native::simulation::retell;
+use steplog::native::simulation::run_scripted;
 use steplog::node::{Duration, EffectKind, ExitReason, Input, ListenerId, Note, TopicPartition};
 use steplog::record::{BatchBuilder, Batches, ControlRecordType, ProducerIdentity};
 use steplog::wire::messages::api_versions::{ApiVersionsRequest, ApiVersionsResponse};
@@ -332,7 +332,7 @@ fn every_listed_behaviour_difference_is_demonstrated() {
         ("share groups and streams groups are reported as disabled", || {
             let (client_software_name, client_software_version) = ("test".to_string(), "1".to_string());
             let request = ApiVersionsRequest { client_software_name, client_software_version, ..Default::default() };
-            let response: ApiVersionsResponse = Shell::start(config(&[])).ask(4, &request);
+            let response: ApiVersionsResponse = Shell::start(config(&[])).request(4, &request);
             let names: Vec<_> = response.finalized_features.iter().map(|feature| feature.name.as_str()).collect();
             names == ["eligible.leader.replicas.version", "group.version", "metadata.version", "transaction.version"]
         }),
@@ -370,10 +370,10 @@ fn every_listed_behaviour_difference_is_demonstrated() {
             described.map(|config| (config.name.as_str(), config.documentation.is_none())).eq([("node.id", true)])
         }),
         ("a leader that is re-elected without seeing the leader in between resets its followers' positions", || {
-            (0..5).all(|seed| retell("elected-again-unawares", seed, None) == Ok(()))
+            (0..5).all(|seed| run_scripted("elected-again-unawares", seed, None) == Ok(()))
         }),
         ("a replica that is joining the ISR still counts when the previous ISR change is applied", || {
-            (0..5).all(|seed| retell("isr-change-forgotten", seed, None) == Ok(()))
+            (0..5).all(|seed| run_scripted("isr-change-forgotten", seed, None) == Ok(()))
         }),
         ("if a partition has two logs, the one with the higher end offset is used", || {
             ["/two/", ""].into_iter().all(|further| {
@@ -428,7 +428,7 @@ fn without_controller(properties: &[(&str, &str)]) -> Shell {
     let mut shell = Shell::start(config(properties));
     let partitions = vec![VotePartition { replica_epoch: i32::MAX, replica_id: 9, ..Default::default() }];
     let topics = vec![VoteTopic { topic_name: "__cluster_metadata".to_string(), partitions, ..Default::default() }];
-    shell.ask_at::<VoteResponse>(CONTROLLER_LISTENER, 2, &VoteRequest { topics, ..Default::default() });
+    shell.request_at::<VoteResponse>(CONTROLLER_LISTENER, 2, &VoteRequest { topics, ..Default::default() });
     shell
 }
 

@@ -26,7 +26,7 @@ fn three() -> ServerConfig {
 
 fn create(shell: &mut Shell, name: &str, num_partitions: i32) {
     let topic = CreatableTopic { name: name.to_string(), num_partitions, replication_factor: 1, ..Default::default() };
-    shell.ask::<CreateTopicsResponse>(7, &CreateTopicsRequest { topics: vec![topic], ..Default::default() });
+    shell.request::<CreateTopicsResponse>(7, &CreateTopicsRequest { topics: vec![topic], ..Default::default() });
 }
 
 /// Produces one record and returns the error code.
@@ -41,7 +41,7 @@ fn produce_as(shell: &mut Shell, topic: &str, index: i32, producer: ProducerIden
     let partition = PartitionProduceData { index, records, ..Default::default() };
     let topic = TopicProduceData { name: topic.to_string(), partition_data: vec![partition], ..Default::default() };
     let body = ProduceRequest { acks: -1, timeout_ms: 1000, topic_data: vec![topic], ..Default::default() };
-    let response: ProduceResponse = shell.ask(11, &body);
+    let response: ProduceResponse = shell.request(11, &body);
     ErrorCode(response.responses[0].partition_responses[0].error_code)
 }
 
@@ -49,7 +49,7 @@ fn produce_as(shell: &mut Shell, topic: &str, index: i32, producer: ProducerIden
 fn fetch(shell: &mut Shell, topic: &str, partition: i32) -> Result<Bytes, ErrorCode> {
     let partition = FetchPartition { partition, partition_max_bytes: 1 << 20, ..Default::default() };
     let topic = FetchTopic { topic: topic.to_string(), partitions: vec![partition], ..Default::default() };
-    let response: FetchResponse = shell.ask(12, &FetchRequest { topics: vec![topic], ..Default::default() });
+    let response: FetchResponse = shell.request(12, &FetchRequest { topics: vec![topic], ..Default::default() });
     let data = &response.responses[0].partitions[0];
     match ErrorCode(data.error_code) {
         ErrorCode::NONE => Ok(data.records.as_ref().expect("records").to_bytes().expect("in memory")),
@@ -58,7 +58,8 @@ fn fetch(shell: &mut Shell, topic: &str, partition: i32) -> Result<Bytes, ErrorC
 }
 
 fn describe(shell: &mut Shell) -> Vec<DescribeLogDirsResult> {
-    let reply: DescribeLogDirsResponse = shell.ask(5, &DescribeLogDirsRequest { topics: None, ..Default::default() });
+    let reply: DescribeLogDirsResponse =
+        shell.request(5, &DescribeLogDirsRequest { topics: None, ..Default::default() });
     reply.results
 }
 
@@ -74,7 +75,7 @@ fn alter(shell: &mut Shell, path: &str, name: &str, partition: i32) -> ErrorCode
     let topic = AlterReplicaLogDirTopic { name: name.to_string(), partitions: vec![partition], ..Default::default() };
     let dir = AlterReplicaLogDir { path: path.to_string(), topics: vec![topic], ..Default::default() };
     let body = AlterReplicaLogDirsRequest { dirs: vec![dir], ..Default::default() };
-    let response: AlterReplicaLogDirsResponse = shell.ask(2, &body);
+    let response: AlterReplicaLogDirsResponse = shell.request(2, &body);
     ErrorCode(response.results[0].partitions[0].error_code)
 }
 
@@ -253,7 +254,7 @@ fn a_moved_log_keeps_the_epochs_and_producer_state_of_deleted_records() {
     assert_eq!(produce_as(&mut shell, "a", 0, producer), ErrorCode::NONE);
     let partitions = vec![DeleteRecordsPartition { offset: 1, ..Default::default() }];
     let topics = vec![DeleteRecordsTopic { name: "a".to_string(), partitions, ..Default::default() }];
-    shell.ask::<DeleteRecordsResponse>(2, &DeleteRecordsRequest { topics, ..Default::default() });
+    shell.request::<DeleteRecordsResponse>(2, &DeleteRecordsRequest { topics, ..Default::default() });
     assert_eq!(alter(&mut shell, "/two", "a", 0), ErrorCode::NONE);
     assert_eq!(text_of(shell.server.disk_mut(), "/two/a-0/leader-epoch-checkpoint"), "0\n1\n0 1\n");
     assert_eq!(produce_as(&mut shell, "a", 0, producer), ErrorCode::NONE);

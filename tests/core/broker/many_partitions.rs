@@ -24,13 +24,13 @@ fn create(shell: &mut Shell<impl Disk>, topics: &[(&str, i32)]) -> Vec<(ErrorCod
         ..Default::default()
     };
     let request = CreateTopicsRequest { topics: topics.iter().map(topic).collect(), ..Default::default() };
-    let response: CreateTopicsResponse = shell.ask(7, &request);
+    let response: CreateTopicsResponse = shell.request(7, &request);
     response.topics.into_iter().map(|topic| (ErrorCode(topic.error_code), topic.error_message)).collect()
 }
 
 fn delete(shell: &mut Shell<impl Disk>, name: &str) {
     let topics = vec![DeleteTopicState { name: Some(name.to_string()), ..Default::default() }];
-    let response: DeleteTopicsResponse = shell.ask(6, &DeleteTopicsRequest { topics, ..Default::default() });
+    let response: DeleteTopicsResponse = shell.request(6, &DeleteTopicsRequest { topics, ..Default::default() });
     assert_eq!(response.responses[0].error_code, 0);
 }
 
@@ -45,7 +45,7 @@ fn produce(shell: &mut Shell<impl Disk>, topic: &str, partitions: i32) {
     let data = |index| PartitionProduceData { index, records: records.clone(), ..Default::default() };
     let partition_data = (0..partitions).map(data).collect();
     let topic_data = vec![TopicProduceData { name: topic.to_string(), partition_data, ..Default::default() }];
-    let response: ProduceResponse = shell.ask(11, &ProduceRequest { acks: 1, topic_data, ..Default::default() });
+    let response: ProduceResponse = shell.request(11, &ProduceRequest { acks: 1, topic_data, ..Default::default() });
     assert!(response.responses[0].partition_responses.iter().all(|partition| partition.error_code == 0));
 }
 
@@ -189,7 +189,7 @@ fn partitions_beyond_the_limit_of_a_broker_are_refused_until_others_are_deleted(
         let topics =
             vec![CreatePartitionsTopic { name: "c".into(), count: 10, assignments: None, ..Default::default() }];
         let response: CreatePartitionsResponse =
-            shell.ask(3, &CreatePartitionsRequest { topics, ..Default::default() });
+            shell.request(3, &CreatePartitionsRequest { topics, ..Default::default() });
         ErrorCode(response.results[0].error_code)
     };
     assert_eq!(grow(&mut shell), ErrorCode::POLICY_VIOLATION);

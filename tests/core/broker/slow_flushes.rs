@@ -35,7 +35,8 @@ impl Broker {
             configs: configs.collect(),
             ..Default::default()
         };
-        let _: CreateTopicsResponse = shell.ask(7, &CreateTopicsRequest { topics: vec![topic], ..Default::default() });
+        let _: CreateTopicsResponse =
+            shell.request(7, &CreateTopicsRequest { topics: vec![topic], ..Default::default() });
         shell.server.disk_mut().blocking_calls = 0;
         shell.held_flushes = Some(Vec::new());
         Broker(shell)
@@ -126,7 +127,7 @@ fn deleting_segments_never_waits_for_the_disk() {
     };
     let partitions = vec![DeleteRecordsPartition { offset: 2, ..Default::default() }];
     let topics = vec![DeleteRecordsTopic { name: "t".to_owned(), partitions, ..Default::default() }];
-    let _: DeleteRecordsResponse = broker.0.ask(2, &DeleteRecordsRequest { topics, ..Default::default() });
+    let _: DeleteRecordsResponse = broker.0.request(2, &DeleteRecordsRequest { topics, ..Default::default() });
     assert_eq!(segments(&broker), [2, 3]);
     broker.0.wait(Duration::from_ms(400_000));
     assert_eq!(segments(&broker), [4]);

@@ -31,7 +31,7 @@ pub(super) fn create(shell: &mut Shell, name: &str) -> Uuid {
     let topic =
         CreatableTopic { name: name.to_string(), num_partitions: 1, replication_factor: 1, ..Default::default() };
     let body = CreateTopicsRequest { topics: vec![topic], ..Default::default() };
-    let response: CreateTopicsResponse = shell.ask(7, &body);
+    let response: CreateTopicsResponse = shell.request(7, &body);
     assert_eq!(response.topics[0].error_code, 0, "{response:?}");
     response.topics[0].topic_id
 }
@@ -39,7 +39,7 @@ pub(super) fn create(shell: &mut Shell, name: &str) -> Uuid {
 fn delete(shell: &mut Shell, name: &str) -> i16 {
     let topic = DeleteTopicState { name: Some(name.to_string()), ..Default::default() };
     let body = DeleteTopicsRequest { topics: vec![topic], ..Default::default() };
-    let response: DeleteTopicsResponse = shell.ask(6, &body);
+    let response: DeleteTopicsResponse = shell.request(6, &body);
     response.responses[0].error_code
 }
 
@@ -53,7 +53,7 @@ pub(super) fn set(shell: &mut Shell, kind: i8, resource: &str, key: &str, value:
         ..Default::default()
     };
     let body = IncrementalAlterConfigsRequest { resources: vec![resource], ..Default::default() };
-    let response: IncrementalAlterConfigsResponse = shell.ask(1, &body);
+    let response: IncrementalAlterConfigsResponse = shell.request(1, &body);
     assert_eq!(response.responses[0].error_code, 0, "{response:?}");
 }
 
@@ -67,7 +67,7 @@ fn produce_request(topic: &str, value: &[u8], timeout_ms: i32) -> ProduceRequest
 }
 
 fn produce(shell: &mut Shell, topic: &str, value: &[u8]) -> (i16, i64) {
-    let response: ProduceResponse = shell.ask(11, &produce_request(topic, value, 1000));
+    let response: ProduceResponse = shell.request(11, &produce_request(topic, value, 1000));
     let partition = &response.responses[0].partition_responses[0];
     (partition.error_code, partition.base_offset)
 }
@@ -187,7 +187,7 @@ fn a_topic_changes_over_to_log_append_time() {
     produce(&mut shell, "orders", b"one");
     set(&mut shell, TOPIC, "orders", "message.timestamp.type", "LogAppendTime");
     produce(&mut shell, "orders", b"two");
-    let response: FetchResponse = shell.ask(12, &fetch_request("orders", 0));
+    let response: FetchResponse = shell.request(12, &fetch_request("orders", 0));
     let records = response.responses[0].partitions[0].records.as_ref().expect("records").to_bytes().expect("read");
     let kinds: Vec<TimestampType> = Batches::new(records).map(|batch| batch.expect("whole").timestamp_type()).collect();
     assert_eq!(kinds, [TimestampType::CreateTime, TimestampType::LogAppendTime]);
@@ -231,7 +231,8 @@ fn create_on(shell: &mut Shell, name: &str, partitions: i32, broker: i32) -> Uui
         assignments,
         ..Default::default()
     };
-    let reply: CreateTopicsResponse = shell.ask(7, &CreateTopicsRequest { topics: vec![topic], ..Default::default() });
+    let reply: CreateTopicsResponse =
+        shell.request(7, &CreateTopicsRequest { topics: vec![topic], ..Default::default() });
     assert_eq!(reply.topics[0].error_code, 0, "{reply:?}");
     reply.topics[0].topic_id
 }

@@ -184,7 +184,7 @@ impl Broker {
                 let Some(Slice::Bytes(bytes)) = data.records else { panic!("records") };
                 let batch = Batch::new(bytes).expect("one batch");
                 assert!(batch.is_crc_valid());
-                let decompressed = batch.unpacked_records(1 << 24).expect("records");
+                let decompressed = batch.decompressed_records(1 << 24).expect("records");
                 let values = batch
                     .records_in(&decompressed)
                     .map(|r| String::from_utf8_lossy(r.expect("a record").value.unwrap_or_default()).into_owned());

@@ -158,7 +158,7 @@ fn a_rewritten_batch_keeps_its_codec_offsets_and_headers() {
         let batch = batches(&log, &disk).remove(0);
         assert_eq!(batch.compression_type(), CompressionType::Packed(codec));
         assert_eq!((batch.base_offset(), batch.last_offset(), batch.partition_leader_epoch()), (0, 2, 3));
-        let bytes = batch.unpacked_records(1000).unwrap();
+        let bytes = batch.decompressed_records(1000).unwrap();
         let records: Vec<_> = batch.records_in(&bytes).map(Result::unwrap).collect();
         assert_eq!((records.len(), records[0].offset, records[0].timestamp), (1, 1, NOW_MS + 1));
         assert_eq!(records[0].headers().collect::<Vec<_>>(), [(&b"h"[..], Some(&b"b"[..]))]);

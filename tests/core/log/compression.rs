@@ -11,7 +11,7 @@ use steplog::disk::MemoryDisk;
 use steplog::log::{AppendError, Log, LogConfig};
 use steplog::record::{
     Batch, BatchBuilder, Batches, Compression, CompressionRatio, CompressionType, ProducerIdentity, TimestampType,
-    unpacked_bytes_max,
+    decompressed_bytes_max,
 };
 
 use crate::support::shell::bomb;
@@ -47,7 +47,7 @@ fn builder_for(codec: Option<Codec>) -> BatchBuilder {
 
 /// Rebuilds the batch with another codec.
 fn recompressed(batch: &Batch<Bytes>, codec: Option<Codec>) -> Batch<Bytes> {
-    let plain = batch.unpacked_records(LIMIT).unwrap();
+    let plain = batch.decompressed_records(LIMIT).unwrap();
     let mut builder = builder_for(codec);
     for record in batch.records_in(&plain) {
         let record = record.unwrap();
@@ -64,8 +64,8 @@ fn is_within_a_tenth(ours: u64, kafkas: u64) -> bool {
 fn kafkas_compressed_batches_hold_the_same_records_as_the_uncompressed_ones() {
     for (codec, plain, batch) in recorded() {
         assert_eq!(batch.compression_type(), CompressionType::Packed(codec));
-        assert_eq!(batch.unpacked_records(LIMIT).unwrap(), plain.packed_records(), "{codec:?}");
-        let records = batch.unpacked_records(LIMIT).unwrap();
+        assert_eq!(batch.decompressed_records(LIMIT).unwrap(), plain.compressed_records(), "{codec:?}");
+        let records = batch.decompressed_records(LIMIT).unwrap();
         assert_eq!(batch.records_in(&records).map(Result::unwrap).count(), batch.record_count() as usize);
     }
 }
@@ -74,7 +74,7 @@ fn kafkas_compressed_batches_hold_the_same_records_as_the_uncompressed_ones() {
 fn our_batches_are_within_a_tenth_of_kafkas_size() {
     for (codec, plain, batch) in recorded() {
         let ours = recompressed(&plain, Some(codec));
-        assert_eq!(ours.unpacked_records(LIMIT).unwrap(), plain.packed_records(), "{codec:?}");
+        assert_eq!(ours.decompressed_records(LIMIT).unwrap(), plain.compressed_records(), "{codec:?}");
         let (ours, kafkas) = (ours.size_in_bytes(), batch.size_in_bytes());
         assert!(is_within_a_tenth(ours, kafkas), "{codec:?}: {ours} for Kafka's {kafkas}");
     }
@@ -129,7 +129,7 @@ fn stored_batches_match_kafka_for_every_producer_and_topic_codec() {
             assert_eq!(ours, kafkas);
         }
         assert!(stored.is_crc_valid());
-        assert_eq!(stored.unpacked_records(LIMIT).unwrap(), users(None).packed_records());
+        assert_eq!(stored.decompressed_records(LIMIT).unwrap(), users(None).compressed_records());
         let header = (stored.producer_id(), stored.producer_epoch(), stored.base_sequence(), stored.record_count());
         assert_eq!((header, stored.max_timestamp(), stored.partition_leader_epoch()), ((7, 1, 0, 100), NOW_MS + 99, 3));
     }
@@ -145,9 +145,9 @@ fn log_append_time_changes_only_the_header_of_a_compressed_batch() {
             let stored = appended(config, &users(Some(codec))).unwrap();
             assert!(stored.is_crc_valid());
             assert_eq!((stored.timestamp_type(), stored.max_timestamp()), (log_append_time, NOW_MS));
-            let records = stored.unpacked_records(LIMIT).unwrap();
+            let records = stored.decompressed_records(LIMIT).unwrap();
             assert!(stored.records_in(&records).all(|record| record.unwrap().timestamp == NOW_MS));
-            assert_eq!(records, users(None).packed_records());
+            assert_eq!(records, users(None).compressed_records());
         }
     }
 }
@@ -198,7 +198,7 @@ fn a_batch_that_is_too_large_after_decompression_for_the_topic_is_rejected() {
 fn a_decompression_bomb_is_rejected_as_too_large() {
     let batch = bomb::batch(1025);
     assert!(batch.size_in_bytes() < 5000);
-    assert_eq!(unpacked_bytes_max(LogConfig::default().max_message_bytes), 1024 * 131_072);
+    assert_eq!(decompressed_bytes_max(LogConfig::default().max_message_bytes), 1024 * 131_072);
     let error = appended(LogConfig::default(), &batch).unwrap_err();
     assert!(matches!(error, AppendError::UnpackedTooLarge { .. }), "{error}");
     assert_eq!(error.error_code(), 10);

@@ -111,7 +111,7 @@ pub fn describe(batch: &Batch<Bytes>) -> Vec<String> {
         let committed = EndTransactionMarker::of(batch).unwrap().committed;
         return vec![format!("{}:{}", batch.base_offset(), if committed { "commit" } else { "abort" })];
     }
-    let bytes = batch.unpacked_records(usize::MAX).unwrap();
+    let bytes = batch.decompressed_records(usize::MAX).unwrap();
     let records = batch.records_in(&bytes).map(Result::unwrap).map(|record| {
         let value = record.value.map(|value| format!("={}", value.escape_ascii())).unwrap_or_default();
         format!("{}:{}{value}", record.offset, record.key.unwrap().escape_ascii())

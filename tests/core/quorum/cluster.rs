@@ -258,7 +258,7 @@ impl Cluster {
         let mut effects: Vec<Effect> = Vec::new();
         let result = act(quorum, &mut node.disk, &mut Outbox::new(at, &mut effects));
         let events: Vec<QuorumEvent> = std::iter::from_fn(|| quorum.next_event()).collect();
-        let responses: Vec<_> = std::iter::from_fn(|| quorum.next_answer()).collect();
+        let responses: Vec<_> = std::iter::from_fn(|| quorum.next_response()).collect();
         let sends: Vec<_> = std::iter::from_fn(|| quorum.next_send()).collect();
         let next_timeout = quorum.next_timeout();
         let responses: Vec<_> =
@@ -399,7 +399,7 @@ impl Cluster {
 
     fn complete(&mut self, id: i32, number: u64, frame: Option<Bytes>) {
         if self.nodes.get_mut(&id).unwrap().in_flight.remove(&number) {
-            self.with(id, |quorum, disk, out| quorum.answered(disk, out, number, frame).unwrap());
+            self.with(id, |quorum, disk, out| quorum.handle_response(disk, out, number, frame).unwrap());
         }
     }
 

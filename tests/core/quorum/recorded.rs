@@ -81,7 +81,7 @@ impl Voter {
     /// Handles a recorded request and returns the response.
     fn handle(&mut self, line: u64) -> Bytes {
         self.with(|quorum, disk, out| quorum.request(disk, out, line, &request(line)).unwrap());
-        let (token, frame) = self.quorum.next_answer().expect("an immediate response");
+        let (token, frame) = self.quorum.next_response().expect("an immediate response");
         assert_eq!(token, line);
         frame.unwrap()
     }
@@ -93,7 +93,7 @@ impl Voter {
                 if send.to == to {
                     return (send.number, send.request);
                 }
-                self.with(|quorum, disk, out| quorum.answered(disk, out, send.number, None).unwrap());
+                self.with(|quorum, disk, out| quorum.handle_response(disk, out, send.number, None).unwrap());
             }
             self.now = self.quorum.next_timeout().expect("something is due");
             assert!(self.now < Instant::ZERO + ms(60_000));
@@ -102,7 +102,7 @@ impl Voter {
     }
 
     fn receive(&mut self, number: u64, line: u64) {
-        self.with(|quorum, disk, out| quorum.answered(disk, out, number, Some(recorded(line))).unwrap());
+        self.with(|quorum, disk, out| quorum.handle_response(disk, out, number, Some(recorded(line))).unwrap());
     }
 }
 
@@ -164,7 +164,7 @@ fn a_leader_sends_kafkas_messages_from_election_to_resignation() {
         let (number, request) = leader.next_request(1);
         match request {
             QuorumRequest::Fetch(_) => {
-                leader.with(|quorum, disk, out| quorum.answered(disk, out, number, None).unwrap());
+                leader.with(|quorum, disk, out| quorum.handle_response(disk, out, number, None).unwrap());
             }
             other => break (number, other),
         }

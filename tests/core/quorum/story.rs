@@ -138,7 +138,7 @@ fn request_vote(cluster: &mut Cluster, candidate: i32) -> bool {
     let frame = RequestFrame::new(without_size(encode_request(&header, &body).unwrap()).unwrap()).unwrap();
     let reply = cluster.with(1, |quorum, disk, out| {
         quorum.request(disk, out, 99, &frame).unwrap();
-        quorum.next_answer().unwrap()
+        quorum.next_response().unwrap()
     });
     let (_, response) = decode_response::<VoteResponse>(&reply.unwrap().1.unwrap(), 2).unwrap();
     let partition = &response.topics[0].partitions[0];

@@ -60,7 +60,7 @@ fn compress_records(batch: &mut Vec<u8>, codec: Codec) {
 }
 
 fn check(batch: &Batch<Bytes>, config: &LogConfig) {
-    let decompressed = match batch.unpacked_records(DECOMPRESSED_BYTES_MAX) {
+    let decompressed = match batch.decompressed_records(DECOMPRESSED_BYTES_MAX) {
         Ok(decompressed) => decompressed,
         Err(error) => return assert!(!error.to_string().is_empty()),
     };
@@ -110,7 +110,7 @@ fn check(batch: &Batch<Bytes>, config: &LogConfig) {
 
 /// `None` if a record is malformed.
 fn contents(batch: &Batch<Bytes>) -> Option<Vec<Content>> {
-    let decompressed = batch.unpacked_records(usize::MAX).ok()?;
+    let decompressed = batch.decompressed_records(usize::MAX).ok()?;
     let owned = |bytes: Option<&[u8]>| bytes.map(<[u8]>::to_vec);
     let records = batch.records_in(&decompressed).map(|record| {
         let record = record.ok()?;

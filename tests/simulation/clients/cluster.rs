@@ -158,7 +158,7 @@ impl Cluster {
     }
 
     pub fn keep_polling(&mut self, consumer: ProcessId) {
-        let call = self.give(consumer, poll(500));
+        let call = self.submit(consumer, poll(500));
         self.loops.insert(consumer, call);
     }
 
@@ -172,7 +172,7 @@ impl Cluster {
         self.run(1);
     }
 
-    pub fn give(&mut self, client: ProcessId, command: Command) -> CallId {
+    pub fn submit(&mut self, client: ProcessId, command: Command) -> CallId {
         self.next_call += 1;
         self.world.command(self.world.now(), client, CallId(self.next_call), command, None);
         CallId(self.next_call)
@@ -188,7 +188,7 @@ impl Cluster {
                 Reply::Rebalance { event, partitions } if !self.manual_listeners.contains(&client) => {
                     let indexes: Vec<i32> = partitions.iter().map(|partition| partition.partition).collect();
                     self.events.entry(client).or_default().push(format!("{event:?} {indexes:?}").to_lowercase());
-                    self.give(client, Command::ListenerReturned);
+                    self.submit(client, Command::ListenerReturned);
                     continue;
                 }
                 Reply::Polled { records, .. } if in_loop => {
@@ -231,7 +231,7 @@ impl Cluster {
     }
 
     pub fn call(&mut self, client: ProcessId, command: Command) -> Reply {
-        let call = self.give(client, command);
+        let call = self.submit(client, command);
         self.wait(call)
     }
 

@@ -36,7 +36,7 @@ fn async_commits_keep_their_order_and_call_back_during_a_later_call() {
     let mut cluster = Cluster::new(1);
     let consumer = cluster.assigned(&[MANUAL]);
     let calls =
-        [7, 3].map(|offset| cluster.give(consumer, Command::CommitAsync { offsets: Some(vec![(t(0), offset)]) }));
+        [7, 3].map(|offset| cluster.submit(consumer, Command::CommitAsync { offsets: Some(vec![(t(0), offset)]) }));
     cluster.run(2000);
     assert_eq!((cluster.committed(), cluster.reply(calls[0])), (vec![3], None));
     cluster.ok(consumer, poll(0));
@@ -48,7 +48,7 @@ fn a_retriable_error_times_out_commit_sync_and_fails_commit_async() {
     let mut cluster = Cluster::new(1);
     let consumer = cluster.assigned(&[MANUAL, ("default.api.timeout.ms", "3000")]);
     let offsets = Some(vec![(t(7), 2)]);
-    let earlier = cluster.give(consumer, Command::CommitAsync { offsets: offsets.clone() });
+    let earlier = cluster.submit(consumer, Command::CommitAsync { offsets: offsets.clone() });
     assert_eq!(
         cluster.fails(consumer, Command::CommitSync { offsets }).to_string(),
         recorded("/offsets/commit_unknown_partition")

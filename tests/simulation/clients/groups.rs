@@ -75,17 +75,17 @@ fn a_listener_can_seek_and_commit() {
         cluster.produce(0, 5);
         let consumer = cluster.subscriber(&[key, MANUAL]);
         cluster.manual_listeners.insert(consumer);
-        let polling = cluster.give(consumer, poll(8000));
+        let polling = cluster.submit(consumer, poll(8000));
         assert_eq!(cluster.wait(polling), Reply::Rebalance { event: RebalanceEvent::Assigned, partitions: vec![t(0)] });
         assert_eq!(cluster.call(consumer, Command::Position { partition: t(0) }), Reply::Offset(0));
         assert_eq!(cluster.fails(consumer, poll(0)).class, "ConcurrentModificationException");
         cluster.ok(consumer, Command::Seek { partition: t(0), to: SeekTo::Offset(3) });
-        cluster.give(consumer, Command::ListenerReturned);
+        cluster.submit(consumer, Command::ListenerReturned);
         assert!(matches!(cluster.wait(polling), Reply::Polled { records, .. } if records[0].offset == 3));
-        let closing = cluster.give(consumer, CLOSE);
+        let closing = cluster.submit(consumer, CLOSE);
         assert_eq!(cluster.wait(closing), Reply::Rebalance { event: RebalanceEvent::Revoked, partitions: vec![t(0)] });
         cluster.ok(consumer, COMMIT_SYNC);
-        cluster.give(consumer, Command::ListenerReturned);
+        cluster.submit(consumer, Command::ListenerReturned);
         assert_eq!((cluster.wait(closing), cluster.committed()), (Reply::Done, vec![5]));
     }
 }

@@ -89,7 +89,7 @@ fn a_zombie_gets_kafkas_exception_for_whatever_it_does_next() {
         (0..7).for_each(|case| replay(&recorded(&format!("/{name}/cases/{case}")), version, &[]));
         let mut cluster = Cluster::with(1, 1, version);
         let zombie = cluster.begun(&[("linger.ms", "20000")]);
-        let unsent = cluster.give(zombie, send(0));
+        let unsent = cluster.submit(zombie, send(0));
         cluster.run(500);
         cluster.begun(&[]);
         assert_eq!(cluster.fails(zombie, COMMIT).to_string(), recorded(&format!("/{name}/cases/8/commit")));
@@ -145,13 +145,13 @@ fn commit_flushes_unsent_records_abort_discards_them_and_close_aborts() {
         let mut cluster = Cluster::with(1, 1, version);
         let producer = cluster.begun(&[("linger.ms", "20000")]);
         cluster.ok(producer, Command::PartitionsFor { topic: "t".into() });
-        let discarded = cluster.give(producer, send(0));
+        let discarded = cluster.submit(producer, send(0));
         cluster.all_ok(producer, [ABORT, BEGIN]);
         assert_eq!(failure(cluster.wait(discarded)).class, "TransactionAbortedException");
-        let flushed = cluster.give(producer, send(0));
+        let flushed = cluster.submit(producer, send(0));
         cluster.all_ok(producer, [COMMIT, BEGIN]);
         let Some(Reply::Acked(committed)) = cluster.reply(flushed) else { panic!("commit did not flush") };
-        cluster.give(producer, send(0));
+        cluster.submit(producer, send(0));
         cluster.ok(producer, CLOSE);
         assert_eq!(cluster.read("read_committed"), [committed.offset]);
         assert_eq!(cluster.transaction("id").state, "CompleteAbort");
@@ -164,8 +164,8 @@ fn a_rejected_batch_fails_the_commit_and_the_next_transaction_has_a_new_epoch() 
         let mut cluster = Cluster::with(1, 1, version);
         let producer = cluster.begun(&[("max.request.size", "2000000")]);
         cluster.ok(producer, send(0));
-        cluster.give(producer, Command::Send(ProducerRecord { value: Some(vec![0; 1_100_000].into()), ..record(0) }));
-        cluster.give(producer, Command::Send(ProducerRecord { value: Some(vec![0; 1000].into()), ..record(0) }));
+        cluster.submit(producer, Command::Send(ProducerRecord { value: Some(vec![0; 1_100_000].into()), ..record(0) }));
+        cluster.submit(producer, Command::Send(ProducerRecord { value: Some(vec![0; 1000].into()), ..record(0) }));
         assert_eq!(cluster.fails(producer, COMMIT).class, "RecordTooLargeException");
         assert_eq!(cluster.fails(producer, BEGIN).cause.unwrap().class, "RecordTooLargeException");
         cluster.ok(producer, ABORT);

@@ -13,7 +13,7 @@ fn a_kill_loses_inbound_frames_and_resets_connections() {
     assert_eq!(lab.stored(), ["lands"]);
     assert_eq!(lost(&events), [(LostIn::Flight, LostWhy::ReceiverDied)]);
     assert_eq!(lab.client().closes, [(CloseReason::Reset, Instant(21_500))]);
-    assert_eq!(lab.world.lives(lab.server)[0].dead_at, Some(Instant(20_500)));
+    assert_eq!(lab.world.runs(lab.server)[0].dead_at, Some(Instant(20_500)));
 }
 
 #[test]
@@ -47,7 +47,7 @@ fn a_crashing_process_buffers_bytes_but_never_handles_them() {
         [(LostIn::ReceiveBuffer, LostWhy::ReceiverDied), (LostIn::Flight, LostWhy::ReceiverDied)]
     );
     assert_eq!(lab.client().closes, [(CloseReason::Reset, Instant(121_000)), (CloseReason::Refused, Instant(132_000))]);
-    assert_eq!(lab.world.lives(lab.server)[0].dead_at, Some(Instant(120_000)));
+    assert_eq!(lab.world.runs(lab.server)[0].dead_at, Some(Instant(120_000)));
 }
 
 #[test]
@@ -82,7 +82,7 @@ fn a_restarted_process_refuses_connections_while_it_boots_and_keeps_its_disk() {
     lab.run_until(200_000);
     assert_eq!(lab.stored(), ["before", "after"]);
     assert!(lab.client().closes.contains(&(CloseReason::Refused, Instant(62_000))));
-    let run = lab.world.lives(lab.server)[1];
+    let run = lab.world.runs(lab.server)[1];
     assert_eq!((run.spawned_at, run.started_at), (Instant(50_000), Some(Instant(80_000))));
     assert_eq!(run.serving_at, Some(Instant(80_000)));
 }
@@ -94,7 +94,7 @@ fn a_process_killed_while_it_boots_never_starts() {
     lab.fault_at(50_000, Fault::Start { process: lab.server, boot: Duration(30_000) });
     lab.fault_at(60_000, Fault::Kill(lab.server));
     lab.run_until(200_000);
-    let lives = lab.world.lives(lab.server);
+    let lives = lab.world.runs(lab.server);
     assert_eq!((lives.len(), lives[1].started_at, lives[1].dead_at), (2, None, Some(Instant(60_000))));
     assert_eq!(lab.world.state(lab.server), ProcessState::Down);
 }
@@ -135,7 +135,7 @@ fn an_exit_closes_connections_gracefully_and_refuses_new_ones() {
         lab.client().closes,
         [(CloseReason::Finished, Instant(21_000)), (CloseReason::Refused, Instant(32_000))]
     );
-    let run = lab.world.lives(lab.server)[0];
+    let run = lab.world.runs(lab.server)[0];
     assert_eq!((run.dead_at, run.exit_code), (Some(Instant(20_000)), Some(0)));
 }
 

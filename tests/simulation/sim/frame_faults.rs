@@ -215,7 +215,7 @@ fn a_fault_affects_a_frame_only_while_it_is_in_flight() {
     lab.send_at(20 * MS, b"this");
     let events = lab.run_until(20 * MS + 500);
     let sent = Frames::of(&events).all().last().and_then(|frame| WriteId::of(frame.write)).expect("a message");
-    assert!(lab.world.is_under_way(sent));
+    assert!(lab.world.is_in_flight(sent));
     let mut untouched = lab.clone();
     lab.world.fault(
         Instant(20 * MS + 500),
@@ -226,7 +226,7 @@ fn a_fault_affects_a_frame_only_while_it_is_in_flight() {
     assert_eq!(lab.stored(), ["first"]);
 
     untouched.run_until(50 * MS);
-    assert!(!untouched.world.is_under_way(sent));
+    assert!(!untouched.world.is_in_flight(sent));
     untouched.world.fault(
         Instant(50 * MS),
         Fault::Frame { write: sent, action: FrameAction::CutBefore(Duration::ZERO) },

@@ -110,7 +110,7 @@ fn a_start_waits_for_the_end_of_a_shutdown() {
     lab.fault_at(40_000, Fault::Start { process: lab.server, boot: Duration(5_000) });
     lab.fault_at(100_000, Fault::Continue(lab.server));
     lab.run_until(1_000_000);
-    let lives = lab.world.lives(lab.server);
+    let lives = lab.world.runs(lab.server);
     assert_eq!((lives[0].dead_at, lives[0].exit_code), (Some(Instant(100_000)), Some(0)));
     assert_eq!((lives[1].spawned_at, lives[1].started_at), (Instant(100_000), Some(Instant(105_000))));
 }

@@ -229,11 +229,11 @@ impl<D: Disk> Shell<D> {
     }
 
     /// Sends a request on a new connection. The response must be immediate.
-    pub fn ask<A: Message>(&mut self, version: i16, body: &impl Message) -> A {
-        self.ask_at(ListenerId(0), version, body)
+    pub fn request<A: Message>(&mut self, version: i16, body: &impl Message) -> A {
+        self.request_at(ListenerId(0), version, body)
     }
 
-    pub fn ask_at<A: Message>(&mut self, listener: ListenerId, version: i16, body: &impl Message) -> A {
+    pub fn request_at<A: Message>(&mut self, listener: ListenerId, version: i16, body: &impl Message) -> A {
         let conn = self.connect_to(listener);
         self.send(conn, frame(version, 1, body));
         decode_response(&self.next_frame(conn).expect("a response"), version).expect("readable").1
@@ -262,14 +262,14 @@ impl<D: Disk> Shell<D> {
             log_dirs: vec![id],
             ..Default::default()
         };
-        let BrokerRegistrationResponse { broker_epoch, .. } = self.ask_at(CONTROLLER_LISTENER, 4, &registration);
+        let BrokerRegistrationResponse { broker_epoch, .. } = self.request_at(CONTROLLER_LISTENER, 4, &registration);
         let heartbeat = BrokerHeartbeatRequest {
             broker_id,
             broker_epoch,
             current_metadata_offset: broker_epoch,
             ..Default::default()
         };
-        let response: BrokerHeartbeatResponse = self.ask_at(CONTROLLER_LISTENER, 1, &heartbeat);
+        let response: BrokerHeartbeatResponse = self.request_at(CONTROLLER_LISTENER, 1, &heartbeat);
         assert!(!response.is_fenced, "{response:?}");
     }
 

@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use crate::broker::replica::PartitionKey;
 use crate::log::{
     CheckpointError, DELETE_SUFFIX, DirectoryError, FUTURE_SUFFIX, Loaded, Log, LogError, OpenOptions,
-    PartitionMetadata, Progress, Recovery, STRAY_SUFFIX, flush_new_files, is_foreign, is_put_aside, log_name,
+    PartitionMetadata, Progress, Recovery, STRAY_SUFFIX, flush_new_files, has_unique_suffix, is_foreign, log_name,
     parse_log_directory_name, remove_clean_shutdown,
 };
 use crate::metadata::MetadataImage;
@@ -102,9 +102,9 @@ impl LogManager {
             match parse_log_directory_name(&name) {
                 Some((METADATA_TOPIC, _)) => {}
                 Some(_) => self.loading.directories.push_back(path),
-                None if is_put_aside(&name, STRAY_SUFFIX) => {}
+                None if has_unique_suffix(&name, STRAY_SUFFIX) => {}
                 // The previous run did not get to remove or complete it.
-                None if is_put_aside(&name, DELETE_SUFFIX) || is_put_aside(&name, FUTURE_SUFFIX) => {
+                None if has_unique_suffix(&name, DELETE_SUFFIX) || has_unique_suffix(&name, FUTURE_SUFFIX) => {
                     self.delete_later(image, cx.now(), path, None);
                 }
                 None => self.ignore(cx, &path),

@@ -9,7 +9,7 @@ use bytes::Bytes;
 use crate::client::config::{ConsumerConfig, IsolationLevel};
 use crate::node::{ConsumerRecord, EventId, Exception, FetchedBatch, TopicPartition};
 use crate::ordered::BTreeSet;
-use crate::record::{Batch, Batches, EndTransactionMarker, NO_PARTITION_LEADER_EPOCH, unpacked_bytes_max};
+use crate::record::{Batch, Batches, EndTransactionMarker, NO_PARTITION_LEADER_EPOCH, decompressed_bytes_max};
 use crate::wire::ErrorCode;
 use crate::wire::messages::fetch::AbortedTransaction;
 
@@ -147,8 +147,8 @@ impl CompletedFetch {
             return Ok(());
         }
         let limit =
-            unpacked_bytes_max(batch.size_in_bytes().max(config.max_partition_fetch_bytes.unsigned_abs().into()));
-        let bytes = match batch.unpacked_records(limit) {
+            decompressed_bytes_max(batch.size_in_bytes().max(config.max_partition_fetch_bytes.unsigned_abs().into()));
+        let bytes = match batch.decompressed_records(limit) {
             Ok(Cow::Borrowed(records)) => batch.bytes().slice_ref(records),
             Ok(Cow::Owned(records)) => records.into(),
             Err(_) => return Err(self.unreadable()),

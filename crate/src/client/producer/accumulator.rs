@@ -379,7 +379,7 @@ impl Accumulator {
         let mut parts: Vec<BatchId> = Vec::new();
         let batch = Batch::new(bytes);
         let batch = batch.as_ref().ok();
-        let decompressed = batch.and_then(|batch| batch.unpacked_records(usize::MAX).ok());
+        let decompressed = batch.and_then(|batch| batch.decompressed_records(usize::MAX).ok());
         let records = batch.zip(decompressed.as_deref()).map(|(batch, decompressed)| batch.records_in(decompressed));
         for (record, waiter) in records.into_iter().flatten().zip(waiters) {
             // Unreachable: this producer encoded the batch.

@@ -14,8 +14,8 @@ use super::config::AdminConfig;
 use super::outbox::Outbox;
 use crate::disk::Slice;
 use crate::node::{
-    Address, CallId, Command, ConnId, ConnectToken, EffectKind, EventId, Exception, Input, Note, OpenedBy, RawAnswer,
-    RawProduce, Reply,
+    Address, CallId, Command, ConnId, ConnectToken, EffectKind, EventId, Exception, Input, Note, OpenedBy, RawProduce,
+    RawResponse, Reply,
 };
 use crate::wire::frame::FrameSplitter;
 use crate::wire::messages::api_versions::ApiVersionsRequest;
@@ -97,7 +97,7 @@ impl Raw {
             Input::Bytes { conn, bytes } if self.state == State::Up(conn) => self.receive(bytes, outbox),
             Input::Closed { conn, .. } if self.state == State::Up(conn) => {
                 outbox.note(&[], Note::Disconnected { conn });
-                self.on_disconnect(RawAnswer::Closed, outbox);
+                self.on_disconnect(RawResponse::Closed, outbox);
             }
             _ => {}
         }
@@ -231,10 +231,10 @@ impl Raw {
                     None => self.retry_later(outbox),
                 },
                 CallKind::Produce(produce) if request::acks(produce) == 0 => {
-                    self.finish(Reply::Produced(RawAnswer::Silent), outbox);
+                    self.finish(Reply::Produced(RawResponse::Silent), outbox);
                 }
                 CallKind::Produce(produce) => {
-                    let result = produce_result(&frame, request::version(produce)).unwrap_or(RawAnswer::Silent);
+                    let result = produce_result(&frame, request::version(produce)).unwrap_or(RawResponse::Silent);
                     self.finish(Reply::Produced(result), outbox);
                 }
             }
@@ -260,7 +260,7 @@ impl Raw {
     }
 
     /// Handles a closed connection. A Produce call in flight completes with `result`; any other call is retried.
-    fn on_disconnect(&mut self, result: RawAnswer, outbox: &mut Outbox<'_>) {
+    fn on_disconnect(&mut self, result: RawResponse, outbox: &mut Outbox<'_>) {
         self.state = State::Down;
         match self.calls.front() {
             Some(Call { what: CallKind::Produce(_), pending_id: Some(_), .. }) => {
@@ -277,10 +277,10 @@ impl Raw {
             outbox.emit(&[], EffectKind::Close(conn));
         }
         if was_sent {
-            return self.on_disconnect(RawAnswer::Silent, outbox);
+            return self.on_disconnect(RawResponse::Silent, outbox);
         }
         self.state = State::Down;
-        let message = format!("No node answered within {} ms.", self.request_timeout_ms);
+        let message = format!("No node responded within {} ms.", self.request_timeout_ms);
         self.finish(Reply::Failed(Exception::new("TimeoutException", message)), outbox);
     }
 }
@@ -293,10 +293,10 @@ fn partitions(frame: &Bytes) -> Option<i32> {
 }
 
 /// The result for the first partition of a Produce response.
-fn produce_result(frame: &Bytes, version: i16) -> Option<RawAnswer> {
+fn produce_result(frame: &Bytes, version: i16) -> Option<RawResponse> {
     let (_, response) = decode_response::<ProduceResponse>(frame, version).ok()?;
     let partition = response.responses.first()?.partition_responses.first()?;
-    Some(RawAnswer::Answered {
+    Some(RawResponse::Answered {
         error_code: partition.error_code,
         base_offset: partition.base_offset,
         record_errors: u32::try_from(partition.record_errors.len()).unwrap_or(u32::MAX),

@@ -4,10 +4,10 @@ use super::function::{FUNCTIONS, Type};
 use super::observation::signatures;
 use super::record::RECORD_FIELDS;
 use super::{
-    AnswerField, BatchField, Expr, Fate, Function, Ids, Observation, Operator, Texts, TotalObservation, Value,
+    AnswerField, BatchField, Expr, Function, Ids, Observation, Operator, SendState, Texts, TotalObservation, Value,
 };
 use crate::experiment::Names;
-use crate::experiment::question::{Asks, Field, Question};
+use crate::experiment::question::{Field, QueryKind, Question};
 use crate::experiment::syntax::{Cursor, SyntaxError, did_you_mean, excerpt, is_identifier, is_word};
 
 mod observation;
@@ -88,7 +88,7 @@ fn measures<'a>() -> impl Iterator<Item = &'a str> {
 /// The names of all functions and measures.
 pub(crate) fn vocabulary() -> Vec<String> {
     let functions =
-        FUNCTIONS.iter().map(|(name, ..)| *name).chain(SPECIAL_FUNCTIONS).chain(Fate::ALL.map(|fate| fate.0));
+        FUNCTIONS.iter().map(|(name, ..)| *name).chain(SPECIAL_FUNCTIONS).chain(SendState::ALL.map(|fate| fate.0));
     let functions = functions.chain(Field::ALL.map(|field| field.0)).chain(signatures().map(|(name, ..)| name));
     let batch_fields = BatchField::ALL.iter().map(|(name, _)| *name).chain([CODEC]).map(|name| format!("batch.{name}"));
     let of_record = RECORD_FIELDS.map(|(name, ..)| name).into_iter().chain([record::HEADER]);
@@ -368,7 +368,7 @@ impl<'t, 'n> Parser<'t, 'n> {
                 };
                 (Expr::FaultAt(index), Type::Number)
             }
-            name if let Some((_, fate)) = Fate::ALL.iter().find(|(spelt, _)| *spelt == name) => {
+            name if let Some((_, fate)) = SendState::ALL.iter().find(|(spelt, _)| *spelt == name) => {
                 let client = self.client()?;
                 self.close(",")?;
                 let place = self.cursor.place();
@@ -465,7 +465,7 @@ impl<'t, 'n> Parser<'t, 'n> {
     }
 
     /// A field that `wait until` queries from the cluster.
-    fn cluster_field(&mut self, place: usize, name: &str, field: Field, asks: Asks) -> Result<Expr, SyntaxError> {
+    fn cluster_field(&mut self, place: usize, name: &str, field: Field, asks: QueryKind) -> Result<Expr, SyntaxError> {
         if !self.names.asks {
             let message = format!(
                 "`{name}(…)` queries the cluster, so only `wait until` in an admin client can use it: store a result, e.g. \
@@ -562,7 +562,7 @@ mod tests {
             labels: vec!["alone"],
             counters: vec!["told_ok"],
             answers: vec!["gap"],
-            kept: vec![("held", Asks::Logs)],
+            kept: vec![("held", QueryKind::Logs)],
             tables: vec!["orders"],
             asks: false,
         };
@@ -622,7 +622,10 @@ mod tests {
         let waits = condition("isr(t-0) == [1, 2] and leader(t-0) != 3 and controller() == 1", &names).unwrap();
         let mut questions = Vec::new();
         waits.questions(&mut questions);
-        assert_eq!(questions.iter().map(|question| question.asks).collect::<Vec<_>>(), [Asks::Describe, Asks::Quorum]);
+        assert_eq!(
+            questions.iter().map(|question| question.asks).collect::<Vec<_>>(),
+            [QueryKind::Describe, QueryKind::Quorum]
+        );
         let error = |text| condition(text, &names).expect_err(text).to_string();
         assert_eq!(error("count(ok)"), "line 1, column 1: this is a number, but a condition must be true or false");
         assert_eq!(error("isr(t-2) == [1]"), "line 1, column 5: there is no partition `t-2` (did you mean `t-0`?)");

@@ -180,7 +180,7 @@ impl Lab {
     pub(crate) fn check_node_command(&self, node: i32, command: NodeCommand) -> Check {
         let process = *self.servers.get(&node).ok_or_else(|| format!("there is no node {node}"))?;
         let obstacle =
-            command.obstacle(self.world.state(process), self.world.is_ending(process), self.is_isolated(node));
+            command.obstacle(self.world.state(process), self.world.is_shutting_down(process), self.is_isolated(node));
         obstacle.map_or(Ok(()), |obstacle| Err(format!("node {node} {obstacle}")))
     }
 

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use crate::client::{ConsumerInterceptor, ConsumerPlugins, Partitioner, ProducerInterceptor, ProducerPlugins};
 use crate::experiment::ClientKind;
 use crate::experiment::expression::Expr;
-use crate::experiment::question::{Asks, Question};
+use crate::experiment::question::{QueryKind, Question};
 use crate::node::{AdminCommand, ConsumerRecord, Duration, RawField};
 use crate::ordered::BTreeMap;
 
@@ -39,7 +39,7 @@ pub struct Program {
     /// The names that store responses to raw requests, in order of first use.
     pub answers: Vec<String>,
     /// The names that store the results of queries and of `handle`, in order of first use.
-    pub kept: Vec<(String, Asks)>,
+    pub kept: Vec<(String, QueryKind)>,
     /// The tables of the toy database, in order of first use.
     pub tables: Vec<String>,
     /// The plugins that the program defines for its client.

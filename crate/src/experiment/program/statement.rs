@@ -4,7 +4,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::Template;
-use crate::experiment::Asks;
+use crate::experiment::QueryKind;
 use crate::experiment::expression::Expr;
 use crate::node::{Duration, TopicPartition};
 
@@ -86,12 +86,12 @@ pub enum Query {
 }
 
 /// Each query's keyword and result type.
-pub(super) const QUERIES: [(&str, Asks); 7] = [
-    ("group", Asks::Group),
-    ("transaction", Asks::Transaction),
-    ("transaction_log", Asks::TransactionLog),
-    ("markers", Asks::Markers),
-    ("position", Asks::Position),
-    ("end_offsets", Asks::EndOffsets),
-    ("group_metadata", Asks::GroupMetadata),
+pub(super) const QUERIES: [(&str, QueryKind); 7] = [
+    ("group", QueryKind::Group),
+    ("transaction", QueryKind::Transaction),
+    ("transaction_log", QueryKind::TransactionLog),
+    ("markers", QueryKind::Markers),
+    ("position", QueryKind::Position),
+    ("end_offsets", QueryKind::EndOffsets),
+    ("group_metadata", QueryKind::GroupMetadata),
 ];

@@ -279,7 +279,8 @@ impl<'a> Reader<'a> {
         }
         let is_possible = |mode: &RunMode| !disables_rules || matches!(mode, RunMode::Page | RunMode::Run);
         if !listed.iter().flatten().all(is_possible) {
-            let message = "`rules_off` works only in the run modes `page` and `run`: real nodes keep every rule";
+            let message =
+                "`rules_off` works only in the run modes `page` and `run`: rules cannot be disabled on real nodes";
             self.source.report_at(root.byte_of("places"), message);
         }
         let others: Vec<RunMode> =

@@ -6,7 +6,7 @@
 
 use super::running::State;
 use super::{Order, Programs};
-use crate::experiment::Answer;
+use crate::experiment::QueryResult;
 use crate::experiment::program::{QUERY_INTERVAL, StatementKind};
 use crate::node::{AdminCommand, Command, Exception, Instant, Reply, TopicPartition};
 
@@ -92,17 +92,17 @@ impl Programs {
         self.complete_call(client, error)
     }
 
-    fn evaluate(&self, client: usize, calls: &mut Calls<'_>) -> Result<Answer, Interrupt> {
+    fn evaluate(&self, client: usize, calls: &mut Calls<'_>) -> Result<QueryResult, Interrupt> {
         match self.current_statement(client) {
             Some(StatementKind::Query { query, .. }) => return super::query::run(query, &self.suffix, calls),
             Some(StatementKind::Consumer(call)) => self.consumer_calls(client, call, calls)?,
             Some(StatementKind::Transaction(call)) => self.transaction_calls(client, call, calls)?,
             _ => {}
         }
-        Ok(Answer::new())
+        Ok(QueryResult::new())
     }
 
-    fn store_result(&mut self, client: usize, answer: Answer) {
+    fn store_result(&mut self, client: usize, answer: QueryResult) {
         if let Some(name) = self.result_name(client) {
             self.measures.kept.insert(name, answer);
         }

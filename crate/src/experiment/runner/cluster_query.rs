@@ -6,7 +6,7 @@ use super::{Order, Programs};
 use crate::checksum::crc32c_append;
 use crate::experiment::expression::Value;
 use crate::experiment::program::{QUERY_INTERVAL, StatementKind};
-use crate::experiment::question::{Answer, Asks, Field, Question};
+use crate::experiment::question::{Field, QueryKind, QueryResult, Question};
 use crate::node::{AdminCommand, CallId, Command, Duration, Exception, Instant, ReplicaRead, Reply, TopicPartition};
 use crate::record::Batches;
 
@@ -33,7 +33,7 @@ pub(super) struct ClusterQuery {
 /// The partial result of one query.
 #[derive(Debug, Clone, Default)]
 struct Progress {
-    result: Answer,
+    result: QueryResult,
     replicas: Vec<i32>,
     /// Parallel to the start of `replicas`. The last one may be incomplete.
     logs: Vec<ReplicaLog>,
@@ -158,8 +158,10 @@ impl Programs {
     fn first_command(&self, question: &Question) -> AdminCommand {
         let of = question.of.as_ref().map(|partition| self.partition(&partition.topic, partition.partition));
         match (question.asks, of) {
-            (Asks::Describe | Asks::Logs, Some(partition)) => AdminCommand::DescribePartition { partition },
-            (Asks::Offsets, Some(partition)) => AdminCommand::ListOffset { partition, timestamp: EARLIEST, of: None },
+            (QueryKind::Describe | QueryKind::Logs, Some(partition)) => AdminCommand::DescribePartition { partition },
+            (QueryKind::Offsets, Some(partition)) => {
+                AdminCommand::ListOffset { partition, timestamp: EARLIEST, of: None }
+            }
             _ => AdminCommand::DescribeQuorum,
         }
     }
@@ -183,7 +185,7 @@ impl Programs {
 
 impl Progress {
     /// Handles one reply. `of` is the partition, with the run's suffix.
-    fn next(&mut self, asks: Asks, of: Option<TopicPartition>, reply: &Reply) -> Next {
+    fn next(&mut self, asks: QueryKind, of: Option<TopicPartition>, reply: &Reply) -> Next {
         let list = |nodes: &[i32]| Value::List(nodes.iter().map(|node| i64::from(*node)).collect());
         let set = |nodes: &[i32]| {
             let mut nodes = nodes.to_vec();
@@ -191,7 +193,7 @@ impl Progress {
             list(&nodes)
         };
         match (asks, reply) {
-            (Asks::Logs, Reply::Partition(state)) => {
+            (QueryKind::Logs, Reply::Partition(state)) => {
                 self.replicas = state.replicas.clone();
                 self.next_replica(of)
             }
@@ -215,7 +217,7 @@ impl Progress {
                 ];
                 Next::Done
             }
-            (Asks::Offsets, Reply::Offset(offset)) => {
+            (QueryKind::Offsets, Reply::Offset(offset)) => {
                 let is_first = self.result.is_empty();
                 self.result.push((if is_first { Field::Earliest } else { Field::Latest }, Value::Int(*offset)));
                 match of {
@@ -225,10 +227,10 @@ impl Progress {
                     _ => Next::Done,
                 }
             }
-            (Asks::Logs, Reply::Offset(offset)) => self.offset(of, *offset),
+            (QueryKind::Logs, Reply::Offset(offset)) => self.offset(of, *offset),
             (_, Reply::Replica(read)) => self.read(of, read),
             // An unavailable replica does not fail the query.
-            (Asks::Logs, Reply::Failed(_)) if !self.logs.is_empty() => {
+            (QueryKind::Logs, Reply::Failed(_)) if !self.logs.is_empty() => {
                 if let Some(log) = self.logs.last_mut() {
                     *log = UNAVAILABLE;
                 }

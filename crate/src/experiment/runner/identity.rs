@@ -98,7 +98,7 @@ fn copies(drained: &Drained, groups: &BTreeMap<Content<'_>, Vec<usize>>) -> BTre
     let mut copies: BTreeMap<usize, Vec<Found>> = BTreeMap::new();
     for fetched in &drained.batches {
         let Ok(batch) = Batch::new(&fetched.bytes) else { continue };
-        let Ok(bytes) = batch.unpacked_records(i32::MAX as usize) else { continue };
+        let Ok(bytes) = batch.decompressed_records(i32::MAX as usize) else { continue };
         for record in batch.records_in(&bytes).flatten().filter(|_| !batch.is_control_batch()) {
             let value = identifying_value("", record.key, record.value);
             let group = groups.get(&(fetched.partition.topic.as_str(), value.as_str()));

@@ -8,14 +8,14 @@ use crate::coordinator::partition_for;
 use crate::experiment::expression::Value;
 use crate::experiment::program::Query;
 use crate::experiment::suffix::{Suffix, TRANSACTION_STATE_TOPIC};
-use crate::experiment::{Answer, Field};
+use crate::experiment::{Field, QueryResult};
 use crate::node::Command::{self, Admin};
 use crate::node::{AdminCommand, MemberDescription, TopicPartition};
 use crate::record::{Batch, Batches, EndTransactionMarker};
 use crate::wire::messages::transaction_records::{TransactionLogKey, TransactionLogValue};
 use crate::wire::prefixed::{decode_key, decode_versioned};
 
-pub(super) fn run(query: &Query, suffix: &Suffix, calls: &mut Calls<'_>) -> Result<Answer, Interrupt> {
+pub(super) fn run(query: &Query, suffix: &Suffix, calls: &mut Calls<'_>) -> Result<QueryResult, Interrupt> {
     Ok(match query {
         Query::Group(id) => group(suffix.id(id), suffix, calls)?,
         Query::Transaction(id) => {
@@ -50,7 +50,7 @@ pub(super) fn run(query: &Query, suffix: &Suffix, calls: &mut Calls<'_>) -> Resu
     })
 }
 
-fn group(group: String, suffix: &Suffix, calls: &mut Calls<'_>) -> Result<Answer, Interrupt> {
+fn group(group: String, suffix: &Suffix, calls: &mut Calls<'_>) -> Result<QueryResult, Interrupt> {
     let description = call!(calls, Admin(AdminCommand::DescribeGroup { group: group.clone() }) => Group);
     let list_offsets = AdminCommand::ListGroupOffsets { group, require_stable: false };
     let mut committed: Vec<_> = call!(calls, Admin(list_offsets) => Offsets).iter().collect();
@@ -77,7 +77,7 @@ fn group(group: String, suffix: &Suffix, calls: &mut Calls<'_>) -> Result<Answer
     ])
 }
 
-fn markers(partition: TopicPartition, calls: &mut Calls<'_>) -> Result<Answer, Interrupt> {
+fn markers(partition: TopicPartition, calls: &mut Calls<'_>) -> Result<QueryResult, Interrupt> {
     let (batches, high_watermark) = read_log(&partition, calls)?;
     let last_stable_offset = *call!(calls, Admin(AdminCommand::LastStableOffset { partition }) => Offset);
     let markers: Vec<_> = batches.iter().filter_map(|batch| Some((batch, EndTransactionMarker::of(batch)?))).collect();

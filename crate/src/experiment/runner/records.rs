@@ -8,7 +8,7 @@ use super::Programs;
 use super::running::State;
 use crate::experiment::expression::Value;
 use crate::experiment::program::{Template, record_words};
-use crate::experiment::{Answer, Asks, Field};
+use crate::experiment::{Field, QueryKind, QueryResult};
 use crate::node::{ConsumerRecord, Duration, Instant, TopicPartition};
 
 /// How many processed records and printed lines a run without an end keeps.
@@ -31,7 +31,7 @@ pub struct ProcessedRecord {
 }
 
 /// The result of `handle` before the first record.
-pub(super) fn no_records() -> Answer {
+pub(super) fn no_records() -> QueryResult {
     vec![
         (Field::Count, Value::Int(0)),
         (Field::Offsets, Value::List(Vec::new())),
@@ -40,7 +40,7 @@ pub(super) fn no_records() -> Answer {
     ]
 }
 
-fn add_record(result: &mut Answer, record: &ConsumerRecord) {
+fn add_record(result: &mut QueryResult, record: &ConsumerRecord) {
     for field in result {
         match field {
             (Field::Count, Value::Int(count)) => *count += 1,
@@ -77,7 +77,7 @@ impl Programs {
             }
         }
         let results = self.experiment.programs.iter().flat_map(|program| &program.kept);
-        for (name, _) in results.filter(|(_, asks)| *asks == Asks::Records) {
+        for (name, _) in results.filter(|(_, asks)| *asks == QueryKind::Records) {
             for (_, value) in self.measures.kept.get_mut(name).into_iter().flatten() {
                 match value {
                     Value::List(items) => drop(items.drain(..surplus(items.len()))),

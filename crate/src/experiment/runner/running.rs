@@ -417,7 +417,7 @@ impl Programs {
     }
 
     /// Stores the response to a raw request under the name that the statement assigns.
-    fn store_raw_response(&mut self, client: usize, answer: crate::node::RawAnswer) {
+    fn store_raw_response(&mut self, client: usize, answer: crate::node::RawResponse) {
         let name = self.program_of(client).and_then(|program| {
             let StatementKind::ProduceRaw(raw) = self.current_statement(client)? else { return None };
             program.answers.get(raw.answer? as usize).cloned()

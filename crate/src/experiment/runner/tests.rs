@@ -10,7 +10,7 @@ use crate::experiment::program::parse;
 use crate::experiment::{
     Client, Cluster, Fault, FaultKind, Field, Focus, Links, Names, NodeSelector, Opening, Text, Topic, Until,
 };
-use crate::node::{PartitionState, RawAnswer, RawField, RecordMetadata, ReplicaRead, TopicPartition};
+use crate::node::{PartitionState, RawField, RawResponse, RecordMetadata, ReplicaRead, TopicPartition};
 
 fn experiment(program: &str) -> Arc<Experiment> {
     let text = || Text { en: String::new(), zh: String::new() };
@@ -183,9 +183,9 @@ fn responses_to_raw_requests_are_stored_by_name() {
     let mut out = Vec::new();
     programs.begin(Instant(0), &mut out);
     let answers = [
-        RawAnswer::Answered { error_code: 45, base_offset: -1, record_errors: 0 },
-        RawAnswer::Closed,
-        RawAnswer::Silent,
+        RawResponse::Answered { error_code: 45, base_offset: -1, record_errors: 0 },
+        RawResponse::Closed,
+        RawResponse::Silent,
     ];
     for (iteration, answer) in (0..).zip(answers) {
         let Order { call, command: Command::ProduceRaw(raw), .. } = out.remove(0) else { panic!("{out:?}") };

@@ -1,6 +1,6 @@
 //! Writes expressions and the tokens of programs as their parsers read them.
 
-use crate::experiment::expression::{AnswerField, BatchField, Expr, FUNCTIONS, Fate, Ids, Operator, Texts, Value};
+use crate::experiment::expression::{AnswerField, BatchField, Expr, FUNCTIONS, Ids, Operator, SendState, Texts, Value};
 use crate::experiment::syntax::is_name;
 use crate::node::Duration;
 
@@ -94,7 +94,7 @@ pub(super) fn expression(expr: &Expr) -> String {
         Expr::Kept(name, field) => format!("{name}.{}", field.name()),
         Expr::Rows(table) => format!("rows({table})"),
         Expr::Keys(table) => format!("keys({table})"),
-        Expr::Fate(fate, client, n) => format!("{}({}, {n})", name_in(&Fate::ALL, fate), word(client)),
+        Expr::Fate(fate, client, n) => format!("{}({}, {n})", name_in(&SendState::ALL, fate), word(client)),
         Expr::Reached(label) => format!("reached({label})"),
         Expr::ReachedAt(label) => format!("reached_at({label})"),
         Expr::DeadAt(node) => format!("dead_at({})", expression(node)),

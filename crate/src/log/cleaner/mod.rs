@@ -114,7 +114,7 @@ impl Reader {
             LogError::Damaged { base_offset, position: end.saturating_sub(batch.size_in_bytes()) }
         };
         // A leader has already limited the decompressed size.
-        let bytes = batch.unpacked_records(i32::MAX as usize).map_err(damaged)?;
+        let bytes = batch.decompressed_records(i32::MAX as usize).map_err(damaged)?;
         Ok(visit(batch.records_in(&bytes).collect::<Result<_, _>>().map_err(damaged)?))
     }
 }

@@ -126,7 +126,7 @@ pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
     })?;
     if let Some(file) = arguments.flushes {
         let failed = |error| Outcome::failed(&format!("cannot use {}", file.display()), error);
-        disk = disk.telling_flushes(FlushLog::open(&file).map_err(failed)?);
+        disk = disk.with_flush_log(FlushLog::open(&file).map_err(failed)?);
     }
     log_start(&config, false);
     let write_buffer = Some(disk.buffer_appends());

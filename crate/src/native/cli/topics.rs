@@ -40,7 +40,7 @@ pub async fn create(bootstrap: String, topics: Vec<NewTopic>) -> Result<(), Stri
         // One by one: a call reports only its first failure.
         topics.into_iter().try_for_each(|topic| {
             let create = AdminCommand::CreateTopics { topics: vec![topic] };
-            match admin.ask(Command::Admin(create), CREATE_TIMEOUT) {
+            match admin.call(Command::Admin(create), CREATE_TIMEOUT) {
                 Some(Reply::Done) => Ok(()),
                 Some(Reply::Failed(exception)) if exception.class == "TopicExistsException" => Ok(()),
                 Some(Reply::Failed(exception)) => Err(exception.to_string()),

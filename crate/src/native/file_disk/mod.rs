@@ -87,7 +87,7 @@ impl FileDisk {
 
     /// Records from now on what has been flushed. Only the first call has an effect.
     #[must_use]
-    pub fn telling_flushes(self, flush_log: FlushLog) -> FileDisk {
+    pub fn with_flush_log(self, flush_log: FlushLog) -> FileDisk {
         self.environment.flush_log.get_or_init(|| flush_log);
         self
     }

@@ -59,7 +59,7 @@ fn compare(node: i32, key: &str, wanted: &str, found: &[ConfigEntry]) -> Result<
 /// What is in force on a broker.
 async fn configs_of(node: i32, bootstrap: &str) -> Result<Vec<ConfigEntry>, RunModeError> {
     let describe = Command::Admin(AdminCommand::DescribeConfigs { resource: ConfigResource::Broker(node) });
-    let entries = with_admin(bootstrap.to_owned(), move |mut admin| match admin.ask(describe, RESPONSE_TIMEOUT) {
+    let entries = with_admin(bootstrap.to_owned(), move |mut admin| match admin.call(describe, RESPONSE_TIMEOUT) {
         Some(Reply::Configs(entries)) => Ok(entries),
         Some(Reply::Failed(exception)) => Err(exception.to_string()),
         _ => Err("no response within 10 s".to_owned()),

@@ -112,8 +112,8 @@ impl Director {
             Some(event) = events.recv() => {
                 cluster.on_event(&event);
                 match event.change {
-                    NodeChange::Stopped => self.programs.node_died(event.at, event.node),
-                    NodeChange::Serving => self.programs.node_serves(event.at, event.node),
+                    NodeChange::Stopped => self.programs.on_node_stopped(event.at, event.node),
+                    NodeChange::Serving => self.programs.on_node_serving(event.at, event.node),
                     NodeChange::Failed(error) => return Err(error),
                 }
                 // A program may wait for it.

@@ -15,13 +15,16 @@ use super::experiment;
 use crate::experiment::{Experiment, Lab, RunMode};
 use crate::node::{Duration, Invariant, Rule, TopicPartition};
 use crate::ordered::BTreeMap;
-use crate::sim::{Breach, Broken, Event, Invariants, Replayable};
+use crate::sim::{self, Event, InvariantViolation, Invariants, Replayable};
 
 use history::History;
 use in_sync::{InSync, Unsafe};
 
 pub use history::Violation;
 pub use scenario::write;
+
+#[doc(hidden)]
+pub use self::run_scripted as retell;
 
 /// Far beyond the last fault. A program that is still running by then is stuck.
 const RUN_MAX: Duration = Duration::from_ms(400_000);
@@ -33,7 +36,7 @@ const EVENTS_MAX: u64 = 3_000_000;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Failure {
     /// An invariant of the replicated logs is violated.
-    Broken(Broken),
+    Broken(InvariantViolation),
     /// An invariant behind acks=all is violated: the event's ordinal, the partition, and the violation.
     Unsafe(u64, TopicPartition, Unsafe),
     /// A fact of the experiment does not hold at the end. The text has its name and value.
@@ -49,9 +52,9 @@ impl Failure {
     pub fn breaks(&self) -> Option<Invariant> {
         Some(match self {
             Failure::Broken(broken) => match broken.how {
-                Breach::TwoLeaders { .. } => Invariant::OneLeaderPerEpoch,
-                Breach::LogsDiffer { .. } => Invariant::LogsAgree,
-                Breach::AcknowledgedLost { .. } => Invariant::AcknowledgedIsKept,
+                sim::Violation::TwoLeaders { .. } => Invariant::OneLeaderPerEpoch,
+                sim::Violation::LogsDiffer { .. } => Invariant::LogsAgree,
+                sim::Violation::AcknowledgedLost { .. } => Invariant::AcknowledgedIsKept,
             },
             Failure::Unsafe(_, _, Unsafe::InSyncWithout { .. }) => Invariant::InSyncHasCommitted,
             Failure::Unsafe(_, _, Unsafe::AppendedBelowMinIsr { .. }) => Invariant::NothingTakenInVain,
@@ -64,12 +67,16 @@ impl Failure {
 impl std::fmt::Display for Failure {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
-            Failure::Broken(Broken { event, partition, how }) => {
+            Failure::Broken(InvariantViolation { event, partition, how }) => {
                 write!(f, "{}-{}, event {}: ", partition.topic, partition.partition, event.ordinal)?;
                 match how {
-                    Breach::TwoLeaders { leader_epoch, .. } => write!(f, "a second leader in epoch {leader_epoch}"),
-                    Breach::LogsDiffer { offset, .. } => write!(f, "two logs differ at the committed offset {offset}"),
-                    Breach::AcknowledgedLost { offset, records, .. } => {
+                    sim::Violation::TwoLeaders { leader_epoch, .. } => {
+                        write!(f, "a second leader in epoch {leader_epoch}")
+                    }
+                    sim::Violation::LogsDiffer { offset, .. } => {
+                        write!(f, "two logs differ at the committed offset {offset}")
+                    }
+                    sim::Violation::AcknowledgedLost { offset, records, .. } => {
                         write!(f, "the new leader lacks {records} acknowledged records from offset {offset}")
                     }
                 }
@@ -127,7 +134,7 @@ impl Checker {
             log(&event_log::format(event, lab));
         }
         self.invariants.observe(event);
-        let broken = self.invariants.take_broken().into_iter().filter(is_guaranteed).map(Failure::Broken);
+        let broken = self.invariants.take_violations().into_iter().filter(is_guaranteed).map(Failure::Broken);
         let found = self.in_sync.observe(event, &self.invariants);
         let found = found.map(|(partition, what)| Failure::Unsafe(event.id.ordinal, partition, what));
         let violations = self.history.observe(event, lab, &self.invariants).into_iter();
@@ -149,8 +156,9 @@ impl Checker {
 }
 
 /// Losing an acknowledged record is not a violation with acks=1.
-fn is_guaranteed(broken: &Broken) -> bool {
-    !(broken.partition.topic == scenario::ACKS_ONE_TOPIC && matches!(broken.how, Breach::AcknowledgedLost { .. }))
+fn is_guaranteed(broken: &InvariantViolation) -> bool {
+    !(broken.partition.topic == scenario::ACKS_ONE_TOPIC
+        && matches!(broken.how, sim::Violation::AcknowledgedLost { .. }))
 }
 
 /// Runs a seed to its end or to the first violation.
@@ -159,7 +167,7 @@ pub fn run(seed: u64, without: Option<Rule>) -> Result<(), Failure> {
 }
 
 /// As [`run`], for the scripted scenario with this name in `stories/`.
-pub fn retell(story: &str, seed: u64, without: Option<Rule>) -> Result<(), Failure> {
+pub fn run_scripted(story: &str, seed: u64, without: Option<Rule>) -> Result<(), Failure> {
     watch(read(seed, &scenario::write_scripted(story, seed, without))?, None)
 }
 
@@ -226,10 +234,11 @@ mod tests {
     fn without_its_rule_each_story_breaks_the_invariant_that_the_rule_names() {
         for text in Rule::ALL {
             let noticed = (0..20).find(|seed| {
-                retell(text.name, *seed, Some(text.rule)).is_err_and(|failure| failure.breaks() == Some(text.breaks))
+                run_scripted(text.name, *seed, Some(text.rule))
+                    .is_err_and(|failure| failure.breaks() == Some(text.breaks))
             });
             let Some(seed) = noticed else { panic!("nothing breaks without {}", text.name) };
-            assert_eq!(retell(text.name, seed, None), Ok(()), "{}, seed {seed}", text.name);
+            assert_eq!(run_scripted(text.name, seed, None), Ok(()), "{}, seed {seed}", text.name);
         }
     }
 }

@@ -16,7 +16,7 @@ const CLIENT_ID: &str = "steplog-testing";
 /// Makes a call and unwraps the expected variant of its reply.
 macro_rules! call {
     ($client:expr, $command:expr, $reply:pat => $value:expr) => {
-        match $client.client.ask($command, TIMEOUT) {
+        match $client.client.call($command, TIMEOUT) {
             Some($reply) => $value,
             Some(Reply::Failed(exception) | Reply::Threw(exception)) => return Err($client.error(exception)),
             Some(reply) => return Err($client.error(format!("unexpected reply {reply:?}"))),

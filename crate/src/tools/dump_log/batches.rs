@@ -7,7 +7,7 @@ use super::decoders::{control_record, print_contents};
 use super::input::Input;
 use super::options::Options;
 use super::output::{Finding, Output};
-use crate::record::{Batch, NO_SEQUENCE, Record, TimestampType, add_to_sequence, unpacked_bytes_max};
+use crate::record::{Batch, NO_SEQUENCE, Record, TimestampType, add_to_sequence, decompressed_bytes_max};
 
 /// The line that Kafka's dump-log prints for a batch.
 pub(crate) struct BatchLine<'a> {
@@ -110,7 +110,7 @@ pub(super) fn for_each_record(
     mut visit: impl FnMut(&Record<'_>) -> Result<(), Failure>,
 ) -> Result<(), Failure> {
     let damage = |error| Failure::at(path, position, error);
-    let bytes = batch.unpacked_records(unpacked_bytes_max(batch.size_in_bytes())).map_err(damage)?;
+    let bytes = batch.decompressed_records(decompressed_bytes_max(batch.size_in_bytes())).map_err(damage)?;
     batch.records_in(&bytes).try_for_each(|record| visit(&record.map_err(damage)?))
 }
 

@@ -147,7 +147,7 @@ impl<'a> Iterator for Scan<'a> {
 
 /// Calls `visit` with each record that can be read, until it returns false.
 pub(super) fn visit_records(batch: &Batch<&[u8]>, visit: &mut dyn FnMut(Record<'_>) -> bool) {
-    if let Ok(bytes) = batch.unpacked_records(DECOMPRESSED_BYTES_MAX) {
+    if let Ok(bytes) = batch.decompressed_records(DECOMPRESSED_BYTES_MAX) {
         batch.records_in(&bytes).map_while(Result::ok).all(visit);
     }
 }

@@ -104,7 +104,7 @@ impl Context for Observer<'_> {
             (Observation::Transaction(wanted), [Name(id)]) => self.transaction_value(wanted, id),
             (Observation::Client(ClientObservation::Restarts), [Argument::Party(Party::Node(node))]) => {
                 let lab = self.snapshot.lab;
-                number(lab.world().lives(*lab.servers().get(node)?).len().saturating_sub(1))
+                number(lab.world().runs(*lab.servers().get(node)?).len().saturating_sub(1))
             }
             (Observation::Setting, [_, Name(key)]) => {
                 Some(Value::Text(self.config(self.client(party?)?).remove(key).unwrap_or_default()))

@@ -66,7 +66,7 @@ impl<'a> Observer<'a> {
 
     pub fn node_status(&self, node: i32) -> Option<Status> {
         let (world, process) = (self.snapshot.lab.world(), *self.snapshot.lab.servers().get(&node)?);
-        let last_run = world.lives(process).last();
+        let last_run = world.runs(process).last();
         Some(match world.state(process) {
             ProcessState::Running if last_run.is_some_and(|last_run| last_run.serving_at.is_some()) => Status::Running,
             ProcessState::Running | ProcessState::Booting => Status::Starting,
@@ -82,7 +82,7 @@ impl<'a> Observer<'a> {
     /// How a node last went down, if it has served again since.
     pub fn recovered_from(&self, node: i32) -> Option<Status> {
         let process = self.snapshot.lab.servers().get(&node)?;
-        let has_restarted = self.snapshot.lab.world().lives(*process).len() > 1;
+        let has_restarted = self.snapshot.lab.world().runs(*process).len() > 1;
         let serves = matches!(self.node_status(node)?, Status::Running | Status::Paused);
         self.history.went_down.get(process).copied().filter(|_| has_restarted && serves)
     }

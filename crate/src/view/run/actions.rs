@@ -93,7 +93,7 @@ impl Run {
     }
 
     pub fn is_in_flight(&self, write: WriteId) -> bool {
-        self.lab().world().is_under_way(write)
+        self.lab().world().is_in_flight(write)
     }
 
     /// Moves to just after a frame was sent, unless it is in flight at the position. False if no fault can affect it.

@@ -5,7 +5,7 @@ use serde::Serialize;
 use super::{Session, SessionError};
 use crate::experiment::expression::Value;
 use crate::experiment::{Expected, Fact, FactKind, Judged, RunMode, Text};
-use crate::sim::{Breach, Broken};
+use crate::sim::{self, InvariantViolation};
 use crate::view::quantity::{Quantities, Quantity};
 use crate::view::run::Run;
 
@@ -142,13 +142,15 @@ fn fact_view(fact: &Fact, judged: Judged, has_ended: bool) -> FactView {
     }
 }
 
-fn violation(run: &Run, us: i64, broken: &Broken) -> Violation {
+fn violation(run: &Run, us: i64, broken: &InvariantViolation) -> Violation {
     let (kind, a, b, process) = match broken.how {
-        Breach::AcknowledgedLost { offset, records, leader, .. } => {
+        sim::Violation::AcknowledgedLost { offset, records, leader, .. } => {
             (ViolationKind::AcknowledgedLost, offset, i64::from(records), leader)
         }
-        Breach::LogsDiffer { offset, node } => (ViolationKind::LogsDiffer, offset, -1, node),
-        Breach::TwoLeaders { leader_epoch, second, .. } => (ViolationKind::TwoLeaders, leader_epoch.into(), -1, second),
+        sim::Violation::LogsDiffer { offset, node } => (ViolationKind::LogsDiffer, offset, -1, node),
+        sim::Violation::TwoLeaders { leader_epoch, second, .. } => {
+            (ViolationKind::TwoLeaders, leader_epoch.into(), -1, second)
+        }
     };
     let names: &[Quantity] = match kind {
         ViolationKind::AcknowledgedLost => &[Quantity::Offset, Quantity::Records],

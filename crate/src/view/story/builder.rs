@@ -81,7 +81,7 @@ impl StoryBuilder {
         (self.story.events.end, self.story.end) = (ordinal + 1, at);
         self.frames.absorb(event);
         self.invariants.observe(event);
-        for violation in self.invariants.take_broken().into_iter().take(VIOLATIONS_MAX - self.story.broken.len()) {
+        for violation in self.invariants.take_violations().into_iter().take(VIOLATIONS_MAX - self.story.broken.len()) {
             self.story.broken.push(violation);
             self.story.violation_times.push(at);
         }

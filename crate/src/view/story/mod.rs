@@ -29,7 +29,7 @@ use std::ops::Range;
 
 use crate::node::Instant;
 use crate::ordered::BTreeMap;
-use crate::sim::{Broken, Cause, ProcessId, WriteId};
+use crate::sim::{Cause, InvariantViolation, ProcessId, WriteId};
 
 /// One participant of the diagram.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -92,7 +92,7 @@ pub struct Story {
     /// Only for replicated partitions. Includes the warm-up.
     pub decisions: Vec<Decision>,
     /// The invariant violations.
-    pub broken: Vec<Broken>,
+    pub broken: Vec<InvariantViolation>,
     /// The texts that marks refer to: exceptions, settings, names and calls.
     pub strings: Vec<String>,
     /// By client of the experiment.
@@ -180,7 +180,7 @@ impl Story {
     }
 
     /// Each violated invariant with its instant.
-    pub(super) fn violations(&self) -> impl Iterator<Item = (i64, &Broken)> {
+    pub(super) fn violations(&self) -> impl Iterator<Item = (i64, &InvariantViolation)> {
         self.violation_times.iter().copied().zip(&self.broken)
     }
 

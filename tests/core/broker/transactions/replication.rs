@@ -29,7 +29,7 @@ impl Broker for Leader {
             let fetch_offset = self.shell.server.partition_ends(topic, 0).unwrap().log_end_offset;
             let partitions = vec![FetchPartition { fetch_offset, ..Default::default() }];
             let topics = vec![FetchTopic { topic: topic.to_string(), partitions, ..Default::default() }];
-            self.shell.ask::<FetchResponse>(12, &FetchRequest { replica_id: 2, topics, ..Default::default() });
+            self.shell.request::<FetchResponse>(12, &FetchRequest { replica_id: 2, topics, ..Default::default() });
         }
         self.shell.next_frame(conn).expect("a response")
     }
@@ -60,7 +60,7 @@ fn open_transaction() -> Session<Leader> {
             assignments: assignments.collect(),
             ..Default::default()
         }];
-        shell.ask::<CreateTopicsResponse>(7, &CreateTopicsRequest { topics, ..Default::default() });
+        shell.request::<CreateTopicsResponse>(7, &CreateTopicsRequest { topics, ..Default::default() });
     }
     let mut session = Session::new(Leader { shell, replicated_topics: &TOPICS, surrounding: None }, "t");
     assert_eq!(["init a", "add a"].map(|step| session.run(step)), ["epoch 0", "NONE"]);

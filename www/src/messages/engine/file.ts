@@ -74,7 +74,7 @@ export const FILE_ERRORS: Record<string, string> = {
   "remove it, and use --bootstrap": "请删除它，改用 --bootstrap",
   "`$1` is already in `places` or in another [[left_out]]": "`$1` 已经出现在 `places` 或另一个 [[left_out]] 中",
   "`rules_off` works only in the run modes `page` and `run`": "`rules_off` 只能用于 `page` 和 `run` 运行模式",
-  "real nodes keep every rule": "真实节点不能关闭任何规则",
+  "rules cannot be disabled on real nodes": "真实节点不能关闭任何规则",
   // Faults and facts
   "a power cut loses either `batches` or `bytes`": "断电故障只能设置 `batches` 和 `bytes` 中的一个",
   "`log_dir` counts from 0, and node $1 has $2 in `log.dirs`":

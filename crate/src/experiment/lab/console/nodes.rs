@@ -56,8 +56,9 @@ impl Lab {
     }
 
     pub(super) fn is_stopped(&self, node: i32) -> bool {
-        let is_down =
-            |process: &ProcessId| self.world.state(*process) == ProcessState::Down || self.world.is_ending(*process);
+        let is_down = |process: &ProcessId| {
+            self.world.state(*process) == ProcessState::Down || self.world.is_shutting_down(*process)
+        };
         self.servers.get(&node).is_some_and(is_down)
     }
 
@@ -135,7 +136,7 @@ impl Lab {
         for node in &self.experiment().cluster.nodes {
             let Some(&process) = self.servers.get(&node.id) else { continue };
             let roles = node.roles.iter().copied().map(Role::name);
-            let Some(run) = self.world.lives(process).last() else { continue };
+            let Some(run) = self.world.runs(process).last() else { continue };
             let seconds = |since| self.world.now().since(since).as_ms() / 1_000;
             let status = match (self.world.state(process), run.dead_at) {
                 // 128 + SIGKILL.

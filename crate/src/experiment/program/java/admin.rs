@@ -4,7 +4,7 @@ use super::source::{list, partition, string};
 use super::writer::Writer;
 use crate::experiment::expression::Expr;
 use crate::experiment::program::{Query, Step};
-use crate::experiment::{Asks, Question};
+use crate::experiment::{QueryKind, Question};
 use crate::node::{AdminCommand, ConfigResource, NewTopic, TopicPartition};
 
 /// Java's keywords, and the variables of the generated code.
@@ -103,9 +103,9 @@ impl Writer<'_> {
 /// The type of a question's answer, and the call that returns it.
 pub(super) fn request(question: &Question) -> Option<(&'static str, String)> {
     let (class, method) = match question.asks {
-        Asks::Describe => ("TopicPartitionInfo", "describePartition"),
-        Asks::Offsets => ("OffsetRange", "listOffsets"),
-        Asks::Quorum => ("QuorumInfo", "describeQuorum"),
+        QueryKind::Describe => ("TopicPartitionInfo", "describePartition"),
+        QueryKind::Offsets => ("OffsetRange", "listOffsets"),
+        QueryKind::Quorum => ("QuorumInfo", "describeQuorum"),
         _ => return None,
     };
     let arguments = question.of.as_ref().map(|of| format!("{}, {}", string(&of.topic), of.partition));

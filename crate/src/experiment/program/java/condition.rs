@@ -4,9 +4,9 @@ use super::admin::{identifier, request};
 use super::file::class_name;
 use super::source::{comment, list, number, string};
 use super::writer::{Peer, Writer};
-use crate::experiment::expression::{Expr, Fate, Function, Operator, RecordField, Value};
+use crate::experiment::expression::{Expr, Function, Operator, RecordField, SendState, Value};
 use crate::experiment::program::{Program, StatementKind};
-use crate::experiment::{Asks, Experiment, Field};
+use crate::experiment::{Experiment, Field, QueryKind};
 
 /// A Java expression.
 struct Java {
@@ -64,7 +64,7 @@ impl<'a> Writer<'a> {
             Expr::Record(field) => field_of_record(&self.scope().subject, field),
             Expr::Reached(label) => (format!("reached({})", self.read(&signal_name(label), label)?), false),
             Expr::Fate(fate, client, index) => {
-                let (fate, _) = Fate::ALL.iter().find(|(_, known)| known == fate)?;
+                let (fate, _) = SendState::ALL.iter().find(|(_, known)| known == fate)?;
                 (
                     format!(
                         "sendWas(\"{fate}\", {}, {})",
@@ -126,7 +126,10 @@ impl<'a> Writer<'a> {
 
     fn is_handled(&self, name: &str) -> bool {
         let programs = self.experiment.map_or(std::slice::from_ref(self.program), |experiment| &experiment.programs);
-        programs.iter().flat_map(|program| &program.kept).any(|(known, asks)| known == name && *asks == Asks::Records)
+        programs
+            .iter()
+            .flat_map(|program| &program.kept)
+            .any(|(known, asks)| known == name && *asks == QueryKind::Records)
     }
 
     /// Notes that the program reads `key`, and returns `name` as a literal. `None` if only a raw client writes it.
@@ -246,24 +249,24 @@ fn field_of_record(record: &str, field: &RecordField) -> (String, bool) {
 }
 
 /// A field of a query's result, and whether it is an object.
-fn field_of(result: &str, asks: Asks, field: Field) -> Option<(String, bool)> {
+fn field_of(result: &str, asks: QueryKind, field: Field) -> Option<(String, bool)> {
     let (pattern, is_object) = match (asks, field) {
-        (Asks::Describe, Field::Leader) => ("leaderOf(@)", false),
-        (Asks::Describe, Field::Replicas) => ("@.replicas().stream().map(Node::id).toList()", true),
-        (Asks::Describe, Field::Isr) => ("sortedIds(@.isr())", true),
-        (Asks::Describe, Field::Elr) => ("sortedIds(@.elr())", true),
-        (Asks::Describe, Field::LastKnownElr) => ("sortedIds(@.lastKnownElr())", true),
-        (Asks::Offsets, Field::Earliest) => ("@.earliest()", false),
-        (Asks::Offsets, Field::Latest) => ("@.latest()", false),
-        (Asks::Quorum, Field::Controller) => ("@.leaderId()", false),
-        (Asks::Quorum, Field::ControllerEpoch) => ("@.leaderEpoch()", false),
-        (Asks::Group, Field::State) => ("@.state()", true),
-        (Asks::Group, Field::Members) => ("@.members()", true),
-        (Asks::Transaction, Field::State) => ("@.state().toString()", true),
-        (Asks::Transaction, Field::ProducerId) => ("@.producerId()", false),
-        (Asks::Transaction, Field::ProducerEpoch) => ("@.producerEpoch()", false),
-        (Asks::Position, Field::Offset) => ("@", false),
-        (Asks::GroupMetadata, Field::Generation) => ("@.generationId()", false),
+        (QueryKind::Describe, Field::Leader) => ("leaderOf(@)", false),
+        (QueryKind::Describe, Field::Replicas) => ("@.replicas().stream().map(Node::id).toList()", true),
+        (QueryKind::Describe, Field::Isr) => ("sortedIds(@.isr())", true),
+        (QueryKind::Describe, Field::Elr) => ("sortedIds(@.elr())", true),
+        (QueryKind::Describe, Field::LastKnownElr) => ("sortedIds(@.lastKnownElr())", true),
+        (QueryKind::Offsets, Field::Earliest) => ("@.earliest()", false),
+        (QueryKind::Offsets, Field::Latest) => ("@.latest()", false),
+        (QueryKind::Quorum, Field::Controller) => ("@.leaderId()", false),
+        (QueryKind::Quorum, Field::ControllerEpoch) => ("@.leaderEpoch()", false),
+        (QueryKind::Group, Field::State) => ("@.state()", true),
+        (QueryKind::Group, Field::Members) => ("@.members()", true),
+        (QueryKind::Transaction, Field::State) => ("@.state().toString()", true),
+        (QueryKind::Transaction, Field::ProducerId) => ("@.producerId()", false),
+        (QueryKind::Transaction, Field::ProducerEpoch) => ("@.producerEpoch()", false),
+        (QueryKind::Position, Field::Offset) => ("@", false),
+        (QueryKind::GroupMetadata, Field::Generation) => ("@.generationId()", false),
         _ => return None,
     };
     Some((pattern.replace('@', result), is_object))

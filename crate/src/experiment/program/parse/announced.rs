@@ -4,7 +4,7 @@
 use super::consumer::handle_arguments;
 use super::query::result_type;
 use crate::experiment::syntax::{Cursor, is_bare, is_identifier, is_name, is_word};
-use crate::experiment::{Asks, Names};
+use crate::experiment::{Names, QueryKind};
 
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Announced<'a> {
@@ -59,7 +59,7 @@ impl<'a> Names<'a> {
             let mut cursor = Cursor::new(1, line);
             match cursor.run(is_word) {
                 name if cursor.take("=") => self.kept.extend(result_type(cursor.run(is_word)).map(|asks| (name, asks))),
-                "handle" => self.kept.push((handle_arguments(&mut cursor).1, Asks::Records)),
+                "handle" => self.kept.push((handle_arguments(&mut cursor).1, QueryKind::Records)),
                 "db" if !cursor.run(is_name).is_empty() && cursor.take("(") => {
                     self.tables.push(cursor.run(is_identifier))
                 }

@@ -3,7 +3,7 @@
 use super::{Parser, Read, admin, expect, separated};
 use crate::experiment::program::{ConsumerCall, Offsets, PollGoal, StartAt, StatementKind, TransactionCall};
 use crate::experiment::syntax::{Cursor, is_identifier, is_name, is_word};
-use crate::experiment::{Asks, ClientKind};
+use crate::experiment::{ClientKind, QueryKind};
 use crate::node::TopicPartition;
 
 impl Parser<'_> {
@@ -93,7 +93,7 @@ impl Parser<'_> {
         if name.is_empty() {
             return Err(cursor.error("expected a name, e.g. `handle as reread`"));
         }
-        Ok(StatementKind::Handle { all, kept: self.declare_result(cursor, place, name, Asks::Records)? })
+        Ok(StatementKind::Handle { all, kept: self.declare_result(cursor, place, name, QueryKind::Records)? })
     }
 
     pub(super) fn transaction_call(&self, cursor: &mut Cursor<'_>, place: usize, word: &str) -> Read<StatementKind> {

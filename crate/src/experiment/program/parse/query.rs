@@ -5,11 +5,11 @@ use crate::experiment::program::statement::QUERIES;
 use crate::experiment::program::{Query, StatementKind};
 use crate::experiment::suffix::INTERNAL_TOPICS;
 use crate::experiment::syntax::{Cursor, did_you_mean, is_bare, is_name, is_word};
-use crate::experiment::{Asks, ClientKind, Question};
+use crate::experiment::{ClientKind, QueryKind, Question};
 
 /// The result type of the keyword after `name =`.
-pub(super) fn result_type(keyword: &str) -> Option<Asks> {
-    Asks::ALL.iter().chain(&QUERIES).find(|(name, _)| *name == keyword).map(|(_, asks)| *asks)
+pub(super) fn result_type(keyword: &str) -> Option<QueryKind> {
+    QueryKind::ALL.iter().chain(&QUERIES).find(|(name, _)| *name == keyword).map(|(_, asks)| *asks)
 }
 
 impl Parser<'_> {
@@ -23,29 +23,29 @@ impl Parser<'_> {
         }
         let Some(asks) = result_type(word) else {
             let all: Vec<&str> =
-                Asks::ALL.iter().chain(&QUERIES).map(|(name, _)| *name).chain(["produce_raw"]).collect();
+                QueryKind::ALL.iter().chain(&QUERIES).map(|(name, _)| *name).chain(["produce_raw"]).collect();
             let near = did_you_mean(word, all.iter().copied());
             let message = format!("`{word}` has no result to store{near}: expected one of {}", all.join(", "));
             return Err(cursor.error_at(word_at, message));
         };
         let kind = match asks {
-            Asks::Position | Asks::EndOffsets | Asks::GroupMetadata => ClientKind::Consumer,
+            QueryKind::Position | QueryKind::EndOffsets | QueryKind::GroupMetadata => ClientKind::Consumer,
             _ => ClientKind::Admin,
         };
         self.require_kind(kind, cursor, word_at, word)?;
         let kept = self.declare_result(cursor, place, name, asks)?;
         expect(cursor, "(")?;
         let query = match asks {
-            Asks::Group => Query::Group(id(cursor)?),
-            Asks::Transaction => Query::Transaction(id(cursor)?),
-            Asks::TransactionLog => Query::TransactionLog(id(cursor)?),
-            Asks::Markers => Query::Markers(self.names.partition(cursor)?),
-            Asks::Position => Query::Position(self.names.partition(cursor)?),
-            Asks::EndOffsets if INTERNAL_TOPICS.contains(&cursor.clone().run(is_name)) => {
+            QueryKind::Group => Query::Group(id(cursor)?),
+            QueryKind::Transaction => Query::Transaction(id(cursor)?),
+            QueryKind::TransactionLog => Query::TransactionLog(id(cursor)?),
+            QueryKind::Markers => Query::Markers(self.names.partition(cursor)?),
+            QueryKind::Position => Query::Position(self.names.partition(cursor)?),
+            QueryKind::EndOffsets if INTERNAL_TOPICS.contains(&cursor.clone().run(is_name)) => {
                 Query::EndOffsets(id(cursor)?)
             }
-            Asks::EndOffsets => Query::EndOffsets(self.names.topic(cursor)?.to_string()),
-            Asks::GroupMetadata => Query::GroupMetadata,
+            QueryKind::EndOffsets => Query::EndOffsets(self.names.topic(cursor)?.to_string()),
+            QueryKind::GroupMetadata => Query::GroupMetadata,
             _ => {
                 let of = asks.is_about_a_partition().then(|| self.names.partition(cursor)).transpose()?;
                 expect(cursor, ")")?;
@@ -58,15 +58,21 @@ impl Parser<'_> {
     }
 
     /// Returns the index of a result in [`super::Program::kept`], adding it on first use.
-    pub(super) fn declare_result(&mut self, cursor: &Cursor<'_>, place: usize, name: &str, asks: Asks) -> Read<u32> {
+    pub(super) fn declare_result(
+        &mut self,
+        cursor: &Cursor<'_>,
+        place: usize,
+        name: &str,
+        asks: QueryKind,
+    ) -> Read<u32> {
         // In Java, what `handle` collects is no variable, so its name may be Chinese.
-        if asks != Asks::Records || name.is_ascii() {
+        if asks != QueryKind::Records || name.is_ascii() {
             check_result_name(cursor, place, name)?;
         }
         let results = &mut self.program.kept;
         // Another program may overwrite a query's result, but not the records that `handle` collects.
         let overwritten =
-            asks == Asks::Records && self.names.kept.iter().any(|other| other.0 == name && other.1 != asks);
+            asks == QueryKind::Records && self.names.kept.iter().any(|other| other.0 == name && other.1 != asks);
         if overwritten || results.iter().any(|other| other.0 == name && other.1 != asks) {
             return Err(cursor.error_at(place, format!("`{name}` already stores another kind of result")));
         }

@@ -1,7 +1,7 @@
 //! Valid programs, and the errors for invalid ones.
 
 use super::*;
-use crate::experiment::Asks;
+use crate::experiment::QueryKind;
 use crate::experiment::program::Template;
 use crate::node::{AdminCommand, ConfigResource, NewTopic, TopicPartition};
 
@@ -166,7 +166,7 @@ fn read_admin(text: &str) -> Result<Program, SyntaxError> {
 #[test]
 fn admin_statements_parse_to_queries_and_commands() {
     let program = read_admin("x = describe(t-1)\ny = quorum()\nx = describe(t-0)").unwrap();
-    assert_eq!(program.kept, [("x".to_string(), Asks::Describe), ("y".to_string(), Asks::Quorum)]);
+    assert_eq!(program.kept, [("x".to_string(), QueryKind::Describe), ("y".to_string(), QueryKind::Quorum)]);
     let StatementKind::Ask { question, kept } = &program.steps[2].what else { panic!("{program:?}") };
     assert_eq!((question.of.as_ref().unwrap().partition, *kept), (0, 0));
     let admin = |text: &str| match read_admin(text).unwrap().steps.remove(0).what {

@@ -9,7 +9,7 @@ use super::{History, Send, SendState, kept};
 use crate::experiment::program::StatementKind;
 use crate::experiment::{Lab, ProcessedRecord};
 use crate::node::{
-    CallId, Command, ConsumerRecord, EffectKind, Input, Note, RawAnswer, RebalanceEvent, Reply, TopicPartition,
+    CallId, Command, ConsumerRecord, EffectKind, Input, Note, RawResponse, RebalanceEvent, Reply, TopicPartition,
 };
 use crate::ordered::BTreeMap;
 use crate::sim::{Event, EventKind, WriteId};
@@ -240,7 +240,7 @@ impl History {
                 client.error = Some(exception.class);
                 self.sends.set_pending_state(send, SendState::Failed);
             }
-            Reply::Produced(RawAnswer::Answered { error_code, .. }) => {
+            Reply::Produced(RawResponse::Answered { error_code, .. }) => {
                 client.error = Some(ErrorCode(*error_code)).filter(|code| code.is_error()).map(ErrorCode::name);
             }
             Reply::Polled { records, .. } => {

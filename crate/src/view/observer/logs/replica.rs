@@ -45,7 +45,7 @@ pub(in crate::view) type Decoded = (i64, Option<Bytes>, Option<Bytes>);
 
 /// The records of a batch. Empty for a control batch, or one that cannot be read.
 pub(in crate::view) fn decode(batch: &Batch<Bytes>) -> Vec<Decoded> {
-    let bytes = batch.unpacked_records(DECOMPRESSED_BYTES_MAX).ok().filter(|_| !batch.is_control_batch());
+    let bytes = batch.decompressed_records(DECOMPRESSED_BYTES_MAX).ok().filter(|_| !batch.is_control_batch());
     let Some(bytes) = bytes else { return Vec::new() };
     let records = batch.records_in(&bytes).map_while(Result::ok);
     let copy = Bytes::copy_from_slice;
