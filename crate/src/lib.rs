@@ -23,52 +23,70 @@
 //! # Ok::<(), steplog::testing::Error>(())
 //! ```
 //!
-//! # Layers
+//! # What is documented
 //!
-//! A module imports only from those before it: `disk`, `record`, `wire`, `node`, `config`, `log`, `metadata`, `raft`,
-//! `controller`, `coordinator`, `network`, `broker`, `server`, `client`, `tools`, `sim`, `experiment`, `embedded`,
-//! `view`, `web`, `native`, `compat`.
+//! | Module | Use |
+//! |---|---|
+//! | [`testing`] | A cluster in a test |
+//! | [`experiment`], [`native::experiment`], [`sim`] | Read an experiment file, run it and check its facts |
+//! | [`wire`], [`record`] | Encode and decode Kafka's messages and record batches |
+//! | [`node`], [`server`], [`config`], [`disk`] | Drive a server from a shell of your own |
+//!
+//! Other public items are hidden. They keep working, but gain nothing new.
 
 #![forbid(unsafe_code)]
 #![warn(clippy::iter_over_hash_type)]
 
+#[doc(hidden)]
 pub mod broker;
+#[doc(hidden)]
 pub mod client;
 #[cfg(not(target_arch = "wasm32"))]
+#[doc(hidden)]
 pub mod codecs;
 mod compat;
 pub mod config;
+#[doc(hidden)]
 pub mod controller;
 mod coordinator;
 pub mod disk;
 #[doc(hidden)]
 pub mod embedded;
 pub mod experiment;
+#[doc(hidden)]
 pub mod log;
+#[doc(hidden)]
 pub mod metadata;
 #[cfg(not(target_arch = "wasm32"))]
 pub mod native;
 mod network;
 pub mod node;
 mod pasted;
+#[doc(hidden)]
 pub mod raft;
 pub mod record;
 pub mod server;
 mod sh;
 pub mod sim;
+#[doc(hidden)]
 pub mod tools;
+#[doc(hidden)]
 pub mod view;
 #[cfg(target_arch = "wasm32")]
+#[doc(hidden)]
 pub mod web;
 pub mod wire;
 
+#[doc(hidden)]
 pub use crc32c as checksum;
 #[cfg(not(target_arch = "wasm32"))]
 #[doc(inline)]
 pub use native::testing;
-/// Maps and sets with a deterministic iteration order.
+// Maps and sets with a deterministic iteration order.
+#[doc(hidden)]
 pub use std::collections as ordered;
 #[cfg(target_arch = "wasm32")]
+#[doc(hidden)]
 pub use web::codecs;
 
 #[doc(hidden)]

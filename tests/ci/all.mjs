@@ -62,6 +62,7 @@ const parts = {
     check("prettier", "npx prettier --check ."),
     check("eslint", "npx eslint ."),
     check("rustfmt", "cargo fmt --all --check"),
+    nodeTests("documented API", "tests/ci/documented-api.test.ts"),
     // Not next to the first clippy: it would wait for Cargo's lock, and keep a core idle.
     check("clippy for the page", `cargo clippy ${wasmPackages} --lib --target wasm32-unknown-unknown -- -D warnings`),
   ],

@@ -16,18 +16,26 @@ mod topic;
 pub(crate) mod typed;
 mod value;
 
+#[doc(hidden)]
 pub use broker::{BrokerConfigs, ConfigSource, Synonym};
+#[doc(hidden)]
 pub use client_metrics::check_client_metrics;
+#[doc(hidden)]
 pub use dynamic::check_broker_change;
 pub(crate) use group::GroupConfigs;
+#[doc(hidden)]
 pub use group::{check_group_configs, group_value};
 pub(crate) use key::nearest;
+#[doc(hidden)]
 pub use key::{BROKER_KEYS, CLIENT_METRICS_KEYS, GROUP_KEYS, Key, QUOTA_KEYS, TOPIC_KEYS, Table, Type};
+#[doc(hidden)]
 pub use topic::{TopicConfig, TopicConfigs, broker_name_of, check_topic_configs};
 use typed::Value;
 pub(crate) use typed::{BrokerKey, broker_key, group_key, topic_key};
+pub use value::ConfigError;
 pub(crate) use value::invalid;
-pub use value::{ConfigError, list, shown};
+#[doc(hidden)]
+pub use value::{list, shown};
 
 /// `process.roles`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -58,6 +58,7 @@ pub struct Setting {
     pub value: String,
 }
 
+/// One run of an experiment in the simulator. A clone is an independent copy of the whole cluster.
 #[derive(Clone)]
 pub struct Lab {
     world: World<Member>,

@@ -1,11 +1,22 @@
 //! Experiments as data: a cluster, its clients' programs, faults, and the expected facts.
 //!
-//! The reader compiles an `experiment.toml` into a [`Lesson`], whose variants each hold an [`Experiment`]. [`Programs`]
-//! executes the clients' programs in any run mode, and collects [`Measures`]. A [`Report`] checks the facts against them.
-//! [`Lab`] does all this in the simulator. Nothing here uses a socket, a file or a clock.
+//! An `experiment.toml` compiles to a [`Lesson`], whose variants each hold an [`Experiment`]. [`Lab`] runs one in the
+//! simulator and collects [`Measures`], against which a [`Report`] checks the facts.
+//!
+//! ```
+//! use steplog::experiment::{Lab, RunMode};
+//! use steplog::sim::NoTrace;
+//!
+//! let mut lab = Lab::new(steplog::native::experiment::find("hello")?.into(), None)?;
+//! lab.warm_up(&mut NoTrace)?;
+//! lab.run(None, &mut NoTrace);
+//! assert!(lab.report(RunMode::Run, true).ok);
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
 
 mod control;
 mod export;
+#[doc(hidden)]
 pub mod expression;
 mod fault;
 mod lab;
@@ -14,6 +25,7 @@ mod measures;
 mod member;
 mod names;
 mod node_command;
+#[doc(hidden)]
 pub mod program;
 mod question;
 pub(crate) mod reader;
@@ -21,37 +33,48 @@ mod report;
 mod runner;
 mod schema;
 mod suffix;
+#[doc(hidden)]
 pub mod syntax;
 mod tool_process;
 mod writer;
 
 pub(crate) use control::CONTROL_TOKEN;
-pub use control::{ClientCommand, Control, ControlError, NodeCommand, Signal, Stream, Target, TransactionControl};
 pub(crate) use export::Export;
-pub use fault::*;
-pub use lab::{
-    Action, EditedFile, Lab, Setting, TerminalLine, TerminalLineKind, TerminalView, TopicSummary, WarmUpError,
-};
 pub(crate) use lab::{FIXED_NODE_KEYS, check_partition_count};
 #[cfg(not(target_arch = "wasm32"))]
 pub(crate) use lab::{RUN_MAX, WARM_UP_MAX};
-pub use lesson::{
-    Anchor, Bar, CellText, Challenge, Choice, ConsoleSetup, Counter, DecodeLessonError, FilesFocus, Fragment, Knob,
-    KnobValue, Lesson, Narration, NarrationStep, Prediction, Presentation, Tab, UnknownChoice, Variant,
-};
-pub use measures::*;
 pub(crate) use member::simulated_address;
-pub use member::{BadConfig, ClientConfig, Member};
-pub use names::Names;
-pub use question::{Field, QueryKind, QueryResult, Question};
-pub use report::{Judged, Ran, Report};
 pub(crate) use runner::unfinished::Unfinished;
-pub use runner::{DatabaseWrite, FaultTransition, Order, ProcessedRecord, Programs};
 pub(crate) use runner::{FaultStep, FaultStepKind, ProcessIds};
-pub use schema::*;
+
+pub use self::{
+    lab::{Lab, WarmUpError},
+    lesson::{Lesson, UnknownChoice, Variant},
+    measures::Measures,
+    member::BadConfig,
+    report::{Judged, Report},
+    schema::{Expected, Experiment, FactKind, RunMode, Text},
+};
 
 #[doc(hidden)]
 pub use self::{
     FaultKind as Harm, FaultTransition as Turn, NodeSelector as Whom, QueryKind as Asks, QueryResult as Answer,
     RunMode as Place, StopMode as Death, WarmUpError as Cold,
+};
+#[doc(hidden)]
+pub use self::{
+    control::{ClientCommand, Control, ControlError, NodeCommand, Signal, Stream, Target, TransactionControl},
+    fault::*,
+    lab::{Action, EditedFile, Setting, TerminalLine, TerminalLineKind, TerminalView, TopicSummary},
+    lesson::{
+        Anchor, Bar, CellText, Challenge, Choice, ConsoleSetup, Counter, DecodeLessonError, FilesFocus, Fragment, Knob,
+        KnobValue, Narration, NarrationStep, Prediction, Presentation, Tab,
+    },
+    measures::*,
+    member::{ClientConfig, Member},
+    names::Names,
+    question::{Field, QueryKind, QueryResult, Question},
+    report::Ran,
+    runner::{DatabaseWrite, FaultTransition, Order, ProcessedRecord, Programs},
+    schema::*,
 };

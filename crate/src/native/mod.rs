@@ -2,18 +2,21 @@
 //!
 //! The only module that uses tokio and the operating system. The determinism rules do not apply here.
 //!
-//! [`shell`] drives one node and [`file_disk`] is its storage; `power_cut` tracks what a power cut would lose. `nodes` runs nodes
-//! as child processes, and `proxy` injects faults between them. [`client`] wraps our clients for Rust programs, [`run_mode`] runs
-//! an experiment in real time, and [`experiment`] reads experiment files. [`cli`] is the command line, [`server_settings`]
+//! `shell` drives one node and `file_disk` is its storage; `power_cut` tracks what a power cut would lose. `nodes` runs nodes
+//! as child processes, and `proxy` injects faults between them. `client` wraps our clients for Rust programs, `run_mode` runs
+//! an experiment in real time, and [`experiment`] reads experiment files. `cli` is the command line, `server_settings`
 //! loads a server's configuration, `quorum_discovery` completes it, and `logging` writes its log. `probe` sends single
 //! requests to a cluster. [`testing`] runs a cluster inside a test.
 //! `os` holds what differs between Unix and Windows.
 
 #![allow(clippy::disallowed_types, clippy::disallowed_methods)]
 
+#[doc(hidden)]
 pub mod cli;
+#[doc(hidden)]
 pub mod client;
 pub mod experiment;
+#[doc(hidden)]
 pub mod file_disk;
 mod lab;
 mod logging;
@@ -23,10 +26,14 @@ pub(crate) mod power_cut;
 mod probe;
 mod proxy;
 mod quorum_discovery;
+#[doc(hidden)]
 pub mod run_mode;
 mod server_disk;
+#[doc(hidden)]
 pub mod server_settings;
+#[doc(hidden)]
 pub mod shell;
+#[doc(hidden)]
 pub mod simulation;
 pub mod testing;
 mod text;

@@ -18,14 +18,18 @@ mod rule;
 mod time;
 
 pub use call::*;
+#[doc(hidden)]
 pub use console::{ConsoleInput, ConsoleOutput};
 pub use effect::*;
 pub use group::*;
 pub use input::*;
 pub use note::*;
+#[doc(hidden)]
 pub use outbox::Outbox;
+#[doc(hidden)]
 pub use raw::{RawDomain, RawField, RawProduce, RawResponse, records as raw_records};
 pub use rng::Rng;
+#[doc(hidden)]
 pub use rule::{Invariant, Rule, RuleText, Rules};
 pub use time::*;
 

@@ -18,9 +18,13 @@ use crate::node::{At, Effect, EffectKind, ExitReason, Input, Instant, Node, Outb
 
 use self::router::Router;
 
+#[doc(hidden)]
 pub use crate::coordinator::group::{GroupSnapshot, MemberSnapshot};
+#[doc(hidden)]
 pub use crate::coordinator::transaction::TransactionSnapshot;
+#[doc(hidden)]
 pub use state::{BatchState, PartitionEnds, PartitionState, SegmentState, ServerState, TopicState};
+#[doc(hidden)]
 pub use transactions::{OpenTransaction, PartitionTransactions};
 
 #[derive(Clone)]

@@ -46,24 +46,28 @@ mod trap;
 mod verb;
 mod world;
 
-pub use fault::*;
-pub use frame_fault::{FrameAction, WriteId};
-pub use frames::*;
-pub use hash::*;
-pub use invariants::{InvariantViolation, Invariants, Violation};
-pub use link::LinkSpec;
-pub use machine::*;
-pub use process::{ProcessId, ProcessRun, ProcessSpec, ProcessState};
-pub use provenance::*;
-pub use replay::{ReplayDiverged, Replayable};
-pub use trace::*;
-pub use trap::Trap;
-pub use verb::Verb;
-pub use world::*;
+pub use trace::{NoTrace, Trace};
 
 #[doc(hidden)]
 pub use self::{
     EventKind as What, InvariantViolation as Broken, ProcessRun as Life, ReplayDiverged as Astray, Violation as Breach,
+};
+#[doc(hidden)]
+pub use self::{
+    fault::*,
+    frame_fault::{FrameAction, WriteId},
+    frames::*,
+    hash::*,
+    invariants::{InvariantViolation, Invariants, Violation},
+    link::LinkSpec,
+    machine::*,
+    process::{ProcessId, ProcessRun, ProcessSpec, ProcessState},
+    provenance::*,
+    replay::{ReplayDiverged, Replayable},
+    trace::*,
+    trap::Trap,
+    verb::Verb,
+    world::*,
 };
 #[doc(hidden)]
 pub use crate::compat::timeline::{Journal, KEYFRAME_EVERY, Position, Taken, Timeline};

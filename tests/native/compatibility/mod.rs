@@ -11,6 +11,11 @@ mod api {
     include!("../../fixtures/release-0.1.0/api.rs");
 }
 
+#[allow(unused, clippy::all)]
+mod api_v2 {
+    include!("../../fixtures/release-0.2.0/api.rs");
+}
+
 #[allow(clippy::all)]
 mod testing {
     include!("../../fixtures/release-0.2.0/testing.rs");

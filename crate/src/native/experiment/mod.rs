@@ -15,6 +15,7 @@ use crate::experiment::syntax::did_you_mean;
 use crate::experiment::{Experiment, Lesson};
 
 pub use crate::experiment::reader::FileError;
+#[doc(hidden)]
 pub use crate::experiment::reader::editor::{Diagnostic, Vocabulary, vocabulary};
 
 /// [`read`] or [`read_lesson`].
@@ -31,6 +32,7 @@ pub fn read_lesson(name: &str, file: &str, text: &str) -> Result<Lesson, FileErr
 }
 
 /// All errors in the text of an experiment; none if it is valid.
+#[doc(hidden)]
 pub fn diagnose(text: &str) -> Vec<Diagnostic> {
     let mut found = reader::editor::diagnose(text, Some(Catalog { experiments: &catalog::EXPERIMENTS }));
     found.retain(|diagnostic| !diagnostic.is_warning);
