@@ -54,6 +54,7 @@ pub struct Listener {
     pub address: Address,
 }
 
+/// A server's validated static configuration.
 #[derive(Debug, Clone)]
 pub struct ServerConfig {
     pub node_id: i32,

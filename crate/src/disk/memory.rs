@@ -14,6 +14,7 @@ use crate::ordered::{BTreeMap, BTreeSet};
 /// possible zero-copy read.
 const CHUNK_BYTES_MAX: usize = 16 * 1024;
 
+/// A [`Disk`] in memory, which distinguishes written from flushed data.
 #[derive(Debug, Clone, Default)]
 pub struct MemoryDisk {
     names: BTreeMap<String, u32>,

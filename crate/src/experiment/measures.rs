@@ -11,6 +11,7 @@ use crate::node::{Duration, FetchedBatch, RawResponse};
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::record::{Batch, Record};
 
+/// What the clients' programs have observed. Facts are evaluated on it.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Measures {
     /// By id: sends are numbered from 0 in the order of their calls.

@@ -19,6 +19,7 @@ pub struct Report {
     pub facts: Vec<Judged>,
 }
 
+/// A fact's value in one run, and whether it holds.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Judged {
     pub name: String,

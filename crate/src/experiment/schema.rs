@@ -184,6 +184,7 @@ pub struct Fact {
     pub book: Option<Book>,
 }
 
+/// Whether a fact is checked.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum FactKind {
     /// Must hold in every run mode.
@@ -192,6 +193,7 @@ pub enum FactKind {
     Timing,
 }
 
+/// The value or range that a fact must have.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Expected {
     Value(Value),

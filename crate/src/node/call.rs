@@ -18,6 +18,7 @@ impl CallId {
     pub const NONE: CallId = CallId(u64::MAX);
 }
 
+/// A partition of a topic.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash, serde::Serialize, serde::Deserialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 pub struct TopicPartition {
@@ -61,6 +62,7 @@ pub struct NewTopic {
     pub configs: Vec<(String, String)>,
 }
 
+/// The target of a consumer's seek.
 #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize)]
 pub enum SeekTo {
     Offset(i64),
@@ -68,6 +70,7 @@ pub enum SeekTo {
     End,
 }
 
+/// An application's call to a client, or an operator's to a server.
 #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize)]
 pub enum Command {
     /// To a server: controlled shutdown (SIGTERM). Ends in `Exit`.
@@ -362,6 +365,7 @@ pub struct FetchedBatch {
     pub bytes: Bytes,
 }
 
+/// The result of a [`Command`].
 #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize)]
 pub enum Reply {
     /// `send()` returned to its caller. The callback is a separate reply.

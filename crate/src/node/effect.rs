@@ -34,12 +34,14 @@ impl From<EventId> for Causes {
     }
 }
 
+/// An action for the shell, with the events that caused it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Effect {
     pub because: Causes,
     pub kind: EffectKind,
 }
 
+/// The actions that a node can request.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum EffectKind {
     /// Starts accepting connections on `address`. If the bind fails, the shell exits with its error.

@@ -103,6 +103,7 @@ pub enum CloseReason {
     Unreachable,
 }
 
+/// An event that the shell delivers to a node.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Input {
     /// The first input of every run.

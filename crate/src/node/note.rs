@@ -3,6 +3,7 @@
 
 use super::{CallId, ConnId, EventId, TopicPartition};
 
+/// A decision or state change of a node, for logs and views.
 #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum Note {
     // --- server ---

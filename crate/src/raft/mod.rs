@@ -6,7 +6,7 @@
 //! act on the records.
 //!
 //! `roles` has the state transitions, `voting` the elections, `leading` and `following` the two sides of replication,
-//! and `snapshots` the snapshot files. Input handling ends with [`Quorum::poll`], which persists a new epoch or vote
+//! and `snapshots` the snapshot files. Input handling ends with `Quorum::poll`, which persists a new epoch or vote
 //! before any other node can see it.
 
 mod config;

@@ -27,9 +27,13 @@ pub use varint::{put_uvarint, put_varlong, read_uvarint, read_varint, read_varlo
 #[doc(hidden)]
 pub use self::decompressed_bytes_max as unpacked_bytes_max;
 
-/// An absent producer id, sequence, timestamp or epoch is −1 on the wire.
+/// The producer id of a batch without idempotence.
 pub const NO_PRODUCER_ID: i64 = -1;
+/// The producer epoch of a batch without idempotence.
 pub const NO_PRODUCER_EPOCH: i16 = -1;
+/// The sequence of a batch without idempotence.
 pub const NO_SEQUENCE: i32 = -1;
+/// An absent timestamp.
 pub const NO_TIMESTAMP: i64 = -1;
+/// The leader epoch of a batch that no leader has appended yet.
 pub const NO_PARTITION_LEADER_EPOCH: i32 = -1;
