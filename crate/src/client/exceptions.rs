@@ -34,6 +34,10 @@ pub(super) fn timeout(message: String) -> Exception {
     Exception::new("TimeoutException", message)
 }
 
+pub(super) fn topic_authorization(topic: &str) -> Exception {
+    Exception::new("TopicAuthorizationException", format!("Not authorized to access topics: [{topic}]"))
+}
+
 /// What the constructor of OffsetAndMetadata checks.
 pub(super) fn check_offsets(offsets: &[(TopicPartition, i64)]) -> Result<(), Exception> {
     if offsets.iter().any(|(_, offset)| *offset < 0) {

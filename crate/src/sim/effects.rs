@@ -31,8 +31,8 @@ impl<M: Machine> World<M> {
         let run = owner.run_number();
         match effect {
             EffectKind::Listen { listener, address } => self.listen(process, *listener, address, cause),
-            EffectKind::Connect { token, address } => self.connect(process, *token, address, cause),
-            EffectKind::Send { conn, chunks } => self.send(process, *conn, chunks, cause),
+            EffectKind::Connect { token, address } => self.connect(process, run, *token, address, cause),
+            EffectKind::Send { conn, chunks } => self.send(process, run, *conn, chunks, cause),
             EffectKind::PauseReads(conn) => {
                 if let Some(end) = self.own_end(process, *conn) {
                     end.reads_paused = true;
@@ -88,11 +88,10 @@ impl<M: Machine> World<M> {
         self.queue.push(self.now, Some(cause), Item::Input { process, run, input });
     }
 
-    fn connect(&mut self, process: ProcessId, token: ConnectToken, address: &Address, cause: Cause) {
-        let Some(run) = self.process(process).map(|process| process.run_number()) else { return };
+    fn connect(&mut self, process: ProcessId, run: u32, token: ConnectToken, address: &Address, cause: Cause) {
         let Some(target) = self.host_of(address) else {
-            let why = CloseReason::Unreachable;
-            self.queue.push(self.now, Some(cause), Item::ConnectFailed { process, run, token, why });
+            let input = Box::new(Input::ConnectFailed { token, why: CloseReason::Unreachable });
+            self.queue.push(self.now, Some(cause), Item::Input { process, run, input });
             return;
         };
         let connection = self.next_connection;
@@ -114,7 +113,7 @@ impl<M: Machine> World<M> {
             .or_else(|| on_host().next())
     }
 
-    fn send(&mut self, process: ProcessId, conn: ConnId, chunks: &[Slice], cause: Cause) {
+    fn send(&mut self, process: ProcessId, run: u32, conn: ConnId, chunks: &[Slice], cause: Cause) {
         let (connection, side) = split(conn);
         if self.own_end(process, conn).is_none() {
             return;
@@ -131,10 +130,8 @@ impl<M: Machine> World<M> {
             Err(_) => {
                 let why = LostWhy::Closed(CloseReason::Reset);
                 self.abort_end(connection, side, why, cause);
-                if let Some(run) = self.process(process).map(|process| process.run_number()) {
-                    let input = Box::new(Input::Closed { conn, why: CloseReason::Reset });
-                    self.queue.push(self.now, Some(cause), Item::Input { process, run, input });
-                }
+                let input = Box::new(Input::Closed { conn, why: CloseReason::Reset });
+                self.queue.push(self.now, Some(cause), Item::Input { process, run, input });
             }
         }
     }

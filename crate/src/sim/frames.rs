@@ -172,14 +172,11 @@ impl Frames {
             EventKind::Handled { process, input, effects } => {
                 self.input(event, *process, input);
                 for (index, effect) in effects.iter().enumerate() {
+                    let cause = Cause { event: event.id, effect: Some(index as u32) };
                     match &effect.kind {
-                        EffectKind::Send { conn, chunks } => {
-                            let write = Cause { event: event.id, effect: Some(index as u32) };
-                            self.sent(write, *process, *conn, chunks, event.at);
-                        }
+                        EffectKind::Send { conn, chunks } => self.sent(cause, *process, *conn, chunks, event.at),
                         EffectKind::Connect { .. } => {
-                            let attempt = Cause { event: event.id, effect: Some(index as u32) };
-                            self.connecting.insert(attempt, *process);
+                            self.connecting.insert(cause, *process);
                         }
                         EffectKind::Close(conn) => self.ended(event, *conn),
                         _ => {}

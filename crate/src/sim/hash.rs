@@ -55,13 +55,7 @@ impl TraceHash {
     /// Hashes a recorded event exactly as the world does while it executes the event.
     pub fn event(&mut self, event: &Event) {
         self.begin(event.at, event.cause, &event.earlier);
-        match &event.what {
-            EventKind::Handled { process, input, effects } => {
-                self.handled(process.0, input);
-                self.effects(effects);
-            }
-            what => self.event_kind(what),
-        }
+        self.event_kind(&event.what);
     }
 
     pub(super) fn begin(&mut self, at: Instant, cause: Option<Cause>, earlier: &[EventId]) {

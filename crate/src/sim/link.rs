@@ -72,7 +72,7 @@ pub(super) struct AcceptedWrite {
     pub up_to: u64,
 }
 
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Default)]
 pub(super) struct Pipe {
     pub spec: LinkSpec,
     /// Written by the process, waiting for space in the send buffer.
@@ -96,25 +96,6 @@ pub(super) struct Pipe {
 }
 
 impl Pipe {
-    fn new(spec: LinkSpec) -> Pipe {
-        Pipe {
-            spec,
-            waiting: VecDeque::new(),
-            unsent: VecDeque::new(),
-            in_flight: VecDeque::new(),
-            unread: VecDeque::new(),
-            hold: None,
-            cut: None,
-            duplicate_responses: Vec::new(),
-            starts_with_api_versions: false,
-            written: 0,
-            send_buffered: 0,
-            window_used: 0,
-            wire_free_at: Instant::ZERO,
-            last_arrival: Instant::ZERO,
-        }
-    }
-
     pub fn write(&mut self, cause: Cause, bytes: Bytes, fin: bool) {
         self.written += bytes.len() as u64;
         self.waiting.push_back(Write::new(cause, bytes, fin, self.written));
@@ -247,7 +228,8 @@ pub(super) struct Connection {
 
 impl Connection {
     pub fn new(from: End, to: End, specs: [LinkSpec; 2], token: ConnectToken, address: Address) -> Connection {
-        Connection { ends: [from, to], pipes: specs.map(Pipe::new), token, address, established: false }
+        let pipes = specs.map(|spec| Pipe { spec, ..Pipe::default() });
+        Connection { ends: [from, to], pipes, token, address, established: false }
     }
 
     pub fn write(&mut self, side: usize, cause: Cause, bytes: Bytes) {

@@ -46,8 +46,8 @@ impl<M: Machine> World<M> {
             self.connections.remove(&connection);
             let stepped =
                 self.record_event(cause, Vec::new(), EventKind::ConnectRefused { process: target, by: from }, trace);
-            let refused = Item::ConnectFailed { process: from, run, token, why: CloseReason::Refused };
-            self.queue.push(back_at, Some(stepped.event.into()), refused);
+            let input = Box::new(Input::ConnectFailed { token, why: CloseReason::Refused });
+            self.queue.push(back_at, Some(stepped.event.into()), Item::Input { process: from, run, input });
             return Some(stepped);
         };
         let target_run = self.process(target)?.run_number();
@@ -103,18 +103,6 @@ impl<M: Machine> World<M> {
         while let Some(at) = pipe.transmit(self.now, rng) {
             self.queue.push(at, None, Item::Arrive { connection, side });
         }
-    }
-
-    pub(super) fn written(
-        &mut self,
-        process: ProcessId,
-        conn: ConnId,
-        up_to: u64,
-        cause: Option<Cause>,
-        trace: &mut dyn Trace,
-    ) -> Option<Stepped> {
-        self.own_end(process, conn)?;
-        Some(self.feed(process, Input::Written { conn, up_to }, cause, Vec::new(), trace))
     }
 
     pub(super) fn arrive(&mut self, connection: u64, side: usize, trace: &mut dyn Trace) -> Option<Stepped> {

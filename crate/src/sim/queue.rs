@@ -5,7 +5,7 @@ use std::collections::BinaryHeap;
 
 use super::trace::{Cause, LostIn, LostWhy};
 use super::{Fault, ProcessId};
-use crate::node::{CallId, CloseReason, Command, ConnId, ConnectToken, EventId, Input, Instant, SliceToken};
+use crate::node::{CallId, Command, ConnId, EventId, Input, Instant, SliceToken};
 
 /// A scheduled item. `run` is the run of the process that it is addressed to. An item for an earlier run is dropped
 /// without an event.
@@ -39,12 +39,6 @@ pub(super) enum Item {
     /// The SYN-ACK reaches the connecting end.
     SynAck {
         connection: u64,
-    },
-    ConnectFailed {
-        process: ProcessId,
-        run: u32,
-        token: ConnectToken,
-        why: CloseReason,
     },
     /// The pipe's oldest write reaches the receiving kernel.
     Arrive {

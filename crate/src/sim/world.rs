@@ -215,14 +215,11 @@ impl<M: Machine> World<M> {
             }
             Item::Written { process, run, conn, up_to } => {
                 self.check_run(process, run)?;
-                self.written(process, conn, up_to, cause, trace)
+                self.own_end(process, conn)?;
+                Some(self.feed(process, Input::Written { conn, up_to }, cause, Vec::new(), trace))
             }
             Item::Syn { connection } => self.syn(connection, cause, trace),
             Item::SynAck { connection } => self.syn_ack(connection, cause, trace),
-            Item::ConnectFailed { process, run, token, why } => {
-                self.check_run(process, run)?;
-                Some(self.feed(process, Input::ConnectFailed { token, why }, cause, Vec::new(), trace))
-            }
             Item::Arrive { connection, side } => self.arrive(connection, side, trace),
             Item::Read { connection, side } => self.read(connection, side, trace),
             Item::Acknowledge { connection, side } => {
@@ -267,8 +264,7 @@ impl<M: Machine> World<M> {
             Item::Input { process, .. }
             | Item::Written { process, .. }
             | Item::Slice { process, .. }
-            | Item::Tick { process, .. }
-            | Item::ConnectFailed { process, .. } => Some(*process),
+            | Item::Tick { process, .. } => Some(*process),
             Item::Command(queued) => Some(queued.process),
             Item::Read { connection, side } => self.end(*connection, 1 - *side).map(|end| end.process),
             Item::Reset { connection, side } => self.end(*connection, *side).map(|end| end.process),

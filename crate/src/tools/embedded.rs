@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use crate::client::Client;
+use crate::client::{Client, ConsumerPlugins, ConsumerSettings, ProducerPlugins, ProducerSettings};
 use crate::node::{At, CallId, Command, Effect, EffectKind, Input, Instant, Node, Note, Outbox, Reply};
 
 #[derive(Debug, Clone)]
@@ -14,7 +14,15 @@ pub struct Embedded {
 }
 
 impl Embedded {
-    pub fn new(client: Client) -> Embedded {
+    pub fn producer(name: &str, settings: ProducerSettings, seed: u64) -> Embedded {
+        Embedded::new(Client::producer_from(name, settings, ProducerPlugins::default(), seed))
+    }
+
+    pub fn consumer(name: &str, settings: ConsumerSettings, seed: u64) -> Embedded {
+        Embedded::new(Client::consumer_from(name, settings, ConsumerPlugins::default(), seed))
+    }
+
+    fn new(client: Client) -> Embedded {
         Embedded { client, next_call: 0, commands: VecDeque::new(), replies: VecDeque::new() }
     }
 

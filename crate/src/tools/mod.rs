@@ -91,26 +91,30 @@ impl ToolKind {
     ];
 
     fn usage(self) -> &'static Usage {
+        self.usage_and_class().0
+    }
+
+    fn usage_and_class(self) -> (&'static Usage, Option<&'static str>) {
         match self {
-            ToolKind::Topics => &topics::USAGE,
-            ToolKind::ConsoleProducer => &console_producer::USAGE,
-            ToolKind::ConsoleConsumer => &console_consumer::USAGE,
-            ToolKind::ConsumerGroups => &consumer_groups::USAGE,
-            ToolKind::Configs => &configs::USAGE,
-            ToolKind::GetOffsets => &get_offsets::USAGE,
-            ToolKind::Transactions => &transactions::USAGE,
-            ToolKind::LeaderElection => &leader_election::USAGE,
-            ToolKind::DeleteRecords => &delete_records::USAGE,
-            ToolKind::MetadataQuorum => &metadata_quorum::USAGE,
-            ToolKind::ReassignPartitions => &reassign_partitions::USAGE,
-            ToolKind::Groups => &groups::USAGE,
-            ToolKind::LogDirs => &log_dirs::USAGE,
-            ToolKind::Features => &features::USAGE,
-            ToolKind::Cluster => &cluster::USAGE,
-            ToolKind::Storage => &storage::USAGE,
-            ToolKind::ProducerPerfTest => &perf_test::producer::USAGE,
-            ToolKind::ConsumerPerfTest => &perf_test::consumer::USAGE,
-            ToolKind::Kcat => &kcat::USAGE,
+            ToolKind::Topics => (&topics::USAGE, Some("TopicCommand")),
+            ToolKind::ConsoleProducer => (&console_producer::USAGE, Some("ConsoleProducer")),
+            ToolKind::ConsoleConsumer => (&console_consumer::USAGE, Some("ConsoleConsumer")),
+            ToolKind::ConsumerGroups => (&consumer_groups::USAGE, Some("ConsumerGroupCommand")),
+            ToolKind::Configs => (&configs::USAGE, Some("ConfigCommand")),
+            ToolKind::GetOffsets => (&get_offsets::USAGE, Some("GetOffsetShell")),
+            ToolKind::Transactions => (&transactions::USAGE, Some("TransactionsCommand")),
+            ToolKind::LeaderElection => (&leader_election::USAGE, Some("LeaderElectionCommand")),
+            ToolKind::DeleteRecords => (&delete_records::USAGE, Some("DeleteRecordsCommand")),
+            ToolKind::MetadataQuorum => (&metadata_quorum::USAGE, Some("MetadataQuorumCommand")),
+            ToolKind::ReassignPartitions => (&reassign_partitions::USAGE, Some("ReassignPartitionsCommand")),
+            ToolKind::Groups => (&groups::USAGE, Some("GroupsCommand")),
+            ToolKind::LogDirs => (&log_dirs::USAGE, Some("LogDirsCommand")),
+            ToolKind::Features => (&features::USAGE, Some("FeatureCommand")),
+            ToolKind::Cluster => (&cluster::USAGE, Some("ClusterTool")),
+            ToolKind::Storage => (&storage::USAGE, Some("StorageTool")),
+            ToolKind::ProducerPerfTest => (&perf_test::producer::USAGE, Some("ProducerPerformance")),
+            ToolKind::ConsumerPerfTest => (&perf_test::consumer::USAGE, Some("ConsumerPerformance")),
+            ToolKind::Kcat => (&kcat::USAGE, None),
         }
     }
 
@@ -121,27 +125,7 @@ impl ToolKind {
 
     /// The simple name of Kafka's Java class.
     pub(crate) fn class(self) -> Option<&'static str> {
-        Some(match self {
-            ToolKind::Topics => "TopicCommand",
-            ToolKind::ConsoleProducer => "ConsoleProducer",
-            ToolKind::ConsoleConsumer => "ConsoleConsumer",
-            ToolKind::ConsumerGroups => "ConsumerGroupCommand",
-            ToolKind::Configs => "ConfigCommand",
-            ToolKind::GetOffsets => "GetOffsetShell",
-            ToolKind::Transactions => "TransactionsCommand",
-            ToolKind::LeaderElection => "LeaderElectionCommand",
-            ToolKind::DeleteRecords => "DeleteRecordsCommand",
-            ToolKind::MetadataQuorum => "MetadataQuorumCommand",
-            ToolKind::ReassignPartitions => "ReassignPartitionsCommand",
-            ToolKind::Groups => "GroupsCommand",
-            ToolKind::LogDirs => "LogDirsCommand",
-            ToolKind::Features => "FeatureCommand",
-            ToolKind::Cluster => "ClusterTool",
-            ToolKind::Storage => "StorageTool",
-            ToolKind::ProducerPerfTest => "ProducerPerformance",
-            ToolKind::ConsumerPerfTest => "ConsumerPerformance",
-            ToolKind::Kcat => return None,
-        })
+        self.usage_and_class().1
     }
 
     /// One sentence on what the tool does.

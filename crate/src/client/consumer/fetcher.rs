@@ -10,13 +10,13 @@ use super::subscription::{FetchState, Position};
 use super::{Consumer, Request};
 use crate::client::config::IsolationLevel;
 use crate::client::drive;
+use crate::client::exceptions::{illegal_state, topic_authorization};
 use crate::client::metadata::{NewLeader, node_address};
 use crate::client::network::{Completion, Outcome, Sent};
 use crate::client::outbox::Outbox;
 use crate::disk::Slice;
 use crate::node::{Address, ConsumerRecord, EventId, Exception, FetchedBatch, Note, TopicPartition};
 use crate::ordered::{BTreeMap, BTreeSet};
-use crate::wire;
 use crate::wire::ErrorCode;
 use crate::wire::messages::fetch::{FetchPartition, FetchRequest, FetchResponse};
 
@@ -124,18 +124,14 @@ impl Consumer {
 
     pub(super) fn on_fetch_response(&mut self, done: Completion, outbox: &mut Outbox<'_>) {
         self.fetching.remove(&done.node);
-        let Outcome::Response(frame) = done.outcome else {
-            self.subscription.clear_read_replicas_on(done.node);
+        let Ok(response) = done.response::<FetchResponse>() else {
             if let Some(session) = self.sessions.get_mut(&done.node) {
                 session.failed();
             }
-            return;
-        };
-        let Ok((_, response)) = wire::decode_response::<FetchResponse>(&frame, done.version) else {
-            if let Some(session) = self.sessions.get_mut(&done.node) {
-                session.failed();
-            }
-            return drive::close_connection(self, done.node, outbox);
+            return match done.outcome {
+                Outcome::Response(_) => drive::close_connection(self, done.node, outbox),
+                _ => self.subscription.clear_read_replicas_on(done.node),
+            };
         };
         self.network.throttle(done.node, response.throttle_time_ms, outbox.now_ms());
         let error = ErrorCode(response.error_code);
@@ -291,10 +287,7 @@ impl Consumer {
                     format!("Fetch position {} is out of range for partition {at}", self.describe(partition, position)),
                 )),
             },
-            ErrorCode::TOPIC_AUTHORIZATION_FAILED => Err(Exception::new(
-                "TopicAuthorizationException",
-                format!("Not authorized to access topics: [{}]", partition.topic),
-            )),
+            ErrorCode::TOPIC_AUTHORIZATION_FAILED => Err(topic_authorization(&partition.topic)),
             ErrorCode::CORRUPT_MESSAGE => Err(Exception::new(
                 "KafkaException",
                 format!(
@@ -302,13 +295,10 @@ impl Consumer {
                     fetch.next_fetch_offset
                 ),
             )),
-            error => Err(Exception::new(
-                "IllegalStateException",
-                format!(
-                    "Unexpected error code {} while fetching at offset {} from topic-partition {at}",
-                    error.0, fetch.next_fetch_offset
-                ),
-            )),
+            error => Err(illegal_state(format!(
+                "Unexpected error code {} while fetching at offset {} from topic-partition {at}",
+                error.0, fetch.next_fetch_offset
+            ))),
         }
     }
 

@@ -31,6 +31,7 @@ use self::subscription::Subscription;
 use super::config::{ConsumerConfig, ConsumerSettings, GroupConfig};
 use super::coordinator::{Coordinator, CoordinatorKey};
 use super::drive::Driven;
+use super::exceptions::timeout;
 use super::metadata::Metadata;
 use super::network::{Completion, Network, Request};
 use super::outbox::Outbox;
@@ -260,10 +261,9 @@ impl Consumer {
             let reply = match (metadata.partition_count(&waiting.topic), metadata.exception(&waiting.topic)) {
                 (Some(count), _) => Reply::Partitions(count),
                 (None, Some(exception)) => Reply::Failed(exception),
-                (None, None) if now_ms >= waiting.deadline_ms => Reply::Failed(Exception::new(
-                    "TimeoutException",
-                    "Timeout expired while fetching topic metadata".to_owned(),
-                )),
+                (None, None) if now_ms >= waiting.deadline_ms => {
+                    Reply::Failed(timeout("Timeout expired while fetching topic metadata".to_owned()))
+                }
                 (None, None) => {
                     metadata.add(&waiting.topic, now_ms);
                     metadata.request_update();

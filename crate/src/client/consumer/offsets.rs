@@ -4,6 +4,7 @@ use super::subscription::{FetchState, Position};
 use super::{Consumer, Request};
 use crate::client::config::IsolationLevel;
 use crate::client::drive;
+use crate::client::exceptions::{timeout, topic_authorization};
 use crate::client::network::{Completion, Outcome, Sent};
 use crate::client::outbox::Outbox;
 use crate::node::{CallId, EventId, Exception, Note, Reply, TopicPartition};
@@ -169,8 +170,7 @@ impl Consumer {
         for (partition, timestamp) in partitions {
             let result = results.get(&partition).copied();
             if let Some((ErrorCode::TOPIC_AUTHORIZATION_FAILED, ..)) = result {
-                let message = format!("Not authorized to access topics: [{}]", partition.topic);
-                self.lookup_failed(&lookup, Exception::new("TopicAuthorizationException", message), outbox);
+                self.lookup_failed(&lookup, topic_authorization(&partition.topic), outbox);
             }
             match result {
                 Some((ErrorCode::NONE, offset, epoch)) if offset >= 0 || timestamp >= 0 && lookup != Lookup::Reset => {
@@ -260,8 +260,7 @@ impl Consumer {
             let elapsed_ms = now_ms - query.since_ms;
             if elapsed_ms >= timeout_ms {
                 let message = format!("Failed to get offsets by times in {elapsed_ms}ms");
-                let timeout = Exception::new("TimeoutException", message);
-                outbox.reply(&[query.called_by], query.call, Reply::Failed(timeout));
+                outbox.reply(&[query.called_by], query.call, Reply::Failed(timeout(message)));
                 return false;
             }
             true

@@ -110,12 +110,9 @@ impl Subscription {
 
     /// False if the partition is not assigned.
     pub fn set(&mut self, partition: &TopicPartition, state: FetchState, event: EventId) -> bool {
-        let assigned = self.assigned.get_mut(partition);
-        if let Some(assigned) = assigned {
-            *assigned = Assigned { state, set_by: event };
-            return true;
-        }
-        false
+        let Some(assigned) = self.assigned.get_mut(partition) else { return false };
+        *assigned = Assigned { state, set_by: event };
+        true
     }
 
     pub fn in_state(&self, state: FetchState) -> Vec<TopicPartition> {

@@ -200,7 +200,7 @@ impl ProducerBatch {
 
     /// Tracks leader changes: a retry to a new leader skips the backoff (KIP-951).
     pub fn update_leader_epoch(&mut self, latest: Option<i32>) {
-        if latest.is_some() && (self.leader_epoch.is_none() || self.leader_epoch < latest) {
+        if self.leader_epoch < latest {
             self.attempts_when_leader_changed = self.attempts;
             self.leader_epoch = latest;
         }

@@ -1,5 +1,6 @@
 //! Enforces buffer.memory, the limit on the total size of all batches (Kafka's BufferPool, without its free list).
 
+use crate::client::exceptions::illegal_argument;
 use crate::node::Exception;
 
 #[derive(Debug, Clone)]
@@ -29,13 +30,10 @@ impl BufferPool {
     /// The exception for an allocation that is larger than the whole pool.
     pub fn check_limit(&self, size: u64) -> Option<Exception> {
         (size > self.total).then(|| {
-            Exception::new(
-                "IllegalArgumentException",
-                format!(
-                    "Attempt to allocate {size} bytes, but there is a hard limit of {} on memory allocations.",
-                    self.total
-                ),
-            )
+            illegal_argument(format!(
+                "Attempt to allocate {size} bytes, but there is a hard limit of {} on memory allocations.",
+                self.total
+            ))
         })
     }
 

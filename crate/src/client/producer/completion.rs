@@ -42,6 +42,7 @@ impl PartitionResponse {
 impl Producer {
     /// Handles a completed request.
     pub(super) fn completed(&mut self, done: Completion, outbox: &mut Outbox<'_>) {
+        let retry_at_ms = outbox.now_ms().saturating_add(self.config.connection.retry_backoff_ms);
         match (done.request, done.outcome) {
             (Request::Produce(ids), outcome) => {
                 self.on_produce_completion(done.node, done.version, ids, outcome, done.sent_by, outbox);
@@ -50,14 +51,12 @@ impl Producer {
                 match wire::decode_response::<InitProducerIdResponse>(&frame, done.version) {
                     Ok((_, response)) => self.on_init_producer_id_response(response, done.sent_by, outbox),
                     Err(_) => {
-                        self.set_needs_id(outbox.now_ms().saturating_add(self.config.connection.retry_backoff_ms));
+                        self.set_needs_id(retry_at_ms);
                         drive::close_connection(self, done.node, outbox);
                     }
                 }
             }
-            (Request::InitProducerId, _) => {
-                self.set_needs_id(outbox.now_ms().saturating_add(self.config.connection.retry_backoff_ms));
-            }
+            (Request::InitProducerId, _) => self.set_needs_id(retry_at_ms),
             _ => {}
         }
     }
@@ -68,7 +67,7 @@ impl Producer {
         sent_by: EventId,
         outbox: &mut Outbox<'_>,
     ) {
-        let now_ms = outbox.now_ms();
+        let retry_at_ms = outbox.now_ms().saturating_add(self.config.connection.retry_backoff_ms);
         let error = ErrorCode(response.error_code);
         let Some(idempotence) = &mut self.idempotence else { return };
         match error {
@@ -77,13 +76,11 @@ impl Producer {
                 idempotence.set_id(ProducerIdAndEpoch { producer_id, epoch });
                 outbox.note(&[sent_by], Note::ProducerIdAssigned { producer_id, producer_epoch: epoch });
             }
-            error if error.is_retriable() => {
-                self.set_needs_id(now_ms.saturating_add(self.config.connection.retry_backoff_ms));
-            }
+            error if error.is_retriable() => self.set_needs_id(retry_at_ms),
             ErrorCode::CLUSTER_AUTHORIZATION_FAILED | ErrorCode::TRANSACTIONAL_ID_AUTHORIZATION_FAILED => {
                 // Not fatal: the pending batches fail, and InitProducerId is retried for later records.
                 let exception = exceptions::exception(error);
-                self.set_needs_id(now_ms.saturating_add(self.config.connection.retry_backoff_ms));
+                self.set_needs_id(retry_at_ms);
                 self.abort_batches(&exception, outbox);
             }
             error => {
@@ -284,10 +281,7 @@ impl Producer {
         let error = result.error;
         outbox.note(&[batch.created_by, batch.moved_by], Note::BatchFailed { batch: id, error_code: error.0 });
         let top = match error {
-            ErrorCode::TOPIC_AUTHORIZATION_FAILED => Exception::new(
-                "TopicAuthorizationException",
-                format!("Not authorized to access topics: [{}]", partition.topic),
-            ),
+            ErrorCode::TOPIC_AUTHORIZATION_FAILED => exceptions::topic_authorization(&partition.topic),
             ErrorCode::CLUSTER_AUTHORIZATION_FAILED => Exception::new(
                 "ClusterAuthorizationException",
                 "The producer is not authorized to do idempotent sends".to_owned(),

@@ -63,8 +63,6 @@ pub(super) struct Producer {
     transactions: Option<Transactions>,
     /// Sent batches that have not completed, oldest first.
     in_flight: BTreeMap<TopicPartition, Vec<BatchId>>,
-    /// Batches drained but not yet sent in the current sender iteration.
-    drained: Vec<(i32, Vec<BatchId>)>,
     blocked: VecDeque<BlockedCall>,
     flushes: Vec<Flush>,
     closing: Option<Closing>,
@@ -143,7 +141,6 @@ impl Producer {
             idempotence: config.idempotence.then(Idempotence::new),
             transactions: settings.transaction.map(Transactions::new),
             in_flight: BTreeMap::new(),
-            drained: Vec::new(),
             blocked: VecDeque::new(),
             flushes: Vec::new(),
             closing: None,

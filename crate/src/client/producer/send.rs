@@ -120,7 +120,7 @@ impl Producer {
             ),
             _ => format!("Topic {topic} not present in metadata after {max_ms} ms."),
         };
-        Exception::new("TimeoutException", message)
+        exceptions::timeout(message)
     }
 
     /// Fails a call as KafkaProducer.doSend does. An ApiException is passed to the callback, before the interceptors
@@ -226,39 +226,29 @@ impl Producer {
                         "The partitioner generated an invalid partition number: {chosen}. Partition number should \
                          always be non-negative."
                     );
-                    return Err(Exception::new("IllegalArgumentException", message));
+                    return Err(exceptions::illegal_argument(message));
                 }
                 Some(chosen)
             }
             (None, None, Some(key)) if !self.config.ignore_keys => Some(partition_for_key(key, count)),
             (None, None, _) => None,
         };
-        match self.too_large(record) {
-            Some(exception) => Err(exception),
-            None => Ok(partition),
-        }
+        self.too_large(record).map_or(Ok(partition), Err)
     }
 
     fn too_large(&self, record: &ProducerRecord) -> Option<Exception> {
         let headers = record.headers.iter().map(|(key, value)| (key.as_bytes(), value.as_deref()));
         let size = one_record_size_upper_bound(record.key.as_deref(), record.value.as_deref(), headers) as u64;
         let max_request_size = self.config.max_request_size;
-        if size > u64::try_from(max_request_size).unwrap_or(0) {
-            let message = format!(
-                "The message is {size} bytes when serialized which is larger than {max_request_size}, which is the \
-                 value of the max.request.size configuration."
-            );
-            return Some(Exception::new("RecordTooLargeException", message));
-        }
-        (size > u64::try_from(self.config.buffer_memory).unwrap_or(0)).then(|| {
-            Exception::new(
-                "RecordTooLargeException",
-                format!(
-                    "The message is {size} bytes when serialized which is larger than the total memory buffer you have \
-                 configured with the buffer.memory configuration."
-                ),
-            )
-        })
+        let limit = if size > u64::try_from(max_request_size).unwrap_or(0) {
+            format!("{max_request_size}, which is the value of the max.request.size configuration")
+        } else if size > u64::try_from(self.config.buffer_memory).unwrap_or(0) {
+            "the total memory buffer you have configured with the buffer.memory configuration".to_owned()
+        } else {
+            return None;
+        };
+        let message = format!("The message is {size} bytes when serialized which is larger than {limit}.");
+        Some(Exception::new("RecordTooLargeException", message))
     }
 
     fn append(&mut self, mut blocked: BlockedCall, granted: Option<u64>, outbox: &mut Outbox<'_>) {
@@ -312,5 +302,5 @@ fn validate_record(record: &ProducerRecord) -> Option<Exception> {
         _ => return None,
     };
     let message = format!("Invalid {what}: {number}. {title} should always be non-negative or null.");
-    Some(Exception::new("IllegalArgumentException", message))
+    Some(exceptions::illegal_argument(message))
 }

@@ -10,7 +10,7 @@ use crate::client::exceptions;
 use crate::client::network::{Sent, UnsupportedVersion};
 use crate::client::outbox::Outbox;
 use crate::disk::Slice;
-use crate::node::{Exception, Note};
+use crate::node::Note;
 use crate::ordered::BTreeMap;
 use crate::wire::ErrorCode;
 use crate::wire::messages::init_producer_id::InitProducerIdRequest;
@@ -126,7 +126,7 @@ impl Producer {
             }
             self.network.metadata.request_update();
         }
-        let mut acted = false;
+        let mut drained = Vec::new();
         for node in ready.nodes {
             let can_drain = self.network.ready(node, outbox);
             self.accumulator.update_node_latency(node, now_ms, can_drain);
@@ -138,27 +138,19 @@ impl Producer {
             let metadata = &self.network.metadata;
             let batches = self.accumulator.drain(metadata, node, max_size, self.idempotence.as_mut(), now_ms);
             if !batches.is_empty() {
-                self.drained.push((node, batches));
+                drained.push((node, batches));
             }
         }
-        for (_, batches) in &self.drained {
-            for batch in batches.iter().filter_map(|id| self.accumulator.batch(*id)) {
-                self.in_flight.entry(batch.partition.clone()).or_default().push(batch.id);
+        for id in drained.iter().flat_map(|(_, batches)| batches) {
+            let Some(partition) = self.accumulator.batch(*id).map(|batch| batch.partition.clone()) else { continue };
+            self.in_flight.entry(partition.clone()).or_default().push(*id);
+            if self.guarantees_order() {
+                self.accumulator.mute(partition);
             }
         }
-        if self.guarantees_order() {
-            for (_, batches) in &self.drained {
-                for id in batches {
-                    if let Some(partition) = self.accumulator.batch(*id).map(|batch| batch.partition.clone()) {
-                        self.accumulator.mute(partition);
-                    }
-                }
-            }
-        }
-        acted |= self.expire(now_ms, outbox);
-        for (node, batches) in std::mem::take(&mut self.drained) {
+        let acted = self.expire(now_ms, outbox) || !drained.is_empty();
+        for (node, batches) in drained {
             self.send_produce_request(node, batches, outbox);
-            acted = true;
         }
         self.sender_wakeup_ms = earliest(wakeup_ms, self.next_expiry_ms());
         acted
@@ -204,7 +196,7 @@ impl Producer {
             );
             let in_retry = batch.in_retry();
             outbox.note(&[batch.created_by, batch.moved_by], Note::BatchExpired { batch: id, records, age_ms });
-            let expired = Exception::new("TimeoutException", message);
+            let expired = exceptions::timeout(message);
             self.fail_batch(id, &expired, |_| expired.clone(), false, outbox);
             self.fail_transaction(&expired, outbox);
             // An earlier attempt may have been written, so the broker's next expected sequence is unknown.

@@ -11,7 +11,7 @@ use self::formatter::Formatter;
 use super::console::{Console, INTERRUPTED, Invocation, Step};
 use super::embedded::Embedded;
 use super::java;
-use crate::client::{Client, ConsumerPlugins, ConsumerSettings};
+use crate::client::ConsumerSettings;
 use crate::node::{
     At, CallId, Command, ConsoleInput, ConsoleOutput, ConsumerRecord, Duration, Effect, Exception, FetchedBatch, Input,
     Instant, Reply, SeekTo, TopicPartition,
@@ -61,9 +61,8 @@ impl ConsoleConsumer {
         let formatter = Formatter::new(invocation)?;
         let limit = |flag| options.number::<i64>(flag).map(|limit| limit.and_then(|limit| u64::try_from(limit).ok()));
         let (max_messages, timeout_ms) = (limit("max-messages")?, limit("timeout-ms")?);
-        let (settings, seed) = (ConsumerSettings::parse(&config)?, invocation.environment.seed);
-        let mut client =
-            Embedded::new(Client::consumer_from("console-consumer", settings, ConsumerPlugins::default(), seed));
+        let settings = ConsumerSettings::parse(&config)?;
+        let mut client = Embedded::consumer("console-consumer", settings, invocation.environment.seed);
         for command in subscription {
             client.call(command);
         }

@@ -11,7 +11,7 @@ use super::console::{Console, INTERRUPTED, Invocation, Properties, Step};
 use super::embedded::Embedded;
 use super::java;
 use super::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, PROPERTIES, Usage};
-use crate::client::{Client, ProducerPlugins, ProducerSettings};
+use crate::client::ProducerSettings;
 use crate::node::{
     At, CallId, Command, ConsoleInput, Duration, Effect, EffectKind, Exception, Input, Instant, Outbox, Reply,
 };
@@ -94,14 +94,8 @@ impl ConsoleProducer {
         let settings = ProducerSettings::parse(&config(invocation)?)?;
         let reader =
             LineReader::new(topic, invocation.properties(&["reader-config"], &["reader-property", "property"])?)?;
-        let client = Client::producer_from(
-            "console-producer",
-            settings,
-            ProducerPlugins::default(),
-            invocation.environment.seed,
-        );
         Ok(ConsoleProducer {
-            client: Embedded::new(client),
+            client: Embedded::producer("console-producer", settings, invocation.environment.seed),
             reader,
             sync: invocation.options.has("sync"),
             lines: VecDeque::new(),

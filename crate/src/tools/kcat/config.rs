@@ -71,9 +71,7 @@ pub fn properties(arguments: &Arguments, environment: &Environment) -> Step<Prop
 }
 
 pub fn set_default(config: &mut Properties, key: &str, value: &str) {
-    if !config.contains_key(key) {
-        config.insert(key.into(), value.into());
-    }
+    config.entry(key.into()).or_insert_with(|| value.into());
 }
 
 pub fn invalid(key: &str, value: &str) -> Stop {

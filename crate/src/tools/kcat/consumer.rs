@@ -3,7 +3,7 @@
 use super::arguments::{Arguments, Mode};
 use super::config::set_default;
 use super::{error, format, metadata};
-use crate::client::{Client, ConsumerPlugins, ConsumerSettings};
+use crate::client::ConsumerSettings;
 use crate::node::{
     At, CallId, Command, ConnId, ConsoleInput, ConsoleOutput, ConsumerRecord, Duration, Effect, EffectKind,
     FetchedBatch, Input, Instant, Outbox, RebalanceEvent, Reply, SeekTo, SubscribeTo, TopicPartition,
@@ -102,7 +102,7 @@ impl Consumer {
         // An invalid format is an error even if there are no records.
         format::text(&arguments, &blank_record())?;
         let settings = ConsumerSettings::parse(&config).map_err(error)?;
-        let client = Client::consumer_from("kcat", settings, ConsumerPlugins::default(), environment.seed);
+        let client = Embedded::consumer("kcat", settings, environment.seed);
         let mut connection = Properties::new();
         for key in ["bootstrap.servers", "client.id"] {
             set_default(&mut connection, key, config.get(key).map_or("", String::as_str));
@@ -110,7 +110,7 @@ impl Consumer {
         Ok(Consumer {
             lookup: Some(metadata::script(metadata::fetch, args, connection, environment)?),
             metadata: MetadataResponse::default(),
-            client: Embedded::new(client),
+            client,
             group: group.filter(|_| is_member),
             topics,
             start,

@@ -5,7 +5,7 @@ use bytes::Bytes;
 use super::arguments::Arguments;
 use super::config::{invalid, set_default};
 use super::{error, format};
-use crate::client::{Client, ProducerPlugins, ProducerSettings};
+use crate::client::ProducerSettings;
 use crate::node::{At, CallId, Command, ConsoleInput, Effect, Input, Instant, ProducerRecord, Reply};
 use crate::tools::Environment;
 use crate::tools::console::{Console, Properties, STDIN, Step};
@@ -63,9 +63,8 @@ impl Producer {
         set_default(&mut config, "partitioner.ignore.keys", ignores_keys);
         set_default(&mut config, "enable.idempotence", "false");
         let settings = ProducerSettings::parse(&config).map_err(error)?;
-        let client = Client::producer_from("kcat", settings, ProducerPlugins::default(), environment.seed);
         Ok(Producer {
-            client: Embedded::new(client),
+            client: Embedded::producer("kcat", settings, environment.seed),
             template,
             key_delimiter: arguments.bytes('K').filter(|_| is_split),
             delimiter: if is_split { format::delimiter(arguments) } else { Vec::new() },

@@ -1,7 +1,7 @@
 //! kafka-consumer-perf-test (ConsumerPerformance).
 
 use super::{DEFAULT_REPORTING_INTERVAL_MS, MEGABYTE, SIMULATED_RECORDS_MAX, decimal, print_hints, rate};
-use crate::client::{Client, ConsumerPlugins, ConsumerSettings};
+use crate::client::ConsumerSettings;
 use crate::node::{
     At, CallId, Command, ConsumerRecord, Duration, Effect, Input, Instant, Now, RebalanceEvent, Reply, Rng, SubscribeTo,
 };
@@ -109,8 +109,7 @@ impl ConsumerPerfTest {
                 if is_detailed { "time, threadId" } else { "start.time, end.time" }
             ));
         }
-        let mut client =
-            Embedded::new(Client::consumer_from(USAGE.name, settings, ConsumerPlugins::default(), environment.seed));
+        let mut client = Embedded::consumer(USAGE.name, settings, environment.seed);
         client.call(Command::Subscribe { to, listener: true });
         client.call(Command::Poll { timeout: Duration::ZERO });
         let counts = Counts { start: now, ..Counts::default() };

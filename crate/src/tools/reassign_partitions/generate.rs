@@ -27,7 +27,7 @@ pub fn generate(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let mut rng = Rng::new(invocation.environment.seed).fork("placement");
     let mut draw = |bound| rng.below(bound);
     let mut proposed = Vec::new();
-    for partitions in plan::by_topic(&current) {
+    for partitions in current.chunk_by(|first, second| first.partition.topic == second.partition.topic) {
         let replication_factor = i16::try_from(partitions[0].replicas.len()).unwrap_or(i16::MAX);
         let mut placer = ReplicaPlacer::new(brokers.iter().cloned(), &mut draw);
         for Assignment { partition, .. } in partitions {

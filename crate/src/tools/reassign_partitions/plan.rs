@@ -30,10 +30,6 @@ pub fn find<'a>(plan: &'a [Assignment], partition: &TopicPartition) -> Option<&'
     plan.get(plan.binary_search_by(|entry| entry.partition.cmp(partition)).ok()?)
 }
 
-pub fn by_topic(plan: &[Assignment]) -> impl Iterator<Item = &[Assignment]> {
-    plan.chunk_by(|first, second| first.partition.topic == second.partition.topic)
-}
-
 pub fn topics(plan: &[Assignment]) -> BTreeSet<String> {
     let mut topics = BTreeSet::new();
     topics.extend(plan.iter().map(|entry| entry.partition.topic.clone()));

@@ -129,8 +129,7 @@ fn replica_assignment(options: &Options) -> Result<Vec<Vec<i32>>, Exception> {
     for (index, list) in options.value("replica-assignment").unwrap_or_default().split_terminator(',').enumerate() {
         let mut brokers = Vec::new();
         for id in list.split(':').map(str::trim) {
-            let invalid = |_| Exception::new("NumberFormatException", format!("For input string: \"{id}\""));
-            let id = id.parse().map_err(invalid)?;
+            let id = java::parse_int(id)?;
             if brokers.contains(&id) {
                 let message = format!("Partition replica lists may not contain duplicate entries: {id}");
                 return Err(Exception::new("AdminCommandFailedException", message));

@@ -9,7 +9,7 @@ pub use self::arguments::USAGE;
 use self::arguments::{SIMULATED_DURATION_MAX, Workload};
 use super::print_hints;
 use super::statistics::Statistics;
-use crate::client::{Client, ProducerPlugins, ProducerSettings};
+use crate::client::ProducerSettings;
 use crate::node::{
     At, CallId, Command, Duration, Effect, EffectKind, Input, Instant, Outbox, ProducerRecord, Reply, SliceToken,
     TransactionCommand,
@@ -60,8 +60,7 @@ impl ProducerPerfTest {
     pub fn new(invocation: &Invocation, now: Instant, console: &mut Console) -> Step<ProducerPerfTest> {
         let (workload, config) = arguments::parse(invocation, console)?;
         let (settings, environment) = (ProducerSettings::parse(&config)?, &invocation.environment);
-        let mut client =
-            Embedded::new(Client::producer_from(USAGE.name, settings, ProducerPlugins::default(), environment.seed));
+        let mut client = Embedded::producer(USAGE.name, settings, environment.seed);
         print_hints(invocation, console);
         if workload.warmup_records > 0 {
             console.println(format!(
