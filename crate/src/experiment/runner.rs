@@ -279,7 +279,7 @@ impl Programs {
     pub fn next_timeout(&self) -> Option<Instant> {
         let untils = self.clients.iter().filter_map(|running| match &running.state {
             State::Waiting { until } | State::Down { until } => Some(*until),
-            State::Querying(query) => Some(query.until()),
+            State::Querying(query) => Some(query.until),
             _ => None,
         });
         let streams = (0..self.clients.len()).filter_map(|client| self.stream_timeout(client));

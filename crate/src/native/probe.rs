@@ -63,10 +63,8 @@ pub async fn send_request<Q: Message, R: Message>(bootstrap: &str, version: i16,
         let decoded = decode_response(&Bytes::from(frame), version);
         decoded.map(|(_, response)| response).map_err(|error| not_kafka(&format!("{error:?}")))
     };
-    match tokio::time::timeout(REQUEST_TIMEOUT, exchange).await {
-        Ok(result) => result,
-        Err(_) => Err(io::Error::new(io::ErrorKind::TimedOut, "no response within 5 s")),
-    }
+    let result = tokio::time::timeout(REQUEST_TIMEOUT, exchange).await;
+    result.map_err(|_| io::Error::new(io::ErrorKind::TimedOut, "no response within 5 s"))?
 }
 
 /// Connects to the first reachable address of a `bootstrap.servers` list.
@@ -82,13 +80,7 @@ async fn connect(bootstrap: &str) -> io::Result<TcpStream> {
 }
 
 fn frame<Q: Message>(version: i16, request: &Q) -> io::Result<Vec<u8>> {
-    let header = RequestHeader {
-        request_api_key: Q::SCHEMA.kind.key(),
-        request_api_version: version,
-        correlation_id: 0,
-        client_id: Some("steplog".to_owned()),
-        ..RequestHeader::default()
-    };
+    let header = RequestHeader::new(Q::SCHEMA.kind.key(), version, 0, "steplog".to_owned());
     let slices = encode_request(&header, request).map_err(|error| not_kafka(&format!("{error:?}")))?;
     let bytes = slices.iter().filter_map(|slice| match slice {
         Slice::Bytes(bytes) => Some(bytes.as_ref()),

@@ -21,8 +21,9 @@ pub const FILTERS: [(&str, &str, &str, &str); 10] = [
     ("uniq", "cd", "", "uniq [-cd] [FILE]"),
 ];
 
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Default)]
 enum Kind {
+    #[default]
     Copy,
     /// `context` counts the lines after a match that are still to be printed.
     Grep {
@@ -45,7 +46,8 @@ enum Kind {
     Unique(usize),
 }
 
-#[derive(Debug, Clone)]
+/// The default copies its input.
+#[derive(Debug, Clone, Default)]
 pub struct Filter {
     kind: Kind,
     options: BTreeMap<char, String>,
@@ -62,15 +64,9 @@ impl Filter {
         let (_, switches, with_value, usage) = FILTERS.into_iter().find(|(known, ..)| *known == name)?;
         let parsed = parse_options(args, switches, with_value).and_then(|(options, mut operands)| {
             let kind = Kind::new(name, &options, &mut operands)?;
-            let (partial, held) = Default::default();
-            Some((Filter { kind, options, partial, lines: 0, held, held_bytes: 0 }, operands))
+            Some((Filter { kind, options, ..Filter::default() }, operands))
         });
         Some(parsed.ok_or_else(|| format!("this console has only `{usage}`")))
-    }
-
-    pub fn copy() -> Filter {
-        let (options, partial, held) = Default::default();
-        Filter { kind: Kind::Copy, options, partial, lines: 0, held, held_bytes: 0 }
     }
 
     /// Returns the output.

@@ -64,10 +64,10 @@ impl<'a> Reader<'a> {
                         }
                         StopMode::TornWrite { bytes: section.int("bytes", None)?.value }
                     }
-                    Verb::PowerCut => match section.value("batches") {
-                        Some(_) => StopMode::PowerCut { batches: Some(section.int("batches", None)?.value) },
-                        None => StopMode::PowerCut { batches: None },
-                    },
+                    Verb::PowerCut => {
+                        let batches = section.optional("batches", |section, key| section.int(key, None))?;
+                        StopMode::PowerCut { batches: batches.map(|at| at.value) }
+                    }
                     _ => StopMode::Kill { dying: section.milliseconds("dying_ms")?.value },
                 };
                 let restart = self.restart(&mut section, &begins, &how, names)?;
@@ -90,10 +90,8 @@ impl<'a> Reader<'a> {
 
     fn node(&self, section: &mut Section<'a>, names: &Names<'_>) -> Read<i32> {
         let node = section.int::<i32>("node", None)?;
-        match names.nodes.contains(&node.value) {
-            true => Ok(node.value),
-            false => Err(self.source.error_at(node.byte, format!("there is no node {}", node.value))),
-        }
+        self.check_exists(&Party::Node(node.value), node.byte, names)?;
+        Ok(node.value)
     }
 
     /// The index of a log directory. If an expression selects the node, every broker must have that directory.
@@ -176,10 +174,7 @@ impl<'a> Reader<'a> {
         // `start_at` is converted to a duration, which needs a fixed start.
         let at = if let When::At(at) = begins { after("start_at", *at)? } else { None };
         let later = after("start_after", Duration::ZERO)?;
-        let once = match section.value("start_when") {
-            Some(_) => Some(Until::Once(self.condition(section, "start_when", names)?)),
-            None => None,
-        };
+        let once = section.optional("start_when", |section, key| self.condition(section, key, names))?.map(Until::Once);
         let mut starts = [at, later, once].into_iter().flatten();
         match (starts.next(), starts.next()) {
             (Some(when), None) => Ok(Some(Restart { when, boot: boot.value })),
@@ -203,13 +198,9 @@ impl<'a> Reader<'a> {
         self.check_exists(&client.value, client.byte, names)?;
         let apis: Vec<(&str, i16)> = api::all().iter().map(|api| (api.name, api.key.0)).collect();
         let api_key = section.word("api", &apis)?;
-        let listener = match section.value("listener") {
-            Some(_) => section.word("listener", &ROLES)?,
-            None => {
-                let is_broker = nodes.iter().any(|one| one.id == node && one.roles.contains(&Role::Broker));
-                if is_broker { Role::Broker } else { Role::Controller }
-            }
-        };
+        let listener = section.optional("listener", |section, key| section.word(key, &ROLES))?;
+        let is_broker = nodes.iter().any(|one| one.id == node && one.roles.contains(&Role::Broker));
+        let listener = listener.unwrap_or(if is_broker { Role::Broker } else { Role::Controller });
         let directions = [("request", Direction::Request), ("response", Direction::Response)];
         let direction = section.optional("direction", |section, key| section.word(key, &directions))?;
         let direction = direction.unwrap_or(Direction::Request);

@@ -5,7 +5,10 @@ use crate::experiment::{Fragment, Knob, Names, expression};
 
 pub(super) fn parse(text: &str, names: &Names<'_>, knobs: &[Knob]) -> Result<Vec<Fragment>, SyntaxError> {
     let text = text.trim_end();
-    let error = |byte: usize, message: &str| error_at(text, byte, message);
+    let error = |byte: usize, message: &str| {
+        let (line, column) = super::source::line_and_column(text, byte);
+        SyntaxError { line, column, message: message.to_string() }
+    };
     let mut rest = text.trim_start();
     if rest.is_empty() {
         return Err(error(0, "this text is empty: describe what happens at this step"));
@@ -61,9 +64,4 @@ pub(super) fn parse(text: &str, names: &Names<'_>, knobs: &[Knob]) -> Result<Vec
 fn closing_brace(text: &str) -> Option<usize> {
     let (byte, brace) = outside_strings(text).find(|(_, character)| matches!(character, '{' | '}'))?;
     (brace == '}').then_some(byte)
-}
-
-fn error_at(text: &str, byte: usize, message: &str) -> SyntaxError {
-    let (line, column) = super::source::line_and_column(text, byte);
-    SyntaxError { line, column, message: message.to_string() }
 }

@@ -156,10 +156,8 @@ impl<'a> Section<'a> {
 
     pub fn text(&mut self, key: &'static str) -> Read<At<&'a str>> {
         let value = self.needed(key, "a string")?;
-        match value.get_ref() {
-            DeValue::String(text) => Ok(At { value: text.as_ref(), byte: value.span().start }),
-            _ => Err(self.wrong(key, value, "a string")),
-        }
+        let text = value.get_ref().as_str().ok_or_else(|| self.wrong(key, value, "a string"))?;
+        Ok(At { value: text, byte: value.span().start })
     }
 
     pub fn is_text(&self, key: &str) -> bool {
@@ -167,13 +165,8 @@ impl<'a> Section<'a> {
     }
 
     pub fn truth(&mut self, key: &'static str, default: bool) -> Read<bool> {
-        match self.value(key) {
-            None => Ok(default),
-            Some(value) => match value.get_ref() {
-                DeValue::Boolean(truth) => Ok(*truth),
-                _ => Err(self.wrong(key, value, "true or false")),
-            },
-        }
+        let Some(value) = self.value(key) else { return Ok(default) };
+        value.get_ref().as_bool().ok_or_else(|| self.wrong(key, value, "true or false"))
     }
 
     /// A node by its id or a client by its name.
@@ -227,11 +220,11 @@ impl<'a> Section<'a> {
     }
 
     pub fn texts(&mut self, key: &'static str) -> Read<Vec<At<&'a str>>> {
-        let value = self.needed(key, "a list of strings")?;
-        let DeValue::Array(array) = value.get_ref() else { return Err(self.wrong(key, value, "a list of strings")) };
+        let what = "a list of strings";
+        let array = self.list(key, what)?.value;
         let text = |item: &'a Node<'a>| match item.get_ref() {
             DeValue::String(text) => Ok(At { value: text.as_ref(), byte: item.span().start }),
-            _ => Err(self.wrong(key, item, "a list of strings")),
+            _ => Err(self.wrong(key, item, what)),
         };
         array.iter().map(text).collect()
     }
@@ -243,25 +236,20 @@ impl<'a> Section<'a> {
     }
 
     pub fn ints(&mut self, key: &'static str) -> Read<Vec<At<i64>>> {
-        let value = self.needed(key, "a list of whole numbers")?;
-        let wrong = |value| self.wrong(key, value, "a list of whole numbers");
-        let DeValue::Array(array) = value.get_ref() else { return Err(wrong(value)) };
+        let what = "a list of whole numbers";
+        let array = self.list(key, what)?.value;
+        let wrong = |value| self.wrong(key, value, what);
         let int = |item| int_of(item).map(|int| At { value: int, byte: item.span().start }).ok_or_else(|| wrong(item));
         array.iter().map(int).collect()
     }
 
     pub fn int<T: TryFrom<i64>>(&mut self, key: &'static str, default: Option<T>) -> Read<At<T>> {
+        if let (None, Some(value)) = (self.value(key), default) {
+            return Ok(At { value, byte: self.byte });
+        }
         let what = "a whole number";
-        let (value, byte) = match (self.table.contains_key(key), default) {
-            (false, Some(default)) => {
-                self.known.push(key);
-                return Ok(At { value: default, byte: self.byte });
-            }
-            _ => {
-                let value = self.needed(key, what)?;
-                (value, value.span().start)
-            }
-        };
+        let value = self.needed(key, what)?;
+        let byte = value.span().start;
         let number = int_of(value).and_then(|int| T::try_from(int).ok());
         number.map(|value| At { value, byte }).ok_or_else(|| self.wrong(key, value, what))
     }
@@ -410,10 +398,8 @@ pub fn literal(source: Source<'_>, node: &Node<'_>) -> Read<Value> {
 }
 
 pub fn int_of(value: &Node<'_>) -> Option<i64> {
-    match value.get_ref() {
-        DeValue::Integer(int) => i64::from_str_radix(int.as_str(), int.radix()).ok(),
-        _ => None,
-    }
+    let int = value.get_ref().as_integer()?;
+    i64::from_str_radix(int.as_str(), int.radix()).ok()
 }
 
 fn one_of<T: Copy>(source: Source<'_>, word: &str, byte: usize, words: &[(&str, T)]) -> Read<T> {

@@ -3,9 +3,8 @@
 use super::running::{InFlight, State};
 use super::{Programs, config};
 use crate::experiment::program::{Action, On};
-use crate::experiment::{Acked, ClientKind, Outcome, Thrown};
+use crate::experiment::{Acked, Outcome, Thrown};
 use crate::node::{CallId, Exception, Instant, Reply};
-use crate::ordered::BTreeMap;
 
 impl Programs {
     pub(super) fn print(&mut self, text: String) {
@@ -103,24 +102,10 @@ impl Programs {
         self.print(format!("{key} = {value}"));
     }
 
-    pub(super) fn construct(
-        &mut self,
-        client: usize,
-        step: usize,
-        kind: ClientKind,
-        config: &BTreeMap<String, Option<String>>,
-    ) -> State {
-        self.complete_step(client, step, config::construct(kind, config))
-    }
-
-    /// Completes the current statement after its call has returned or thrown.
+    /// Completes the current statement after its call has returned or thrown, and runs its `on ok` or `on error` lines.
+    /// An exception without an `on error` is thrown.
     pub(super) fn complete_call(&mut self, client: usize, thrown: Option<Exception>) -> State {
         let step = self.clients.get(client).map_or(0, |running| running.current_step());
-        self.complete_step(client, step, thrown)
-    }
-
-    /// Runs a step's `on ok` or `on error` lines. An exception without an `on error` is thrown.
-    fn complete_step(&mut self, client: usize, step: usize, thrown: Option<Exception>) -> State {
         let iteration = self.turn_of(client).unwrap_or(0);
         let Some(thrown) = thrown else {
             self.run_actions(client, step, iteration, On::Ok, &[]);

@@ -27,7 +27,7 @@ pub(super) struct ClusterQuery {
     /// The call in flight; `None` during the backoff.
     call: Option<CallId>,
     /// When the request times out, or the backoff ends.
-    until: Instant,
+    pub(super) until: Instant,
 }
 
 /// The partial result of one query.
@@ -62,10 +62,6 @@ enum Next {
 impl ClusterQuery {
     pub(super) fn waits_for(&self, call: CallId) -> bool {
         self.call == Some(call)
-    }
-
-    pub(super) fn until(&self) -> Instant {
-        self.until
     }
 }
 
@@ -114,7 +110,7 @@ impl Programs {
         out: &mut Vec<Order>,
     ) -> State {
         let Some(question) = query.questions.get(query.at) else { return State::Ready };
-        let of = question.of.as_ref().map(|partition| self.partition(&partition.topic, partition.partition));
+        let of = question.of.as_ref().map(|partition| self.suffix.partition(partition));
         let next = match query.progress.next(question.asks, of, reply) {
             Next::Request(command) => command,
             Next::Done => {
@@ -156,7 +152,7 @@ impl Programs {
     }
 
     fn first_command(&self, question: &Question) -> AdminCommand {
-        let of = question.of.as_ref().map(|partition| self.partition(&partition.topic, partition.partition));
+        let of = question.of.as_ref().map(|partition| self.suffix.partition(partition));
         match (question.asks, of) {
             (QueryKind::Describe | QueryKind::Logs, Some(partition)) => AdminCommand::DescribePartition { partition },
             (QueryKind::Offsets, Some(partition)) => {

@@ -1,6 +1,5 @@
 //! The settings that a program prints, and the clients that it only constructs.
 
-use crate::client::config::KnownKey;
 use crate::client::{AdminConfig, ConfigError, ConsumerSettings, ProducerSettings};
 use crate::experiment::{Client, ClientKind};
 use crate::node::Exception;
@@ -11,15 +10,12 @@ pub(super) fn setting(client: &Client, key: &str) -> Option<String> {
     if let Some(given) = client.config.get(key) {
         return Some(given.clone());
     }
-    known(client.kind).into_iter().find(|known| known.name == key)?.default
-}
-
-fn known(kind: ClientKind) -> Vec<KnownKey> {
-    match kind {
+    let keys = match client.kind {
         ClientKind::Producer => ProducerSettings::known_keys(),
         ClientKind::Consumer => ConsumerSettings::known_keys(),
         ClientKind::Admin | ClientKind::Raw => AdminConfig::known_keys(),
-    }
+    };
+    keys.into_iter().find(|known| known.name == key)?.default
 }
 
 /// The exception that a client's constructor throws. An error that Kafka does not have gets the class `Refused`.

@@ -13,7 +13,7 @@ const POLL_TIMEOUT: Duration = Duration::from_ms(500);
 /// The drain fails if no batch arrives for this long.
 const IDLE_TIMEOUT: Duration = Duration::from_ms(20_000);
 
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Default)]
 pub(super) struct Drain {
     /// The topic's name in the experiment.
     name: String,
@@ -31,8 +31,9 @@ pub(super) struct Drain {
     records: Vec<ConsumerRecord>,
 }
 
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone, Copy, Default)]
 enum Phase {
+    #[default]
     Partitions,
     Assign,
     /// Seeking in the partition with this index.
@@ -45,19 +46,7 @@ enum Phase {
 
 impl Drain {
     pub(super) fn new(name: &str, topic: String, call: CallId) -> Drain {
-        let (partitions, missing, read) = (Vec::new(), BTreeMap::new(), Drained::default());
-        Drain {
-            name: name.to_string(),
-            topic,
-            call,
-            phase: Phase::Partitions,
-            partitions,
-            missing,
-            last_batches: BTreeMap::new(),
-            last_batch_at: Instant::ZERO,
-            read,
-            records: Vec::new(),
-        }
+        Drain { name: name.to_string(), topic, call, ..Drain::default() }
     }
 
     pub(super) fn waits_for(&self, call: CallId) -> bool {

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 
 use super::cluster_query::ClusterQuery;
+use super::config::construct;
 use super::direct::Direct;
 use super::drain::Drain;
 use super::lifecycle::CLOSE;
@@ -263,7 +264,7 @@ impl Programs {
                 self.print_config(client, key);
                 State::Ready
             }
-            StatementKind::Construct { kind, config } => self.construct(client, index, *kind, config),
+            StatementKind::Construct { kind, config } => self.complete_call(client, construct(*kind, config)),
             StatementKind::Flush => State::Calling(self.order(client, Command::Flush, out)),
             StatementKind::Close => self.close(client, out),
             StatementKind::Wait(span) => State::Waiting { until: now + *span },
@@ -319,7 +320,7 @@ impl Programs {
         }
     }
 
-    pub(super) fn partition(&self, topic: &str, partition: i32) -> TopicPartition {
+    fn partition(&self, topic: &str, partition: i32) -> TopicPartition {
         TopicPartition { topic: self.suffix.topic(topic), partition }
     }
 

@@ -8,8 +8,7 @@ use serde_json::{Map, Value as Json, json};
 
 use super::{Outcome, print};
 use crate::record::{
-    Batch, BatchBuilder, Batches, Codec, Compression, CompressionRatio, HeaderRef, ProducerIdentity,
-    RECORD_BATCH_OVERHEAD,
+    Batch, BatchBuilder, Batches, Compression, CompressionRatio, HeaderRef, ProducerIdentity, RECORD_BATCH_OVERHEAD,
 };
 use crate::view::{BATCH_HEADER, BatchSizes, FieldSize, RECORD_FIELDS, table};
 
@@ -42,23 +41,17 @@ pub struct Arguments {
     interval: u32,
     /// Compress with this codec at its default level: none, gzip, snappy, lz4 or zstd.
     #[arg(long, value_name = "CODEC", default_value = "none", group = "record", value_parser = parse_codec)]
-    compression: CodecOption,
+    compression: Compression,
     /// Print one JSON document instead of tables.
     #[arg(long)]
     json: bool,
 }
 
-#[derive(Debug, Clone, Copy)]
-struct CodecOption(Option<Codec>);
-
-fn parse_codec(name: &str) -> Result<CodecOption, String> {
+fn parse_codec(name: &str) -> Result<Compression, String> {
     if name == "none" {
-        return Ok(CodecOption(None));
+        return Ok(Compression::NONE);
     }
-    let codec = Codec::ALL.into_iter().find(|codec| codec.name() == name);
-    codec
-        .map(|codec| CodecOption(Some(codec)))
-        .ok_or_else(|| "expected one of none, gzip, snappy, lz4, zstd".to_owned())
+    Compression::named(name, |_| None).ok_or_else(|| "expected one of none, gzip, snappy, lz4, zstd".to_owned())
 }
 
 pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
@@ -119,8 +112,7 @@ fn build(arguments: &Arguments) -> Result<BatchSizes, String> {
         None => (header.as_bytes(), None),
     });
     let headers: Vec<HeaderRef<'_>> = headers.collect();
-    let compression = arguments.compression.0.map_or(Compression::NONE, Compression::of);
-    let mut builder = BatchBuilder::new().compressed(compression, CompressionRatio::ONE);
+    let mut builder = BatchBuilder::new().compressed(arguments.compression, CompressionRatio::ONE);
     for index in 0..arguments.records {
         let timestamp = i64::from(index) * i64::from(arguments.interval);
         let size = builder.next_record_size(timestamp, key.as_deref(), value.as_deref(), headers.iter().copied());

@@ -78,7 +78,11 @@ impl Describer<'_> {
         let begun = self.lab.begun().unwrap_or(Instant::ZERO);
         object.insert("us".into(), (event.at.0.cast_signed() - begun.0.cast_signed()).into());
         object.insert("node".into(), event.process().map_or(Json::Null, |process| self.name(process)));
-        self.add_kind(event, &mut object);
+        let (kind, details) = self.kind(event);
+        object.insert("kind".into(), kind.into());
+        if let Json::Object(details) = details {
+            object.extend(details);
+        }
         if let Some(frame) = self.frames.of_event(event) {
             object.insert("frame".into(), self.frame(frame));
         }
@@ -92,64 +96,54 @@ impl Describer<'_> {
         self.lab.world().spec(process).map_or(Json::Null, |spec| spec.name.as_str().into())
     }
 
-    /// Adds the event's kind and the fields specific to that kind.
-    fn add_kind(&self, event: &Event, object: &mut Map<String, Json>) {
-        let mut emit = |kind: &str, details: Json| {
-            object.insert("kind".into(), kind.into());
-            if let Json::Object(details) = details {
-                object.extend(details);
-            }
-        };
+    /// The event's kind, and the fields specific to that kind.
+    fn kind(&self, event: &Event) -> (&'static str, Json) {
         match &event.what {
             EventKind::Handled { input, .. } => match input {
-                Input::Started => emit("started", Json::Null),
-                Input::Listening { address, .. } => {
-                    emit("listening", json!({"address": address.to_string()}));
-                }
+                Input::Started => ("started", Json::Null),
+                Input::Listening { address, .. } => ("listening", json!({"address": address.to_string()})),
                 Input::Opened { conn, peer, .. } => {
-                    emit("opened", json!({"connection": number_of(*conn), "peer": peer.host}));
+                    ("opened", json!({"connection": number_of(*conn), "peer": peer.host}))
                 }
-                Input::ConnectFailed { why, .. } => emit("connect-failed", json!({"why": why})),
+                Input::ConnectFailed { why, .. } => ("connect-failed", json!({"why": why})),
                 Input::Bytes { conn, bytes } => {
-                    emit("bytes", json!({"connection": number_of(*conn), "bytes": bytes.len()}));
+                    ("bytes", json!({"connection": number_of(*conn), "bytes": bytes.len()}))
                 }
-                Input::Written { conn, up_to } => {
-                    emit("written", json!({"connection": number_of(*conn), "up_to": up_to}));
-                }
-                Input::Closed { conn, why } => emit("closed", json!({"connection": number_of(*conn), "why": why})),
-                Input::Flushed { result, .. } => emit("flushed", json!({"ok": result.is_ok()})),
-                Input::Slice(_) => emit("slice", Json::Null),
-                Input::Tick => emit("tick", Json::Null),
+                Input::Written { conn, up_to } => ("written", json!({"connection": number_of(*conn), "up_to": up_to})),
+                Input::Closed { conn, why } => ("closed", json!({"connection": number_of(*conn), "why": why})),
+                Input::Flushed { result, .. } => ("flushed", json!({"ok": result.is_ok()})),
+                Input::Slice(_) => ("slice", Json::Null),
+                Input::Tick => ("tick", Json::Null),
                 Input::Command(call, command) => {
                     let mut details = json!({"call": call.0, "command": variant(json!(command))});
                     if let Command::Transaction(operation) = command {
                         details["operation"] = variant(json!(operation));
                     }
-                    emit("command", details);
+                    ("command", details)
                 }
             },
             EventKind::Fault(Fault::Frame { write, action }) => {
                 let details = json!({"fault": action.name(), "for_us": action.span().0, "frame": self.written(*write)});
-                emit("fault", details);
+                ("fault", details)
             }
-            EventKind::Fault(fault) => emit("fault", json!({"fault": variant(json!(fault))})),
-            EventKind::Booted { .. } => emit("booted", Json::Null),
+            EventKind::Fault(fault) => ("fault", json!({"fault": variant(json!(fault))})),
+            EventKind::Booted { .. } => ("booted", Json::Null),
             EventKind::Buffered { conn, len, .. } => {
-                emit("buffered", json!({"connection": number_of(*conn), "bytes": len}));
+                ("buffered", json!({"connection": number_of(*conn), "bytes": len}))
             }
-            EventKind::ConnectRefused { by, .. } => emit("connect-refused", json!({"peer": self.name(*by)})),
+            EventKind::ConnectRefused { by, .. } => ("connect-refused", json!({"peer": self.name(*by)})),
             EventKind::Lost { conn, len, place, why, .. } => {
-                emit("lost", json!({"connection": number_of(*conn), "bytes": len, "place": place, "why": why}));
+                ("lost", json!({"connection": number_of(*conn), "bytes": len, "place": place, "why": why}))
             }
-            EventKind::Woke { .. } => emit("woke", Json::Null),
+            EventKind::Woke { .. } => ("woke", Json::Null),
             EventKind::Line { program, line } => {
                 let client = self.lab.experiment().clients.get(*program as usize);
                 let name = client.map_or("", |client| client.name.as_str());
                 let lines = self.lab.experiment().program_of(name).map(|program| &program.lines);
                 let text = lines.and_then(|lines| lines.get(*line as usize)).map(|text| text.trim());
-                emit("line", json!({"program": name, "line": line + 1, "text": text}));
+                ("line", json!({"program": name, "line": line + 1, "text": text}))
             }
-            EventKind::CommandLost { call, .. } => emit("command-lost", json!({"call": call.0})),
+            EventKind::CommandLost { call, .. } => ("command-lost", json!({"call": call.0})),
         }
     }
 

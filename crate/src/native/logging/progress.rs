@@ -24,7 +24,7 @@ enum Obstacle {
 
 #[derive(Debug, Default)]
 pub(super) struct ProgressLog {
-    is_serving: bool,
+    pub is_serving: bool,
     controller: Option<i32>,
     obstacle: Option<Obstacle>,
     since: Instant,
@@ -33,10 +33,6 @@ pub(super) struct ProgressLog {
 }
 
 impl ProgressLog {
-    pub fn is_serving(&self) -> bool {
-        self.is_serving
-    }
-
     pub fn is_active_controller(&self, config: &ServerConfig) -> bool {
         self.controller == Some(config.node_id)
     }

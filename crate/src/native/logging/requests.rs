@@ -122,15 +122,13 @@ impl RequestLog {
     /// Takes the effects of one input.
     pub fn observe_effects(&mut self, effects: &[Effect], now: Instant) {
         for (index, effect) in effects.iter().enumerate() {
-            if let EffectKind::Note(Note::RequestReceived { conn, api_key, .. }) = &effect.kind {
-                self.explain_unsupported_group(*conn, ApiKey(*api_key), now);
-            }
             match &effect.kind {
-                EffectKind::Note(Note::RequestReceived { conn, api_key, api_version, correlation_id })
-                    if self.logs_every_request || SETUP_APIS.contains(&ApiKey(*api_key)) =>
-                {
+                EffectKind::Note(Note::RequestReceived { conn, api_key, api_version, correlation_id }) => {
                     let (api, version, correlation_id) = (ApiKey(*api_key), *api_version, *correlation_id);
-                    self.begin(*conn, Request { api, version, correlation_id, received: now, frame: None });
+                    self.explain_unsupported_group(*conn, api, now);
+                    if self.logs_every_request || SETUP_APIS.contains(&api) {
+                        self.begin(*conn, Request { api, version, correlation_id, received: now, frame: None });
+                    }
                 }
                 EffectKind::Send { conn, chunks } => self.complete(*conn, Some(chunks), now),
                 // Only the memory limit rejects a batch with this error.

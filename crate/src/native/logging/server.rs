@@ -38,7 +38,7 @@ impl<D: Disk> LoggedServer<D> {
         let Some(image) = self.server.metadata() else { return };
         self.progress.check(self.server.config(), image, self.server.broker_state(), now);
         // Until the node serves, it may be replaying the history of earlier runs.
-        if self.progress.is_serving() {
+        if self.progress.is_serving {
             self.metadata.log_changes(image, self.progress.is_active_controller(self.server.config()));
             self.notes.forget_deleted_topics(image);
         }
@@ -66,7 +66,7 @@ impl<D: Disk> Node for LoggedServer<D> {
         for effect in effects {
             if let EffectKind::Note(note) = &effect.kind {
                 if let (Note::Serving { .. }, Some(report)) = (note, self.server.load_report())
-                    && !self.progress.is_serving()
+                    && !self.progress.is_serving
                 {
                     log_ignored_directories(report);
                 }

@@ -4,7 +4,7 @@
 //! An acknowledged record is lost only if a replica without it is elected, which takes a second, well-timed fault.
 //! These checks fail before that. In: events, and the logs that [`Invariants`] tracks. Out: violations.
 
-use crate::node::{EffectKind, Note, TopicPartition};
+use crate::node::{Note, TopicPartition};
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::sim::{Event, EventKind, Invariants, ProcessId};
 
@@ -70,8 +70,8 @@ impl InSync {
 
     /// Checks the next event, which `logs` has already observed.
     pub fn observe(&mut self, event: &Event, logs: &Invariants) -> Option<(TopicPartition, Unsafe)> {
-        let (process, effects) = match &event.what {
-            EventKind::Handled { process, effects, .. } => (process, effects),
+        let process = match &event.what {
+            EventKind::Handled { process, .. } => process,
             EventKind::Booted { process } => {
                 self.recovering.insert(*process);
                 for state in self.partitions.values_mut() {
@@ -82,8 +82,7 @@ impl InSync {
             _ => return None,
         };
         let mut found = None;
-        for effect in effects {
-            let EffectKind::Note(note) = &effect.kind else { continue };
+        for note in event.notes() {
             let violation = self.on_note(*process, note, logs);
             found = found.or(violation);
         }

@@ -6,6 +6,7 @@ use super::job::Runner;
 use super::outcome::{Offer, Outcome};
 use super::stage::{Copied, Sink, Stage};
 use super::{ConsoleEventKind, pasted_characters};
+use crate::experiment::Member;
 use crate::experiment::lab::checks::Check;
 use crate::experiment::lab::terminal::TerminalLineKind;
 use crate::node::ConsoleOutput;
@@ -187,7 +188,7 @@ impl Runner<'_> {
         if let Some(pause) = self.hinted(outcome).pause {
             self.job.pipeline.current = Stage::default();
             self.job.has_process = true;
-            self.lab.start_pause(self.terminal, pause, self.event);
+            self.lab.start_process(self.terminal, Member::pause(pause), self.event);
         }
         Ok(())
     }

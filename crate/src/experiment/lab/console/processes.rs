@@ -40,11 +40,7 @@ impl Lab {
         Ok(outcome)
     }
 
-    pub(super) fn start_pause(&mut self, id: usize, duration: Duration, event: EventId) {
-        self.start_process(id, Member::pause(duration), event);
-    }
-
-    fn start_process(&mut self, id: usize, member: Member, event: EventId) {
+    pub(super) fn start_process(&mut self, id: usize, member: Member, event: EventId) {
         let process = match self.terminals[id].process {
             Some(process) => {
                 self.world.replace_machine(process, member);

@@ -75,24 +75,19 @@ impl Lab {
         let mut free = self.servers.keys().copied().filter(is_free);
         let node = named.or(started_with.get(file).copied()).or(last_number(file).filter(is_free));
         let node = node.or(free.clone().find(|node| self.is_stopped(*node))).or(free.next());
+        let starting = |hint: String| Outcome { pause: Some(STARTING), ..Outcome::remark(hint) };
         let (node, mut outcome) = match node {
             Some(node) if !self.is_stopped(node) => (node, Outcome::remark(format!("node {node} is already running"))),
             Some(node) => {
                 self.command_from_console(call, node, NodeCommand::Start)?;
-                (node, Outcome { pause: Some(STARTING), ..Outcome::remark(format!("node {node} is starting")) })
+                (node, starting(format!("node {node} is starting")))
             }
             None => {
                 self.check_control(&Control::AddBroker).map_err(|error| error.message)?;
                 let node = self.next_broker()?.id;
                 self.add_broker(call.event)?;
                 self.record(call.terminal, ConsoleEventKind::Control(Control::AddBroker));
-                (
-                    node,
-                    Outcome {
-                        pause: Some(STARTING),
-                        ..Outcome::remark(format!("broker {node} is added to the cluster"))
-                    },
-                )
+                (node, starting(format!("broker {node} is added to the cluster")))
             }
         };
         if named.is_none() {

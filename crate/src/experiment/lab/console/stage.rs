@@ -98,7 +98,7 @@ impl Runner<'_> {
         }
         let appends = args.iter().any(|arg| arg == "-a" || arg == "--append");
         let paths = args.iter().filter(|arg| !arg.starts_with('-')).map(|path| self.open_file(path, appends));
-        Ok(Some(((Filter::copy(), paths.collect::<Check<_>>()?), Vec::new())))
+        Ok(Some(((Filter::default(), paths.collect::<Check<_>>()?), Vec::new())))
     }
 
     pub fn call<'s>(&self, stage: &'s Stage, launch: &'s Launch<'s>) -> Call<'s> {
