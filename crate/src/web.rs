@@ -4,12 +4,10 @@
 
 mod actions;
 mod catalog;
-mod challenge;
 mod cluster;
 pub mod codecs;
 mod commands;
 mod files;
-mod live;
 mod panic;
 mod reader;
 
@@ -22,8 +20,8 @@ use web_sys::Performance;
 use crate::experiment::Lesson;
 use crate::ordered::BTreeMap;
 use crate::view::session::{
-    self, BranchInfo, Checks, CodeView, LessonInfo, MarkView, Position, Progress, SequenceView, SettingKey,
-    SettingKind, TimelineInfo, Why, WhyQuery,
+    self, BranchInfo, ChallengeView, Checks, CodeView, LessonInfo, MarkView, Position, Progress, SequenceView, Series,
+    SettingKey, SettingKind, TimelineInfo, Why, WhyQuery,
 };
 use crate::view::{Field, Inspected, Scene, SceneOptions, Shot, StepKind, UserAction};
 
@@ -83,6 +81,22 @@ impl Session {
         let now = || PERFORMANCE.with(Performance::now);
         let deadline = now() + budget_ms;
         to_js(self.0.work(&mut || deadline.is_nan() || now() >= deadline)?)
+    }
+
+    /// Makes the session live: its runs never end, and `work` computes up to `us` and no further. An action, an undo, a
+    /// link or a branch switch moves that horizon back to the last action.
+    #[wasm_bindgen(js_name = runUntil)]
+    pub fn run_until(&mut self, us: f64) {
+        self.0.run_until(us as i64);
+    }
+
+    pub fn series(&self, from_us: f64, to_us: f64, points: usize) -> Result<Ts<Series>> {
+        to_js(self.0.series(from_us as i64, to_us as i64, points)?)
+    }
+
+    /// The experiment's challenge, with its state at the position.
+    pub fn challenge(&self) -> Result<Option<Ts<ChallengeView>>> {
+        self.0.challenge()?.map(to_js).transpose()
     }
 
     pub fn lesson(&self) -> Result<Ts<LessonInfo>> {

@@ -64,13 +64,9 @@ impl Branch {
 }
 
 fn compute(experiment: Experiment, seed: Option<u64>) -> Result<Run, Unplayable> {
-    let mut warm_up = WarmUp::new(experiment.into(), seed)?;
-    loop {
-        if let Some(mut run) = warm_up.advance()? {
-            complete(&mut run);
-            return Ok(run);
-        }
-    }
+    let mut run = WarmUp::new(experiment.into(), seed)?.finish()?;
+    complete(&mut run);
+    Ok(run)
 }
 
 /// Computes a run to its end, and sorts its frames.
@@ -176,11 +172,7 @@ impl Viewer {
             return Ok(None);
         }
         self.fork(Intervention::FrameFault(write, action))?;
-        Ok(self.frame_of(write))
-    }
-
-    fn frame_of(&self, write: WriteId) -> Option<usize> {
-        self.story().frames.iter().position(|row| row.write().and_then(WriteId::of) == Some(write))
+        Ok(self.story().frame_of(write))
     }
 
     /// Changes a client's setting from here on, on a new branch. If Kafka refuses it, nothing changes.
@@ -209,7 +201,7 @@ impl Viewer {
         let (at, ordinal) = (self.at(), self.ordinal());
         let deed = match intervention.clone() {
             Intervention::Reconfigure(setting) => Some(ViewerAction::Set(setting)),
-            Intervention::FrameFault(write, action) => self.frame_of(write).map(|frame| ViewerAction::Frame {
+            Intervention::FrameFault(write, action) => self.story().frame_of(write).map(|frame| ViewerAction::Frame {
                 write,
                 action,
                 frame: self.story().frames[frame],

@@ -36,12 +36,7 @@ impl Explanation {
         options: &SceneOptions,
     ) -> Result<Explanation, Unplayable> {
         let presentation = &variant.presentation;
-        let mut warm_up = WarmUp::new(Arc::new(variant.experiment.clone()), seed)?;
-        let mut run = loop {
-            if let Some(run) = warm_up.advance()? {
-                break run;
-            }
-        };
+        let mut run = WarmUp::new(Arc::new(variant.experiment.clone()), seed)?.finish()?;
         while !run.is_story_current() {
             run.advance();
         }

@@ -3,7 +3,7 @@
 use bytes::Bytes;
 
 use super::{FrameKind, FrameRow};
-use crate::record::{Batch, Batches, CompressionType, read_varint, read_varlong};
+use crate::record::{Batch, Batches, CompressionType, RECORD_BATCH_OVERHEAD, read_varint, read_varlong};
 use crate::wire::tree::{Label, Leaf, Node, Tree};
 use crate::wire::{self, ApiKey};
 
@@ -43,7 +43,23 @@ pub const BATCH_HEADER: [(&str, usize, usize); 13] = [
     ("base_sequence", 53, 4),
     ("record_count", 57, 4),
 ];
-const BATCH_OVERHEAD: usize = 61;
+
+/// The fields of a record in wire order. The last four are repeated for each header.
+pub const RECORD_FIELDS: [&str; 13] = [
+    "length",
+    "attributes",
+    "timestamp_delta",
+    "offset_delta",
+    "key_length",
+    "key",
+    "value_length",
+    "value",
+    "headers_count",
+    "header_key_length",
+    "header_key",
+    "header_value_length",
+    "header_value",
+];
 
 pub(super) fn frame(bytes: Bytes, row: &FrameRow) -> Inspected {
     let body = bytes.slice(SIZE_PREFIX_BYTES.min(bytes.len())..);
@@ -160,7 +176,7 @@ pub(super) fn add_batch(
         });
         return;
     }
-    let mut rest = bytes.get(BATCH_OVERHEAD..).unwrap_or_default();
+    let mut rest = bytes.get(RECORD_BATCH_OVERHEAD..).unwrap_or_default();
     for index in 0..batch.record_count().min(records_max) {
         let start = at + bytes.len() - rest.len();
         if add_record(fields, &mut rest, start, index, depth + 1).is_none() {
@@ -175,70 +191,65 @@ pub(super) fn signed(bytes: &[u8]) -> i64 {
     bytes.iter().fold(if negative { -1 } else { 0 }, |value: i64, byte| value << 8 | i64::from(*byte))
 }
 
-/// Reads the fields of one record with their byte ranges.
-struct RecordReader<'a, 'f> {
-    rest: &'a [u8],
-    at: usize,
-    depth: u8,
-    fields: &'f mut Vec<Field>,
-}
-
-impl<'a> RecordReader<'a, '_> {
-    fn push(&mut self, name: &str, value: String, remaining: usize) {
-        let end = self.at + remaining - self.rest.len();
-        self.fields.push(Field { name: name.to_owned(), value, start: self.at, end, depth: self.depth });
-        self.at = end;
-    }
-
-    fn varint(&mut self, name: &str) -> Option<i32> {
-        let remaining = self.rest.len();
-        let value = read_varint(&mut self.rest)?;
-        self.push(name, value.to_string(), remaining);
-        Some(value)
-    }
-
-    fn varlong(&mut self, name: &str) -> Option<i64> {
-        let remaining = self.rest.len();
-        let value = read_varlong(&mut self.rest)?;
-        self.push(name, value.to_string(), remaining);
-        Some(value)
-    }
-
-    /// Reads a length-prefixed field. A length of −1 means null.
-    fn data(&mut self, length: &str, name: &str) -> Option<()> {
-        let Ok(size) = usize::try_from(self.varint(length)?) else { return Some(()) };
-        let (data, rest) = self.rest.split_at_checked(size)?;
-        let remaining = self.rest.len();
-        self.rest = rest;
-        self.push(name, text(data), remaining);
-        Some(())
-    }
-}
-
-fn add_record(fields: &mut Vec<Field>, rest: &mut &[u8], start: usize, index: i32, depth: u8) -> Option<()> {
-    let remaining = rest.len();
-    let mut head = *rest;
-    let length = usize::try_from(read_varint(&mut head)?).ok()?;
-    let size = (remaining - head.len()).checked_add(length)?;
-    let (record, after) = rest.split_at_checked(size)?;
+fn add_record(fields: &mut Vec<Field>, rest: &mut &[u8], mut start: usize, index: i32, depth: u8) -> Option<()> {
+    let (record, after) = split_record(rest)?;
     *rest = after;
-    let name = format!("record [{index}]");
+    let (name, size) = (format!("record [{index}]"), record.len());
     fields.push(Field { name, value: format!("{size} B"), start, end: start + size, depth });
-    let mut reader = RecordReader { rest: record, at: start, depth: depth + 1, fields };
-    reader.varint("length")?;
-    let remaining = reader.rest.len();
-    let (attributes, rest) = reader.rest.split_first()?;
-    reader.rest = rest;
-    reader.push("attributes", attributes.to_string(), remaining);
-    reader.varlong("timestamp_delta")?;
-    reader.varint("offset_delta")?;
-    reader.data("key_length", "key")?;
-    reader.data("value_length", "value")?;
-    for _ in 0..reader.varint("headers_count")? {
-        reader.data("header_key_length", "header_key")?;
-        reader.data("header_value_length", "header_value")?;
+    visit_fields(record, &mut |field, bytes, number| {
+        let (value, end) = (number.map_or_else(|| text(bytes), |number| number.to_string()), start + bytes.len());
+        fields.push(Field { name: RECORD_FIELDS[field].to_owned(), value, start, end, depth: depth + 1 });
+        start = end;
+    })
+}
+
+/// The first record with its length prefix, and the bytes after it.
+pub(super) fn split_record(bytes: &[u8]) -> Option<(&[u8], &[u8])> {
+    let mut rest = bytes;
+    let length = usize::try_from(read_varint(&mut rest)?).ok()?;
+    bytes.split_at_checked((bytes.len() - rest.len()).checked_add(length)?)
+}
+
+/// Receives a field's index in [`RECORD_FIELDS`], its bytes, and its value if it is a number.
+type FieldVisitor<'f> = &'f mut dyn FnMut(usize, &[u8], Option<i64>);
+
+/// Visits the fields of a record in order. `None` if it stops at an invalid one.
+pub(super) fn visit_fields(record: &[u8], visit: FieldVisitor<'_>) -> Option<()> {
+    let mut reader = RecordReader { rest: record, visit };
+    reader.number(0, read_varint)?;
+    reader.number(1, |rest| rest.split_off_first().copied())?;
+    reader.number(2, read_varlong)?;
+    reader.number(3, read_varint)?;
+    reader.data(4)?;
+    reader.data(6)?;
+    for _ in 0..reader.number(8, read_varint)? {
+        reader.data(9)?;
+        reader.data(11)?;
     }
     Some(())
+}
+
+struct RecordReader<'a, 'f> {
+    rest: &'a [u8],
+    visit: FieldVisitor<'f>,
+}
+
+impl RecordReader<'_, '_> {
+    fn number<N: Copy + Into<i64>>(&mut self, field: usize, read: fn(&mut &[u8]) -> Option<N>) -> Option<N> {
+        let before = self.rest;
+        let number = read(&mut self.rest)?;
+        (self.visit)(field, &before[..before.len() - self.rest.len()], Some(number.into()));
+        Some(number)
+    }
+
+    /// Reads a length prefix as `field` and, unless it is −1 (null), the data as `field + 1`.
+    fn data(&mut self, field: usize) -> Option<()> {
+        let Ok(size) = usize::try_from(self.number(field, read_varint)?) else { return Some(()) };
+        let (data, rest) = self.rest.split_at_checked(size)?;
+        self.rest = rest;
+        (self.visit)(field + 1, data, None);
+        Some(())
+    }
 }
 
 /// Quoted if it is printable UTF-8, otherwise hex.

@@ -1,23 +1,8 @@
 //! The encoded size of each record field, summed over a batch.
 
-use crate::record::{Batch, CompressionType, RecordError, decompressed_bytes_max, read_varint, read_varlong};
+use super::inspect::{RECORD_FIELDS, split_record, visit_fields};
+use crate::record::{Batch, CompressionType, RecordError, decompressed_bytes_max};
 
-/// The fields of a record in wire order. The last four are repeated for each header.
-pub const RECORD_FIELDS: [&str; 13] = [
-    "length",
-    "attributes",
-    "timestamp_delta",
-    "offset_delta",
-    "key_length",
-    "key",
-    "value_length",
-    "value",
-    "headers_count",
-    "header_key_length",
-    "header_key",
-    "header_value_length",
-    "header_value",
-];
 const KEY: usize = 5;
 const VALUE: usize = 7;
 const HEADER_KEY_LENGTH: usize = 9;
@@ -36,10 +21,7 @@ pub struct FieldSize {
 
 impl FieldSize {
     fn add(&mut self, size: u64) {
-        self.least = if self.times == 0 { size } else { self.least.min(size) };
-        self.most = self.most.max(size);
-        self.times += 1;
-        self.bytes += size;
+        self.join(FieldSize { times: 1, bytes: size, least: size, most: size });
     }
 
     /// Merges the statistics of another batch.
@@ -86,7 +68,8 @@ impl BatchSizes {
         };
         let mut rest = decompressed.as_ref();
         // The records were validated above, so this stops only at the end.
-        while let Some(after) = (Reader { rest, fields: &mut sizes.fields }).record() {
+        while let Some((record, after)) = split_record(rest) {
+            visit_fields(record, &mut |field, bytes, _| sizes.fields[field].add(bytes.len() as u64));
             rest = after;
         }
         Ok(sizes)
@@ -106,49 +89,5 @@ impl BatchSizes {
     pub fn keys_values_headers(&self) -> [u64; 3] {
         let headers = self.fields[HEADER_KEY_LENGTH..].iter().map(|field| field.bytes).sum();
         [self.fields[KEY].bytes, self.fields[VALUE].bytes, headers]
-    }
-}
-
-/// Reads records and adds up the size of each field.
-struct Reader<'a, 'f> {
-    rest: &'a [u8],
-    fields: &'f mut [FieldSize; RECORD_FIELDS.len()],
-}
-
-impl<'a> Reader<'a, '_> {
-    /// Reads one record and returns the bytes after it.
-    fn record(&mut self) -> Option<&'a [u8]> {
-        let length = usize::try_from(self.varint(0)?).ok()?;
-        let (record, after) = self.rest.split_at_checked(length)?;
-        let (_, rest) = record.split_first()?;
-        self.fields[1].add(1);
-        self.rest = rest;
-        let remaining = self.rest.len();
-        read_varlong(&mut self.rest)?;
-        self.fields[2].add((remaining - self.rest.len()) as u64);
-        self.varint(3)?;
-        self.data(4)?;
-        self.data(6)?;
-        for _ in 0..self.varint(8)? {
-            self.data(9)?;
-            self.data(11)?;
-        }
-        Some(after)
-    }
-
-    fn varint(&mut self, field: usize) -> Option<i32> {
-        let remaining = self.rest.len();
-        let value = read_varint(&mut self.rest)?;
-        self.fields[field].add((remaining - self.rest.len()) as u64);
-        Some(value)
-    }
-
-    /// Counts a length prefix as `field` and, unless it is −1 (null), the data as `field + 1`.
-    fn data(&mut self, field: usize) -> Option<()> {
-        let Ok(size) = usize::try_from(self.varint(field)?) else { return Some(()) };
-        let (_, rest) = self.rest.split_at_checked(size)?;
-        self.rest = rest;
-        self.fields[field + 1].add(size as u64);
-        Some(())
     }
 }

@@ -42,7 +42,7 @@ pub struct QuestionView {
 }
 
 /// Follows a run and records each step as it is reached.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Default)]
 pub(crate) struct Narrator {
     presentation: Presentation,
     /// The end of the newest committed metadata when a condition was last evaluated for the current step.
@@ -55,14 +55,7 @@ pub(crate) struct Narrator {
 
 impl Narrator {
     pub fn new(presentation: &Presentation) -> Narrator {
-        Narrator {
-            presentation: presentation.clone(),
-            evaluated_at: None,
-            steps: Vec::new(),
-            answer: None,
-            outcome: None,
-            problems: Vec::new(),
-        }
+        Narrator { presentation: presentation.clone(), ..Narrator::default() }
     }
 
     /// Call this at t = 0 and after each event.

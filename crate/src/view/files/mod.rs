@@ -1,14 +1,5 @@
 //! A partition's directory as the Files tab shows it. The files come from a simulated disk or from the reader, and may
 //! hold any bytes.
-//!
-//! | file | contents |
-//! |---|---|
-//! | `replica` | reads a directory from a broker's disk |
-//! | `segment` | the batches of a `.log` file, a page at a time |
-//! | `entries` | the files that have entries of a fixed size: indexes and producer snapshots |
-//! | `part` | a part of a file with its fields |
-//! | `lookup` | the steps from an offset or a timestamp to a batch |
-//! | `narration` | narration functions, and checks of a step's `files` |
 
 mod entries;
 mod lookup;

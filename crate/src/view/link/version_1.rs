@@ -9,9 +9,9 @@
 //! that seed can be translated: the others count events in a run that no table lists.
 
 use super::client_setting;
-use crate::experiment::{Experiment, Setting};
+use crate::experiment::Experiment;
 use crate::sim::{TraceHash, WriteId};
-use crate::view::action::{Entry, FrameFaultKind, JOURNAL_MAX, TimePosition, UserAction};
+use crate::view::action::{Entry, FrameFaultKind, JOURNAL_MAX, TimePosition};
 use crate::view::run::{Intervention, Placement, Run, WarmUp};
 
 /// The release's run of an experiment, without any action of a reader.
@@ -57,15 +57,8 @@ impl Table {
 
     fn translate(&self, placement: &Placement) -> Option<Placement> {
         let Placement::AtOrdinal(ordinal, intervention) = placement else { return None };
-        let action = match intervention.clone() {
-            Intervention::Reconfigure(Setting { client, key, value }) => UserAction::Reconfigure { client, key, value },
-            Intervention::FrameFault(write, action) => UserAction::FrameFault {
-                frame: self.frames.iter().find(|(of, _)| *of == write)?.1.clone(),
-                fault: FrameFaultKind::named(action.name())?,
-                span_us: action.span().0,
-            },
-            Intervention::Control(_) => return None,
-        };
+        let action =
+            intervention.user_action(|write| Some(self.frames.iter().find(|(of, _)| *of == write)?.1.clone()))?;
         Some(Placement::Named(Entry { position: self.position(*ordinal)?, action }))
     }
 }

@@ -14,6 +14,24 @@ pub(crate) enum Intervention {
     Control(Control),
 }
 
+impl Intervention {
+    /// `None` for a frame without a name.
+    pub(in crate::view) fn user_action(
+        &self,
+        frame_name: impl FnOnce(WriteId) -> Option<String>,
+    ) -> Option<UserAction> {
+        Some(match self.clone() {
+            Intervention::Reconfigure(Setting { client, key, value }) => UserAction::Reconfigure { client, key, value },
+            Intervention::FrameFault(write, action) => UserAction::FrameFault {
+                frame: frame_name(write)?,
+                fault: FrameFaultKind::named(action.name())?,
+                span_us: action.span().0,
+            },
+            Intervention::Control(control) => UserAction::Control(control),
+        })
+    }
+}
+
 /// An action that is to be replayed.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Placement {
@@ -55,26 +73,15 @@ impl Run {
     pub fn act(&mut self, intervention: Intervention) {
         let (ordinal, us) = (self.ordinal(), self.at());
         let position = TimePosition { us, events: self.events_at(us, ordinal) };
-        let entry = self.user_action(&intervention).map(|action| Entry { position, action });
+        let entry = intervention.user_action(|write| self.frame_name(write)).map(|action| Entry { position, action });
         self.taken.truncate(self.actions_taken());
-        self.record_action(match intervention.clone() {
+        self.discard_future();
+        self.recording.act(match intervention.clone() {
             Intervention::Reconfigure(setting) => Action::Set(setting),
             Intervention::FrameFault(write, action) => Action::Fault(Fault::Frame { write, action }),
             Intervention::Control(control) => Action::Control(control),
         });
         self.taken.push(Taken { ordinal, intervention, entry, event: None });
-    }
-
-    fn user_action(&self, intervention: &Intervention) -> Option<UserAction> {
-        Some(match intervention.clone() {
-            Intervention::Reconfigure(Setting { client, key, value }) => UserAction::Reconfigure { client, key, value },
-            Intervention::FrameFault(write, action) => UserAction::FrameFault {
-                frame: self.frame_name(write)?,
-                fault: FrameFaultKind::named(action.name())?,
-                span_us: action.span().0,
-            },
-            Intervention::Control(control) => UserAction::Control(control),
-        })
     }
 
     /// The actions taken, oldest first.

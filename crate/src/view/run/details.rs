@@ -58,7 +58,7 @@ impl Run {
 
     /// The causes of a record's state at the position.
     pub fn why(&self, record: usize) -> Vec<WhyLink> {
-        why::explain(self, &why::WhyQuery::of_send(record)).links
+        why::explain(self, &why::WhyQuery { record: Some(record), ..Default::default() }).links
     }
 
     /// The records that programs processed during an event.

@@ -25,7 +25,7 @@ use super::action::TimePosition;
 use super::observer::history::History;
 use super::story::{StepKind, Story, StoryBuilder, since};
 use super::{Snapshot, Unplayable};
-use crate::experiment::{Action, Experiment, Lab};
+use crate::experiment::{Experiment, Lab};
 use crate::node::Instant;
 use crate::ordered::BTreeMap;
 use crate::sim::{Event, ReplayDiverged, Replayable};
@@ -48,6 +48,15 @@ impl WarmUp {
     pub fn with_console_files(mut self, files: &BTreeMap<String, String>) -> WarmUp {
         self.lab.set_console_files(files);
         self
+    }
+
+    /// Simulates up to t = 0.
+    pub fn finish(mut self) -> Result<Run, Unplayable> {
+        loop {
+            if let Some(run) = self.advance()? {
+                return Ok(run);
+            }
+        }
     }
 
     /// Simulates one event. At t = 0 it returns the run, and must not be called again.
@@ -277,12 +286,6 @@ impl Run {
         self.taken.truncate(index);
         self.discard_future();
         Ok(true)
-    }
-
-    /// Acts at the position. Everything after it is discarded.
-    fn record_action(&mut self, action: Action) {
-        self.discard_future();
-        self.recording.act(action);
     }
 
     /// Makes the position the newest instant. A live run stays readable; any other must be advanced until its story is

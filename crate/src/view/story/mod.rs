@@ -241,9 +241,16 @@ impl Story {
     }
 
     /// The id of the frame that a process wrote.
-    pub(super) fn frame_of(&self, write: WriteId) -> Option<usize> {
+    pub(crate) fn frame_of(&self, write: WriteId) -> Option<usize> {
         let key = |(of, _): &(Cause, usize)| (of.event.ordinal, of.effect);
         Some(self.writes[self.writes.binary_search_by_key(&(write.ordinal, Some(write.effect)), key).ok()?].1)
+    }
+
+    /// The request that a response belongs to. A request is its own.
+    pub(super) fn request_of(&self, frame: &FrameRow) -> Option<&FrameRow> {
+        self.frames.iter().find(|other| {
+            other.kind == FrameKind::Request && (other.conn, other.correlation_id) == (frame.conn, frame.correlation_id)
+        })
     }
 
     /// The text that a mark refers to, if it has one.

@@ -211,7 +211,7 @@ fn produced(events: &StepEvents<'_>, frame: &FrameRow) -> Vec<usize> {
     if ApiKey(frame.api_key) != ApiKey::PRODUCE {
         return Vec::new();
     }
-    let request = events.request_of(frame).and_then(FrameRow::write).and_then(WriteId::of);
+    let request = events.story.request_of(frame).and_then(FrameRow::write).and_then(WriteId::of);
     request.map(|write| events.run.frontier_snapshot().history.sends.ids_in(write)).unwrap_or_default()
 }
 

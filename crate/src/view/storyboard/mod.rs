@@ -1,12 +1,5 @@
 //! The storyboard of a lesson: for each step, the short list of scenes that leads to it from the step before.
 //!
-//! | file | contents |
-//! |---|---|
-//! | `changes` | the events that change the scene |
-//! | `selection` | which of them get a scene of their own |
-//! | `messages` | the requests and responses that are drawn between two scenes |
-//! | `waits` | the spans in which a timeout runs, each with its setting |
-//!
 //! Nothing here reads the run beyond the step's event, so the result does not depend on how far the run is computed.
 
 mod changes;
@@ -22,7 +15,7 @@ use self::messages::{Message, Round};
 use self::waits::{Wait, WaitKind};
 use super::observer::history::node_of;
 use super::run::Run;
-use super::{FrameKind, FrameRow, Mark, Scene, SceneOptions, StepView, Story};
+use super::{Mark, Scene, SceneOptions, StepView, Story};
 use crate::experiment::{Presentation, Role};
 use crate::sim::ReplayDiverged;
 
@@ -86,13 +79,6 @@ impl StepEvents<'_> {
 
     fn draws(&self, topic: &str) -> bool {
         if self.topics.is_empty() { !topic.starts_with("__") } else { self.topics.iter().any(|drawn| drawn == topic) }
-    }
-
-    /// The request that a response belongs to. A request is its own.
-    fn request_of(&self, frame: &FrameRow) -> Option<&FrameRow> {
-        self.story.frames.iter().find(|other| {
-            other.kind == FrameKind::Request && (other.conn, other.correlation_id) == (frame.conn, frame.correlation_id)
-        })
     }
 
     /// The marks of these events that are about a card, and not about a topic that is not drawn.

@@ -266,7 +266,7 @@ impl StepEvents<'_> {
                 has_lingered.then(|| limit.wait(WaitKind::Linger, name, from_us, frame.sent))
             }
             (ApiKey::FETCH, false) if self.configures(client, &["fetch.max.wait.ms", "fetch.min.bytes"]) => {
-                let request = self.request_of(frame)?;
+                let request = self.story.request_of(frame)?;
                 Some(self.client_limit(client, "fetch.max.wait.ms")?.wait(
                     WaitKind::LongPoll,
                     name,

@@ -19,13 +19,6 @@ pub struct WhyQuery {
     pub client: Option<String>,
 }
 
-impl WhyQuery {
-    /// The record of a send, by its id.
-    pub(in crate::view) fn of_send(record: usize) -> WhyQuery {
-        WhyQuery { record: Some(record), ..WhyQuery::default() }
-    }
-}
-
 /// The values of [`RecordMark`](crate::view::RecordMark) that have a cause.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]

@@ -1,13 +1,4 @@
 //! Why a record is in its state: a chain of events, and for an anomaly the fault and the setting that caused it.
-//!
-//! | file | contents |
-//! |---|---|
-//! | `link`, `cause` | the results, as data |
-//! | `past` | the events up to the position, and the faults among them |
-//! | `walk` | the causes of an append or a callback |
-//! | `loss` | a record that a leader appended and the log no longer has |
-//! | `requests` | a record that was never appended, or appended twice or out of order |
-//! | `deliveries` | a record that a consumer repeated or skipped |
 
 mod cause;
 mod deliveries;

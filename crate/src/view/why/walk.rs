@@ -135,8 +135,7 @@ impl Walk<'_, '_> {
     /// Whether a frame carries the record, or is the response to one that does.
     fn concerns(&self, frame: usize) -> bool {
         let Some(frame) = self.story.frame(frame) else { return false };
-        let is_paired = |other: &FrameRow| (other.conn, other.correlation_id) == (frame.conn, frame.correlation_id);
-        self.carries(frame) || self.story.frames.iter().any(|other| is_paired(other) && self.carries(other))
+        self.carries(frame) || self.story.request_of(frame).is_some_and(|request| self.carries(request))
     }
 
     /// The frame that this event sent with the record in it.
