@@ -84,8 +84,12 @@ fn every_command_prints_one_line() {
     assert_eq!(cluster.execute("stop 1"), "stopped 1");
     assert_eq!(cluster.execute("restart 1"), format!("ready 1 {address}"));
     assert_eq!(cluster.execute("pause 1"), "paused 1");
+    assert_eq!(cluster.execute("restart 1"), "error: node 1 is paused; use `resume 1`");
     assert_eq!(cluster.execute("resume 1"), "continued 1");
     assert_eq!(cluster.execute("shutdown 1"), "stopped 1");
+    assert_eq!(cluster.execute("resume 1"), "error: node 1 is not running; use `restart 1`");
+    assert_eq!(cluster.execute("kill"), "error: kill needs one node, e.g. `kill 1`");
+    assert_eq!(cluster.execute("heal 1"), "error: heal needs two nodes, e.g. `heal 1 2`");
     assert_eq!(cluster.execute("kill 7"), "error: unknown node 7; the nodes are 1");
     assert!(cluster.execute("explode").starts_with("error: unknown command \"explode\". Commands: kill N, "));
     cluster.stdin.write_all(b"\xff\n").expect("stdin is open");

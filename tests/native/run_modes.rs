@@ -128,6 +128,7 @@ fn the_released_hook_names_are_aliases() {
         assert!(missing(&[pause]).contains("need a `kill` command"));
         assert!(missing(&[pause, "kill=true"]).contains("need a `restart` command"));
     }
+    assert!(missing(&["stop=true"]).starts_with("steplog: warning: `--on stop=` is the old name of `pause`"));
     for restart in ["start=true", "restart=true"] {
         assert!(missing(&["stop=true", "kill=true", restart]).contains("cannot reach a Kafka cluster"));
     }

@@ -56,7 +56,7 @@ function hooks({ faults, topics }) {
   const more = { "power-cut": [powerCut?.batches ? "{batches}" : all, ...names].join(" ") };
   return ["kill", "term", "power-cut", "disk-lost", "stop", "cont", "start"].flatMap((event) => [
     "--on",
-    `${event}='${kafka}' ${event} {node} ${more[event] ?? ""}`,
+    `${event === "stop" ? "pause" : event}='${kafka}' ${event} {node} ${more[event] ?? ""}`,
   ]);
 }
 

@@ -103,6 +103,9 @@ fn run_in_real_time(arguments: &Arguments, variant: &Variant, mode: RunMode) -> 
     let limit = Some(options.limit());
     let ran = if let Some(address) = &arguments.bootstrap {
         let hooks = Hooks::parse(&arguments.on).map_err(Outcome::wrong)?;
+        if arguments.on.iter().any(|hook| hook.starts_with("stop=")) {
+            eprintln!("steplog: warning: `--on stop=` is the old name of `pause`; a controlled shutdown is `shutdown`");
+        }
         run_mode::run_on_cluster(Arc::clone(&experiment), seed, limit, address, hooks)
     } else {
         let steplog =

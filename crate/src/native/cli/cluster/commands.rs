@@ -19,6 +19,8 @@ use crate::sim::Verb;
 const HELP: &str = "kill N, shutdown N, restart N, pause N, resume N, cut N M (block traffic between two nodes), \
                     heal N M, nodes, help; Ctrl-C stops the cluster";
 
+const NODE_VERBS: [Verb; 5] = [Verb::Kill, Verb::Shutdown, Verb::Restart, Verb::Pause, Verb::Resume];
+
 /// A node became ready or exited.
 pub struct NodeEvent {
     node: i32,
@@ -131,12 +133,14 @@ impl Nodes {
             (_, []) => return None,
             (_, ["help"]) => Ok(Some(HELP.to_owned())),
             (_, ["nodes"]) => Ok(Some(self.status())),
-            (Some(verb @ (Verb::CutLink | Verb::Heal)), [_, one, other]) => {
-                self.link([one, other], verb == Verb::CutLink)
-            }
-            (Some(verb @ (Verb::Kill | Verb::Shutdown | Verb::Restart | Verb::Pause | Verb::Resume)), [_, node]) => {
-                self.inject(verb, node)
-            }
+            (Some(verb @ (Verb::CutLink | Verb::Heal)), [word, nodes @ ..]) => match nodes {
+                [one, other] => self.link([one, other], verb == Verb::CutLink),
+                _ => Err(format!("{word} needs two nodes, e.g. `{word} 1 2`")),
+            },
+            (Some(verb), [word, nodes @ ..]) if NODE_VERBS.contains(&verb) => match nodes {
+                [node] => self.inject(verb, node),
+                _ => Err(format!("{word} needs one node, e.g. `{word} 1`")),
+            },
             _ => Err(format!("unknown command {:?}. Commands: {HELP}", line.trim())),
         };
         response.unwrap_or_else(|text| Some(format!("error: {text}")))
@@ -174,10 +178,12 @@ impl Nodes {
             // It starts as soon as it has ended.
             (Verb::Restart, true)
                 if node.pending.iter().any(|pending| matches!(pending, Verb::Kill | Verb::Shutdown)) => {}
+            (Verb::Restart, true) if node.is_paused => return Err(format!("node {id} is paused; use `resume {id}`")),
             (Verb::Restart, true) => return Err(format!("node {id} is already running")),
             (Verb::Restart, false) => {
                 node.start(id, &events).map_err(|error| format!("cannot start node {id}: {error}"))?;
             }
+            (Verb::Resume, false) => return Err(format!("node {id} is not running; use `restart {id}`")),
             (_, false) => return Err(format!("node {id} is not running")),
             (Verb::Pause | Verb::Resume, true) if !os::CAN_PAUSE_PROCESSES => {
                 return Err("pause and resume need Unix signals. Use kill, or cut with --links".to_owned());
