@@ -1,0 +1,200 @@
+// The text of a finding, for the page and for Node. It is plain text, because it contains names that clients chose.
+
+import type { Finding } from "../engine/index.js";
+import type { Language } from "./language.js";
+
+interface Facts extends Pick<Finding, "count" | "offset" | "cause" | "transactionalId"> {
+  client: string;
+  group: string;
+  /** For example `orders-0`. */
+  partition: string;
+}
+
+type Texts = Record<Finding["kind"], (facts: Facts) => { title: string; evidence: string; advice: string }>;
+
+const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`;
+
+const retryAdviceEn = ({ cause }: Facts): string =>
+  cause === "new-sequence"
+    ? "Idempotence did not apply, because the producer id, epoch or sequence number had changed. Leave retries to the producer, or use a transaction."
+    : "Enable idempotence (enable.idempotence=true).";
+
+const en: Texts = {
+  lost: ({ count, client, partition, offset, cause }) => ({
+    title: `${counted(count, "acknowledged record")} lost`,
+    evidence: `${client} received an acknowledgement for offset ${offset} of ${partition}, but the new leader does not have that batch.`,
+    advice:
+      cause === "acks-one"
+        ? "acks=1 does not wait for the followers. Use acks=all with min.insync.replicas=2."
+        : "acks=all needs an in-sync replica that keeps its data. Use three replicas, min.insync.replicas=2 and unclean.leader.election.enable=false.",
+  }),
+  duplicate: (facts) => ({
+    title: `${counted(facts.count, "record")} duplicated by a retry`,
+    evidence: `${facts.client} retried a batch that was written but not acknowledged. The copy is at offset ${facts.offset} of ${facts.partition}.`,
+    advice: retryAdviceEn(facts),
+  }),
+  reordered: (facts) => ({
+    title: `${counted(facts.count, "record")} reordered by a retry`,
+    evidence: `A batch that ${facts.client} retried is at offset ${facts.offset} of ${facts.partition}, after records that were sent later.`,
+    advice: retryAdviceEn(facts),
+  }),
+  skipped: ({ count, group, partition, offset }) => ({
+    title: `${counted(count, "record")} skipped`,
+    evidence: `Group ${group} committed past offset ${offset} of ${partition} without fetching it.`,
+    advice:
+      "Commit the last processed offset plus one. Check calls of seek, auto.offset.reset and the topic’s retention.",
+  }),
+  "fetched-again": ({ count, group, partition, offset, cause }) => ({
+    title: `${counted(count, "record")} fetched again`,
+    evidence: `Group ${group} fetched ${partition} from offset ${offset} again, after ${
+      cause === "commit-failed" ? "a commit failed" : cause ? "a member timed out" : "it had committed a later offset"
+    }.`,
+    advice: cause
+      ? "Uncommitted records are delivered again. Make processing idempotent, or commit offsets in a transaction."
+      : "Unless you meant to replay them, look for a seek, an offset reset or a commit of an older offset.",
+  }),
+  "member-timed-out": ({ count, client, group, cause }) => ({
+    title: `${counted(count, "member")} removed for a timeout`,
+    evidence: `The coordinator removed ${client} from group ${group}, because ${
+      cause === "session-timeout" ? "no heartbeat arrived in time" : "it did not complete a rebalance in time"
+    }.`,
+    advice:
+      cause === "session-timeout"
+        ? "Close the consumer before exiting. If it was running, keep processing from blocking heartbeats, or raise the session timeout."
+        : "Process fewer records between polls, or raise max.poll.interval.ms.",
+  }),
+  "repeated-rebalances": ({ count, group }) => ({
+    title: `${count} repeated rebalances`,
+    evidence: `Members of group ${group} kept rejoining or being replaced.`,
+    advice: "Keep consumers open, poll within max.poll.interval.ms, and set group.instance.id on those that restart.",
+  }),
+  "open-transaction": ({ count, transactionalId, partition, offset }) => ({
+    title: `${counted(count, "open transaction")} blocked readers`,
+    evidence: `A read_committed consumer could not read past offset ${offset} of ${partition}, and the transaction${
+      transactionalId ? ` of ${transactionalId}` : ""
+    } there was still open 10 s later.`,
+    advice: "Commit or abort on every code path, and lower transaction.timeout.ms.",
+  }),
+  "producer-fenced": ({ count, client, transactionalId }) => ({
+    title: "A producer was fenced",
+    evidence: `${counted(count, "request")} of ${client} failed because of an old producer epoch.`,
+    advice: `Check whether another producer uses ${
+      transactionalId ? `the transactional.id ${transactionalId}` : "the same transactional.id"
+    }, or a transaction exceeded transaction.timeout.ms.`,
+  }),
+  "one-record-per-request": ({ count, client }) => ({
+    title: "One record per request",
+    evidence: `${client} sent ${count} Produce requests in quick succession, each with one record.`,
+    advice:
+      "Do not wait for each record before sending the next. Raise linger.ms, or send several records in one call.",
+  }),
+};
+
+const retryAdviceZh = ({ cause }: Facts): string =>
+  cause === "new-sequence"
+    ? "重发时 producer id、epoch 或序列号已经改变，幂等没有生效。请让生产者自己重试，或使用事务。"
+    : "请开启幂等（enable.idempotence=true）。";
+
+const zh: Texts = {
+  lost: ({ count, client, partition, offset, cause }) => ({
+    title: `${count} 条已确认的记录丢失`,
+    evidence: `${client} 写入 ${partition} 位移 ${offset} 的批次已得到确认，但新 leader 没有这个批次。`,
+    advice:
+      cause === "acks-one"
+        ? "acks=1 不等待 follower 复制。请使用 acks=all 和 min.insync.replicas=2。"
+        : "acks=all 要求至少一个同步副本保住数据。请使用三个副本、min.insync.replicas=2 和 unclean.leader.election.enable=false。",
+  }),
+  duplicate: (facts) => ({
+    title: `重试导致 ${facts.count} 条记录重复`,
+    evidence: `批次已写入日志，但 ${facts.client} 没有收到确认，于是重发。重复的批次在 ${facts.partition} 的位移 ${facts.offset}。`,
+    advice: retryAdviceZh(facts),
+  }),
+  reordered: (facts) => ({
+    title: `重试导致 ${facts.count} 条记录乱序`,
+    evidence: `${facts.client} 重试的批次写在 ${facts.partition} 的位移 ${facts.offset}，排在更晚发送的记录之后。`,
+    advice: retryAdviceZh(facts),
+  }),
+  skipped: ({ count, group, partition, offset }) => ({
+    title: `${count} 条记录被跳过`,
+    evidence: `消费组 ${group} 没有拉取 ${partition} 的位移 ${offset}，却提交了更大的位移。`,
+    advice: "应提交最后处理的位移加一。请检查 seek 调用、auto.offset.reset 和 topic 的保留策略。",
+  }),
+  "fetched-again": ({ count, group, partition, offset, cause }) => ({
+    title: `${count} 条记录被重复拉取`,
+    evidence: `${
+      cause === "commit-failed" ? "位移提交失败" : cause ? "成员超时" : "提交了更大的位移"
+    }之后，消费组 ${group} 从位移 ${offset} 重新拉取了 ${partition}。`,
+    advice: cause
+      ? "未提交位移的记录会再次投递。请保证处理逻辑幂等，或在事务中提交位移。"
+      : "如果不是有意重放，请检查是否调用了 seek、重置了位移，或提交了旧的位移。",
+  }),
+  "member-timed-out": ({ count, client, group, cause }) => ({
+    title: `${count} 个成员因超时被移除`,
+    evidence: `${client} ${cause === "session-timeout" ? "的心跳超时" : "没有按时完成再均衡"}，被协调器移出消费组 ${group}。`,
+    advice:
+      cause === "session-timeout"
+        ? "退出前请关闭消费者。如果它仍在运行，请避免处理逻辑阻塞心跳，或调大会话超时。"
+        : "请减少两次 poll 之间处理的记录数，或调大 max.poll.interval.ms。",
+  }),
+  "repeated-rebalances": ({ count, group }) => ({
+    title: `反复再均衡 ${count} 次`,
+    evidence: `消费组 ${group} 的成员不断重新加入或被替换。`,
+    advice: "请复用消费者，在 max.poll.interval.ms 内调用 poll，并为会重启的消费者设置 group.instance.id。",
+  }),
+  "open-transaction": ({ count, transactionalId, partition, offset }) => ({
+    title: `${count} 个未结束的事务阻塞了消费者`,
+    evidence: `read_committed 消费者停在 ${partition} 的位移 ${offset}，10 秒后该处的事务${
+      transactionalId ? `（${transactionalId}）` : ""
+    }仍未结束。`,
+    advice: "请在每条代码路径上提交或中止事务，并调小 transaction.timeout.ms。",
+  }),
+  "producer-fenced": ({ count, client, transactionalId }) => ({
+    title: "生产者被隔离（fenced）",
+    evidence: `${client} 的 ${count} 个请求因 producer epoch 过期而失败。`,
+    advice: `请检查是否有其他生产者使用相同的 transactional.id${
+      transactionalId ? `（${transactionalId}）` : ""
+    }，或事务是否超过了 transaction.timeout.ms。`,
+  }),
+  "one-record-per-request": ({ count, client }) => ({
+    title: "每个请求只有一条记录",
+    evidence: `${client} 在短时间内发送了 ${count} 个 Produce 请求，每个只有一条记录。`,
+    advice: "不要逐条等待发送结果。请调大 linger.ms，或在一次调用中发送多条记录。",
+  }),
+};
+
+const languages = {
+  en: { texts: en, unnamed: "(no client.id)", space: " " },
+  zh: { texts: zh, unnamed: "（无 client.id）", space: "" },
+};
+
+function lessonOf({ kind, cause }: Finding): string {
+  if (cause === "new-sequence") return "idempotence-limits";
+  return {
+    lost: cause === "acks-one" ? "acks-and-failover" : "unclean-leader-election",
+    duplicate: "idempotent-producer",
+    reordered: "retries-and-ordering",
+    skipped: "starting-offset",
+    "fetched-again": "at-least-once",
+    "member-timed-out": "poll-interval",
+    "repeated-rebalances": "rebalance-protocols",
+    "open-transaction": "transaction-timeout",
+    "producer-fenced": "zombie-fencing",
+    "one-record-per-request": "async-and-sync-sends",
+  }[kind];
+}
+
+/** `detail` says what the frames show and what to change. `lesson` is the name of an experiment. */
+export function describeFinding(
+  finding: Finding,
+  language: Language,
+): { title: string; detail: string; lesson: string } {
+  const { texts, unnamed, space } = languages[language];
+  const { kind, client, group, partition } = finding;
+  const { title, evidence, advice } = texts[kind]({
+    ...finding,
+    client: client || unnamed,
+    group: group ?? "",
+    partition: partition ? `${partition.topic}-${partition.partition}` : "",
+  });
+  return { title, detail: evidence + space + advice, lesson: lessonOf(finding) };
+}
