@@ -53,6 +53,7 @@ pub mod disk;
 #[doc(hidden)]
 pub mod embedded;
 pub mod experiment;
+mod intercept;
 #[doc(hidden)]
 pub mod log;
 #[doc(hidden)]
@@ -68,6 +69,7 @@ pub mod record;
 pub mod server;
 mod sh;
 pub mod sim;
+mod spelling;
 #[doc(hidden)]
 pub mod tools;
 #[doc(hidden)]

@@ -2,8 +2,9 @@
 
 use std::path::{Path, PathBuf};
 
-const LAYERS: [&str; 25] = [
+const LAYERS: &[&str] = &[
     "pasted",
+    "spelling",
     "sh",
     "codecs",
     "disk",
@@ -22,7 +23,9 @@ const LAYERS: [&str; 25] = [
     "client",
     "tools",
     "sim",
+    "intercept",
     "experiment",
+    "findings",
     "embedded",
     "view",
     "web",

@@ -16,7 +16,7 @@ use crate::node::{ConnId, Duration, EffectKind, EventId, Instant, ListenerId, No
 use crate::ordered::BTreeMap;
 use crate::wire::frame::FrameSplitter;
 use crate::wire::schema::Message;
-use crate::wire::{RequestFrame, encode_response};
+use crate::wire::{ErrorCode, RequestFrame, encode_response, error_response};
 
 use super::Context;
 
@@ -50,6 +50,8 @@ struct Connection {
     written: u64,
     /// Requests served in this slice.
     served: u32,
+    /// The correlation ids of the requests that must fail, in the order of the requests.
+    injected_errors: VecDeque<(i32, ErrorCode)>,
 }
 
 impl Connection {
@@ -96,6 +98,7 @@ impl Connections {
             sent: 0,
             written: 0,
             served: 0,
+            injected_errors: VecDeque::new(),
         };
         self.open.insert(conn, connection);
         self.idle_check.get_or_insert(now + self.idle_max);
@@ -111,6 +114,13 @@ impl Connections {
         connection.last_bytes = event;
         connection.last_active = now;
         self.ready.push_back(conn);
+    }
+
+    /// The request with this correlation id gets an error response in its turn, and never reaches a handler.
+    pub fn inject_error(&mut self, conn: ConnId, correlation_id: i32, error: ErrorCode) {
+        if let Some(connection) = self.open.get_mut(&conn) {
+            connection.injected_errors.push_back((correlation_id, error));
+        }
     }
 
     /// Records that the send buffer has accepted the first `up_to` bytes of the responses.
@@ -214,7 +224,12 @@ impl Connections {
         };
         let (api_key, api_version, correlation_id) = (request.api_key().0, request.version(), request.correlation_id());
         cx.out.note(Note::RequestReceived { conn, api_key, api_version, correlation_id });
-        Some((RequestId { conn, listener, api_version, correlation_id, cause }, request))
+        let id = RequestId { conn, listener, api_version, correlation_id, cause };
+        if let Some((_, error)) = connection.injected_errors.pop_front_if(|(failing, _)| *failing == correlation_id) {
+            self.respond_frame(&mut cx, id, error_response(&request, error));
+            return None;
+        }
+        Some((id, request))
     }
 
     /// Sends a response in the request's version and completes the request.

@@ -14,7 +14,8 @@ use crate::config::ServerConfig;
 use crate::disk::Disk;
 use crate::metadata::MetadataImage;
 use crate::network::Context;
-use crate::node::{At, Effect, EffectKind, ExitReason, Input, Instant, Node, Outbox, Rng};
+use crate::node::{At, ConnId, Effect, EffectKind, ExitReason, Input, Instant, Node, Outbox, Rng};
+use crate::wire::ErrorCode;
 
 use self::router::Router;
 
@@ -130,6 +131,15 @@ impl<D: Disk> Server<D> {
         {
             broker.metadata.forwarded =
                 addresses.iter().map(|(id, address)| ((listener, *id), address.clone())).collect();
+        }
+    }
+
+    /// Makes the broker respond to a request that is about to arrive with this error, instead of handling it.
+    pub(crate) fn inject_error(&mut self, conn: ConnId, correlation_id: i32, error_code: i16) {
+        if let Stage::Running(router) = &mut self.stage
+            && let Some(broker) = &mut router.broker
+        {
+            broker.connections.inject_error(conn, correlation_id, ErrorCode(error_code));
         }
     }
 

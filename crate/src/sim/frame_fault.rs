@@ -1,4 +1,4 @@
-//! Faults on a single frame in flight: delay it, cut the connection before or after it, or duplicate it.
+//! Faults on a single frame in flight: delay it, cut the connection before or after it, duplicate it, or fail it.
 //!
 //! TCP never drops data from the middle of a stream, so losing a frame also loses all later frames and the connection.
 //! Injecting a fault only marks the frame; the fault takes effect when the frame would arrive. After a cut, data
@@ -23,6 +23,8 @@ pub enum FrameAction {
     CutAfter(Duration),
     /// Delivers the frame twice. The response to the duplicate is dropped, because the client sent only one request.
     SendAgain,
+    /// Delivers a request, to which the broker responds with this error code instead of handling it.
+    Error(i16),
 }
 
 impl FrameAction {
@@ -35,7 +37,7 @@ impl FrameAction {
     pub const fn span(self) -> Duration {
         match self {
             FrameAction::Hold(span) | FrameAction::CutBefore(span) | FrameAction::CutAfter(span) => span,
-            FrameAction::SendAgain => Duration::ZERO,
+            FrameAction::SendAgain | FrameAction::Error(_) => Duration::ZERO,
         }
     }
 }
@@ -92,6 +94,9 @@ pub(super) struct DuplicateResponse {
 
 /// Added to the end of a hold, so that later segments arrive strictly after the held frame.
 const AFTER_HOLD: Duration = Duration::from_us(1);
+
+/// In a request, the correlation id follows the size, API key and API version.
+const REQUEST_CORRELATION_ID_AT: usize = 8;
 
 impl<M: Machine> World<M> {
     /// Whether the frame is still in transit, so that a fault can affect it.
@@ -164,6 +169,7 @@ impl<M: Machine> World<M> {
             }
             Some((FrameAction::CutAfter(silence), by)) => self.cut(connection, side, write.up_to, silence, by),
             Some((FrameAction::SendAgain, by)) => self.copy(connection, side, &write, by),
+            Some((FrameAction::Error(error_code), _)) => self.inject_error(connection, side, &write, error_code),
             Some((FrameAction::Hold(_), _)) | None => {}
         }
         let Some(link) = self.connections.get_mut(&connection) else { return Err(None) };
@@ -211,13 +217,21 @@ impl<M: Machine> World<M> {
         let Some(link) = self.connections.get_mut(&connection) else { return };
         link.pipes[side].insert_next(Write::new(by.into(), write.bytes.clone(), false, write.up_to));
         self.queue.push(self.now, None, Item::Arrive { connection, side });
-        // In a request, the correlation id follows the size, API key and API version.
-        if let Some(correlation_id) = int_at(&write.bytes, 8) {
+        if let Some(correlation_id) = int_at(&write.bytes, REQUEST_CORRELATION_ID_AT) {
             link.pipes[1 - side].duplicate_responses.push(DuplicateResponse {
                 correlation_id,
                 original_seen: false,
                 by,
             });
+        }
+    }
+
+    fn inject_error(&mut self, connection: u64, side: usize, write: &Write, error_code: i16) {
+        if let Some((_, receiver)) = self.between(connection, side)
+            && let Some(correlation_id) = int_at(&write.bytes, REQUEST_CORRELATION_ID_AT)
+            && let Some(machine) = self.machine_mut(receiver)
+        {
+            machine.inject_error(conn_of(connection, 1 - side), correlation_id, error_code);
         }
     }
 

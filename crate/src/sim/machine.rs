@@ -1,7 +1,7 @@
 //! The interface between the simulator and the node in a simulated process.
 
 use crate::disk::{DiskError, FileId};
-use crate::node::Node;
+use crate::node::{ConnId, Node};
 
 /// A node together with the state that survives a restart: its configuration and its disk.
 ///
@@ -16,6 +16,9 @@ pub trait Machine: Node + Clone {
 
     /// Applies a disk fault.
     fn lose(&mut self, loss: DiskLoss);
+
+    /// Makes a broker respond to a request that is about to arrive with this error, instead of handling it.
+    fn inject_error(&mut self, _conn: ConnId, _correlation_id: i32, _error_code: i16) {}
 }
 
 /// A disk fault. All variants except `LogDir` are applied while the process is down.

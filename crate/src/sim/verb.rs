@@ -51,6 +51,7 @@ verbs! {
     CutBefore = "cut-before",
     CutAfter = "cut-after",
     SendAgain = "send-again",
+    Error = "error",
 }
 
 impl Verb {
@@ -68,7 +69,7 @@ impl Verb {
         })
     }
 
-    /// The action on a frame. `None` if the verb does not apply to frames.
+    /// The action on a frame. `None` if the verb does not apply to frames, or needs an error code.
     pub(crate) fn on_frame(self, span: Duration) -> Option<FrameAction> {
         Some(match self {
             Verb::Hold => FrameAction::Hold(span),
@@ -87,6 +88,7 @@ impl FrameAction {
             FrameAction::CutBefore(_) => Verb::CutBefore,
             FrameAction::CutAfter(_) => Verb::CutAfter,
             FrameAction::SendAgain => Verb::SendAgain,
+            FrameAction::Error(_) => Verb::Error,
         }
     }
 }

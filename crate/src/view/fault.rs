@@ -5,7 +5,7 @@
 
 use super::run::Run;
 use super::{MarkKind, Status, WhyKind};
-use crate::sim::{EventKind, Fault, ProcessId, Verb};
+use crate::sim::{EventKind, Fault, FrameAction, ProcessId, Verb};
 
 #[derive(Clone, Copy)]
 pub(super) struct Appearance {
@@ -34,6 +34,7 @@ impl Appearance {
             Verb::CutBefore => (MarkKind::CutBefore, Some(WhyKind::Cut), None),
             Verb::CutAfter => (MarkKind::CutAfter, Some(WhyKind::Cut), None),
             Verb::SendAgain => (MarkKind::SentAgain, Some(WhyKind::SentAgain), None),
+            Verb::Error => (MarkKind::Refused, Some(WhyKind::RequestFailed), None),
         };
         Appearance { mark, why, status }
     }
@@ -52,9 +53,11 @@ pub(super) fn lane_process(fault: &Fault) -> Option<ProcessId> {
     link_ends(fault).map(|(first, _)| first).or(fault.process())
 }
 
-/// The `a` of a fault's mark or link: the duration of a frame fault in ms, the lane at a link's second end, or −1.
+/// The `a` of a fault's mark or link: an injected error code, the duration of another frame fault in ms, the lane at a
+/// link's second end, or −1.
 pub(super) fn parameter(fault: &Fault, lane_of: impl Fn(ProcessId) -> Option<usize>) -> i64 {
     match fault {
+        Fault::Frame { action: FrameAction::Error(code), .. } => (*code).into(),
         Fault::Frame { action, .. } => action.span().as_ms() as i64,
         _ => link_ends(fault).and_then(|(_, second)| lane_of(second)).map_or(-1, |lane| lane as i64),
     }

@@ -168,6 +168,11 @@ error_codes! {
 (133, SHARE_SESSION_LIMIT_REACHED, RETRIABLE),}
 
 impl ErrorCode {
+    /// Every code of Kafka 4.3.0 except NONE.
+    pub(crate) fn errors() -> impl Iterator<Item = ErrorCode> {
+        CODES.iter().map(|row| ErrorCode(row.0)).filter(|code| code.is_error())
+    }
+
     fn row(self) -> Option<&'static (i16, &'static str, Retry)> {
         let first = CODES.first()?.0;
         CODES.get(usize::try_from(i32::from(self.0) - i32::from(first)).ok()?)

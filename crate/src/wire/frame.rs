@@ -58,6 +58,11 @@ impl FrameSplitter {
 
     /// The next frame, or `None` if it is incomplete. An error is permanent: later calls return it again.
     pub fn next_frame(&mut self) -> Result<Option<Bytes>, InvalidFrameSize> {
+        Ok(self.next_with_prefix()?.as_ref().map(without_prefix))
+    }
+
+    /// As [`FrameSplitter::next_frame`], with the size prefix.
+    pub(crate) fn next_with_prefix(&mut self) -> Result<Option<Bytes>, InvalidFrameSize> {
         let waiting: &[u8] = if self.partial.is_empty() { &self.chunk } else { &self.partial };
         let Some(size) = waiting.first_chunk::<SIZE_BYTES>() else {
             return Ok(None);
@@ -81,8 +86,13 @@ impl FrameSplitter {
             }
             whole
         };
-        Ok(Some(whole.slice(SIZE_BYTES..)))
+        Ok(Some(whole))
     }
+}
+
+/// A frame without its size prefix.
+pub(crate) fn without_prefix(frame: &Bytes) -> Bytes {
+    frame.slice(frame.len().min(SIZE_BYTES)..)
 }
 
 #[cfg(test)]

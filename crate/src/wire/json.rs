@@ -1,5 +1,5 @@
 //! Formats messages as single-line JSON, like Kafka's `*JsonConverter` classes: camel case names, absent fields
-//! omitted, bytes in base64, and records as their size. Used by tests and tools, not by the web page.
+//! omitted, bytes in base64, and records as their size. Used by tests, tools and the request log.
 //!
 //! The input is either a message or a frame with its field tree, which avoids building a message.
 
@@ -11,7 +11,7 @@ use bytes::Bytes;
 use super::decode::ITEM;
 use super::messages;
 use super::schema::{Field, Kind, Message, Preset, Struct, Table, Type, Value};
-use super::tree::{Label, Leaf, Node, Tree};
+use super::tree::{Label, Leaf, Node, Reading, Tree};
 use super::{RequestHeader, ResponseHeader};
 
 /// The JSON of a message of `version`.
@@ -36,6 +36,15 @@ pub fn frame_to_json(frame: &Bytes, tree: &Tree, kind: Kind) -> String {
         walk.object(1, schema.root);
     }
     walk.out.push('}');
+    walk.out
+}
+
+/// The JSON of a frame's body; `null` if the frame is malformed.
+pub(crate) fn body_to_json(frame: &Bytes, (tree, error): &Reading, kind: Kind) -> String {
+    let body = tree.nodes.iter().position(|node| node.label == Label::Body);
+    let (Some(body), Some(schema), None) = (body, messages::schema(kind), error) else { return "null".to_owned() };
+    let mut walk = Walk { frame, nodes: &tree.nodes, at: body + 1, out: String::new() };
+    walk.object(1, schema.root);
     walk.out
 }
 

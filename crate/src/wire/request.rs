@@ -3,6 +3,8 @@
 use bytes::Bytes;
 
 use super::header::{RequestHeader, decode_request_header};
+use super::messages::produce::ProduceRequest;
+use super::reader::Reader;
 use super::schema::Message;
 use super::{ApiKey, WireError, decode, encode_response};
 use crate::disk::Slice;
@@ -44,6 +46,21 @@ impl RequestFrame {
 
     pub fn bytes(&self) -> &Bytes {
         &self.frame
+    }
+
+    /// False for a Produce request with acks=0.
+    pub(crate) fn expects_response(&self) -> bool {
+        self.api_key() != ApiKey::PRODUCE || self.acks() != Some(0)
+    }
+
+    /// Reads only the start of a Produce request's body.
+    fn acks(&self) -> Option<i16> {
+        let (schema, version) = (ProduceRequest::SCHEMA, self.version());
+        let mut reader = Reader::new(&self.frame, self.body_at, version, schema.is_flexible(version));
+        let transactional_id = schema.root.fields.first()?;
+        let length = reader.length(transactional_id, &transactional_id.ty).ok()?;
+        reader.take(length.unwrap_or(0)).ok()?;
+        reader.array().ok().map(i16::from_be_bytes)
     }
 
     /// Decodes the body. `None` if it is not a valid `M`.

@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 
-use super::decode::{ITEM, check_version};
+use super::decode::{ITEM, REQUEST_ELEMENTS_MAX, check_version};
 use super::header::{RequestHeader, ResponseHeader, key_and_version, request_header_version, response_header_version};
 use super::messages;
 use super::reader::Reader;
@@ -70,6 +70,7 @@ pub type Reading = (Tree, Option<WireError>);
 /// The fields of a request: header, then body.
 pub fn request(frame: &Bytes) -> Reading {
     let mut walk = Walk::new(frame);
+    walk.reader.elements_left = REQUEST_ELEMENTS_MAX;
     let error = walk.request().err();
     (walk.tree, error)
 }

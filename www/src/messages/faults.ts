@@ -216,4 +216,16 @@ export const faultMessages: Record<Verb, Record<Language, FaultMessages>> = {
       why: () => "请求被重复送达",
     },
   },
+  error: {
+    en: {
+      caption: (m) => `A request from ${m.who} fails with the injected error ${m.detail}, and has no effect.`,
+      label: (m) => `injected error: ${m.detail}`,
+      why: ({ detail }) => `the request failed with the injected error ${detail}`,
+    },
+    zh: {
+      caption: (m) => `${m.who} 的一个请求被注入错误 ${m.detail}，broker 不会执行它。`,
+      label: (m) => `注入错误：${m.detail}`,
+      why: ({ detail }) => `请求被注入错误 ${detail}`,
+    },
+  },
 };

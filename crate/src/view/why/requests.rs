@@ -4,7 +4,7 @@ use super::past::{Past, cuts};
 use super::{Finding, WhyKind, WhyLink, WhyReason};
 use crate::node::{EffectKind, Note};
 use crate::sim::{Event, EventKind, Fault, FrameAction, ProcessId, WriteId};
-use crate::view::observer::history::{Append, Send};
+use crate::view::observer::history::{Append, Send, Sender};
 use crate::wire::ErrorCode;
 
 /// A Produce request with the record.
@@ -64,7 +64,7 @@ impl Attempt<'_> {
                 && match action {
                     FrameAction::Hold(_) => affected.end >= request.sent,
                     FrameAction::CutBefore(_) | FrameAction::CutAfter(_) => true,
-                    FrameAction::SendAgain => write == self.write,
+                    FrameAction::SendAgain | FrameAction::Error(_) => write == self.write,
                 }
         };
         let of_connection = past.events().take_while(|event| event.id.ordinal <= end).filter(affects_request).last();
@@ -111,7 +111,7 @@ pub(super) fn duplicate(past: &Past<'_>, send: &Send, offset: i64) -> Option<Fin
     let is_in_log = |append: &&Append| log.entry(append.leader_epoch, append.offset).is_some();
     let copy = send.appends.iter().rfind(|append| append.offset == offset)?;
     let Some(first) = send.appends.iter().find(is_in_log).filter(|first| *first < copy) else {
-        return sent_twice(past, send);
+        return sent_twice(past, send).or_else(|| retried_elsewhere(past, send, copy));
     };
     let attempts = attempts(past, send)?;
     // A delayed request can be appended after its retry.
@@ -127,12 +127,19 @@ fn is_idempotent(past: &Past<'_>, send: &Send, offset: i64) -> Option<bool> {
     Some(log.reference().batch_at(offset)?.producer_id() >= 0)
 }
 
+/// A record that a real client retried in another partition.
+fn retried_elsewhere(past: &Past<'_>, send: &Send, copy: &Append) -> Option<Finding> {
+    let original = past.observer.history.sends.get(send.original).filter(|original| original.id != send.id)?;
+    let fault = attempts(past, original)?.pop()?.failure(past, copy.event)?;
+    Some(Finding::new(fault, WhyReason::RetriedElsewhere, Vec::new()))
+}
+
 /// A send that equals an earlier one.
 fn sent_twice(past: &Past<'_>, send: &Send) -> Option<Finding> {
     let original = past.observer.history.sends.get(send.original).filter(|original| original.id != send.id)?;
     let called = |send: &Send| past.event(past.story().record(send.id)?.sent);
     let (first, second) = (called(original)?, called(send)?);
-    let (first_client, client) = (original.client?, send.client?);
+    let (Sender::Client(first_client), Sender::Client(client)) = (original.sender?, send.sender?) else { return None };
     let transactional_id = |client| past.observer.config(client).remove("transactional.id");
     let crashes = past.outages(first.id.ordinal, second.id.ordinal);
     let crash = crashes.iter().rfind(|(fault, _)| second.process().is_some_and(|own| *fault == Fault::Kill(own)));

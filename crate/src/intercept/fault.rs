@@ -1,0 +1,196 @@
+//! The description of a request fault, and its text form.
+
+use std::collections::BTreeMap;
+use std::fmt;
+use std::str::FromStr;
+
+use super::filter::{self, RequestFilter};
+use super::pairs::{self, Pairs};
+use crate::node::Duration;
+use crate::sim::{FrameAction, Verb};
+use crate::wire::{ApiKey, ErrorCode, error_response_apis};
+
+const KINDS: [&str; 4] = [Verb::CutBefore.name(), Verb::CutAfter.name(), Verb::Hold.name(), Verb::Error.name()];
+const KEYS: [&str; 5] = ["kind", "ms", "error", "skip", "times"];
+/// The value of `times` for no limit, as JavaScript prints it.
+const UNLIMITED: &str = "Infinity";
+/// An hour, which is longer than any default timeout of a client.
+const SPAN_MS_MAX: u64 = 3_600_000;
+
+/// A fault that affects matching requests of real clients: by default, only the next one.
+///
+/// It parses from, and is displayed as, text such as `cut-after api=Produce topic=orders skip=1`.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[must_use]
+pub struct RequestFault {
+    pub(super) action: FrameAction,
+    pub(super) filter: RequestFilter,
+    pub(super) skip: u32,
+    /// `None` for no limit.
+    pub(super) times: Option<u32>,
+}
+
+impl RequestFault {
+    fn new(action: FrameAction) -> Self {
+        Self { action, filter: RequestFilter::default(), skip: 0, times: Some(1) }
+    }
+
+    /// Closes the connection before the broker receives the request.
+    pub fn cut_before() -> Self {
+        Self::new(FrameAction::CutBefore(Duration::ZERO))
+    }
+
+    /// Closes the connection after the broker has received the request, so that the response is lost.
+    pub fn cut_after() -> Self {
+        Self::new(FrameAction::CutAfter(Duration::ZERO))
+    }
+
+    /// Delays the request, and those behind it on its connection, by 1 ms to an hour.
+    pub fn hold(delay: std::time::Duration) -> Self {
+        let ms = u32::try_from(delay.as_millis()).unwrap_or(u32::MAX);
+        Self::new(FrameAction::Hold(Duration::from_ms(ms.into())))
+    }
+
+    /// Responds with `error`. The request has no effect in the broker. Needs [`api`](Self::api).
+    pub fn error(error: ErrorCode) -> Self {
+        Self::new(FrameAction::Error(error.0))
+    }
+
+    /// See [`RequestFilter::api`].
+    pub fn api(self, api: ApiKey) -> Self {
+        Self { filter: self.filter.api(api), ..self }
+    }
+
+    /// See [`RequestFilter::topic`].
+    pub fn topic(self, topic: &str) -> Self {
+        Self { filter: self.filter.topic(topic), ..self }
+    }
+
+    /// See [`RequestFilter::group`].
+    pub fn group(self, group: &str) -> Self {
+        Self { filter: self.filter.group(group), ..self }
+    }
+
+    /// See [`RequestFilter::client_id`].
+    pub fn client_id(self, client_id: &str) -> Self {
+        Self { filter: self.filter.client_id(client_id), ..self }
+    }
+
+    /// See [`RequestFilter::broker`].
+    pub fn broker(self, broker: i32) -> Self {
+        Self { filter: self.filter.broker(broker), ..self }
+    }
+
+    /// Lets this many matching requests pass first.
+    pub fn skip(self, skip: u32) -> Self {
+        Self { skip, ..self }
+    }
+
+    /// Affects this many requests, at least one.
+    pub fn times(self, times: u32) -> Self {
+        Self { times: Some(times), ..self }
+    }
+
+    /// Affects every matching request until it is cancelled.
+    pub fn until_cancelled(self) -> Self {
+        Self { times: None, ..self }
+    }
+
+    pub(crate) fn from_pairs(pairs: &BTreeMap<String, String>) -> Result<Self, String> {
+        pairs::check_keys(pairs, [KEYS, filter::KEYS].as_flattened())?;
+        let times = match pairs.get("times") {
+            Some(times) if times == UNLIMITED => None,
+            _ => pairs::number(pairs, "times").map_err(|_| invalid_times())?.or(Some(1)),
+        };
+        let skip = pairs::number(pairs, "skip")?.unwrap_or(0);
+        let fault = Self { action: read_action(pairs)?, filter: RequestFilter::read(pairs)?, skip, times };
+        fault.validate()?;
+        Ok(fault)
+    }
+
+    /// Fails if the fault could never have an effect.
+    pub(super) fn validate(&self) -> Result<(), String> {
+        self.filter.validate()?;
+        match self.action {
+            _ if self.times == Some(0) => Err(invalid_times()),
+            action if action.span().as_ms() > SPAN_MS_MAX => {
+                Err(format!("`ms` must be at most {SPAN_MS_MAX} (an hour)"))
+            }
+            FrameAction::Hold(Duration::ZERO) => Err("a `hold` fault needs `ms`, a delay of at least 1".to_owned()),
+            FrameAction::Error(code) if !ErrorCode::errors().any(|error| error.0 == code) => {
+                Err(format!("{code} is not the code of an error; use a name such as NOT_LEADER_OR_FOLLOWER"))
+            }
+            FrameAction::Error(_) if !error_response_apis().any(|api| self.filter.api == Some(api)) => {
+                let apis: Vec<&str> = error_response_apis().map(ApiKey::name).collect();
+                Err(format!("an `error` fault needs `api` to be one of {}", apis.join(", ")))
+            }
+            _ => Ok(()),
+        }
+    }
+}
+
+fn invalid_times() -> String {
+    format!("`times` must be a whole number from 1 to {}, or {UNLIMITED}", i32::MAX)
+}
+
+fn read_action(pairs: &Pairs) -> Result<FrameAction, String> {
+    let with_kinds = |problem: &str| format!("{problem}; the kinds are {}", KINDS.join(", "));
+    let kind = pairs.get("kind").ok_or_else(|| with_kinds("a fault needs a `kind`"))?;
+    let verb = Verb::named(kind).filter(|verb| KINDS.contains(&verb.name()));
+    let verb = verb.ok_or_else(|| with_kinds(&pairs::unknown("kind of fault", kind, &KINDS)))?;
+    let ms = pairs::number(pairs, "ms")?;
+    match (verb.on_frame(Duration::from_ms(ms.unwrap_or(0).into())), pairs.get("error")) {
+        (Some(action), None) => Ok(action),
+        (Some(_), Some(_)) => Err(format!("a `{kind}` fault takes no `error`; use the kind `error`")),
+        (None, _) if ms.is_some() => Err("an `error` fault takes no `ms`; use the kind `hold` for a delay".to_owned()),
+        (None, Some(error)) => error_code(error).map(FrameAction::Error),
+        (None, None) => Err("an `error` fault needs `error`, a name such as NOT_LEADER_OR_FOLLOWER".to_owned()),
+    }
+}
+
+/// Reads a name or a number.
+fn error_code(text: &str) -> Result<i16, String> {
+    ErrorCode::errors().find(|error| error.name() == text).map(|error| error.0).or(text.parse().ok()).ok_or_else(|| {
+        let names: Vec<&str> = ErrorCode::errors().map(ErrorCode::name).collect();
+        format!("{}; use Kafka's name or code, such as REQUEST_TIMED_OUT or 7", pairs::unknown("error", text, &names))
+    })
+}
+
+impl FromStr for RequestFault {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        let text = text.trim();
+        let starts_with_kind = !text.is_empty() && !pairs::first_word(text).contains('=');
+        let key = if starts_with_kind { "kind=" } else { "" };
+        Self::from_pairs(&pairs::parse(&format!("{key}{text}"))?)
+    }
+}
+
+impl fmt::Display for RequestFault {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let RequestFilter { api, topic, group, client_id, broker } = self.filter.clone();
+        let unless = |default: u64, number: u64| (number != default).then(|| number.to_string());
+        let parameter = match self.action {
+            FrameAction::Error(code) => ("error", Some(ErrorCode(code).name().to_owned())),
+            action => ("ms", unless(0, action.span().as_ms())),
+        };
+        let values = [
+            ("api", api.map(|api| api.name().to_owned())),
+            parameter,
+            ("topic", topic),
+            ("group", group),
+            ("clientId", client_id),
+            ("broker", broker.map(|broker| broker.to_string())),
+            ("skip", unless(0, self.skip.into())),
+            ("times", self.times.map_or(Some(UNLIMITED.to_owned()), |times| unless(1, times.into()))),
+        ];
+        f.write_str(self.action.name())?;
+        for (key, value) in &values {
+            if let Some(value) = value {
+                write!(f, " {key}={}", pairs::quote(value))?;
+            }
+        }
+        Ok(())
+    }
+}

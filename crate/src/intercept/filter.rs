@@ -1,0 +1,122 @@
+//! Selects requests, for a fault or from the log.
+
+use std::collections::BTreeMap;
+use std::str::FromStr;
+
+use super::log::Entry;
+use super::pairs::{self, Pairs};
+use super::resources::{ResourceType, Resources};
+use crate::spelling::excerpt;
+use crate::wire::ApiKey;
+use crate::wire::api::{self, ListenerKind};
+
+pub(super) const KEYS: [&str; 5] = ["api", "topic", "group", "clientId", "broker"];
+
+/// Conditions that a request must all meet. The default matches every request.
+///
+/// It parses from text such as `api=Produce topic=orders`.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[must_use]
+pub struct RequestFilter {
+    pub(super) api: Option<ApiKey>,
+    pub(super) topic: Option<String>,
+    pub(super) group: Option<String>,
+    pub(super) client_id: Option<String>,
+    pub(super) broker: Option<i32>,
+}
+
+impl RequestFilter {
+    /// Only requests of this API.
+    pub fn api(self, api: ApiKey) -> Self {
+        Self { api: Some(api), ..self }
+    }
+
+    /// Only requests that refer to this topic: by name, by id or through their fetch session.
+    pub fn topic(self, topic: &str) -> Self {
+        Self { topic: Some(topic.to_owned()), ..self }
+    }
+
+    /// Only requests that contain this group id. A Fetch request has none.
+    pub fn group(self, group: &str) -> Self {
+        Self { group: Some(group.to_owned()), ..self }
+    }
+
+    /// Only requests with this `client.id`.
+    pub fn client_id(self, client_id: &str) -> Self {
+        Self { client_id: Some(client_id.to_owned()), ..self }
+    }
+
+    /// Only requests to the broker with this node id.
+    pub fn broker(self, broker: i32) -> Self {
+        Self { broker: Some(broker), ..self }
+    }
+
+    pub(crate) fn from_pairs(pairs: &BTreeMap<String, String>) -> Result<Self, String> {
+        pairs::check_keys(pairs, &KEYS)?;
+        let filter = Self::read(pairs)?;
+        filter.validate()?;
+        Ok(filter)
+    }
+
+    /// Ignores other keys than its own.
+    pub(super) fn read(pairs: &Pairs) -> Result<Self, String> {
+        Ok(Self {
+            api: pairs.get("api").map(|name| api_named(name)).transpose()?,
+            topic: pairs.get("topic").cloned(),
+            group: pairs.get("group").cloned(),
+            client_id: pairs.get("clientId").cloned(),
+            broker: pairs::number(pairs, "broker")?.map(u32::cast_signed),
+        })
+    }
+
+    /// Fails if no valid request can match.
+    pub(crate) fn validate(&self) -> Result<(), String> {
+        let is_legal = |byte: u8| byte.is_ascii_alphanumeric() || b"._-".contains(&byte);
+        if let Some(topic) = self.topic.as_ref().filter(|topic| topic.is_empty() || !topic.bytes().all(is_legal)) {
+            let topic = excerpt(topic);
+            return Err(format!("`topic` must be one name of ASCII letters, digits, `.`, `_` and `-`, not `{topic}`"));
+        }
+        let Some(api) = self.api else { return Ok(()) };
+        let name = api.name();
+        if api.api().and_then(|api| api.served(ListenerKind::Broker)).is_none() {
+            return Err(format!("brokers do not serve {name} requests, so none can match"));
+        }
+        for (key, value, resource) in
+            [("topic", &self.topic, ResourceType::Topic), ("group", &self.group, ResourceType::Group)]
+        {
+            if value.is_some() && !resource.occurs_in(api) {
+                return Err(format!(
+                    "{name} requests have no {key}, so none can match; use `clientId` instead of `{key}`"
+                ));
+            }
+        }
+        Ok(())
+    }
+
+    /// Checks the conditions that need no decoding.
+    pub(super) fn matches_header(&self, entry: &Entry) -> bool {
+        self.api.is_none_or(|api| api == entry.request.api_key())
+            && self.broker.is_none_or(|broker| broker == entry.broker)
+            && self.client_id.as_ref().is_none_or(|client_id| client_id == entry.request.client_id())
+    }
+
+    pub(super) fn matches_resources(&self, resources: &Resources) -> bool {
+        self.topic.as_ref().is_none_or(|topic| resources.topics.contains(topic))
+            && self.group.as_ref().is_none_or(|group| resources.groups.contains(group))
+    }
+}
+
+impl FromStr for RequestFilter {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        Self::from_pairs(&pairs::parse(text)?)
+    }
+}
+
+fn api_named(name: &str) -> Result<ApiKey, String> {
+    api::all().iter().find(|api| api.name == name).map(|api| api.key).ok_or_else(|| {
+        let names: Vec<&str> = api::all().iter().map(|api| api.name).collect();
+        format!("{}; use Kafka's name, such as Produce or OffsetCommit", pairs::unknown("API", name, &names))
+    })
+}

@@ -1,0 +1,116 @@
+//! The newest completed requests, as frames. Each class of request has its own limits, so none evicts another.
+
+use std::collections::VecDeque;
+
+use bytes::Bytes;
+
+use super::RequestOutcome;
+use super::fetch_sessions::SessionPartitions;
+use crate::sim::Verb;
+use crate::wire::messages::consumer_group_heartbeat::ConsumerGroupHeartbeatResponse;
+use crate::wire::messages::fetch::{FetchResponse, PartitionData};
+use crate::wire::messages::heartbeat::HeartbeatResponse;
+use crate::wire::{ApiKey, Message, RequestFrame, decode_response};
+
+/// The limits of each class. The log is always on, so they are small beside the memory of a cluster.
+const ENTRIES_MAX: usize = 10_000;
+const BYTES_MAX: usize = 8 << 20;
+/// Copying a larger frame would cost throughput.
+const COPIED_BYTES_MAX: usize = 4 << 10;
+
+/// Copies a small frame, which could otherwise keep a whole read buffer allocated.
+pub(super) fn unshared(frame: &Bytes) -> Bytes {
+    if frame.len() <= COPIED_BYTES_MAX { Bytes::copy_from_slice(frame) } else { frame.clone() }
+}
+
+pub(super) struct Entry {
+    /// The position among all requests.
+    pub ordinal: u64,
+    pub time_ms: i64,
+    pub broker: i32,
+    pub request: RequestFrame,
+    pub session_partitions: Option<SessionPartitions>,
+    pub fault: Option<Verb>,
+    pub outcome: RequestOutcome,
+    pub response: Option<Bytes>,
+}
+
+impl Entry {
+    pub fn new(ordinal: u64, time_ms: i64, broker: i32, request: RequestFrame) -> Entry {
+        let outcome = RequestOutcome::Pending;
+        Entry { ordinal, time_ms, broker, request, session_partitions: None, fault: None, outcome, response: None }
+    }
+
+    pub fn read_response<M: Message>(&self) -> Option<M> {
+        decode_response(self.response.as_ref()?, self.request.version()).ok().map(|(_, body)| body)
+    }
+
+    fn size_in_bytes(&self) -> usize {
+        self.request.bytes().len() + self.response.as_ref().map_or(0, Bytes::len)
+    }
+
+    /// Whether it is a fetch or a heartbeat whose response has no records, assignment or error.
+    fn is_idle(&self) -> bool {
+        let is_empty = |partition: &PartitionData| {
+            partition.error_code == 0 && partition.records.as_ref().is_none_or(|records| records.size_in_bytes() == 0)
+        };
+        match self.request.api_key() {
+            ApiKey::FETCH => self.read_response().is_some_and(|response: FetchResponse| {
+                response.error_code == 0 && response.responses.iter().all(|topic| topic.partitions.iter().all(is_empty))
+            }),
+            ApiKey::HEARTBEAT => matches!(self.read_response(), Some(HeartbeatResponse { error_code: 0, .. })),
+            ApiKey::CONSUMER_GROUP_HEARTBEAT => {
+                matches!(
+                    self.read_response(),
+                    Some(ConsumerGroupHeartbeatResponse { error_code: 0, assignment: None, .. })
+                )
+            }
+            _ => false,
+        }
+    }
+}
+
+#[derive(Default)]
+struct Queue {
+    entries: VecDeque<Entry>,
+    bytes: usize,
+}
+
+impl Queue {
+    /// The newest entry is kept whatever its size.
+    fn push(&mut self, entry: Entry) {
+        self.bytes += entry.size_in_bytes();
+        while (self.entries.len() >= ENTRIES_MAX || self.bytes > BYTES_MAX)
+            && let Some(oldest) = self.entries.pop_front()
+        {
+            self.bytes -= oldest.size_in_bytes();
+        }
+        self.entries.push_back(entry);
+    }
+}
+
+#[derive(Default)]
+pub(super) struct RequestLog {
+    idle: Queue,
+    produce: Queue,
+    fetch: Queue,
+    other: Queue,
+}
+
+impl RequestLog {
+    pub fn push(&mut self, entry: Entry, outcome: RequestOutcome) {
+        let queue = match entry.request.api_key() {
+            _ if entry.fault.is_some() => &mut self.other,
+            _ if entry.is_idle() => &mut self.idle,
+            ApiKey::PRODUCE => &mut self.produce,
+            ApiKey::FETCH => &mut self.fetch,
+            _ => &mut self.other,
+        };
+        queue.push(Entry { outcome, ..entry });
+    }
+
+    /// In no particular order.
+    pub fn entries(&self) -> impl Iterator<Item = &Entry> {
+        [&self.idle, &self.produce, &self.fetch, &self.other].into_iter().flat_map(|queue| &queue.entries)
+    }
+}

@@ -1,0 +1,176 @@
+//! Request faults and the request log, for real clients. docs/request-faults.md is the reference.
+//!
+//! In: the frames of the clients' connections, without their size prefix. Out: the action that the host must apply to
+//! a request, and the logged requests. The embedded cluster and the native proxy are the hosts.
+
+mod fault;
+mod fetch_sessions;
+mod filter;
+mod log;
+mod logged_request;
+mod pairs;
+mod resources;
+
+use std::cell::LazyCell;
+use std::collections::{BTreeMap, VecDeque};
+
+use bytes::Bytes;
+
+use crate::sim::FrameAction;
+use crate::wire::{RequestFrame, Uuid};
+
+use self::fetch_sessions::FetchSessions;
+use self::log::{Entry, RequestLog, unshared};
+use self::resources::Resources;
+
+pub use self::fault::RequestFault;
+pub use self::filter::RequestFilter;
+pub use self::logged_request::{LoggedRequest, RequestOutcome};
+
+/// Looks up the name of a topic by its id.
+pub(crate) type TopicNames<'a> = &'a dyn Fn(Uuid) -> Option<String>;
+
+/// An injected [`RequestFault`].
+#[derive(Debug, Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[non_exhaustive]
+pub struct FaultStatus {
+    /// Counted from 1.
+    pub id: u32,
+    /// The fault in its text form.
+    pub text: String,
+    /// The number of requests that it has affected.
+    pub hits: u32,
+    /// False once it is cancelled or used up.
+    pub active: bool,
+}
+
+struct InjectedFault {
+    fault: RequestFault,
+    skipped: u32,
+    status: FaultStatus,
+}
+
+#[derive(Default)]
+struct Connection {
+    /// Requests without a response yet, oldest first.
+    pending: VecDeque<Entry>,
+    /// A fault is closing the connection, so later requests do not reach the broker.
+    is_cut: bool,
+}
+
+#[derive(Default)]
+pub(crate) struct Interceptor {
+    faults: Vec<InjectedFault>,
+    connections: BTreeMap<u64, Connection>,
+    fetch_sessions: FetchSessions,
+    log: RequestLog,
+    request_count: u64,
+}
+
+impl Interceptor {
+    /// Returns the fault's id. Fails if no request to one of `brokers` could match it.
+    pub fn inject(&mut self, fault: RequestFault, brokers: &[i32]) -> Result<u32, String> {
+        fault.validate()?;
+        if let Some(broker) = fault.filter.broker.filter(|broker| !brokers.contains(broker)) {
+            let brokers: Vec<String> = brokers.iter().map(i32::to_string).collect();
+            return Err(format!("there is no broker {broker}; the brokers are {}", brokers.join(", ")));
+        }
+        let id = self.faults.len() as u32 + 1;
+        let status = FaultStatus { id, text: fault.to_string(), hits: 0, active: true };
+        self.faults.push(InjectedFault { fault, skipped: 0, status });
+        Ok(id)
+    }
+
+    /// Does nothing to a fault that is no longer active.
+    pub fn cancel(&mut self, id: u32) -> Result<(), String> {
+        let found = self.faults.iter_mut().find(|injected| injected.status.id == id);
+        found.ok_or_else(|| format!("there is no fault {id}"))?.status.active = false;
+        Ok(())
+    }
+
+    pub fn faults(&self) -> Vec<FaultStatus> {
+        self.faults.iter().map(|injected| injected.status.clone()).collect()
+    }
+
+    /// Logs a request, and returns the action to apply to it. Ignores a frame without a valid header.
+    pub fn on_request(
+        &mut self,
+        conn: u64,
+        broker: i32,
+        time_ms: i64,
+        frame: &Bytes,
+        topic_names: TopicNames<'_>,
+    ) -> Option<FrameAction> {
+        let request = RequestFrame::new(unshared(frame)).ok()?;
+        let expects_response = request.expects_response();
+        self.request_count += 1;
+        let mut entry = Entry::new(self.request_count, time_ms, broker, request);
+        let connection = self.connections.entry(conn).or_default();
+        entry.session_partitions = self.fetch_sessions.on_request(&entry);
+        let action = if connection.is_cut { None } else { apply_faults(&mut self.faults, &entry, topic_names) };
+        entry.fault = action.map(FrameAction::verb);
+        let is_dropped = match action {
+            Some(FrameAction::CutBefore(_)) => true,
+            Some(FrameAction::Error(_)) => !expects_response,
+            _ => connection.is_cut,
+        };
+        connection.is_cut = is_dropped || matches!(action, Some(FrameAction::CutAfter(_)));
+        if is_dropped {
+            self.log.push(entry, RequestOutcome::Disconnected);
+        } else if expects_response {
+            connection.pending.push_back(entry);
+        } else {
+            self.log.push(entry, RequestOutcome::NoResponse);
+        }
+        action
+    }
+
+    /// Logs a response that reaches the client.
+    pub fn on_response(&mut self, conn: u64, frame: &Bytes) {
+        let Some(Connection { pending, .. }) = self.connections.get_mut(&conn) else { return };
+        let index = pending.iter().position(|entry| frame.starts_with(&entry.request.correlation_id().to_be_bytes()));
+        let Some(mut entry) = index.and_then(|index| pending.remove(index)) else { return };
+        entry.response = Some(unshared(frame));
+        self.fetch_sessions.on_response(&entry);
+        self.log.push(entry, RequestOutcome::Responded);
+    }
+
+    pub fn on_close(&mut self, conn: u64) {
+        for entry in self.connections.remove(&conn).unwrap_or_default().pending {
+            self.log.push(entry, RequestOutcome::Disconnected);
+        }
+    }
+
+    /// The matching requests, oldest first.
+    pub fn requests(&self, filter: &RequestFilter, topic_names: TopicNames<'_>) -> Vec<LoggedRequest> {
+        let pending = self.connections.values().flat_map(|connection| &connection.pending);
+        let mut entries: Vec<&Entry> =
+            self.log.entries().chain(pending).filter(|entry| filter.matches_header(entry)).collect();
+        entries.sort_unstable_by_key(|entry| entry.ordinal);
+        let decode = |entry| {
+            let resources = Resources::of(entry, topic_names);
+            filter.matches_resources(&resources).then(|| LoggedRequest::of(entry, resources))
+        };
+        entries.into_iter().filter_map(decode).collect()
+    }
+}
+
+/// Every matching fault counts the request towards its `skip`. Of those that are due, only the oldest affects it.
+fn apply_faults(faults: &mut [InjectedFault], entry: &Entry, topic_names: TopicNames<'_>) -> Option<FrameAction> {
+    let resources = LazyCell::new(|| Resources::of(entry, topic_names));
+    let mut action = None;
+    for InjectedFault { fault, skipped, status } in faults {
+        if !(status.active && fault.filter.matches_header(entry) && fault.filter.matches_resources(&resources)) {
+            continue;
+        }
+        if *skipped < fault.skip {
+            *skipped += 1;
+        } else if action.is_none() {
+            action = Some(fault.action);
+            status.hits = status.hits.saturating_add(1);
+            status.active = fault.times != Some(status.hits);
+        }
+    }
+    action
+}

@@ -1,0 +1,94 @@
+//! The topics and groups that a request refers to. They are found by field name, so no API needs code of its own.
+
+use std::collections::BTreeSet;
+
+use super::TopicNames;
+use super::log::Entry;
+use crate::wire::schema::{Kind, Type};
+use crate::wire::tree::{self, Label, Leaf};
+use crate::wire::{ApiKey, Uuid, messages};
+
+/// Values of `ConfigResource.Type`.
+const TOPIC_CONFIG: i64 = 2;
+const GROUP_CONFIG: i64 = 32;
+/// FindCoordinator's `key_type` for a group.
+const GROUP_KEY: i64 = 0;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum ResourceType {
+    Topic,
+    Group,
+}
+
+impl ResourceType {
+    /// What `field` identifies. `parent` is the field that contains it, and is empty at the top level. `config_type` is
+    /// the `resource_type` before it.
+    fn of(parent: &str, field: &str, config_type: i64) -> Option<ResourceType> {
+        match (parent, field, config_type) {
+            ("forgotten_topics_data", ..) => None,
+            (_, "topic" | "topic_id" | "topic_names" | "subscribed_topic_names", _)
+            | ("topics" | "topic_data" | "v3_and_below_topics", "name", _)
+            | ("resources", "resource_name", TOPIC_CONFIG) => Some(ResourceType::Topic),
+            (_, "group_id" | "group_ids" | "groups" | "groups_names", _)
+            | ("", "key" | "coordinator_keys", _)
+            | ("resources", "resource_name", GROUP_CONFIG) => Some(ResourceType::Group),
+            _ => None,
+        }
+    }
+
+    /// Whether a request of `api` can refer to such a resource.
+    pub fn occurs_in(self, api: ApiKey) -> bool {
+        messages::schema(Kind::Request(api.0))
+            .is_some_and(|schema| self.occurs_in_field("", "", &Type::Struct(schema.root)))
+    }
+
+    fn occurs_in_field(self, parent: &str, field: &str, ty: &Type) -> bool {
+        match ty {
+            Type::Array(item) => self.occurs_in_field(parent, field, item),
+            Type::Struct(table) => table.fields.iter().any(|child| self.occurs_in_field(field, child.name, &child.ty)),
+            _ => [TOPIC_CONFIG, GROUP_CONFIG].iter().any(|config| Self::of(parent, field, *config) == Some(self)),
+        }
+    }
+}
+
+#[derive(Default)]
+pub(super) struct Resources {
+    /// A topic id that has no name is listed as text.
+    pub topics: BTreeSet<String>,
+    pub groups: BTreeSet<String>,
+}
+
+impl Resources {
+    pub fn of(entry: &Entry, topic_names: TopicNames<'_>) -> Resources {
+        let name_of = |id: Uuid| topic_names(id).unwrap_or_else(|| id.to_string());
+        let mut resources = Resources::default();
+        // The enclosing fields, with their depths.
+        let mut path: Vec<(u8, &str)> = Vec::new();
+        let (mut config_type, mut key_type) = (0, GROUP_KEY);
+        for node in tree::request(entry.request.bytes()).0.nodes {
+            path.retain(|(depth, _)| *depth < node.depth);
+            if let Label::Field(name) = node.label {
+                path.push((node.depth, name));
+            }
+            let name_above = |levels| path.iter().nth_back(levels).map_or("", |(_, name)| *name);
+            let (parent, field) = (name_above(1), name_above(0));
+            match (node.value, ResourceType::of(parent, field, config_type)) {
+                (Leaf::Int(value), _) if field == "resource_type" => config_type = value,
+                (Leaf::Int(value), _) if field == "key_type" => key_type = value,
+                (Leaf::Text(name), Some(ResourceType::Group)) => _ = resources.groups.insert(name),
+                (Leaf::Text(name), Some(ResourceType::Topic)) if !name.is_empty() => _ = resources.topics.insert(name),
+                (Leaf::Uuid(id), Some(ResourceType::Topic)) if !id.is_zero() => {
+                    _ = resources.topics.insert(name_of(id))
+                }
+                _ => {}
+            }
+        }
+        if key_type != GROUP_KEY {
+            resources.groups.clear();
+        }
+        for (id, name) in entry.session_partitions.iter().flat_map(|partitions| partitions.keys()) {
+            resources.topics.insert(if id.is_zero() { name.clone() } else { name_of(*id) });
+        }
+        resources
+    }
+}
