@@ -53,6 +53,8 @@ pub mod disk;
 #[doc(hidden)]
 pub mod embedded;
 pub mod experiment;
+#[doc(hidden)]
+pub mod findings;
 mod intercept;
 #[doc(hidden)]
 pub mod log;

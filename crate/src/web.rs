@@ -10,6 +10,7 @@ mod commands;
 mod files;
 mod panic;
 mod reader;
+mod recording;
 
 use js_sys::Float64Array;
 use serde::{Deserialize, Serialize};

@@ -1,8 +1,8 @@
-//! A trace that keeps only where records were appended, and which brokers had no memory for them.
+//! Where records were appended, and which brokers had no memory for them.
 
 use crate::node::{EffectKind, Note, TopicPartition};
 use crate::ordered::BTreeSet;
-use crate::sim::{Event, EventKind, ProcessId, Trace};
+use crate::sim::{Event, EventKind, ProcessId};
 use crate::wire::ErrorCode;
 
 #[derive(Default)]
@@ -11,8 +11,8 @@ pub(super) struct Appends {
     pub rejected_by: BTreeSet<ProcessId>,
 }
 
-impl Trace for Appends {
-    fn event(&mut self, event: Event) {
+impl Appends {
+    pub fn observe(&mut self, event: Event) {
         let EventKind::Handled { process, effects, .. } = event.what else { return };
         for effect in effects {
             match effect.kind {

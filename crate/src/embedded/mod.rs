@@ -1,29 +1,33 @@
-//! A cluster that a program embeds and drives: the engine behind the npm package's `createCluster`.
+//! A cluster that a program embeds and drives: the engine behind `createCluster` and `steplog lab --listen`.
 //!
-//! Owns a simulated world with one controller, the brokers, any number of clients, and a gateway to the host's sockets.
-//! In: calls of the clients, faults, bytes from sockets, and time. Out: [`Event`]s. It keeps no trace.
+//! Owns a lab with one controller and the brokers. In: calls of its own clients, faults, bytes from the host's sockets,
+//! and time. Out: [`Event`]s. It keeps no trace, but can record its inputs for a replay.
 
 mod appends;
-mod gateway;
-mod process;
+mod recorder;
 mod setup;
+mod sockets;
 
 use std::ops::Range;
 
 use crate::disk::{Disk, MemoryDisk};
-use crate::experiment::{BadConfig, Client, ClientKind, Experiment, Member, NodeCommand};
+use crate::experiment::host::{EntryKind, HostInput};
+use crate::experiment::{BadConfig, Client, ClientKind, Control, Lab, Member, NodeCommand};
+use crate::intercept::{Interceptor, RequestFault};
 use crate::metadata::MetadataImage;
-use crate::node::{Address, CallId, Command, Duration, Instant, Reply, TopicPartition};
+use crate::node::{Address, CallId, CloseReason, Command, Duration, Instant, Reply, TopicPartition};
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::server::Server;
-use crate::sim::{Change, Fault, NoTrace, ProcessId, ProcessSpec, ProcessState, Stepped, Trace, World};
+use crate::sim::{self, Change, Fault, NoTrace, ProcessId, ProcessState, Stepped, Trace};
 
 use self::appends::Appends;
-use self::gateway::Gateway;
-use self::process::Process;
+use self::recorder::Recorder;
+use self::sockets::Socket;
 
-pub use self::gateway::{SocketEvent, SocketId, SocketInput};
+pub(crate) use self::recorder::{Status, VERSION};
 pub use self::setup::Setup;
+pub use self::sockets::SocketInput;
+pub use crate::experiment::host::{SocketEvent, SocketId};
 
 /// A process has the number of its node id. The controller's is 0, and the brokers follow.
 const CONTROLLER: ProcessId = ProcessId(0);
@@ -45,6 +49,17 @@ pub enum Event {
         age_ms: i64,
         retention_ms: i64,
     },
+    /// The recording has reached a limit.
+    RecordingStopped(String),
+}
+
+/// What the page of `steplog lab --listen` can request.
+#[derive(serde::Deserialize)]
+#[serde(rename_all = "camelCase")]
+enum PageAction {
+    Control(Control),
+    Inject(BTreeMap<String, String>),
+    Cancel(u32),
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize)]
@@ -70,54 +85,81 @@ pub struct BrokerStatus {
 }
 
 pub struct Cluster {
-    world: World<Process>,
-    /// Describes the nodes. It has no clients, programs or faults.
-    experiment: Experiment,
-    gateway: ProcessId,
+    /// Changed only by [`Cluster::input_at`] and by running events, so that a replay can repeat every change.
+    lab: Lab,
     /// The host's clock, which may be ahead of the last event.
     clock: Instant,
+    /// For the next [`Cluster::run`] to return.
+    events: Vec<Event>,
     /// Processes of removed clients, for reuse: a world cannot drop a process.
     spare_clients: Vec<ProcessId>,
-    isolated: BTreeSet<ProcessId>,
     powered_off: BTreeSet<ProcessId>,
-    /// Where the host accepts connections for each broker.
-    advertised: BTreeMap<i32, Address>,
+    is_listening: bool,
+    sockets: BTreeMap<SocketId, Socket>,
+    /// Each with the `client.id` that it observes.
+    gateways: Vec<(Option<String>, ProcessId)>,
+    interceptor: Interceptor,
+    recorder: Option<Recorder>,
 }
 
 impl Cluster {
     /// A cluster whose brokers are starting.
     pub fn new(setup: &Setup) -> Result<Cluster, BadConfig> {
-        let experiment = setup.experiment()?;
-        let mut world = World::new(setup.world());
-        for node in &experiment.cluster.nodes {
-            let spec = ProcessSpec { flush_delay: setup::FLUSH_DELAY, ..ProcessSpec::named(&node.host()) };
-            world.add(spec, Process::Member(Member::server(&experiment, node)?));
-        }
-        let addresses = experiment.brokers().map(|node| (node.id, setup::external_address(node)));
-        let gateway = world.add(ProcessSpec::named("gateway"), Process::Gateway(Gateway::new(addresses.collect())));
-        for process in world.process_ids() {
-            world.fault(Instant::ZERO, Fault::Start { process, boot: Duration::ZERO }, None);
-        }
+        let mut lab = setup.lab()?.hosted(None);
         // Each step spawns one process.
-        for _ in world.process_ids() {
-            world.step(&mut NoTrace);
+        for _ in lab.world().process_ids() {
+            lab.step_until(Instant::ZERO, &mut NoTrace);
         }
         Ok(Cluster {
-            world,
-            experiment,
-            gateway,
+            lab,
             clock: Instant::ZERO,
+            events: Vec::new(),
             spare_clients: Vec::new(),
-            isolated: BTreeSet::new(),
             powered_off: BTreeSet::new(),
-            advertised: BTreeMap::new(),
+            is_listening: false,
+            sockets: BTreeMap::new(),
+            gateways: Vec::new(),
+            interceptor: Interceptor::default(),
+            recorder: (setup.record || setup.live).then(|| Recorder::new(setup)),
         })
+    }
+
+    pub fn lab(&self) -> &Lab {
+        &self.lab
+    }
+
+    fn input(&mut self, input: HostInput) {
+        self.input_at(self.now(), input);
+    }
+
+    fn input_at(&mut self, at: Instant, input: HostInput) {
+        self.record(at, || EntryKind::Input(input.clone()));
+        self.lab.apply_input(at, input);
+    }
+
+    fn next_process(&self) -> ProcessId {
+        ProcessId(self.lab.world().process_ids().count() as u32)
+    }
+
+    /// Takes an action of the page: `{"control": …}`, `{"inject": {KEY: VALUE}}` or `{"cancel": ID}`.
+    pub fn act(&mut self, json: &str) -> Result<(), String> {
+        match serde_json::from_str(json).map_err(|error| format!("invalid action: {error}"))? {
+            PageAction::Control(control) => self.control(&control),
+            PageAction::Inject(pairs) => self.inject(RequestFault::from_pairs(&pairs)?).map(drop),
+            PageAction::Cancel(id) => self.cancel_fault(id),
+        }
+    }
+
+    fn control(&mut self, control: &Control) -> Result<(), String> {
+        self.lab.check_control(control).map_err(|error| error.message)?;
+        self.input(HostInput::Control(serde_json::to_string(control).map_err(|error| error.to_string())?));
+        Ok(())
     }
 
     // --- time ---
 
     pub fn now(&self) -> Instant {
-        self.clock.max(self.world.now())
+        self.clock.max(self.lab.world().now())
     }
 
     /// Makes later inputs take effect no earlier than `now`. The events before it still have to be run.
@@ -127,39 +169,42 @@ impl Cluster {
 
     /// Makes the wall clock jump, as if the cluster had been created at this time. Timers are not affected.
     pub fn set_start_time(&mut self, epoch_ms: i64) {
-        self.world.set_epoch_ms(epoch_ms);
+        self.input(HostInput::StartTime(epoch_ms));
     }
 
     pub fn next_event_at(&self) -> Option<Instant> {
-        self.world.next_at()
+        self.lab.world().next_at()
     }
 
     pub fn wake_after(&mut self, delay: Duration, call: CallId) {
-        self.world.wake(self.now() + delay, call.0, None);
+        self.input_at(self.now() + delay, HostInput::Wake(call));
     }
 
     /// Runs at most `steps_max` events up to `limit`. Stops at the first reply, so that the caller can continue at that
     /// instant.
     pub fn run(&mut self, limit: Instant, steps_max: u32) -> Vec<Event> {
-        for (_, process) in self.broker_processes() {
-            if let Some(server) = self.server_mut(process) {
-                server.apply_memory_limit();
-            }
-        }
-        let mut events = Vec::new();
-        let mut appends = Appends::default();
-        // Only the host's clients need warnings, and a trace slows the world down.
-        let trace: &mut dyn Trace = if self.advertised.is_empty() { &mut NoTrace } else { &mut appends };
+        let (mut appends, mut last) = (Appends::default(), Vec::<sim::Event>::new());
+        // Only real clients need warnings and findings, and a trace slows the world down.
+        let needs_trace = self.is_listening || self.is_recording();
         for _ in 0..steps_max {
-            let Some(stepped) = self.world.step_until(limit, trace) else { break };
-            self.follow(stepped, &mut events);
-            if matches!(events.last(), Some(Event::Reply(..))) {
+            let trace: &mut dyn Trace = if needs_trace { &mut last } else { &mut NoTrace };
+            let Some(stepped) = self.lab.next_event(limit, trace) else { break };
+            if let Some(event) = last.pop() {
+                if let Some(recorder) = self.recorder.as_mut().filter(|recorder| recorder.is_active()) {
+                    recorder.findings.observe(&event, &self.lab);
+                }
+                if self.is_listening {
+                    appends.observe(event);
+                }
+            }
+            self.follow(stepped);
+            if matches!(self.events.last(), Some(Event::Reply(..))) {
                 break;
             }
         }
-        if let Some(Process::Gateway(gateway)) = self.world.machine_mut(self.gateway) {
-            events.extend(gateway.take_events().map(|(socket, event)| Event::Socket(socket, event)));
-        }
+        self.collect_socket_events();
+        self.update_recording();
+        let mut events = std::mem::take(&mut self.events);
         let reasons =
             appends.rejected_by.iter().filter_map(|broker| self.server(*broker)?.disk().reason_to_reject_records());
         events.extend(reasons.map(Event::MemoryFull));
@@ -171,124 +216,108 @@ impl Cluster {
     fn old_records(&self, broker: ProcessId, TopicPartition { topic, partition }: TopicPartition) -> Option<Event> {
         let log = &self.server(broker)?.led_partition(&topic, partition)?.log;
         let retention_ms = log.cleanup_config().retention_ms.filter(|_| log.cleanup_config().delete)?;
-        let age_ms = self.world.clock(broker).wall_ms.saturating_sub(log.newest_timestamp()?);
+        let age_ms = self.lab.world().clock(broker).wall_ms.saturating_sub(log.newest_timestamp()?);
         (age_ms > retention_ms / 2).then_some(Event::OldRecords { topic, age_ms, retention_ms })
     }
 
-    fn follow(&mut self, Stepped { replies, change, .. }: Stepped, events: &mut Vec<Event>) {
+    fn follow(&mut self, Stepped { replies, change, .. }: Stepped) {
         match change {
-            Some(Change::Woke(call)) => events.push(Event::Reply(CallId(call), Reply::Done)),
-            Some(Change::Fault(Fault::Kill(process))) if process > self.gateway => self.spare_clients.push(process),
-            Some(Change::Fault(fault)) if fault.process().is_some_and(|process| process < self.gateway) => {
+            Some(Change::Woke(token)) => {
+                self.events.extend(self.lab.woken_call(token).map(|call| Event::Reply(call, Reply::Done)));
+            }
+            Some(Change::Fault(Fault::Kill(process))) if self.lab.host_client(process).is_some() => {
+                self.spare_clients.push(process);
+            }
+            Some(Change::Fault(fault)) if fault.process().is_some_and(|process| self.server(process).is_some()) => {
                 match fault {
                     Fault::PowerCut { process, .. } => _ = self.powered_off.insert(process),
                     Fault::Start { process, .. } => _ = self.powered_off.remove(&process),
                     _ => {}
                 }
-                events.push(Event::BrokersChanged);
+                self.brokers_changed();
             }
-            Some(Change::Serving(process)) => {
-                self.advertise_at(process);
-                events.push(Event::BrokersChanged);
-            }
-            Some(Change::Exited { .. }) => events.push(Event::BrokersChanged),
+            Some(Change::Serving(_) | Change::Exited { .. }) => self.brokers_changed(),
             _ => {}
         }
-        let results = replies.into_iter().filter(|(_, call, reply)| *call != CallId::NONE && *reply != Reply::Returned);
-        events.extend(results.map(|(_, call, reply)| Event::Reply(call, reply)));
+        for (process, call, reply) in replies {
+            if call != CallId::NONE && reply != Reply::Returned && self.lab.host_client(process).is_some() {
+                self.events.push(Event::Reply(call, reply));
+            }
+        }
     }
 
-    fn inject(&mut self, fault: Fault) {
-        self.world.fault(self.now(), fault, None);
+    fn brokers_changed(&mut self) {
+        self.events.push(Event::BrokersChanged);
+        self.close_unused_sockets(CloseReason::Reset);
     }
 
     // --- clients ---
 
     pub fn add_client(&mut self, kind: ClientKind, config: BTreeMap<String, String>) -> Result<ProcessId, BadConfig> {
         let client = Client { name: "steplog".to_owned(), kind, config };
-        let machine = Process::Member(Member::client(&self.experiment, &client)?);
-        let process = if let Some(process) = self.spare_clients.pop() {
-            self.world.replace_machine(process, machine);
-            process
-        } else {
-            let name = format!("client-{}", self.world.process_ids().count());
-            let process = self.world.add(ProcessSpec::named(&name), machine);
-            for broker in self.isolated.clone() {
-                self.inject(Fault::CutLink { between: (broker, process), one_way: false });
-            }
-            process
-        };
-        self.inject(Fault::Start { process, boot: Duration::ZERO });
+        Member::client(self.lab.experiment(), &client)?;
+        let process = self.spare_clients.pop().unwrap_or_else(|| self.next_process());
+        self.input(HostInput::AddClient(process, client));
         Ok(process)
     }
 
     /// Kills a client. Its pending calls get no reply.
     pub fn remove_client(&mut self, client: ProcessId) {
-        self.inject(Fault::Kill(client));
+        self.input(HostInput::RemoveClient(client));
     }
 
     pub fn call(&mut self, client: ProcessId, call: CallId, command: Command) {
-        // A client that was just added starts first.
-        self.world.command(self.now() + Duration::from_us(1), client, call, command, None);
+        self.input(HostInput::Call(client, call, command));
     }
 
     // --- brokers ---
 
     fn broker_processes(&self) -> impl Iterator<Item = (i32, ProcessId)> + use<> {
-        (1..).zip((1..self.gateway.0).map(ProcessId))
+        (1..).zip((1..self.lab.servers().len() as u32).map(ProcessId))
     }
 
     pub fn brokers(&self) -> Vec<BrokerStatus> {
         let status =
-            |(id, process)| BrokerStatus { id, state: self.state(process), isolated: self.isolated.contains(&process) };
+            |(id, process)| BrokerStatus { id, state: self.state(process), isolated: self.lab.is_isolated(id) };
         self.broker_processes().map(status).collect()
     }
 
     fn state(&self, broker: ProcessId) -> BrokerState {
-        let has_served = self.world.runs(broker).last().is_some_and(|life| life.serving_at.is_some());
-        match self.world.state(broker) {
+        let has_served = self.lab.world().runs(broker).last().is_some_and(|life| life.serving_at.is_some());
+        match self.lab.world().state(broker) {
             ProcessState::Down if self.powered_off.contains(&broker) => BrokerState::PoweredOff,
             ProcessState::Down => BrokerState::Down,
             ProcessState::Stopped => BrokerState::Paused,
-            _ if self.world.is_shutting_down(broker) => BrokerState::Stopping,
+            _ if self.lab.world().is_shutting_down(broker) => BrokerState::Stopping,
             _ if has_served => BrokerState::Running,
             _ => BrokerState::Starting,
         }
     }
 
     fn is_reachable(&self, broker: ProcessId) -> bool {
-        self.state(broker) == BrokerState::Running && !self.isolated.contains(&broker)
+        self.state(broker) == BrokerState::Running && !self.lab.is_isolated(broker.0 as i32)
     }
 
     /// Fails if the command does not apply to the broker's state.
     pub fn command_broker(&mut self, broker: i32, command: NodeCommand) -> Result<(), String> {
         let found = self.broker_processes().find(|(id, _)| *id == broker);
         let (_, process) = found.ok_or_else(|| format!("there is no broker {broker}"))?;
-        let is_isolated = self.isolated.contains(&process);
+        let is_isolated = self.lab.is_isolated(broker);
         if let Some(obstacle) =
-            command.obstacle(self.world.state(process), self.world.is_shutting_down(process), is_isolated)
+            command.obstacle(self.lab.world().state(process), self.lab.world().is_shutting_down(process), is_isolated)
         {
             return Err(format!("broker {broker} {obstacle}"));
         }
         if is_isolated && matches!(command, NodeCommand::Start | NodeCommand::ShutDown) {
             return Err(format!("broker {broker} is isolated, and needs the controller to start or shut down"));
         }
-        for fault in command.faults(process, self.world.process_ids(), &mut self.isolated) {
-            self.inject(fault);
-        }
-        Ok(())
+        self.control(&Control::Node { node: broker, command })
     }
 
     // --- metadata ---
 
     fn server(&self, process: ProcessId) -> Option<&Server<MemoryDisk>> {
-        let Process::Member(member) = self.world.machine(process)? else { return None };
-        member.as_server()
-    }
-
-    fn server_mut(&mut self, process: ProcessId) -> Option<&mut Server<MemoryDisk>> {
-        let Process::Member(Member::Server(server)) = self.world.machine_mut(process)? else { return None };
-        Some(server)
+        self.lab.world().machine(process)?.as_server()
     }
 
     /// What the controller has committed.
@@ -321,27 +350,9 @@ impl Cluster {
         self.server(CONTROLLER).map_or(Duration::ZERO, |server| server.config().millis("broker.session.timeout.ms"))
     }
 
-    // --- sockets ---
-
-    /// Sets the address that the gateway's clients are given for each broker, by its id. No broker restarts.
+    /// Sets the address that real clients are given for each broker, by its id. No broker restarts.
     pub fn advertise(&mut self, addresses: BTreeMap<i32, Address>) {
-        self.advertised = addresses;
-        for (_, process) in self.broker_processes() {
-            self.advertise_at(process);
-        }
-    }
-
-    fn advertise_at(&mut self, process: ProcessId) {
-        let addresses = self.advertised.clone();
-        if let Some(server) = self.server_mut(process) {
-            server.set_forwarded_addresses(setup::EXTERNAL_LISTENER, &addresses);
-        }
-    }
-
-    pub fn socket_input(&mut self, socket: SocketId, input: SocketInput) {
-        if let Some(Process::Gateway(gateway)) = self.world.machine_mut(self.gateway) {
-            gateway.push(socket, input);
-        }
-        self.call(self.gateway, CallId::NONE, Command::Flush);
+        self.is_listening = !addresses.is_empty();
+        self.input(HostInput::Advertise(addresses));
     }
 }

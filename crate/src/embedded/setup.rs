@@ -1,21 +1,29 @@
 //! The nodes, settings and network of an embedded cluster. docs/javascript.md lists the defaults.
 
+use crate::experiment::host::gateway_address;
+use crate::experiment::reader::DEFAULT_APIS;
 use crate::experiment::{
-    BadConfig, Cluster, Experiment, FIXED_NODE_KEYS, Focus, Links, Opening, Role, ServerNode, Text, simulated_address,
+    BadConfig, Cluster, Experiment, FIXED_NODE_KEYS, Focus, Lab, Links, Opening, Role, ServerNode, Text,
+    simulated_address,
 };
-use crate::node::{Address, Duration, ListenerId};
+use crate::node::Duration;
 use crate::ordered::BTreeMap;
-use crate::sim::{LinkSpec, WorldSetup};
+use crate::sim::{LinkSpec, ProcessSpec, WorldSetup};
 
-/// A broker's second listener, which only the gateway connects to.
-pub(super) const EXTERNAL_LISTENER: ListenerId = ListenerId(1);
-const EXTERNAL_PORT: u16 = 9094;
+/// A cluster that is watched may run for hours, so it keeps only the newest records of each partition.
+const LIVE_RETENTION: [(&str, u32); 5] = [
+    ("log.retention.bytes", 8 << 20),
+    ("log.segment.bytes", 2 << 20),
+    ("log.retention.check.interval.ms", 5_000),
+    ("log.segment.delete.delay.ms", 1_000),
+    ("offsets.topic.segment.bytes", 2 << 20),
+];
 
 /// Set here, in addition to [`FIXED_NODE_KEYS`].
 const LISTENER_KEYS: [&str; 2] = ["inter.broker.listener.name", "listener.security.protocol.map"];
 
 /// Short, since a host that follows real time waits for these delays. Not zero, so that a retry loop moves the clock.
-pub(super) const FLUSH_DELAY: Duration = Duration::from_us(10);
+const FLUSH_DELAY: Duration = Duration::from_us(10);
 const LINK: LinkSpec = LinkSpec {
     delay: Duration::from_us(10),
     jitter: Duration::from_us(5),
@@ -24,7 +32,7 @@ const LINK: LinkSpec = LinkSpec {
     receive_window_bytes: 1 << 20,
 };
 
-#[derive(Debug, Clone, Default, serde::Deserialize)]
+#[derive(Debug, Clone, Default, serde::Serialize, serde::Deserialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
@@ -36,19 +44,23 @@ pub struct Setup {
     pub seed: u64,
     /// Milliseconds since the Unix epoch.
     pub start_time: i64,
-}
-
-pub(super) fn external_address(node: &ServerNode) -> Address {
-    Address { host: node.host(), port: EXTERNAL_PORT }
+    /// Keeps a journal, and looks for findings.
+    #[serde(default)]
+    pub record: bool,
+    /// For `steplog lab --listen`: implies `record`, and limits the size of each partition.
+    #[serde(default)]
+    pub live: bool,
 }
 
 impl Setup {
-    pub(super) fn world(&self) -> WorldSetup {
-        WorldSetup { seed: self.seed, epoch_ms: self.start_time, link: LINK }
+    pub(crate) fn lab(&self) -> Result<Lab, BadConfig> {
+        let world = WorldSetup { seed: self.seed, epoch_ms: self.start_time, link: LINK };
+        let server_spec = |host: &str| ProcessSpec { flush_delay: FLUSH_DELAY, ..ProcessSpec::named(host) };
+        Lab::with_world(self.experiment()?.into(), world, server_spec)
     }
 
     /// An experiment with only the nodes. The controller is a node of its own, so that any set of brokers can fail.
-    pub(super) fn experiment(&self) -> Result<Experiment, BadConfig> {
+    pub(crate) fn experiment(&self) -> Result<Experiment, BadConfig> {
         if let Some(key) = FIXED_NODE_KEYS.iter().chain(&LISTENER_KEYS).find(|key| self.config.contains_key(**key)) {
             return Err(BadConfig { of: "config".to_owned(), why: format!("the cluster sets {key} itself") });
         }
@@ -57,7 +69,7 @@ impl Setup {
         let controller = ServerNode { id: 0, roles: vec![Role::Controller], config: config.clone() };
         let brokers = (1..=self.brokers).map(|id| {
             let mut node = ServerNode { id: id.into(), roles: vec![Role::Broker], config: config.clone() };
-            let (internal, external) = (simulated_address(&node, Role::Broker), external_address(&node));
+            let (internal, external) = (simulated_address(&node, Role::Broker), gateway_address(node.id));
             node.config.insert("listeners".to_owned(), format!("PLAINTEXT://{internal},EXTERNAL://{external}"));
             node
         });
@@ -68,7 +80,7 @@ impl Setup {
             title: no_text(),
             about: no_text(),
             seed: self.seed,
-            focus: Focus::default(),
+            focus: Focus { apis: DEFAULT_APIS.map(str::to_owned).into(), ..Focus::default() },
             opening: Opening { at: Duration::ZERO, question: no_text(), asks: Vec::new() },
             cluster: Cluster { nodes, features: BTreeMap::new(), rules_off: Vec::new() },
             topics: Vec::new(),
@@ -97,7 +109,10 @@ impl Setup {
         ];
         let protocols =
             ("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,EXTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT");
-        let numbers = numbers.into_iter().map(|(key, number)| (key.to_owned(), number.to_string()));
+        let numbers = numbers
+            .into_iter()
+            .chain(LIVE_RETENTION.into_iter().filter(|_| self.live))
+            .map(|(key, number)| (key.to_owned(), number.to_string()));
         numbers.chain([(protocols.0.to_owned(), protocols.1.to_owned())]).collect()
     }
 }

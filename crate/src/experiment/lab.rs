@@ -17,6 +17,7 @@ use crate::sim::{self, Change, LinkSpec, ProcessId, ProcessSpec, Replayable, Ste
 mod checks;
 mod console;
 mod controls;
+mod hosted;
 mod limits;
 mod orders;
 mod terminal;
@@ -89,6 +90,8 @@ pub struct Lab {
     terminals: [Terminal; TERMINALS],
     /// Shared between keyframes.
     shell: Arc<Shell>,
+    /// Only for an embedded cluster and its replay.
+    hosted: Option<Box<hosted::Hosted>>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -136,10 +139,19 @@ impl Lab {
             bytes_per_second: links.bytes_per_second,
             ..LinkSpec::default()
         };
-        let mut world = World::new(WorldSetup { link, ..WorldSetup::seeded(seed) });
+        Lab::with_world(experiment, WorldSetup { link, ..WorldSetup::seeded(seed) }, ProcessSpec::named)
+    }
+
+    /// `server_spec` describes the process with a node's host name.
+    pub(crate) fn with_world(
+        experiment: Arc<Experiment>,
+        setup: WorldSetup,
+        server_spec: fn(&str) -> ProcessSpec,
+    ) -> Result<Lab, BadConfig> {
+        let mut world = World::new(setup);
         let mut servers = BTreeMap::new();
         for node in &experiment.cluster.nodes {
-            let process = world.add(ProcessSpec::named(&node.host()), Member::server(&experiment, node)?);
+            let process = world.add(server_spec(&node.host()), Member::server(&experiment, node)?);
             servers.insert(node.id, process);
             world.fault(Instant::ZERO, sim::Fault::Start { process, boot: Duration::ZERO }, None);
         }
@@ -167,7 +179,8 @@ impl Lab {
             phase: Phase::Servers(servers.len()),
             programs,
             world,
-            seed,
+            seed: setup.seed,
+            hosted: None,
             servers,
             clients,
             traps,
@@ -198,10 +211,9 @@ impl Lab {
         if let Some(failure) = self.programs.measures().failures.first() {
             return Err(WarmUpError(format!("{}: {}", failure.client, failure.what)));
         }
-        let Some(stepped) = self.world.step_until(Instant::ZERO + WARM_UP_MAX, trace) else {
+        if !self.step_until(Instant::ZERO + WARM_UP_MAX, trace) {
             return Err(WarmUpError(format!("{} after {} s", self.phase.missing(), WARM_UP_MAX.as_ms() / 1000)));
-        };
-        self.handle_step(stepped);
+        }
         Ok(true)
     }
 
@@ -295,7 +307,12 @@ impl Lab {
 
     /// Executes the next event if it is at or before `limit`, even after the programs have ended.
     pub(crate) fn step_until(&mut self, limit: Instant, trace: &mut dyn Trace) -> bool {
-        self.world.step_until(limit, trace).map(|stepped| self.handle_step(stepped)).is_some()
+        self.next_event(limit, trace).is_some()
+    }
+
+    /// As [`Lab::step_until`], with the event's results.
+    pub(crate) fn next_event(&mut self, limit: Instant, trace: &mut dyn Trace) -> Option<Stepped> {
+        self.step_world(limit, trace).inspect(|stepped| self.handle_step(stepped))
     }
 
     /// The facts at this point. They are checked only if `judged` is set.
@@ -315,16 +332,17 @@ impl Lab {
     }
 
     /// Passes an event's results to the programs, and their commands to the world.
-    fn handle_step(&mut self, stepped: Stepped) {
-        let Stepped { event, at, replies, change } = stepped;
-        self.follow_tools(event, &replies, change);
+    fn handle_step(&mut self, stepped: &Stepped) {
+        let Stepped { event, at, ref replies, change } = *stepped;
+        self.follow_tools(event, replies, change);
+        self.follow_gateways(stepped);
         let mut orders = Vec::new();
         if !replies.is_empty() && (self.controls_run > 0 || self.programs.has_endless_loop()) {
             self.programs.forget_old_records();
         }
         for (process, call, reply) in replies {
-            if let Some(client) = self.clients.iter().position(|client| *client == process) {
-                self.programs.reply(at, client, call, &reply, &mut orders);
+            if let Some(client) = self.clients.iter().position(|client| client == process) {
+                self.programs.reply(at, client, *call, reply, &mut orders);
             }
         }
         match change {
@@ -341,7 +359,7 @@ impl Lab {
                 self.programs.tick(at, &mut orders);
             }
             Some(Change::Woke(CONTROL_TOKEN)) => self.run_control(event, &mut orders),
-            Some(Change::Woke(token)) => {
+            Some(Change::Woke(token)) if !self.is_hosted() => {
                 let index = (token - 1) as usize;
                 self.schedule_faults(Some(event), |programs, ids| programs.start_fault(index, at, ids));
             }

@@ -1,4 +1,4 @@
-//! A process of an experiment's simulated cluster: a server with its disk, a client, or a tool.
+//! A process of an experiment's simulated cluster: a server with its disk, a client, a tool or a gateway.
 
 use std::sync::Arc;
 
@@ -11,7 +11,7 @@ use crate::client::{
 };
 use crate::disk::{Disk, DiskError, FileId, MemoryDisk};
 use crate::log::LOG_SUFFIX;
-use crate::node::{Address, At, Effect, Input, Instant, Node};
+use crate::node::{Address, At, ConnId, Effect, Input, Instant, Node};
 use crate::ordered::BTreeMap;
 use crate::record::without_last_batches;
 use crate::sim::{DiskLoss, Machine};
@@ -32,6 +32,7 @@ pub enum Member {
     Server(Box<Server<MemoryDisk>>),
     Client(Box<ClientProcess>),
     Tool(Box<super::tool_process::ToolProcess>),
+    Gateway(Box<super::host::Gateway>),
 }
 
 /// A client, with the configuration to recreate it after a restart.
@@ -230,6 +231,7 @@ impl Node for Member {
             Member::Server(server) => server.handle(at, input, out),
             Member::Client(process) => process.client.handle(at, input, out),
             Member::Tool(tool) => tool.handle(at, input, out),
+            Member::Gateway(gateway) => gateway.handle(at, input, out),
         }
     }
 
@@ -238,6 +240,7 @@ impl Node for Member {
             Member::Server(server) => server.next_timeout(),
             Member::Client(process) => process.client.next_timeout(),
             Member::Tool(tool) => tool.next_timeout(),
+            Member::Gateway(gateway) => gateway.next_timeout(),
         }
     }
 }
@@ -253,6 +256,8 @@ impl Machine for Member {
             }
             Member::Client(process) => process.client = process.config.make(&process.name, seed),
             Member::Tool(tool) => tool.boot(seed),
+            // It starts only once.
+            Member::Gateway(_) => {}
         }
     }
 
@@ -260,6 +265,12 @@ impl Machine for Member {
         // Only a server has a disk.
         let Member::Server(server) = self else { return Ok(()) };
         server.disk_mut().flush(file)
+    }
+
+    fn inject_error(&mut self, conn: ConnId, correlation_id: i32, error_code: i16) {
+        if let Member::Server(server) = self {
+            server.inject_error(conn, correlation_id, error_code);
+        }
     }
 
     fn lose(&mut self, loss: DiskLoss) {

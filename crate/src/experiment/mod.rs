@@ -19,6 +19,7 @@ mod export;
 #[doc(hidden)]
 pub mod expression;
 mod fault;
+pub(crate) mod host;
 mod lab;
 mod lesson;
 mod measures;
@@ -29,6 +30,7 @@ mod node_command;
 pub mod program;
 mod question;
 pub(crate) mod reader;
+pub(crate) mod real_client;
 mod report;
 mod runner;
 mod schema;

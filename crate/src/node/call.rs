@@ -27,7 +27,7 @@ pub struct TopicPartition {
 }
 
 /// A record to send (Kafka's ProducerRecord).
-#[derive(Debug, Clone, PartialEq, Eq, Default, serde::Serialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, serde::Serialize, serde::Deserialize)]
 pub struct ProducerRecord {
     pub topic: String,
     pub partition: Option<i32>,
@@ -39,7 +39,7 @@ pub struct ProducerRecord {
 }
 
 /// A record that a consumer returns (Kafka's ConsumerRecord).
-#[derive(Debug, Clone, PartialEq, Eq, serde::Serialize)]
+#[derive(Debug, Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct ConsumerRecord {
     pub partition: TopicPartition,
     pub offset: i64,
@@ -63,7 +63,7 @@ pub struct NewTopic {
 }
 
 /// The target of a consumer's seek.
-#[derive(Debug, Clone, PartialEq, Eq, serde::Serialize)]
+#[derive(Debug, Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum SeekTo {
     Offset(i64),
     Beginning,
@@ -71,7 +71,7 @@ pub enum SeekTo {
 }
 
 /// An application's call to a client, or an operator's to a server.
-#[derive(Debug, Clone, PartialEq, Eq, serde::Serialize)]
+#[derive(Debug, Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum Command {
     /// To a server: controlled shutdown (SIGTERM). Ends in `Exit`.
     Shutdown,
@@ -139,7 +139,7 @@ pub enum Command {
 }
 
 /// The transactional methods of KafkaProducer.
-#[derive(Debug, Clone, PartialEq, Eq, serde::Serialize)]
+#[derive(Debug, Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 #[non_exhaustive]
 pub enum TransactionCommand {
     Init,

@@ -3,7 +3,7 @@
 use bytes::Bytes;
 
 /// Input from the terminal to a tool.
-#[derive(Debug, Clone, PartialEq, Eq, serde::Serialize)]
+#[derive(Debug, Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 #[non_exhaustive]
 pub enum ConsoleInput {
     /// A line of standard input, without its line terminator.

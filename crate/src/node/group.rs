@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use super::TopicPartition;
 
 /// What a consumer subscribes to.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum SubscribeTo {
     Topics(Vec<String>),
@@ -25,7 +25,7 @@ pub enum RebalanceEvent {
 }
 
 /// A consumer's identity in its group (Kafka's ConsumerGroupMetadata).
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct GroupMetadata {
     pub group_id: String,

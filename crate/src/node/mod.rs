@@ -10,6 +10,7 @@ mod effect;
 mod group;
 mod input;
 mod note;
+mod observation;
 mod outbox;
 pub(crate) mod pattern;
 mod raw;
@@ -24,6 +25,8 @@ pub use effect::*;
 pub use group::*;
 pub use input::*;
 pub use note::*;
+#[doc(hidden)]
+pub use observation::{Observation, ObservedRecord};
 #[doc(hidden)]
 pub use outbox::Outbox;
 #[doc(hidden)]

@@ -308,6 +308,9 @@ pub enum Note {
     LogNameTaken {
         directory: String,
     },
+    // --- real clients ---
+    #[doc(hidden)]
+    Observed(super::Observation),
 }
 
 /// Why segments were deleted.

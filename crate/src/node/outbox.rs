@@ -24,6 +24,11 @@ impl<'a> Outbox<'a> {
         Outbox { at: self.at, earlier, effects: self.effects }
     }
 
+    /// The index that the next effect has within its event.
+    pub(crate) fn next_index(&self) -> u32 {
+        self.effects.len() as u32
+    }
+
     pub fn emit(&mut self, kind: EffectKind) {
         let because = Causes { now: self.at.event, earlier: self.earlier.clone() };
         self.effects.push(Effect { because, kind });

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use super::TopicPartition;
 
 /// One batch for one partition. Fields not listed in `fields` have the values that a producer would write.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RawProduce {
     pub partition: TopicPartition,
     pub fields: Vec<(RawField, i64)>,

@@ -146,6 +146,11 @@ impl Queue {
         self.next_ordinal += 1;
     }
 
+    /// How many items have been popped.
+    pub fn popped(&self) -> u64 {
+        self.next_ordinal - self.heap.len() as u64
+    }
+
     pub fn next_at(&self) -> Option<Instant> {
         self.heap.peek().map(|Reverse((at, ..))| *at)
     }

@@ -180,7 +180,19 @@ impl<M: Machine> World<M> {
 
     /// Handles the next event if it happens at `limit` or before.
     pub fn step_until(&mut self, limit: Instant, trace: &mut dyn Trace) -> Option<Stepped> {
-        while let Some(entry) = self.queue.pop_until(limit) {
+        self.step_within(limit, u64::MAX, trace)
+    }
+
+    /// How many items of the queue have been executed, including those that caused no event.
+    pub(crate) fn executed(&self) -> u64 {
+        self.queue.popped()
+    }
+
+    /// As [`World::step_until`], but it also stops when [`World::executed`] reaches `executed_max`.
+    pub(crate) fn step_within(&mut self, limit: Instant, executed_max: u64, trace: &mut dyn Trace) -> Option<Stepped> {
+        while self.executed() < executed_max
+            && let Some(entry) = self.queue.pop_until(limit)
+        {
             self.now = entry.at;
             if let Some(stepped) = self.execute(entry, trace) {
                 return Some(stepped);
@@ -478,7 +490,7 @@ impl<M: Machine> World<M> {
         self.process(process).map(|process| &process.machine)
     }
 
-    /// For a host that exchanges data with a machine between steps. A replay does not repeat such changes.
+    /// For exchanging data with a machine between steps. A replay must make the same changes.
     pub(crate) fn machine_mut(&mut self, process: ProcessId) -> Option<&mut M> {
         self.process_mut(process).map(|process| &mut process.machine)
     }

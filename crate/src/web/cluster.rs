@@ -11,10 +11,13 @@ use super::{Result, list_to_js, to_js};
 use crate::disk::wasm_memory;
 use crate::embedded::{BrokerStatus, Cluster, Setup, SocketInput};
 use crate::experiment::{BadConfig, ClientKind, NodeCommand};
+use crate::findings::Finding;
+use crate::intercept::{FaultStatus, LoggedRequest, RequestFault, RequestFilter};
 use crate::metadata::MetadataImage;
 use crate::node::{Address, CallId, Duration, Instant};
 use crate::ordered::BTreeMap;
 use crate::sim::ProcessId;
+use crate::view::{GroupView, state};
 
 #[derive(Deserialize, Tsify)]
 #[serde(rename_all = "camelCase")]
@@ -46,6 +49,18 @@ pub struct OffsetRange {
     start: f64,
     /// Exclusive.
     end: f64,
+}
+
+/// A fault or a filter: its keys, or its text form.
+#[derive(Deserialize, Tsify)]
+#[serde(untagged)]
+pub enum Selector {
+    Text(String),
+    Pairs(#[tsify(type = "Record<string, string>")] BTreeMap<String, String>),
+}
+
+fn thrown(message: String) -> JsError {
+    JsError::new(&message)
 }
 
 fn to_us(ms: f64) -> u64 {
@@ -127,7 +142,49 @@ impl EmbeddedCluster {
 
     #[wasm_bindgen(js_name = commandBroker)]
     pub fn command_broker(&mut self, broker: i32, command: Ts<NodeCommand>) -> Result {
-        self.0.command_broker(broker, command.to_rust()?).map_err(|message| JsError::new(&message))
+        self.0.command_broker(broker, command.to_rust()?).map_err(thrown)
+    }
+
+    pub fn inject(&mut self, fault: Ts<Selector>) -> Result<u32> {
+        let fault = match fault.to_rust()? {
+            Selector::Text(text) => text.parse(),
+            Selector::Pairs(pairs) => RequestFault::from_pairs(&pairs),
+        };
+        fault.and_then(|fault| self.0.inject(fault)).map_err(thrown)
+    }
+
+    #[wasm_bindgen(js_name = cancelFault)]
+    pub fn cancel_fault(&mut self, id: u32) -> Result {
+        self.0.cancel_fault(id).map_err(thrown)
+    }
+
+    pub fn faults(&self) -> Result<Vec<Ts<FaultStatus>>> {
+        list_to_js(self.0.faults())
+    }
+
+    /// Each as JSON.
+    pub fn requests(&self, filter: Ts<Selector>) -> Result<Vec<String>> {
+        let filter = match filter.to_rust()? {
+            Selector::Text(text) => text.parse(),
+            Selector::Pairs(pairs) => RequestFilter::from_pairs(&pairs),
+        };
+        Ok(self.0.requests(&filter.map_err(thrown)?).iter().map(LoggedRequest::to_json).collect())
+    }
+
+    pub fn findings(&self) -> Result<Vec<Ts<Finding>>> {
+        list_to_js(self.0.findings().to_vec())
+    }
+
+    pub fn recording(&mut self, from: usize) -> Result<Vec<u8>> {
+        self.0.recording(from).map_err(thrown)
+    }
+
+    pub fn act(&mut self, json: &str) -> Result {
+        self.0.act(json).map_err(thrown)
+    }
+
+    pub fn groups(&self) -> Result<Vec<Ts<GroupView>>> {
+        list_to_js(state::groups(self.0.lab()))
     }
 
     #[wasm_bindgen(js_name = topicNames)]

@@ -7,12 +7,26 @@ use super::header::{RequestHeader, ResponseHeader, key_and_version, request_head
 use super::messages;
 use super::reader::Reader;
 use super::schema::{Field, Kind, Message, Schema, Table, Type};
-use super::{ApiKey, Uuid, WireError, WireErrorKind};
+use super::{ApiKey, ErrorCode, Uuid, WireError, WireErrorKind};
 
 /// A frame's fields in pre-order.
 #[derive(Debug, Clone, PartialEq, Default, serde::Serialize)]
 pub struct Tree {
     pub nodes: Vec<Node>,
+}
+
+impl Tree {
+    /// The errors of a response, at any depth.
+    pub(crate) fn errors(&self) -> impl Iterator<Item = ErrorCode> {
+        self.nodes.iter().filter_map(Node::error)
+    }
+}
+
+impl Node {
+    pub(crate) fn error(&self) -> Option<ErrorCode> {
+        let (Label::Field(name), Leaf::Int(code)) = (self.label, &self.value) else { return None };
+        Some(ErrorCode(*code as i16)).filter(|code| code.is_error() && name.ends_with("error_code"))
+    }
 }
 
 /// A field and its byte range, including any length prefix. Positions exclude the frame's 4-byte size prefix.

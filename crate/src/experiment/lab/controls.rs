@@ -11,7 +11,9 @@ use crate::experiment::{
     ADMIN, CONTROL_TOKEN, Client, ClientKind, Control, Member, Names, NodeCommand, Order, Role, ServerNode, Stream,
     Target,
 };
-use crate::node::{AdminCommand, Command, ConfigResource, Duration, EventId, Instant, NewTopic, ProducerRecord};
+use crate::node::{
+    AdminCommand, Causes, Command, ConfigResource, Duration, EventId, Instant, NewTopic, ProducerRecord,
+};
 use crate::ordered::BTreeMap;
 use crate::sim::{Fault, ProcessId, ProcessSpec, ProcessState};
 
@@ -127,10 +129,11 @@ impl Lab {
     }
 
     /// Adds a process, which is cut off from the isolated nodes like every other.
-    pub(super) fn add_process(&mut self, name: &str, member: Member, event: EventId) -> ProcessId {
-        let process = self.world.add(ProcessSpec::named(name), member);
-        for node in self.isolated.clone() {
-            self.inject(Fault::CutLink { between: (node, process), one_way: false }, event);
+    pub(super) fn add_process(&mut self, spec: ProcessSpec, member: Member, cause: Option<EventId>) -> ProcessId {
+        let process = self.world.add(spec, member);
+        for node in &self.isolated {
+            let cut = Fault::CutLink { between: (*node, process), one_way: false };
+            self.world.fault(self.world.now(), cut, cause.map(Causes::from));
         }
         process
     }
@@ -147,6 +150,9 @@ impl Lab {
 
     /// The broker that would be added: it has the settings that all brokers share.
     pub(super) fn next_broker(&self) -> Check<ServerNode> {
+        if self.is_hosted() {
+            return Err("a cluster with real clients cannot get another broker".to_owned());
+        }
         let experiment = self.experiment();
         let highest = self.servers.keys().next_back().copied().unwrap_or(0);
         let id = highest.checked_add(1).ok_or_else(|| format!("there is no free node id above {highest}"))?;
@@ -165,7 +171,7 @@ impl Lab {
         }
         let node = self.next_broker()?;
         let member = Member::server(self.experiment(), &node).map_err(|error| error.why)?;
-        let process = self.add_process(&node.host(), member, event);
+        let process = self.add_process(ProcessSpec::named(&node.host()), member, Some(event));
         self.servers.insert(node.id, process);
         let experiment = self.programs.experiment_mut();
         if !experiment.focus.nodes.is_empty() {
@@ -201,7 +207,7 @@ impl Lab {
 
     fn add_client(&mut self, client: Client, program: Option<Program>, acting: &mut Acting<'_>) -> Check {
         let member = Member::client(self.experiment(), &client).map_err(|error| error.why)?;
-        let process = self.add_process(&client.name, member, acting.event);
+        let process = self.add_process(ProcessSpec::named(&client.name), member, Some(acting.event));
         self.clients.push(process);
         let experiment = self.programs.experiment_mut();
         experiment.clients.push(client);

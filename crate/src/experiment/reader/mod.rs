@@ -20,6 +20,7 @@ mod section;
 mod source;
 mod switch;
 
+pub(crate) use self::scenario::DEFAULT_APIS;
 use std::borrow::Cow;
 use std::cell::RefCell;
 

@@ -37,7 +37,7 @@ const RUN_MODES: [(&str, RunMode); 4] = [
 const DEFAULT_SEED: u64 = 1;
 
 /// The APIs in focus if the file names none: those that carry records, offsets, group membership and transaction results.
-const DEFAULT_APIS: [&str; 10] = [
+pub(crate) const DEFAULT_APIS: [&str; 10] = [
     "Produce",
     "Fetch",
     "JoinGroup",

@@ -230,15 +230,12 @@ impl RequestLog {
 fn first_error(request: &Request, chunks: &[Slice]) -> Option<(ErrorCode, Option<String>)> {
     let (tree, _) = tree::response(&without_size(chunks.to_vec())?, request.api, request.version);
     let mut nodes = tree.nodes.into_iter();
-    let code = nodes.find_map(|node| match (node.label, node.value) {
-        (Label::Field(name), Leaf::Int(code)) if code != 0 && name.ends_with("error_code") => Some(code as i16),
-        _ => None,
-    })?;
+    let code = nodes.find_map(|node| node.error())?;
     let message = nodes.find(|node| node.label == Label::Field("error_message")).and_then(|node| match node.value {
         Leaf::Text(text) => Some(text),
         _ => None,
     });
-    Some((ErrorCode(code), message))
+    Some((code, message))
 }
 
 /// Why the server closed a connection, inferred from the preceding effects.

@@ -3,7 +3,7 @@
 use bytes::Bytes;
 
 use super::consumption::Consumed;
-use super::history::{Send, SendState};
+use super::history::{Send, SendState, Sender};
 use super::logs::{LogTotals, Metadata, Presence, ReplicaLog};
 use super::{Observer, display_text};
 use crate::experiment::expression::{
@@ -208,8 +208,12 @@ impl Observer<'_> {
     fn client_value(&self, wanted: ClientObservation, client: usize, of: Option<&TopicPartition>) -> Option<Value> {
         let history = self.history.clients.get(client)?;
         let sends = |state: SendState| {
-            let sends =
-                self.history.sends.recent().iter().filter(|send| send.client == Some(client) && send.state == state);
+            let sends = self
+                .history
+                .sends
+                .recent()
+                .iter()
+                .filter(|send| send.sender == Some(Sender::Client(client)) && send.state == state);
             sends.map(|send| text(&send.value)).collect()
         };
         let consumed = || {

@@ -115,7 +115,8 @@ impl Run {
             story: Some(self.builder.checkpoint()),
             bytes,
         });
-        self.limit = exceeded_limit(files, disk_bytes, self.history.sends.pending());
+        // A host ends its recording at limits of its own.
+        self.limit = exceeded_limit(files, disk_bytes, self.history.sends.pending()).filter(|_| !lab.is_hosted());
     }
 
     /// Discards the oldest events until the rest fit, but keeps those since the last checkpoint but one.

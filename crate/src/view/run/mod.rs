@@ -42,7 +42,12 @@ pub(crate) struct WarmUp {
 impl WarmUp {
     /// `seed` replaces the experiment's own.
     pub fn new(experiment: Arc<Experiment>, seed: Option<u64>) -> Result<WarmUp, Unplayable> {
-        Ok(WarmUp { lab: Lab::new(experiment, seed).map_err(Unplayable::Config)?, events: Vec::new() })
+        Ok(WarmUp::of(Lab::new(experiment, seed).map_err(Unplayable::Config)?))
+    }
+
+    /// The lab has had no event yet.
+    pub fn of(lab: Lab) -> WarmUp {
+        WarmUp { lab, events: Vec::new() }
     }
 
     pub fn with_console_files(mut self, files: &BTreeMap<String, String>) -> WarmUp {

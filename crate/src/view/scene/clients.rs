@@ -10,7 +10,7 @@ use crate::node::TopicPartition;
 use crate::ordered::BTreeMap;
 use crate::sim::WriteId;
 use crate::view::observer::consumption::Consumed;
-use crate::view::observer::history::{ClientHistory, OlderRecords, Processed, Received, Send, SendState, acks};
+use crate::view::observer::history::{ClientHistory, OlderRecords, Processed, Received, Send, SendState, Sender, acks};
 use crate::view::observer::logs::Presence;
 use crate::view::observer::{Observer, display_text};
 use crate::view::{FrameKind, FrameRow, state};
@@ -30,25 +30,10 @@ pub(super) fn client(
     let owner = lab.programs().owner_of(index);
     let acks = (client.kind == ClientKind::Producer).then(|| acks(&config));
     let is_running = status == Status::Running;
-    let limits = |count: fn(&OlderRecords) -> usize| {
-        let older = history.records.older.iter().filter(|(topic, _)| is_drawn(topic));
-        ListLimits {
-            chips: options.chips,
-            is_narrowable: options.is_narrowable,
-            older: older.map(|(_, older)| count(older)).sum(),
-        }
-    };
-    let sends = |states: &[SendState], older| {
-        let is_listed =
-            |send: &Send| send.client == Some(index) && states.contains(&send.state) && is_drawn(&send.topic);
-        sends(observer, &is_listed, limits(older))
-    };
-    let polled = history.records.received.iter().filter(|record| is_drawn(&record.partition.topic));
+    let card = Card { observer, sender: Sender::Client(index), history, is_drawn, options };
+    let lane = observer.snapshot.story.lanes.iter().position(|lane| lane.client == Some(index));
     Some(ClientView {
-        name: client.name.clone(),
-        role: client.kind.into(),
         status,
-        restarts: history.restarts,
         line: if status == Status::Crashed && owner == index {
             history.crash_line
         } else {
@@ -60,23 +45,73 @@ pub(super) fn client(
         group: config.get("group.id").cloned(),
         transactional_id: config.get("transactional.id").cloned(),
         read_committed: config.get("isolation.level").is_some_and(|level| level == "read_committed"),
-        buffered: sends(&[SendState::Buffered], |_| 0),
-        in_flight: sends(&[SendState::InFlight], |_| 0),
-        acknowledged: sends(&[SendState::Acknowledged], |older| older.acknowledged),
-        failed: sends(&[SendState::Failed, SendState::Abandoned], |older| older.failed),
-        received: received(observer, polled.collect(), limits(|older| older.received)),
         processed: observer.consumed(index).map(|mut records| {
             // A row that the program has selected from its database is in no topic.
             records.retain(|record| {
                 is_drawn(&record.partition().topic) || !observer.history.partitions.contains_key(record.partition())
             });
-            processed(observer, records, limits(|older| older.processed))
+            processed(observer, records, card.limits(|older| older.processed))
         }),
         assignment: observer.assignment(index),
         uncommitted_rows: state::uncommitted_rows(lab, index),
-        error: history.error,
-        network: is_running.then(|| network(observer, index, acks == Some("0"))).flatten(),
+        network: lane.filter(|_| is_running).and_then(|lane| network(observer, lane, acks == Some("0"))),
+        ..card.records(&client.name, client.kind)
     })
+}
+
+/// What the cards of our own clients and of real ones share.
+pub(super) struct Card<'a, 'b> {
+    pub observer: &'a Observer<'b>,
+    pub sender: Sender,
+    pub history: &'a ClientHistory,
+    pub is_drawn: TopicFilter<'a>,
+    pub options: &'a SceneOptions,
+}
+
+impl Card<'_, '_> {
+    fn limits(&self, count: fn(&OlderRecords) -> usize) -> ListLimits {
+        let older = self.history.records.older.iter().filter(|(topic, _)| (self.is_drawn)(topic));
+        ListLimits {
+            chips: self.options.chips,
+            is_narrowable: self.options.is_narrowable,
+            older: older.map(|(_, older)| count(older)).sum(),
+        }
+    }
+
+    /// A card with only what the history has.
+    pub fn records(&self, name: &str, kind: ClientKind) -> ClientView {
+        let Card { observer, sender, history, is_drawn, .. } = *self;
+        let sends = |states: &[SendState], older| {
+            let is_listed =
+                |send: &Send| send.sender == Some(sender) && states.contains(&send.state) && is_drawn(&send.topic);
+            sends(observer, &is_listed, self.limits(older))
+        };
+        let polled = history.records.received.iter().filter(|record| is_drawn(&record.partition.topic));
+        ClientView {
+            name: name.to_owned(),
+            role: kind.into(),
+            status: Status::Idle,
+            restarts: history.restarts,
+            line: None,
+            blocked: false,
+            owner: None,
+            acks: None,
+            group: None,
+            transactional_id: None,
+            read_committed: false,
+            buffered: sends(&[SendState::Buffered], |_| 0),
+            in_flight: sends(&[SendState::InFlight], |_| 0),
+            acknowledged: sends(&[SendState::Acknowledged], |older| older.acknowledged),
+            failed: sends(&[SendState::Failed, SendState::Abandoned], |older| older.failed),
+            received: received(observer, polled.collect(), self.limits(|older| older.received)),
+            processed: None,
+            assignment: Vec::new(),
+            uncommitted_rows: Vec::new(),
+            error: history.error,
+            network: None,
+            real: None,
+        }
+    }
 }
 
 fn is_blocked(observer: &Observer<'_>, client: usize) -> bool {
@@ -199,9 +234,8 @@ fn processed(observer: &Observer<'_>, consumed: Vec<Consumed<'_>>, limits: ListL
 }
 
 /// The client's latest frame that is held, or is lost and not yet followed by a successful request of the same API.
-fn network(observer: &Observer<'_>, client: usize, expects_no_response: bool) -> Option<NetworkView> {
+pub(super) fn network(observer: &Observer<'_>, lane: usize, expects_no_response: bool) -> Option<NetworkView> {
     let (story, ordinal) = (observer.snapshot.story, observer.snapshot.ordinal);
-    let lane = story.lanes.iter().position(|lane| lane.client == Some(client))?;
     let is_own = |frame: &&FrameRow| frame.from == lane || frame.to == lane;
     let mut faulty = observer.history.frame_faults.iter().filter_map(|write| story.frame_of(*write));
     let first = faulty.find(|id| story.frame(*id).is_some_and(|frame| is_own(&frame)))?;

@@ -3,6 +3,7 @@
 mod clients;
 mod elision;
 mod partitions;
+mod real_clients;
 pub(super) mod types;
 
 use self::types::{
@@ -43,6 +44,7 @@ impl Snapshot<'_> {
             clients: clients
                 .into_iter()
                 .filter_map(|client| clients::client(&observer, client, &is_drawn, options))
+                .chain(real_clients::cards(&observer, &is_drawn, options))
                 .collect(),
             cut_links: observer.cut_links(),
             groups: observer.groups().to_vec(),
@@ -130,16 +132,16 @@ impl Observer<'_> {
         Reading { label: label.clone(), value, unit: unit.to_string(), alarm }
     }
 
-    /// The counts of consumption cover only the `drawn` clients.
+    /// The counts of consumption cover only the `drawn` clients and the real ones.
     pub(super) fn totals(&self, drawn: &[usize]) -> Totals {
         let history = self.history;
         let (acknowledged, failed) = history.sends.results();
+        let clients =
+            || drawn.iter().filter_map(|client| history.clients.get(*client)).chain(history.real_clients.values());
         let older = |count: fn(&OlderRecords) -> usize| {
-            let clients = drawn.iter().filter_map(|client| history.clients.get(*client));
-            clients.flat_map(|client| client.records.older.values()).map(count).sum::<usize>()
+            clients().flat_map(|client| client.records.older.values()).map(count).sum::<usize>()
         };
-        let received =
-            drawn.iter().filter_map(|client| history.clients.get(*client)).map(|of| of.records.received.len());
+        let received = clients().map(|client| client.records.received.len());
         let consumed: Vec<_> = drawn.iter().filter_map(|client| self.consumed(*client)).flatten().collect();
         let skipped = consumed.iter().filter(|record| matches!(record, Consumed::Skipped(_))).count();
         let repeated = consumed.iter().filter(|record| matches!(record, Consumed::Processed(of) if of.is_repeated));

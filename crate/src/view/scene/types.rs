@@ -386,6 +386,30 @@ pub struct ClientView {
     pub error: Option<&'static str>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub network: Option<NetworkView>,
+    /// Set for a real client. Its `received` records are those that it has fetched.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub real: Option<RealClientView>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct RealClientView {
+    pub client_id: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub producer_id: Option<i64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub member_id: Option<String>,
+    pub committed: Vec<CommittedView>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[non_exhaustive]
+pub struct CommittedView {
+    pub partition: TopicPartition,
+    pub offset: i64,
 }
 
 /// A frame of a client that is held now, or was lost and has not been retried successfully.

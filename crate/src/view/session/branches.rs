@@ -88,6 +88,7 @@ impl Session {
     /// actions discard those taken after the position, and move to just after their own event, or in a live run past the
     /// events of their instant.
     pub fn apply(&mut self, action: UserAction) -> Result<(), SessionError> {
+        self.check_not_recorded()?;
         if !matches!(action, UserAction::Knob { .. } | UserAction::Setting { .. }) {
             check_limits(self.journal().timed.len(), self.run()?.at())?;
         }
@@ -187,6 +188,7 @@ impl Session {
 
     /// Starts to replay a journal, as the current branch.
     pub(super) fn show(&mut self, journal: Journal) -> Result<(), SessionError> {
+        self.check_not_recorded()?;
         self.replay = Replay::new(&self.lesson, &journal, self.seed)?;
         self.enter(journal);
         Ok(())
@@ -230,6 +232,7 @@ impl Session {
 
     /// Starts to replay the branch with this id.
     pub fn switch_to(&mut self, id: u32) -> Result<(), SessionError> {
+        self.check_not_recorded()?;
         let index = self.branches.iter().position(|branch| branch.id == id).ok_or(SessionError::UnknownBranch(id))?;
         self.replay = Replay::new(&self.lesson, &self.branches[index].journal, self.seed)?;
         (self.current, self.translation, self.unapplied) = (index, None, Vec::new());

@@ -8,6 +8,7 @@ use crate::experiment::{
     TransactionControl,
 };
 use crate::view::UserAction;
+use crate::view::story::since;
 
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
@@ -71,10 +72,14 @@ impl Session {
     pub fn actions(&self) -> Vec<JournalEntry> {
         let programs = self.run().ok().map(|run| run.frontier().programs());
         let mut controls = 0..;
-        let entries = self.journal().entries().into_iter().map(|entry| {
-            let number = matches!(entry.action, UserAction::Control(_)).then(|| controls.next()).flatten();
+        let own = self.journal().entries().into_iter().map(|entry| (entry.position.us, entry.action));
+        let begun = programs.and_then(|programs| programs.begun()).unwrap_or_default();
+        let of_host = self.recorded.iter().flat_map(|recorded| &recorded.controls);
+        let of_host = of_host.map(|(at, control)| (since(begun, *at), UserAction::Control(control.clone())));
+        let entries = own.chain(of_host).map(|(us, action)| {
+            let number = matches!(action, UserAction::Control(_)).then(|| controls.next()).flatten();
             let error = number.and_then(|number| programs?.action_error(number));
-            JournalEntry { us: entry.position.us, action: entry.action, error: error.map(str::to_owned) }
+            JournalEntry { us, action, error: error.map(str::to_owned) }
         });
         entries.collect()
     }

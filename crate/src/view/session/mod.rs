@@ -13,6 +13,7 @@ mod files;
 mod journal;
 mod lesson_info;
 mod links;
+mod recorded;
 mod replay;
 mod sequence;
 mod series;
@@ -26,6 +27,7 @@ pub use checks::{Checks, FactUnit, FactValue, FactView, Violation, ViolationKind
 pub use controls::{ClientControls, Controls, JournalEntry, NodeControls};
 pub use error::SessionError;
 pub use lesson_info::{ClientInfo, CodeView, JavaView, KnobInfo, KnobValueInfo, LessonInfo, OpeningInfo, TopicInfo};
+pub use recorded::RecordingInfo;
 pub use sequence::{FrameOutcome, FrameView, MarkView, SequenceView};
 pub use series::{GroupLag, Series};
 pub use setting_keys::{SettingKey, SettingKind, setting_keys};
@@ -66,6 +68,8 @@ pub struct Session {
     link_error: Option<String>,
     /// Whether every run of the session is live.
     is_live: bool,
+    /// Set if it replays a host.
+    recorded: Option<recorded::Recorded>,
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize)]
@@ -113,6 +117,7 @@ impl Session {
             unapplied: Vec::new(),
             link_error: None,
             is_live: false,
+            recorded: None,
         })
     }
 
@@ -122,10 +127,13 @@ impl Session {
     pub fn work(&mut self, should_pause: &mut dyn FnMut() -> bool) -> Result<Progress, SessionError> {
         while !self.is_done() && !should_pause() {
             if let Err(error) = self.advance() {
-                self.abandon_branch()?;
+                if self.recorded.is_none() {
+                    self.abandon_branch()?;
+                }
                 return Err(error);
             }
         }
+        self.check_replay()?;
         let run = self.run().ok();
         Ok(Progress {
             ready: run.is_some(),
@@ -140,11 +148,13 @@ impl Session {
     /// an undo, a link or a branch switch moves that horizon back to the last action.
     pub fn run_until(&mut self, us: i64) {
         self.is_live = true;
+        let us = self.reach_recorded(us).unwrap_or(us);
         self.replay.run_until(us);
     }
 
     fn is_done(&self) -> bool {
-        self.translation.is_none() && self.replay.is_done()
+        let awaits_journal = self.recorded.as_ref().is_some_and(|recorded| !recorded.has_status);
+        awaits_journal || self.translation.is_none() && self.replay.is_done()
     }
 
     fn advance(&mut self) -> Result<(), SessionError> {

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::journal::Journal;
-use crate::experiment::{Experiment, Lesson, Presentation};
+use crate::experiment::{Experiment, Lab, Lesson, Presentation};
 use crate::view::action::{Entry, TimePosition, UserAction};
 use crate::view::run::{Intervention, Placement, Run, WarmUp};
 use crate::view::{Narrator, Outcome, StepView, Unplayable};
@@ -54,6 +54,18 @@ impl Replay {
             narrator: journal.is_scripted().then(|| Narrator::new(presentation)),
             horizon_us: journal.timed.iter().any(needs_live_run).then_some(0),
         })
+    }
+
+    /// The lab takes its inputs from a host's journal.
+    pub fn of_host(lab: Lab) -> Replay {
+        Replay {
+            experiment: lab.experiment().clone(),
+            stage: Stage::WarmingUp(Box::new(WarmUp::of(lab))),
+            remaining: Vec::new(),
+            is_ready: false,
+            narrator: None,
+            horizon_us: Some(0),
+        }
     }
 
     /// Once the run is ready, with what the reader has added up to the position.

@@ -35,6 +35,8 @@ pub struct LaneInfo {
     pub name: String,
     pub kind: LaneKind,
     pub drawn: bool,
+    /// It stands for the real clients with one `client.id`.
+    pub real: bool,
     /// When it was added to the cluster; 0 if it is part of the experiment.
     pub added_us: i64,
     /// Its first and last activity: with background traffic, and without.
@@ -84,6 +86,7 @@ impl Session {
         let lanes = story.lanes.iter().enumerate().map(|(index, lane)| LaneInfo {
             name: lane.name.clone(),
             kind: lane_kind(lane, run.frontier()),
+            real: run.frontier().frame_observer(lane.process).is_some(),
             added_us: story.lane_added(index),
             drawn: run.is_live() || lane.client.is_none() || self.variant().presentation.clients.contains(&lane.name),
             spans: spans[index],

@@ -29,7 +29,7 @@ pub(crate) struct StoryBuilder {
     pub(super) invariants: Invariants,
     /// The processes that have been considered for a lane, each with its lane if it has one.
     pub(super) processes: BTreeMap<ProcessId, Option<usize>>,
-    /// The lanes that run console tools.
+    /// The lanes without a program: console tools, real clients and a host's own.
     pub(super) terminals: Vec<usize>,
     /// Parallel to the story's lanes: whether the client was closed and has not started again.
     pub(super) closed: Vec<bool>,

@@ -7,6 +7,7 @@ use crate::disk::Slice;
 use crate::node::{CloseReason, ConnId, EffectKind, Input, OpenedBy};
 use crate::ordered::BTreeMap;
 use crate::sim::{Cause, Event, EventKind, Events, Frame, Frames, Outcome, ProcessId};
+use crate::wire::frame::without_prefix;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
@@ -223,8 +224,7 @@ impl StoryBuilder {
 /// A frame without its size prefix.
 pub(super) fn payload(frame: &Frame, events: &dyn Events) -> Option<Bytes> {
     let write = frame.copy_of.unwrap_or(frame.write);
-    let bytes = sent_bytes(events.get(write.event)?, write)?;
-    Some(bytes.slice(4.min(bytes.len())..))
+    Some(without_prefix(&sent_bytes(events.get(write.event)?, write)?))
 }
 
 /// The bytes that one effect of an event sent. `None` if any chunk is a file region.

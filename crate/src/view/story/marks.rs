@@ -155,10 +155,12 @@ impl StoryBuilder {
         let Some(lane) = process.and_then(|process| self.lane(process)) else { return };
         match &event.what {
             // A terminal starts and kills its process for each command, which is not a failure.
-            EventKind::Fault(_) if self.terminals.contains(&lane) => {}
+            EventKind::Fault(fault) if fault.process().is_some() && self.terminals.contains(&lane) => {}
             EventKind::Fault(fault) => self.mark_fault(lane, fault),
             EventKind::Handled { process, input, effects } => {
-                if let Input::Command(call, command) = input {
+                if let Input::Command(call, command) = input
+                    && self.client(lane).is_some()
+                {
                     self.mark_command(lane, *call, command, self.sets(*process, "group.id"));
                 }
                 for effect in effects {
@@ -170,7 +172,9 @@ impl StoryBuilder {
                             self.mark_note(lane, note);
                             self.mark_log(lane, note, self.marker(note, lab));
                         }
-                        EffectKind::Reply(call, reply) => self.mark_reply(lane, *call, reply),
+                        EffectKind::Reply(call, reply) if self.client(lane).is_some() => {
+                            self.mark_reply(lane, *call, reply)
+                        }
                         _ => {}
                     }
                 }

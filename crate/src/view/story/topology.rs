@@ -41,7 +41,9 @@ impl StoryBuilder {
             (_, Some(id)) => (self.is_live || focus.is_empty() || focus.contains(&id)).then(|| id.to_string()),
             _ => {
                 self.terminals.push(self.story.lanes.len());
-                Some(lab.world().spec(process).map(|spec| spec.name.clone()).unwrap_or_default())
+                let real = lab.frame_observer(process).map(|frames| frames.client_id().to_owned());
+                let of_host = lab.host_client(process).map(|index| format!("steplog-{}", index + 1));
+                real.or(of_host).or_else(|| Some(lab.world().spec(process)?.name.clone()))
             }
         };
         self.processes.insert(process, name.is_some().then_some(self.story.lanes.len()));

@@ -12,8 +12,8 @@ use crate::view::observer::display_text;
 use crate::view::observer::history::Send;
 use crate::view::story::{DELIVERED, sent_bytes};
 use crate::view::{FrameKind, FrameRow, FrameSource, Mark, MarkKind, RecordView};
-use crate::wire::tree::{self, Label, Leaf};
-use crate::wire::{ApiKey, ErrorCode};
+use crate::wire::frame::without_prefix;
+use crate::wire::{ApiKey, ErrorCode, tree};
 
 /// A message lists its first records, and counts the others.
 const RECORDS_MAX: usize = 3;
@@ -218,13 +218,7 @@ fn produced(events: &StepEvents<'_>, frame: &FrameRow) -> Vec<usize> {
 fn error_of(events: &StepEvents<'_>, response: &FrameRow) -> Option<ErrorCode> {
     let FrameSource::Written { bytes: write, .. } = response.source else { return None };
     let bytes = sent_bytes(events.run.event(write.event.ordinal)?, write)?;
-    let (fields, _) =
-        tree::response(&bytes.slice(4.min(bytes.len())..), ApiKey(response.api_key), response.api_version);
-    let mut codes = fields.nodes.iter().filter_map(|node| match (node.label, &node.value) {
-        (Label::Field("error_code"), Leaf::Int(code)) => Some(ErrorCode(*code as i16)),
-        _ => None,
-    });
-    codes.find(|code| code.is_error())
+    tree::response(&without_prefix(&bytes), ApiKey(response.api_key), response.api_version).0.errors().next()
 }
 
 /// The messages of these events. Each round is placed where its first message arrives.

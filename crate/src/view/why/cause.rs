@@ -86,4 +86,9 @@ pub enum WhyReason {
     ProcessedTwice,
     /// The group committed its offset although it was not processed.
     CommittedEarly { is_automatic: bool, is_auto_commit_on: bool },
+    // --- real clients ---
+    /// The producer sent its retry to another partition, where idempotence cannot detect it.
+    RetriedElsewhere,
+    /// The consumer fetched it twice.
+    FetchedAgain,
 }

@@ -4,7 +4,7 @@ use super::past::Past;
 use super::{Finding, WhyKind, WhyLink, WhyQuery, WhyReason};
 use crate::client::ConsumerSettings;
 use crate::experiment::ProcessedRecord;
-use crate::node::{Command, EffectKind, Input, Note, RemovalReason, Reply, TopicPartition};
+use crate::node::{Command, EffectKind, Input, Note, Observation, RemovalReason, Reply, TopicPartition};
 use crate::sim::{Event, EventKind, Fault, ProcessId};
 use crate::view::observer::consumption::Consumed;
 use crate::view::observer::display_text;
@@ -32,6 +32,24 @@ struct Consumer<'b, 'a> {
 pub(super) fn repeated(past: &Past<'_>, client: usize, query: &WhyQuery) -> Option<Finding> {
     let polled_again = Consumer::new(past, client, query).and_then(|consumer| consumer.polled_again());
     polled_again.or_else(|| processed_again(past, client, query))
+}
+
+/// `None` unless the query names a real client that fetched the record twice. Its frames do not show why.
+pub(super) fn fetched_again(past: &Past<'_>, query: &WhyQuery) -> Option<Finding> {
+    let (name, queried, offset) = (query.client.as_ref()?, query.partition.as_ref()?, query.offset?);
+    let fetches_record = |event: &&Event| {
+        event.notes().any(|note| {
+            let Note::Observed(Observation::Fetched { client, partition, fetch_offset, next_offset, .. }) = note else {
+                return false;
+            };
+            let client = event.process().and_then(|process| past.lab().real_client(process, *client));
+            partition == queried
+                && (*fetch_offset..*next_offset).contains(&offset)
+                && client.is_some_and(|client| client.name == *name)
+        })
+    };
+    let mut fetches = past.events().rev().filter(fetches_record).map(|event| past.link(event, WhyKind::Polled));
+    Some(Finding::new(fetches.next()?, WhyReason::FetchedAgain, vec![fetches.next()?]))
 }
 
 /// `None` unless the client has skipped the record.

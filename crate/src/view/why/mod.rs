@@ -59,7 +59,12 @@ fn diagnose(past: &Past<'_>, query: &WhyQuery) -> Option<Finding> {
     match query.anomaly {
         Some(Anomaly::Duplicate) => {
             let in_log = || requests::duplicate(past, send?, query.offset?);
-            let repeated = || consumers.filter(is_named).find_map(|client| deliveries::repeated(past, client, query));
+            let repeated = || {
+                consumers
+                    .filter(is_named)
+                    .find_map(|client| deliveries::repeated(past, client, query))
+                    .or_else(|| deliveries::fetched_again(past, query))
+            };
             if query.client.is_some() { repeated().or_else(in_log) } else { in_log().or_else(repeated) }
         }
         Some(Anomaly::Reordered) => requests::reordered(past, send?, query.offset?),

@@ -40,6 +40,16 @@ pub enum ClientRequest {
     DeleteTopic {
         name: String,
     },
+    Reassign {
+        topic: String,
+        partition: i32,
+        replicas: Vec<i32>,
+    },
+    /// Elects the preferred replica.
+    ElectLeader {
+        topic: String,
+        partition: i32,
+    },
     GroupOffsets {
         group: String,
     },
@@ -91,6 +101,13 @@ impl From<ClientRequest> for Command {
                 Command::Admin(AdminCommand::CreateTopics { topics: vec![topic] })
             }
             ClientRequest::DeleteTopic { name } => Command::Admin(AdminCommand::DeleteTopics { topics: vec![name] }),
+            ClientRequest::Reassign { topic, partition, replicas } => {
+                Command::Admin(AdminCommand::Reassign { partition: TopicPartition { topic, partition }, replicas })
+            }
+            ClientRequest::ElectLeader { topic, partition } => Command::Admin(AdminCommand::ElectLeaders {
+                partition: TopicPartition { topic, partition },
+                unclean: false,
+            }),
             ClientRequest::GroupOffsets { group } => {
                 Command::Admin(AdminCommand::ListGroupOffsets { group, require_stable: false })
             }
@@ -233,6 +250,9 @@ pub enum ClusterEvent {
         socket: u64,
         reset: bool,
     },
+    RecordingStopped {
+        reason: String,
+    },
     MemoryFull {
         reason: String,
     },
@@ -249,6 +269,7 @@ impl From<Event> for ClusterEvent {
         match event {
             Event::Reply(call, reply) => ClusterEvent::Reply { call: call.0, reply: reply.into() },
             Event::BrokersChanged => ClusterEvent::BrokersChanged,
+            Event::RecordingStopped(reason) => ClusterEvent::RecordingStopped { reason },
             Event::MemoryFull(reason) => ClusterEvent::MemoryFull { reason },
             Event::OldRecords { topic, age_ms, retention_ms } => {
                 ClusterEvent::OldRecords { topic, age_ms: age_ms as f64, retention_ms: retention_ms as f64 }

@@ -8,7 +8,7 @@ use super::{Arguments, ConsoleEventKind};
 use crate::experiment::lab::checks::Check;
 use crate::experiment::{Lab, Member};
 use crate::node::{CallId, Command, ConsoleInput, Duration, EventId};
-use crate::sim::{Fault, ProcessState};
+use crate::sim::{Fault, ProcessSpec, ProcessState};
 use crate::tools::{Environment, STDIN, ToolKind};
 
 impl Lab {
@@ -46,7 +46,7 @@ impl Lab {
                 self.world.replace_machine(process, member);
                 process
             }
-            None => self.add_process(&format!("terminal-{id}"), member, event),
+            None => self.add_process(ProcessSpec::named(&format!("terminal-{id}")), member, Some(event)),
         };
         self.inject(Fault::Start { process, boot: Duration::ZERO }, event);
         let terminal = &mut self.terminals[id];

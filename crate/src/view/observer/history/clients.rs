@@ -5,7 +5,7 @@ use bytes::Bytes;
 use super::offset_set::OffsetSet;
 use super::partitions::is_user_topic;
 use super::sends::ProducerBatch;
-use super::{History, Send, SendState, kept};
+use super::{History, Send, SendState, Sender, kept};
 use crate::experiment::program::StatementKind;
 use crate::experiment::{Lab, ProcessedRecord};
 use crate::node::{
@@ -109,6 +109,15 @@ pub(in crate::view) fn handles_records(lab: &Lab, client: usize) -> bool {
     program.is_some_and(|program| program.steps.iter().any(|step| matches!(step.what, StatementKind::Handle { .. })))
 }
 
+impl ClientRecords {
+    /// Replaces all but the newest received records with counts, and returns them.
+    fn take_older_received(&mut self) -> Vec<Received> {
+        let older: Vec<_> = self.received.drain(..self.received.len().saturating_sub(RECENT_RECORDS)).collect();
+        older.iter().for_each(|record| self.older.entry(record.partition.topic.clone()).or_default().received += 1);
+        older
+    }
+}
+
 impl ClientHistory {
     pub(super) fn add_older_send(&mut self, send: &Send) {
         let older = self.records.older.entry(send.topic.clone()).or_default();
@@ -126,7 +135,7 @@ impl ClientHistory {
         }
     }
 
-    fn receive(&mut self, record: &ConsumerRecord) {
+    pub(super) fn receive(&mut self, record: &ConsumerRecord) {
         let ConsumerRecord { partition, offset, leader_epoch, key, value, .. } = record;
         self.error = None;
         self.positions.insert(partition.clone(), offset.saturating_add(1));
@@ -192,7 +201,12 @@ impl History {
         client.is_active = true;
         match command {
             Command::Send(record) => {
-                let id = self.sends.add(Some(index), record, client.acks_all, is_scripted && !self.is_summarized);
+                let id = self.sends.add(
+                    Some(Sender::Client(index)),
+                    record,
+                    client.acks_all,
+                    is_scripted && !self.is_summarized,
+                );
                 client.sends.insert(call, id);
             }
             Command::Close { .. } => client.closing = Some(call),
@@ -297,8 +311,11 @@ impl History {
 
     /// Replaces each client's older received and processed records with counts.
     pub(super) fn summarize_clients(&mut self, lab: &Lab) {
+        for client in self.real_clients.values_mut() {
+            client.records.take_older_received();
+        }
         for (index, client) in lab.experiment().clients.iter().enumerate().take(self.clients.len()) {
-            let ClientRecords { received, processed, unprocessed, older, .. } = &mut self.clients[index].records;
+            let ClientRecords { processed, unprocessed, older, .. } = &mut self.clients[index].records;
             for Processed { record, is_repeated, .. } in
                 processed.drain(..processed.len().saturating_sub(RECENT_RECORDS))
             {
@@ -307,10 +324,7 @@ impl History {
                 older.repeated += usize::from(is_repeated);
             }
             let mut candidates = std::mem::take(unprocessed);
-            for record in received.drain(..received.len().saturating_sub(RECENT_RECORDS)) {
-                older.entry(record.partition.topic.clone()).or_default().received += 1;
-                candidates.push(record);
-            }
+            candidates.extend(self.clients[index].records.take_older_received());
             if handles_records(lab, index) {
                 let group = lab.config_of(client).remove("group.id");
                 candidates.retain(|record| !self.is_processed(index, group.as_deref(), record));

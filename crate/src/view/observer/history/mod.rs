@@ -10,7 +10,7 @@ mod terminals;
 
 pub(in crate::view) use clients::{ClientHistory, OlderRecords, Processed, Received, acks, handles_records};
 pub(in crate::view) use partitions::{Leadership, PartitionHistory, ReplicaHistory, TAIL_OFFSETS};
-pub(in crate::view) use sends::{Append, Send, SendState};
+pub(in crate::view) use sends::{Append, Send, SendState, Sender};
 
 use bytes::Bytes;
 
@@ -48,6 +48,7 @@ pub(in crate::view) struct History {
     pub partitions: BTreeMap<TopicPartition, PartitionHistory>,
     /// Parallel to the experiment's clients, up to the last one that has had an event.
     pub clients: Vec<ClientHistory>,
+    pub real_clients: BTreeMap<Sender, ClientHistory>,
     /// How many records leaders have appended to user topics, without transaction markers.
     pub produced: u64,
     /// How many records polls have returned.

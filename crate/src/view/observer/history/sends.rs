@@ -8,7 +8,7 @@ use super::partitions::is_user_topic;
 use super::{History, TAIL_OFFSETS, kept};
 use crate::node::{ProducerRecord, TopicPartition};
 use crate::ordered::BTreeMap;
-use crate::sim::WriteId;
+use crate::sim::{ProcessId, WriteId};
 
 /// How many of the newest sends a summarized history keeps, besides the pending ones and those at the end of each log.
 const RECENT_SENDS: usize = 128;
@@ -34,11 +34,12 @@ pub(in crate::view) struct Send {
     /// Sends are numbered from 0.
     pub id: usize,
     /// `None` for a console tool. Its keys and values are not known.
-    pub client: Option<usize>,
+    pub sender: Option<Sender>,
     pub topic: String,
     pub key: Option<Bytes>,
     pub value: Option<Bytes>,
-    /// The first send with the same topic, key and value. It differs if a scripted program sent the record again.
+    /// The first send with the same topic, key and value. It differs if a scripted program sent the record again, or a real
+    /// client retried it in another partition.
     pub original: usize,
     pub acks_all: bool,
     pub state: SendState,
@@ -50,6 +51,14 @@ pub(in crate::view) struct Send {
     pub in_network: bool,
     /// Its topic was deleted and created again.
     pub is_obsolete: bool,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(in crate::view) enum Sender {
+    /// By its index in the experiment.
+    Client(usize),
+    /// By its gateway, and its index there.
+    Real(ProcessId, usize),
 }
 
 /// Where a leader appended a record. Earlier ones compare as less.
@@ -123,7 +132,7 @@ impl Sends {
     /// Returns its id. With `match_by_value`, a record that equals an earlier one counts as a copy of it.
     pub(super) fn add(
         &mut self,
-        client: Option<usize>,
+        sender: Option<Sender>,
         record: &ProducerRecord,
         acks_all: bool,
         match_by_value: bool,
@@ -134,7 +143,7 @@ impl Sends {
         self.count += 1;
         self.recent.push(Arc::new(Send {
             id,
-            client,
+            sender,
             topic: topic.clone(),
             key: kept(key),
             value: kept(value),
@@ -218,7 +227,11 @@ impl History {
             }
             self.sends.older.0 += usize::from(send.state == SendState::Acknowledged);
             self.sends.older.1 += usize::from(send.state == SendState::Failed);
-            if let Some(client) = send.client.and_then(|client| self.clients.get_mut(client)) {
+            let client = send.sender.and_then(|sender| match sender {
+                Sender::Client(client) => self.clients.get_mut(client),
+                Sender::Real(..) => Some(self.real_clients.entry(sender).or_default()),
+            });
+            if let Some(client) = client {
                 client.add_older_send(send);
             }
             false
@@ -233,6 +246,9 @@ impl History {
         for client in &mut self.clients {
             client.sends.retain(|_, id| is_open(id));
             client.batches.retain(|_, batch| batch.sends.iter().any(is_open));
+        }
+        for terminal in self.terminals.values_mut() {
+            terminal.batches.retain(|_, batch| batch.sends.iter().any(is_open));
         }
         self.sends.requests = requests;
         for partition in self.partitions.values_mut() {

@@ -1,19 +1,20 @@
-//! The sends of console producers. A tool's calls stay inside its process, so sends are tracked by its notes.
+//! The records of console tools and real clients. Their calls are not visible, so they are tracked by notes.
 
 use super::sends::ProducerBatch;
-use super::{History, SendState};
-use crate::node::{CallId, EffectKind, Input, Note, ProducerRecord};
+use super::{History, SendState, Sender};
+use crate::node::{CallId, EffectKind, Input, Note, Observation, ProducerRecord};
 use crate::ordered::BTreeMap;
 use crate::sim::{Cause, Event, EventKind, ProcessId, WriteId};
 use crate::view::story::sent_bytes;
 use crate::wire::RequestFrame;
+use crate::wire::frame::without_prefix;
 use crate::wire::messages::produce::ProduceRequest;
 
 /// The pending sends of the tool that runs in a terminal.
 #[derive(Debug, Clone, Default)]
 pub(super) struct TerminalHistory {
     sends: BTreeMap<CallId, usize>,
-    batches: BTreeMap<u64, ProducerBatch>,
+    pub(super) batches: BTreeMap<u64, ProducerBatch>,
 }
 
 impl History {
@@ -48,11 +49,29 @@ impl History {
                 Note::BatchCompleted { batch, .. }
                 | Note::BatchFailed { batch, .. }
                 | Note::BatchExpired { batch, .. } => {
-                    let Some(ProducerBatch { sends, .. }) = terminal.batches.remove(batch) else { continue };
+                    let Some(ProducerBatch { mut sends, .. }) = terminal.batches.remove(batch) else { continue };
                     let is_ok = matches!(note, Note::BatchCompleted { .. });
                     self.sends
                         .set_pending_state(&sends, if is_ok { SendState::Acknowledged } else { SendState::Failed });
-                    terminal.sends.retain(|_, id| !sends.contains(id));
+                    sends.sort_unstable();
+                    terminal.sends.retain(|_, id| sends.binary_search(id).is_err());
+                }
+                Note::Observed(Observation::Batch { client, batch, records, .. }) => {
+                    let ids = terminal.batches.get(batch).map_or(&[][..], |batch| &batch.sends);
+                    for (id, record) in ids.iter().zip(records) {
+                        self.sends.update(&[*id], |send| {
+                            send.sender = Some(Sender::Real(process, *client));
+                            (send.key, send.value) = (record.key.clone(), record.value.clone());
+                            send.original = terminal.sends.get(&CallId(record.id)).copied().unwrap_or(send.original);
+                        });
+                    }
+                }
+                Note::Observed(Observation::Fetched { client, partition, records, newest, .. }) if *records > 0 => {
+                    self.consumed += u64::from(*records);
+                    let client = self.real_clients.entry(Sender::Real(process, *client)).or_default();
+                    let older = client.records.older.entry(partition.topic.clone()).or_default();
+                    older.received += (*records as usize).saturating_sub(newest.len());
+                    newest.iter().for_each(|record| client.receive(record));
                 }
                 Note::RecordsPolled { records } => self.consumed += u64::from(*records),
                 _ => {}
@@ -64,5 +83,5 @@ impl History {
 /// The `acks` of the Produce request that an effect sends.
 fn requested_acks(event: &Event, effect: u32) -> Option<i16> {
     let bytes = sent_bytes(event, Cause { event: event.id, effect: Some(effect) })?;
-    Some(RequestFrame::new(bytes.slice(4.min(bytes.len())..)).ok()?.read::<ProduceRequest>()?.acks)
+    Some(RequestFrame::new(without_prefix(&bytes)).ok()?.read::<ProduceRequest>()?.acks)
 }

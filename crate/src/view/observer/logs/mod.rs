@@ -266,10 +266,10 @@ impl<'a> Logs<'a> {
     fn mark_reordered_and_written(&mut self) {
         for log in self.partitions.values_mut() {
             // By client: its latest send so far in this log.
-            let mut latest = vec![0; self.history.clients.len()];
+            let mut latest = BTreeMap::new();
             for entry in &mut log.entries {
                 let Some(send) = entry.send.and_then(|id| self.history.sends.get(id)) else { continue };
-                let Some(latest) = send.client.and_then(|client| latest.get_mut(client)) else { continue };
+                let Some(latest) = send.sender.map(|sender| latest.entry(sender).or_insert(0)) else { continue };
                 let reordered = (send.id < *latest).then_some(RecordMark::Reordered);
                 let written = (send.state == SendState::Failed).then_some(RecordMark::Written);
                 entry.mark = entry.mark.or(written).or(reordered);

@@ -1,0 +1,140 @@
+//! Writes a cluster's journal: a header, each input, and from time to time a status. docs/live.md has the limits.
+
+use serde::{Deserialize, Serialize};
+
+use super::{Cluster, Event, Setup};
+use crate::experiment::host::{Entry, EntryKind, Journal};
+use crate::findings::{Finding, Findings};
+use crate::intercept::FaultStatus;
+use crate::node::{Duration, Instant};
+
+/// The page keeps the compressed journal, and a report is opened from the uncompressed one.
+const COMPRESSED_BYTES_MAX: usize = 96 << 20;
+const JOURNAL_BYTES_MAX: usize = 384 << 20;
+/// The page has a copy of all logs too.
+const DISK_BYTES_MAX: u64 = 256 << 20;
+
+const STATUS_INTERVAL: Duration = Duration::from_ms(1_000);
+/// [`Cluster::recording`] returns fewer only at the end of the journal.
+const READ_BYTES: usize = 1 << 20;
+
+pub(crate) const VERSION: &str = env!("CARGO_PKG_VERSION");
+
+/// What the viewer shows beside the run.
+#[derive(Serialize, Deserialize)]
+pub(crate) struct Status {
+    /// Since t = 0. The journal has every event before it.
+    pub end_us: i64,
+    /// If they have changed.
+    pub faults: Option<Vec<FaultStatus>>,
+    /// The new and the changed ones, by index.
+    pub findings: Vec<(usize, Finding)>,
+    pub stopped: Option<String>,
+}
+
+#[derive(Default)]
+pub(super) struct Recorder {
+    journal: Journal,
+    pub findings: Findings,
+    /// As of the last status; likewise the next two.
+    reported_at: Instant,
+    reported_faults: Vec<FaultStatus>,
+    reported_findings: Vec<Finding>,
+    is_stopped: bool,
+}
+
+/// Plain data cannot fail to serialize.
+fn encode(value: &impl Serialize) -> Vec<u8> {
+    postcard::to_allocvec(value).unwrap_or_default()
+}
+
+impl Recorder {
+    pub fn new(setup: &Setup) -> Recorder {
+        let mut recorder = Recorder::default();
+        recorder.journal.append(&encode(&(VERSION, setup)));
+        recorder
+    }
+
+    pub fn is_active(&self) -> bool {
+        !self.is_stopped
+    }
+
+    fn exceeded_limit(&self, disk_bytes: u64) -> Option<String> {
+        let limits = [
+            (self.journal.memory_bytes() > COMPRESSED_BYTES_MAX, "the compressed requests", COMPRESSED_BYTES_MAX),
+            (self.journal.len() > JOURNAL_BYTES_MAX, "the requests", JOURNAL_BYTES_MAX),
+            (disk_bytes > DISK_BYTES_MAX, "the brokers' logs", DISK_BYTES_MAX as usize),
+        ];
+        let (_, what, bytes) = limits.into_iter().find(|(is_exceeded, ..)| *is_exceeded)?;
+        Some(format!(
+            "The recording stopped because {what} exceed {} MiB. The cluster keeps serving; start a new one to record again.",
+            bytes >> 20
+        ))
+    }
+}
+
+impl Cluster {
+    pub(super) fn is_recording(&self) -> bool {
+        self.recorder.as_ref().is_some_and(Recorder::is_active)
+    }
+
+    /// What went wrong for the real clients while the cluster was recording.
+    pub fn findings(&self) -> &[Finding] {
+        self.recorder.as_ref().map_or(&[], |recorder| recorder.findings.all())
+    }
+
+    /// About 1 MiB of the journal, from this byte. Less than that reaches the present.
+    pub fn recording(&mut self, from: usize) -> Result<Vec<u8>, String> {
+        self.record_status(None);
+        let journal = &self.recorder.as_ref().ok_or("the cluster was created without `record`")?.journal;
+        if from > journal.len() {
+            return Err(format!("the recording has only {} bytes", journal.len()));
+        }
+        let mut bytes = Vec::new();
+        while bytes.len() < READ_BYTES {
+            let block = journal.read(from + bytes.len());
+            if block.is_empty() {
+                break;
+            }
+            bytes.extend_from_slice(&block);
+        }
+        Ok(bytes)
+    }
+
+    pub(super) fn record(&mut self, at: Instant, kind: impl FnOnce() -> EntryKind) {
+        if let Some(recorder) = self.recorder.as_mut().filter(|recorder| recorder.is_active()) {
+            recorder.journal.append(&encode(&Entry { executed: self.lab.world().executed(), at, kind: kind() }));
+        }
+    }
+
+    /// Call this after running events.
+    pub(super) fn update_recording(&mut self) {
+        let Some(recorder) = self.recorder.as_ref().filter(|recorder| recorder.is_active()) else { return };
+        let stopped = recorder.exceeded_limit(self.lab.disk_usage().1);
+        if stopped.is_some() || self.lab.world().now() >= recorder.reported_at + STATUS_INTERVAL {
+            self.events.extend(stopped.clone().map(Event::RecordingStopped));
+            self.record_status(stopped);
+        }
+    }
+
+    fn record_status(&mut self, stopped: Option<String>) -> Option<()> {
+        let (world, faults, is_last) = (self.lab.world(), self.faults(), stopped.is_some());
+        let before_next = world.next_at().map_or(self.clock, |next| Instant(next.0.saturating_sub(1)));
+        let at = self.clock.min(before_next).max(world.now());
+        let end_us = at.since(self.lab.begun()?).0 as i64;
+        let recorder = self.recorder.as_mut().filter(|recorder| recorder.is_active())?;
+        let all = recorder.findings.all().iter().enumerate();
+        let changed = all.filter(|(index, finding)| recorder.reported_findings.get(*index) != Some(finding));
+        let findings: Vec<_> = changed.map(|(index, finding)| (index, finding.clone())).collect();
+        if !findings.is_empty() {
+            recorder.reported_findings = recorder.findings.all().to_vec();
+        }
+        let status =
+            Status { end_us, faults: (faults != recorder.reported_faults).then(|| faults.clone()), findings, stopped };
+        (recorder.reported_at, recorder.reported_faults) = (at, faults);
+        let trace_hash = world.trace_hash().value();
+        self.record(at, || EntryKind::Status { trace_hash, status: encode(&status).into() });
+        self.recorder.as_mut()?.is_stopped = is_last;
+        Some(())
+    }
+}

@@ -1,0 +1,180 @@
+//! The host's sockets: splits their bytes into requests, matches those against the faults, and hands them to a gateway.
+
+use bytes::Bytes;
+
+use super::{BrokerState, CONTROLLER, Cluster, Event, SocketEvent, SocketId};
+use crate::experiment::Lab;
+use crate::experiment::host::{Gateway, GatewayInput, HostInput};
+use crate::experiment::real_client::shown_client_id;
+use crate::intercept::{FaultStatus, LoggedRequest, RequestFault, RequestFilter};
+use crate::node::CloseReason;
+use crate::sim::ProcessId;
+use crate::wire::frame::{FRAME_BYTES_MAX, FrameSplitter, without_prefix};
+use crate::wire::{RequestFrame, Uuid};
+
+/// A recording shows further ones together, because a world cannot drop a process.
+const CLIENT_IDS_MAX: usize = 100;
+
+/// What happened at one of the host's sockets. Inputs for a closed socket are ignored.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum SocketInput {
+    Open {
+        broker: i32,
+    },
+    Data(Bytes),
+    /// Whether the host's send buffer is full.
+    Paused(bool),
+    Close,
+}
+
+pub(super) struct Socket {
+    broker: i32,
+    frames: FrameSplitter,
+    /// Chosen by the `client.id` of its first request.
+    gateway: Option<ProcessId>,
+    /// How many bytes the connection's send buffer has taken.
+    written: u64,
+}
+
+impl Socket {
+    /// It includes an incomplete frame, or the host would stop reading in the middle of a large one.
+    fn forwarded(&self) -> SocketEvent {
+        SocketEvent::Forwarded(self.written + self.frames.buffered() as u64)
+    }
+}
+
+fn topic_name(lab: &Lab, id: Uuid) -> Option<String> {
+    Some(lab.metadata()?.topic_by_id(id)?.name.clone())
+}
+
+impl Cluster {
+    /// Adds a fault for the requests from the host's sockets, and returns its id.
+    pub fn inject(&mut self, fault: RequestFault) -> Result<u32, String> {
+        self.interceptor.inject(fault, &self.broker_processes().map(|(id, _)| id).collect::<Vec<_>>())
+    }
+
+    pub fn cancel_fault(&mut self, id: u32) -> Result<(), String> {
+        self.interceptor.cancel(id)
+    }
+
+    pub fn faults(&self) -> Vec<FaultStatus> {
+        self.interceptor.faults()
+    }
+
+    /// The newest requests from the host's sockets, oldest first.
+    pub fn requests(&self, filter: &RequestFilter) -> Vec<LoggedRequest> {
+        self.interceptor.requests(filter, &|id| topic_name(&self.lab, id))
+    }
+
+    pub fn socket_input(&mut self, socket: SocketId, input: SocketInput) {
+        match input {
+            SocketInput::Open { broker } => self.open(socket, broker),
+            SocketInput::Data(bytes) => _ = self.receive(socket, bytes),
+            SocketInput::Paused(is_paused) => self.forward(socket, GatewayInput::Paused(is_paused)),
+            SocketInput::Close => self.close(socket),
+        }
+    }
+
+    fn open(&mut self, id: SocketId, broker: i32) {
+        if !self.broker_processes().any(|(known, _)| known == broker) {
+            return self.reject(id, CloseReason::Unreachable);
+        }
+        let max = self.server(CONTROLLER).map_or(FRAME_BYTES_MAX, |server| server.config().socket_request_max_bytes);
+        self.sockets.entry(id).or_insert(Socket { broker, frames: FrameSplitter::new(max), gateway: None, written: 0 });
+        self.close_unused_sockets(CloseReason::Refused);
+    }
+
+    fn receive(&mut self, id: SocketId, bytes: Bytes) -> Option<()> {
+        self.sockets.get_mut(&id)?.frames.push(bytes);
+        loop {
+            let socket = self.sockets.get_mut(&id)?;
+            match socket.frames.next_with_prefix() {
+                Ok(Some(frame)) => self.request(id, frame)?,
+                Ok(None) => {
+                    self.events.extend((socket.frames.buffered() > 0).then(|| Event::Socket(id, socket.forwarded())));
+                    return Some(());
+                }
+                Err(_) => self.reject(id, CloseReason::Finished),
+            }
+        }
+    }
+
+    fn request(&mut self, id: SocketId, frame: Bytes) -> Option<()> {
+        let (&Socket { broker, gateway, .. }, request) = (self.sockets.get(&id)?, without_prefix(&frame));
+        if gateway.is_none() {
+            self.sockets.get_mut(&id)?.gateway = Some(self.gateway_for(&request));
+            self.forward(id, GatewayInput::Open { broker });
+        }
+        let world = self.lab.world();
+        let time_ms = world.clock(CONTROLLER).wall_ms.saturating_add_unsigned(self.now().since(world.now()).as_ms());
+        let action = self.interceptor.on_request(id, broker, time_ms, &request, &|id| topic_name(&self.lab, id));
+        self.forward(id, GatewayInput::Request(frame, action));
+        Some(())
+    }
+
+    /// Without a recording, all clients share one gateway, which does not decode their frames.
+    fn gateway_for(&mut self, request: &Bytes) -> ProcessId {
+        let request = RequestFrame::new(request.clone());
+        let mut client_id =
+            self.is_recording().then(|| shown_client_id(request.as_ref().map_or("", RequestFrame::client_id)));
+        if self.gateways.len() >= CLIENT_IDS_MAX && !self.gateways.iter().any(|(known, _)| *known == client_id) {
+            client_id = client_id.map(|_| "(other clients)".to_owned());
+        }
+        if let Some((_, process)) = self.gateways.iter().find(|(known, _)| *known == client_id) {
+            return *process;
+        }
+        let process = self.next_process();
+        self.gateways.push((client_id.clone(), process));
+        self.input(HostInput::AddGateway(client_id));
+        process
+    }
+
+    fn forward(&mut self, id: SocketId, input: GatewayInput) {
+        if let Some(gateway) = self.sockets.get(&id).and_then(|socket| socket.gateway) {
+            self.input(HostInput::Socket(gateway, id, input));
+        }
+    }
+
+    fn close(&mut self, id: SocketId) {
+        self.forward(id, GatewayInput::Close);
+        self.sockets.remove(&id);
+        self.interceptor.on_close(id);
+    }
+
+    fn reject(&mut self, id: SocketId, why: CloseReason) {
+        self.close(id);
+        self.events.push(Event::Socket(id, SocketEvent::Closed(why)));
+    }
+
+    /// Closes the sockets to brokers that are down, if they have sent no request and so have no simulated connection.
+    pub(super) fn close_unused_sockets(&mut self, why: CloseReason) {
+        for broker in self.brokers().iter().filter(|broker| broker.state == BrokerState::Down) {
+            let unused =
+                self.sockets.iter().filter(|(_, socket)| socket.broker == broker.id && socket.gateway.is_none());
+            for id in unused.map(|(id, _)| *id).collect::<Vec<_>>() {
+                self.reject(id, why);
+            }
+        }
+    }
+
+    pub(super) fn collect_socket_events(&mut self) {
+        for (_, process) in &self.gateways {
+            for (id, mut event) in self.lab.gateway_mut(*process).map(Gateway::take_events).unwrap_or_default() {
+                let Some(socket) = self.sockets.get_mut(&id) else { continue };
+                match &event {
+                    SocketEvent::Data(frame) => self.interceptor.on_response(id, &without_prefix(frame)),
+                    SocketEvent::Forwarded(written) => {
+                        socket.written = *written;
+                        event = socket.forwarded();
+                    }
+                    SocketEvent::Closed(_) => {
+                        self.sockets.remove(&id);
+                        self.interceptor.on_close(id);
+                    }
+                }
+                self.events.push(Event::Socket(id, event));
+            }
+        }
+    }
+}

@@ -1,0 +1,34 @@
+//! What a host program gives a simulated cluster, and the journal from which a page replays it.
+
+mod gateway;
+mod journal;
+
+use serde::{Deserialize, Serialize};
+
+pub(crate) use self::gateway::{GATEWAY_LISTENER, GatewayInput, gateway_address};
+pub use self::gateway::{Gateway, SocketEvent, SocketId};
+pub(super) use self::journal::Cursor;
+pub(crate) use self::journal::{Entry, EntryKind, Journal, SharedJournal};
+use super::Client;
+use crate::node::{Address, CallId, Command};
+use crate::ordered::BTreeMap;
+use crate::sim::ProcessId;
+
+/// Every way in which a host changes its cluster.
+#[derive(Clone, Serialize, Deserialize)]
+pub(crate) enum HostInput {
+    /// Makes the wall clock jump, as if the cluster had been created at this time.
+    StartTime(i64),
+    Wake(CallId),
+    /// Starts one of our own clients, in the next new process or in that of a removed client.
+    AddClient(ProcessId, Client),
+    RemoveClient(ProcessId),
+    Call(ProcessId, CallId, Command),
+    /// A [`super::Control`] as JSON, because postcard cannot read a tagged enum.
+    Control(String),
+    /// The addresses that real clients are given for the brokers, by id.
+    Advertise(BTreeMap<i32, Address>),
+    /// Starts a gateway in the next new process. With a `client.id`, it observes the frames.
+    AddGateway(Option<String>),
+    Socket(ProcessId, SocketId, GatewayInput),
+}

@@ -1,0 +1,115 @@
+//! What a real consumer fetches. A Fetch names no member, so its connection is attributed by the partitions' owner.
+
+use super::{Exchange, FrameObserver, batches, for_each_record, kept};
+use crate::node::{ConnId, ConsumerRecord, Note, Observation, Outbox, TopicPartition};
+use crate::ordered::BTreeMap;
+use crate::wire::RequestFrame;
+use crate::wire::messages::fetch::{FetchRequest, FetchResponse, PartitionData};
+
+/// How many records of one partition in a response are decoded.
+const NEWEST_RECORDS: i64 = 32;
+
+/// Of one connection.
+#[derive(Clone)]
+pub(super) struct FetchState {
+    client: usize,
+    /// No member of another group could have opened the connection.
+    is_certain: bool,
+    /// An incremental fetch repeats only the offsets that have changed.
+    offsets: BTreeMap<TopicPartition, i64>,
+}
+
+impl FrameObserver {
+    /// Returns the client.
+    pub(super) fn on_fetch(&mut self, conn: ConnId, request: &RequestFrame) -> Option<usize> {
+        if let Some(state) = &self.connections.get(&conn)?.fetch {
+            return Some(state.client);
+        }
+        let topic = request.read::<FetchRequest>()?.topics.into_iter().next()?;
+        let partition = self.topics.partition(&topic.topic, topic.topic_id, topic.partitions.first()?.partition);
+        let (client, is_certain) =
+            self.fetching_member(conn, &partition).unwrap_or_else(|| (self.clients.standalone_consumer(conn), false));
+        self.clients.all[client].connect(conn);
+        self.connections.get_mut(&conn)?.fetch = Some(FetchState { client, is_certain, offsets: BTreeMap::new() });
+        Some(client)
+    }
+
+    /// A member that owns the partition and does not fetch from this broker yet, and whether it is the only owner.
+    fn fetching_member(&self, conn: ConnId, partition: &TopicPartition) -> Option<(usize, bool)> {
+        let members = self.clients.all.iter().enumerate().filter(|(_, client)| client.member_id.is_some());
+        if let Some((index, _)) = members.clone().find(|(_, member)| member.connections.contains(&conn)) {
+            return Some((index, true));
+        }
+        let owners = members.filter(|(_, member)| !member.has_exited && member.assignment.contains(partition));
+        let broker = &self.connections.get(&conn)?.broker;
+        let fetches_here = |index| {
+            let mut to_broker = self.connections.values().filter(|other| other.broker == *broker);
+            to_broker.any(|other| other.fetch.as_ref().is_some_and(|state| state.client == index))
+        };
+        let (index, _) = owners.clone().find(|(index, _)| !fetches_here(*index))?;
+        Some((index, owners.count() == 1))
+    }
+
+    pub(super) fn on_fetch_response(&mut self, exchange: &Exchange, out: &mut Outbox<'_>) -> Option<()> {
+        let state = self.connections.get_mut(&exchange.conn)?.fetch.as_mut()?;
+        let client = self.clients.all.get_mut(state.client)?;
+        let request: FetchRequest = exchange.request.read()?;
+        client.is_read_committed = request.isolation_level == 1;
+        for topic in &request.topics {
+            for wanted in &topic.partitions {
+                let partition = self.topics.partition(&topic.topic, topic.topic_id, wanted.partition);
+                if client.member_id.is_none() && !client.assignment.contains(&partition) {
+                    client.assignment.push(partition.clone());
+                }
+                state.offsets.insert(partition, wanted.fetch_offset);
+            }
+        }
+        for topic in exchange.response::<FetchResponse>()?.responses {
+            for data in topic.partitions.iter().filter(|data| data.error_code == 0) {
+                let partition = self.topics.partition(&topic.topic, topic.topic_id, data.partition_index);
+                let Some(&fetch_offset) = state.offsets.get(&partition) else { continue };
+                let (next_offset, records, newest) = read(&partition, data, fetch_offset);
+                out.note(Note::Observed(Observation::Fetched {
+                    client: state.client,
+                    group: client.group.clone().filter(|_| state.is_certain),
+                    partition,
+                    fetch_offset,
+                    next_offset,
+                    records,
+                    newest,
+                    high_watermark: data.high_watermark,
+                    last_stable_offset: data.last_stable_offset,
+                    is_read_committed: client.is_read_committed,
+                }));
+            }
+        }
+        Some(())
+    }
+}
+
+/// The next offset to fetch, the number of records from `from` on, and the newest of them.
+fn read(partition: &TopicPartition, data: &PartitionData, from: i64) -> (i64, u32, Vec<ConsumerRecord>) {
+    let end = batches(data.records.as_ref()).last().map_or(from, |batch| batch.next_offset().max(from));
+    let (mut count, mut newest) = (0, Vec::new());
+    for batch in batches(data.records.as_ref()).filter(|batch| !batch.is_control_batch()) {
+        if batch.base_offset() >= from && batch.next_offset() <= end - NEWEST_RECORDS {
+            count += batch.record_count().unsigned_abs();
+            continue;
+        }
+        for_each_record(&batch, &mut |record| {
+            count += u32::from(record.offset >= from);
+            if record.offset >= from.max(end - NEWEST_RECORDS) {
+                newest.push(ConsumerRecord {
+                    partition: partition.clone(),
+                    offset: record.offset,
+                    timestamp: record.timestamp,
+                    leader_epoch: batch.partition_leader_epoch(),
+                    key: kept(record.key),
+                    value: kept(record.value),
+                    headers: Vec::new(),
+                });
+            }
+        });
+    }
+    (end, count, newest)
+}

@@ -1,0 +1,76 @@
+//! A real client's assignment and commits, from the successful responses of the coordinators.
+
+use super::{Exchange, FrameObserver};
+use crate::client::decode_assignment;
+use crate::node::TopicPartition;
+use crate::wire::ApiKey;
+use crate::wire::messages::consumer_group_heartbeat::ConsumerGroupHeartbeatResponse;
+use crate::wire::messages::end_txn::EndTxnRequest;
+use crate::wire::messages::offset_commit::OffsetCommitRequest;
+use crate::wire::messages::sync_group::SyncGroupResponse;
+use crate::wire::messages::txn_offset_commit::TxnOffsetCommitRequest;
+
+impl FrameObserver {
+    pub(super) fn on_group_response(&mut self, index: usize, exchange: &Exchange) -> Option<()> {
+        let (client, request) = (self.clients.all.get_mut(index)?, &exchange.request);
+        match request.api_key() {
+            ApiKey::SYNC_GROUP => {
+                client.error = None;
+                self.assign(index, decode_assignment(&exchange.response::<SyncGroupResponse>()?.assignment).ok()?);
+            }
+            ApiKey::LEAVE_GROUP => client.assignment.clear(),
+            ApiKey::CONSUMER_GROUP_HEARTBEAT => {
+                let response: ConsumerGroupHeartbeatResponse = exchange.response()?;
+                if response.member_epoch < 0 {
+                    client.assignment.clear();
+                }
+                client.assigned_ids = response.assignment?.topic_partitions;
+                self.resolve_assignment(index);
+            }
+            ApiKey::OFFSET_COMMIT => {
+                for topic in request.read::<OffsetCommitRequest>()?.topics {
+                    for commit in topic.partitions {
+                        let partition = self.topics.partition(&topic.name, topic.topic_id, commit.partition_index);
+                        client.committed.insert(partition, commit.committed_offset);
+                    }
+                }
+            }
+            ApiKey::TXN_OFFSET_COMMIT => {
+                for topic in request.read::<TxnOffsetCommitRequest>()?.topics {
+                    for commit in topic.partitions {
+                        let partition = TopicPartition { topic: topic.name.clone(), partition: commit.partition_index };
+                        client.pending_offsets.insert(partition, commit.committed_offset);
+                    }
+                }
+            }
+            ApiKey::END_TXN if request.read::<EndTxnRequest>()?.committed => {
+                client.committed.extend(std::mem::take(&mut client.pending_offsets));
+            }
+            ApiKey::END_TXN | ApiKey::INIT_PRODUCER_ID => client.pending_offsets.clear(),
+            _ => {}
+        }
+        Some(())
+    }
+
+    /// A KIP-848 assignment has topic ids, which the member may look up only afterwards.
+    pub(super) fn resolve_assignment(&mut self, index: usize) {
+        let ids = &mut self.clients.all[index].assigned_ids;
+        if ids.iter().all(|topic| self.topics.0.contains_key(&topic.topic_id)) {
+            let mut partitions = Vec::new();
+            for topic in std::mem::take(ids) {
+                partitions
+                    .extend(topic.partitions.iter().map(|index| self.topics.partition("", topic.topic_id, *index)));
+            }
+            self.assign(index, partitions);
+        }
+    }
+
+    /// The previous owners lose the partitions, even if they have not received that yet.
+    fn assign(&mut self, index: usize, partitions: Vec<TopicPartition>) {
+        let group = self.clients.all[index].group.clone();
+        for member in self.clients.all.iter_mut().filter(|member| member.group == group) {
+            member.assignment.retain(|partition| !partitions.contains(partition));
+        }
+        self.clients.all[index].assignment = partitions;
+    }
+}

@@ -1,0 +1,155 @@
+//! Tells apart the producers and consumers that share a `client.id`: by producer id, transactional id and member id.
+
+use crate::experiment::ClientKind;
+use crate::node::{ConnId, TopicPartition};
+use crate::ordered::BTreeMap;
+use crate::wire::messages::consumer_group_heartbeat::TopicPartitions;
+use crate::wire::tree::{self, Label, Leaf};
+use crate::wire::{ApiKey, ErrorCode, RequestFrame};
+
+/// For each kind. Further ones are shown as an earlier one, if possible one that has disconnected.
+const CLIENTS_MAX: usize = 32;
+const CLIENT_ID_CHARS_MAX: usize = 200;
+
+pub(crate) fn shown_client_id(client_id: &str) -> String {
+    if client_id.is_empty() { "(no client.id)" } else { client_id }.chars().take(CLIENT_ID_CHARS_MAX).collect()
+}
+
+/// What the frames have shown of one producer or consumer.
+#[derive(Debug, Clone)]
+pub(crate) struct RealClient {
+    pub name: String,
+    pub kind: ClientKind,
+    pub acks: Option<i16>,
+    pub producer_id: Option<i64>,
+    pub transactional_id: Option<String>,
+    pub group: Option<String>,
+    /// Empty while it is joining. `None` for a consumer that assigns partitions itself.
+    pub member_id: Option<String>,
+    pub is_read_committed: bool,
+    pub assignment: Vec<TopicPartition>,
+    /// An assignment whose topic names are not known yet.
+    pub(super) assigned_ids: Vec<TopicPartitions>,
+    /// The offsets of its successful commits.
+    pub committed: BTreeMap<TopicPartition, i64>,
+    /// Those that it has sent to its open transaction.
+    pub(super) pending_offsets: BTreeMap<TopicPartition, i64>,
+    /// The last one, until a request of the same API succeeds.
+    pub error: Option<(ApiKey, ErrorCode)>,
+    pub connections: Vec<ConnId>,
+    /// It has closed its last connection itself.
+    pub(super) has_exited: bool,
+}
+
+impl RealClient {
+    pub fn new(name: String, kind: ClientKind) -> RealClient {
+        RealClient {
+            name,
+            kind,
+            acks: None,
+            producer_id: None,
+            transactional_id: None,
+            group: None,
+            member_id: None,
+            is_read_committed: false,
+            assignment: Vec::new(),
+            assigned_ids: Vec::new(),
+            committed: BTreeMap::new(),
+            pending_offsets: BTreeMap::new(),
+            error: None,
+            connections: Vec::new(),
+            has_exited: false,
+        }
+    }
+
+    pub(super) fn connect(&mut self, conn: ConnId) {
+        self.has_exited = false;
+        if !self.connections.contains(&conn) {
+            self.connections.push(conn);
+        }
+    }
+}
+
+#[derive(Clone)]
+pub(super) struct Clients {
+    pub client_id: String,
+    pub all: Vec<RealClient>,
+}
+
+impl Clients {
+    /// The first client of this kind that matches, which is added if there is none.
+    fn find_or_add(&mut self, conn: ConnId, kind: ClientKind, is_it: &dyn Fn(&RealClient) -> bool) -> usize {
+        let of_kind = || self.all.iter().enumerate().filter(|(_, client)| client.kind == kind);
+        let reused =
+            || of_kind().nth(CLIENTS_MAX - 1).and(of_kind().min_by_key(|(_, client)| client.connections.len()));
+        let index = of_kind().find(|(_, client)| is_it(client)).or_else(reused).map_or(self.all.len(), |found| found.0);
+        if index == self.all.len() {
+            let name = if index == 0 { self.client_id.clone() } else { format!("{} #{}", self.client_id, index + 1) };
+            self.all.push(RealClient::new(name, kind));
+        }
+        self.all[index].connect(conn);
+        index
+    }
+
+    /// A producer that gets a new producer id keeps its connections.
+    pub fn producer(&mut self, conn: ConnId, transactional_id: Option<String>, producer_id: Option<i64>) -> usize {
+        let index = self.find_or_add(conn, ClientKind::Producer, &|known| {
+            known.transactional_id == transactional_id
+                && (transactional_id.is_some() || known.producer_id == producer_id || known.connections.contains(&conn))
+        });
+        let client = &mut self.all[index];
+        (client.transactional_id, client.producer_id) = (transactional_id, producer_id.or(client.producer_id));
+        index
+    }
+
+    /// The consumer that is no member of a group. The frames cannot tell several apart.
+    pub fn standalone_consumer(&mut self, conn: ConnId) -> usize {
+        self.find_or_add(conn, ClientKind::Consumer, &|known| known.member_id.is_none())
+    }
+
+    /// A member that gets a new member id keeps its connection.
+    fn member(&mut self, conn: ConnId, group: String, member_id: String) -> usize {
+        let index = self.find_or_add(conn, ClientKind::Consumer, &|known| {
+            let has_id = !member_id.is_empty() && known.member_id.as_ref() == Some(&member_id);
+            known.group.as_ref() == Some(&group) && (has_id || known.connections.contains(&conn))
+        });
+        let client = &mut self.all[index];
+        client.group = Some(group);
+        if !member_id.is_empty() || client.member_id.is_none() {
+            client.member_id = Some(member_id);
+        }
+        index
+    }
+
+    /// The client that sends a request of a group or a transaction. `None` for any other.
+    pub fn sender_of(&mut self, conn: ConnId, request: &RequestFrame) -> Option<usize> {
+        let (fields, _) = tree::request(request.bytes());
+        let text = |name: &str| {
+            fields.nodes.iter().find_map(|node| match (node.label, &node.value) {
+                // Some names have a prefix, such as `v3_and_below_`.
+                (Label::Field(field), Leaf::Text(text)) if field.ends_with(name) => Some(text.clone()),
+                _ => None,
+            })
+        };
+        if let Some(id) = text("transactional_id") {
+            return Some(self.producer(conn, Some(id), None));
+        }
+        let (group, member_id) = (text("group_id")?, text("member_id")?);
+        match request.api_key() {
+            ApiKey::OFFSET_COMMIT if member_id.is_empty() => {
+                let index = self.standalone_consumer(conn);
+                self.all[index].group = Some(group);
+                Some(index)
+            }
+            ApiKey::OFFSET_FETCH => None,
+            _ => Some(self.member(conn, group, member_id)),
+        }
+    }
+
+    pub fn disconnect(&mut self, conn: ConnId, is_closed_by_client: bool) {
+        for client in self.all.iter_mut().filter(|client| client.connections.contains(&conn)) {
+            client.connections.retain(|own| *own != conn);
+            client.has_exited = is_closed_by_client && client.connections.is_empty();
+        }
+    }
+}

@@ -1,0 +1,172 @@
+//! Derives what the real clients with one `client.id` do from their frames.
+//!
+//! In: each request and response, and each connection's start and end. Out: a [`RealClient`] for each producer and
+//! consumer, [`Observation`]s, and for Produce the notes of our own producer, so that the views need no second path.
+
+mod fetches;
+mod groups;
+mod identity;
+mod sends;
+
+use std::collections::VecDeque;
+
+use bytes::Bytes;
+
+use self::fetches::FetchState;
+use self::identity::Clients;
+pub(crate) use self::identity::{RealClient, shown_client_id};
+use self::sends::Sends;
+use crate::node::{ConnId, Note, Observation, Outbox, TopicPartition};
+use crate::ordered::BTreeMap;
+use crate::record::{Batch, Batches, Record};
+use crate::wire::frame::without_prefix;
+use crate::wire::messages::metadata::MetadataResponse;
+use crate::wire::{ApiKey, ErrorCode, Message, Records, RequestFrame, Uuid, decode_response, tree};
+
+/// More than a view shows of a key or value.
+const KEPT_BYTES_MAX: usize = 168;
+const DECOMPRESSED_BYTES_MAX: usize = 64 << 20;
+
+#[derive(Clone)]
+pub(crate) struct FrameObserver {
+    clients: Clients,
+    connections: BTreeMap<ConnId, Connection>,
+    topics: TopicNames,
+    pub(super) sends: Sends,
+}
+
+#[derive(Clone, Default)]
+struct Connection {
+    /// Its host name.
+    broker: String,
+    /// Those that await a response, oldest first, each with its client.
+    requests: VecDeque<(RequestFrame, Option<usize>)>,
+    fetch: Option<FetchState>,
+}
+
+/// A client that names a topic by its id has received that id in a Metadata response.
+#[derive(Clone, Default)]
+struct TopicNames(BTreeMap<Uuid, String>);
+
+impl TopicNames {
+    fn partition(&self, name: &str, id: Uuid, partition: i32) -> TopicPartition {
+        let known = self.0.get(&id).filter(|_| name.is_empty());
+        TopicPartition { topic: known.map_or(name, String::as_str).to_owned(), partition }
+    }
+}
+
+/// A request with its response, which has no size prefix.
+struct Exchange {
+    conn: ConnId,
+    request: RequestFrame,
+    response: Bytes,
+}
+
+impl Exchange {
+    fn response<M: Message>(&self) -> Option<M> {
+        Some(decode_response(&self.response, self.request.version()).ok()?.1)
+    }
+}
+
+impl FrameObserver {
+    pub(super) fn new(client_id: String) -> FrameObserver {
+        FrameObserver {
+            clients: Clients { client_id, all: Vec::new() },
+            connections: BTreeMap::new(),
+            topics: TopicNames::default(),
+            sends: Sends::default(),
+        }
+    }
+
+    pub fn client_id(&self) -> &str {
+        &self.clients.client_id
+    }
+
+    /// Empty until one produces, fetches, or joins a group.
+    pub fn clients(&self) -> &[RealClient] {
+        &self.clients.all
+    }
+
+    pub fn is_connected(&self) -> bool {
+        !self.connections.is_empty()
+    }
+
+    pub(super) fn on_open(&mut self, conn: ConnId, broker: String) {
+        self.connections.insert(conn, Connection { broker, ..Connection::default() });
+    }
+
+    pub(super) fn on_close(&mut self, conn: ConnId, is_closed_by_client: bool, out: &mut Outbox<'_>) {
+        self.connections.remove(&conn);
+        self.clients.disconnect(conn, is_closed_by_client);
+        self.sends.disconnect(conn, out);
+    }
+
+    /// The frame must be sent as the next effect. Returns the notes that follow it.
+    pub(super) fn on_request(&mut self, conn: ConnId, frame: &Bytes, out: &mut Outbox<'_>) -> Option<Vec<Note>> {
+        let request = RequestFrame::new(without_prefix(frame)).ok()?;
+        let client = match request.api_key() {
+            ApiKey::PRODUCE => {
+                let (client, completions) = self.on_produce(conn, &request, out)?;
+                if !completions.is_empty() {
+                    return Some(completions);
+                }
+                Some(client)
+            }
+            ApiKey::FETCH => self.on_fetch(conn, &request),
+            _ => self.clients.sender_of(conn, &request),
+        };
+        if let Some(client) =
+            client.filter(|_| [ApiKey::END_TXN, ApiKey::INIT_PRODUCER_ID].contains(&request.api_key()))
+        {
+            self.sends.end_transaction(client, out);
+        }
+        self.connections.get_mut(&conn)?.requests.push_back((request, client));
+        None
+    }
+
+    pub(super) fn on_response(&mut self, conn: ConnId, frame: &Bytes, out: &mut Outbox<'_>) -> Option<()> {
+        let (response, requests) = (without_prefix(frame), &mut self.connections.get_mut(&conn)?.requests);
+        let correlation_id = i32::from_be_bytes(*response.first_chunk()?);
+        let (request, client) = requests.pop_front_if(|(request, _)| request.correlation_id() == correlation_id)?;
+        let (api, exchange) = (request.api_key(), Exchange { conn, request, response });
+        if api == ApiKey::METADATA {
+            let topics = exchange.response::<MetadataResponse>()?.topics.into_iter();
+            self.topics.0.extend(topics.filter_map(|topic| Some((topic.topic_id, topic.name?))));
+            for index in 0..self.clients.all.len() {
+                if !self.clients.all[index].assigned_ids.is_empty() {
+                    self.resolve_assignment(index);
+                }
+            }
+        }
+        let client = client?;
+        let (fields, _) = tree::response(&exchange.response, api, exchange.request.version());
+        // Every new member of a classic group gets this one.
+        let error = fields.errors().find(|error| *error != ErrorCode::MEMBER_ID_REQUIRED);
+        let last_error = &mut self.clients.all.get_mut(client)?.error;
+        *last_error = error.map(|error| (api, error)).or(last_error.filter(|(of, _)| *of != api));
+        if let Some(ErrorCode(error_code)) = error {
+            out.note(Note::Observed(Observation::Error { client, api_key: api.0, error_code }));
+        }
+        match api {
+            ApiKey::PRODUCE => self.on_produce_response(&exchange, out),
+            ApiKey::FETCH => self.on_fetch_response(&exchange, out),
+            _ if error.is_none() => self.on_group_response(client, &exchange),
+            _ => None,
+        }
+    }
+}
+
+/// The complete batches of a request or response.
+fn batches(records: Option<&Records>) -> impl Iterator<Item = Batch<Bytes>> + use<> {
+    Batches::new(records.and_then(|records| records.to_bytes().ok()).unwrap_or_default()).map_while(Result::ok)
+}
+
+fn for_each_record(batch: &Batch<Bytes>, visit: &mut dyn FnMut(Record<'_>)) {
+    if let Ok(bytes) = batch.decompressed_records(DECOMPRESSED_BYTES_MAX) {
+        batch.records_in(&bytes).map_while(Result::ok).for_each(visit);
+    }
+}
+
+fn kept(bytes: Option<&[u8]>) -> Option<Bytes> {
+    bytes.map(|bytes| Bytes::copy_from_slice(&bytes[..bytes.len().min(KEPT_BYTES_MAX)]))
+}

@@ -1,0 +1,54 @@
+//! What the frames of a real client prove about it.
+
+use bytes::Bytes;
+use serde::{Deserialize, Serialize};
+
+use super::{ConsumerRecord, TopicPartition};
+
+/// `client` numbers the producers and consumers that share one `client.id`, from 0.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum Observation {
+    /// A batch of the Produce request that this event sends. Each attempt is a batch of its own.
+    Batch {
+        client: usize,
+        batch: u64,
+        partition: TopicPartition,
+        acks: i16,
+        /// −1 without idempotence.
+        producer_id: i64,
+        is_transactional: bool,
+        records: Vec<ObservedRecord>,
+    },
+    /// One partition of a Fetch response, without an error.
+    Fetched {
+        client: usize,
+        /// `None` unless the frames show for which group the consumer fetches.
+        group: Option<String>,
+        partition: TopicPartition,
+        fetch_offset: i64,
+        /// After the last complete batch. Equal to `fetch_offset` if there is none.
+        next_offset: i64,
+        /// Without transaction markers, and without those before `fetch_offset`.
+        records: u32,
+        /// The last of them, each with the first bytes of its key and value.
+        newest: Vec<ConsumerRecord>,
+        high_watermark: i64,
+        last_stable_offset: i64,
+        is_read_committed: bool,
+    },
+    /// The first error in a response.
+    Error { client: usize, api_key: i16, error_code: i16 },
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct ObservedRecord {
+    /// Records of one `client.id` are numbered in the order of their first attempts. A retry keeps the number, even if
+    /// it goes to another partition.
+    pub id: u64,
+    pub is_retry: bool,
+    /// The first bytes; likewise of the value.
+    pub key: Option<Bytes>,
+    pub value: Option<Bytes>,
+}

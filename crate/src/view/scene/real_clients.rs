@@ -1,0 +1,60 @@
+//! The cards of real clients. They have only what the frames prove.
+
+use super::TopicFilter;
+use super::clients::{Card, network};
+use super::types::{ClientView, CommittedView, RealClientView, SceneOptions, Status};
+use crate::experiment::ClientKind;
+use crate::experiment::real_client::RealClient;
+use crate::view::observer::Observer;
+use crate::view::observer::history::{ClientHistory, Sender};
+
+/// Of the clients that are not connected, only the newest have a card.
+const DISCONNECTED_MAX: usize = 8;
+
+/// A client can send any number, and a larger one cannot be passed to JavaScript.
+const SAFE_INTEGER_MAX: i64 = (1 << 53) - 1;
+
+pub(super) fn cards(observer: &Observer<'_>, is_drawn: TopicFilter<'_>, options: &SceneOptions) -> Vec<ClientView> {
+    let (lab, empty) = (observer.snapshot.lab, ClientHistory::default());
+    let (mut cards, mut disconnected) = (Vec::new(), 0);
+    for (lane, process) in observer.snapshot.story.lanes.iter().map(|lane| lane.process).enumerate().rev() {
+        let Some(frames) = lab.frame_observer(process) else { continue };
+        let admin = [RealClient::new(frames.client_id().to_owned(), ClientKind::Admin)];
+        let clients = if frames.clients().is_empty() { &admin } else { frames.clients() };
+        for (index, client) in clients.iter().enumerate().rev() {
+            // Some connections carry only requests that name no producer or member.
+            let is_connected = if clients.len() == 1 { frames.is_connected() } else { !client.connections.is_empty() };
+            disconnected += usize::from(!is_connected);
+            if !is_connected && disconnected > DISCONNECTED_MAX {
+                continue;
+            }
+            let sender = Sender::Real(process, index);
+            let history = observer.history.real_clients.get(&sender).unwrap_or(&empty);
+            let committed = client.committed.iter().filter(|(partition, _)| is_drawn(&partition.topic));
+            let committed = committed.map(|(partition, offset)| CommittedView {
+                partition: partition.clone(),
+                offset: (*offset).clamp(-1, SAFE_INTEGER_MAX),
+            });
+            let has_own_lane = is_connected && clients.len() == 1;
+            cards.push(ClientView {
+                status: if is_connected { Status::Running } else { Status::Closed },
+                acks: client.acks.map(|acks| if acks < 0 { "all".to_owned() } else { acks.to_string() }),
+                group: client.group.clone(),
+                transactional_id: client.transactional_id.clone(),
+                read_committed: client.is_read_committed,
+                assignment: client.assignment.iter().filter(|_| is_connected).cloned().collect(),
+                error: client.error.map(|(_, error)| error.name()),
+                network: has_own_lane.then(|| network(observer, lane, client.acks == Some(0))).flatten(),
+                real: Some(RealClientView {
+                    client_id: frames.client_id().to_owned(),
+                    producer_id: client.producer_id.map(|id| id.min(SAFE_INTEGER_MAX)),
+                    member_id: client.member_id.clone().filter(|id| !id.is_empty()),
+                    committed: committed.collect(),
+                }),
+                ..Card { observer, sender, history, is_drawn, options }.records(&client.name, client.kind)
+            });
+        }
+    }
+    cards.reverse();
+    cards
+}

@@ -1,0 +1,31 @@
+//! A session that replays a host's journal. The codecs must be loaded first.
+
+use tsify::Ts;
+use wasm_bindgen::prelude::*;
+
+use super::{Result, Session, to_js};
+use crate::view::session::{self, RecordingInfo};
+
+#[wasm_bindgen]
+impl Session {
+    /// `bytes` are the start of the journal.
+    #[wasm_bindgen(js_name = ofRecording)]
+    pub fn of_recording(bytes: &[u8]) -> Result<Session> {
+        Ok(Session(session::Session::of_recording(bytes)?))
+    }
+
+    #[wasm_bindgen(js_name = appendRecording)]
+    pub fn append_recording(&mut self, bytes: &[u8]) -> Result {
+        Ok(self.0.append_recording(bytes)?)
+    }
+
+    pub fn recording(&self) -> Result<Ts<RecordingInfo>> {
+        to_js(self.0.recording()?.clone())
+    }
+
+    /// Some of the journal's bytes, from this one. Empty at the end.
+    #[wasm_bindgen(js_name = recordingBytes)]
+    pub fn recording_bytes(&self, from: usize) -> Result<Vec<u8>> {
+        Ok(self.0.recording_bytes(from)?.into())
+    }
+}
