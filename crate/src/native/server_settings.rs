@@ -208,14 +208,19 @@ impl Sources<'_> {
         Environment(self.environment).apply(&mut given, self.file.is_some());
         for (arguments, source) in [(self.overrides, Source::Override), (self.set, Source::Origin(Origin::Argument))] {
             for argument in arguments {
-                let (key, value) = argument
-                    .split_once('=')
-                    .filter(|(key, _)| !key.trim().is_empty())
-                    .ok_or_else(|| SettingsError::NotKeyValue { argument: argument.clone() })?;
-                given.insert(key.trim().to_owned(), (value.to_owned(), source.clone()));
+                let (key, value) = split_argument(argument)?;
+                given.insert(key, (value, source.clone()));
             }
         }
         Ok(given)
+    }
+}
+
+/// Splits `KEY=VALUE`.
+pub(super) fn split_argument(argument: &str) -> Result<(String, String), SettingsError> {
+    match argument.split_once('=') {
+        Some((key, value)) if !key.trim().is_empty() => Ok((key.trim().to_owned(), value.to_owned())),
+        _ => Err(SettingsError::NotKeyValue { argument: argument.to_owned() }),
     }
 }
 

@@ -1,14 +1,24 @@
-//! `steplog lab`: serves the site, and runs the page's scenarios on real processes.
+//! `steplog lab`: serves the site, runs the page's scenarios on real processes, and with `--listen` serves a cluster.
 
+use std::convert::Infallible;
+use std::io::Write;
 use std::path::{Path, PathBuf};
 
-use super::{Outcome, print};
+use super::{Outcome, print, topics};
 use crate::native::lab::LabServer;
+use crate::native::lab::live::{BROKERS, Host, start_cluster};
 use crate::native::os::StopSignals;
+use crate::native::server_settings::split_argument;
+use crate::node::NewTopic;
 
 const HOW_TO_GET_THE_SITE: &str = "Get it in one of two ways:
   npm install PATH_OR_URL   # steplog's npm package; then: steplog lab --site node_modules/steplog/dist/site
   npm run build             # in a checkout of steplog; then: steplog lab --site CHECKOUT/www/dist";
+
+const LIVE_NOTICE: &str = "Data is kept in memory, and by default only the newest 8 MiB of each partition.";
+
+/// The other brokers take the ports after it.
+const FIRST_PORT_MAX: i64 = u16::MAX as i64 + 1 - BROKERS as i64;
 
 /// Serve the lessons and the playground on loopback, with a button that runs a scenario on real processes
 #[derive(Debug, clap::Args)]
@@ -22,24 +32,62 @@ pub struct Arguments {
     /// The built site [default: www/dist of the checkout that this program was built from]
     #[arg(long, value_name = "DIR")]
     site: Option<PathBuf>,
+    /// Serve 3 brokers from this port, and show them with their clients; 0 picks free ports [default: 9092]
+    #[arg(long, value_name = "PORT", num_args = 0..=1, default_missing_value = "9092", conflicts_with = "watch")]
+    #[arg(value_parser = clap::value_parser!(u16).range(..=FIRST_PORT_MAX))]
+    listen: Option<u16>,
+    /// With --listen: create this topic. REPLICAS defaults to 3
+    #[arg(long = "topic", value_name = topics::FORM, value_parser = topics::parse)]
+    #[arg(requires = "listen", conflicts_with = "watch")]
+    topics: Vec<NewTopic>,
+    /// With --listen: set a configuration key on every node
+    #[arg(long, value_name = "KEY=VALUE", requires = "listen", conflicts_with = "watch")]
+    set: Vec<String>,
 }
 
-pub fn execute(Arguments { port, watch, site }: Arguments) -> Result<(), Outcome> {
+pub fn execute(Arguments { port, watch, site, listen, topics, set }: Arguments) -> Result<(), Outcome> {
     let site = find_site(site).map_err(|problem| Outcome::Wrong(format!("{problem}. {HOW_TO_GET_THE_SITE}")))?;
     if let Some(file) = watch.as_ref().filter(|file| !file.is_file()) {
         let message = format!("--watch {}: no such file. Give the path of an experiment file.", file.display());
         return Err(Outcome::Wrong(message));
     }
+    if listen.is_some() && !site.join("embed.html").is_file() {
+        return Err(Outcome::Wrong(format!("--listen needs embed.html in {}. {HOW_TO_GET_THE_SITE}", site.display())));
+    }
     let runtime = super::runtime().map_err(|error| Outcome::failed("cannot start the runtime", error))?;
     runtime.block_on(async {
+        let host = listen.map(|port| start_brokers(port, &set, topics)).transpose()?;
+        let endpoints = host.as_ref().map(Host::endpoints);
         let signals =
             StopSignals::install().map_err(|error| Outcome::failed("cannot install signal handlers", error))?;
-        let (server, listener) = LabServer::bind(port, site, watch).await.map_err(|error| {
+        let (server, listener) = LabServer::bind(port, site, watch, endpoints).await.map_err(|error| {
             Outcome::Failed(format!("cannot listen on port {port}: {error}. Choose another with --port."))
         })?;
         print(&format!("{}\n", server.url()));
-        server.serve(listener, signals).await.map_err(|error| Outcome::failed("cannot accept connections", error))
+        let result = tokio::select! {
+            result = server.serve(listener, signals) => result,
+            Some(never) = serve_brokers(host) => match never {},
+        };
+        result.map_err(|error| Outcome::failed("cannot accept connections", error))
     })
+}
+
+fn start_brokers(first_port: u16, set: &[String], topics: Vec<NewTopic>) -> Result<Host, Outcome> {
+    let config = set.iter().map(|argument| split_argument(argument)).collect::<Result<_, _>>();
+    let cluster = start_cluster(config.map_err(Outcome::wrong)?, topics).map_err(Outcome::Wrong)?;
+    Host::listen(cluster, Some(first_port).filter(|port| *port != 0)).map_err(|(port, error)| {
+        let advice = "Choose another port with --listen PORT, or free ones with --listen 0.";
+        Outcome::Failed(format!("cannot listen on port {port}: {error}. {advice}"))
+    })
+}
+
+/// Ends only if there is no host.
+async fn serve_brokers(host: Option<Host>) -> Option<Infallible> {
+    let host = host?;
+    let addresses: Vec<String> = host.addresses().values().map(ToString::to_string).collect();
+    let _ = writeln!(std::io::stderr(), "{LIVE_NOTICE}");
+    print(&format!("ready {}\n", addresses.join(",")));
+    Some(host.run().await)
 }
 
 fn find_site(given: Option<PathBuf>) -> Result<PathBuf, String> {

@@ -1,9 +1,11 @@
-//! The HTTP server of `steplog lab`: the site's files, a watched experiment file, and an endpoint that runs an experiment.
+//! The HTTP server of `steplog lab`: the site's files, a watched experiment file, and endpoints that run an experiment
+//! or control the live cluster.
 //!
-//! It listens on loopback only. Every request must name a loopback host in `Host`, which stops DNS rebinding. The endpoint
+//! It listens on loopback only. Every request must name a loopback host in `Host`, which stops DNS rebinding. An endpoint
 //! also needs the site's own `Origin` and a token that is new at each start.
 
 mod files;
+pub(super) mod live;
 mod runs;
 
 use std::convert::Infallible;
@@ -42,21 +44,28 @@ pub(super) struct LabServer {
     port: u16,
     token: String,
     runs: Runs,
+    live: Option<live::Endpoints>,
 }
 
 impl LabServer {
-    pub async fn bind(port: u16, site: PathBuf, watched: Option<PathBuf>) -> io::Result<(LabServer, TcpListener)> {
+    pub async fn bind(
+        port: u16,
+        site: PathBuf,
+        watched: Option<PathBuf>,
+        live: Option<live::Endpoints>,
+    ) -> io::Result<(LabServer, TcpListener)> {
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, port)).await?;
         let mut token = [0; 18];
         getrandom::fill(&mut token).map_err(|error| io::Error::other(error.to_string()))?;
         let (port, token) = (listener.local_addr()?.port(), BASE64_URL_SAFE_NO_PAD.encode(token));
-        Ok((LabServer { site, watched, port, token, runs: Runs::default() }, listener))
+        Ok((LabServer { site, watched, port, token, runs: Runs::default(), live }, listener))
     }
 
     /// The page to open, with the token.
     pub fn url(&self) -> String {
         let page = match self.watched {
             Some(_) => format!("embed.html?src={WATCHED}&watch"),
+            None if self.live.is_some() => "embed.html?live".to_owned(),
             None => "?experiment=playground".to_owned(),
         };
         format!("http://127.0.0.1:{}/{page}&token={}", self.port, self.token)
@@ -105,15 +114,20 @@ impl LabServer {
         }
         let path = request.uri().path().trim_start_matches('/');
         match (request.method(), path, &self.watched) {
-            (&Method::POST, "api/run", _) => {
+            (&Method::POST, _, _) if path.starts_with("api/") => {
                 if header(ORIGIN) != Some(&format!("http://{host}")) {
-                    return text(StatusCode::FORBIDDEN, "Only this server's own pages may start a run.");
+                    return text(StatusCode::FORBIDDEN, "Only this server's own pages may use its endpoints.");
                 }
                 let token = header(AUTHORIZATION).and_then(|value| value.strip_prefix("Bearer "));
                 if !token.is_some_and(|token| equal_in_constant_time(token, &self.token)) {
                     return text(StatusCode::UNAUTHORIZED, "Open the URL that `steplog lab` printed at its start.");
                 }
-                self.runs.run(request.into_body()).await
+                match (path, &self.live) {
+                    ("api/run", _) => self.runs.run(request.into_body()).await,
+                    ("api/live/recording", Some(live)) => live.recording(request.uri()).await,
+                    ("api/live/action", Some(live)) => live.action(request.into_body()).await,
+                    _ => text(StatusCode::NOT_FOUND, "No such endpoint. The live view needs `steplog lab --listen`."),
+                }
             }
             (&Method::GET | &Method::HEAD, WATCHED, Some(file)) => files::read(file, "text/plain; charset=utf-8"),
             (&Method::GET | &Method::HEAD, _, _) => files::of_site(&self.site, request.uri()),

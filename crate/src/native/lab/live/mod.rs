@@ -1,0 +1,194 @@
+//! The host of `steplog lab --listen`: runs an embedded cluster on the real clock, and serves its brokers on loopback.
+//!
+//! One task owns the cluster. The sockets' tasks and the HTTP endpoints send it [`Message`]s.
+
+mod endpoints;
+mod socket;
+mod startup;
+
+use std::collections::BTreeMap;
+use std::convert::Infallible;
+use std::io::{self, Write};
+use std::sync::Arc;
+
+use tokio::net::TcpStream;
+use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc};
+use tokio::task::JoinHandle;
+
+use crate::embedded::{BrokerState, BrokerStatus, Cluster, Event, SocketEvent, SocketId, SocketInput};
+use crate::experiment::Role;
+use crate::native::nodes::Ports;
+use crate::native::server_settings::sockets_max;
+use crate::native::shell::{Clock, bind};
+use crate::node::{Address, Duration, Instant};
+
+pub use self::endpoints::Endpoints;
+pub use self::startup::{BROKERS, start_cluster};
+
+/// A few milliseconds of work.
+const EVENTS_PER_SLICE: u32 = 2_000;
+/// How far the cluster may run ahead of real time. Without it, every hop between brokers would wait for a timer.
+const LOOKAHEAD: Duration = Duration::from_ms(2);
+/// A smaller difference between the cluster's wall clock and the system's is drift, not a jump.
+const CLOCK_TOLERANCE_MS: u64 = 1_000;
+
+enum Message {
+    Accepted { broker: i32, stream: TcpStream, permit: OwnedSemaphorePermit },
+    Socket(SocketId, SocketInput),
+    Call(Box<dyn FnOnce(&mut Cluster) + Send>),
+}
+
+/// Each socket limits its own backlog, and each endpoint waits for its call.
+type Sender = mpsc::UnboundedSender<Message>;
+
+pub struct Host {
+    cluster: Cluster,
+    clock: Clock,
+    /// The cluster's time when `clock` started.
+    clock_offset: Duration,
+    /// The cluster's wall clock at its time 0, as last set.
+    start_time_ms: i64,
+    ports: Ports,
+    /// By broker id. Absent while the broker refuses connections.
+    listeners: BTreeMap<i32, JoinHandle<()>>,
+    sockets: BTreeMap<SocketId, mpsc::UnboundedSender<SocketEvent>>,
+    socket_permits: Arc<Semaphore>,
+    next_socket: SocketId,
+    sender: Sender,
+    messages: mpsc::UnboundedReceiver<Message>,
+    has_warned_of_memory: bool,
+}
+
+impl Host {
+    /// Listens on consecutive ports from `first_port`, or on free ones. An error includes the unavailable port.
+    pub fn listen(cluster: Cluster, first_port: Option<u16>) -> Result<Host, (u16, io::Error)> {
+        let brokers: Vec<_> = cluster.brokers().iter().map(|broker| (broker.id, Role::Broker)).collect();
+        let (sender, messages) = mpsc::unbounded_channel();
+        let mut host = Host {
+            clock: Clock::starting_now(),
+            clock_offset: cluster.now().since(Instant::ZERO),
+            start_time_ms: 0,
+            cluster,
+            ports: Ports::reserve(&brokers, first_port)?,
+            listeners: BTreeMap::new(),
+            sockets: BTreeMap::new(),
+            socket_permits: Arc::new(Semaphore::new(sockets_max().min(Semaphore::MAX_PERMITS))),
+            next_socket: 0,
+            sender,
+            messages,
+            has_warned_of_memory: false,
+        };
+        host.follow_clocks();
+        host.cluster.advertise(host.addresses());
+        host.cluster.brokers().into_iter().try_for_each(|broker| host.update_listener(broker))?;
+        Ok(host)
+    }
+
+    /// By broker id.
+    pub fn addresses(&self) -> BTreeMap<i32, Address> {
+        self.cluster.brokers().iter().map(|broker| (broker.id, self.ports.address(broker.id, Role::Broker))).collect()
+    }
+
+    pub fn endpoints(&self) -> Endpoints {
+        Endpoints(self.sender.clone())
+    }
+
+    pub async fn run(mut self) -> Infallible {
+        let mut messages = Vec::new();
+        loop {
+            let limit = self.follow_clocks() + LOOKAHEAD;
+            messages.drain(..).for_each(|message| self.handle_message(message));
+            self.cluster.run(limit, EVENTS_PER_SLICE).into_iter().for_each(|event| self.handle_event(event));
+            let next = self.cluster.next_event_at().unwrap_or(Instant(u64::MAX));
+            // Sockets, the page and signals are served between slices, even under load.
+            tokio::task::yield_now().await;
+            if next > limit || !self.messages.is_empty() {
+                let deadline = self.clock.deadline(next - self.clock_offset - LOOKAHEAD);
+                let _ = tokio::time::timeout_at(deadline, self.messages.recv_many(&mut messages, usize::MAX)).await;
+            }
+        }
+    }
+
+    /// Returns the present in the cluster's time. Repeats a jump of the system's clock, such as after a laptop's sleep.
+    fn follow_clocks(&mut self) -> Instant {
+        let real = self.clock.now();
+        let now = real.mono + self.clock_offset;
+        self.cluster.set_clock(now);
+        let start_time_ms = real.wall_ms.saturating_sub_unsigned(now.since(Instant::ZERO).as_ms());
+        if start_time_ms.abs_diff(self.start_time_ms) > CLOCK_TOLERANCE_MS {
+            self.start_time_ms = start_time_ms;
+            self.cluster.set_start_time(start_time_ms);
+        }
+        now
+    }
+
+    fn handle_message(&mut self, message: Message) {
+        match message {
+            Message::Accepted { broker, stream, permit } => {
+                let id = self.next_socket;
+                self.next_socket += 1;
+                let (sender, events) = mpsc::unbounded_channel();
+                self.sockets.insert(id, sender);
+                self.cluster.socket_input(id, SocketInput::Open { broker });
+                tokio::spawn(socket::serve(id, stream, events, self.sender.clone(), permit));
+            }
+            Message::Socket(id, input) => {
+                if input == SocketInput::Close {
+                    self.sockets.remove(&id);
+                }
+                self.cluster.socket_input(id, input);
+            }
+            Message::Call(call) => call(&mut self.cluster),
+        }
+    }
+
+    fn handle_event(&mut self, event: Event) {
+        match event {
+            Event::Socket(id, event) => {
+                if let Some(socket) = self.sockets.get(&id) {
+                    // Its task may have ended already.
+                    let _ = socket.send(event);
+                }
+            }
+            Event::BrokersChanged => {
+                for broker in self.cluster.brokers() {
+                    if let Err((port, error)) = self.update_listener(broker) {
+                        warn(&format!(
+                            "Broker {} cannot listen on port {port}: {error}. Free the port and restart it.",
+                            broker.id
+                        ));
+                    }
+                }
+            }
+            // Most clients show only the standard text of POLICY_VIOLATION.
+            Event::MemoryFull(reason) => {
+                if !std::mem::replace(&mut self.has_warned_of_memory, true) {
+                    warn(&format!("Rejecting records with POLICY_VIOLATION. {reason}"));
+                }
+            }
+            Event::RecordingStopped(reason) => warn(&reason),
+            // The cluster's clock is the system's, so an old timestamp is the producer's choice.
+            Event::OldRecords { .. } | Event::Reply(..) => {}
+        }
+    }
+
+    /// Opens or closes a broker's port as it starts or exits. A host without power does not refuse connections.
+    fn update_listener(&mut self, BrokerStatus { id, state, .. }: BrokerStatus) -> Result<(), (u16, io::Error)> {
+        if matches!(state, BrokerState::Down | BrokerState::Starting) {
+            if let Some(listener) = self.listeners.remove(&id) {
+                listener.abort();
+            }
+        } else if !self.listeners.contains_key(&id) {
+            let address = self.ports.address(id, Role::Broker);
+            let (listener, _) = bind(&address).map_err(|error| (address.port, error))?;
+            let accept = socket::accept(id, listener, Arc::clone(&self.socket_permits), self.sender.clone());
+            self.listeners.insert(id, tokio::spawn(accept));
+        }
+        Ok(())
+    }
+}
+
+fn warn(message: &str) {
+    // `eprintln!` would panic if the terminal is gone.
+    let _ = writeln!(io::stderr(), "steplog: warning: {message}");
+}

@@ -1,0 +1,78 @@
+//! The tasks that accept clients and copy their bytes to and from the cluster, with backpressure in both directions.
+
+use std::io;
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::{Buf, Bytes, BytesMut};
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::net::{TcpListener, TcpStream};
+use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc};
+
+use super::{Message, Sender};
+use crate::embedded::{SocketEvent, SocketId, SocketInput};
+use crate::node::CloseReason;
+
+/// The sender is not read while so many of its bytes wait for the receiver, which may be paused.
+const BACKLOG_BYTES_MAX: usize = 1 << 20;
+const READ_BYTES: usize = 64 << 10;
+/// Without free file descriptors, `accept` would fail in a busy loop.
+const ACCEPT_BACKOFF: Duration = Duration::from_millis(100);
+
+type Events = mpsc::UnboundedReceiver<SocketEvent>;
+
+pub(super) async fn accept(broker: i32, listener: TcpListener, permits: Arc<Semaphore>, host: Sender) {
+    while let Ok(permit) = Arc::clone(&permits).acquire_owned().await {
+        match listener.accept().await {
+            Ok((stream, _)) => _ = host.send(Message::Accepted { broker, stream, permit }),
+            Err(_) => tokio::time::sleep(ACCEPT_BACKOFF).await,
+        }
+    }
+}
+
+pub(super) async fn serve(
+    id: SocketId,
+    stream: TcpStream,
+    events: Events,
+    host: Sender,
+    _permit: OwnedSemaphorePermit,
+) {
+    let input = |input| _ = host.send(Message::Socket(id, input));
+    // To the broker, an error is the same as a close.
+    let _ = copy(stream, events, input).await;
+    input(SocketInput::Close);
+}
+
+/// Ends when either side closes.
+async fn copy(mut stream: TcpStream, mut events: Events, input: impl Fn(SocketInput)) -> io::Result<()> {
+    stream.set_nodelay(true)?;
+    let (mut reader, mut writer) = stream.split();
+    let (mut buffer, mut unsent) = (vec![0; READ_BYTES], BytesMut::new());
+    let (mut received, mut forwarded, mut is_paused) = (0, 0, false);
+    loop {
+        tokio::select! {
+            // A response is written before a reset that follows it.
+            biased;
+            written = writer.write(&unsent), if !unsent.is_empty() => unsent.advance(written?),
+            event = events.recv() => match event {
+                Some(SocketEvent::Data(bytes)) => unsent.extend_from_slice(&bytes),
+                Some(SocketEvent::Forwarded(total)) => forwarded = total,
+                Some(SocketEvent::Closed(CloseReason::Finished)) => break,
+                Some(SocketEvent::Closed(_)) | None => return writer.as_ref().set_zero_linger(),
+            },
+            read = reader.read(&mut buffer), if received <= forwarded + BACKLOG_BYTES_MAX as u64 => match read? {
+                0 => break,
+                length => {
+                    received += length as u64;
+                    input(SocketInput::Data(Bytes::copy_from_slice(&buffer[..length])));
+                }
+            },
+        }
+        if is_paused != (unsent.len() > BACKLOG_BYTES_MAX) {
+            is_paused = !is_paused;
+            input(SocketInput::Paused(is_paused));
+        }
+    }
+    writer.write_all(&unsent).await?;
+    writer.shutdown().await
+}
