@@ -8,6 +8,7 @@ import * as engine from "../../www/pkg/steplog.js";
 import { root } from "../../www/scripts/root.mjs";
 import { CONSOLE_HINTS } from "../../www/src/messages/engine/console.js";
 import { FILE_ERRORS } from "../../www/src/messages/engine/file.js";
+import { LIVE_ERRORS } from "../../www/src/messages/engine/live.js";
 import { PROGRAM_ERRORS } from "../../www/src/messages/engine/program.js";
 import { RUN_ERRORS } from "../../www/src/messages/engine/run.js";
 import { toChinese } from "../../www/src/messages/engine/translate.js";
@@ -70,12 +71,12 @@ test("every error in a damaged file has a translation", () => {
 test("every translated phrase is still in the crate", () => {
   const files = readdirSync(join(root, "crate/src"), { recursive: true, encoding: "utf8" });
   const source = files
-    .filter((file) => /^(experiment|view|pasted|sh|tools).*\.rs$/.test(file))
+    .filter((file) => /^(experiment|embedded|intercept|view|pasted|sh|tools).*\.rs$/.test(file))
     .map((file) => read(`crate/src/${file}`).replace(/\\\n\s*/g, ""))
     .join("\n");
   // The crate joins some messages from phrases, but never within two words.
   const pairs = (english: string): string[] => english.replace(/`[^`]*`/g, "`").match(/[a-z]{3,} [a-z]{3,}/g) ?? [];
-  const english = Object.keys({ ...FILE_ERRORS, ...PROGRAM_ERRORS, ...RUN_ERRORS, ...CONSOLE_HINTS });
+  const english = Object.keys({ ...FILE_ERRORS, ...PROGRAM_ERRORS, ...RUN_ERRORS, ...LIVE_ERRORS, ...CONSOLE_HINTS });
   assert.deepEqual(
     english.filter((pattern) => !pairs(pattern).every((pair) => source.includes(pair))),
     [],

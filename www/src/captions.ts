@@ -24,6 +24,8 @@ export interface MarkFacts extends Omit<Quantities, "lastOffset"> {
   partition: string;
   /** The lane's name. */
   who: string;
+  /** Of a real client only the frames are known, not its calls. */
+  isReal: boolean;
   /** The other end of a link, if it has a lane. */
   peer: string;
 }
@@ -111,6 +113,7 @@ export function markFacts({ first, last, count }: MarkRun, timeline: TimelineInf
     lastRecord: quoted(last.record),
     partition: first.partition ?? "",
     who: laneName(timeline, first.lane, language),
+    isReal: timeline.lanes[first.lane]?.real ?? false,
     peer: peerLane === undefined ? "" : laneName(timeline, peerLane, language),
   };
 }

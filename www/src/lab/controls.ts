@@ -19,7 +19,7 @@ import type { RunState } from "./run-state.js";
 export function tabs<View extends string>(
   views: View[],
   selected: View,
-  text: { views: string; tabs: Record<View, string> },
+  text: { views: string; tabs: Partial<Record<View, string>> },
   select: (view: View) => (event: Event) => void,
 ): TemplateResult {
   return html`<div class="tabs" role="tablist" aria-label=${text.views} @keydown=${selectNeighbour}>

@@ -1,8 +1,11 @@
-// The token with which `steplog lab` lets its own pages start a run. It arrives in the URL that the command prints.
+// The token with which `steplog lab` lets its own pages use its API. It arrives in the URL that the command prints.
 
 import { readStored, store } from "../storage.js";
 
 const KEY = "steplog:lab-token";
+
+/** For a browser that blocks storage. */
+let unstored = "";
 
 /** For the site's own pages. It removes the token from the URL, so that no share link has it. */
 export function keepLabToken(): void {
@@ -11,8 +14,8 @@ export function keepLabToken(): void {
   if (!token) return;
   url.searchParams.delete("token");
   history.replaceState(null, "", url);
-  store(KEY, token);
+  if (!store(KEY, token)) unstored = token;
 }
 
 /** Empty if there is none. */
-export const labToken = (): string => readStored(KEY);
+export const labToken = (): string => unstored || readStored(KEY);

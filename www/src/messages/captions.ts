@@ -36,23 +36,24 @@ const en: CaptionMessages = {
   unknownLane: "Another node",
   sentenceSeparator: " ",
   mark: {
-    "send-called": (m) => `${m.who} called send() for ${recordsEn(m)}.`,
+    "send-called": (m) => `${m.who} ${m.isReal ? "sent" : "called send() for"} ${recordsEn(m)}.`,
     ok: (m) =>
       m.offset === undefined
-        ? `${m.who} reported ${recordsEn(m)} as sent without waiting for a response.`
+        ? `${m.who} ${m.isReal ? `sent ${recordsEn(m)}` : `reported ${recordsEn(m)} as sent`} without waiting for a response.`
         : `${m.who} received the acknowledgement for ${recordsEn(m)} at ${offsets.en(m.offset, m.lastOffset)}.`,
     failed: (m) => `${m.who} reported ${recordsEn(m)} as failed${m.detail && ` with ${exceptionName(m.detail)}`}.`,
     "waiting-for-metadata": (m) => `${m.who} is waiting for the topic's metadata.`,
     "batch-expired": (m) => `A batch of ${countEn(m.records)} expired in ${m.who} after ${durationOf(m.ms)}.`,
-    "batch-retried": (m) => `${m.who} is retrying a batch${m.detail && ` after ${m.detail}`} (attempt ${m.attempt}).`,
+    "batch-retried": (m) =>
+      `${m.who} is retrying a batch${m.detail && ` after ${m.detail}`}${m.isReal ? "" : ` (attempt ${m.attempt})`}.`,
     rebootstrapped: (m) => `${m.who} discarded its metadata and went back to the bootstrap servers.`,
     disconnected: (m) => `${m.who} lost a connection.`,
     "connection-failed": (m) =>
       `${m.who} could not connect to ${m.nodeId === undefined ? "a bootstrap server" : `node ${m.nodeId}`}.`,
     polled: (m) =>
       m.records === 0
-        ? `${m.who} polled and received no records.`
-        : `${m.who} polled ${countEn(m.records)}, starting at offset ${m.offset}.`,
+        ? `${m.who} ${m.isReal ? "fetched" : "polled"} and received no records.`
+        : `${m.who} ${m.isReal ? "fetched" : "polled"} ${countEn(m.records)}, starting at offset ${m.offset}.`,
     flushed: (m) => `${m.who} finished flush(): every earlier send has completed.`,
     closed: (m) => `${m.who} closed.`,
     configured: (m) => `${m.who} now uses ${m.detail}.`,
@@ -123,15 +124,16 @@ const zh: CaptionMessages = {
   unknownLane: "其他节点",
   sentenceSeparator: "",
   mark: {
-    "send-called": (m) => `${m.who} 调用 send() 发送${recordsZh(m)}。`,
+    "send-called": (m) => `${m.who} ${m.isReal ? "" : "调用 send() "}发送${recordsZh(m)}。`,
     ok: (m) =>
       m.offset === undefined
-        ? `${m.who} 不等待响应，直接报告${recordsZh(m)}发送成功。`
+        ? `${m.who} 不等待响应，直接${m.isReal ? `发出${recordsZh(m)}` : `报告${recordsZh(m)}发送成功`}。`
         : `${m.who} 收到${recordsZh(m)}的确认，${offsets.zh(m.offset, m.lastOffset)}。`,
     failed: (m) => `${m.who} 报告${recordsZh(m)}发送失败${m.detail && `，异常为 ${exceptionName(m.detail)}`}。`,
     "waiting-for-metadata": (m) => `${m.who} 正在等待 topic 的元数据。`,
     "batch-expired": (m) => `${m.who} 的一个批次（${m.records} 条记录）等待 ${durationOf(m.ms)} 后过期。`,
-    "batch-retried": (m) => `${m.who} ${m.detail && `遇到 ${m.detail}，`}正在重试批次（第 ${m.attempt} 次）。`,
+    "batch-retried": (m) =>
+      `${m.who} ${m.detail && `遇到 ${m.detail}，`}正在重试批次${m.isReal ? "" : `（第 ${m.attempt} 次）`}。`,
     rebootstrapped: (m) => `${m.who} 丢弃元数据，重新连接 bootstrap 地址。`,
     disconnected: (m) => `${m.who} 的一个连接已断开。`,
     "connection-failed": (m) => `${m.who} 无法连接${m.nodeId === undefined ? " bootstrap 地址" : `节点 ${m.nodeId}`}。`,

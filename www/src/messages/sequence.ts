@@ -46,16 +46,16 @@ const en: SequenceMessages = {
     "send-called": (m) => `send ${recordsEn(m)}`,
     ok: (m) =>
       m.offset === undefined
-        ? `${recordsEn(m)} reported as sent`
+        ? `${recordsEn(m)} ${m.isReal ? "sent with acks=0" : "reported as sent"}`
         : `${recordsEn(m)} acknowledged, ${offsets.en(m.offset, m.lastOffset)}`,
     failed: (m) => `${recordsEn(m)} failed${m.detail && `: ${exceptionName(m.detail)}`}`,
     "waiting-for-metadata": () => "waiting for metadata",
     "batch-expired": (m) => `batch expired after ${durationOf(m.ms)}`,
-    "batch-retried": (m) => `retry ${m.attempt}${m.detail && ` after ${m.detail}`}`,
+    "batch-retried": (m) => `retry${m.isReal ? "" : ` ${m.attempt}`}${m.detail && ` after ${m.detail}`}`,
     rebootstrapped: () => "metadata discarded",
     disconnected: () => "disconnected",
     "connection-failed": (m) => (m.nodeId === undefined ? "cannot connect" : `cannot connect to node ${m.nodeId}`),
-    polled: (m) => (m.records === 1 ? "polled 1 record" : `polled ${m.records} records`),
+    polled: (m) => `${m.isReal ? "fetched" : "polled"} ${m.records === 1 ? "1 record" : `${m.records} records`}`,
     flushed: () => "flush() returned",
     closed: () => "closed",
     configured: (m) => m.detail,
@@ -112,12 +112,12 @@ const zh: SequenceMessages = {
     "send-called": (m) => `发送 ${recordsZh(m)}`,
     ok: (m) =>
       m.offset === undefined
-        ? `${recordsZh(m)}报告发送成功`
+        ? `${recordsZh(m)}${m.isReal ? "以 acks=0 发出" : "报告发送成功"}`
         : `${recordsZh(m)}已确认，${offsets.zh(m.offset, m.lastOffset)}`,
     failed: (m) => `${recordsZh(m)}发送失败${m.detail && `：${exceptionName(m.detail)}`}`,
     "waiting-for-metadata": () => "等待元数据",
     "batch-expired": (m) => `批次在 ${durationOf(m.ms)} 后过期`,
-    "batch-retried": (m) => `第 ${m.attempt} 次重试${m.detail && `：${m.detail}`}`,
+    "batch-retried": (m) => `${m.isReal ? "" : `第 ${m.attempt} 次`}重试${m.detail && `：${m.detail}`}`,
     rebootstrapped: () => "丢弃元数据",
     disconnected: () => "连接断开",
     "connection-failed": (m) => (m.nodeId === undefined ? "连接失败" : `无法连接节点 ${m.nodeId}`),

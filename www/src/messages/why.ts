@@ -33,6 +33,8 @@ interface WhyMessages {
   earlier: string;
   later: string;
   link: TextsByKind<WhyStep["kind"], Link>;
+  /** Replaces `link` for a real client, of which only the frames are known. */
+  realLink: Partial<WhyMessages["link"]>;
 }
 
 const frameEn = ({ isClient }: Link): string => (isClient ? "the response" : "the request");
@@ -98,6 +100,10 @@ const en: WhyMessages = {
       facts.faultKind === "processed"
         ? `${facts.value || "The record"} was processed twice because the program has two \`handle\` statements for it, or runs one twice.`
         : `${becauseEn("was processed twice")(facts)} and read the row again after its restart, and no \`transactional.id\` covers a database.`,
+    "retried-elsewhere": (facts) =>
+      `${twiceEn(facts)}, and the retry went to another partition, where even \`enable.idempotence=true\` cannot detect it.`,
+    "fetched-again": ({ value }) =>
+      `${value || "The record"} was fetched more than once. The requests do not show what the application did with each copy.`,
     "committed-early": (facts) =>
       `${becauseEn("was skipped")(facts)} before processing it, and ${facts.isAutomatic ? "`enable.auto.commit=true` commits whatever `poll()` has returned" : `the application committed its offset first, with \`enable.auto.commit=${facts.isAutoCommitOn}\``}.`,
   },
@@ -144,6 +150,15 @@ const en: WhyMessages = {
     "left-group": ({ who }) => `${who} left its group`,
     "session-expired": ({ who }) => `the session of ${who} expired`,
     rebalanced: ({ who }) => `a rebalance gave the partition to ${who}`,
+  },
+  realLink: {
+    "send-called": (link) => `${link.who} first put ${recordEn(link)} in a request`,
+    ok: (link) =>
+      link.offset === undefined
+        ? `${link.who} sent ${recordEn(link)} with acks=0`
+        : `${link.who} received the acknowledgement for ${recordEn(link)} at offset ${link.offset}`,
+    "sent-by-application": ({ who }) => `${who} sent the same key and value`,
+    polled: (link) => `${link.who} fetched ${recordEn(link)}`,
   },
 };
 
@@ -208,6 +223,9 @@ const zh: WhyMessages = {
       facts.faultKind === "processed"
         ? `${recordZh(facts)}被重复处理，是因为程序对它执行了两次 \`handle\`。`
         : `${becauseZh("被重复处理")(facts)}，重启后又读到了这一行，而 \`transactional.id\` 的事务不包含数据库。`,
+    "retried-elsewhere": (facts) =>
+      `${twiceZh(facts)}，而重试发往了另一个分区，即使 \`enable.idempotence=true\` 也无法去重。`,
+    "fetched-again": (facts) => `${recordZh(facts)}被拉取了不止一次。仅凭请求无法得知应用每次如何使用它。`,
     "committed-early": (facts) =>
       `${becauseZh("被跳过")(facts)}时还没有处理它，而${facts.isAutomatic ? " `enable.auto.commit=true` 会提交 `poll()` 已返回的所有记录的位移" : `应用（\`enable.auto.commit=${facts.isAutoCommitOn}\`）先提交了它的位移`}。`,
   },
@@ -249,6 +267,15 @@ const zh: WhyMessages = {
     "left-group": ({ who }) => `${who} 离开消费组`,
     "session-expired": ({ who }) => `${who} 的会话超时`,
     rebalanced: ({ who }) => `再均衡把分区分配给 ${who}`,
+  },
+  realLink: {
+    "send-called": (link) => `${link.who} 首次把${recordZh(link)}放入请求`,
+    ok: (link) =>
+      link.offset === undefined
+        ? `${link.who} 以 acks=0 发出${recordZh(link)}`
+        : `${link.who} 收到${recordZh(link)}的确认，位移 ${link.offset}`,
+    "sent-by-application": ({ who }) => `${who} 发送了相同的 key 和 value`,
+    polled: (link) => `${link.who} 拉取了${recordZh(link)}`,
   },
 };
 

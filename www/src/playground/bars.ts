@@ -13,11 +13,10 @@ import { opensMenu, request, requests } from "./commands.js";
 import { SPEEDS, type LiveRun } from "./live-run.js";
 
 const SKIPS_S = [10, 60];
-/** One step of the slider. */
-const SLIDER_STEP_US = 100_000;
 const MARKERS_MAX = 100;
 
-export function toolbar({ controls }: LiveRun, shownTopic: string, language: Language): TemplateResult {
+/** The buttons that add a topic or a client, and the choice of the topic in the picture. */
+export function clusterControls({ controls, canAct }: LiveRun, shownTopic: string, language: Language): TemplateResult {
   const text = playgroundMessages[language];
   const { topics } = controls;
   const forms = ["topic", ...(topics.length > 0 ? (["partitions"] as const) : []), "producer", "consumer"] as const;
@@ -25,17 +24,22 @@ export function toolbar({ controls }: LiveRun, shownTopic: string, language: Lan
     if (currentTarget instanceof HTMLSelectElement)
       request(currentTarget, { do: "show-topic", topic: currentTarget.value });
   };
+  return html`${(canAct ? forms : []).map((form) => html`<button @click=${opensMenu({ menu: "form", form })}>+ ${text.toolbar[form]}</button>`)}
+  ${
+    topics.length > 1
+      ? html`<select aria-label=${text.shownTopics} @change=${choose}>
+          <option value="" .selected=${shownTopic === ""}>${text.allTopics}</option>
+          ${topics.map(({ name }) => html`<option .selected=${name === shownTopic}>${name}</option>`)}
+        </select>`
+      : nothing
+  }`;
+}
+
+export function toolbar(run: LiveRun, shownTopic: string, language: Language): TemplateResult {
+  const text = playgroundMessages[language];
   return html`<div class="toolbar">
     <button @click=${raises({ do: "apply", action: { kind: "add-broker" } })}>+ ${text.toolbar.broker}</button>
-    ${forms.map((form) => html`<button @click=${opensMenu({ menu: "form", form })}>+ ${text.toolbar[form]}</button>`)}
-    ${
-      topics.length > 1
-        ? html`<select aria-label=${text.shownTopics} @change=${choose}>
-            <option value="" .selected=${shownTopic === ""}>${text.allTopics}</option>
-            ${topics.map(({ name }) => html`<option .selected=${name === shownTopic}>${name}</option>`)}
-          </select>`
-        : nothing
-    }
+    ${clusterControls(run, shownTopic, language)}
     <span class="others">
       <button @click=${opensMenu({ menu: "presets" })}>${text.presets}</button>
       <button @click=${requests({ do: "panel", panel: "editor" })}>${text.edit}</button>
@@ -45,25 +49,22 @@ export function toolbar({ controls }: LiveRun, shownTopic: string, language: Lan
   </div>`;
 }
 
-export function clockBar(run: LiveRun, language: Language): TemplateResult {
+/** Play, speed and position. `marked` are the instants that have a dot on the slider. */
+export function timeControls(run: LiveRun, marked: { us: number }[], language: Language): TemplateResult {
   const text = playgroundMessages[language];
   const lab = labMessages[language];
-  const { position, timeline } = run.state;
-  const [fromUs, toUs] = [timeline.rewindFromUs, Math.max(timeline.endUs, position.us, timeline.rewindFromUs + 1)];
-  const [min, max] = [Math.floor(fromUs / SLIDER_STEP_US), Math.ceil(toUs / SLIDER_STEP_US)];
+  const { position } = run.state;
+  const { fromUs, toUs, stepUs } = run.range;
+  const [min, max] = [Math.floor(fromUs / stepUs), Math.ceil(toUs / stepUs)];
   const seek = ({ currentTarget: slider }: Event): void => {
     if (slider instanceof HTMLInputElement)
-      command(slider, { do: "seek", us: Math.max(fromUs, Math.min(toUs, slider.valueAsNumber * SLIDER_STEP_US)) });
+      command(slider, { do: "seek", us: Math.max(fromUs, Math.min(toUs, slider.valueAsNumber * stepUs)) });
   };
   const chooseSpeed = ({ currentTarget: select }: Event): void => {
     if (select instanceof HTMLSelectElement) request(select, { do: "speed", speed: Number(select.value) });
   };
-  const markers = run.journal.filter(({ us }) => us >= fromUs && us <= toUs).slice(-MARKERS_MAX);
-  return html`<div class="transport clock">
-    <button aria-disabled=${!run.journal.some(({ us }) => us <= position.us)} @click=${requests({ do: "undo" })}>
-      ${text.undo}
-    </button>
-    <button class="primary toggle" @click=${raises({ do: "play-or-pause" })}>
+  const markers = marked.filter(({ us }) => us >= fromUs && us <= toUs).slice(-MARKERS_MAX);
+  return html`<button class="primary toggle" @click=${raises({ do: "play-or-pause" })}>
       ${icon(run.playing ? "pause" : "play")} ${run.playing ? lab.pause : lab.play}
     </button>
     <select aria-label=${text.speed} @change=${chooseSpeed}>
@@ -79,11 +80,21 @@ export function clockBar(run: LiveRun, language: Language): TemplateResult {
         aria-valuetext=${elapsed(position.us)}
         min=${min}
         max=${max}
-        .value=${live(String(position.us >= toUs ? max : Math.round(position.us / SLIDER_STEP_US)))}
+        .value=${live(String(position.us >= toUs ? max : Math.round(position.us / stepUs)))}
         @input=${seek}
       />
     </div>
-    <time>${elapsed(position.us)}</time>
+    <time>${elapsed(position.us)}</time>`;
+}
+
+export function clockBar(run: LiveRun, language: Language): TemplateResult {
+  const text = playgroundMessages[language];
+  const { position } = run.state;
+  return html`<div class="transport clock">
+    <button aria-disabled=${!run.journal.some(({ us }) => us <= position.us)} @click=${requests({ do: "undo" })}>
+      ${text.undo}
+    </button>
+    ${timeControls(run, run.journal, language)}
     ${SKIPS_S.map(
       (seconds) =>
         html`<button class="skip" title=${text.skipAhead} @click=${requests({ do: "skip", us: seconds * 1e6 })}>

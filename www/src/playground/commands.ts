@@ -1,16 +1,17 @@
-// What the parts of the playground ask it to do, beside the commands that it shares with a lesson.
+// What the parts of the playground and the live view request, beside the commands that they share with a lesson.
 
 import type { Card } from "../views/cluster/card.js";
 
-export type Panel = "console" | "sequence" | "files" | "charts" | "history" | "editor";
+export type Panel = "console" | "sequence" | "files" | "charts" | "history" | "editor" | "findings" | "faults";
 export type FormName = "topic" | "partitions" | "producer" | "consumer";
 
-/** The popovers that only the playground has. */
+/** The popovers that a lesson does not have. */
 export type Menu =
   | { menu: "card"; card: Card }
   | { menu: "form"; form: FormName }
   | { menu: "send" | "stream" | "processing"; client: string }
-  | { menu: "presets" | "share" | "real" };
+  | { menu: "fault"; api?: string; clientId?: string }
+  | { menu: "presets" | "share" | "real" | "report" };
 
 export type PlaygroundCommand =
   | { do: "menu"; menu: Menu; anchor?: Element }
@@ -22,7 +23,10 @@ export type PlaygroundCommand =
   | { do: "speed"; speed: number }
   | { do: "show-topic"; topic: string }
   | { do: "open-preset"; preset: string }
-  | { do: "run-file"; toml: string };
+  | { do: "run-file"; toml: string }
+  | { do: "follow" | "save-report" }
+  | { do: "inject"; fault: Record<string, string> }
+  | { do: "cancel-fault"; id: number };
 
 export const PLAYGROUND_COMMAND = "step-playground-command";
 

@@ -31,6 +31,8 @@ export class StepConsole extends LitElement {
   @property({ attribute: false }) actions = 0;
   /** The commands that the file suggests. Without any, they are made for `topic`. */
   @property({ attribute: false }) suggested: string[] = [];
+  /** Shows the output, and takes no input. */
+  @property({ attribute: false }) readOnly = false;
   @property() topic = "";
   @property() language: Language = "en";
   @state() private selected = 0;
@@ -128,21 +130,24 @@ export class StepConsole extends LitElement {
               </button>`,
           )}
         ${
-          this.count < TERMINALS_MAX
+          this.count < TERMINALS_MAX && !this.readOnly
             ? html`<button aria-label=${text.newTerminal} @click=${() => this.#select(this.count++)}>+</button>`
             : nothing
         }
-        ${running ? html`<button class="interrupt" @click=${() => this.#signal("interrupt")}>Ctrl-C</button>` : nothing}
+        ${running && !this.readOnly ? html`<button class="interrupt" @click=${() => this.#signal("interrupt")}>Ctrl-C</button>` : nothing}
       </div>
       <div class="screen" @click=${this.#focusField} @scroll=${this.#scrolled}>
-        ${lines.length === 0 || this.suggested.length > 0 ? this.#welcome() : nothing}
-        <div role="log" aria-label=${text.output}>${terminalLines(lines, this.language, this.#runOffer)}</div>
-        ${editing ? fileEditor(editing, this.language, this.#closeEditor) : nothing}
+        ${!this.readOnly && (lines.length === 0 || this.suggested.length > 0) ? this.#welcome() : nothing}
+        <div class=${this.readOnly ? "read-only" : ""} role="log" aria-label=${text.output}>
+          ${terminalLines(lines, this.language, this.#runOffer)}
+        </div>
+        ${editing && !this.readOnly ? fileEditor(editing, this.language, this.#closeEditor) : nothing}
         ${editing ? nothing : this.#waitingLines()}
         <label class="entry">
           <span aria-hidden="true">${prompt.trim()}</span>
           <textarea
             rows="1"
+            ?disabled=${this.readOnly}
             aria-label=${running ? text.input : text.command}
             autocomplete="off"
             autocapitalize="off"

@@ -33,7 +33,7 @@ function form(
   </form>`;
 }
 
-function textField(
+export function textField(
   label: string,
   name: string,
   value: string,
@@ -52,7 +52,7 @@ function textField(
   /></label>`;
 }
 
-function numberField(label: string, name: string, value: number | "", min: number, max: number): TemplateResult {
+export function numberField(label: string, name: string, value: number | "", min: number, max: number): TemplateResult {
   return html`<label
     ><span>${label}</span>
     <input type="number" name=${name} value=${value} min=${min} max=${max} ?required=${value !== ""}

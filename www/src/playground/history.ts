@@ -60,9 +60,9 @@ export function actionText(action: UserAction, language: Language): string {
   }
 }
 
-export function historyPanel({ journal, state }: LiveRun, language: Language): TemplateResult {
+export function historyPanel({ journal, state, range }: LiveRun, hint: string, language: Language): TemplateResult {
   const text = playgroundMessages[language];
-  const { position, timeline, branches } = state;
+  const { position, branches } = state;
   const branch = ({ id, current, actions }: BranchInfo, index: number): TemplateResult => {
     const last = actions.at(-1);
     return html`<li aria-current=${current}>
@@ -75,12 +75,12 @@ export function historyPanel({ journal, state }: LiveRun, language: Language): T
     </li>`;
   };
   return html`<div class="journal" tabindex="0">
-    <p class="note">${journal.length > 0 ? text.historyHint : text.noHistory}</p>
+    <p class="note">${journal.length > 0 ? hint : text.noHistory}</p>
     <ol>
       ${journal.slice(-ROWS_MAX).map(
         ({ us, action, error }) =>
           html`<li class=${us > position.us ? "future" : ""}>
-            <button ?disabled=${us < timeline.rewindFromUs} @click=${raises({ do: "seek", us })}>
+            <button ?disabled=${us < range.fromUs} @click=${raises({ do: "seek", us })}>
               <time>${elapsed(us)}</time>
               <span>${actionText(action, language)} ${error ? html`<em>${error}</em>` : nothing}</span>
             </button>

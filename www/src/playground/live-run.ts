@@ -22,12 +22,20 @@ const SETTLE_US = 1000;
 const CAPTION_US = 5_000_000;
 /** The same after skipping ahead. */
 const SKIPPED_US_MAX = 60_000_000;
+const SLIDER_STEP_US = 100_000;
 
-interface Listener {
+/** The instants that the reader can go to. */
+export interface TimeRange {
+  fromUs: number;
+  toUs: number;
+  stepUs: number;
+}
+
+export interface Listener {
   /** `continuous` is false after a jump. */
   moved(continuous: boolean): void;
   /** The journal has changed. */
-  acted(): void;
+  acted?(): void;
   /** How far a long move is, from 0 to 1; `undefined` at its end. */
   progressed(fraction: number | undefined): void;
 }
@@ -54,34 +62,47 @@ export class LiveRun implements OpenRun {
   #queue: Promise<unknown> = Promise.resolve();
   #wantedUs: number | undefined;
   /** The session's position. While time runs, it is ahead of the picture until the next refresh. */
-  #us = 0;
+  protected us = 0;
   #drawnUs: number | undefined;
   #frame = 0;
-  #closed = false;
+  protected closed = false;
 
   constructor(session: Session, listener: Listener) {
     this.session = session;
     this.#listener = listener;
   }
 
+  get canAct(): boolean {
+    return true;
+  }
+
+  get range(): TimeRange {
+    const { rewindFromUs: fromUs, endUs } = this.state.timeline;
+    return { fromUs, toUs: Math.max(endUs, this.state.position.us, fromUs + 1), stepUs: SLIDER_STEP_US };
+  }
+
+  protected get refreshMs(): number {
+    return REFRESH_MS;
+  }
+
   close(): void {
-    if (this.#closed) return;
-    this.#halt();
-    this.#closed = true;
+    if (this.closed) return;
+    this.halt();
+    this.closed = true;
     freeAfterRender(this.session);
   }
 
   play(): void {
-    if (this.playing || this.#closed) return;
+    if (this.playing || this.closed) return;
     [this.playing, this.problem] = [true, ""];
     let last = performance.now();
     let refreshed = last;
     const frame = (now: number): void => {
       this.#frame = requestAnimationFrame(frame);
       if (now <= last || this.progress !== undefined) return;
-      this.#advance(Math.min(now - last, ELAPSED_MS_MAX));
+      this.advance(Math.min(now - last, ELAPSED_MS_MAX));
       last = now;
-      if (this.playing && now - refreshed < REFRESH_MS) return;
+      if (this.playing && now - refreshed < this.refreshMs) return;
       refreshed = now;
       this.#refresh(true);
     };
@@ -89,26 +110,30 @@ export class LiveRun implements OpenRun {
   }
 
   pause(): void {
-    const isAhead = this.playing && this.#us !== this.#drawnUs;
-    this.#halt();
+    const isAhead = this.playing && this.us !== this.#drawnUs;
+    this.halt();
     if (!isAhead || this.progress !== undefined) return;
     this.#refresh(true);
     // The views read the session when they render, and a move can make it unreadable.
     void this.#enqueue(nextTask);
   }
 
-  #halt(): void {
+  protected halt(): void {
     this.playing = false;
     cancelAnimationFrame(this.#frame);
   }
 
-  /** Of several seeks that wait, only the last is made. */
+  /** A seek replaces one that waits or is being computed. */
   seek(us: number): Promise<void> {
     this.#wantedUs = us;
-    return this.#enqueue(async () => {
+    const take = (): number | undefined => {
       const wanted = this.#wantedUs;
       this.#wantedUs = undefined;
-      if (wanted !== undefined) await this.#reach(wanted, false);
+      return wanted;
+    };
+    return this.#enqueue(async () => {
+      const wanted = take();
+      if (wanted !== undefined) await this.#reach(wanted, false, take);
     });
   }
 
@@ -120,29 +145,29 @@ export class LiveRun implements OpenRun {
   }
 
   skip(spanUs: number): Promise<void> {
-    return this.#enqueue(() => this.#reach(this.#us + spanUs, false));
+    return this.#enqueue(() => this.#reach(this.us + spanUs, false));
   }
 
   /** Rejects, and changes nothing, if the engine refuses the action. */
   apply(action: UserAction): Promise<void> {
     return this.#enqueue(async () => {
-      const us = this.#us;
+      const us = this.us;
       this.session.apply(action);
       this.actionCount++;
       this.problem = "";
       await this.#reach(us + SETTLE_US, true);
-      if (!this.#closed) this.#listener.acted();
+      if (!this.closed) this.#listener.acted?.();
     });
   }
 
   /** Removes the last action, and returns to when it was taken. */
   undo(): Promise<void> {
     return this.#enqueue(async () => {
-      const last = this.journal.findLast(({ us }) => us <= this.#us);
+      const last = this.journal.findLast(({ us }) => us <= this.us);
       if (!last || !this.session.undo()) return;
       this.problem = "";
       await this.#reach(last.us, false);
-      if (!this.#closed) this.#listener.acted();
+      if (!this.closed) this.#listener.acted?.();
     });
   }
 
@@ -156,33 +181,41 @@ export class LiveRun implements OpenRun {
 
   switchTo(branch: number): Promise<void> {
     return this.#enqueue(async () => {
-      const us = this.#us;
+      const us = this.us;
       this.session.switchTo(branch);
       await this.#reach(us, false);
-      if (!this.#closed) this.#listener.acted();
+      if (!this.closed) this.#listener.acted?.();
     });
   }
 
   #enqueue(move: () => Promise<void> | void): Promise<void> {
-    const done = this.#queue.then(() => (this.#closed ? undefined : move()));
+    const done = this.#queue.then(() => (this.closed ? undefined : move()));
     this.#queue = done.catch(() => undefined);
     return done;
   }
 
-  #advance(elapsedMs: number): void {
-    const target = this.#us + Math.round(elapsedMs * 1000 * this.speed);
+  /** Called for each frame while time runs. */
+  protected advance(elapsedMs: number): void {
+    this.approach(
+      this.us + Math.round(elapsedMs * 1000 * this.speed),
+      Math.min(elapsedMs * WORK_SHARE, FRAME_WORK_MS_MAX),
+    );
+  }
+
+  /** Moves as far towards an instant as the budget allows. */
+  protected approach(target: number, budgetMs: number): void {
     try {
       this.session.runUntil(target);
-      const { done, computedUs, stopped } = this.session.work(Math.min(elapsedMs * WORK_SHARE, FRAME_WORK_MS_MAX));
+      const { done, computedUs, stopped } = this.session.work(budgetMs);
       if (stopped) this.#stop(stopped);
-      this.session.seek(done ? target : Math.max(this.#us, Math.min(target, computedUs)));
-      this.#us = this.session.position().us;
+      this.session.seek(done ? target : Math.max(this.us, Math.min(target, computedUs)));
+      this.us = this.session.position().us;
     } catch (error) {
       this.#stop(error);
     }
   }
 
-  async #reach(us: number, continuous: boolean): Promise<void> {
+  async #reach(us: number, continuous: boolean, newTarget?: () => number | undefined): Promise<void> {
     const { session } = this;
     let from: number | undefined;
     try {
@@ -196,7 +229,11 @@ export class LiveRun implements OpenRun {
         this.progress = Math.min(1, (computedUs - from) / Math.max(1, us - from));
         this.#listener.progressed(this.progress);
         await nextTask();
-        if (this.#closed) return;
+        if (this.closed) return;
+        const target = newTarget?.();
+        if (target === undefined) continue;
+        [us, from] = [target, undefined];
+        session.runUntil(us);
       }
     } catch (error) {
       this.#stop(error);
@@ -210,7 +247,7 @@ export class LiveRun implements OpenRun {
   }
 
   #stop(error: unknown): void {
-    this.#halt();
+    this.halt();
     this.problem = messageOf(error);
   }
 
@@ -223,7 +260,7 @@ export class LiveRun implements OpenRun {
     const fromUs = isForward
       ? Math.max(previousUs, position.us - SKIPPED_US_MAX)
       : Math.max(0, position.us - CAPTION_US);
-    this.#us = this.#drawnUs = position.us;
+    this.us = this.#drawnUs = position.us;
     const [lesson, timeline, branches] = [session.lesson(), session.timeline(), session.branches()];
     this.state = { lesson, timeline, branches, position, step: undefined, opening: false };
     [this.controls, this.journal] = [session.controls(), session.journal()];

@@ -5,17 +5,12 @@ import { html, nothing, type TemplateResult } from "lit";
 import { loadChunk } from "../engine/load.js";
 import { tabs } from "../lab/controls.js";
 import { icon } from "../lab/icons.js";
-import type { SavedWork } from "../lab/saved-work.js";
 import { labMessages } from "../messages/lab.js";
 import type { Language } from "../messages/language.js";
 import { playgroundMessages } from "../messages/playground.js";
 import { chartsPanel } from "./charts.js";
 import { requests, type Panel } from "./commands.js";
-import { historyPanel } from "./history.js";
 import type { LiveRun } from "./live-run.js";
-import type { Scenario } from "./scenario.js";
-
-const PANELS: Panel[] = ["console", "charts", "sequence", "files", "history", "editor"];
 
 export const PANEL_MODULES: Partial<Record<Panel, () => Promise<unknown>>> = {
   console: () => loadChunk(import("./console.js")),
@@ -24,22 +19,26 @@ export const PANEL_MODULES: Partial<Record<Panel, () => Promise<unknown>>> = {
   sequence: () => loadChunk(import("../views/sequence/sequence-view.js")),
 };
 
-interface Context {
-  run: LiveRun;
-  scenario: Scenario;
-  saved: SavedWork;
-  language: Language;
-  currentFile: () => Promise<string>;
+export interface Panels {
+  /** The tabs, in order. */
+  labels: Partial<Record<Panel, string>>;
+  /** The panels that depend on the kind of viewer. */
+  own: Partial<Record<Panel, () => TemplateResult>>;
 }
 
-export function panelPane(panel: Panel, enlarged: boolean, context: Context): TemplateResult {
-  const { run, language } = context;
-  const text = { views: labMessages[language].views, tabs: playgroundMessages[language].panels };
+export function panelPane(
+  panel: Panel,
+  enlarged: boolean,
+  { labels, own }: Panels,
+  run: LiveRun,
+  language: Language,
+): TemplateResult {
+  const text = { views: labMessages[language].views, tabs: labels };
   const { enlarge } = playgroundMessages[language];
   // The console stays in the page, so that its history and a half-typed line survive a look at another tab.
   return html`<div class="pane">
     <div class="pane-heading">
-      ${tabs(PANELS, panel, text, (chosen) => requests({ do: "panel", panel: chosen }))}
+      ${tabs(Object.keys(labels) as Panel[], panel, text, (chosen) => requests({ do: "panel", panel: chosen }))}
       <button
         class="expand"
         aria-label=${enlarge}
@@ -55,25 +54,22 @@ export function panelPane(panel: Panel, enlarged: boolean, context: Context): Te
         ?hidden=${panel !== "console"}
         .session=${run.session}
         .position=${run.state.position}
+        .readOnly=${!run.canAct}
         .actions=${run.actionCount}
         .suggested=${run.state.lesson.commands}
         .topic=${run.controls.topics[0]?.name ?? ""}
         .language=${language}
       ></step-console>
-      ${panelBody(panel, context)}
+      ${own[panel]?.() ?? panelBody(panel, run, language)}
     </div>
   </div>`;
 }
 
-function panelBody(panel: Panel, { run, scenario, saved, language, currentFile }: Context): unknown {
+function panelBody(panel: Panel, run: LiveRun, language: Language): unknown {
   const { session, state } = run;
   switch (panel) {
-    case "console":
-      return nothing;
     case "charts":
       return chartsPanel(run, playgroundMessages[language]);
-    case "history":
-      return historyPanel(run, language);
     case "files":
       return html`<step-files
         .language=${language}
@@ -89,12 +85,7 @@ function panelBody(panel: Panel, { run, scenario, saved, language, currentFile }
         .position=${state.position}
         .playing=${run.playing}
       ></step-sequence>`;
-    case "editor":
-      return html`<step-editor
-        .scenario=${scenario}
-        .currentFile=${currentFile}
-        .saved=${saved}
-        .language=${language}
-      ></step-editor>`;
+    default:
+      return nothing;
   }
 }

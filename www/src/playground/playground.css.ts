@@ -122,6 +122,9 @@ export const playgroundStyles = css`
   .card .more {
     color: var(--_accent);
   }
+  .read-only .card .more {
+    display: none;
+  }
   .card .more .icon {
     stroke-width: 2.4;
   }

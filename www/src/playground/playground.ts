@@ -1,45 +1,33 @@
 // <step-playground>: the playground mode of <step-lab>. It owns a live run, and turns commands into actions on it.
 
-import { LitElement, html, nothing, type PropertyValues, type TemplateResult } from "lit";
+import { html, nothing, type PropertyValues, type TemplateResult } from "lit";
 import { property, state } from "lit/decorators.js";
 
 import { caption } from "../captions.js";
 import { customElement } from "../custom-element.js";
-import type { Scene, UserAction } from "../engine/index.js";
+import type { Scene } from "../engine/index.js";
 import { messageOf } from "../error-message.js";
 import type { Subject } from "../export/subject.js";
-import { COMMAND, raises, type Command, type Details } from "../lab/commands.js";
-import { counters } from "../lab/counters.js";
-import { DetailsView } from "../lab/details.js";
-import { Drawer, type Drawing } from "../lab/drawer.js";
-import { icon } from "../lab/icons.js";
-import { frameStyles } from "../lab/lab.css.js";
+import { raises, type Command } from "../lab/commands.js";
+import { Drawer } from "../lab/drawer.js";
 import { parseLink, playgroundParameters, shareUrl } from "../lab/link.js";
-import { Popover } from "../lab/popover.js";
-import { Room } from "../lab/room.js";
 import type { LabStatus } from "../lab/step-lab.js";
-import { clusterMessages } from "../messages/cluster.js";
 import { labMessages } from "../messages/lab.js";
-import type { Language } from "../messages/language.js";
 import { playgroundMessages } from "../messages/playground.js";
 import { loadCatalog, type Catalog } from "../site/catalog.js";
-import { shared } from "../theme.js";
-import { clusterView } from "../views/cluster/cluster-view.js";
-import { clusterStyles } from "../views/cluster/cluster.css.js";
-import { Motion, prefersReducedMotion } from "../views/cluster/motion.js";
+import { prefersReducedMotion } from "../views/cluster/motion.js";
 import { clockBar, toolbar } from "./bars.js";
 import { Blocks, type BlockListener, type BlockRun } from "./blocks.js";
 import { CHALLENGE_PREFIX, ChallengeBanner, challengeStyles } from "./challenge.js";
-import { PLAYGROUND_COMMAND, opensMenu, requests, type Menu, type Panel, type PlaygroundCommand } from "./commands.js";
-import type { StepConsole } from "./console.js";
+import type { PlaygroundCommand } from "./commands.js";
+import { historyPanel } from "./history.js";
 import { LiveRun } from "./live-run.js";
-import { clientControls } from "./menus.js";
-import { PANEL_MODULES, panelPane } from "./panels.js";
-import { playgroundStyles } from "./playground.css.js";
-import { popoverContent, type Content } from "./popovers.js";
+import { PANEL_MODULES } from "./panels.js";
+import { scenarioMenu } from "./scenario-menus.js";
 import { compressFile, decompressFile, downloadExperiment, openScenario } from "./scenario.js";
 import type { Base, Opening, Scenario } from "./scenario.js";
 import { SlowMotion } from "./slow-motion.js";
+import { Viewer, type Parts } from "./viewer.js";
 
 /** Saved work reopens at most this long after its last action, so that a tab left running reloads quickly. */
 const RESTORED_IDLE_US = 60_000_000;
@@ -47,45 +35,25 @@ const RESTORED_IDLE_US = 60_000_000;
 const SKIPPED_SHOWN = 5;
 
 @customElement("step-playground")
-export class StepPlayground extends LitElement {
+export class StepPlayground extends Viewer<LiveRun> {
   @property({ attribute: false }) opening!: Opening;
-  @property() language: Language = "en";
   @state() private open: { run: LiveRun; scenario: Scenario } | undefined;
   @state() private failure = "";
-  @state() private notice = "";
-  @state() private panel: Panel = "console";
-  /** Whether the panel also takes the room of the picture. */
-  @state() private enlarged = false;
-  @state() private shownTopic = "";
   @state() private catalog: Catalog | undefined;
-  readonly #room = new Room(this);
-  readonly #popover = new Popover<Content>(this);
-  readonly #motion = new Motion();
   readonly #slowMotion = new SlowMotion();
-  #drawer = new Drawer();
   #challenge = new ChallengeBanner();
   #blocks = new Blocks();
   #loading = new AbortController();
   #loaded: Promise<void> | undefined;
   #connection = new AbortController();
-  #continuous = false;
   #isVisible = true;
   /** Whether time stopped only because the playground left the screen. */
   #suspended = false;
-  #reportedErrors = 0;
 
-  static override styles = [shared, frameStyles, clusterStyles, playgroundStyles, challengeStyles];
+  static override styles = [Viewer.styles, challengeStyles];
 
-  constructor() {
-    super();
-    for (const type of [COMMAND, PLAYGROUND_COMMAND])
-      this.addEventListener(type, (event) => {
-        const { detail } = event as CustomEvent<Command | PlaygroundCommand>;
-        if (detail.do === "leave-playground") return;
-        event.stopPropagation();
-        this.#handle(detail).catch(this.#report);
-      });
-    this.addEventListener("keydown", this.#keydown);
+  protected override get run(): LiveRun | undefined {
+    return this.open?.run;
   }
 
   override connectedCallback(): void {
@@ -104,9 +72,7 @@ export class StepPlayground extends LitElement {
     super.disconnectedCallback();
     this.#connection.abort();
     this.#loading.abort();
-    this.#popover.close();
     this.#blocks.end();
-    this.open?.run.close();
     this.open = undefined;
   }
 
@@ -126,12 +92,12 @@ export class StepPlayground extends LitElement {
     await this.updateComplete;
     await this.#loaded;
     await this.updateComplete;
-    await this.#console?.updateComplete;
+    await this.console?.updateComplete;
     if (!this.open) throw new Error(this.failure);
   }
 
   runBlock(commands: string, listener: BlockListener): BlockRun {
-    const run = this.#console && this.#blocks.start(this.#console, commands, listener);
+    const run = this.console && this.#blocks.start(this.console, commands, listener);
     if (!run) throw new Error(playgroundMessages[this.language].console.noTerminal);
     return run;
   }
@@ -140,12 +106,8 @@ export class StepPlayground extends LitElement {
     return this.#replace({});
   }
 
-  get #console(): StepConsole | null {
-    return this.renderRoot.querySelector("step-console");
-  }
-
   async #updateBlocks(run: LiveRun): Promise<void> {
-    const console = this.#console;
+    const console = this.console;
     await console?.updateComplete;
     if (console) this.#blocks.update(console);
     if (run.problem) this.#blocks.end(run.problem);
@@ -156,7 +118,7 @@ export class StepPlayground extends LitElement {
 
   protected override shouldUpdate(changed: PropertyValues): boolean {
     if (changed.has("opening")) this.#loaded = this.#load();
-    return this.open?.run.progress === undefined;
+    return super.shouldUpdate(changed);
   }
 
   /** The current scenario stays until the new one has started. */
@@ -172,9 +134,9 @@ export class StepPlayground extends LitElement {
     try {
       const [scenario] = await Promise.all([openScenario(opening, language, base), PANEL_MODULES.console?.()]);
       run = new LiveRun(scenario.session, {
-        moved: (continuous) => this.#moved(continuous),
+        moved: (continuous) => this.moved(continuous),
         acted: () => this.#acted(),
-        progressed: (fraction) => this.#showProgress(fraction),
+        progressed: (fraction) => this.showProgress(fraction),
       });
       if (!signal.aborted) await run.seek(this.#startUs(scenario, base));
       if (signal.aborted) return cancel();
@@ -186,7 +148,7 @@ export class StepPlayground extends LitElement {
     } catch (error) {
       cancel();
       if (signal.aborted) return;
-      if (this.open) return this.#report(error);
+      if (this.open) return this.showError(messageOf(error, language));
       this.failure = messageOf(error, language);
       this.#emit("step-error", { message: this.failure });
     }
@@ -204,13 +166,13 @@ export class StepPlayground extends LitElement {
     const text = labMessages[this.language];
     const { link, saved } = this.opening;
     const isFirst = !this.open;
-    this.#popover.close();
+    this.dialog.close();
     this.open?.run.close();
     this.open = { run, scenario };
-    [this.failure, this.shownTopic, this.#drawer] = ["", "", new Drawer()];
+    [this.failure, this.shownTopic, this.drawer] = ["", "", new Drawer()];
     this.#blocks.end();
     [this.#challenge, this.#blocks] = [new ChallengeBanner(), new Blocks()];
-    this.#reportedErrors = run.journal.filter(({ error }) => error).length;
+    this.reportedErrors = run.journal.filter(({ error }) => error).length;
     const skipped = [...scenario.unread, ...run.unapplied];
     this.notice =
       !isNew && link?.truncated
@@ -227,27 +189,6 @@ export class StepPlayground extends LitElement {
       this.#acted();
     }
     if (isFirst) this.#emit("step-ready", this.#status(run));
-  }
-
-  #showProgress(fraction: number | undefined): void {
-    const bar = this.renderRoot.querySelector("progress");
-    if (bar) [bar.hidden, bar.value] = [fraction === undefined, fraction ?? 0];
-  }
-
-  #moved(continuous: boolean): void {
-    this.#continuous = continuous;
-    const errors = this.open?.run.journal.flatMap(({ error }) => error ?? []) ?? [];
-    if (errors.length > this.#reportedErrors) this.notice = errors.at(-1) ?? "";
-    this.#reportedErrors = errors.length;
-    if (!continuous || !this.open?.run.playing) return this.requestUpdate();
-    // Reading a large scene and laying it out each take most of a frame. The drawer keeps the scene until the next one.
-    this.#draw(this.open.run);
-    requestAnimationFrame(() => this.requestUpdate());
-  }
-
-  #draw(run: LiveRun): Drawing {
-    const topics = run.controls.topics.some(({ name }) => name === this.shownTopic) ? [this.shownTopic] : [];
-    return this.#drawer.draw(run, this.#room.space, topics);
   }
 
   #acted(): void {
@@ -284,106 +225,51 @@ export class StepPlayground extends LitElement {
 
   // ---- commands ----
 
-  readonly #report = (error: unknown): void => {
-    const message = messageOf(error, this.language);
-    const { content } = this.#popover;
-    if (content) content.error = message;
-    else this.notice = message;
-    this.#console?.discardWaiting();
+  protected override showError(message: string): void {
+    super.showError(message);
     this.#blocks.end(message);
-    this.requestUpdate();
-  };
+  }
 
-  async #handle(command: Command | PlaygroundCommand): Promise<void> {
-    if (command.do === "start-over") return this.startOver();
-    if (!this.open) return;
-    const { run } = this.open;
+  protected override async handle(command: Command | PlaygroundCommand, run: LiveRun): Promise<void> {
     switch (command.do) {
-      case "apply":
-        return this.#apply(run, command.action);
-      case "open":
-        return this.#openDetails(run, command.details, command.anchor);
-      case "inspect-frame":
-        return this.#openDetails(run, { show: "frame", frame: command.frame }, command.anchor);
-      case "menu":
-        return this.#openMenu(run, command.menu, command.anchor);
-      case "close":
-        return this.#popover.close();
+      case "start-over":
+        return this.startOver();
       case "open-preset":
         return this.#replace({ preset: command.preset });
       case "run-file":
         return this.#replace({ file: await compressFile(command.toml) });
       case "download-file":
         return downloadExperiment(await this.#currentFile());
-      case "panel":
-        await PANEL_MODULES[command.panel]?.();
-        this.panel = command.panel;
-        // On a phone the toolbar's button is a screen above the panel.
-        return this.renderRoot.querySelector("#view")?.scrollIntoView({ block: "nearest" });
-      case "reassign":
-        this.#slowMotion.start(run);
-        if (!this.#console?.runInFreeTerminal(command.commands))
-          throw new Error(playgroundMessages[this.language].console.noTerminal);
-        this.panel = "console";
-        return;
-      case "enlarge":
-        this.enlarged = !this.enlarged;
-        return;
-      case "show-topic":
-        this.shownTopic = command.topic;
-        return;
       case "toggle-hint":
         this.#challenge.showsHint = !this.#challenge.showsHint;
-        break;
+        return;
       case "show-solution":
         return this.#playSolution(run, command.actions);
-      case "dismiss":
-        [this.notice, run.problem] = ["", ""];
+      case "reassign":
+        this.#slowMotion.start(run);
         break;
-      case "toggle-full-screen":
-        this.#room.toggleFullScreen();
-        break;
-      case "open-gap":
-        run.pause();
-        this.#drawer.openGap(command);
-        break;
-      default:
-        this.#drawer.closeGap();
-        await this.#moveInTime(run, command);
+      case "menu":
+        // A link and a real run are of one instant.
+        if (command.menu.menu === "share" || command.menu.menu === "real") run.pause();
+        if (command.menu.menu === "presets") this.catalog = await loadCatalog();
     }
-    this.requestUpdate();
+    return super.handle(command, run);
   }
 
-  async #moveInTime(run: LiveRun, command: Command | PlaygroundCommand): Promise<void> {
-    if (command.do === "play-or-pause") return run.playing ? run.pause() : run.play();
-    if (command.do === "skip") return run.skip(command.us);
-    if (command.do === "speed") return void (run.speed = command.speed);
+  protected override async moveInTime(command: Command | PlaygroundCommand, run: LiveRun): Promise<void> {
+    if (command.do !== "switch" && command.do !== "undo") return super.moveInTime(command, run);
     run.pause();
-    if (command.do === "seek") await run.seek(command.us);
-    else if (command.do === "seek-event") await run.seekEvent(command.event);
-    else if (command.do === "switch") await run.switchTo(command.branch);
-    else if (command.do === "undo") {
-      const before = run.journal.length;
-      await run.undo();
-      this.notice = before - run.journal.length > 1 ? playgroundMessages[this.language].undoneLater : "";
-    }
-  }
-
-  /** Time runs after an action, since most need some to show their effect. */
-  async #apply(run: LiveRun, action: UserAction): Promise<void> {
-    this.#drawer.closeGap();
-    this.notice = "";
-    await run.apply(action);
-    this.#popover.close();
-    if (!run.problem) run.play();
-    this.requestUpdate();
+    if (command.do === "switch") return run.switchTo(command.branch);
+    const before = run.journal.length;
+    await run.undo();
+    this.notice = before - run.journal.length > 1 ? playgroundMessages[this.language].undoneLater : "";
   }
 
   /** The solution is a branch, so the reader's own attempt stays in the history. */
   async #playSolution(run: LiveRun, actions: string[]): Promise<void> {
     if (run.progress !== undefined) return;
     run.pause();
-    this.#drawer.closeGap();
+    this.drawer.closeGap();
     await run.openLink(actions);
     this.notice = run.unapplied.length > 0 ? labMessages[this.language].linkUnapplied(run.unapplied) : "";
     this.panel = "history";
@@ -392,21 +278,8 @@ export class StepPlayground extends LitElement {
   }
 
   async #replace(base: Base): Promise<void> {
-    this.#popover.close();
+    this.dialog.close();
     await (this.#loaded = this.#load(base));
-  }
-
-  async #openDetails(run: LiveRun, details: Details, anchor: Element | undefined): Promise<void> {
-    if (run.progress !== undefined) return;
-    if (details.show !== "settings") run.pause();
-    await this.#popover.open({ shown: new DetailsView(details, run), error: "" }, anchor);
-  }
-
-  async #openMenu(run: LiveRun, menu: Menu, anchor: Element | undefined): Promise<void> {
-    // A link and a real run are of one instant.
-    if (menu.menu === "share" || menu.menu === "real") run.pause();
-    if (menu.menu === "presets") this.catalog = await loadCatalog();
-    await this.#popover.open({ shown: menu, error: "" }, anchor);
   }
 
   readonly #shared = (): Subject => {
@@ -423,23 +296,6 @@ export class StepPlayground extends LitElement {
     return file && run.journal.length === 0 ? decompressFile(file, this.language) : run.session.exportToml();
   };
 
-  readonly #keydown = (event: KeyboardEvent): void => {
-    if (event.key === "Tab") return;
-    // A host such as mdBook turns pages and opens its search on plain keys, also those typed into our fields.
-    if (!event.ctrlKey && !event.metaKey) event.stopPropagation();
-    const [target] = event.composedPath();
-    const isTyping = target instanceof Element && target.matches("input, select, textarea, [contenteditable]");
-    const isOnControl = isTyping || (target instanceof Element && target.matches("button, a"));
-    let command: Command | PlaygroundCommand | undefined;
-    if (event.key === "Escape" && this.#popover.content) command = { do: "close" };
-    else if (event.key === "Escape" && this.#room.fullScreen && !isTyping) command = { do: "toggle-full-screen" };
-    else if (event.key === " " && !isOnControl) command = { do: "play-or-pause" };
-    else if (event.key === "z" && (event.ctrlKey || event.metaKey) && !isTyping) command = { do: "undo" };
-    if (!command) return;
-    event.preventDefault();
-    this.#handle(command).catch(this.#report);
-  };
-
   // ---- rendering ----
 
   override render(): TemplateResult {
@@ -451,102 +307,48 @@ export class StepPlayground extends LitElement {
         <b>${lab.failed}</b>
         <pre>${this.failure}</pre>
         <button @click=${() => void this.#load()}>${lab.retry}</button>
-        <button @click=${requests({ do: "start-over" })}>${text.startOver}</button>
+        <button @click=${() => void this.startOver()}>${text.startOver}</button>
       </div>`;
-    if (!this.open)
-      return html`<div class="waiting" lang=${language} aria-busy="true">
-        ${text.loading} <progress aria-label=${text.computing} hidden></progress>
-      </div>`;
-    const { run, scenario } = this.open;
-    const { saved } = this.opening;
-    const drawing = this.#draw(run);
-    const { scene } = drawing;
-    this.#slowMotion.follow(run, scene);
-    const notice = messageOf(run.problem || this.notice, language);
-    const [subject, currentFile] = [this.#shared, this.#currentFile];
-    const context = { run, scenario, scene, saved, language, catalog: this.catalog, subject, currentFile };
-    return html`<section
-      class="lab ${this.#room.fullScreen ? "full-screen" : ""}"
-      lang=${language}
-      aria-labelledby="title"
-      tabindex="-1"
-    >
-      ${this.#heading(run)} ${toolbar(run, this.shownTopic, language)}
-      ${this.#challenge.render(run, this.catalog, language)}
-      <div class="stage ${this.enlarged ? "enlarged" : ""}">
-        <div class="pane picture">
-          <div class="view">
-            ${clusterView({
-              ...drawing,
-              cells: run.state.lesson.cells,
-              text: clusterMessages[language],
-              live: {
-                openMenu: (card) => opensMenu({ menu: "card", card }),
-                clientControls: (client) => clientControls(client, run.controls, language),
-              },
-            })}
-          </div>
-          ${this.#summary(run, scene)}
-        </div>
-        ${panelPane(this.panel, this.enlarged, context)}
-      </div>
-      ${
-        notice
-          ? html`<p class="notice" role="alert">
-              ${notice} <button class="link" @click=${requests({ do: "dismiss" })}>${lab.close}</button>
-            </p>`
-          : nothing
-      }
-      <progress aria-label=${text.computing} hidden></progress>
-      ${clockBar(run, language)} ${this.#popover.render(lab, (content) => popoverContent(content, context))}
-    </section>`;
+    return this.open ? this.renderRun(this.open.run) : this.renderWaiting(text.loading);
   }
 
-  #heading({ state: { lesson } }: LiveRun): TemplateResult {
-    const { language } = this;
-    const lab = labMessages[language];
-    const { fullScreen } = this.#room;
-    return html`<div class="heading">
-      <h2 id="title">${lesson.title[language]}</h2>
-      ${
-        this.opening.isLesson
-          ? html`<button class="link" @click=${raises({ do: "leave-playground" })}>${lab.lessonMode}</button>`
-          : nothing
-      }
-      <button
-        class="expand"
-        aria-label=${fullScreen ? lab.exitFullScreen : lab.fullScreen}
-        @click=${raises({ do: "toggle-full-screen" })}
-      >
-        ${icon(fullScreen ? "collapse" : "expand")}
-      </button>
-    </div>`;
-  }
-
-  #summary(run: LiveRun, { totals, nodes, partitions }: Scene): TemplateResult {
-    const { language } = this;
+  protected override parts(run: LiveRun, scene: Scene): Parts {
+    const { language, catalog } = this;
     const text = playgroundMessages[language];
-    const controllers = nodes.filter(({ controller }) => controller);
-    const running = controllers.filter(({ status }) => status === "running").length;
-    let activity = run.journal.length > 0 ? caption(run.marks, run.state.timeline, language) : text.hint;
-    const moving = partitions.find(({ reassignment }) => reassignment?.adding.length);
-    if (moving?.reassignment) activity = text.moving(`${moving.topic}-${moving.partition}`, moving.reassignment);
-    if (!controllers.some(({ activeController }) => activeController))
-      activity = text.noQuorum(running, controllers.length);
-    return html`${counters({ counters: [], totals }, language)}
-      <p class="activity">${activity}</p>`;
+    const { lesson, timeline } = run.state;
+    this.#slowMotion.follow(run, scene);
+    const editor = (): TemplateResult =>
+      html`<step-editor
+        .scenario=${this.open?.scenario}
+        .currentFile=${this.#currentFile}
+        .saved=${this.opening.saved}
+        .language=${language}
+      ></step-editor>`;
+    return {
+      heading: html`<h2 id="title">${lesson.title[language]}</h2>
+        ${
+          this.opening.isLesson
+            ? html`<button class="link" @click=${raises({ do: "leave-playground" })}>
+                ${labMessages[language].lessonMode}
+              </button>`
+            : nothing
+        }`,
+      bars: html`${toolbar(run, this.shownTopic, language)} ${this.#challenge.render(run, catalog, language)}`,
+      activity: run.journal.length > 0 ? caption(run.marks, timeline, language) : text.hint,
+      panels: { labels: text.panels, own: { editor, history: () => historyPanel(run, text.historyHint, language) } },
+      clock: clockBar(run, language),
+      popover: (shown) =>
+        "menu" in shown
+          ? scenarioMenu(shown, { language, catalog, subject: this.#shared, currentFile: this.#currentFile })
+          : undefined,
+    };
   }
 
   protected override updated(): void {
-    if (!this.open) return;
-    const { run } = this.open;
-    if (this.#blocks.isRunning) void this.#updateBlocks(run);
-    // The cards change with every refresh, so the room is measured again only when the cluster's shape changes.
-    const { nodes, clients, topics } = run.controls;
-    this.#room.measure([nodes.length, clients.length, this.shownTopic, ...topics.map((t) => t.partitions)].join());
+    if (this.run && this.#blocks.isRunning) void this.#updateBlocks(this.run);
     const { target } = this.#slowMotion;
     if (target !== undefined)
       this.renderRoot.querySelector(`[data-shape="card ${target}"]`)?.scrollIntoView({ block: "nearest" });
-    this.#motion.follow(this.renderRoot, this.#continuous && run.speed <= 1);
+    super.updated();
   }
 }

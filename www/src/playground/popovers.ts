@@ -3,18 +3,13 @@
 import { html, nothing, type TemplateResult } from "lit";
 
 import type { Scene } from "../engine/index.js";
-import type { Subject } from "../export/subject.js";
 import { DetailsView } from "../lab/details.js";
 import type { Language } from "../messages/language.js";
 import { playgroundMessages } from "../messages/playground.js";
-import type { Catalog } from "../site/catalog.js";
-import { CHALLENGE_PREFIX } from "./challenge.js";
-import { requests, type Menu } from "./commands.js";
+import type { Menu } from "./commands.js";
 import { addForm, processingForm, sendForm, streamForm } from "./forms.js";
 import type { LiveRun } from "./live-run.js";
-import { cardMenu, item, itemList } from "./menus.js";
-import "./run-for-real.js";
-import type { Scenario } from "./scenario.js";
+import { cardMenu } from "./menus.js";
 
 export interface Content {
   shown: Menu | DetailsView;
@@ -22,26 +17,26 @@ export interface Content {
   error: string;
 }
 
-export interface Context {
+/** The content that only one kind of viewer has. Undefined for any other. */
+export type OwnContent = (shown: Content["shown"]) => TemplateResult | undefined;
+
+interface Context {
   run: LiveRun;
-  scenario: Scenario;
   scene: Scene;
   language: Language;
-  catalog: Catalog | undefined;
-  subject: () => Subject;
-  currentFile: () => Promise<string>;
 }
 
 /** The popover's class and its body. */
-export function popoverContent({ shown, error }: Content, context: Context): [string, TemplateResult] {
+export function popoverContent({ shown, error }: Content, own: OwnContent, context: Context): [string, TemplateResult] {
   const { run, scene, language } = context;
   if (!(shown instanceof DetailsView))
     return [
       `menu-${shown.menu}`,
-      html`${menuBody(shown, context)} ${error ? html`<p class="alarm" role="alert">${error}</p>` : nothing}`,
+      html`${own(shown) ?? menuBody(shown, context)}
+      ${error ? html`<p class="alarm" role="alert">${error}</p>` : nothing}`,
     ];
   const { details } = shown;
-  if (details.show !== "settings") return [details.show, shown.render(scene, language)];
+  if (details.show !== "settings") return [details.show, own(shown) ?? shown.render(scene, language)];
   return [
     details.show,
     html`<step-settings
@@ -68,30 +63,15 @@ function menuBody(menu: Menu, context: Context): unknown {
         scene.groups.map(({ id }) => id),
         text,
       );
-    case "presets":
-      return presets(context);
-    case "share":
-      return html`<step-share .subject=${context.subject()} .language=${language}></step-share>
-        <div class="items">${item(text.downloadFile, requests({ do: "download-file" }), text.downloadFileHint)}</div>`;
-    case "real":
-      return html`<step-run-for-real .currentFile=${context.currentFile} .language=${language}></step-run-for-real>`;
-    default: {
+    case "send":
+    case "stream":
+    case "processing": {
       const client = controls.clients.find(({ name }) => name === menu.client);
       if (!client) return nothing;
       if (menu.menu === "processing") return processingForm(client, text);
       return (menu.menu === "send" ? sendForm : streamForm)(client, controls, text);
     }
+    default:
+      return nothing;
   }
-}
-
-function presets({ catalog, language }: Context): TemplateResult {
-  const text = playgroundMessages[language];
-  const named = (prefix: string): TemplateResult[] =>
-    (catalog?.experiments ?? [])
-      .filter(({ name }) => name.startsWith(prefix))
-      .map(({ name, title }) => item(title[language], requests({ do: "open-preset", preset: name })));
-  const challenges = named(CHALLENGE_PREFIX);
-  return html`<p class="warning">${text.presetsHint}</p>
-    ${itemList(text.presets, [item(text.startOver, requests({ do: "start-over" })), named("playground")])}
-    ${challenges.length > 0 ? itemList(text.challenges, challenges) : nothing}`;
 }

@@ -136,6 +136,9 @@ export const terminalStyles = css`
     color: #fff;
     font: inherit;
   }
+  .read-only button.offer {
+    display: none;
+  }
   button.offer {
     display: flex;
     gap: 1ch;

@@ -1,7 +1,11 @@
 // embed.html: one lab, configured by the query, whose events go to the parent window.
+// With `live`, it shows the cluster of `steplog lab --listen` instead.
 
+import { loadChunk } from "../engine/load.js";
+import { messageOf } from "../error-message.js";
 import { keepLabToken } from "../lab/lab-token.js";
 import "../lab/step-lab.js";
+import { languageOf } from "../messages/language.js";
 
 const ATTRIBUTES = ["experiment", "src", "storyboard", "seed", "knobs", "step", "view", "mode", "theme", "autoplay"];
 const EVENTS = ["step-ready", "step-change", "step-answer", "step-error"];
@@ -23,7 +27,12 @@ for (const type of EVENTS)
     parent.postMessage({ source: "steplog", type, detail }, "*");
   });
 document.documentElement.lang = query.get("lang") || "en";
-document.body.append(lab);
+if (query.has("live"))
+  loadChunk(import("../live/step-live.js")).then(
+    ({ showRecording }) => showRecording("live"),
+    (error: unknown) => document.body.append(messageOf(error, languageOf(document.body))),
+  );
+else document.body.append(lab);
 
 /** Reloads the lab, at the same step, whenever its file changes. */
 async function watch(src: string): Promise<void> {

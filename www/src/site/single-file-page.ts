@@ -1,10 +1,20 @@
-// The script of the page that `steplog html` writes. See bin/html.ts for its markup.
+// The script of a report, and of the page that `steplog html` writes.
 
 import "./single-file-assets.js";
 import "../main.js";
+import { requestedExperiment } from "./location.js";
 
 // An attribute can hold any text. A <script> in the markup could not hold `</script>`.
 for (const lab of document.querySelectorAll<HTMLElement>("step-lab[data-toml]"))
   lab.append(Object.assign(document.createElement("script"), { type: "application/toml", text: lab.dataset["toml"] }));
 
 if (document.querySelector("step-index")) void import("./landing-page.js");
+
+if (document.body.hasAttribute("data-report")) {
+  const page = document.documentElement;
+  page.lang = new URLSearchParams(location.search).get("lang") || page.lang;
+  // A finding links to its lesson in the same file.
+  const experiment = requestedExperiment();
+  if (experiment) document.body.append(Object.assign(document.createElement("step-lab"), { experiment }));
+  else void import("../live/step-live.js").then(({ showRecording }) => showRecording("report"));
+}

@@ -6,6 +6,7 @@
 import { escapeRegExp } from "../../escape-regexp.js";
 import { CONSOLE_HINTS } from "./console.js";
 import { FILE_ERRORS } from "./file.js";
+import { LIVE_ERRORS } from "./live.js";
 import { PROGRAM_ERRORS } from "./program.js";
 import { RUN_ERRORS } from "./run.js";
 import { TOML_ERRORS } from "./toml.js";
@@ -50,9 +51,14 @@ function translateClause(clause: string): string {
   // The longest pattern is the most specific one.
   patterns ??= [
     ...Object.entries(REMARKS),
-    ...Object.entries({ ...FILE_ERRORS, ...PROGRAM_ERRORS, ...RUN_ERRORS, ...TOML_ERRORS, ...CONSOLE_HINTS }).sort(
-      ([one], [other]) => other.length - one.length,
-    ),
+    ...Object.entries({
+      ...FILE_ERRORS,
+      ...PROGRAM_ERRORS,
+      ...RUN_ERRORS,
+      ...LIVE_ERRORS,
+      ...TOML_ERRORS,
+      ...CONSOLE_HINTS,
+    }).sort(([one], [other]) => other.length - one.length),
   ].map(compile);
   for (const { english, chinese, isQuoted } of patterns) {
     const [whole, ...parts] = english.exec(clause) ?? [];

@@ -88,7 +88,10 @@ function clientCard(client: ClientView, picture: Picture): TemplateResult {
     ${statusPill(status, picture)}
     ${client.restarts > 0 && !troubleOf(status) ? pill(text.restarted, "accent") : nothing} ${cutPill(name, picture)}
   `;
-  return html`<div class="card client ${troubleOf(status)} ${status}" data-shape=${shape.card(name)}>
+  return html`<div
+    class="card client ${troubleOf(status)} ${status} ${client.real ? "real" : ""}"
+    data-shape=${shape.card(name)}
+  >
     <span class="wire ${isBroken ? "broken" : network ? "held" : isOff ? "off" : ""}">
       ${icon(isBroken ? "close" : "arrow")}
     </span>
@@ -102,7 +105,7 @@ function clientCard(client: ClientView, picture: Picture): TemplateResult {
         : nothing
     }
     ${picture.live?.clientControls(client)}
-    ${lists.map(([list, records]) => recordList(client, list, records, picture))}
+    ${picture.live?.clientBody?.(client, picture) ?? lists.map(([list, records]) => recordList(client, list, records, picture))}
     ${network ? html`<p class="problem">${text.network(network.api, network.response, network.fault)}</p>` : nothing}
     ${error ? html`<p class="problem mono" title=${error}>${breakable(error.replace(/:.*/s, ""))}</p>` : nothing}
   </div>`;
@@ -123,25 +126,34 @@ function breakable(name: string): TemplateResult[] {
 
 function recordList(client: ClientView, name: ListName, list: RecordList, picture: Picture): TemplateResult {
   const { text } = picture;
-  const marks = list.items.map((item) => ("gap" in item ? item.mark : item.record.mark));
-  const isMarked = marks.some(Boolean);
   let label = name === "acknowledged" && client.acks === "0" ? text.reportedAsSent : text.lists[name];
-  if (marks.includes("skipped")) label = text.processedOrSkipped;
-  const side = picture.scene.clients.filter(({ role }) => (role === "consumer") === (client.role === "consumer"));
-  if (side.length > CLIENTS_WITH_RECORDS_MAX && !isMarked)
-    return html`<p class="note">${label} <b>${list.total}</b></p>`;
+  if (marksOf(list).includes("skipped")) label = text.processedOrSkipped;
+  if (isOnlyCounted(client, list, picture)) return html`<p class="note">${label} <b>${list.total}</b></p>`;
   const isElided = list.items.some((item) => "gap" in item);
+  const items = chips(client, name, list, picture);
+  return html`<div class="list ${name}">
+    <span class="note">${label}${isElided ? html` <b>${list.total}</b>` : nothing}</span>
+    <span class="chips">${items.length > 0 ? items : html`<span class="empty">${text.nothingYet}</span>`}</span>
+  </div>`;
+}
+
+export function isOnlyCounted(client: ClientView, list: RecordList, { scene }: Picture): boolean {
+  const side = scene.clients.filter(({ role }) => (role === "consumer") === (client.role === "consumer"));
+  return side.length > CLIENTS_WITH_RECORDS_MAX && !marksOf(list).some(Boolean);
+}
+
+const marksOf = ({ items }: RecordList): RecordView["mark"][] =>
+  items.map((item) => ("gap" in item ? item.mark : item.record.mark));
+
+export function chips(client: ClientView, name: ListName, list: RecordList, picture: Picture): TemplateResult[] {
+  const { text } = picture;
   const copies = new Map<string, number>();
-  const items = list.items.map((item) => {
+  return list.items.map((item) => {
     if ("gap" in item) return html`<span class="chip gap ${item.mark ?? ""}" title=${text.more(item.gap)}>⋯</span>`;
     const copy = copies.get(identity(item.record)) ?? 0;
     copies.set(identity(item.record), copy + 1);
     return chip(item.record, `${client.name} ${name} ${copy}`, HOPS[name] ?? Hop.Producer, picture);
   });
-  return html`<div class="list ${name}">
-    <span class="note">${label}${isElided ? html` <b>${list.total}</b>` : nothing}</span>
-    <span class="chips">${items.length > 0 ? items : html`<span class="empty">${text.nothingYet}</span>`}</span>
-  </div>`;
 }
 
 function chip(record: RecordView, place: string, hop: Hop, { cells, text }: Picture): TemplateResult {

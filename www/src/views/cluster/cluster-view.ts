@@ -27,6 +27,8 @@ export interface Picture {
   live?: {
     openMenu(card: Card): (event: Event) => void;
     clientControls(client: ClientView): unknown;
+    /** Replaces the lists of records, unless it returns undefined. */
+    clientBody: ((client: ClientView, picture: Picture) => TemplateResult | undefined) | undefined;
   };
 }
 

@@ -99,7 +99,7 @@ export class StepFrame extends LitElement {
     return html`
       <h3>${title}${hasPayload(frame) ? ` · v${frame.apiVersion}` : nothing}</h3>
       <p>${frameSummary(frame, this.us, this.timeline, language)}</p>
-      ${frame.name === undefined ? nothing : this.#faults(frame.name)}
+      <slot name="faults">${frame.name === undefined ? nothing : this.#faults(frame.name)}</slot>
       ${
         this.#bytes
           ? html`<step-bytes .content=${this.#bytes} .language=${language}></step-bytes>`

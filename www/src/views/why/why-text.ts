@@ -56,7 +56,9 @@ export function linkText(step: WhyStep, { timeline, label, language }: Context):
     isClient: timeline.lanes[lane]?.kind === "client",
     value: quoted(label),
   };
-  const clause = verb ? faultMessages[verb][language].why : whyMessages[language].link[kind];
+  const text = whyMessages[language];
+  const ofRealClient = timeline.lanes[lane]?.real ? text.realLink[kind] : undefined;
+  const clause = verb ? faultMessages[verb][language].why : (ofRealClient ?? text.link[kind]);
   return clause?.(link) ?? "";
 }
 

@@ -1,0 +1,199 @@
+// The live view and its report, with kafkajs as the reader's application and the npm command as the host.
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { join } from "node:path";
+import { createInterface } from "node:readline";
+import { pathToFileURL } from "node:url";
+import type { Locator, Page } from "@playwright/test";
+import kafkajs, { type Kafka } from "kafkajs";
+
+import { root } from "../../www/scripts/root.mjs";
+import { button, expect, test as base } from "./host.js";
+import { PHONE, axeViolations } from "./lab.js";
+
+const COMMAND = "lab --listen 0 --port 0 --topic orders:1:3 --set group.initial.rebalance.delay.ms=0";
+
+interface Live {
+  url: string;
+  brokers: string[];
+  client(clientId: string): Kafka;
+  /** From a new producer without idempotence. */
+  send(clientId: string, value: string): Promise<void>;
+  stop(): Promise<unknown>;
+}
+
+const test = base.extend<{ live: Live }>({
+  live: async ({ page }, use) => {
+    const child = spawn(process.execPath, [join(root, "dist/bin.js"), ...COMMAND.split(" ")], {
+      stdio: ["ignore", "pipe", "inherit"],
+    });
+    const exited = once(child, "exit");
+    let output = "";
+    for await (const line of createInterface({ input: child.stdout })) {
+      output += `${line}\n`;
+      if (line.startsWith("ready ")) break;
+    }
+    const live: Live = {
+      url: /http:\S+/.exec(output)?.[0] ?? "",
+      brokers: /^ready (.*)/m.exec(output)?.[1]?.split(",") ?? [],
+      client: (clientId) =>
+        new kafkajs.Kafka({
+          clientId,
+          brokers: live.brokers,
+          connectionTimeout: 60_000,
+          logLevel: kafkajs.logLevel.NOTHING,
+        }),
+      async send(clientId, value) {
+        const producer = live.client(clientId).producer();
+        await producer.connect();
+        await producer.send({ topic: "orders", messages: [{ value }] }).finally(() => producer.disconnect());
+      },
+      stop: () => (child.kill(), exited),
+    };
+    await use(live);
+    await page.close();
+    await live.stop();
+  },
+});
+
+const card = (page: Page, name: string): Locator =>
+  page.locator(".card").filter({ has: page.getByRole("heading", { name, exact: true }) });
+const count = (page: Page, client: string, name: string): Locator =>
+  card(page, client).locator(`[data-count="${name}"] b`);
+const tab = (page: Page, name: string): Locator => page.getByRole("tab", { name });
+const expectStatus = (page: Page, status: string): Promise<void> =>
+  expect(page.locator(".host-status")).toHaveAttribute("data-status", status);
+
+/** Removes the errors that the browser logs for requests that a test makes fail. */
+function ignore(errors: string[], pattern: RegExp): void {
+  errors.splice(0, errors.length, ...errors.filter((error) => !pattern.test(error)));
+}
+
+test("a lost response duplicates a record, and a report that is saved after the host's exit explains it", async ({
+  page,
+  live,
+  errors,
+}, info) => {
+  const dialog = page.getByRole("dialog");
+  const duplicate = page.locator(".brokers .record.duplicate").first();
+  await page.goto(live.url);
+  await expect(page.locator(".banner")).toContainText(`bootstrap.servers=${live.brokers[0]}`);
+  await live.send("shop", "tea");
+  await expect(count(page, "shop", "acknowledged")).toHaveText("1");
+  await expect(page.locator(".banner")).toBeHidden();
+
+  await button(page, "Actions for shop").click();
+  await button(dialog, "Fail a request…").click();
+  await expect(dialog.getByLabel("client.id")).toHaveValue("shop");
+  await button(dialog, "Inject").click();
+  await expect(page.locator(".fault")).toContainText("0 hits");
+  await live.send("shop", "milk");
+  await expect(page.locator(".fault")).toContainText("1 hit · ended");
+  await expect(count(page, "shop", "acknowledged")).toHaveText("2");
+  await expect(count(page, "shop", "sent")).toHaveText("2");
+  await duplicate.click();
+  await expect(dialog).toContainText("“milk” is in the log twice because the connection was cut");
+  await expect(dialog).not.toContainText("send()");
+  await page.keyboard.press("Escape");
+
+  await page.getByRole("slider").press("Home");
+  await expect(duplicate).toBeHidden();
+  await tab(page, "Findings (1)").click();
+  await page.locator('.finding[data-kind="duplicate"] button').click();
+  await expect(duplicate).toBeVisible();
+  await live.send("shop", "jam");
+  await expectStatus(page, "past");
+  await button(page, "Back to now").click();
+  await expect(count(page, "shop", "acknowledged")).toHaveText("3");
+  expect(await page.evaluate(() => Object.keys(localStorage))).toEqual(["steplog:lab-token"]);
+
+  await expect(page.locator("step-live")).toHaveAttribute("data-works-offline");
+  await live.stop();
+  await expect(page.getByRole("alert")).toContainText("steplog has exited");
+  await tab(page, "Files").click();
+  await expect(page.locator("step-files")).toContainText("00000.log");
+  await button(page, "Save report…").click();
+  await expect(dialog).toContainText("contains record values");
+  const [file] = await Promise.all([page.waitForEvent("download"), button(dialog, "Download").click()]);
+  await file.saveAs(info.outputPath("report.html"));
+
+  await page.goto(pathToFileURL(info.outputPath("report.html")).href);
+  ignore(errors, /net::ERR_/);
+  await expect(page.locator(".finding")).toHaveAttribute("aria-current", "true");
+  await expect(duplicate).toBeVisible();
+  await expect(page.locator(".toolbar")).toContainText("contains record values");
+  await expect(page.getByRole("button", { name: /Actions for|Fail a|Undo|\+/ })).toHaveCount(0);
+  await button(page, "Go to the end").click();
+  await expect(count(page, "shop", "acknowledged")).toHaveText("3");
+  expect(await axeViolations(page, "step-live")).toEqual([]);
+  const [lesson] = await Promise.all([
+    page.waitForEvent("popup"),
+    page.getByRole("link", { name: "Open the lesson" }).click(),
+  ]);
+  await expect(lesson.locator("step-lab .narration")).toBeVisible();
+});
+
+test("the console and a broker's menu act on the present, and a client's text stays text", async ({ page, live }) => {
+  const markup = '<img src=x onerror="throw 1">';
+  const dialog = page.getByRole("dialog");
+  await live.send(markup, markup);
+  await page.goto(live.url);
+  await expect(count(page, markup, "acknowledged")).toHaveText("1");
+  await card(page, markup).locator(".record").click();
+  await expect(dialog.locator("step-why")).toContainText(markup);
+  await expect(page.locator("img")).toHaveCount(0);
+  await page.keyboard.press("Escape");
+
+  await page.locator('step-sequence [aria-label^="Produce"]').last().dispatchEvent("click");
+  await expect(dialog.locator("step-bytes")).toBeVisible();
+  await expect(button(dialog, "Cut after")).toBeHidden();
+  await button(dialog, "Fail the next such request…").click();
+  await expect(dialog.getByLabel("client.id")).toHaveValue(markup);
+  await button(dialog, "Inject").click();
+  await button(page, "Cancel").click();
+  await expect(page.locator(".fault")).toContainText("0 hits · ended");
+
+  await tab(page, "Console").click();
+  const entry = page.locator("step-console .entry textarea");
+  await entry.fill("kafka-console-producer.sh --bootstrap-server localhost:9092 --topic orders\ntyped");
+  await entry.press("Enter");
+  const values: string[] = [];
+  const consumer = live.client("reader").consumer({ groupId: "billing", maxWaitTimeInMs: 200 });
+  try {
+    await consumer.subscribe({ topic: "orders", fromBeginning: true });
+    await consumer.run({ eachMessage: ({ message }) => Promise.resolve(void values.push(String(message.value))) });
+    await expect(card(page, "reader").locator(".committed")).toContainText("orders-0: 2");
+  } finally {
+    await consumer.disconnect();
+  }
+  expect(values).toEqual([markup, "typed"]);
+  await expect(count(page, "reader", "received")).toHaveText("2");
+  await expect(page.locator(".group > header")).toContainText("Group billing");
+  await expect(page.locator("img")).toHaveCount(0);
+
+  await page.getByRole("slider").press("Home");
+  await expectStatus(page, "past");
+  await button(page, "Actions for Broker 2").click();
+  await dialog.getByRole("button", { name: "Kill" }).click();
+  await expect(card(page, "Broker 2")).toContainText("crashed");
+  await expect(count(page, "reader", "received")).toHaveText("2");
+  const killed = new kafkajs.Kafka({
+    brokers: live.brokers.slice(1, 2),
+    retry: { retries: 0 },
+    logLevel: kafkajs.logLevel.NOTHING,
+  });
+  await expect(killed.admin().connect()).rejects.toThrow(/connection/i);
+});
+
+test("a wrong token and a refused fault are explained, in Chinese on a phone", async ({ page, live, errors }) => {
+  await page.setViewportSize(PHONE);
+  await page.goto(`${live.url.replace(/token=\w/, "token=-")}&lang=zh`);
+  await expect(page.getByRole("alert")).toContainText("令牌缺失或已失效");
+  await page.goto(`${live.url}&lang=zh`);
+  await button(page, "注入请求故障…").click();
+  await page.getByLabel("API").fill("Prodce");
+  await button(page, "注入").click();
+  await expect(page.getByRole("alert")).toContainText("是不是 `Produce`");
+  expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(PHONE.width);
+  ignore(errors, /status of 40[01]/);
+});

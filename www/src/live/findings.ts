@@ -1,0 +1,36 @@
+// The list of what went wrong in a recording.
+
+import { html, type TemplateResult } from "lit";
+
+import type { Finding } from "../engine/index.js";
+import { seconds } from "../format.js";
+import { raises } from "../lab/commands.js";
+import { describeFinding } from "../messages/findings.js";
+import type { Language } from "../messages/language.js";
+import { liveMessages } from "../messages/live.js";
+import { experimentUrl } from "../site/location.js";
+import type { RecordedRun } from "./recorded-run.js";
+
+export function findingsPanel({ recording: { findings }, state }: RecordedRun, language: Language): TemplateResult {
+  const text = liveMessages[language].findings;
+  const row = (finding: Finding): TemplateResult => {
+    const { kind, us } = finding;
+    const { title, detail, lesson } = describeFinding(finding, language);
+    return html`<li class="finding" data-kind=${kind} aria-current=${us === state.position.us}>
+      <button title=${text.seek} @click=${raises({ do: "seek", us })}>
+        <b>${title}</b> <time>${seconds(us)}</time>
+      </button>
+      <p>${detail}</p>
+      <a href=${experimentUrl(lesson, language)} target="_blank">${text.lesson}</a>
+    </li>`;
+  };
+  return html`<div class="entries findings" tabindex="0">
+    ${
+      findings.length > 0
+        ? html`<ol>
+            ${findings.toSorted((a, b) => a.us - b.us).map(row)}
+          </ol>`
+        : html`<p class="note none">${text.none}</p>`
+    }
+  </div>`;
+}

@@ -1,0 +1,52 @@
+// The HTTP API of `steplog lab --listen`, which serves this page.
+
+import { siteUrl } from "../engine/assets.js";
+import type { UserAction } from "../engine/index.js";
+import { LocalizedError } from "../error-message.js";
+import { labToken } from "../lab/lab-token.js";
+import { liveMessages, type LiveMessages } from "../messages/live.js";
+
+/** A shorter part of the recording reaches the present. */
+export const PART_BYTES = 1 << 20;
+/** A suspended process accepts a connection and never responds. */
+const TIMEOUT_MS = 15_000;
+
+export type HostAction = { control: UserAction } | { inject: Record<string, string> } | { cancel: number };
+
+export class HostError extends LocalizedError {
+  readonly reason: keyof LiveMessages["host"];
+
+  constructor(reason: HostError["reason"], options?: ErrorOptions) {
+    super((language) => liveMessages[language].host[reason], options);
+    this.reason = reason;
+  }
+}
+
+export class Host {
+  /** Read once: another tab may store the token of a new host on this port, which has a different recording. */
+  readonly #token = labToken();
+
+  recording(from: number): Promise<Uint8Array> {
+    return this.#post(`recording?from=${from}`, null);
+  }
+
+  async act(action: HostAction): Promise<void> {
+    await this.#post("action", JSON.stringify(action));
+  }
+
+  async #post(path: string, body: string | null): Promise<Uint8Array> {
+    if (!/^[!-~]*$/.test(this.#token)) throw new HostError("wrongToken");
+    const unreachable = (cause: unknown): never => {
+      throw new HostError("unreachable", { cause });
+    };
+    const headers = { Authorization: `Bearer ${this.#token}` };
+    const options = { method: "POST", headers, body, signal: AbortSignal.timeout(TIMEOUT_MS) };
+    const response = await fetch(siteUrl(`api/live/${path}`), options).catch(unreachable);
+    const bytes = new Uint8Array(await response.arrayBuffer().catch(unreachable));
+    if (response.status === 401) throw new HostError("wrongToken");
+    if ([404, 405].includes(response.status) || response.headers.get("Content-Type")?.startsWith("text/html"))
+      throw new HostError("notLive");
+    if (!response.ok) throw new Error(new TextDecoder().decode(bytes) || `HTTP ${response.status}`);
+    return bytes;
+  }
+}

@@ -1,0 +1,142 @@
+// The replay of a recording. With a host, the recording grows, and an action goes to the host and returns in it.
+
+import type { RecordingInfo, Session, UserAction } from "../engine/index.js";
+import { LiveRun, type Listener, type TimeRange } from "../playground/live-run.js";
+import { HostError, PART_BYTES, type Host, type HostAction } from "./host.js";
+
+/** The pause between two downloads. With the picture's refresh, the first bounds how late a request shows. */
+const POLL_MS = { following: 40, rewound: 250, unreachable: 2000 };
+/** A replay that is this far from the present is catching up. */
+const BEHIND_US = 1_000_000;
+/** The most that one frame simulates to reach the present. Input is handled between frames. */
+const FOLLOW_WORK_MS = 70;
+/** Drawing less often leaves the processor to the replay. */
+const CATCH_UP_REFRESH_MS = 500;
+const SLIDER_STEPS_MIN = 100;
+
+interface RecordingListener extends Listener {
+  /** The recording has grown, or the connection has changed, while time does not run. */
+  received(): void;
+}
+
+export class RecordedRun extends LiveRun {
+  /** All that was received, whatever the position. */
+  recording: RecordingInfo;
+  /** Why the last download failed. */
+  hostError: unknown;
+  readonly #host: Host | undefined;
+  readonly #listener: RecordingListener;
+  #downloads: Promise<void> = Promise.resolve();
+  #follows = false;
+  /** For each action that the replay has not reached: an instant at which the host had applied it. */
+  #pendingUs: number[] = [];
+
+  constructor(session: Session, host: Host | undefined, listener: RecordingListener) {
+    super(session, listener);
+    this.recording = session.recording();
+    [this.#host, this.#listener] = [host, listener];
+  }
+
+  override get canAct(): boolean {
+    return this.#host !== undefined && !this.hostError && !this.recording.stopped;
+  }
+
+  /** The session replays from the start to reach an instant whose events it has discarded. */
+  override get range(): TimeRange {
+    const toUs = Math.max(1, this.recording.endUs);
+    return { fromUs: 0, toUs, stepUs: 10 ** Math.floor(Math.log10(Math.max(1, toUs / SLIDER_STEPS_MIN))) };
+  }
+
+  get status(): "live" | "catching-up" | "past" | "ended" | "report" {
+    if (!this.#host) return "report";
+    const follows = this.#follows && this.playing;
+    if (follows && this.recording.endUs - this.us > BEHIND_US) return "catching-up";
+    if (!this.canAct) return "ended";
+    return follows ? "live" : "past";
+  }
+
+  protected override get refreshMs(): number {
+    return this.status === "catching-up" ? CATCH_UP_REFRESH_MS : super.refreshMs;
+  }
+
+  /** Goes to the present, and stays there. */
+  follow(): void {
+    [this.#follows, this.speed] = [true, 1];
+    this.play();
+  }
+
+  override pause(): void {
+    this.#follows = false;
+    super.pause();
+  }
+
+  protected override advance(elapsedMs: number): void {
+    const { endUs } = this.recording;
+    if (this.speed < 1) this.#follows = false;
+    if (this.#follows) this.approach(endUs, FOLLOW_WORK_MS);
+    else super.advance(elapsedMs);
+    const pending = this.#pendingUs.filter((us) => us >= this.us);
+    this.actionCount += this.#pendingUs.length - pending.length;
+    this.#pendingUs = pending;
+    if (this.us < endUs) return;
+    if (!this.canAct) this.halt();
+    else if (this.speed >= 1) [this.#follows, this.speed] = [true, 1];
+  }
+
+  override async apply(control: UserAction): Promise<void> {
+    await this.act({ control });
+    this.#pendingUs.push(this.recording.endUs);
+  }
+
+  /** Acts on the present, and returns there. Rejects if the host refuses. */
+  async act(action: HostAction): Promise<void> {
+    this.follow();
+    await this.#host?.act(action);
+    await this.download();
+  }
+
+  /** Downloads for as long as the recording can grow. */
+  async poll(): Promise<void> {
+    while (!this.closed && !this.recording.stopped) {
+      await this.download();
+      const { hostError } = this;
+      if (hostError && !(hostError instanceof HostError && hostError.reason === "unreachable")) return;
+      const ms = POLL_MS[hostError ? "unreachable" : this.#follows ? "following" : "rewound"];
+      await new Promise((resolve) => setTimeout(resolve, ms));
+    }
+  }
+
+  /** Resolves once the recording reaches the present, or `hostError` says why not. */
+  download(): Promise<void> {
+    return (this.#downloads = this.#downloads.then(async () => {
+      try {
+        while (await this.#appendPart());
+        if (this.hostError && this.#follows) this.play();
+        this.hostError = undefined;
+      } catch (error) {
+        this.hostError = error;
+      }
+      if (!this.playing && !this.closed) this.#listener.received();
+    }));
+  }
+
+  /** Resolves to whether the host has more. */
+  async #appendPart(): Promise<boolean> {
+    const part = await this.#host?.recording(this.recording.bytes);
+    if (!part || this.closed) return false;
+    this.session.appendRecording(part);
+    this.recording = this.session.recording();
+    return part.length >= PART_BYTES;
+  }
+
+  /** The bytes that have been received until the first call of `next`. */
+  *bytes(): Generator<Uint8Array> {
+    const end = this.recording.bytes;
+    for (let from = 0; ;) {
+      const part = this.session.recordingBytes(from).subarray(0, end - from);
+      if (part.length === 0) return;
+      from += part.length;
+      yield part;
+    }
+  }
+}

@@ -1,0 +1,51 @@
+// Reads the recording of a report, and saves a live run as one.
+
+import { html, type TemplateResult } from "lit";
+
+import { download } from "../download.js";
+import { fetchSiteFile, siteUrl } from "../engine/assets.js";
+import type { Language } from "../messages/language.js";
+import type { LiveMessages } from "../messages/live.js";
+import { requests } from "../playground/commands.js";
+import { reportHtml } from "../report/write.js";
+import type { RecordedRun } from "./recorded-run.js";
+
+export async function inlinedRecording(): Promise<Uint8Array> {
+  return new Uint8Array(await (await fetchSiteFile("recording.bin")).arrayBuffer());
+}
+
+const siteFiles = new Map<string, Uint8Array>();
+
+async function readSiteFile(path: string): Promise<Uint8Array> {
+  let bytes = siteFiles.get(path);
+  if (!bytes) {
+    const response = await fetch(siteUrl(path));
+    if (!response.ok) throw new Error(`${response.url}: ${response.status} ${response.statusText}`);
+    bytes = new Uint8Array(await response.arrayBuffer());
+    siteFiles.set(path, bytes);
+  }
+  return bytes;
+}
+
+/** Fetches the files of a report now, so that one can be saved after the host has exited. */
+export async function prepareReport(language: Language): Promise<void> {
+  await reportHtml(readSiteFile, [], language);
+}
+
+export async function saveReport(run: RecordedRun, language: Language): Promise<void> {
+  if (run.canAct) await run.download();
+  download(
+    new File([await reportHtml(readSiteFile, run.bytes(), language)], "steplog-report.html", { type: "text/html" }),
+  );
+}
+
+export function reportMenu(isSaving: boolean, { report: text }: LiveMessages): TemplateResult {
+  return html`<div class="fields">
+    <h3>${text.heading}</h3>
+    <p class="wide">${text.explanation}</p>
+    <p class="wide caution">${text.hasValues}</p>
+    <button class="primary" data-focus ?disabled=${isSaving} @click=${requests({ do: "save-report" })}>
+      ${isSaving ? text.saving : text.download}
+    </button>
+  </div>`;
+}

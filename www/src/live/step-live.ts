@@ -1,0 +1,171 @@
+// <step-live>: the playground's views for a recording of real clients, from a running host or from a report.
+
+import { html, type TemplateResult } from "lit";
+import { state } from "lit/decorators.js";
+import { keyed } from "lit/directives/keyed.js";
+
+import { caption } from "../captions.js";
+import { customElement } from "../custom-element.js";
+import { loadCodecs, loadEngine, type Scene } from "../engine/index.js";
+import { loadChunk } from "../engine/load.js";
+import { messageOf } from "../error-message.js";
+import type { Command } from "../lab/commands.js";
+import { labMessages } from "../messages/lab.js";
+import { languageOf } from "../messages/language.js";
+import { liveMessages } from "../messages/live.js";
+import { playgroundMessages } from "../messages/playground.js";
+import type { PlaygroundCommand } from "../playground/commands.js";
+import { historyPanel } from "../playground/history.js";
+import { PANEL_MODULES, type Panels } from "../playground/panels.js";
+import type { Content } from "../playground/popovers.js";
+import { Viewer, type Parts } from "../playground/viewer.js";
+import { tokens } from "../theme.js";
+import { banner, clockBar, heading, toolbar } from "./bars.js";
+import { faultForm, faultsPanel, frameDetails } from "./faults.js";
+import { findingsPanel } from "./findings.js";
+import { Host } from "./host.js";
+import { liveStyles } from "./live.css.js";
+import { realClientBody, realClientMenu } from "./real-client.js";
+import { RecordedRun } from "./recorded-run.js";
+import { inlinedRecording, prepareReport, reportMenu, saveReport } from "./report.js";
+
+type Source = "live" | "report";
+
+/** Makes the view the content of the page. */
+export function showRecording(source: Source): void {
+  const language = languageOf(document.body);
+  document.title = `${liveMessages[language].title[source]} · steplog`;
+  document.body.append(Object.assign(new StepLive(), { source, language }));
+}
+
+/** The host serves the scripts, and the recording stays viewable after it has exited. */
+function loadViews(): Promise<unknown> {
+  const { console, sequence, files } = PANEL_MODULES;
+  return Promise.all([console?.(), sequence?.(), files?.(), loadChunk(import("../lab/placement.js"))]);
+}
+
+@customElement("step-live")
+class StepLive extends Viewer<RecordedRun> {
+  source: Source = "live";
+  @state() protected override run: RecordedRun | undefined;
+  @state() private failure = "";
+  @state() private isSaving = false;
+
+  static override styles = [tokens, Viewer.styles, liveStyles];
+
+  protected override firstUpdated(): void {
+    this.#open().catch((error: unknown) => (this.failure = messageOf(error, this.language)));
+  }
+
+  async #open(): Promise<void> {
+    const host = this.source === "live" ? new Host() : undefined;
+    const [bytes, { Session }] = await Promise.all([
+      host?.recording(0) ?? inlinedRecording(),
+      loadEngine(),
+      loadCodecs(),
+      loadViews(),
+    ]);
+    const run = new RecordedRun(Session.ofRecording(bytes), host, {
+      moved: (continuous) => this.moved(continuous),
+      progressed: (fraction) => this.showProgress(fraction),
+      received: () => this.requestUpdate(),
+    });
+    const { findings, endUs } = run.recording;
+    await run.seek(host ? 0 : Math.min(endUs, ...findings.map(({ us }) => us)));
+    [this.run, this.panel] = [run, host ? "sequence" : "findings"];
+    if (!host) return;
+    run.follow();
+    void run.poll();
+    // Saving tries again, and shows the error.
+    prepareReport(this.language).then(
+      () => this.toggleAttribute("data-works-offline", true),
+      () => undefined,
+    );
+  }
+
+  protected override async handle(command: Command | PlaygroundCommand, run: RecordedRun): Promise<void> {
+    switch (command.do) {
+      case "inject":
+        this.drawer.closeGap();
+        await run.act({ inject: command.fault });
+        this.panel = "faults";
+        return this.dialog.close();
+      case "cancel-fault":
+        this.drawer.closeGap();
+        return run.act({ cancel: command.id });
+      case "save-report":
+        this.isSaving = true;
+        await saveReport(run, this.language).finally(() => (this.isSaving = false));
+        return this.dialog.close();
+      default:
+        return super.handle(command, run);
+    }
+  }
+
+  protected override async moveInTime(command: Command | PlaygroundCommand, run: RecordedRun): Promise<void> {
+    if (command.do === "follow") return run.follow();
+    const hasEnded = !run.canAct && run.state.position.us >= run.recording.endUs;
+    if (command.do === "play-or-pause" && hasEnded) await run.seek(0);
+    return super.moveInTime(command, run);
+  }
+
+  override render(): TemplateResult {
+    const { language, source } = this;
+    const text = liveMessages[language];
+    if (this.run) return this.renderRun(this.run);
+    if (!this.failure) return this.renderWaiting(text.loading[source]);
+    return html`<div class="failure" lang=${language} role="alert">
+      <b>${text.failed[source]}</b>
+      <pre>${this.failure}</pre>
+      <button @click=${() => location.reload()}>${labMessages[language].retry}</button>
+    </div>`;
+  }
+
+  protected override parts(run: RecordedRun, scene: Scene): Parts {
+    const { language } = this;
+    const text = liveMessages[language];
+    return {
+      heading: heading(run, language),
+      bars: html`${toolbar(run, this.shownTopic, language)} ${banner(run, language)}`,
+      activity: caption(run.marks, run.state.timeline, language) || text.hint,
+      panels: this.#panels(run),
+      clock: clockBar(run, language),
+      popover: (shown) => this.#ownContent(shown, run, scene),
+      clientBody: (client, picture) => realClientBody(client, picture, text),
+    };
+  }
+
+  #panels(run: RecordedRun): Panels {
+    const { language } = this;
+    const text = liveMessages[language];
+    const { sequence, console, files, charts, history } = playgroundMessages[language].panels;
+    const { findings, faults } = run.recording;
+    const hasActions = this.source === "live" || run.journal.length > 0 || ["console", "history"].includes(this.panel);
+    return {
+      labels: {
+        findings: text.findings.tab(findings.length),
+        faults: text.faults.tab(faults.length),
+        sequence,
+        files,
+        charts,
+        ...(hasActions && { console, history }),
+      },
+      own: {
+        findings: () => findingsPanel(run, language),
+        faults: () => faultsPanel(run, text),
+        history: () => historyPanel(run, text.historyHint, language),
+      },
+    };
+  }
+
+  #ownContent(shown: Content["shown"], run: RecordedRun, scene: Scene): TemplateResult | undefined {
+    const text = liveMessages[this.language];
+    if ("details" in shown)
+      return shown.details.show === "frame" ? frameDetails(shown.details.frame, run, this.language) : undefined;
+    if (shown.menu === "fault") return html`${keyed(shown, faultForm(shown, run, scene, text))}`;
+    if (shown.menu === "report") return reportMenu(this.isSaving, text);
+    const name = shown.menu === "card" && "client" in shown.card && shown.card.client;
+    const client = scene.clients.find((candidate) => candidate.name === name);
+    return client && realClientMenu(client, text);
+  }
+}

@@ -1,0 +1,301 @@
+// What the playground and the live view share: a run's picture, panel, popover and commands.
+// A subclass opens the run, and adds its own controls.
+
+import { LitElement, html, nothing, type CSSResultGroup, type PropertyValues, type TemplateResult } from "lit";
+import { property, state } from "lit/decorators.js";
+
+import type { Scene, UserAction } from "../engine/index.js";
+import { messageOf } from "../error-message.js";
+import { COMMAND, raises, type Command, type Details } from "../lab/commands.js";
+import { counters } from "../lab/counters.js";
+import { DetailsView } from "../lab/details.js";
+import { Drawer, type Drawing } from "../lab/drawer.js";
+import { icon } from "../lab/icons.js";
+import { frameStyles } from "../lab/lab.css.js";
+import { Popover } from "../lab/popover.js";
+import { Room } from "../lab/room.js";
+import { clusterMessages } from "../messages/cluster.js";
+import { labMessages } from "../messages/lab.js";
+import type { Language } from "../messages/language.js";
+import { playgroundMessages } from "../messages/playground.js";
+import { shared } from "../theme.js";
+import { clusterView, type Picture } from "../views/cluster/cluster-view.js";
+import { clusterStyles } from "../views/cluster/cluster.css.js";
+import { Motion } from "../views/cluster/motion.js";
+import { PLAYGROUND_COMMAND, opensMenu, requests, type Panel, type PlaygroundCommand } from "./commands.js";
+import type { StepConsole } from "./console.js";
+import type { LiveRun } from "./live-run.js";
+import { clientControls } from "./menus.js";
+import { PANEL_MODULES, panelPane, type Panels } from "./panels.js";
+import { playgroundStyles } from "./playground.css.js";
+import { popoverContent, type Content, type OwnContent } from "./popovers.js";
+
+/** What a subclass draws. */
+export interface Parts {
+  /** With an element whose id is `title`. */
+  heading: TemplateResult;
+  /** Between the heading and the picture. */
+  bars: TemplateResult;
+  /** The sentence below the picture, unless the cluster's state needs one. */
+  activity: string;
+  panels: Panels;
+  clock: TemplateResult;
+  popover: OwnContent;
+  clientBody?: NonNullable<Picture["live"]>["clientBody"];
+}
+
+export abstract class Viewer<Run extends LiveRun> extends LitElement {
+  @property() language: Language = "en";
+  @state() protected notice = "";
+  @state() protected panel: Panel = "console";
+  @state() protected shownTopic = "";
+  /** Whether the panel also takes the room of the picture. */
+  @state() private enlarged = false;
+  protected readonly dialog = new Popover<Content>(this);
+  protected drawer = new Drawer();
+  /** How many of the journal's errors the reader has seen. */
+  protected reportedErrors = 0;
+  readonly #room = new Room(this);
+  readonly #motion = new Motion();
+  #continuous = false;
+
+  static override styles: CSSResultGroup = [shared, frameStyles, clusterStyles, playgroundStyles];
+
+  protected abstract get run(): Run | undefined;
+
+  protected abstract parts(run: Run, scene: Scene): Parts;
+
+  constructor() {
+    super();
+    for (const type of [COMMAND, PLAYGROUND_COMMAND])
+      this.addEventListener(type, (event) => {
+        const { detail } = event as CustomEvent<Command | PlaygroundCommand>;
+        if (detail.do === "leave-playground") return;
+        event.stopPropagation();
+        this.#execute(detail);
+      });
+    this.addEventListener("keydown", this.#keydown);
+  }
+
+  override disconnectedCallback(): void {
+    super.disconnectedCallback();
+    this.dialog.close();
+    this.run?.close();
+  }
+
+  protected get console(): StepConsole | null {
+    return this.renderRoot.querySelector("step-console");
+  }
+
+  protected showProgress(fraction: number | undefined): void {
+    const bar = this.renderRoot.querySelector<HTMLProgressElement>(":is(.lab, .waiting) > progress");
+    if (bar) [bar.hidden, bar.value] = [fraction === undefined, fraction ?? 0];
+  }
+
+  protected moved(continuous: boolean): void {
+    const { run } = this;
+    this.#continuous = continuous;
+    const errors = run?.journal.flatMap(({ error }) => error ?? []) ?? [];
+    if (errors.length > this.reportedErrors) this.notice = errors.at(-1) ?? "";
+    this.reportedErrors = errors.length;
+    if (!continuous || !run?.playing) return this.requestUpdate();
+    // Reading a large scene and laying it out each take most of a frame. The drawer keeps the scene until the next one.
+    this.#draw(run);
+    requestAnimationFrame(() => this.requestUpdate());
+  }
+
+  #draw(run: Run): Drawing {
+    const topics = run.controls.topics.some(({ name }) => name === this.shownTopic) ? [this.shownTopic] : [];
+    return this.drawer.draw(run, this.#room.space, topics);
+  }
+
+  // ---- commands ----
+
+  #execute(command: Command | PlaygroundCommand): void {
+    if (!this.run) return;
+    this.handle(command, this.run).then(
+      () => this.requestUpdate(),
+      (error: unknown) => this.showError(messageOf(error, this.language)),
+    );
+  }
+
+  protected showError(message: string): void {
+    const { content } = this.dialog;
+    if (content) content.error = message;
+    else this.notice = message;
+    this.console?.discardWaiting();
+    this.requestUpdate();
+  }
+
+  protected async handle(command: Command | PlaygroundCommand, run: Run): Promise<void> {
+    switch (command.do) {
+      case "apply":
+        return this.#apply(run, command.action);
+      case "open":
+        return this.#openDetails(run, command.details, command.anchor);
+      case "inspect-frame":
+        return this.#openDetails(run, { show: "frame", frame: command.frame }, command.anchor);
+      case "menu":
+        return this.dialog.open({ shown: command.menu, error: "" }, command.anchor);
+      case "close":
+        return this.dialog.close();
+      case "panel":
+        await PANEL_MODULES[command.panel]?.();
+        this.panel = command.panel;
+        // On a phone the toolbar's button is a screen above the panel.
+        return this.renderRoot.querySelector("#view")?.scrollIntoView({ block: "nearest" });
+      case "reassign":
+        if (!this.console?.runInFreeTerminal(command.commands))
+          throw new Error(playgroundMessages[this.language].console.noTerminal);
+        this.panel = "console";
+        return;
+      case "enlarge":
+        this.enlarged = !this.enlarged;
+        return;
+      case "show-topic":
+        this.shownTopic = command.topic;
+        return;
+      case "dismiss":
+        [this.notice, run.problem] = ["", ""];
+        return;
+      case "toggle-full-screen":
+        return this.#room.toggleFullScreen();
+      case "open-gap":
+        run.pause();
+        return this.drawer.openGap(command);
+      default:
+        this.drawer.closeGap();
+        return this.moveInTime(command, run);
+    }
+  }
+
+  protected async moveInTime(command: Command | PlaygroundCommand, run: Run): Promise<void> {
+    if (command.do === "play-or-pause") return run.playing ? run.pause() : run.play();
+    if (command.do === "skip") return run.skip(command.us);
+    if (command.do === "speed") return void (run.speed = command.speed);
+    if (command.do !== "seek" && command.do !== "seek-event") return;
+    run.pause();
+    await (command.do === "seek" ? run.seek(command.us) : run.seekEvent(command.event));
+  }
+
+  /** Time runs after an action, since most need some to show their effect. */
+  async #apply(run: Run, action: UserAction): Promise<void> {
+    this.drawer.closeGap();
+    this.notice = "";
+    await run.apply(action);
+    this.dialog.close();
+    if (!run.problem) run.play();
+  }
+
+  async #openDetails(run: Run, details: Details, anchor: Element | undefined): Promise<void> {
+    if (run.progress !== undefined) return;
+    if (details.show !== "settings") run.pause();
+    await this.dialog.open({ shown: new DetailsView(details, run), error: "" }, anchor);
+  }
+
+  readonly #keydown = (event: KeyboardEvent): void => {
+    if (event.key === "Tab") return;
+    // A host such as mdBook turns pages and opens its search on plain keys, also those typed into our fields.
+    if (!event.ctrlKey && !event.metaKey) event.stopPropagation();
+    const [target] = event.composedPath();
+    const isTyping = target instanceof Element && target.matches("input, select, textarea, [contenteditable]");
+    const isOnControl = isTyping || (target instanceof Element && target.matches("button, a"));
+    let command: Command | PlaygroundCommand | undefined;
+    if (event.key === "Escape" && this.dialog.content) command = { do: "close" };
+    else if (event.key === "Escape" && this.#room.fullScreen && !isTyping) command = { do: "toggle-full-screen" };
+    else if (event.key === " " && !isOnControl) command = { do: "play-or-pause" };
+    else if (event.key === "z" && (event.ctrlKey || event.metaKey) && !isTyping) command = { do: "undo" };
+    if (!command) return;
+    event.preventDefault();
+    this.#execute(command);
+  };
+
+  // ---- rendering ----
+
+  protected override shouldUpdate(changed: PropertyValues): boolean {
+    return super.shouldUpdate(changed) && this.run?.progress === undefined;
+  }
+
+  protected renderWaiting(label: string): TemplateResult {
+    return html`<div class="waiting" lang=${this.language} aria-busy="true">
+      ${label} <progress aria-label=${playgroundMessages[this.language].computing} hidden></progress>
+    </div>`;
+  }
+
+  protected renderRun(run: Run): TemplateResult {
+    const { language } = this;
+    const lab = labMessages[language];
+    const { fullScreen } = this.#room;
+    const drawing = this.#draw(run);
+    const { scene } = drawing;
+    const parts = this.parts(run, scene);
+    const notice = messageOf(run.problem || this.notice, language);
+    return html`<section
+      class="lab ${fullScreen ? "full-screen" : ""}"
+      lang=${language}
+      aria-labelledby="title"
+      tabindex="-1"
+    >
+      <div class="heading">
+        ${parts.heading}
+        <button
+          class="expand"
+          aria-label=${fullScreen ? lab.exitFullScreen : lab.fullScreen}
+          @click=${raises({ do: "toggle-full-screen" })}
+        >
+          ${icon(fullScreen ? "collapse" : "expand")}
+        </button>
+      </div>
+      ${parts.bars}
+      <div class="stage ${this.enlarged ? "enlarged" : ""}">
+        <div class="pane picture">
+          <div class="view ${run.canAct ? "" : "read-only"}">
+            ${clusterView({
+              ...drawing,
+              cells: run.state.lesson.cells,
+              text: clusterMessages[language],
+              live: {
+                openMenu: (card) => opensMenu({ menu: "card", card }),
+                clientControls: (client) => (run.canAct ? clientControls(client, run.controls, language) : nothing),
+                clientBody: parts.clientBody,
+              },
+            })}
+          </div>
+          ${counters({ counters: [], totals: scene.totals }, language)}
+          <p class="activity">${stateSentence(scene, language) ?? parts.activity}</p>
+        </div>
+        ${panelPane(this.panel, this.enlarged, parts.panels, run, language)}
+      </div>
+      ${
+        notice
+          ? html`<p class="notice" role="alert">
+              ${notice} <button class="link" @click=${requests({ do: "dismiss" })}>${lab.close}</button>
+            </p>`
+          : nothing
+      }
+      <progress aria-label=${playgroundMessages[language].computing} hidden></progress>
+      ${parts.clock}
+      ${this.dialog.render(lab, (content) => popoverContent(content, parts.popover, { run, scene, language }))}
+    </section>`;
+  }
+
+  protected override updated(): void {
+    const { run } = this;
+    if (!run) return;
+    // The cards change with every refresh, so the room is measured again only when the cluster's shape changes.
+    const { nodes, clients, topics } = run.controls;
+    const realClients = run.state.timeline.lanes.filter(({ real }) => real);
+    const counts = [nodes, clients, realClients].map(({ length }) => length);
+    this.#room.measure([...counts, this.shownTopic, ...topics.map((t) => t.partitions)].join());
+    this.#motion.follow(this.renderRoot, this.#continuous && run.speed <= 1);
+  }
+}
+
+function stateSentence({ nodes, partitions }: Scene, language: Language): string | undefined {
+  const text = playgroundMessages[language];
+  const controllers = nodes.filter(({ controller }) => controller);
+  if (!controllers.some(({ activeController }) => activeController))
+    return text.noQuorum(controllers.filter(({ status }) => status === "running").length, controllers.length);
+  const moving = partitions.find(({ reassignment }) => reassignment?.adding.length);
+  return moving?.reassignment && text.moving(`${moving.topic}-${moving.partition}`, moving.reassignment);
+}
