@@ -11,7 +11,7 @@ use steplog::node::{
 
 use super::broker_process::{Broker, TIMEOUT};
 
-fn keys(bootstrap: &str, more: &[(&str, &str)]) -> BTreeMap<String, String> {
+pub fn keys(bootstrap: &str, more: &[(&str, &str)]) -> BTreeMap<String, String> {
     let pairs = [("bootstrap.servers", bootstrap)].into_iter().chain(more.iter().copied());
     pairs.map(|(key, value)| (key.to_owned(), value.to_owned())).collect()
 }

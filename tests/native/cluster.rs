@@ -1,14 +1,16 @@
 //! `steplog cluster`: its output, interactive commands and shutdown.
 
 use std::io::{BufRead, BufReader, Write};
+use std::net::TcpStream;
 use std::process::{Child, ChildStdin, Command, Stdio};
 use std::sync::mpsc::{Receiver, channel};
 
 use rustix::process::{Pid, Signal, kill_process, test_kill_process};
+use serde_json::{Value, json};
 use steplog::node::Reply;
 
 use super::broker_process::{TIMEOUT, stderr, steplog, wait_until};
-use super::clients::{Producer, read};
+use super::clients::{Producer, leader, read};
 use crate::support::binary;
 
 /// Killed on drop, which also stops its nodes.
@@ -44,6 +46,12 @@ impl Cluster {
     fn execute(&mut self, command: &str) -> String {
         writeln!(self.stdin, "{command}").expect("stdin is open");
         self.next_line()
+    }
+
+    /// One field of each object in a JSON response.
+    fn column(&mut self, command: &str, field: &str) -> Value {
+        let rows: Vec<Value> = serde_json::from_str(&self.execute(command)).expect("a JSON array");
+        rows.iter().map(|row| row[field].clone()).collect()
     }
 
     /// The pids of the running nodes.
@@ -90,6 +98,10 @@ fn every_command_prints_one_line() {
     assert_eq!(cluster.execute("resume 1"), "error: node 1 is not running; use `restart 1`");
     assert_eq!(cluster.execute("kill"), "error: kill needs one node, e.g. `kill 1`");
     assert_eq!(cluster.execute("heal 1"), "error: heal needs two nodes, e.g. `heal 1 2`");
+    assert_eq!(cluster.execute("inject cut-after"), "error: inject needs a cluster started with --intercept");
+    assert_eq!(cluster.execute("leader t"), "error: leader needs a topic and a partition, e.g. `leader orders 0`");
+    assert_eq!(cluster.execute("leader t 0"), "error: cannot find the leader of t-0: no broker is running");
+    assert!(cluster.execute("move-leader t 0 x").starts_with("error: move-leader needs a topic, a partition and"));
     assert_eq!(cluster.execute("kill 7"), "error: unknown node 7; the nodes are 1");
     assert!(cluster.execute("explode").starts_with("error: unknown command \"explode\". Commands: kill N, "));
     cluster.stdin.write_all(b"\xff\n").expect("stdin is open");
@@ -109,7 +121,19 @@ fn fast_failover_shortens_the_timeouts_that_are_not_set() {
 
 #[test]
 fn a_cut_link_blocks_replication_until_it_is_healed() {
-    let mut cluster = Cluster::start(&["2", "--controllers", "1", "--links", "--topic", "orders:1"]);
+    cut_and_heal(&[]);
+    let mut without_links = Cluster::start(&["2", "--memory"]);
+    assert_eq!(without_links.execute("cut 1 2"), "error: cut and heal need a cluster started with --links");
+}
+
+#[test]
+fn links_can_be_cut_with_intercept_too() {
+    cut_and_heal(&["--intercept"]);
+}
+
+fn cut_and_heal(options: &[&str]) {
+    let mut cluster =
+        Cluster::start(&[&["2", "--controllers", "1", "--links", "--topic", "orders:1"], options].concat());
     let mut producer = Producer::start(&cluster.bootstrap, &[("acks", "all")]);
     assert!(matches!(producer.send("orders", b"by both"), Some(Reply::Acked(_))));
     assert_eq!(cluster.execute("cut 1 2"), "cut 1 2");
@@ -120,8 +144,6 @@ fn a_cut_link_blocks_replication_until_it_is_healed() {
     assert_eq!(cluster.execute("heal 2 1"), "healed 2 1");
     assert!(matches!(producer.send("orders", b"by both again"), Some(Reply::Acked(_))));
     assert_eq!(cluster.execute("cut 1 1"), "error: cut and heal need two different nodes");
-    let mut without_links = Cluster::start(&["2", "--memory"]);
-    assert_eq!(without_links.execute("cut 1 2"), "error: cut and heal need a cluster started with --links");
 }
 
 #[test]
@@ -213,4 +235,71 @@ fn a_duplicate_start_and_a_restart_of_the_only_in_memory_controller_are_rejected
     assert_eq!(cluster.execute("stop 2\nstart 2\nstart 2"), "error: node 2 is already waiting to start");
     assert_eq!(cluster.execute("kill 100"), "killed 100");
     assert!(cluster.execute("start 100").starts_with("error: node 100 is the only controller"));
+}
+
+#[test]
+fn each_kind_of_request_fault_is_injected_counted_and_logged() {
+    let mut cluster = Cluster::start(&["2", "--controllers", "1", "--intercept", "--topic", "orders:1"]);
+    assert_eq!(cluster.execute("move-leader orders 0 2"), "leader orders 0 2");
+    assert_eq!(cluster.execute("requests"), "[]", "replication, --topic and move-leader bypass the proxy");
+    let faults =
+        ["cut-before", "error error=NOT_ENOUGH_REPLICAS", "cut-after", "hold ms=50", "cut-before times=Infinity"];
+    for (id, fault) in (1..).zip(faults) {
+        let command = format!("inject {fault} api=Produce topic=orders broker=2 clientId=\"my  app\"");
+        assert_eq!(cluster.execute(&command), format!("injected {id}"));
+    }
+    assert_eq!(cluster.execute("cancel 5"), "cancelled 5");
+    let mut producer =
+        Producer::start(&cluster.bootstrap, &[("enable.idempotence", "false"), ("client.id", "my  app")]);
+    for value in [b"a", b"b"] {
+        assert!(matches!(producer.send("orders", value), Some(Reply::Acked(_))));
+    }
+    assert_eq!(read(&cluster.bootstrap, "orders", 3), [b"a", b"a", b"b"]);
+    assert_eq!(cluster.column("faults", "hits"), json!([1, 1, 1, 1, 0]));
+    assert_eq!(
+        cluster.column("requests api=Produce", "fault"),
+        json!(["cut-before", "error", "cut-after", "hold", null])
+    );
+    assert_eq!(cluster.column("requests api=Produce", "errors"), json!([[], ["NOT_ENOUGH_REPLICAS"], [], [], []]));
+    for mistake in [
+        "inject",
+        "inject hold",
+        "inject cut-after broker=100",
+        "cancel",
+        "cancel 9",
+        "faults 1",
+        "requests api=\"a\\nb\"",
+    ] {
+        assert!(cluster.execute(mistake).starts_with("error: "), "{mistake}");
+    }
+    assert_eq!(cluster.execute("cancel 5"), "cancelled 5", "each error is one line");
+}
+
+#[test]
+fn intercept_opens_an_existing_directory_and_closes_a_port_while_its_broker_is_down() {
+    let directory = tempfile::tempdir().unwrap();
+    let arguments = ["1", "--topic", "orders:1", "--directory", directory.path().to_str().unwrap()];
+    for (offset, options) in (0..).zip([&[][..], &["--intercept"], &[]]) {
+        let mut cluster = Cluster::start(&[&arguments, options].concat());
+        let address = cluster.bootstrap.clone();
+        assert_eq!(cluster.execute("kill 1"), "killed 1");
+        assert_eq!(TcpStream::connect(&address).unwrap_err().kind(), std::io::ErrorKind::ConnectionRefused);
+        assert_eq!(cluster.execute("restart 1"), format!("ready 1 {address}"));
+        let reply = Producer::start(&address, &[]).send("orders", b"a");
+        assert!(matches!(&reply, Some(Reply::Acked(metadata)) if metadata.offset == offset), "{reply:?}");
+        cluster.signal(Signal::TERM);
+        assert_eq!(cluster.child.wait().unwrap().code(), Some(0));
+    }
+}
+
+#[test]
+fn a_leader_is_moved_and_its_successor_is_awaited() {
+    let mut cluster = Cluster::start(&["2", "--controllers", "1", "--fast-failover", "--topic", "orders:1"]);
+    for broker in [1, 2] {
+        assert_eq!(cluster.execute(&format!("move-leader orders 0 {broker}")), format!("leader orders 0 {broker}"));
+        assert_eq!(leader(&cluster.bootstrap, "orders"), broker);
+    }
+    assert_eq!(cluster.execute("kill 2"), "killed 2");
+    assert_eq!(cluster.execute("leader orders 0"), "leader orders 0 1");
+    assert!(cluster.execute("move-leader orders 0 2").ends_with("to broker 2: the running brokers are 1"));
 }

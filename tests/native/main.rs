@@ -26,6 +26,7 @@ mod malformed_requests;
 mod new_command;
 mod pasted_text;
 mod pipelined_produce;
+mod request_faults;
 mod run_command;
 mod run_modes;
 mod server_files;

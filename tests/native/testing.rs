@@ -5,13 +5,15 @@ use std::net::TcpStream;
 use std::path::Path;
 use std::time::Duration;
 
-use steplog::node::{AdminCommand, ConfigResource, Reply};
-use steplog::testing::{Cluster, Error, NewTopic};
+use steplog::client::{Client, ConsumerSettings};
+use steplog::native::client::NativeClient;
+use steplog::node::{AdminCommand, Command, ConfigResource, Duration as Span, Reply, SubscribeTo};
+use steplog::testing::{Cluster, Error, NewTopic, ProducerRecord, TopicPartition};
 
-use super::broker_process::uninterrupted;
-use super::clients::administer;
+use super::broker_process::{TIMEOUT, uninterrupted, wait_until};
+use super::clients::{administer, create, keys, leader};
 
-fn values(cluster: &Cluster, topic: &str) -> Vec<String> {
+pub fn values(cluster: &Cluster, topic: &str) -> Vec<String> {
     let records = cluster.consume(topic, 0).unwrap();
     records.into_iter().map(|record| String::from_utf8(record.value.unwrap().to_vec()).unwrap()).collect()
 }
@@ -25,6 +27,7 @@ fn records_survive_a_kill_a_shutdown_and_a_restart_of_all_brokers() -> Result<()
     assert!(TcpStream::connect(cluster.address(first).unwrap()).is_err());
     assert_eq!(cluster.produce("t", 0, "b")?, 1);
     cluster.restart(first)?;
+    assert_eq!(leader(&cluster.address(first).unwrap(), "t"), cluster.leader("t", 0)?);
 
     let second = cluster.leader("t", 0)?;
     cluster.shutdown(second)?;
@@ -124,4 +127,103 @@ fn connection_limits_apply() {
         uninterrupted(|| last.read(&mut [0])).map_err(|error| error.kind()),
         Ok(0) | Err(ErrorKind::ConnectionReset)
     ));
+}
+
+#[test]
+fn a_leader_moves_to_a_follower_and_to_a_broker_without_a_replica() -> Result<(), Error> {
+    let mut cluster = Cluster::builder().brokers(3).controllers(1).start()?;
+    create(&cluster.bootstrap_servers(), "t", vec![1, 2]);
+    cluster.produce("t", 0, "a")?;
+    for (broker, replicas) in [(2, [2, 1]), (2, [2, 1]), (3, [3, 1])] {
+        cluster.move_leader("t", 0, broker)?;
+        let partition = TopicPartition { topic: "t".into(), partition: 0 };
+        let reply = administer(&cluster.bootstrap_servers(), AdminCommand::DescribePartition { partition });
+        assert!(
+            matches!(&reply, Reply::Partition(state) if state.leader == broker && state.replicas == replicas),
+            "{reply:?}"
+        );
+    }
+    assert_eq!(values(&cluster, "t"), ["a"]);
+    cluster.kill(2)?;
+    let error = cluster.move_leader("t", 0, 2).unwrap_err();
+    assert_eq!(error.to_string(), "cannot move the leader of t-0 to broker 2: the running brokers are 1, 3");
+    Ok(())
+}
+
+#[test]
+fn consume_count_waits_for_the_topic_and_its_records() -> Result<(), Error> {
+    let cluster = Cluster::builder().start()?;
+    let short = Duration::from_millis(50);
+    let error = cluster.consume_count("t", 1, short).unwrap_err();
+    assert_eq!(error.to_string(), "cannot consume t: the topic does not exist after 50ms");
+    let records = std::thread::scope(|scope| {
+        let consumer = scope.spawn(|| cluster.consume_count("t", 1001, TIMEOUT));
+        cluster.create_topic(NewTopic {
+            name: "t".into(),
+            partitions: 2,
+            replication_factor: 1,
+            ..NewTopic::default()
+        })?;
+        let error = cluster.consume_count("t", 1, short).unwrap_err();
+        assert_eq!(error.to_string(), "cannot consume t: timed out after 50ms with 0 of 1 records");
+        assert_eq!(cluster.produce_many("t", 1, [""; 0])?, [0i64; 0]);
+        assert_eq!(cluster.produce_many("t", 1, (1..=1000).map(|n| n.to_string()))?, Vec::from_iter(0..1000));
+        cluster.produce("t", 0, "0")?;
+        consumer.join().unwrap()
+    })?;
+    assert!(records.into_iter().map(|record| record.value.unwrap()).eq((0..=1000).map(|n| n.to_string())));
+    assert_eq!(cluster.consume_count("t", 2, Duration::MAX)?.len(), 2);
+    Ok(())
+}
+
+#[test]
+fn produce_records_returns_where_each_record_is() -> Result<(), Error> {
+    let cluster = Cluster::builder().topic("t", 3).start()?;
+    let record = |n: i32| ProducerRecord { topic: "t".into(), key: Some(n.to_string().into()), ..Default::default() };
+    let sent = cluster.produce_records((0..20).map(record))?;
+    let read = cluster.consume_count("t", 20, TIMEOUT)?;
+    assert_eq!(sent.len(), 20);
+    for (n, sent) in (0..).zip(sent) {
+        let found = read.iter().find(|found| found.key == record(n).key).unwrap();
+        assert_eq!((&found.partition, found.offset), (&sent.partition, sent.offset));
+    }
+    let error = cluster.produce_many("t", 0, [vec![0], vec![0; 2 << 20]]).unwrap_err().to_string();
+    assert!(error.starts_with("cannot produce to t-0: RecordTooLargeException"), "{error}");
+    Ok(())
+}
+
+#[test]
+fn a_group_of_either_protocol_is_described_with_its_members_and_lag() -> Result<(), Error> {
+    let cluster = Cluster::builder().topic("t", 1).start()?;
+    cluster.produce_many("t", 0, ["a"; 5])?;
+    let partition = TopicPartition { topic: "t".into(), partition: 0 };
+    for protocol in ["classic", "consumer"] {
+        assert!(cluster.describe_group(protocol).unwrap_err().to_string().contains("GroupIdNotFoundException"));
+        let config = [
+            ("group.id", protocol),
+            ("group.protocol", protocol),
+            ("client.id", "billing"),
+            ("enable.auto.commit", "false"),
+            ("auto.offset.reset", "earliest"),
+        ];
+        let settings = ConsumerSettings::parse(&keys(&cluster.bootstrap_servers(), &config)).unwrap();
+        let mut consumer =
+            NativeClient::start(Client::consumer_from("billing", settings, Default::default(), 1)).unwrap();
+        consumer.call(Command::Subscribe { to: SubscribeTo::Topics(vec!["t".into()]), listener: false }, TIMEOUT);
+        wait_until("the consumer has records", || {
+            let reply = consumer.call(Command::Poll { timeout: Span::from_ms(100) }, TIMEOUT);
+            matches!(reply, Some(Reply::Polled { records, .. }) if !records.is_empty())
+        });
+        let group = cluster.describe_group(protocol)?;
+        assert_eq!((&*group.protocol, &*group.state, group.coordinator), (protocol, "Stable", 1));
+        let members: Vec<_> =
+            group.members.iter().map(|member| (&*member.client_id, member.assignment.clone())).collect();
+        assert_eq!(members, [("billing", vec![partition.clone()])]);
+        assert_eq!((group.offsets[0].committed, group.offsets[0].end_offset, group.lag), (None, 5, None));
+
+        consumer.call(Command::CommitSync { offsets: Some(vec![(partition.clone(), 2)]) }, TIMEOUT);
+        let group = cluster.describe_group(protocol)?;
+        assert_eq!((group.offsets[0].committed, group.offsets[0].lag, group.lag), (Some(2), Some(3), Some(3)));
+    }
+    Ok(())
 }

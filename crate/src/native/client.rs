@@ -20,8 +20,20 @@ pub struct NativeClient {
 impl NativeClient {
     /// Starts a client's thread. Fails if the system is out of threads or file descriptors.
     pub fn start(client: Client) -> io::Result<NativeClient> {
+        NativeClient::with_routes(client, Routes::default())
+    }
+
+    /// Starts an admin client for the command line's own requests.
+    pub(super) fn admin(bootstrap: String, routes: Routes) -> Result<NativeClient, String> {
+        let keys = BTreeMap::from([("bootstrap.servers".to_owned(), bootstrap)]);
+        let config = AdminConfig::parse(&keys).map_err(|error| error.to_string())?;
+        let admin = Client::admin("steplog", config, super::random_seed());
+        NativeClient::with_routes(admin, routes).map_err(|error| error.to_string())
+    }
+
+    pub(super) fn with_routes(client: Client, routes: Routes) -> io::Result<NativeClient> {
         let (sender, replies) = channel();
-        let handle = spawn("client", client, Clock::starting_now(), Routes::default(), move |call, reply| {
+        let handle = spawn("client", client, Clock::starting_now(), routes, move |call, reply| {
             // It fails only after the client was dropped.
             let _ = sender.send((call, reply));
         })?;
@@ -73,11 +85,9 @@ pub(super) fn spawn(
 /// Runs `calls` with a new admin client, on a thread that may block.
 pub(super) async fn with_admin<T: Send + 'static>(
     bootstrap: String,
+    routes: Routes,
     calls: impl FnOnce(NativeClient) -> Result<T, String> + Send + 'static,
 ) -> Result<T, String> {
-    let keys = BTreeMap::from([("bootstrap.servers".to_owned(), bootstrap)]);
-    let config = AdminConfig::parse(&keys).map_err(|error| error.to_string())?;
-    let admin = Client::admin("steplog", config, super::random_seed());
-    let run = move || NativeClient::start(admin).map_err(|error| error.to_string()).and_then(calls);
+    let run = move || NativeClient::admin(bootstrap, routes).and_then(calls);
     tokio::task::spawn_blocking(run).await.map_err(|error| error.to_string())?
 }

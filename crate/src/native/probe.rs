@@ -8,9 +8,11 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 
 use crate::disk::Slice;
-use crate::node::Address;
+use crate::node::{Address, TopicPartition};
 use crate::wire::messages::api_versions::{ApiVersionsRequest, ApiVersionsResponse};
-use crate::wire::messages::metadata::{MetadataRequest, MetadataRequestTopic, MetadataResponse};
+use crate::wire::messages::metadata::{
+    MetadataRequest, MetadataRequestTopic, MetadataResponse, MetadataResponsePartition,
+};
 use crate::wire::{Message, RequestHeader, decode_response, encode_request};
 
 /// Served by every Kafka from 2.4 on.
@@ -32,6 +34,13 @@ pub async fn brokers(bootstrap: &str) -> io::Result<BTreeMap<i32, Address>> {
 
 pub async fn topics(bootstrap: &str) -> io::Result<Vec<String>> {
     Ok(metadata(bootstrap, None).await?.topics.into_iter().filter_map(|topic| topic.name).collect())
+}
+
+/// What one broker knows about a partition.
+pub async fn partition(broker: &str, partition: &TopicPartition) -> io::Result<Option<MetadataResponsePartition>> {
+    let topic = MetadataRequestTopic { name: Some(partition.topic.clone()), ..Default::default() };
+    let topics = metadata(broker, Some(vec![topic])).await?.topics.into_iter();
+    Ok(topics.flat_map(|topic| topic.partitions).find(|found| found.partition_index == partition.partition))
 }
 
 async fn metadata(bootstrap: &str, topics: Option<Vec<MetadataRequestTopic>>) -> io::Result<MetadataResponse> {

@@ -281,7 +281,9 @@ async fn announce_ready(served: oneshot::Receiver<Address>, topics: Vec<NewTopic
         "localhost".clone_into(&mut address.host);
     }
     if !topics.is_empty() {
-        topics::create(address.to_string(), topics).await.map_err(|message| format!("--topic: {message}"))?;
+        topics::create(address.to_string(), Routes::default(), topics)
+            .await
+            .map_err(|message| format!("--topic: {message}"))?;
     }
     info!(target: SERVER, %address, "Ready");
     // On a terminal, `ready` then comes after the startup log.

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use crate::native::client::with_admin;
+use crate::native::shell::Routes;
 use crate::node::{AdminCommand, Command, NewTopic, Reply};
 
 pub const FORM: &str = "NAME:PARTITIONS[:REPLICAS]";
@@ -35,8 +36,8 @@ pub fn parse(text: &str) -> Result<NewTopic, String> {
 }
 
 /// Creates topics with our admin client. Existing topics are left unchanged.
-pub async fn create(bootstrap: String, topics: Vec<NewTopic>) -> Result<(), String> {
-    with_admin(bootstrap, move |mut admin| {
+pub async fn create(bootstrap: String, routes: Routes, topics: Vec<NewTopic>) -> Result<(), String> {
+    with_admin(bootstrap, routes, move |mut admin| {
         // One by one: a call reports only its first failure.
         topics.into_iter().try_for_each(|topic| {
             let create = AdminCommand::CreateTopics { topics: vec![topic] };

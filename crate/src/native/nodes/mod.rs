@@ -1,11 +1,14 @@
 //! Runs nodes as child processes, one `steplog broker` each.
 //!
 //! [`NodeProcess`] starts, signals and awaits a node. [`Ports`] and [`TemporaryDirectory`] provide its resources.
+//! `topology`, `leadership` and `wait` also serve the nodes that `testing` runs on threads.
 
 mod directory;
+pub mod leadership;
 mod ports;
 mod process;
 pub mod topology;
+pub mod wait;
 
 pub use directory::TemporaryDirectory;
 pub use ports::{HOST, Ports, choose_port};

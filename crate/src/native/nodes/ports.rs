@@ -8,7 +8,7 @@ use tokio::net::TcpSocket;
 
 use crate::experiment::Role;
 use crate::native::os;
-use crate::native::shell::socket_for;
+use crate::native::shell::{Routes, socket_for};
 use crate::node::Address;
 
 pub const HOST: &str = "127.0.0.1";
@@ -20,6 +20,8 @@ pub const HOST: &str = "127.0.0.1";
 #[derive(Debug)]
 pub struct Ports {
     numbers: BTreeMap<(i32, Role), u16>,
+    /// Where the brokers listen if a proxy has their advertised ports.
+    behind_proxy: Option<Box<Ports>>,
     _held: Vec<TcpSocket>,
 }
 
@@ -27,6 +29,15 @@ impl Ports {
     /// Reserves consecutive ports starting at `first`, or any free ports. An error includes the port that is
     /// unavailable.
     pub fn reserve(listeners: &[(i32, Role)], first: Option<u16>) -> Result<Ports, (u16, io::Error)> {
+        Ports::reserve_with_proxy(listeners, first, false)
+    }
+
+    /// With `has_proxy`, each broker gets a second, free port to listen on, which leaves its advertised port to a proxy.
+    pub fn reserve_with_proxy(
+        listeners: &[(i32, Role)],
+        first: Option<u16>,
+        has_proxy: bool,
+    ) -> Result<Ports, (u16, io::Error)> {
         let mut numbers = BTreeMap::new();
         let mut held = Vec::new();
         for (offset, listener) in (0..).zip(listeners) {
@@ -39,11 +50,25 @@ impl Ports {
             numbers.insert(*listener, number);
             held.push(socket);
         }
+        let brokers: Vec<_> = listeners.iter().copied().filter(|(_, role)| *role == Role::Broker).collect();
+        let behind_proxy = has_proxy.then(|| Ports::reserve(&brokers, None).map(Box::new)).transpose()?;
         // Only Linux lets the node bind a port that is still reserved.
         held.retain(|_| cfg!(target_os = "linux"));
-        Ok(Ports { numbers, _held: held })
+        Ok(Ports { numbers, behind_proxy, _held: held })
     }
 
+    /// Where the node itself listens.
+    pub fn direct_address(&self, node: i32, role: Role) -> Address {
+        self.behind_proxy.as_deref().filter(|_| role == Role::Broker).unwrap_or(self).address(node, role)
+    }
+
+    /// The routes that bypass the proxy, if there is one.
+    pub fn direct_routes(&self) -> Routes {
+        let brokers = self.behind_proxy.iter().flat_map(|ports| ports.numbers.keys());
+        brokers.map(|&(node, role)| (self.address(node, role), self.direct_address(node, role))).collect()
+    }
+
+    /// The advertised address.
     pub fn address(&self, node: i32, role: Role) -> Address {
         Address { host: HOST.to_owned(), port: self.numbers.get(&(node, role)).copied().unwrap_or(0) }
     }

@@ -55,7 +55,7 @@ pub fn listeners(roles: &Roles) -> Vec<(i32, Role)> {
 
 /// The keys of one node, whose data is in a subdirectory of `directory`.
 pub fn keys(roles: &Roles, ports: &Ports, id: i32, directory: &Path) -> BTreeMap<String, String> {
-    let address = |id, role| ports.address(id, role);
+    let address = |id, role| ports.direct_address(id, role);
     let own = roles.get(&id).into_iter().flatten().map(|role| match role {
         Role::Broker => ("broker", format!("PLAINTEXT://{}", address(id, Role::Broker))),
         Role::Controller => ("controller", format!("CONTROLLER://{}", address(id, Role::Controller))),
@@ -71,6 +71,10 @@ pub fn keys(roles: &Roles, ports: &Ports, id: i32, directory: &Path) -> BTreeMap
         ("controller.quorum.voters", voters.collect::<Vec<_>>().join(",")),
         ("group.initial.rebalance.delay.ms", "0".to_owned()),
     ];
+    let advertised = ports.address(id, Role::Broker);
+    if advertised != address(id, Role::Broker) {
+        keys.push(("advertised.listeners", format!("PLAINTEXT://{advertised}")));
+    }
     // The internal topics default to three replicas.
     let brokers = with_role(roles, Role::Broker).count();
     if brokers < 3 {

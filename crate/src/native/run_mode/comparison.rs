@@ -6,6 +6,7 @@ use crate::broker::config::{BROKER_KEYS, shown};
 use crate::experiment::Experiment;
 use crate::native::client::with_admin;
 use crate::native::probe;
+use crate::native::shell::Routes;
 use crate::node::{AdminCommand, Command, ConfigEntry, ConfigResource, Reply};
 
 const RESPONSE_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(10);
@@ -59,10 +60,12 @@ fn compare(node: i32, key: &str, wanted: &str, found: &[ConfigEntry]) -> Result<
 /// What is in force on a broker.
 async fn configs_of(node: i32, bootstrap: &str) -> Result<Vec<ConfigEntry>, RunModeError> {
     let describe = Command::Admin(AdminCommand::DescribeConfigs { resource: ConfigResource::Broker(node) });
-    let entries = with_admin(bootstrap.to_owned(), move |mut admin| match admin.call(describe, RESPONSE_TIMEOUT) {
-        Some(Reply::Configs(entries)) => Ok(entries),
-        Some(Reply::Failed(exception)) => Err(exception.to_string()),
-        _ => Err("no response within 10 s".to_owned()),
+    let entries = with_admin(bootstrap.to_owned(), Routes::default(), move |mut admin| {
+        match admin.call(describe, RESPONSE_TIMEOUT) {
+            Some(Reply::Configs(entries)) => Ok(entries),
+            Some(Reply::Failed(exception)) => Err(exception.to_string()),
+            _ => Err("no response within 10 s".to_owned()),
+        }
     });
     entries.await.map_err(|why| RunModeError::failed(&format!("cannot read the configuration of broker {node}"), why))
 }

@@ -9,13 +9,13 @@ use tokio::sync::mpsc;
 
 use super::{Cluster, NodeChange, NodeEvent, RunModeError, node_faults};
 use crate::config::properties;
-use crate::experiment::{Experiment, Measures, Role, ServerNode};
+use crate::experiment::{Experiment, Measures, Party, Role, ServerNode};
 use crate::log::LOG_SUFFIX;
 use crate::native::file_disk::remove_directory;
 use crate::native::nodes::{NodeProcess, Ports, ProcessEvent, TemporaryDirectory};
 use crate::native::os::Signal;
 use crate::native::power_cut;
-use crate::native::proxy::Proxies;
+use crate::native::proxy::{Proxies, route_arguments};
 use crate::native::shell::Clock;
 use crate::node::{Address, TopicPartition};
 use crate::record::Batches;
@@ -268,7 +268,7 @@ impl Node {
             arguments.extend(["--flushes".into(), flushes.clone().into()]);
         }
         let broker = node.roles.contains(&Role::Broker).then(|| ports.address(node.id, Role::Broker));
-        arguments.extend(proxies.arguments(node.id));
+        arguments.extend(route_arguments(proxies.routes(&Party::Node(node.id))));
         let process = NodeProcess::new(steplog.to_owned(), arguments);
         Ok(Node { process, log_dir, flushes, broker, disk_loss: None, restarts: false })
     }

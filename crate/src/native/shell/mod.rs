@@ -39,7 +39,7 @@ pub(super) use self::handle::spawn_within;
 pub(super) use self::limits::{ConnectionLimits, Limits, ListenerLimits, Refresh, RequestLimits};
 use self::outbox::SendScratch;
 use self::request_pool::RequestPool;
-pub(super) use self::sockets::socket_for;
+pub(super) use self::sockets::{bind, socket_for};
 use super::file_disk::WriteBuffer;
 use super::logging::Throttle;
 use crate::disk::{DiskError, FileId};

@@ -235,7 +235,7 @@ impl Writer {
     }
 }
 
-fn bind(address: &Address) -> io::Result<(TcpListener, SocketAddr)> {
+pub(crate) fn bind(address: &Address) -> io::Result<(TcpListener, SocketAddr)> {
     let mut last = io::Error::new(io::ErrorKind::NotFound, "the host name does not resolve");
     for candidate in (address.host.as_str(), address.port).to_socket_addrs()? {
         match bind_one(candidate) {

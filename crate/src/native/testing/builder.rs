@@ -5,8 +5,10 @@ use std::collections::BTreeMap;
 use super::node::TestNode;
 use super::{Cluster, Error};
 use crate::config::ServerConfig;
+use crate::experiment::Role;
 use crate::native::nodes::{Ports, TemporaryDirectory, topology};
 use crate::native::os;
+use crate::native::proxy::ClientProxy;
 use crate::native::server_settings::{self, SettingsError};
 use crate::node::NewTopic;
 
@@ -73,14 +75,17 @@ impl ClusterBuilder {
         let directory = TemporaryDirectory::create("test")
             .map_err(|error| Error(format!("cannot create a temporary directory: {error}")))?;
         let roles = topology::roles(self.brokers, self.controllers);
-        let ports = Ports::reserve(&topology::listeners(&roles), None)
+        let ports = Ports::reserve_with_proxy(&topology::listeners(&roles), None, true)
             .map_err(|(_, error)| Error(format!("cannot reserve a loopback port: {error}")))?;
+        let proxy = ClientProxy::start(topology::with_role(&roles, Role::Broker).collect())
+            .map_err(|error| Error(format!("cannot start the proxy: {error}")))?;
         let nodes = roles.iter().map(|(id, own_roles)| {
             let config = self.configure(topology::keys(&roles, &ports, *id, directory.path()))?;
-            Ok((*id, TestNode::new(config, own_roles.clone())))
+            let port = proxy.port(&config, &ports);
+            Ok((*id, TestNode::new(config, own_roles.clone(), port, ports.direct_routes())))
         });
         let nodes = nodes.collect::<Result<_, Error>>()?;
-        let mut cluster = Cluster { nodes, ports, _directory: directory };
+        let mut cluster = Cluster { nodes, proxy, ports, _directory: directory };
         cluster.nodes.values_mut().try_for_each(TestNode::start)?;
         cluster.wait_until_ready()?;
         self.topics.into_iter().try_for_each(|topic| cluster.create_topic(topic))?;

@@ -21,6 +21,11 @@
 //! async test, whose other tasks on that thread wait meanwhile. The nodes log through `tracing`, if the test installs a
 //! subscriber.
 //!
+//! # Request faults
+//!
+//! Your clients reach the brokers through a proxy, so [`Cluster::inject`] can fail their requests and
+//! [`Cluster::requests`] can list them. Replication and the cluster's own methods, such as [`Cluster::produce`], bypass it.
+//!
 //! # Defaults
 //!
 //! These keys differ from Kafka's defaults, so that a failover takes 2 to 4 s. [`ClusterBuilder::set`] overrides them.
@@ -42,24 +47,28 @@
 
 mod builder;
 mod clients;
+mod groups;
 mod node;
+mod requests;
 
 use std::collections::BTreeMap;
 use std::fmt;
-use std::time::{Duration, Instant};
 
 pub use self::builder::ClusterBuilder;
+pub use self::groups::{Group, GroupOffset};
 use self::node::{State, TestNode};
+pub use self::requests::InjectedFault;
+use super::client::NativeClient;
+use super::nodes::leadership::{self, Brokers, PartitionView};
+use super::nodes::wait::{TIMEOUT, poll};
 use super::nodes::{Ports, TemporaryDirectory};
+use super::proxy::ClientProxy;
 use crate::experiment::Role;
+#[doc(inline)]
+pub use crate::intercept::{LoggedRequest, RequestFault, RequestFilter, RequestOutcome};
 use crate::metadata::{MetadataImage, NO_LEADER};
 #[doc(no_inline)]
-pub use crate::node::{ConsumerRecord, NewTopic};
-
-const TIMEOUT: Duration = Duration::from_secs(60);
-/// Enough for a topic that a client has just created to reach the brokers.
-const NEW_TOPIC_TIMEOUT: Duration = Duration::from_secs(5);
-const POLL_INTERVAL: Duration = Duration::from_millis(10);
+pub use crate::node::{ConsumerRecord, MemberDescription, NewTopic, ProducerRecord, RecordMetadata, TopicPartition};
 
 /// What failed, and why.
 #[derive(Clone, PartialEq, Eq)]
@@ -87,6 +96,7 @@ impl std::error::Error for Error {}
 pub struct Cluster {
     // Dropped in this order.
     nodes: BTreeMap<i32, TestNode>,
+    proxy: ClientProxy,
     ports: Ports,
     _directory: TemporaryDirectory,
 }
@@ -111,24 +121,14 @@ impl Cluster {
     /// The id of a partition's leader. Waits until the leader is a running broker and all running brokers agree, so
     /// after a fault this waits for the failover.
     pub fn leader(&self, topic: &str, partition: i32) -> Result<i32, Error> {
-        if self.serving_brokers().next().is_none() {
-            return Err(Error(format!("cannot find the leader of {topic}-{partition}: no broker is running")));
-        }
-        let views = || {
-            let views = self.serving_brokers().map(|node| {
-                let topic = topic.to_owned();
-                node.metadata(move |image| Some(image.topic(&topic)?.partitions.get(&partition)?.leader)).flatten()
-            });
-            views.collect::<Vec<_>>()
-        };
-        poll(NEW_TOPIC_TIMEOUT, || views().into_iter().flatten().next())
-            .ok_or_else(|| Error(format!("topic {topic:?} does not exist, or has no partition {partition}")))?;
-        self.wait(&format!("a leader of {topic}-{partition}"), || {
-            let views = views();
-            let leader = (*views.first()?)?;
-            let is_agreed = views.iter().all(|view| *view == Some(leader));
-            (is_agreed && self.nodes.get(&leader)?.is_serving()).then_some(leader)
-        })
+        let partition = TopicPartition { topic: topic.to_owned(), partition };
+        leadership::leader(self, &partition).map(|view| view.leader).map_err(Error)
+    }
+
+    /// Moves a partition's leadership to a running broker, by a reassignment and a preferred election, and waits until all
+    /// running brokers agree. A broker without a replica of the partition takes over the current leader's.
+    pub fn move_leader(&self, topic: &str, partition: i32, broker: i32) -> Result<(), Error> {
+        leadership::move_leader(self, &TopicPartition { topic: topic.to_owned(), partition }, broker).map_err(Error)
     }
 
     /// Stops a node at once, as SIGKILL would: its connections close, and its files stay as they are.
@@ -202,6 +202,7 @@ impl Cluster {
         if let Some(node) = exited.and_then(|id| self.nodes.get_mut(&id)) {
             return node.join();
         }
+        self.nodes.values().try_for_each(TestNode::check_port)?;
         let brokers: Vec<i32> = self.serving_brokers().map(TestNode::id).collect();
         self.wait("the replicas to catch up", || {
             let is_ready = |node: &TestNode| {
@@ -213,17 +214,37 @@ impl Cluster {
     }
 
     fn wait<T>(&self, what: &str, attempt: impl FnMut() -> Option<T>) -> Result<T, Error> {
-        poll(TIMEOUT, attempt).ok_or_else(|| {
-            let states = list(self.nodes.values().map(|node| {
-                if node.has_exited() {
-                    format!("node {} has failed", node.id())
-                } else {
-                    format!("node {} is {}", node.id(), node.state())
-                }
-            }));
-            let quorum = if self.has_quorum() { "" } else { ". The controllers have no majority" };
-            Error(format!("timed out after {} s waiting for {what}: {states}{quorum}", TIMEOUT.as_secs()))
-        })
+        poll(TIMEOUT, attempt).ok_or_else(|| Error(self.timeout_message(what)))
+    }
+}
+
+impl Brokers for Cluster {
+    fn views(&self, partition: &TopicPartition) -> BTreeMap<i32, Option<PartitionView>> {
+        let views = self.serving_brokers().map(|node| {
+            let TopicPartition { topic, partition } = partition.clone();
+            let view = node.metadata(move |image| {
+                let found = image.topic(&topic)?.partitions.get(&partition)?;
+                Some(PartitionView { leader: found.leader, replicas: found.replicas.clone(), isr: found.isr.clone() })
+            });
+            (node.id(), view.flatten())
+        });
+        views.collect()
+    }
+
+    fn admin(&self) -> Result<NativeClient, String> {
+        self.connect_admin("connect".to_owned()).map(|admin| admin.client).map_err(|error| error.0)
+    }
+
+    fn timeout_message(&self, what: &str) -> String {
+        let states = list(self.nodes.values().map(|node| {
+            if node.has_exited() {
+                format!("node {} has failed", node.id())
+            } else {
+                format!("node {} is {}", node.id(), node.state())
+            }
+        }));
+        let quorum = if self.has_quorum() { "" } else { ". The controllers have no majority" };
+        format!("timed out after {} s waiting for {what}: {states}{quorum}", TIMEOUT.as_secs())
     }
 }
 
@@ -234,17 +255,6 @@ fn are_in_sync(brokers: &[i32], image: &MetadataImage) -> bool {
         && partitions.filter(|partition| partition.leader != NO_LEADER).all(|partition| {
             partition.replicas.iter().filter(|id| brokers.contains(id)).all(|id| partition.isr.contains(id))
         })
-}
-
-fn poll<T>(timeout: Duration, mut attempt: impl FnMut() -> Option<T>) -> Option<T> {
-    let deadline = Instant::now() + timeout;
-    loop {
-        let result = attempt();
-        if result.is_some() || Instant::now() > deadline {
-            return result;
-        }
-        std::thread::sleep(POLL_INTERVAL);
-    }
 }
 
 fn list(items: impl Iterator<Item = impl ToString>) -> String {

@@ -10,6 +10,7 @@ use crate::experiment::Role;
 use crate::metadata::MetadataImage;
 use crate::native::file_disk::FileDisk;
 use crate::native::logging::{self, LoggedServer};
+use crate::native::proxy::{BrokerPort, Listening};
 use crate::native::random_seed;
 use crate::native::server_disk::{flush_on_file, open_disk};
 use crate::native::server_settings::{DynamicLimits, shell_limits};
@@ -41,6 +42,9 @@ impl fmt::Display for State {
 pub struct TestNode {
     config: ServerConfig,
     pub roles: Vec<Role>,
+    /// Of a broker.
+    port: Option<BrokerPort>,
+    routes: Routes,
     run: Option<Run>,
 }
 
@@ -54,8 +58,8 @@ struct Run {
 }
 
 impl TestNode {
-    pub fn new(config: ServerConfig, roles: Vec<Role>) -> TestNode {
-        TestNode { config, roles, run: None }
+    pub fn new(config: ServerConfig, roles: Vec<Role>, port: Option<BrokerPort>, routes: Routes) -> TestNode {
+        TestNode { config, roles, port, routes, run: None }
     }
 
     pub fn id(&self) -> i32 {
@@ -79,7 +83,7 @@ impl TestNode {
             opened => Some(opened),
         });
         let disk = disk.ok_or_else(|| failed(&"its directory is locked"))?.map_err(|error| failed(&error))?;
-        let config = self.config.clone();
+        let (config, port, routes) = (self.config.clone(), self.port.clone(), self.routes.clone());
         let (jobs, receiver) = channel();
         let handle = shell::spawn_within(&format!("steplog-node-{id}"), move || {
             let mut dynamic = DynamicLimits::default();
@@ -93,13 +97,15 @@ impl TestNode {
                 node: ControlledServer {
                     _span: logging::enter_node(id),
                     inner: LoggedServer::new(Server::new(config, disk, random_seed())),
+                    port,
+                    listening: None,
                     jobs: receiver,
                     is_serving: false,
                     is_killed: false,
                 },
                 flusher: Box::new(|node: &ControlledServer, file| flush_on_file(&node.inner, file)),
                 clock: Clock::starting_now(),
-                routes: Routes::default(),
+                routes,
                 report: Box::new(drop),
             };
             (Some(limits), parts)
@@ -155,6 +161,12 @@ impl TestNode {
         self.inspect(|server| server.is_serving) == Some(true)
     }
 
+    /// Fails if the node serves, but the proxy could not listen on its port.
+    pub fn check_port(&self) -> Result<(), Error> {
+        let cause = self.inspect(|server| server.listening.as_ref()?.as_ref().err().cloned()).flatten();
+        cause.map_or(Ok(()), |cause| Err(Error(format!("node {} failed: {cause}", self.id()))))
+    }
+
     /// Whether the node has stopped by itself.
     pub fn has_exited(&self) -> bool {
         self.state() == State::Running && self.inspect(|_| ()).is_none()
@@ -186,6 +198,10 @@ type Job = Box<dyn FnOnce(&mut ControlledServer) + Send>;
 
 /// A server that runs the test's jobs between its inputs. A job that blocks pauses the whole node, which has one thread.
 struct ControlledServer {
+    /// Until the broker serves.
+    port: Option<BrokerPort>,
+    /// From then on. Dropped before `inner`, whose directory lock the next run waits for.
+    listening: Option<Result<Listening, String>>,
     inner: LoggedServer<FileDisk>,
     jobs: Receiver<Job>,
     is_serving: bool,
@@ -203,6 +219,9 @@ impl Node for ControlledServer {
         } else if !self.is_killed {
             self.inner.handle(at, input, out);
             self.is_serving |= out.iter().any(|effect| matches!(effect.kind, EffectKind::Note(Note::Serving { .. })));
+            if let Some(port) = self.port.take_if(|_| self.is_serving) {
+                self.listening = Some(port.listen());
+            }
         }
     }
 

@@ -8,30 +8,34 @@ use std::path::Path;
 use tokio::sync::mpsc;
 
 use super::layout::Properties;
+use super::leaders::LeaderCommand;
+use super::network::Network;
+use super::requests;
 use crate::experiment::{Party, Role};
 use crate::native::logging;
 use crate::native::nodes::topology::Roles;
 use crate::native::nodes::{NodeProcess, ProcessEvent};
 use crate::native::os::{self, Signal};
-use crate::native::proxy::Proxies;
+use crate::native::proxy::{BrokerPort, Listening, route_arguments};
 use crate::sim::Verb;
 
 const HELP: &str = "kill N, shutdown N, restart N, pause N, resume N, cut N M (block traffic between two nodes), \
-                    heal N M, nodes, help; Ctrl-C stops the cluster";
+                    heal N M, leader TOPIC PARTITION, move-leader TOPIC PARTITION N, inject KIND [KEY=VALUE…], \
+                    cancel ID, faults, requests [KEY=VALUE…], nodes, help; Ctrl-C stops the cluster";
 
 const NODE_VERBS: [Verb; 5] = [Verb::Kill, Verb::Shutdown, Verb::Restart, Verb::Pause, Verb::Resume];
 
-/// A node became ready or exited.
-pub struct NodeEvent {
-    node: i32,
-    change: ProcessEvent,
+pub enum Event {
+    /// A node became ready or exited.
+    Process(i32, ProcessEvent),
+    /// A command that ran in the background is done.
+    Response(String),
 }
 
 pub struct Nodes {
     nodes: BTreeMap<i32, Node>,
-    events: mpsc::UnboundedSender<NodeEvent>,
-    /// With `--links`.
-    proxies: Option<Proxies>,
+    events: mpsc::UnboundedSender<Event>,
+    pub network: Network,
 }
 
 struct Node {
@@ -39,6 +43,9 @@ struct Node {
     roles: Vec<Role>,
     /// HOST:PORT, while it serves.
     serves_at: Option<String>,
+    /// Of a broker, with `--intercept`.
+    port: Option<BrokerPort>,
+    listening: Option<Listening>,
     is_paused: bool,
     /// The only controller, in memory: the other nodes would exit if it came back with an empty log.
     is_irreplaceable: bool,
@@ -54,39 +61,42 @@ impl Nodes {
         properties: &BTreeMap<i32, Properties>,
         memory: bool,
         log: logging::Options,
-        proxies: Option<Proxies>,
-    ) -> (Nodes, mpsc::UnboundedReceiver<NodeEvent>) {
+        network: Network,
+    ) -> (Nodes, mpsc::UnboundedReceiver<Event>) {
         let (events, receiver) = mpsc::unbounded_channel();
         let nodes = properties.iter().map(|(id, properties)| {
             let mut arguments = vec![properties.file.clone().into()];
             arguments.extend(memory.then(|| "--memory".into()));
             arguments.extend(properties.cluster_id.iter().map(|id| format!("--cluster-id={id}").into()));
-            arguments.extend(proxies.iter().flat_map(|proxies| proxies.arguments(*id)));
+            arguments.extend(route_arguments(network.routes(*id)));
             let node = Node {
                 process: NodeProcess::new(steplog.to_owned(), arguments).with_log(log),
                 is_irreplaceable: memory && roles.len() > 1 && properties.config.voters.keys().eq([id]),
                 roles: roles.get(id).cloned().unwrap_or_default(),
                 serves_at: None,
+                port: network.clients.as_ref().and_then(|proxy| proxy.port(&properties.config, &network.ports)),
+                listening: None,
                 is_paused: false,
                 pending: Vec::new(),
             };
             (*id, node)
         });
-        (Nodes { nodes: nodes.collect(), events, proxies }, receiver)
+        (Nodes { nodes: nodes.collect(), events, network }, receiver)
     }
 
     /// Starts every node and waits until all serve.
-    pub async fn start_all(&mut self, events: &mut mpsc::UnboundedReceiver<NodeEvent>) -> Result<(), String> {
+    pub async fn start_all(&mut self, events: &mut mpsc::UnboundedReceiver<Event>) -> Result<(), String> {
         for (id, node) in &mut self.nodes {
             node.start(*id, &self.events).map_err(|error| format!("cannot start node {id}: {error}"))?;
         }
         while self.nodes.values().any(|node| node.serves_at.is_none())
-            && let Some(NodeEvent { node: id, change }) = events.recv().await
+            && let Some(Event::Process(id, change)) = events.recv().await
+            && let Some(node) = self.nodes.get_mut(&id)
         {
-            if let ProcessEvent::Exited { how, .. } = &change {
-                return Err(format!("node {id} exited before it was ready: {how}"));
+            match change {
+                ProcessEvent::Ready(address) => node.serve(address).map(drop)?,
+                ProcessEvent::Exited { how, .. } => return Err(format!("node {id} exited before it was ready: {how}")),
             }
-            self.on_event(NodeEvent { node: id, change });
         }
         Ok(())
     }
@@ -133,6 +143,14 @@ impl Nodes {
             (_, []) => return None,
             (_, ["help"]) => Ok(Some(HELP.to_owned())),
             (_, ["nodes"]) => Ok(Some(self.status())),
+            (_, ["leader" | "move-leader", ..]) => self.start_leader_command(&words).map(|()| None),
+            (_, [word, ..]) if requests::COMMANDS.contains(word) => match &self.network.clients {
+                Some(proxy) => {
+                    let arguments = line.trim().strip_prefix(word).unwrap_or_default().trim_start();
+                    requests::execute(&proxy.interception, word, arguments).map(Some)
+                }
+                None => Err(format!("{word} needs a cluster started with --intercept")),
+            },
             (Some(verb @ (Verb::CutLink | Verb::Heal)), [word, nodes @ ..]) => match nodes {
                 [one, other] => self.link([one, other], verb == Verb::CutLink),
                 _ => Err(format!("{word} needs two nodes, e.g. `{word} 1 2`")),
@@ -143,7 +161,22 @@ impl Nodes {
             },
             _ => Err(format!("unknown command {:?}. Commands: {HELP}", line.trim())),
         };
-        response.unwrap_or_else(|text| Some(format!("error: {text}")))
+        // A message can quote a value that contains line breaks.
+        response.unwrap_or_else(|text| Some(format!("error: {}", text.replace(['\r', '\n'], " "))))
+    }
+
+    fn start_leader_command(&self, words: &[&str]) -> Result<(), String> {
+        let command = LeaderCommand::parse(words)?;
+        let ports = &self.network.ports;
+        let brokers = self.nodes.iter().filter(|(_, node)| node.roles.contains(&Role::Broker) && !node.is_paused);
+        let addresses = brokers.map(|(id, _)| (*id, ports.direct_address(*id, Role::Broker).to_string())).collect();
+        let (routes, events) = (ports.direct_routes(), self.events.clone());
+        tokio::task::spawn_blocking(move || {
+            let response = command.execute(addresses, routes).unwrap_or_else(|text| format!("error: {text}"));
+            // It fails only while the cluster is exiting.
+            let _ = events.send(Event::Response(response));
+        });
+        Ok(())
     }
 
     /// The node of this name.
@@ -158,7 +191,7 @@ impl Nodes {
         if one == other {
             return Err("cut and heal need two different nodes".to_owned());
         }
-        let proxies = self.proxies.as_ref().ok_or("cut and heal need a cluster started with --links")?;
+        let proxies = self.network.links.as_ref().ok_or("cut and heal need a cluster started with --links")?;
         proxies.cut_links.set(&[Party::Node(one), Party::Node(other)], false, is_cut);
         Ok(Some(format!("{} {one} {other}", if is_cut { "cut" } else { "healed" })))
     }
@@ -215,19 +248,28 @@ impl Nodes {
     }
 
     /// Applies an event, and returns the responses of the commands that it completes.
-    pub fn on_event(&mut self, event: NodeEvent) -> Vec<String> {
-        let NodeEvent { node: id, change } = event;
+    pub fn on_event(&mut self, event: Event) -> Vec<String> {
+        match event {
+            Event::Process(id, change) => self.on_process_event(id, change),
+            Event::Response(response) => vec![response],
+        }
+    }
+
+    fn on_process_event(&mut self, id: i32, change: ProcessEvent) -> Vec<String> {
         let Some(node) = self.nodes.get_mut(&id) else { return Vec::new() };
         match change {
             ProcessEvent::Ready(address) => {
-                let response = format!("ready {id} {address}");
-                node.serves_at = Some(address);
+                let response = match node.serve(address) {
+                    Ok(address) => format!("ready {id} {address}"),
+                    Err(cause) => format!("error: cannot start node {id}: {cause}"),
+                };
                 let pending = node.pending.len();
                 node.pending.retain(|verb| *verb != Verb::Restart);
                 if node.pending.len() < pending { vec![response] } else { Vec::new() }
             }
             ProcessEvent::Exited { how, is_requested } => {
                 node.serves_at = None;
+                node.listening = None;
                 node.is_paused = false;
                 let pending = std::mem::take(&mut node.pending);
                 if !is_requested && !pending.contains(&Verb::Restart) {
@@ -255,12 +297,19 @@ impl Nodes {
 }
 
 impl Node {
-    fn start(&mut self, id: i32, events: &mpsc::UnboundedSender<NodeEvent>) -> std::io::Result<()> {
+    fn start(&mut self, id: i32, events: &mpsc::UnboundedSender<Event>) -> std::io::Result<()> {
         let events = events.clone();
         self.process.start(move |change| {
             // It fails only while the cluster is exiting.
-            let _ = events.send(NodeEvent { node: id, change });
+            let _ = events.send(Event::Process(id, change));
         })
+    }
+
+    /// Opens the proxy's port, if there is one, and returns the address for clients. Kills the node if that fails.
+    fn serve(&mut self, direct_address: String) -> Result<&str, String> {
+        let listening = self.port.as_ref().map(BrokerPort::listen).transpose();
+        self.listening = listening.inspect_err(|_| self.process.signal(Signal::Kill))?;
+        Ok(self.serves_at.insert(self.port.as_ref().map_or(direct_address, |port| port.address.to_string())))
     }
 
     fn runs(&self) -> bool {

@@ -13,7 +13,7 @@ use crate::native::nodes::{HOST, Ports};
 use crate::native::server_settings::{Sources, UnknownKey};
 
 /// A port for every listener.
-pub fn ports(roles: &Roles, first: Option<u16>) -> Result<Ports, Outcome> {
+pub fn ports(roles: &Roles, first: Option<u16>, has_proxy: bool) -> Result<Ports, Outcome> {
     let listeners = listeners(roles);
     let highest_first = (usize::from(u16::MAX) + 1).saturating_sub(listeners.len());
     if let Some(first) = first.filter(|first| usize::from(*first) > highest_first) {
@@ -23,7 +23,7 @@ pub fn ports(roles: &Roles, first: Option<u16>) -> Result<Ports, Outcome> {
             listeners.len()
         )));
     }
-    Ports::reserve(&listeners, first).map_err(|(port, error)| {
+    Ports::reserve_with_proxy(&listeners, first, has_proxy).map_err(|(port, error)| {
         let why = match error.kind() {
             io::ErrorKind::AddrInUse => {
                 "the port is in use. Choose another --port, or omit it to use free ports.".to_owned()

@@ -5,18 +5,21 @@
 
 mod commands;
 mod layout;
+mod leaders;
+mod network;
+mod requests;
 
 use std::io::BufRead;
 use std::path::PathBuf;
 
 use tokio::sync::mpsc;
 
-use self::commands::{NodeEvent, Nodes};
+use self::commands::{Event, Nodes};
+use self::network::Network;
 use super::{Outcome, memory_limit, print, topics};
 use crate::disk::DiskError;
 use crate::native::nodes::{TemporaryDirectory, topology};
 use crate::native::os::{Signal, StopSignals};
-use crate::native::proxy::Proxies;
 use crate::native::{file_disk, logging};
 use crate::node::NewTopic;
 
@@ -26,7 +29,7 @@ const SHUTDOWN_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(30)
 /// The default replication factor of `--topic`, as for Kafka's internal topics.
 const REPLICAS: i16 = 3;
 
-/// Run a local cluster, one process per node. Type `help` on stdin for commands that kill, pause and restart nodes.
+/// Run a local cluster, one process per node. Type `help` on stdin for commands that make nodes and requests fail.
 #[derive(Debug, clap::Args)]
 pub struct Arguments {
     /// The number of brokers. Their ids start at 1.
@@ -52,6 +55,9 @@ pub struct Arguments {
     /// Proxy traffic between nodes, which enables `cut` and `heal`. This reduces throughput.
     #[arg(long)]
     links: bool,
+    /// Proxy the clients' requests, which enables `inject` and `requests`. This reduces throughput.
+    #[arg(long)]
+    intercept: bool,
     /// Use the short timeouts of `steplog::testing`, so that a failover takes 2 to 4 s instead of about 10.
     #[arg(long)]
     fast_failover: bool,
@@ -72,7 +78,7 @@ pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
 }
 
 async fn start_and_run(arguments: Arguments) -> Result<(), Outcome> {
-    let Arguments { brokers, controllers, memory, mut topics, directory, links, port, log, .. } = arguments;
+    let Arguments { brokers, controllers, memory, mut topics, directory, links, intercept, port, log, .. } = arguments;
     let timeouts = topology::FAST_FAILOVER.iter().filter(|_| arguments.fast_failover);
     let timeouts = timeouts.map(|(key, value)| format!("{key}={value}"));
     let set: Vec<String> = timeouts.chain(arguments.set).chain(arguments.memory_limit.setting()).collect();
@@ -89,8 +95,7 @@ async fn start_and_run(arguments: Arguments) -> Result<(), Outcome> {
         error => Outcome::Failed(format!("cannot use --directory {error}")),
     })?;
     let roles = topology::roles(brokers, controllers);
-    // Kept as long as there are nodes.
-    let ports = layout::ports(&roles, port.filter(|port| *port != 0))?;
+    let ports = layout::ports(&roles, port.filter(|port| *port != 0), intercept)?;
     let properties = layout::write(&roles, &ports, &set, &directory)?;
     if let Some((_, first)) = properties.first_key_value() {
         logging::warn_about_ignored_keys(&first.config, &first.unknown_keys);
@@ -102,12 +107,8 @@ async fn start_and_run(arguments: Arguments) -> Result<(), Outcome> {
         std::env::current_exe().map_err(|error| Outcome::failed("cannot find the steplog executable", error))?;
     let mut signals =
         StopSignals::install().map_err(|error| Outcome::failed("cannot install signal handlers", error))?;
-    let mut proxies = None;
-    if links {
-        let between = Proxies::between_nodes(&roles, |id, role| ports.address(id, role)).await;
-        proxies = Some(between.map_err(|error| Outcome::failed("cannot start the proxies for --links", error))?);
-    }
-    let (mut nodes, mut events) = Nodes::new(&steplog, &roles, &properties, memory, log, proxies);
+    let network = Network::start(&roles, ports, links, intercept).await?;
+    let (mut nodes, mut events) = Nodes::new(&steplog, &roles, &properties, memory, log, network);
     let outcome = tokio::select! {
         Err(text) = run(&mut nodes, &mut events, topics) => Err(Outcome::Failed(text)),
         _ = signals.next() => Ok(()),
@@ -119,13 +120,15 @@ async fn start_and_run(arguments: Arguments) -> Result<(), Outcome> {
 /// Starts all nodes and handles commands. Returns only if a node fails to start.
 async fn run(
     nodes: &mut Nodes,
-    events: &mut mpsc::UnboundedReceiver<NodeEvent>,
+    events: &mut mpsc::UnboundedReceiver<Event>,
     topics: Vec<NewTopic>,
 ) -> Result<std::convert::Infallible, String> {
     nodes.start_all(events).await?;
     let bootstrap = nodes.bootstrap();
     if !topics.is_empty() {
-        topics::create(bootstrap.clone(), topics).await.map_err(|text| format!("--topic: {text}"))?;
+        topics::create(bootstrap.clone(), nodes.network.ports.direct_routes(), topics)
+            .await
+            .map_err(|text| format!("--topic: {text}"))?;
     }
     print(&format!("ready {bootstrap}\n"));
     let mut lines = lines_of_stdin();
@@ -139,7 +142,7 @@ async fn run(
 }
 
 /// Shuts every node down cleanly. Kills the rest after a timeout or another signal.
-async fn end(nodes: &mut Nodes, events: &mut mpsc::UnboundedReceiver<NodeEvent>, signals: &mut StopSignals) {
+async fn end(nodes: &mut Nodes, events: &mut mpsc::UnboundedReceiver<Event>, signals: &mut StopSignals) {
     nodes.signal_all(Signal::Continue);
     let all_ended = async {
         // Dedicated controllers stop last, because a controlled shutdown needs them.

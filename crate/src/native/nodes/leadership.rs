@@ -1,0 +1,84 @@
+//! Finds and moves the leader of a partition in a local cluster. Both block until every running broker agrees.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use super::wait::{TIMEOUT, poll};
+use crate::native::client::NativeClient;
+use crate::node::{AdminCommand, Command, Reply, TopicPartition};
+
+/// Enough for a topic that a client has just created to reach the brokers.
+const NEW_TOPIC_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// What one broker knows about a partition.
+pub struct PartitionView {
+    pub leader: i32,
+    pub replicas: Vec<i32>,
+    pub isr: Vec<i32>,
+}
+
+pub trait Brokers {
+    /// The view of each running broker, by its id. `None` if it does not know the partition.
+    fn views(&self, partition: &TopicPartition) -> BTreeMap<i32, Option<PartitionView>>;
+
+    fn admin(&self) -> Result<NativeClient, String>;
+
+    /// The error after waiting in vain for `what`.
+    fn timeout_message(&self, what: &str) -> String;
+}
+
+/// After a fault this waits for the failover.
+pub fn leader(brokers: &impl Brokers, partition: &TopicPartition) -> Result<PartitionView, String> {
+    let TopicPartition { topic, partition: index } = partition;
+    if brokers.views(partition).is_empty() {
+        return Err(format!("cannot find the leader of {topic}-{index}: no broker is running"));
+    }
+    poll(NEW_TOPIC_TIMEOUT, || brokers.views(partition).into_values().flatten().next())
+        .ok_or_else(|| format!("topic {topic:?} does not exist, or has no partition {index}"))?;
+    wait_for(brokers, partition, &format!("a leader of {topic}-{index}"), |_| true)
+}
+
+/// Makes `broker` the preferred replica and elects it. If it has no replica, it gets the leader's.
+pub fn move_leader(brokers: &impl Brokers, partition: &TopicPartition, broker: i32) -> Result<(), String> {
+    let name = format!("{}-{}", partition.topic, partition.partition);
+    let failed = |cause: String| format!("cannot move the leader of {name} to broker {broker}: {cause}");
+    let before = leader(brokers, partition)?;
+    let running = brokers.views(partition);
+    if !running.contains_key(&broker) {
+        let ids: Vec<String> = running.keys().map(i32::to_string).collect();
+        return Err(failed(format!("the running brokers are {}", ids.join(", "))));
+    }
+    let mut admin = brokers.admin().map_err(failed)?;
+    let mut call = |command| match admin.call(Command::Admin(command), TIMEOUT) {
+        Some(Reply::Done) => Ok(()),
+        Some(Reply::Failed(exception)) if exception.class == "ElectionNotNeededException" => Ok(()),
+        Some(Reply::Failed(exception)) => Err(failed(exception.to_string())),
+        _ => Err(brokers.timeout_message("the controller")),
+    };
+
+    let replaced = if before.replicas.contains(&broker) { broker } else { before.leader };
+    let others = before.replicas.into_iter().filter(|id| *id != replaced);
+    let replicas: Vec<i32> = [broker].into_iter().chain(others).collect();
+    call(AdminCommand::Reassign { partition: partition.clone(), replicas: replicas.clone() })?;
+    let is_reassigned = |view: &PartitionView| view.replicas == replicas && view.isr.contains(&broker);
+    wait_for(brokers, partition, &format!("broker {broker} to join the ISR of {name}"), is_reassigned)?;
+    call(AdminCommand::ElectLeaders { partition: partition.clone(), unclean: false })?;
+    wait_for(brokers, partition, &format!("broker {broker} to lead {name}"), |view| view.leader == broker).map(drop)
+}
+
+/// Waits until all views meet the condition and name the same running leader. Returns the leader's view.
+fn wait_for(
+    brokers: &impl Brokers,
+    partition: &TopicPartition,
+    what: &str,
+    condition: impl Fn(&PartitionView) -> bool,
+) -> Result<PartitionView, String> {
+    let agreed = poll(TIMEOUT, || {
+        let mut views = brokers.views(partition);
+        let leader = views.values().flatten().next()?.leader;
+        let is_agreed =
+            views.values().all(|view| view.as_ref().is_some_and(|view| view.leader == leader && condition(view)));
+        views.remove(&leader)?.filter(|_| is_agreed)
+    });
+    agreed.ok_or_else(|| brokers.timeout_message(what))
+}

@@ -1,0 +1,312 @@
+//! Accepts connections, forwards their frames whole, and executes the [`FrameAction`]s that their [`Hooks`] return.
+
+use std::cell::{Cell, RefCell};
+use std::collections::{BTreeMap, VecDeque};
+use std::io;
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::{Buf, Bytes};
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::net::tcp::{OwnedReadHalf, OwnedWriteHalf};
+use tokio::net::{TcpListener, TcpStream};
+use tokio::sync::{Notify, Semaphore};
+
+use crate::experiment::Direction;
+use crate::native::logging::{NETWORK, Throttle};
+use crate::native::os;
+use crate::native::server_settings::sockets_max;
+use crate::native::shell::Clock;
+use crate::node::Address;
+use crate::sim::FrameAction;
+use crate::wire::{ErrorCode, RequestFrame, error_response};
+
+/// The buffer of a larger frame grows as its bytes arrive, so that a false size costs no memory.
+const PREALLOCATED_BYTES_MAX: u32 = 2 * 1024 * 1024;
+
+/// How long to wait for both peers to close a connection that was cut.
+const LINGER: Duration = Duration::from_secs(5);
+
+/// How long to wait when accepting fails, as it does while the process has no file descriptor left.
+const ACCEPT_RETRY: Duration = Duration::from_millis(100);
+
+/// An ApiVersions v0 request, which the server gets instead of a request with an injected error. The error then replaces
+/// its response. This keeps responses in request order, and a paused server silent.
+const PLACEHOLDER: [u8; 10] = {
+    let [a, b, c, d] = PLACEHOLDER_CORRELATION_ID.to_be_bytes();
+    [0, 18, 0, 0, a, b, c, d, 0, 0]
+};
+/// Clients count up from 0.
+const PLACEHOLDER_CORRELATION_ID: i32 = -2;
+
+/// Decides what happens to the frames of one connection. Frames are without their size prefix.
+pub(super) trait Hooks: 'static {
+    fn on_frame(&self, direction: Direction, frame: &Bytes) -> Option<FrameAction>;
+
+    /// Waits while the link is cut in this direction.
+    async fn wait_for_link(&self, _direction: Direction) {}
+
+    /// No response will follow. It can be called more than once.
+    fn on_close(&self) {}
+}
+
+/// The listener that a proxy forwards to.
+#[derive(Debug, Clone)]
+pub(super) struct Target {
+    pub address: Address,
+    /// A larger request resets the connection.
+    pub request_bytes_max: u32,
+}
+
+/// What both directions of one connection share.
+struct Connection<H> {
+    hooks: H,
+    target: Target,
+    /// For each duplicated request, whether its first response has been forwarded.
+    duplicated: RefCell<BTreeMap<i32, bool>>,
+    /// The responses that replace those to [`PLACEHOLDER`], oldest first.
+    injected_errors: RefCell<VecDeque<Bytes>>,
+    stop: StopFlag,
+}
+
+/// Stops forwarding in both directions of a connection.
+#[derive(Default)]
+struct StopFlag {
+    is_stopped: Cell<bool>,
+    notify: Notify,
+}
+
+impl StopFlag {
+    fn set(&self) {
+        self.is_stopped.set(true);
+        self.notify.notify_waiters();
+    }
+
+    async fn wait(&self) {
+        let notified = self.notify.notified();
+        if !self.is_stopped.get() {
+            notified.await;
+        }
+    }
+}
+
+/// Why forwarding ended in one direction. The greater of the two values decides how the connection is closed.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum End {
+    /// The sender closed the connection normally.
+    Finished,
+    /// The other direction stopped the connection.
+    Stopped,
+    /// A fault cut the connection. The peers see the close only after this delay.
+    Cut(Duration),
+    /// Reading from the sender or writing to the receiver failed.
+    Reset,
+}
+
+/// One permit for each connection that this process can proxy.
+pub(super) fn permits() -> Arc<Semaphore> {
+    os::raise_open_file_limit();
+    // A proxied connection has two sockets.
+    Arc::new(Semaphore::new((sockets_max() / 2).min(Semaphore::MAX_PERMITS)))
+}
+
+/// Proxies each connection in a local task of its own. Never returns.
+pub(super) async fn serve<H: Hooks>(
+    listener: TcpListener,
+    target: Target,
+    permits: Arc<Semaphore>,
+    new_hooks: impl Fn() -> H,
+) {
+    let (mut full, clock) = (Throttle::once_a_minute(), Clock::starting_now());
+    loop {
+        let Ok((stream, _)) = listener.accept().await else {
+            tokio::time::sleep(ACCEPT_RETRY).await;
+            continue;
+        };
+        let Ok(permit) = Arc::clone(&permits).try_acquire_owned() else {
+            full.run(clock.now().mono, |suppressed| {
+                tracing::warn!(target: NETWORK, suppressed, "The proxy rejected a connection. Raise the limit on open files with ulimit -n");
+            });
+            continue;
+        };
+        let connection = Connection {
+            hooks: new_hooks(),
+            target: target.clone(),
+            duplicated: RefCell::default(),
+            injected_errors: RefCell::default(),
+            stop: StopFlag::default(),
+        };
+        tokio::task::spawn_local(async move {
+            connection.run(stream).await;
+            drop(permit);
+        });
+    }
+}
+
+impl<H: Hooks> Connection<H> {
+    async fn run(self, client: TcpStream) {
+        // The TCP handshake needs both directions.
+        self.hooks.wait_for_link(Direction::Request).await;
+        self.hooks.wait_for_link(Direction::Response).await;
+        let Ok(server) = TcpStream::connect((self.target.address.host.as_str(), self.target.address.port)).await else {
+            return reset(&client);
+        };
+        for stream in [&client, &server] {
+            // This fails only on a broken socket, which the first read reports.
+            let _ = stream.set_nodelay(true);
+        }
+        let (mut from_client, mut to_client) = client.into_split();
+        let (mut from_server, mut to_server) = server.into_split();
+        let requests = self.forward(Direction::Request, &mut from_client, &mut to_server);
+        let responses = self.forward(Direction::Response, &mut from_server, &mut to_client);
+        let (requests, responses) = tokio::join!(requests, responses);
+        self.hooks.on_close();
+        let delay = match requests.max(responses) {
+            End::Finished | End::Stopped => return,
+            End::Reset => {
+                reset(to_client.as_ref());
+                return reset(to_server.as_ref());
+            }
+            End::Cut(delay) => delay,
+        };
+        // Forward nothing, and close both ends normally after the delay. Keep reading: with unread data the kernel
+        // would send a reset instead, which can discard data that was already delivered.
+        let _ = tokio::time::timeout(delay, async {
+            tokio::join!(discard(&mut from_client), discard(&mut from_server));
+            std::future::pending::<()>().await;
+        })
+        .await;
+        let _ = tokio::join!(to_client.shutdown(), to_server.shutdown());
+        let ends = async { tokio::join!(discard(&mut from_client), discard(&mut from_server)) };
+        let _ = tokio::time::timeout(LINGER, ends).await;
+    }
+
+    /// Forwards frames in one direction until it ends.
+    async fn forward(&self, direction: Direction, from: &mut OwnedReadHalf, to: &mut OwnedWriteHalf) -> End {
+        let bytes_max = if direction == Direction::Request { self.target.request_bytes_max } else { u32::MAX };
+        loop {
+            let frame = tokio::select! {
+                biased;
+                () = self.stop.wait() => return End::Stopped,
+                frame = read_frame(from, bytes_max) => frame,
+            };
+            tokio::select! {
+                biased;
+                () = self.stop.wait() => return End::Stopped,
+                () = self.hooks.wait_for_link(direction) => {}
+            }
+            let forwarded = match frame {
+                Ok(Some(frame)) => self.forward_frame(direction, frame, to).await,
+                Ok(None) => {
+                    if direction == Direction::Response {
+                        self.hooks.on_close();
+                    }
+                    let _ = to.shutdown().await;
+                    return End::Finished;
+                }
+                Err(_) => Err(End::Reset),
+            };
+            if let Err(end) = forwarded {
+                self.stop.set();
+                return end;
+            }
+        }
+    }
+
+    /// Forwards one frame, applying its fault if it has one.
+    async fn forward_frame(&self, direction: Direction, mut frame: Bytes, to: &mut OwnedWriteHalf) -> Result<(), End> {
+        let is_response = direction == Direction::Response;
+        let correlation_id = correlation_id(direction, &frame);
+        if is_response && correlation_id == Some(PLACEHOLDER_CORRELATION_ID) {
+            frame = self.injected_errors.borrow_mut().pop_front().unwrap_or(frame);
+        }
+        match self.hooks.on_frame(direction, &frame) {
+            Some(FrameAction::CutBefore(delay)) => return Err(End::Cut(std_duration(delay))),
+            Some(FrameAction::CutAfter(delay)) => {
+                // Stop first, so that the response cannot be forwarded during the write.
+                self.stop.set();
+                let _ = write_frame(to, &frame).await;
+                return Err(End::Cut(std_duration(delay)));
+            }
+            Some(FrameAction::Hold(span)) => {
+                tokio::select! {
+                    () = tokio::time::sleep(std_duration(span)) => {}
+                    () = self.stop.wait() => return Err(End::Stopped),
+                }
+            }
+            Some(FrameAction::SendAgain) => {
+                self.duplicated.borrow_mut().extend(correlation_id.map(|id| (id, false)));
+                write_frame(to, &frame).await?;
+            }
+            Some(FrameAction::Error(code)) => {
+                let response =
+                    RequestFrame::new(frame).ok().and_then(|request| error_response(&request, ErrorCode(code)));
+                // Kafka closes the connection when a request without a response fails, as with acks=0.
+                self.injected_errors.borrow_mut().push_back(response.ok_or(End::Cut(Duration::ZERO))?);
+                return write_frame(to, &PLACEHOLDER).await;
+            }
+            None if is_response && correlation_id.is_some_and(|id| self.is_duplicate_response(id)) => return Ok(()),
+            None => {}
+        }
+        write_frame(to, &frame).await
+    }
+
+    /// Whether this is the second response to a duplicated request.
+    fn is_duplicate_response(&self, correlation_id: i32) -> bool {
+        let mut duplicated = self.duplicated.borrow_mut();
+        match duplicated.get_mut(&correlation_id) {
+            None => false,
+            Some(has_response) if !*has_response => {
+                *has_response = true;
+                false
+            }
+            Some(_) => {
+                duplicated.remove(&correlation_id);
+                true
+            }
+        }
+    }
+}
+
+pub(super) fn correlation_id(direction: Direction, frame: &[u8]) -> Option<i32> {
+    // A request starts with its API key and version.
+    let at = if direction == Direction::Request { 4 } else { 0 };
+    frame.get(at..)?.first_chunk().map(|bytes| i32::from_be_bytes(*bytes))
+}
+
+/// `None` if the peer has closed the connection.
+async fn read_frame(from: &mut OwnedReadHalf, bytes_max: u32) -> io::Result<Option<Bytes>> {
+    let size = match from.read_u32().await {
+        Ok(size) if size <= bytes_max => size,
+        Ok(_) => return Err(io::ErrorKind::InvalidData.into()),
+        Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => return Ok(None),
+        Err(error) => return Err(error),
+    };
+    let mut frame = Vec::with_capacity(size.min(PREALLOCATED_BYTES_MAX) as usize);
+    let mut rest = from.take(size.into());
+    while rest.limit() > 0 {
+        if rest.read_buf(&mut frame).await? == 0 {
+            return Err(io::ErrorKind::UnexpectedEof.into());
+        }
+    }
+    Ok(Some(frame.into()))
+}
+
+async fn write_frame(to: &mut OwnedWriteHalf, frame: &[u8]) -> Result<(), End> {
+    let size = u32::try_from(frame.len()).map_err(|_| End::Reset)?.to_be_bytes();
+    to.write_all_buf(&mut Buf::chain(&size[..], frame)).await.map_err(|_| End::Reset)
+}
+
+async fn discard(from: &mut OwnedReadHalf) {
+    let mut sink = [0; 4096];
+    while from.read(&mut sink).await.is_ok_and(|read| read > 0) {}
+}
+
+/// Makes the peer see a reset when the stream is dropped, as it would without the proxy.
+fn reset(stream: &TcpStream) {
+    let _ = stream.set_zero_linger();
+}
+
+fn std_duration(span: crate::node::Duration) -> Duration {
+    Duration::from_micros(span.0)
+}
