@@ -1,8 +1,10 @@
 //! `steplog lab`, over a stand-in for the site.
 
-use std::io::{BufRead, BufReader, Write};
+mod live;
+
+use std::io::{BufRead, BufReader, Lines, Write};
 use std::net::TcpStream;
-use std::process::{Child, Command, Stdio};
+use std::process::{Child, ChildStdout, Command, Stdio};
 
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
@@ -14,31 +16,46 @@ const EXPERIMENT: &str = include_str!("../experiments/hello/experiment.toml");
 
 struct Lab {
     child: Child,
+    /// The lines after the URL.
+    stdout: Lines<BufReader<ChildStdout>>,
+    url: String,
     host: String,
     token: String,
     directory: tempfile::TempDir,
 }
 
+fn site() -> tempfile::TempDir {
+    let directory = tempfile::tempdir().unwrap();
+    for name in ["site/book/en", "tmp"] {
+        std::fs::create_dir_all(directory.path().join(name)).unwrap();
+    }
+    for (file, text) in
+        [("site/index.html", "the site"), ("site/embed.html", ""), ("mine.toml", "first"), ("private.txt", "private")]
+    {
+        std::fs::write(directory.path().join(file), text).unwrap();
+    }
+    directory
+}
+
 impl Lab {
     fn start() -> Lab {
-        let directory = tempfile::tempdir().unwrap();
-        for name in ["site/book/en", "tmp"] {
-            std::fs::create_dir_all(directory.path().join(name)).unwrap();
-        }
-        for (file, text) in [("site/index.html", "the site"), ("mine.toml", "first"), ("private.txt", "private")] {
-            std::fs::write(directory.path().join(file), text).unwrap();
-        }
+        Lab::with_flags(&["--watch", "mine.toml"])
+    }
+
+    fn with_flags(flags: &[&str]) -> Lab {
+        let directory = site();
         let mut child = Command::new(binary())
             .current_dir(&directory)
-            .args(["lab", "--port", "0", "--site", "site", "--watch", "mine.toml"])
+            .args(["lab", "--port", "0", "--site", "site"])
+            .args(flags)
             .env("TMPDIR", directory.path().join("tmp"))
             .stdout(Stdio::piped())
             .spawn()
             .unwrap();
-        let mut url = String::new();
-        BufReader::new(child.stdout.take().unwrap()).read_line(&mut url).unwrap();
+        let mut stdout = BufReader::new(child.stdout.take().unwrap()).lines();
+        let url = stdout.next().unwrap().unwrap();
         let host = url.split('/').nth(2).unwrap().to_owned();
-        Lab { child, host, token: url.trim().split("token=").nth(1).unwrap().to_owned(), directory }
+        Lab { child, host, token: url.split("token=").nth(1).unwrap().to_owned(), stdout, url, directory }
     }
 
     fn send(&self, line: &str, headers: &str, body: &str) -> TcpStream {
@@ -59,6 +76,21 @@ impl Lab {
 
     fn run_headers(&self, host: &str) -> String {
         format!("Host: {host}\r\nOrigin: http://{host}\r\nAuthorization: Bearer {}", self.token)
+    }
+
+    /// The request is refused with a wrong Host, Origin or token.
+    fn assert_guarded(&self, line: &str, body: &str) {
+        let other = Lab::start();
+        let Lab { host, token, .. } = self;
+        for (headers, status) in [
+            (format!("Host: example.org\r\nOrigin: http://example.org\r\nAuthorization: Bearer {token}"), 403),
+            (format!("Host: {host}\r\nOrigin: http://{}\r\nAuthorization: Bearer {token}", other.host), 403),
+            (format!("Host: {host}\r\nAuthorization: Bearer {token}"), 403),
+            (format!("Host: {host}\r\nOrigin: http://{host}"), 401),
+            (format!("Host: {host}\r\nOrigin: http://{host}\r\nAuthorization: Bearer {}", other.token), 401),
+        ] {
+            assert_eq!(self.request(line, &headers, body).0, status, "{headers}");
+        }
     }
 
     fn run(&self, file: &str) -> (u16, String) {
@@ -89,17 +121,8 @@ fn it_serves_the_site_and_the_watched_file_and_nothing_else() {
 
 #[test]
 fn a_run_needs_the_host_the_origin_and_the_token() {
-    let (lab, other) = (Lab::start(), Lab::start());
-    let Lab { host, token, .. } = &lab;
-    for (headers, status) in [
-        (format!("Host: example.org\r\nOrigin: http://example.org\r\nAuthorization: Bearer {token}"), 403),
-        (format!("Host: {host}\r\nOrigin: http://{}\r\nAuthorization: Bearer {token}", other.host), 403),
-        (format!("Host: {host}\r\nAuthorization: Bearer {token}"), 403),
-        (format!("Host: {host}\r\nOrigin: http://{host}"), 401),
-        (format!("Host: {host}\r\nOrigin: http://{host}\r\nAuthorization: Bearer {}", other.token), 401),
-    ] {
-        assert_eq!(lab.request("POST /api/run", &headers, "").0, status, "{headers}");
-    }
+    let lab = Lab::start();
+    lab.assert_guarded("POST /api/run", "");
     assert_eq!(lab.request("GET /", "Host: example.org", "").0, 403);
 }
 

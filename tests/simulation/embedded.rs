@@ -15,7 +15,7 @@ fn started(brokers: u8) -> Cluster {
     cluster
 }
 
-fn advance(cluster: &mut Cluster, ms: u64) -> Vec<Event> {
+pub fn advance(cluster: &mut Cluster, ms: u64) -> Vec<Event> {
     cluster.wake_after(Duration::from_ms(ms), CallId(0));
     let mut events = Vec::new();
     while !events.contains(&Event::Reply(CallId(0), Reply::Done)) {

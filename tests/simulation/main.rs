@@ -15,7 +15,9 @@ mod late_requests;
 mod lesson_files;
 mod matrix;
 mod playground;
+mod recording;
 mod replication;
+mod request_faults;
 mod runs;
 mod sim;
 #[path = "../support/mod.rs"]
