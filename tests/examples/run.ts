@@ -1,7 +1,8 @@
-// `npm run test:examples [-- PART… --binary PATH]`: runs the examples of docs/your-tests.md, and installs the crate.
+// `npm run test:examples [-- PART… --binary PATH --tarball PATH]`: runs the examples of docs/your-tests.md, and
+// installs the crate.
 //
 // The parts are rust, pytest, junit, package and git. Without arguments all but git run. Each example runs in a copy
-// outside the checkout. pytest and junit use --binary, or else a release build.
+// outside the checkout. pytest and junit run twice: with --binary or a release build, and with --tarball or `npm pack`.
 import assert from "node:assert/strict";
 import { type SpawnSyncOptions, spawnSync } from "node:child_process";
 import { cpSync, existsSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
@@ -20,7 +21,10 @@ const cache = join(root, "target/examples");
 const target = join(cache, "target");
 const cargoEnv = { ...process.env, CARGO_TARGET_DIR: target, CARGO_INCREMENTAL: "0", CARGO_PROFILE_DEV_DEBUG: "false" };
 
-const { values, positionals } = parseArgs({ options: { binary: { type: "string" } }, allowPositionals: true });
+const { values, positionals } = parseArgs({
+  options: { binary: { type: "string" }, tarball: { type: "string" } },
+  allowPositionals: true,
+});
 
 function run(program: string, args: string[], options: SpawnSyncOptions = {}) {
   const result = spawnSync(program, args, { cwd: root, stdio: "inherit", ...options, encoding: "utf8" });
@@ -34,6 +38,12 @@ function cargo(args: string[], options: SpawnSyncOptions = {}) {
   return run("cargo", args, { env: cargoEnv, ...options });
 }
 
+function npm(args: string[], cwd: string) {
+  const script = process.env["npm_execpath"];
+  assert.ok(script, "run this with `npm run test:examples`");
+  run(process.execPath, [script, ...args], { cwd });
+}
+
 function copyOf(example: string) {
   const directory = temporaryDirectory(example);
   cpSync(join(root, "tests/examples", example), directory, { recursive: true });
@@ -43,6 +53,19 @@ function copyOf(example: string) {
 function withBinary() {
   if (!values.binary) buildSteplog();
   return { ...process.env, STEPLOG: resolve(values.binary ?? steplog) };
+}
+
+let tarball = values.tarball;
+
+/** Installs the npm package in an example's directory. */
+function withPackage(cwd: string) {
+  if (!tarball) {
+    const directory = temporaryDirectory("pack");
+    npm(["pack", "--pack-destination", directory], root);
+    tarball = join(directory, ...readdirSync(directory));
+  }
+  npm(["install", "--no-audit", "--no-fund", resolve(tarball)], cwd);
+  return { ...process.env, STEPLOG: "" };
 }
 
 /** Returns the installed binary. */
@@ -94,12 +117,23 @@ const parts: Record<string, () => void | Promise<void>> = {
     if (!existsSync(python)) run(isWindows ? "python" : "python3", ["-m", "venv", join(cache, "python")]);
     run(python, ["-m", "pip", "install", "-q", "--disable-pip-version-check", "-r", "requirements.txt"], { cwd });
     run(python, ["-m", "pytest", "-q"], { cwd, env: withBinary() });
+    const env = withPackage(cwd);
+    run(python, ["-m", "pytest", "-q"], { cwd, env });
+    assert.ok(!existsSync(join(cwd, "reports")));
+
+    const passing = readFileSync(join(cwd, "test_lost_response.py"), "utf8");
+    writeFileSync(join(cwd, "test_failing.py"), passing.replace('idempotence": True', 'idempotence": False'));
+    const { stdout } = spawnSync(python, ["-m", "pytest", "-q", "test_failing.py"], { cwd, env, encoding: "utf8" });
+    assert.ok(stdout.includes("assert [1, 2] == [0, 1]"), stdout);
+    const report = /^saved (.+)$/m.exec(stdout)?.[1];
+    assert.ok(report && readFileSync(report, "utf8").includes("data-report"), stdout);
   },
 
   junit() {
     install.java();
     const cwd = copyOf("junit");
-    run("mvn", ["-B", "-q", "test", "-DfailIfNoTests"], { cwd, env: withBinary() });
+    for (const env of [withBinary(), withPackage(cwd)])
+      run("mvn", ["-B", "-q", "test", "-DfailIfNoTests"], { cwd, env });
   },
 
   async package() {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 class FailoverTest {
     @RegisterExtension
-    final SteplogCluster kafka = new SteplogCluster("3", "--topic=orders:1");
+    final SteplogCluster kafka = new SteplogCluster(3, "--topic=orders:1");
 
     @Test
     @Timeout(60)

@@ -9,18 +9,26 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** Starts a cluster on free ports for each test. Needs {@code steplog} on PATH, or its path in $STEPLOG. */
+/**
+ * Starts a cluster on free ports for each test. Needs {@code npm install PATH/steplog-0.2.0.tgz} in the project's directory.
+ * To use the native binary instead, put its path in $STEPLOG.
+ */
 public final class SteplogCluster implements BeforeEachCallback, AfterEachCallback {
     private final List<String> commandLine = new ArrayList<>();
     private Process process;
     private BufferedReader output;
     private String bootstrapServers;
 
-    /** Takes the arguments of {@code steplog cluster}. */
-    public SteplogCluster(String... arguments) {
-        commandLine.addAll(List.of(System.getenv().getOrDefault("STEPLOG", "steplog"), "cluster", "--log-level=warn"));
-        // A failover takes about 3 s instead of 10 s.
-        commandLine.add("--fast-failover");
+    /** The arguments can be {@code --topic} and {@code --set}. */
+    public SteplogCluster(int brokers, String... arguments) {
+        String binary = System.getenv().getOrDefault("STEPLOG", "");
+        String count = String.valueOf(brokers);
+        if (binary.isEmpty()) {
+            // "npx steplog broker" without npx, so that destroy() reaches the broker on every system.
+            commandLine.addAll(List.of("node", "node_modules/steplog/dist/bin.js", "broker", "--brokers", count, "--port=0"));
+        } else {
+            commandLine.addAll(List.of(binary, "cluster", count, "--intercept", "--fast-failover", "--log-level=warn"));
+        }
         commandLine.addAll(List.of(arguments));
     }
 
@@ -28,7 +36,7 @@ public final class SteplogCluster implements BeforeEachCallback, AfterEachCallba
         return bootstrapServers;
     }
 
-    /** Runs "kill N", "shutdown N", "restart N", "pause N" or "resume N", and waits until it is done. */
+    /** Runs a command such as "kill 2" or "inject cut-after api=Produce", and returns its response. */
     public String command(String line) throws IOException {
         Writer input = process.outputWriter();
         input.write(line + "\n");
