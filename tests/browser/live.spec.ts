@@ -144,7 +144,10 @@ test("the console and a broker's menu act on the present, and a client's text st
   await expect(page.locator("img")).toHaveCount(0);
   await page.keyboard.press("Escape");
 
-  await page.locator('step-sequence [aria-label^="Produce"]').last().dispatchEvent("click");
+  await page.getByLabel("Background traffic").check();
+  await expect(page.locator("step-sequence")).toHaveJSProperty("fold", false);
+  await page.getByLabel("Background traffic").uncheck();
+  await page.locator("step-sequence .frame.produce").dispatchEvent("click");
   await expect(dialog.locator("step-bytes")).toBeVisible();
   await expect(button(dialog, "Cut after")).toBeHidden();
   await button(dialog, "Fail the next such request…").click();

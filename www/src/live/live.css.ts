@@ -64,6 +64,14 @@ export const liveStyles = css`
   .popover h3 {
     overflow-wrap: anywhere;
   }
+  /* Client ids often differ only at their end. */
+  .card.real h3 {
+    display: -webkit-box;
+    -webkit-box-orient: vertical;
+    -webkit-line-clamp: 3;
+    white-space: normal;
+    overflow-wrap: anywhere;
+  }
   .card.real .committed b {
     display: inline-block;
   }

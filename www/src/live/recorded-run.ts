@@ -4,14 +4,14 @@ import type { RecordingInfo, Session, UserAction } from "../engine/index.js";
 import { LiveRun, type Listener, type TimeRange } from "../playground/live-run.js";
 import { HostError, PART_BYTES, type Host, type HostAction } from "./host.js";
 
-/** The pause between two downloads. With the picture's refresh, the first bounds how late a request shows. */
-const POLL_MS = { following: 40, rewound: 250, unreachable: 2000 };
+/** The pause between two downloads. The first determines how late a request shows. */
+const POLL_MS = { following: 70, rewound: 250, unreachable: 2000 };
 /** A replay that is this far from the present is catching up. */
 const BEHIND_US = 1_000_000;
 /** The most that one frame simulates to reach the present. Input is handled between frames. */
 const FOLLOW_WORK_MS = 70;
-/** Drawing less often leaves the processor to the replay. */
-const CATCH_UP_REFRESH_MS = 500;
+/** With nothing new to draw, and while catching up, which needs the processor. */
+const SLOW_REFRESH_MS = 500;
 const SLIDER_STEPS_MIN = 100;
 
 interface RecordingListener extends Listener {
@@ -56,7 +56,8 @@ export class RecordedRun extends LiveRun {
   }
 
   protected override get refreshMs(): number {
-    return this.status === "catching-up" ? CATCH_UP_REFRESH_MS : super.refreshMs;
+    if (!this.#follows) return super.refreshMs;
+    return this.status === "live" && this.us !== this.state.position.us ? 0 : SLOW_REFRESH_MS;
   }
 
   /** Goes to the present, and stays there. */

@@ -66,7 +66,7 @@ class StepLive extends Viewer<RecordedRun> {
       loadViews(),
     ]);
     const run = new RecordedRun(Session.ofRecording(bytes), host, {
-      moved: (continuous) => this.moved(continuous),
+      moved: (continuous) => this.moved(continuous, this.run?.status === "live"),
       progressed: (fraction) => this.showProgress(fraction),
       received: () => this.requestUpdate(),
     });

@@ -1,6 +1,7 @@
 // The panel beside the cluster. The modules of the larger ones load on first use.
 
 import { html, nothing, type TemplateResult } from "lit";
+import { guard } from "lit/directives/guard.js";
 
 import { loadChunk } from "../engine/load.js";
 import { tabs } from "../lab/controls.js";
@@ -11,6 +12,8 @@ import { playgroundMessages } from "../messages/playground.js";
 import { chartsPanel } from "./charts.js";
 import { requests, type Panel } from "./commands.js";
 import type { LiveRun } from "./live-run.js";
+
+const BUSY_REFRESH_MS = 1000;
 
 export const PANEL_MODULES: Partial<Record<Panel, () => Promise<unknown>>> = {
   console: () => loadChunk(import("./console.js")),
@@ -26,15 +29,25 @@ export interface Panels {
   own: Partial<Record<Panel, () => TemplateResult>>;
 }
 
+interface PaneState {
+  panel: Panel;
+  enlarged: boolean;
+  /** Whether the sequence diagram hides background traffic. */
+  fold: boolean;
+  /** Whether the panel changes faster than anyone can read. It is then drawn less often. */
+  isBusy: boolean;
+}
+
 export function panelPane(
-  panel: Panel,
-  enlarged: boolean,
+  { panel, enlarged, fold, isBusy }: PaneState,
   { labels, own }: Panels,
   run: LiveRun,
   language: Language,
 ): TemplateResult {
   const text = { views: labMessages[language].views, tabs: labels };
   const { enlarge } = playgroundMessages[language];
+  const instant = isBusy ? Math.floor(performance.now() / BUSY_REFRESH_MS) : run.state;
+  const inputs = [run, run.playing, instant, panel, fold, language];
   // The console stays in the page, so that its history and a half-typed line survive a look at another tab.
   return html`<div class="pane">
     <div class="pane-heading">
@@ -60,12 +73,12 @@ export function panelPane(
         .topic=${run.controls.topics[0]?.name ?? ""}
         .language=${language}
       ></step-console>
-      ${own[panel]?.() ?? panelBody(panel, run, language)}
+      ${own[panel]?.() ?? guard(inputs, () => panelBody(panel, fold, run, language))}
     </div>
   </div>`;
 }
 
-function panelBody(panel: Panel, run: LiveRun, language: Language): unknown {
+function panelBody(panel: Panel, fold: boolean, run: LiveRun, language: Language): unknown {
   const { session, state } = run;
   switch (panel) {
     case "charts":
@@ -83,6 +96,7 @@ function panelBody(panel: Panel, run: LiveRun, language: Language): unknown {
         .session=${session}
         .timeline=${state.timeline}
         .position=${state.position}
+        .fold=${fold}
         .playing=${run.playing}
       ></step-sequence>`;
     default:

@@ -122,6 +122,9 @@ export const playgroundStyles = css`
   .card .more {
     color: var(--_accent);
   }
+  .busy .record rect {
+    transition: none;
+  }
   .read-only .card .more {
     display: none;
   }

@@ -29,6 +29,7 @@ import { clientControls } from "./menus.js";
 import { PANEL_MODULES, panelPane, type Panels } from "./panels.js";
 import { playgroundStyles } from "./playground.css.js";
 import { popoverContent, type Content, type OwnContent } from "./popovers.js";
+import { RecordRate } from "./record-rate.js";
 
 /** What a subclass draws. */
 export interface Parts {
@@ -51,12 +52,14 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
   @state() protected shownTopic = "";
   /** Whether the panel also takes the room of the picture. */
   @state() private enlarged = false;
+  @state() private fold = true;
   protected readonly dialog = new Popover<Content>(this);
   protected drawer = new Drawer();
   /** How many of the journal's errors the reader has seen. */
   protected reportedErrors = 0;
   readonly #room = new Room(this);
   readonly #motion = new Motion();
+  readonly #rate = new RecordRate();
   #continuous = false;
 
   static override styles: CSSResultGroup = [shared, frameStyles, clusterStyles, playgroundStyles];
@@ -92,13 +95,13 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     if (bar) [bar.hidden, bar.value] = [fraction === undefined, fraction ?? 0];
   }
 
-  protected moved(continuous: boolean): void {
+  protected moved(continuous: boolean, isUrgent = false): void {
     const { run } = this;
     this.#continuous = continuous;
     const errors = run?.journal.flatMap(({ error }) => error ?? []) ?? [];
     if (errors.length > this.reportedErrors) this.notice = errors.at(-1) ?? "";
     this.reportedErrors = errors.length;
-    if (!continuous || !run?.playing) return this.requestUpdate();
+    if (isUrgent || !continuous || !run?.playing) return this.requestUpdate();
     // Reading a large scene and laying it out each take most of a frame. The drawer keeps the scene until the next one.
     this.#draw(run);
     requestAnimationFrame(() => this.requestUpdate());
@@ -151,6 +154,9 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
         return;
       case "enlarge":
         this.enlarged = !this.enlarged;
+        return;
+      case "fold":
+        this.fold = command.fold;
         return;
       case "show-topic":
         this.shownTopic = command.topic;
@@ -228,6 +234,9 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     const { fullScreen } = this.#room;
     const drawing = this.#draw(run);
     const { scene } = drawing;
+    if (run.playing) this.#rate.sample(scene.totals);
+    else this.#rate.reset();
+    const [{ panel, enlarged, fold }, isBusy] = [this, this.#rate.isHigh];
     const parts = this.parts(run, scene);
     const notice = messageOf(run.problem || this.notice, language);
     return html`<section
@@ -249,7 +258,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
       ${parts.bars}
       <div class="stage ${this.enlarged ? "enlarged" : ""}">
         <div class="pane picture">
-          <div class="view ${run.canAct ? "" : "read-only"}">
+          <div class="view ${run.canAct ? "" : "read-only"} ${isBusy ? "busy" : ""}">
             ${clusterView({
               ...drawing,
               cells: run.state.lesson.cells,
@@ -264,7 +273,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
           ${counters({ counters: [], totals: scene.totals }, language)}
           <p class="activity">${stateSentence(scene, language) ?? parts.activity}</p>
         </div>
-        ${panelPane(this.panel, this.enlarged, parts.panels, run, language)}
+        ${panelPane({ panel, enlarged, fold, isBusy }, parts.panels, run, language)}
       </div>
       ${
         notice
@@ -287,7 +296,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     const realClients = run.state.timeline.lanes.filter(({ real }) => real);
     const counts = [nodes, clients, realClients].map(({ length }) => length);
     this.#room.measure([...counts, this.shownTopic, ...topics.map((t) => t.partitions)].join());
-    this.#motion.follow(this.renderRoot, this.#continuous && run.speed <= 1);
+    this.#motion.follow(this.renderRoot, this.#continuous && run.speed <= 1 && !this.#rate.isHigh);
   }
 }
 
