@@ -33,9 +33,15 @@ test.describe("without script", () => {
   });
 
   for (const language of ["en", "zh"])
-    test(`the last chapter includes the four tested examples: ${language}`, async ({ page }) => {
+    test(`the last chapter includes the tested examples: ${language}`, async ({ page }) => {
       await page.goto(`/book/${language}/running.html`);
-      for (const code of ["cluster.listen()", "use steplog::testing", "from confluent_kafka", "@RegisterExtension"])
+      for (const code of [
+        "cluster.kill(leader)",
+        "saveReport",
+        "use steplog::testing",
+        "from confluent_kafka",
+        "@RegisterExtension",
+      ])
         await expect(page.locator("main pre", { hasText: code })).toHaveCount(1);
     });
 

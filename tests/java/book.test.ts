@@ -96,6 +96,16 @@ const CHECKS: Record<string, (sample: Sample) => Promise<void>> = {
     const lines = await runShell("kafka-topics.sh --bootstrap-server localhost:9092 --describe", server.address);
     assert.match(lines[0] ?? "", /PartitionCount: 3\s+ReplicationFactor: 3\s.*min\.insync\.replicas=2/);
   },
+  "echo milk": async (sample) => {
+    await server.stop();
+    const args = ["--intercept", "--topic", "orders:1:3"];
+    const cluster = await startCluster({ binary: steplog, nodes: 3, directory: undefined, args });
+    server = cluster;
+    await cluster.ask("inject cut-after api=Produce");
+    await shell(sample);
+    const lines = await runShell("kafka-get-offsets.sh --bootstrap-server localhost:9092", server.address);
+    assert.deepEqual(lines, ["orders:0:2"]);
+  },
   "steplog run hello": async (sample) => {
     await server.stop();
     server = await startSteplog({ binary: steplog, directory: undefined });
@@ -111,6 +121,8 @@ const ELSEWHERE: Record<string, string> = {
   "cargo install": "npm run test:examples installs the crate",
   "{{#include": "npm run test:examples and the package's tests run the included files",
   "bin/kafka-server-start.sh": "npm run test:oracle -- directories starts Kafka on our directory",
+  "steplog lab --listen": "tests/browser/live.spec.ts follows these steps",
+  "npx steplog sweep": "the package's tests sweep a kafkajs producer",
   authoring: "tests/package/tutorial.spec.ts follows it",
   embedding: "the package's tests and tests/browser/embedding.spec.ts embed labs",
 };
