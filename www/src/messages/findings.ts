@@ -16,7 +16,7 @@ const counted = (count: number, noun: string): string => `${count} ${noun}${coun
 
 const retryAdviceEn = ({ cause }: Facts): string =>
   cause === "new-sequence"
-    ? "Idempotence did not apply, because the producer id, epoch or sequence number had changed. Leave retries to the producer, or use a transaction."
+    ? "Idempotence did not apply, because the retry had another partition, producer id or epoch. Give records keys, leave retries to the producer, and wait for the first acknowledgement of each partition before sending more."
     : "Enable idempotence (enable.idempotence=true).";
 
 const en: Texts = {
@@ -92,7 +92,7 @@ const en: Texts = {
 
 const retryAdviceZh = ({ cause }: Facts): string =>
   cause === "new-sequence"
-    ? "重发时 producer id、epoch 或序列号已经改变，幂等没有生效。请让生产者自己重试，或使用事务。"
+    ? "重发时分区、producer id 或 epoch 已经改变，幂等没有生效。请为记录设置 key，让生产者自己重试，并等每个分区的第一个批次确认后再继续发送。"
     : "请开启幂等（enable.idempotence=true）。";
 
 const zh: Texts = {

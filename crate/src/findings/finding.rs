@@ -1,0 +1,94 @@
+//! A finding, and how its repeats are merged.
+
+use serde::{Deserialize, Serialize};
+
+use crate::node::TopicPartition;
+
+/// The limit is per kind, so that a frequent kind cannot hide a rare one.
+const FINDINGS_PER_KIND_MAX: usize = 50;
+
+/// Something that went wrong for a real client. Time and offset are those of its first occurrence.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct Finding {
+    pub kind: FindingKind,
+    /// Microseconds since the cluster was ready.
+    pub us: i64,
+    /// The ordinal of the event.
+    pub event: u64,
+    /// Of all occurrences. Each kind says what it counts.
+    pub count: u32,
+    /// The client's name, which starts with its `client.id`.
+    pub client: Option<String>,
+    pub transactional_id: Option<String>,
+    pub group: Option<String>,
+    pub partition: Option<TopicPartition>,
+    pub offset: Option<i64>,
+    pub cause: Option<FindingCause>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum FindingKind {
+    /// Acknowledged records that a new leader does not have.
+    Lost,
+    /// Records that a retry wrote again.
+    Duplicate,
+    /// Records that a retry wrote after later ones.
+    Reordered,
+    /// Offsets that a group committed without fetching them.
+    Skipped,
+    /// Records that a group fetched again.
+    FetchedAgain,
+    /// Members that the coordinator removed for a timeout.
+    MemberTimedOut,
+    /// Rebalances that the growth or shrinking of a group does not explain.
+    RepeatedRebalances,
+    /// Transactions that blocked a `read_committed` consumer.
+    OpenTransaction,
+    /// Responses that rejected a producer's epoch.
+    ProducerFenced,
+    /// Produce requests in quick succession with one record each.
+    OneRecordPerRequest,
+}
+
+/// Distinguishes findings of one kind that need different fixes.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum FindingCause {
+    /// Only the leader had to have the records.
+    AcksOne,
+    /// An idempotent producer sent the records again with another partition, producer id or sequence number.
+    NewSequence,
+    SessionTimeout,
+    RebalanceTimeout,
+    CommitFailed,
+}
+
+impl Finding {
+    /// Adds its count to the finding with the same subject, or appends it. A count of 0 is no finding.
+    pub(super) fn merge_into(self, list: &mut Vec<Finding>) {
+        if self.count == 0 {
+            return;
+        }
+        let mut of_kind = 0;
+        for known in list.iter_mut().filter(|known| known.kind == self.kind) {
+            if (&known.client, &known.group, &known.partition, known.cause)
+                == (&self.client, &self.group, &self.partition, self.cause)
+            {
+                known.count = known.count.saturating_add(self.count);
+                return;
+            }
+            of_kind += 1;
+        }
+        if of_kind < FINDINGS_PER_KIND_MAX {
+            list.push(self);
+        }
+    }
+}

@@ -1,0 +1,104 @@
+//! Members that time out, and groups that rebalance repeatedly.
+
+use super::burst::Burst;
+use super::{Context, Finding, FindingCause, FindingKind};
+use crate::node::{Duration, GroupState, Note, RemovalReason, TopicPartition};
+use crate::ordered::BTreeMap;
+
+const REBALANCES_MIN: usize = 5;
+/// Long enough for as many default session timeouts of 45 s.
+const WINDOW: Duration = Duration::from_ms(300_000);
+
+#[derive(Default)]
+pub(super) struct Groups(BTreeMap<String, Group>);
+
+#[derive(Default)]
+struct Group {
+    /// The real clients, by member id.
+    members: BTreeMap<String, Member>,
+    has_had_simulated_member: bool,
+    stable_generation: i32,
+    /// Members that were removed and that no later member has replaced.
+    vacancies: u32,
+    /// A member has filled a vacancy since the last rebalance.
+    has_replacement: bool,
+    rebalances_with_same_members: u32,
+    rebalances: Burst,
+}
+
+struct Member {
+    client_id: String,
+    partitions: Vec<TopicPartition>,
+}
+
+/// `None` unless the member was removed for a timeout.
+pub(super) fn timeout_of(reason: RemovalReason) -> Option<FindingCause> {
+    match reason {
+        RemovalReason::SessionTimeout => Some(FindingCause::SessionTimeout),
+        RemovalReason::RebalanceTimeout => Some(FindingCause::RebalanceTimeout),
+        _ => None,
+    }
+}
+
+impl Groups {
+    pub fn observe(&mut self, cx: &mut Context<'_>, note: &Note) -> Option<()> {
+        match note {
+            Note::MemberJoined { group, member_id, client_id } => {
+                self.0.entry(group.clone()).or_default().join(cx, member_id, client_id);
+            }
+            Note::MemberAssigned { group, member_id, partitions, .. } => {
+                self.0.get_mut(group)?.members.get_mut(member_id)?.partitions.clone_from(partitions);
+            }
+            Note::MemberRemoved { group: id, member_id, reason } => {
+                let group = self.0.get_mut(id)?;
+                group.vacancies += 1;
+                group.rebalances_with_same_members = 0;
+                let client = Some(group.members.remove(member_id)?.client_id);
+                let (group, cause) = (Some(id.clone()), Some(timeout_of(*reason)?));
+                cx.report(Finding { client, group, cause, ..cx.finding(FindingKind::MemberTimedOut, None, 1) });
+            }
+            Note::GroupStateChanged { group, state: GroupState::Dead, .. } => _ = self.0.remove(group),
+            Note::GroupStateChanged { group, state: GroupState::Stable, generation } => {
+                self.0.get_mut(group)?.complete_rebalance(cx, group, *generation);
+            }
+            _ => {}
+        }
+        Some(())
+    }
+
+    pub fn partitions_of(&self, group: &str, member_id: &str) -> Option<&[TopicPartition]> {
+        Some(&self.0.get(group)?.members.get(member_id)?.partitions)
+    }
+
+    /// The fetches of a simulated member are not observed.
+    pub fn has_had_simulated_member(&self, group: &str) -> bool {
+        self.0.get(group).is_some_and(|group| group.has_had_simulated_member)
+    }
+}
+
+impl Group {
+    fn join(&mut self, cx: &Context<'_>, member_id: &str, client_id: &str) {
+        self.has_replacement |= self.vacancies > 0;
+        self.vacancies = self.vacancies.saturating_sub(1);
+        self.rebalances_with_same_members = 0;
+        if cx.lab.has_real_client(client_id) {
+            self.members.insert(member_id.into(), Member { client_id: client_id.into(), partitions: Vec::new() });
+        } else {
+            self.has_had_simulated_member = true;
+        }
+    }
+
+    fn complete_rebalance(&mut self, cx: &mut Context<'_>, id: &str, generation: i32) {
+        // A new coordinator reports the generation that it has loaded.
+        if std::mem::replace(&mut self.stable_generation, generation) == generation {
+            return;
+        }
+        self.rebalances_with_same_members += 1;
+        // A cooperative assignor takes two rebalances for one change of members.
+        let is_repeat = std::mem::take(&mut self.has_replacement) || self.rebalances_with_same_members > 2;
+        if is_repeat && !self.members.is_empty() {
+            let count = self.rebalances.add(cx.event.at, REBALANCES_MIN, WINDOW);
+            cx.report(Finding { group: Some(id.into()), ..cx.finding(FindingKind::RepeatedRebalances, None, count) });
+        }
+    }
+}

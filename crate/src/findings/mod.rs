@@ -1,0 +1,116 @@
+//! What went wrong for the real clients of a cluster: a fold over its events, in bounded memory.
+//!
+//! docs/findings.md states each rule and its threshold.
+
+mod batching;
+mod burst;
+mod finding;
+mod groups;
+mod ranges;
+mod reads;
+mod transactions;
+mod writes;
+
+pub use finding::{Finding, FindingCause, FindingKind};
+
+use self::batching::Batching;
+use self::groups::Groups;
+use self::reads::Reads;
+use self::transactions::Transactions;
+use self::writes::Writes;
+use crate::broker::replica::Partition;
+use crate::experiment::Lab;
+use crate::node::{Note, Observation, TopicPartition};
+use crate::ordered::BTreeMap;
+use crate::sim::{Event, ProcessId};
+use crate::wire::Uuid;
+
+/// The findings of a run, and the state that the rules need.
+#[derive(Default)]
+pub(crate) struct Findings {
+    list: Vec<Finding>,
+    topic_ids: BTreeMap<String, Uuid>,
+    writes: Writes,
+    batching: Batching,
+    reads: Reads,
+    groups: Groups,
+    transactions: Transactions,
+}
+
+impl Findings {
+    /// Adds the next event. `lab` is right after it.
+    pub fn observe(&mut self, event: &Event, lab: &Lab) {
+        let Some(process) = event.process() else { return };
+        event.notes().for_each(|note| self.forget_recreated_topic(note, lab));
+        let cx = &mut Context { event, process, lab, list: &mut self.list };
+        self.writes.observe(cx);
+        self.batching.observe(cx);
+        for note in event.notes() {
+            self.reads.observe(cx, note, &self.groups);
+            self.groups.observe(cx, note);
+            self.transactions.observe(cx, note);
+        }
+        self.transactions.check_blocked_readers(cx, &self.writes);
+    }
+
+    /// In the order of their first occurrences.
+    pub fn all(&self) -> &[Finding] {
+        &self.list
+    }
+
+    /// A topic that is deleted and created again has a new id, and its offsets restart.
+    fn forget_recreated_topic(&mut self, note: &Note, lab: &Lab) {
+        let (Note::BecameLeader { partition, .. }
+        | Note::Observed(Observation::Batch { partition, .. } | Observation::Fetched { partition, .. })) = note
+        else {
+            return;
+        };
+        let Some(topic) = lab.metadata().and_then(|image| image.topic(&partition.topic)) else { return };
+        if self.topic_ids.get(&topic.name) != Some(&topic.id)
+            && self.topic_ids.insert(topic.name.clone(), topic.id).is_some()
+        {
+            self.writes.forget(&topic.name);
+            self.reads.forget(&topic.name);
+            self.transactions.forget(&topic.name);
+        }
+    }
+}
+
+/// A real client: the process of its `client.id`, and its number among those that share the id.
+type ClientKey = (ProcessId, usize);
+
+/// The event that a rule looks at, and where it reports.
+struct Context<'a> {
+    event: &'a Event,
+    process: ProcessId,
+    lab: &'a Lab,
+    list: &'a mut Vec<Finding>,
+}
+
+impl<'a> Context<'a> {
+    /// A finding at this event, for the rule to complete.
+    fn finding(&self, kind: FindingKind, client: Option<ClientKey>, count: i64) -> Finding {
+        let client = client.and_then(|(process, client)| self.lab.real_client(process, client));
+        Finding {
+            kind,
+            us: self.event.at.since(self.lab.begun().unwrap_or_default()).0 as i64,
+            event: self.event.id.ordinal,
+            count: u32::try_from(count).unwrap_or(u32::MAX),
+            client: client.map(|client| client.name.clone()),
+            transactional_id: client.and_then(|client| client.transactional_id.clone()),
+            group: None,
+            partition: None,
+            offset: None,
+            cause: None,
+        }
+    }
+
+    fn report(&mut self, finding: Finding) {
+        finding.merge_into(self.list);
+    }
+
+    /// `None` unless this process is a broker that leads the partition.
+    fn led_by(&self, process: ProcessId, partition: &TopicPartition) -> Option<&'a Partition> {
+        self.lab.world().machine(process)?.as_server()?.led_partition(&partition.topic, partition.partition)
+    }
+}

@@ -1,0 +1,93 @@
+//! A set of offsets or record numbers, most of which are consecutive.
+
+use std::ops::Range;
+
+/// Beyond this, the lowest gap is filled.
+const RANGES_MAX: usize = 1_024;
+
+/// Ascending, and neither empty nor adjacent.
+#[derive(Debug, Clone, Default)]
+pub(super) struct Ranges(Vec<Range<i64>>);
+
+impl Ranges {
+    pub fn of(range: Range<i64>) -> Ranges {
+        let mut ranges = Ranges::default();
+        ranges.insert(range);
+        ranges
+    }
+
+    pub fn insert(&mut self, mut range: Range<i64>) {
+        if range.is_empty() {
+            return;
+        }
+        let first = self.0.partition_point(|known| known.end < range.start);
+        let end = self.0.partition_point(|known| known.start <= range.end);
+        for known in self.0.drain(first..end) {
+            range = range.start.min(known.start)..range.end.max(known.end);
+        }
+        self.0.insert(first, range);
+        if self.0.len() > RANGES_MAX {
+            self.0[0].start = self.0.remove(0).start;
+        }
+    }
+
+    pub fn remove(&mut self, range: Range<i64>) {
+        let first = self.0.partition_point(|known| known.end <= range.start);
+        let end = self.0.partition_point(|known| known.start < range.end);
+        if first < end {
+            let covered = self.0[first].start..self.0[end - 1].end;
+            self.0.drain(first..end);
+            self.insert(covered.start..range.start);
+            self.insert(range.end..covered.end);
+        }
+    }
+
+    pub fn subtract(&mut self, other: &Ranges) {
+        if !self.0.is_empty() {
+            other.0.iter().for_each(|range| self.remove(range.clone()));
+        }
+    }
+
+    pub fn overlaps(&self, other: &Ranges) -> bool {
+        other.0.iter().any(|range| self.count_in(range.clone()) > 0)
+    }
+
+    pub fn count(&self) -> i64 {
+        self.0.iter().map(|range| range.end - range.start).sum()
+    }
+
+    pub fn count_in(&self, range: Range<i64>) -> i64 {
+        self.0.iter().map(|known| (known.end.min(range.end) - known.start.max(range.start)).max(0)).sum()
+    }
+
+    pub fn first(&self) -> Option<i64> {
+        self.0.first().map(|range| range.start)
+    }
+
+    pub fn last(&self) -> Option<i64> {
+        self.0.last().map(|range| range.end - 1)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn insertion_joins_ranges_and_removal_splits_them() {
+        let mut ranges = Ranges::of(10..20);
+        [0..2, 20..22, 5..5, 30..40, 21..31].into_iter().for_each(|range| ranges.insert(range));
+        assert_eq!(ranges.0, [0..2, 10..40]);
+        [1..12, 20..25, 30..30, 38..i64::MAX].into_iter().for_each(|range| ranges.remove(range));
+        assert_eq!(ranges.0, [0..1, 12..20, 25..38]);
+        assert_eq!((ranges.count(), ranges.count_in(19..27)), (22, 3));
+        assert!(!ranges.overlaps(&Ranges::of(20..25)));
+    }
+
+    #[test]
+    fn a_full_set_fills_its_lowest_gaps() {
+        let mut ranges = Ranges::default();
+        (0..RANGES_MAX as i64 + 2).for_each(|index| ranges.insert(2 * index..2 * index + 1));
+        assert_eq!((ranges.0.len(), &ranges.0[..2]), (RANGES_MAX, &[0..5, 6..7][..]));
+    }
+}

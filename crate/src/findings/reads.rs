@@ -1,0 +1,208 @@
+//! Records that a group skips or fetches again: compares its fetches with its commits.
+
+use std::ops::Range;
+
+use super::groups::{Groups, timeout_of};
+use super::ranges::Ranges;
+use super::{ClientKey, Context, Finding, FindingCause, FindingKind};
+use crate::node::{Note, Observation, TopicPartition};
+use crate::ordered::BTreeMap;
+use crate::record::MARKER_BYTES;
+use crate::wire::ApiKey;
+
+#[derive(Default)]
+pub(super) struct Reads(BTreeMap<TopicPartition, PartitionReads>);
+
+#[derive(Default)]
+struct PartitionReads {
+    groups: BTreeMap<String, Progress>,
+    /// Offsets that never count as skipped: markers, and what a consumer of an unknown group has fetched.
+    exempt: Ranges,
+}
+
+/// Of one group in one partition.
+#[derive(Default)]
+struct Progress {
+    /// The client that fetched last.
+    reader: Option<ClientKey>,
+    fetched: Ranges,
+    /// The highest offset that a fetch has reached.
+    position: i64,
+    /// The highest offset committed since the first fetch; before that, the last one.
+    committed: Option<i64>,
+    /// The producer id and offset of a commit in an open transaction.
+    pending: Option<(i64, i64)>,
+    /// The end of the offsets that were checked for skips.
+    checked: i64,
+    /// Why fetched records were left uncommitted. Without a cause, they may only have been prefetched.
+    interruption: Option<FindingCause>,
+}
+
+impl Reads {
+    pub fn observe(&mut self, cx: &mut Context<'_>, note: &Note, groups: &Groups) -> Option<()> {
+        match note {
+            Note::Observed(Observation::Fetched {
+                client,
+                group,
+                partition,
+                fetch_offset,
+                next_offset,
+                records,
+                ..
+            }) => {
+                let (reads, offsets) = (self.partition(partition), *fetch_offset.max(&0)..*next_offset);
+                let Some(group) = group else {
+                    reads.exempt.insert(offsets);
+                    return None;
+                };
+                let progress = reads.groups.entry(group.clone()).or_default();
+                progress.check_repeat(cx, (cx.process, *client), group, partition, offsets.clone(), *records);
+                progress.fetch((cx.process, *client), offsets);
+                progress.check_skip(cx, groups, group, partition, &reads.exempt);
+            }
+            Note::Observed(Observation::Error { client, api_key, .. }) if ApiKey(*api_key) == ApiKey::OFFSET_COMMIT => {
+                let all = self.0.values_mut().flat_map(|reads| reads.groups.values_mut());
+                for progress in all.filter(|progress| progress.reader == Some((cx.process, *client))) {
+                    progress.interrupt(FindingCause::CommitFailed);
+                }
+            }
+            Note::MemberRemoved { group, member_id, reason } => {
+                let cause = timeout_of(*reason)?;
+                for partition in groups.partitions_of(group, member_id)? {
+                    self.partition(partition).groups.entry(group.clone()).or_default().interrupt(cause);
+                }
+            }
+            Note::OffsetCommitted { group, partition, offset: offset @ 0.., producer_id } => {
+                let reads = self.partition(partition);
+                let progress = reads.groups.entry(group.clone()).or_default();
+                match producer_id {
+                    Some(producer_id) => progress.pending = Some((*producer_id, *offset)),
+                    None => progress.commit(*offset),
+                }
+                progress.check_skip(cx, groups, group, partition, &reads.exempt);
+            }
+            Note::TransactionStateChanged { state, producer_id, .. } if state.starts_with("Prepare") => {
+                self.end_transaction(cx, groups, *producer_id, state == "PrepareCommit");
+            }
+            Note::OffsetDeleted { group, partition } => _ = self.0.get_mut(partition)?.groups.remove(group),
+            Note::Appended { partition, base_offset, size: MARKER_BYTES, .. } if !cx.event.notes().any(is_produce) => {
+                cx.led_by(cx.process, partition)?;
+                self.partition(partition).exempt.insert(*base_offset..base_offset + 1);
+            }
+            Note::BecameLeader { partition, .. } => {
+                self.0.get_mut(partition)?.truncate(cx.led_by(cx.process, partition)?.log.log_end_offset());
+            }
+            _ => {}
+        }
+        Some(())
+    }
+
+    pub fn forget(&mut self, topic: &str) {
+        self.0.retain(|partition, _| partition.topic != topic);
+    }
+
+    fn partition(&mut self, partition: &TopicPartition) -> &mut PartitionReads {
+        self.0.entry(partition.clone()).or_default()
+    }
+
+    fn end_transaction(&mut self, cx: &mut Context<'_>, groups: &Groups, producer_id: i64, commits: bool) {
+        for (partition, reads) in &mut self.0 {
+            for (group, progress) in &mut reads.groups {
+                if let Some((_, offset)) = progress.pending.take_if(|(id, _)| *id == producer_id)
+                    && commits
+                {
+                    progress.commit(offset);
+                    progress.check_skip(cx, groups, group, partition, &reads.exempt);
+                }
+            }
+        }
+    }
+}
+
+fn is_produce(note: &Note) -> bool {
+    matches!(note, Note::RequestReceived { api_key, .. } if ApiKey(*api_key) == ApiKey::PRODUCE)
+}
+
+impl PartitionReads {
+    /// After an unclean election, other records get the offsets from `log_end`.
+    fn truncate(&mut self, log_end: i64) {
+        self.exempt.remove(log_end..i64::MAX);
+        for progress in self.groups.values_mut() {
+            progress.fetched.remove(log_end..i64::MAX);
+            progress.position = progress.position.min(log_end);
+            progress.checked = progress.checked.min(log_end);
+            progress.committed = progress.committed.min(Some(log_end));
+        }
+    }
+}
+
+impl Progress {
+    fn fetch(&mut self, client: ClientKey, offsets: Range<i64>) {
+        // A group without a commit may start anywhere, as with auto.offset.reset=latest.
+        if self.reader.replace(client).is_none() {
+            self.committed = self.committed.min(Some(offsets.start));
+            self.checked = self.committed.unwrap_or(offsets.start);
+        }
+        self.position = self.position.max(offsets.end);
+        self.fetched.insert(offsets);
+    }
+
+    fn commit(&mut self, offset: i64) {
+        self.committed = self.reader.and(self.committed).max(Some(offset));
+        self.interruption = None;
+    }
+
+    fn interrupt(&mut self, cause: FindingCause) {
+        if self.fetched.last().is_some_and(|last| Some(last) >= self.committed) {
+            self.interruption.get_or_insert(cause);
+        }
+    }
+
+    fn check_repeat(
+        &self,
+        cx: &mut Context<'_>,
+        client: ClientKey,
+        group: &str,
+        partition: &TopicPartition,
+        offsets: Range<i64>,
+        records: u32,
+    ) {
+        let end = if self.interruption.is_some() { offsets.end } else { offsets.end.min(self.committed.unwrap_or(0)) };
+        let repeated = self.fetched.count_in(offsets.start..end);
+        // Any of the offsets without a record may be among the repeated ones.
+        let count = repeated - (offsets.end - offsets.start - i64::from(records)).max(0);
+        if count > 0 {
+            cx.report(Finding {
+                group: Some(group.into()),
+                partition: Some(partition.clone()),
+                offset: self.fetched.first().max(Some(offsets.start)),
+                cause: self.interruption,
+                ..cx.finding(FindingKind::FetchedAgain, Some(client), count)
+            });
+        }
+    }
+
+    /// An offset is skipped once the group has both committed and fetched beyond it.
+    fn check_skip(
+        &mut self,
+        cx: &mut Context<'_>,
+        groups: &Groups,
+        group: &str,
+        partition: &TopicPartition,
+        exempt: &Ranges,
+    ) {
+        let end = self.position.min(self.committed.unwrap_or(0));
+        let mut skipped = Ranges::of(self.checked..end);
+        self.checked = self.checked.max(end);
+        skipped.subtract(&self.fetched);
+        skipped.subtract(exempt);
+        if skipped.count() > 0 && !groups.has_had_simulated_member(group) {
+            cx.report(Finding {
+                group: Some(group.into()),
+                partition: Some(partition.clone()),
+                offset: skipped.first(),
+                ..cx.finding(FindingKind::Skipped, self.reader, skipped.count())
+            });
+        }
+    }
+}

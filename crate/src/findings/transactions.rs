@@ -1,0 +1,84 @@
+//! Open transactions that block readers, and fenced producers.
+
+use super::writes::Writes;
+use super::{Context, Finding, FindingKind};
+use crate::node::{Duration, Instant, Note, Observation, TopicPartition};
+use crate::wire::ErrorCode;
+
+/// Every transaction blocks readers briefly. This is the `transaction.timeout.ms` of Kafka Streams.
+const BLOCKED_MAX: Duration = Duration::from_ms(10_000);
+
+#[derive(Default)]
+pub(super) struct Transactions {
+    /// At most one for each partition.
+    blocks: Vec<Block>,
+}
+
+/// A `read_committed` consumer has reached the last stable offset, and there are records beyond it.
+struct Block {
+    partition: TopicPartition,
+    last_stable_offset: i64,
+    group: Option<String>,
+    /// `None` once it is reported.
+    deadline: Option<Instant>,
+}
+
+impl Transactions {
+    pub fn observe(&mut self, cx: &mut Context<'_>, note: &Note) {
+        let Note::Observed(observation) = note else { return };
+        match *observation {
+            Observation::Error { client, error_code, .. }
+                if matches!(ErrorCode(error_code), ErrorCode::PRODUCER_FENCED | ErrorCode::INVALID_PRODUCER_EPOCH) =>
+            {
+                cx.report(cx.finding(FindingKind::ProducerFenced, Some((cx.process, client)), 1));
+            }
+            Observation::Fetched {
+                ref group,
+                ref partition,
+                next_offset,
+                high_watermark,
+                last_stable_offset,
+                is_read_committed: true,
+                ..
+            } => {
+                self.blocks
+                    .retain(|block| block.partition != *partition || block.last_stable_offset == last_stable_offset);
+                if (last_stable_offset..high_watermark).contains(&next_offset)
+                    && self.blocks.iter().all(|block| block.partition != *partition)
+                {
+                    let (partition, group, deadline) =
+                        (partition.clone(), group.clone(), Some(cx.event.at + BLOCKED_MAX));
+                    self.blocks.push(Block { partition, last_stable_offset, group, deadline });
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// Looks at the leader's log, because a fetch session omits a partition whose offsets have not changed.
+    pub fn check_blocked_readers(&mut self, cx: &mut Context<'_>, writes: &Writes) {
+        self.blocks.retain_mut(|Block { partition, last_stable_offset, group, deadline }| {
+            if deadline.take_if(|deadline| *deadline <= cx.event.at).is_none() {
+                return true;
+            }
+            let leaders = cx.lab.servers().values().filter_map(|broker| cx.led_by(*broker, partition));
+            let offset = leaders.map(|leader| leader.last_stable_offset()).max();
+            let is_open = offset == Some(*last_stable_offset);
+            if is_open {
+                let producer = writes.writer_at(partition, *last_stable_offset);
+                let (group, partition) = (group.take(), Some(partition.clone()));
+                cx.report(Finding {
+                    group,
+                    partition,
+                    offset,
+                    ..cx.finding(FindingKind::OpenTransaction, producer, 1)
+                });
+            }
+            is_open
+        });
+    }
+
+    pub fn forget(&mut self, topic: &str) {
+        self.blocks.retain(|block| block.partition.topic != topic);
+    }
+}

@@ -1,0 +1,275 @@
+//! Lost, duplicated and reordered records: follows each batch from its request to the log and through elections.
+
+use std::collections::VecDeque;
+
+use super::ranges::Ranges;
+use super::{ClientKey, Context, Finding, FindingCause, FindingKind};
+use crate::node::{Effect, EffectKind, Input, Note, Observation, TopicPartition};
+use crate::ordered::BTreeMap;
+use crate::sim::{EventKind, ProcessId};
+
+/// Older batches are forgotten. This is about 10 MB, and outlasts a failover at 1,000 requests a second.
+const BATCHES_MAX: usize = 32_768;
+
+#[derive(Default)]
+pub(super) struct Writes {
+    /// In the order in which they were sent.
+    batches: VecDeque<Batch>,
+    /// How many batches were forgotten. A batch's position is this plus its index.
+    forgotten: usize,
+    partitions: BTreeMap<TopicPartition, PartitionWrites>,
+}
+
+/// One attempt to write some records.
+struct Batch {
+    client: ClientKey,
+    id: u64,
+    partition: TopicPartition,
+    /// The event that sent the request.
+    sent: u64,
+    /// The numbers of its records.
+    records: Ranges,
+    acks: i16,
+    is_idempotent: bool,
+    is_transactional: bool,
+    /// Another batch has some of its records.
+    is_repeated: bool,
+    is_acknowledged: bool,
+    state: State,
+    /// Valid once it is appended; likewise the epoch.
+    base_offset: i64,
+    leader_epoch: i32,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum State {
+    Sent,
+    /// A broker read the request in this event.
+    Read(u64),
+    Appended,
+    /// Below the high watermark.
+    Committed,
+    /// Appended, but not in the log of the newest leader.
+    Truncated,
+    TopicDeleted,
+}
+
+#[derive(Default)]
+struct PartitionWrites {
+    leader: Option<ProcessId>,
+    leader_epoch: i32,
+    /// The positions of the batches that are in flight or have failed.
+    unappended: VecDeque<usize>,
+    /// The positions of the batches above the high watermark, in the order of the log.
+    uncommitted: VecDeque<usize>,
+    /// The highest record number of each client below the high watermark.
+    newest: BTreeMap<ClientKey, i64>,
+}
+
+impl Batch {
+    fn is_in_log(&self) -> bool {
+        matches!(self.state, State::Appended | State::Committed)
+    }
+
+    fn shares_records_with(&self, other: &Batch) -> bool {
+        self.client.0 == other.client.0 && self.records.overlaps(&other.records)
+    }
+
+    fn report(&self, cx: &mut Context<'_>, kind: FindingKind, count: i64, cause: Option<FindingCause>) {
+        let (partition, offset) = (Some(self.partition.clone()), Some(self.base_offset));
+        cx.report(Finding { partition, offset, cause, ..cx.finding(kind, Some(self.client), count) });
+    }
+}
+
+impl Writes {
+    pub fn observe(&mut self, cx: &mut Context<'_>) {
+        if let (EventKind::Handled { input: Input::Bytes { .. }, .. }, Some(cause)) = (&cx.event.what, cx.event.cause) {
+            let first = self.batches.partition_point(|batch| batch.sent < cause.event.ordinal);
+            let request = self.batches.range_mut(first..).take_while(|batch| batch.sent == cause.event.ordinal);
+            for batch in request.filter(|batch| matches!(batch.state, State::Sent | State::Read(_))) {
+                batch.state = State::Read(cx.event.id.ordinal);
+            }
+        }
+        for effect in cx.event.effects() {
+            let EffectKind::Note(note) = &effect.kind else { continue };
+            match note {
+                Note::Observed(observation) => self.send(cx, observation),
+                Note::Appended { partition, base_offset, leader_epoch, .. } => {
+                    self.append(cx, effect, partition, *base_offset, *leader_epoch);
+                }
+                Note::HighWatermark { partition, offset } => {
+                    while let Some(index) = self.next_committed(cx.process, partition, *offset) {
+                        self.commit(cx, index);
+                    }
+                }
+                // With acks=0 the offset is −1, and nothing was acknowledged.
+                Note::BatchCompleted { batch, base_offset: offset @ 0.. } => _ = self.acknowledge(cx, *batch, *offset),
+                Note::BecameLeader { partition, leader_epoch, .. } => _ = self.elect(cx, partition, *leader_epoch),
+                _ => {}
+            }
+        }
+    }
+
+    /// The real client whose batch starts at this offset.
+    pub fn writer_at(&self, partition: &TopicPartition, offset: i64) -> Option<ClientKey> {
+        let mut in_log = self.batches.iter().filter(|batch| batch.is_in_log() && batch.partition == *partition);
+        let batch = in_log.rfind(|batch| batch.base_offset <= offset)?;
+        (batch.base_offset == offset).then_some(batch.client)
+    }
+
+    pub fn forget(&mut self, topic: &str) {
+        self.partitions.retain(|partition, _| partition.topic != topic);
+        for batch in self.batches.iter_mut().filter(|batch| batch.partition.topic == topic) {
+            batch.state = State::TopicDeleted;
+        }
+    }
+
+    fn send(&mut self, cx: &Context<'_>, observation: &Observation) {
+        let Observation::Batch { client, batch, partition, acks, producer_id, is_transactional, records } = observation
+        else {
+            return;
+        };
+        let mut batch = Batch {
+            client: (cx.process, *client),
+            id: *batch,
+            partition: partition.clone(),
+            sent: cx.event.id.ordinal,
+            records: Ranges::default(),
+            acks: *acks,
+            is_idempotent: *producer_id >= 0,
+            is_transactional: *is_transactional,
+            is_repeated: records.iter().any(|record| record.is_retry),
+            is_acknowledged: false,
+            state: State::Sent,
+            base_offset: -1,
+            leader_epoch: -1,
+        };
+        records.iter().for_each(|record| batch.records.insert(record.id as i64..record.id as i64 + 1));
+        if batch.is_repeated {
+            self.batches.iter_mut().for_each(|earlier| earlier.is_repeated |= earlier.shares_records_with(&batch));
+        }
+        if self.batches.len() == BATCHES_MAX {
+            self.batches.pop_front();
+            self.forgotten += 1;
+        }
+        let unappended = &mut self.partitions.entry(partition.clone()).or_default().unappended;
+        while unappended.pop_front_if(|position| *position < self.forgotten).is_some() {}
+        unappended.push_back(self.forgotten + self.batches.len());
+        self.batches.push_back(batch);
+    }
+
+    fn append(
+        &mut self,
+        cx: &Context<'_>,
+        effect: &Effect,
+        name: &TopicPartition,
+        base_offset: i64,
+        leader_epoch: i32,
+    ) -> Option<()> {
+        let partition = self.partitions.get_mut(name)?;
+        cx.led_by(cx.process, name)?;
+        // The request was read in this event, or in an earlier one if the append had to wait.
+        let reads = || effect.because.earlier.iter().chain([&cx.event.id]).map(|event| State::Read(event.ordinal));
+        let is_appended = |position: &usize| {
+            let batch = position.checked_sub(self.forgotten).map(|index| &self.batches[index]);
+            batch.is_some_and(|batch| reads().any(|read| read == batch.state))
+        };
+        let index = partition.unappended.remove(partition.unappended.iter().position(is_appended)?)? - self.forgotten;
+        let batch = &mut self.batches[index];
+        (batch.base_offset, batch.leader_epoch) = (base_offset, leader_epoch);
+        if leader_epoch < partition.leader_epoch {
+            batch.state = State::Truncated;
+            return None;
+        }
+        batch.state = State::Appended;
+        (partition.leader, partition.leader_epoch) = (Some(cx.process), leader_epoch);
+        while partition.uncommitted.pop_front_if(|position| *position < self.forgotten).is_some() {}
+        partition.uncommitted.push_back(self.forgotten + index);
+        Some(())
+    }
+
+    /// The index of the next batch that the leader's high watermark has passed.
+    fn next_committed(&mut self, broker: ProcessId, name: &TopicPartition, high_watermark: i64) -> Option<usize> {
+        let partition = self.partitions.get_mut(name).filter(|partition| partition.leader == Some(broker))?;
+        loop {
+            let index = partition.uncommitted.front()?.checked_sub(self.forgotten);
+            if let Some(index) = index.filter(|index| self.batches[*index].state == State::Appended) {
+                return (self.batches[index].base_offset < high_watermark).then_some(index);
+            }
+            partition.uncommitted.pop_front();
+        }
+    }
+
+    /// Copies and order are judged only now, because an election may truncate what is above the high watermark.
+    fn commit(&mut self, cx: &mut Context<'_>, index: usize) -> Option<()> {
+        self.batches[index].state = State::Committed;
+        let batch = &self.batches[index];
+        let newest = self.partitions.get_mut(&batch.partition)?.newest.entry(batch.client).or_default();
+        let newest = std::mem::replace(newest, batch.records.last()?.max(*newest));
+        // An application sends the records of an aborted transaction again on purpose.
+        if batch.is_repeated && !batch.is_transactional {
+            let new = self.records_only_in(batch, |other| other.state == State::Committed);
+            let cause = batch.is_idempotent.then_some(FindingCause::NewSequence);
+            batch.report(cx, FindingKind::Duplicate, batch.records.count() - new.count(), cause);
+            batch.report(cx, FindingKind::Reordered, new.count_in(0..newest), cause);
+        }
+        Some(())
+    }
+
+    fn acknowledge(&mut self, cx: &mut Context<'_>, id: u64, base_offset: i64) -> Option<()> {
+        cx.lab.real_client(cx.process, 0)?;
+        let attempt = self.batches.iter().rfind(|batch| (batch.client.0, batch.id) == (cx.process, id))?;
+        // The response to an idempotent retry acknowledges the batch that an earlier attempt appended.
+        let index = self.batches.iter().rposition(|batch| {
+            batch.base_offset == base_offset
+                && batch.partition == attempt.partition
+                && batch.shares_records_with(attempt)
+        })?;
+        if !std::mem::replace(&mut self.batches[index].is_acknowledged, true) {
+            self.check_loss(cx, index);
+        }
+        Some(())
+    }
+
+    fn elect(&mut self, cx: &mut Context<'_>, name: &TopicPartition, leader_epoch: i32) -> Option<()> {
+        let leader = cx.led_by(cx.process, name)?;
+        let partition = self.partitions.entry(name.clone()).or_default();
+        if leader_epoch < partition.leader_epoch {
+            return None;
+        }
+        (partition.leader, partition.leader_epoch) = (Some(cx.process), leader_epoch);
+        let mut truncated = Vec::new();
+        for (index, batch) in self.batches.iter_mut().enumerate() {
+            if batch.is_in_log()
+                && batch.partition == *name
+                && batch.base_offset >= leader.log.log_start_offset()
+                && leader.log.leader_epochs().epoch_for_offset(batch.base_offset) != Some(batch.leader_epoch)
+            {
+                batch.state = State::Truncated;
+                truncated.push(index);
+            }
+        }
+        truncated.into_iter().for_each(|index| self.check_loss(cx, index));
+        Some(())
+    }
+
+    fn check_loss(&self, cx: &mut Context<'_>, index: usize) {
+        let batch = &self.batches[index];
+        if batch.is_acknowledged && batch.state == State::Truncated {
+            let lost = self.records_only_in(batch, Batch::is_in_log);
+            batch.report(cx, FindingKind::Lost, lost.count(), (batch.acks == 1).then_some(FindingCause::AcksOne));
+        }
+    }
+
+    /// The records of `batch` that are in no other batch that `counts` accepts.
+    fn records_only_in(&self, batch: &Batch, counts: fn(&Batch) -> bool) -> Ranges {
+        let mut records = batch.records.clone();
+        if batch.is_repeated {
+            let others = self.batches.iter().filter(|other| other.client.0 == batch.client.0 && other.id != batch.id);
+            others
+                .filter(|other| other.is_repeated && counts(other))
+                .for_each(|other| records.subtract(&other.records));
+        }
+        records
+    }
+}

@@ -1,0 +1,331 @@
+// kafkajs causes each finding, and similar healthy runs have none. Needs the built package in dist.
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { describe, test, type TestContext } from "node:test";
+import kafkajs, { type ConsumerConfig, type ProducerConfig } from "kafkajs";
+import { type ClusterOptions, createCluster, type Finding } from "steplog";
+import { eventually } from "../clients/harness/program.ts";
+
+const topic = "orders";
+const group = "billing";
+const LESSONS = readFileSync(new URL("../../book/lessons.toml", import.meta.url), "utf8");
+const SESSION_MS = 60_000;
+/** A paused follower stays in the ISR until the test moves the clock. */
+const TWO_BROKERS = {
+  brokers: 2,
+  config: { "broker.session.timeout.ms": SESSION_MS, "replica.lag.time.max.ms": SESSION_MS },
+};
+
+/** One record for each letter. */
+const records = (values: string, acks = -1) => ({ topic, acks, messages: [...values].map((value) => ({ value })) });
+const until = (check: () => unknown) => eventually(check, 10);
+
+async function start(t: TestContext, options: ClusterOptions = {}) {
+  const cluster = await createCluster({ record: true, topics: [topic], ...options });
+  const kafka = new kafkajs.Kafka({
+    brokers: await cluster.listen(),
+    clientId: "shop",
+    logLevel: kafkajs.logLevel.NOTHING,
+    connectionTimeout: SESSION_MS,
+    retry: { initialRetryTime: 10, maxRetryTime: 100, retries: 20 },
+  });
+  const clients: { disconnect(): Promise<void> }[] = [];
+  t.after(() => Promise.all(clients.map((client) => client.disconnect())).finally(() => cluster.close()));
+
+  async function newProducer(config: ProducerConfig = {}) {
+    const producer = kafka.producer(config);
+    clients.push(producer);
+    await producer.connect();
+    return producer;
+  }
+
+  /** Resolves once the member has joined and fetched. It commits only when the test does. */
+  async function newMember({
+    fromBeginning = true,
+    ...config
+  }: Partial<ConsumerConfig> & { fromBeginning?: boolean } = {}) {
+    const consumer = kafka.consumer({
+      groupId: group,
+      maxWaitTimeInMs: 20,
+      heartbeatInterval: 20,
+      sessionTimeout: SESSION_MS,
+      ...config,
+    });
+    clients.push(consumer);
+    let values = "";
+    const fetched = new Promise((resolve) => consumer.on(consumer.events.FETCH, resolve));
+    await consumer.subscribe({ topic, fromBeginning });
+    await consumer.run({
+      autoCommit: false,
+      eachMessage: async ({ message }) => void (values += String(message.value)),
+    });
+    await fetched;
+    return {
+      leave: () => consumer.disconnect(),
+      receives: (expected: string) => until(() => assert.equal(values, expected)),
+      commit: (offset: number) => consumer.commitOffsets([{ topic, partition: 0, offset: String(offset) }]),
+      seek: (offset: number) => consumer.seek({ topic, partition: 0, offset: String(offset) }),
+    };
+  }
+
+  async function expectFindings(...expected: Partial<Finding>[]) {
+    const found = await cluster.findings();
+    assert.deepEqual(
+      found,
+      expected.map((fields, index) => ({ ...found[index], ...fields })),
+    );
+    for (const { title, detail, lesson } of found) {
+      assert.doesNotMatch(title + detail, /undefined|null/);
+      assert(LESSONS.includes(`"${lesson}"`), `${lesson} is not a lesson`);
+    }
+  }
+
+  /** Crashes the leader of two brokers after `write`, whose records the follower does not get. */
+  async function failOverAfter(write: () => Promise<unknown>) {
+    const leader = await cluster.leader(topic);
+    await cluster.pause(3 - leader);
+    // The follower's pending fetch expires.
+    await cluster.advance(1_000);
+    await write();
+    await cluster.kill(leader);
+    await cluster.resume(3 - leader);
+    await cluster.advance(1.5 * SESSION_MS);
+  }
+
+  const log = async () => (await cluster.consume(topic)).map(({ value }) => value).join("");
+  return { cluster, newProducer, newMember, expectFindings, failOverAfter, log };
+}
+
+describe("producers", () => {
+  test("acks=1 loses acknowledged records in a failover, and acks=0 has none to lose", async (t) => {
+    const { newProducer, expectFindings, failOverAfter, log } = await start(t, TWO_BROKERS);
+    const producer = await newProducer();
+    await producer.send(records("a"));
+    await failOverAfter(async () => {
+      await producer.send(records("bc", 1));
+      await producer.send(records("d", 0));
+      await producer.send(records("e", 1));
+    });
+    assert.equal(await log(), "a");
+    await expectFindings({ kind: "lost", count: 3, client: "shop", topic, offset: 1, lesson: "acks-and-failover" });
+  });
+
+  test("an unclean election loses a record that was acknowledged in response to a retry", async (t) => {
+    const config = { "unclean.leader.election.enable": true };
+    const { cluster, newProducer, expectFindings, log } = await start(t, { brokers: 2, config });
+    const [producer, leader] = [await newProducer({ idempotent: true }), await cluster.leader(topic)];
+    await producer.send(records("a"));
+    await cluster.shutdown(3 - leader);
+    await cluster.inject({ kind: "cut-after", api: "Produce" });
+    await producer.send(records("b"));
+    await cluster.kill(leader);
+    await cluster.restart(3 - leader);
+    assert.equal(await log(), "a");
+    await expectFindings({ kind: "lost", count: 1, offset: 1, lesson: "unclean-leader-election" });
+  });
+
+  test("each lost response duplicates a batch", async (t) => {
+    const { cluster, newProducer, expectFindings, log } = await start(t, { brokers: 3 });
+    await cluster.inject({ kind: "cut-after", api: "Produce", times: 2 });
+    await (await newProducer()).send(records("ab"));
+    assert.equal(await log(), "ababab");
+    await expectFindings({ kind: "duplicate", count: 4, client: "shop", offset: 2, lesson: "idempotent-producer" });
+  });
+
+  test("an idempotent retry to another partition is a duplicate", async (t) => {
+    const { cluster, newProducer, expectFindings, log } = await start(t, { topics: [{ name: topic, partitions: 2 }] });
+    await cluster.inject({ kind: "cut-after", api: "Produce" });
+    await (await newProducer({ idempotent: true })).send(records("a"));
+    assert.equal(await log(), "aa");
+    await expectFindings({ kind: "duplicate", count: 1, lesson: "idempotence-limits" });
+  });
+
+  test("an idempotent retry, a retry of a lost request, and equal values are no duplicates", async (t) => {
+    const { cluster, newProducer, expectFindings, log } = await start(t);
+    const lostResponse = await cluster.inject({ kind: "cut-after", api: "Produce" });
+    await (await newProducer({ idempotent: true })).send(records("a"));
+    const lostRequest = await cluster.inject({ kind: "cut-before", api: "Produce" });
+    const producer = await newProducer();
+    await producer.send(records("aa"));
+    await Promise.all([producer.send(records("a")), producer.send(records("a"))]);
+    assert.deepEqual([await log(), lostResponse.hits, lostRequest.hits], ["aaaaa", 1, 1]);
+    await expectFindings();
+  });
+
+  test("a copy that an election truncated is no duplicate", async (t) => {
+    const { newProducer, expectFindings, failOverAfter, log } = await start(t, TWO_BROKERS);
+    const producer = await newProducer({ retry: { retries: 0 } });
+    await producer.send(records("a"));
+    await failOverAfter(() => assert.rejects(producer.send({ ...records("b"), timeout: 10 }), /timed out/));
+    await (await newProducer()).send(records("b"));
+    assert.equal(await log(), "ab");
+    await expectFindings();
+  });
+
+  test("a retry after a later request reorders records", async (t) => {
+    const { cluster, newProducer, expectFindings, log } = await start(t);
+    const producer = await newProducer();
+    await producer.send(records("a"));
+    await cluster.inject({ kind: "error", api: "Produce", error: "NOT_ENOUGH_REPLICAS" });
+    await Promise.all([producer.send(records("bc")), producer.send(records("de"))]);
+    // kafkajs does not send concurrent calls in their order, so either may be the one that fails.
+    assert.match(await log(), /^a(debc|bcde)$/);
+    const requests = await cluster.requests({ api: "Produce" });
+    assert.deepEqual(
+      requests.map(({ fault }) => fault),
+      [null, "error", null, null],
+    );
+    await expectFindings({ kind: "reordered", count: 2, offset: 3 });
+  });
+
+  test("100 consecutive requests with one record each are reported, and 99 are not", async (t) => {
+    const { cluster, newProducer, expectFindings } = await start(t);
+    const producer = await newProducer();
+    const sendSingly = (length: number) => Promise.all(Array.from({ length }, () => producer.send(records("a"))));
+    await sendSingly(99);
+    await producer.send(records("aa"));
+    await sendSingly(99);
+    await cluster.advance(10_001);
+    await sendSingly(1);
+    await expectFindings();
+    await producer.send(records("aa"));
+    await sendSingly(100);
+    await expectFindings({ kind: "one-record-per-request", count: 100, client: "shop" });
+  });
+});
+
+describe("groups", () => {
+  test("a commit beyond the fetched records skips some, not counting markers", async (t) => {
+    const { cluster, newProducer, newMember, expectFindings } = await start(t);
+    await cluster.produce(topic, "a");
+    const first = await newMember();
+    await first.receives("a");
+    await first.commit(4);
+    await first.leave();
+    const transaction = await (await newProducer({ transactionalId: "checkout" })).transaction();
+    await transaction.send(records("bc"));
+    await transaction.commit();
+    await cluster.consume(topic, { count: 3, config: { "isolation.level": "read_committed" } });
+    await cluster.produce(topic, "d");
+    await expectFindings();
+    await (await newMember()).receives("d");
+    await expectFindings({ kind: "skipped", count: 2, group, topic, offset: 1 });
+  });
+
+  test("a seek before the commit fetches records again", async (t) => {
+    const { cluster, newMember, expectFindings } = await start(t);
+    await cluster.produce(topic, [..."abcd"]);
+    const member = await newMember();
+    await member.receives("abcd");
+    await member.commit(3);
+    member.seek(1);
+    await member.receives("abcdbcd");
+    await expectFindings({ kind: "fetched-again", count: 2, group, offset: 1 });
+  });
+
+  test("after a failed commit, the next member fetches the records again", async (t) => {
+    const { cluster, newMember, expectFindings } = await start(t);
+    await cluster.produce(topic, [..."abc"]);
+    const member = await newMember();
+    await member.receives("abc");
+    await member.commit(1);
+    await cluster.inject({ kind: "error", api: "OffsetCommit", error: "OFFSET_METADATA_TOO_LARGE" });
+    await assert.rejects(member.commit(3));
+    await member.leave();
+    await (await newMember()).receives("bc");
+    await expectFindings({ kind: "fetched-again", count: 2, offset: 1 });
+  });
+
+  test("a member without heartbeats is removed, and its uncommitted records are fetched again", async (t) => {
+    const { cluster, newMember, expectFindings } = await start(t);
+    await cluster.produce(topic, [..."ab"]);
+    await (await newMember({ heartbeatInterval: SESSION_MS - 1 })).receives("ab");
+    await cluster.advance(2 * SESSION_MS);
+    await (await newMember()).receives("ab");
+    await expectFindings(
+      { kind: "member-timed-out", count: 1, client: "shop", group },
+      { kind: "fetched-again", count: 2, offset: 0 },
+    );
+  });
+
+  test("the fifth replacement of a member is reported as repeated rebalances", async (t) => {
+    const { newMember, expectFindings } = await start(t);
+    for (let members = 0; members < 5; members++) await (await newMember()).leave();
+    await expectFindings();
+    await newMember();
+    await expectFindings({ kind: "repeated-rebalances", count: 5, group });
+  });
+
+  test("members may join one after another and fetch uncommitted records again", async (t) => {
+    const { cluster, newMember, expectFindings } = await start(t, { topics: [{ name: topic, partitions: 7 }] });
+    await cluster.produce(
+      topic,
+      [..."abcdefg"].map((value, partition) => ({ value, partition })),
+    );
+    for (let members = 0; members < 7; members++) await newMember();
+    assert((await cluster.describeGroup(group)).generation >= 7);
+    await expectFindings();
+  });
+
+  test("a group may start at the latest offset, and a recreated topic restarts its offsets", async (t) => {
+    const { cluster, newProducer, newMember, expectFindings } = await start(t);
+    const producer = await newProducer();
+    await producer.send(records("ab"));
+    const member = await newMember({ fromBeginning: false });
+    await producer.send(records("c"));
+    await member.receives("c");
+    await member.commit(3);
+    await member.leave();
+    await cluster.deleteTopic(topic);
+    await cluster.createTopic(topic);
+    await producer.send(records("abc"));
+    await (await newMember()).receives("abc");
+    await cluster.restart(1);
+    await expectFindings();
+  });
+});
+
+describe("transactions", () => {
+  test("an open transaction is reported once it has blocked a reader for 10 s", async (t) => {
+    const { cluster, newProducer, newMember, expectFindings } = await start(t);
+    await cluster.produce(topic, "a");
+    const producer = await newProducer({ transactionalId: "checkout", transactionTimeout: 600_000 });
+    await (await producer.transaction()).send(records("b"));
+    await cluster.advance(11_000);
+    await expectFindings();
+    await (await newMember()).receives("a");
+    await cluster.advance(22_000);
+    await expectFindings({ kind: "open-transaction", count: 1, client: "shop", group, offset: 1 });
+  });
+
+  test("a producer is fenced by the next one with its transactional id", async (t) => {
+    const { newProducer, expectFindings } = await start(t);
+    const transaction = await (await newProducer({ transactionalId: "checkout" })).transaction();
+    await transaction.send(records("a"));
+    await (await newProducer({ transactionalId: "checkout" })).transaction();
+    await assert.rejects(transaction.commit(), /old epoch/);
+    await expectFindings({ kind: "producer-fenced", count: 1, client: "shop" });
+  });
+
+  test("an aborted transaction may be repeated with the same input and output", async (t) => {
+    const { cluster, newProducer, newMember, expectFindings } = await start(t);
+    await cluster.produce(topic, "a");
+    const [member, producer] = [await newMember(), await newProducer({ transactionalId: "checkout" })];
+    async function transform() {
+      const transaction = await producer.transaction();
+      await transaction.send(records("b"));
+      const topics = [{ topic, partitions: [{ partition: 0, offset: "1" }] }];
+      await transaction.sendOffsets({ consumerGroupId: group, topics });
+      return transaction;
+    }
+    await member.receives("a");
+    await (await transform()).abort();
+    member.seek(0);
+    await member.receives("aa");
+    await (await transform()).commit();
+    await member.receives("aab");
+    await member.commit(5);
+    await cluster.advance(11_000);
+    await expectFindings();
+  });
+});
