@@ -7,9 +7,8 @@ import * as install from "../support/install.mjs";
 import { startCluster, startSteplog, temporaryDirectory } from "../support/processes.mjs";
 import { clusterToolRows } from "./cluster-tools.mjs";
 import { failOver } from "./failover.mjs";
-import { compile, java } from "./harness/java.ts";
+import { ROUND_TRIPS } from "./harness/clients.ts";
 import { TARGETS } from "./harness/targets.ts";
-import { VERSIONS, goProgram, javaClientClassPath, pythonWith } from "./installed.mjs";
 import { kcatRecords, kcatRows, readByKcat, topics } from "./kcat.mjs";
 import { LARGE, digest, records } from "./records.mjs";
 import { SUITES, runSuite } from "./suites/index.ts";
@@ -26,23 +25,7 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
 });
 
-/** The programs: each prints a line of JSON for each row. */
-const programs = {
-  ...Object.fromEntries(
-    VERSIONS["kafka-clients"].map((version) => [
-      `kafka-clients ${version}`,
-      () => java(compile("java", javaClientClassPath(version)), "Client"),
-    ]),
-  ),
-  [`confluent-kafka ${VERSIONS["confluent-kafka"]}`]: () => [
-    pythonWith("confluent-kafka"),
-    join(import.meta.dirname, "python/client.py"),
-  ],
-  [`kafkajs ${VERSIONS.kafkajs}`]: () => ["node", join(import.meta.dirname, "js/client.mjs")],
-  [`franz-go ${VERSIONS["franz-go"]}`]: () => [goProgram("client")],
-};
-
-const commandLine = (client, ...args) => [...programs[client](), ...args];
+const commandLine = (client, ...args) => [...ROUND_TRIPS[client](), ...args];
 
 function programRows(client, address, prefix) {
   const [file, ...args] = commandLine(client, address, prefix);
@@ -54,7 +37,7 @@ function programRows(client, address, prefix) {
 }
 
 const TOOLS = "Kafka's tools";
-const clients = [...Object.keys(programs), "kcat", TOOLS];
+const clients = [...Object.keys(ROUND_TRIPS), "kcat", TOOLS];
 const matches = (name, wanted) => name === wanted || name.startsWith(`${wanted} `);
 const selects = (name) => positionals.length === 0 || positionals.some((wanted) => matches(name, wanted));
 const chosen = clients.filter(selects);
@@ -191,7 +174,7 @@ printTable(["Kafka's tools 4.3.0"], tools);
 if (passed > 0) console.log("–: this version of the client has no such call; empty: the client offers none\n");
 
 for (const suite of Object.keys(SUITES))
-  for (const target of targets.filter((target) => runs(suite, target))) {
+  for (const target of (SUITES[suite].targets ?? targets).filter((target) => runs(suite, target))) {
     let result;
     await timed(
       suite,

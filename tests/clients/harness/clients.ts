@@ -44,4 +44,17 @@ export const CLIENTS = [
   ...variants("sarama", false, (role) => [goProgram("sarama"), role]),
 ];
 
+/** The programs that send records and read them back. Each prints a line of JSON for each row. */
+export const ROUND_TRIPS: Record<string, () => Command> = {
+  ...Object.fromEntries(
+    VERSIONS["kafka-clients"].map((version) => [
+      `kafka-clients ${version}`,
+      () => java(compile("java", javaClientClassPath(version)), "Client"),
+    ]),
+  ),
+  [`confluent-kafka ${VERSIONS["confluent-kafka"]}`]: () => [pythonWith("confluent-kafka"), source("python/client.py")],
+  [`kafkajs ${VERSIONS.kafkajs}`]: () => ["node", source("js/client.mjs")],
+  [`franz-go ${VERSIONS["franz-go"]}`]: () => [goProgram("client")],
+};
+
 export const topicName = (client: string) => client.replace(/\W+/g, "-");

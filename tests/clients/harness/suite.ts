@@ -2,6 +2,8 @@
 import type { Settings, Target } from "./target.ts";
 
 export interface Context {
+  /** The native steplog. */
+  binary: string;
   /** Runs `action` on new brokers, then ends them and every program that is left. */
   withTarget(action: (target: Target) => Promise<unknown>, settings?: Settings): Promise<void>;
   /** Whether the command line selects this client or program. */

@@ -8,7 +8,9 @@ import type { Target } from "./target.ts";
 /** The default of offsets.topic.num.partitions and transaction.state.log.num.partitions. */
 export const COORDINATOR_PARTITIONS = 50;
 
-export const kcat = (target: Target, ...args: string[]) => ["kcat", "-b", target.address, ...args];
+type Brokers = Pick<Target, "address">;
+
+export const kcat = (target: Brokers, ...args: string[]) => ["kcat", "-b", target.address, ...args];
 
 async function withAdmin<T>(target: Target, action: (admin: Admin) => Promise<T>) {
   const admin = newKafka(target.address).admin();
@@ -34,12 +36,12 @@ export async function createTopics(target: Target, names: string[], numPartition
     });
 }
 
-export function produce(target: Target, topic: string, partition: number, values: string[]) {
+export function produce(target: Brokers, topic: string, partition: number, values: string[]) {
   return run(kcat(target, "-P", "-E", "-t", topic, "-p", String(partition), "-X", "enable.idempotence=true"), values);
 }
 
 /** kcat takes an empty fetch response as a partition's end. With the default wait, a topic that is being written has none. */
-export function readValues(target: Target, topic: string, isolation = "read_committed") {
+export function readValues(target: Brokers, topic: string, isolation = "read_committed") {
   const settings = ["-X", `isolation.level=${isolation}`, "-X", "fetch.wait.max.ms=10"];
   return run(kcat(target, "-C", "-t", topic, "-e", "-q", ...settings));
 }

@@ -1,10 +1,11 @@
-// The suites that run on any target, and how their results are collected.
+// The suites, and how their results are collected.
 import { CLIENTS } from "../harness/clients.ts";
 import { killPrograms } from "../harness/program.ts";
 import type { Context } from "../harness/suite.ts";
 import { TARGETS } from "../harness/targets.ts";
 import { connect } from "./connect.ts";
 import { MEMBERS, groups } from "./groups.ts";
+import { LIVE_RUNS, live } from "./live.ts";
 import { quickstart } from "./quickstart.ts";
 import { RECORDINGS, recorded } from "./recorded.ts";
 import { restarts } from "./restarts.ts";
@@ -12,7 +13,7 @@ import { streams } from "./streams.ts";
 import { transactionTools } from "./transaction-tools.ts";
 import { transactions } from "./transactions.ts";
 
-/** `names` are what the command line can select. */
+/** `names` are what the command line can select. A suite with `targets` runs only on those. */
 export const SUITES = {
   quickstart: { run: quickstart, names: ["quickstart"] },
   groups: { run: groups, names: [...MEMBERS.keys()] },
@@ -22,6 +23,7 @@ export const SUITES = {
   recorded: { run: recorded, names: Object.keys(RECORDINGS) },
   streams: { run: streams, names: ["streams"] },
   connect: { run: connect, names: ["connect"] },
+  live: { run: live, names: LIVE_RUNS.map(({ name }) => name), targets: ["cluster"] },
 };
 
 interface Options {
@@ -41,6 +43,7 @@ export async function runSuite({ suite, target, binary, selects }: Options) {
     return "FAILED" as const;
   };
   const context: Context = {
+    binary,
     selects,
     async withTarget(action, settings) {
       const brokers = await TARGETS[target](binary, settings);
