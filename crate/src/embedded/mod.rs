@@ -106,6 +106,10 @@ impl Cluster {
     /// A cluster whose brokers are starting.
     pub fn new(setup: &Setup) -> Result<Cluster, BadConfig> {
         let mut lab = setup.lab()?.hosted(None);
+        let recorder = (setup.record || setup.live).then(|| Recorder::new(setup));
+        if recorder.is_none() {
+            lab.skip_hashing();
+        }
         // Each step spawns one process.
         for _ in lab.world().process_ids() {
             lab.step_until(Instant::ZERO, &mut NoTrace);
@@ -120,7 +124,7 @@ impl Cluster {
             sockets: BTreeMap::new(),
             gateways: Vec::new(),
             interceptor: Interceptor::default(),
-            recorder: (setup.record || setup.live).then(|| Recorder::new(setup)),
+            recorder,
         })
     }
 

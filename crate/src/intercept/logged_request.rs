@@ -8,7 +8,7 @@ use super::resources::Resources;
 use crate::sim::Verb;
 use crate::wire::json::body_to_json;
 use crate::wire::schema::Kind;
-use crate::wire::tree::{self, Label, Leaf, Reading};
+use crate::wire::tree::{self, Reading};
 use crate::wire::{ApiKey, ErrorCode};
 
 /// How a request ended for its client.
@@ -111,10 +111,8 @@ fn read_response(frame: &Bytes, api: ApiKey, version: i16) -> Reading {
 
 fn errors((tree, _): &Reading) -> Vec<ErrorCode> {
     let mut errors = Vec::new();
-    for node in &tree.nodes {
-        let (Label::Field(name), Leaf::Int(code)) = (node.label, &node.value) else { continue };
-        let error = ErrorCode(*code as i16);
-        if name.ends_with("error_code") && error.is_error() && !errors.contains(&error) {
+    for error in tree.errors() {
+        if !errors.contains(&error) {
             errors.push(error);
         }
     }

@@ -37,3 +37,5 @@ pub const NO_SEQUENCE: i32 = -1;
 pub const NO_TIMESTAMP: i64 = -1;
 /// The leader epoch of a batch that no leader has appended yet.
 pub const NO_PARTITION_LEADER_EPOCH: i32 = -1;
+/// The size of a transaction marker: a batch header of 61 bytes and a control record of 17.
+pub(crate) const MARKER_BYTES: u32 = 78;

@@ -75,6 +75,7 @@ pub struct World<M> {
     branch: u32,
     next_ordinal: u64,
     hash: TraceHash,
+    hashes_inputs: bool,
     pub(super) queue: Queue,
     pub(super) processes: Vec<Process<M>>,
     links: BTreeMap<(ProcessId, ProcessId), LinkSpec>,
@@ -97,6 +98,7 @@ impl<M: Machine> World<M> {
             branch: 0,
             next_ordinal: 0,
             hash: TraceHash::default(),
+            hashes_inputs: true,
             queue: Queue::default(),
             processes: Vec::new(),
             links: BTreeMap::new(),
@@ -119,6 +121,11 @@ impl<M: Machine> World<M> {
     /// Overrides the default link in this direction. Existing connections are not affected.
     pub fn set_link(&mut self, from: ProcessId, to: ProcessId, spec: LinkSpec) {
         self.links.insert((from, to), spec);
+    }
+
+    /// Leaves inputs and effects out of the trace hash, which speeds up a run that is never replayed or compared.
+    pub(crate) fn skip_hashing(&mut self) {
+        self.hashes_inputs = false;
     }
 
     /// Makes every wall clock jump. Timers are not affected.
@@ -320,7 +327,9 @@ impl<M: Machine> World<M> {
         let id = self.next_id();
         let mut stepped = Stepped { event: id, at: self.now, replies: Vec::new(), change: None };
         self.hash.begin(self.now, cause, &earlier);
-        self.hash.handled(process.0, &input);
+        if self.hashes_inputs {
+            self.hash.handled(process.0, &input);
+        }
         let mut effects = std::mem::take(&mut self.scratch);
         effects.clear();
         let kept = trace.keeps().then(|| input.clone());
@@ -328,7 +337,9 @@ impl<M: Machine> World<M> {
         if let Some(owner) = self.processes.get_mut(process.0 as usize) {
             owner.machine.handle(At { event: id, now }, input, &mut effects);
         }
-        self.hash.effects(&effects);
+        if self.hashes_inputs {
+            self.hash.effects(&effects);
+        }
         for (index, effect) in effects.iter().enumerate() {
             let cause = Cause { event: id, effect: Some(index as u32) };
             self.execute_effect(process, &effect.kind, cause, &mut stepped);

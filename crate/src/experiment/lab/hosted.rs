@@ -26,6 +26,11 @@ impl Lab {
         self
     }
 
+    /// For a host that does not record.
+    pub(crate) fn skip_hashing(&mut self) {
+        self.world.skip_hashing();
+    }
+
     pub(crate) fn is_hosted(&self) -> bool {
         self.hosted.is_some()
     }
@@ -116,6 +121,7 @@ impl Lab {
                 self.world.fault(at, Fault::Start { process, boot: Duration::ZERO }, None);
             }
             HostInput::Socket(process, socket, input) => {
+                self.update_topic_names(process);
                 self.gateway_mut(process)?.push(socket, input);
                 self.call(at, process, CallId::NONE, Command::Flush);
             }
@@ -132,6 +138,12 @@ impl Lab {
         }
         // A process that was just added starts first.
         self.world.command(at + Duration::from_us(1), process, call, command, None);
+    }
+
+    fn update_topic_names(&mut self, gateway: ProcessId) -> Option<()> {
+        let names = self.frame_observer(gateway)?.topics.updated(self.metadata()?)?;
+        self.gateway_mut(gateway)?.observer.as_mut()?.topics = names;
+        Some(())
     }
 
     fn advertise_at(&mut self, process: ProcessId) {

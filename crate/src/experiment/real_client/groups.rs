@@ -24,8 +24,11 @@ impl FrameObserver {
                 if response.member_epoch < 0 {
                     client.assignment.clear();
                 }
-                client.assigned_ids = response.assignment?.topic_partitions;
-                self.resolve_assignment(index);
+                let mut partitions = Vec::new();
+                for topic in response.assignment?.topic_partitions {
+                    partitions.extend(topic.partitions.iter().map(|n| self.topics.partition("", topic.topic_id, *n)));
+                }
+                self.assign(index, partitions);
             }
             ApiKey::OFFSET_COMMIT => {
                 for topic in request.read::<OffsetCommitRequest>()?.topics {
@@ -50,19 +53,6 @@ impl FrameObserver {
             _ => {}
         }
         Some(())
-    }
-
-    /// A KIP-848 assignment has topic ids, which the member may look up only afterwards.
-    pub(super) fn resolve_assignment(&mut self, index: usize) {
-        let ids = &mut self.clients.all[index].assigned_ids;
-        if ids.iter().all(|topic| self.topics.0.contains_key(&topic.topic_id)) {
-            let mut partitions = Vec::new();
-            for topic in std::mem::take(ids) {
-                partitions
-                    .extend(topic.partitions.iter().map(|index| self.topics.partition("", topic.topic_id, *index)));
-            }
-            self.assign(index, partitions);
-        }
     }
 
     /// The previous owners lose the partitions, even if they have not received that yet.

@@ -3,7 +3,6 @@
 use crate::experiment::ClientKind;
 use crate::node::{ConnId, TopicPartition};
 use crate::ordered::BTreeMap;
-use crate::wire::messages::consumer_group_heartbeat::TopicPartitions;
 use crate::wire::tree::{self, Label, Leaf};
 use crate::wire::{ApiKey, ErrorCode, RequestFrame};
 
@@ -28,8 +27,6 @@ pub(crate) struct RealClient {
     pub member_id: Option<String>,
     pub is_read_committed: bool,
     pub assignment: Vec<TopicPartition>,
-    /// An assignment whose topic names are not known yet.
-    pub(super) assigned_ids: Vec<TopicPartitions>,
     /// The offsets of its successful commits.
     pub committed: BTreeMap<TopicPartition, i64>,
     /// Those that it has sent to its open transaction.
@@ -53,7 +50,6 @@ impl RealClient {
             member_id: None,
             is_read_committed: false,
             assignment: Vec::new(),
-            assigned_ids: Vec::new(),
             committed: BTreeMap::new(),
             pending_offsets: BTreeMap::new(),
             error: None,

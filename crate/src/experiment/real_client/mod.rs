@@ -16,11 +16,11 @@ use self::fetches::FetchState;
 use self::identity::Clients;
 pub(crate) use self::identity::{RealClient, shown_client_id};
 use self::sends::Sends;
+use crate::metadata::MetadataImage;
 use crate::node::{ConnId, Note, Observation, Outbox, TopicPartition};
 use crate::ordered::BTreeMap;
 use crate::record::{Batch, Batches, Record};
 use crate::wire::frame::without_prefix;
-use crate::wire::messages::metadata::MetadataResponse;
 use crate::wire::{ApiKey, ErrorCode, Message, Records, RequestFrame, Uuid, decode_response, tree};
 
 /// More than a view shows of a key or value.
@@ -31,7 +31,7 @@ const DECOMPRESSED_BYTES_MAX: usize = 64 << 20;
 pub(crate) struct FrameObserver {
     clients: Clients,
     connections: BTreeMap<ConnId, Connection>,
-    topics: TopicNames,
+    pub(super) topics: TopicNames,
     pub(super) sends: Sends,
 }
 
@@ -44,13 +44,23 @@ struct Connection {
     fetch: Option<FetchState>,
 }
 
-/// A client that names a topic by its id has received that id in a Metadata response.
+/// Newer versions of the requests have only a topic's id.
 #[derive(Clone, Default)]
-struct TopicNames(BTreeMap<Uuid, String>);
+pub(super) struct TopicNames {
+    by_id: BTreeMap<Uuid, String>,
+    metadata_end: i64,
+}
 
 impl TopicNames {
+    /// `None` unless the image is newer.
+    pub fn updated(&self, image: &MetadataImage) -> Option<TopicNames> {
+        let names = image.topics_by_name().map(|topic| (topic.id, topic.name.clone()));
+        (image.end_offset > self.metadata_end)
+            .then(|| TopicNames { by_id: names.collect(), metadata_end: image.end_offset })
+    }
+
     fn partition(&self, name: &str, id: Uuid, partition: i32) -> TopicPartition {
-        let known = self.0.get(&id).filter(|_| name.is_empty());
+        let known = self.by_id.get(&id).filter(|_| name.is_empty());
         TopicPartition { topic: known.map_or(name, String::as_str).to_owned(), partition }
     }
 }
@@ -129,15 +139,6 @@ impl FrameObserver {
         let correlation_id = i32::from_be_bytes(*response.first_chunk()?);
         let (request, client) = requests.pop_front_if(|(request, _)| request.correlation_id() == correlation_id)?;
         let (api, exchange) = (request.api_key(), Exchange { conn, request, response });
-        if api == ApiKey::METADATA {
-            let topics = exchange.response::<MetadataResponse>()?.topics.into_iter();
-            self.topics.0.extend(topics.filter_map(|topic| Some((topic.topic_id, topic.name?))));
-            for index in 0..self.clients.all.len() {
-                if !self.clients.all[index].assigned_ids.is_empty() {
-                    self.resolve_assignment(index);
-                }
-            }
-        }
         let client = client?;
         let (fields, _) = tree::response(&exchange.response, api, exchange.request.version());
         // Every new member of a classic group gets this one.

@@ -20,6 +20,9 @@ const CHECKPOINT_BYTES_MAX: usize = 12 << 20;
 /// What a live run keeps for rewinding.
 const WINDOW_BYTES_MAX: usize = 96 << 20;
 
+/// A host's logs can be larger than a playground's, so up to this much of them counts against the window.
+const HOSTED_DISK_BYTES_MAX: u64 = 64 << 20;
+
 /// A live run stops when the files on all its disks are larger.
 const DISK_BYTES_MAX: u64 = 96 << 20;
 
@@ -121,7 +124,8 @@ impl Run {
 
     /// Discards the oldest events until the rest fit, but keeps those since the last checkpoint but one.
     fn shrink_window(&mut self) {
-        let mut bytes = 0;
+        let lab = self.frontier();
+        let mut bytes = if lab.is_hosted() { lab.disk_usage().1.min(HOSTED_DISK_BYTES_MAX) as usize } else { 0 };
         let newest_first = self.checkpoints.iter().rev();
         let fitting = newest_first.take_while(|checkpoint| {
             bytes += checkpoint.bytes;

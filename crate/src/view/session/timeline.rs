@@ -88,7 +88,13 @@ impl Session {
             kind: lane_kind(lane, run.frontier()),
             real: run.frontier().frame_observer(lane.process).is_some(),
             added_us: story.lane_added(index),
-            drawn: run.is_live() || lane.client.is_none() || self.variant().presentation.clients.contains(&lane.name),
+            drawn: match run.frontier().host_client(lane.process) {
+                // The host's own clients only set up and inspect the cluster, unless they produce.
+                Some(_) => story.records.iter().any(|record| record.lane == index),
+                None => {
+                    run.is_live() || lane.client.is_none() || self.variant().presentation.clients.contains(&lane.name)
+                }
+            },
             spans: spans[index],
         });
         let outages = story.outages.iter().filter(|outage| outage.serving.is_none_or(|end| end >= run.start()));

@@ -10,7 +10,7 @@ pub(crate) use database::{database, uncommitted_rows};
 pub(crate) use groups::groups;
 pub use groups::{GroupView, MemberView, OffsetView};
 pub(crate) use segments::{batches_from, segments};
-pub(super) use transactions::{MARKER_BYTES, marker_at};
+pub(super) use transactions::marker_at;
 pub use transactions::{MarkerView, TransactionView};
 pub(crate) use transactions::{marker, transactions};
 

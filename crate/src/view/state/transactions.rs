@@ -9,9 +9,6 @@ use crate::experiment::Lab;
 use crate::node::TopicPartition;
 use crate::record::{Batch, EndTransactionMarker};
 
-/// The size of a transaction marker: a batch header of 61 bytes and a control record of 17.
-pub(in crate::view) const MARKER_BYTES: u32 = 78;
-
 /// A transactional id's state at its coordinator.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]

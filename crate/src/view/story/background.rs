@@ -35,7 +35,8 @@ impl StoryBuilder {
         if ["fetch.max.wait.ms", "fetch.min.bytes"].iter().any(|key| self.sets(request.from, key)) {
             return false;
         }
-        let Some(response) = decode::<FetchResponse>(response, events) else { return false };
+        // At the present of a live run, every follower and consumer has a fetch that is still waiting.
+        let Some(response) = decode::<FetchResponse>(response, events) else { return self.is_live };
         response.responses.iter().flat_map(|topic| &topic.partitions).all(|partition| {
             partition.error_code == 0 && partition.records.as_ref().is_none_or(|records| records.size_in_bytes() == 0)
         })

@@ -6,8 +6,9 @@ use crate::node::{
     CallId, Command, ConnId, Effect, EffectKind, EventId, Exception, Input, Note, Reply, TopicPartition,
 };
 use crate::ordered::BTreeMap;
+use crate::record::MARKER_BYTES;
 use crate::sim::{Event, EventKind, Events, Frames, Header, ProcessId};
-use crate::view::state::{MARKER_BYTES, marker_at};
+use crate::view::state::marker_at;
 use crate::wire::ErrorCode;
 
 /// Where a leader appended the record.

@@ -7,9 +7,9 @@ use super::offset_set::OffsetSet;
 use super::{Append, History, Send, SendState, frame_read};
 use crate::node::{Effect, EffectKind, Note, TopicPartition};
 use crate::ordered::BTreeMap;
+use crate::record::MARKER_BYTES;
 use crate::sim::Event;
 use crate::view::run::Recording;
-use crate::view::state::MARKER_BYTES;
 use crate::wire::ApiKey;
 
 /// How many offsets at the end of each log a summarized history shows one by one.

@@ -1,0 +1,119 @@
+//! An embedded cluster's recording, and its replay in a session.
+
+use steplog::embedded::{Event, Setup, SocketEvent, SocketInput};
+use steplog::experiment::{Control, NodeCommand};
+use steplog::node::CloseReason;
+use steplog::view::session::Session;
+use steplog::view::{Scene, SceneOptions, UserAction};
+
+use crate::embedded::advance;
+use crate::request_faults::Client;
+
+fn recording_client() -> Client {
+    let mut setup = Setup::default();
+    setup.record = true;
+    Client::with_setup(setup)
+}
+
+fn open(client: &mut Client) -> Session {
+    Session::of_recording(&client.cluster.recording(0).unwrap()).unwrap()
+}
+
+fn download(session: &mut Session, client: &mut Client, chunk_bytes: usize) {
+    loop {
+        let part = client.cluster.recording(session.recording().unwrap().bytes).unwrap();
+        part.chunks(chunk_bytes).for_each(|chunk| session.append_recording(chunk).unwrap());
+        if part.len() < 1 << 20 {
+            return;
+        }
+    }
+}
+
+fn scene_at(session: &mut Session, us: i64) -> Scene {
+    session.run_until(us);
+    assert!(session.work(&mut || false).unwrap().ready);
+    session.seek(us).unwrap();
+    session.scene(&SceneOptions::new(12, 6)).unwrap()
+}
+
+#[test]
+fn a_replay_has_the_hosts_trace_after_every_kind_of_input() {
+    let mut client = recording_client();
+    let mut session = open(&mut client);
+    let inputs: [fn(&mut Client); 6] = [
+        |client| _ = client.inject("cut-after api=Produce"),
+        |client| client.cluster.set_start_time(1_000_000),
+        |client| client.cluster.command_broker(2, NodeCommand::Isolate).unwrap(),
+        |client| client.client_id = "other",
+        |client| {
+            let list = r#"{"control":{"kind":"console","terminal":0,"line":"kafka-topics --bootstrap-server localhost:9092 --list"}}"#;
+            client.cluster.act(list).unwrap();
+        },
+        |client| client.cluster.command_broker(1, NodeCommand::Kill).unwrap(),
+    ];
+    for input in inputs {
+        input(&mut client);
+        client.connect();
+        client.produce(&["orders", "audit"]);
+        download(&mut session, &mut client, 7);
+        scene_at(&mut session, i64::MAX);
+        assert_eq!(session.hash().unwrap(), client.cluster.lab().world().trace_hash().value());
+    }
+    assert_eq!(session.actions().len(), 3);
+    let kill = UserAction::Control(Control::Node { node: 2, command: NodeCommand::Kill });
+    assert_eq!(session.apply(kill).unwrap_err().to_string(), "a recording cannot be changed");
+}
+
+#[test]
+fn equal_records_are_a_duplicate_only_after_a_failed_request() {
+    let mut client = recording_client();
+    assert_eq!(client.produce(&["orders"; 3]), [Ok(0), Ok(1), Ok(2)]);
+    client.inject("cut-after");
+    client.produce(&["orders"]);
+    client.connect();
+    assert_eq!(client.produce(&["orders"]), [Ok(4)]);
+    let Scene { totals, clients, .. } = scene_at(&mut open(&mut client), i64::MAX);
+    assert_eq!((totals.sent, totals.acknowledged, totals.in_log, totals.duplicates), (4, 4, 5, 1));
+    assert_eq!(clients.iter().map(|card| (&*card.name, card.acknowledged.total)).collect::<Vec<_>>(), [("app", 4)]);
+}
+
+#[test]
+fn at_its_limit_a_recording_stops_and_stays_viewable_while_the_cluster_serves() {
+    let mut client = recording_client();
+    client.produce(&["orders"]);
+    let mut session = open(&mut client);
+    let (early_us, value) = (session.recording().unwrap().end_us, "x".repeat(1_000_000));
+    let stops = (0..280).flat_map(|_| {
+        client.send_record("orders", 1, &value);
+        advance(&mut client.cluster, 10)
+    });
+    assert_eq!(stops.filter(|event| matches!(event, Event::RecordingStopped(_))).count(), 1);
+    assert_eq!(client.produce(&["orders"]), [Ok(281)]);
+    download(&mut session, &mut client, usize::MAX);
+    assert!(session.recording().unwrap().stopped.as_ref().unwrap().contains("the brokers' logs exceed 256 MiB"));
+
+    assert_eq!(scene_at(&mut session, early_us + 505_000).totals.in_log, 52);
+    assert!(session.timeline().unwrap().rewind_from_us > early_us);
+    assert_eq!(scene_at(&mut session, early_us).totals.in_log, 1);
+}
+
+#[test]
+fn a_damaged_recording_is_an_error() {
+    let mut client = recording_client();
+    client.produce(&["orders"]);
+    let mut bytes = client.cluster.recording(0).unwrap();
+    assert!(Session::of_recording(&bytes[1..]).is_err());
+    let value = bytes.windows(5).rposition(|window| window == b"value").unwrap();
+    bytes[value] ^= 1;
+    let mut session = Session::of_recording(&bytes).unwrap();
+    session.run_until(i64::MAX);
+    assert!(session.work(&mut || false).unwrap_err().to_string().contains("damaged"));
+}
+
+#[test]
+fn a_socket_without_a_request_is_reset_when_its_broker_crashes() {
+    let Client { mut cluster, .. } = recording_client();
+    cluster.socket_input(9, SocketInput::Open { broker: 2 });
+    cluster.command_broker(2, NodeCommand::Kill).unwrap();
+    assert!(advance(&mut cluster, 1).contains(&Event::Socket(9, SocketEvent::Closed(CloseReason::Reset))));
+}
