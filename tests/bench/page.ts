@@ -183,6 +183,6 @@ function sizeRows(site: string): Row[] {
     { what: "engine wasm, gzipped", ours: wasmKb("steplog"), unit: "KB", most: ENGINE_KB_GOAL },
     { what: "codecs wasm, gzipped, on demand", ours: wasmKb("codecs"), unit: "KB" },
     { what: "script of the first load, gzipped", ours: kb(/^(step-lab|core-.*)\.js$/), unit: "KB", most: 60 },
-    { what: "all scripts, gzipped", ours: kb(/\.js$/), unit: "KB" },
+    { what: "all scripts, gzipped", ours: kb(/(?<!^single-file)\.js$/), unit: "KB" },
   ];
 }

@@ -12,6 +12,8 @@ const PARTS = [
   "page",
   "playground",
   "package",
+  "record",
+  "live",
   "engine",
   "native",
   "cluster",
@@ -28,6 +30,7 @@ const { values } = parseArgs({
     only: { type: "string" },
     loads: { type: "string" },
     binary: { type: "string" },
+    baseline: { type: "string" },
     "size-scale": { type: "string", default: "1" },
     "time-scale": { type: "string", default: "1" },
   },
@@ -41,6 +44,7 @@ const positive = (name) =>
 if (values.only !== undefined && !PARTS.includes(values.only)) usageError(`--only must be one of ${PARTS.join(", ")}`);
 const options = {
   binary: values.binary ?? built("release", "steplog"),
+  baseline: values.baseline,
   runs: positive("runs"),
   records: positive("records"),
   timeScale: positive("time-scale"),
@@ -70,6 +74,12 @@ if (wants("package")) {
   buildSite();
   const { packageRows } = await import("./cluster-start.ts");
   rows.push(...packageRows(options));
+}
+for (const part of ["record", "live"].filter(wants)) {
+  buildSite();
+  install.kcat();
+  const { liveRows, recordRows } = await import("./live.ts");
+  rows.push(...(await (part === "live" ? liveRows : recordRows)(options)));
 }
 if (wants("engine")) {
   cargoBuild("--release", "--example", "engine-speed");
