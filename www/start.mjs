@@ -1,4 +1,4 @@
-// `npm start -- [experiment.toml…]`: serves the site and a broker. Ctrl-C stops both.
+// `npm start -- [experiment.toml…]`: serves the site and three brokers. Ctrl-C stops both.
 import * as toolchain from "./scripts/toolchain.mjs";
 import "./scripts/typescript.mjs";
 

@@ -2,12 +2,11 @@
 import { chmodSync, cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { type InputOptions, type OutputOptions, rolldown } from "rolldown";
-import { type Rolldown, build } from "vite";
 
-import { dataFiles } from "../src/bin/site-files.js";
 import { run } from "./command.js";
 import { emitDeclarations } from "./declarations.js";
 import { root } from "./root.mjs";
+import { dataFiles } from "./site-files.js";
 
 const www = join(root, "www");
 const dist = join(root, "dist");
@@ -24,6 +23,9 @@ const FOR_NODE: InputOptions = {
   platform: "node",
   transform: {
     inject: {
+      Blob: ["node:buffer", "Blob"],
+      btoa: ["node:buffer", "btoa"],
+      CompressionStream: ["node:stream/web", "CompressionStream"],
       TextDecoder: ["node:util", "TextDecoder"],
       TextEncoder: ["node:util", "TextEncoder"],
       URL: ["node:url", "URL"],
@@ -42,7 +44,6 @@ export async function buildPackage(siteDirectory: string): Promise<void> {
     { format: "cjs", strict: true, entryFileNames: "[name].cjs" },
   );
   chmodSync(join(dist, "bin.js"), 0o755);
-  await bundleSingleFileScript();
   emitDeclarations(www, [BROWSER_ENTRY, NODE_ENTRY, join(www, "src/lab/element.d.ts")], join(dist, "types"));
   await run(process.execPath, [join(dist, "bin.js"), "html", "--output", join(siteDirectory, SINGLE_FILE)]);
 }
@@ -98,24 +99,4 @@ async function bundle(options: InputOptions, output: OutputOptions = {}): Promis
     ],
   });
   await bundler.write({ dir: dist, chunkFileNames: "[name]-[hash].js", ...output }).finally(() => bundler.close());
-}
-
-/** The site's script without code splitting. It names the wasm files as the site's script does. */
-async function bundleSingleFileScript(): Promise<void> {
-  const { output } = (await build({
-    root: www,
-    logLevel: "warn",
-    build: { write: false, license: false, chunkSizeWarningLimit: Infinity },
-    plugins: [
-      {
-        name: "single-chunk",
-        // Options that are passed to `build` would be merged with the site's entry points.
-        config(config) {
-          const input = join(www, "src/site/single-file-page.ts");
-          config.build = { ...config.build, rolldownOptions: { input, output: { codeSplitting: false } } };
-        },
-      },
-    ],
-  })) as Rolldown.RolldownOutput;
-  writeFileSync(join(dist, "single-file.js"), output[0].code);
 }

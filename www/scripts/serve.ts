@@ -1,26 +1,33 @@
 // What `npm start` does. The port opens at once and shows progress. The site is built next, and its engine then also
-// serves the broker.
+// serves the brokers.
 import { once } from "node:events";
 import { mkdirSync } from "node:fs";
 import { createServer } from "node:net";
 
 import { experimentName, readExperiment } from "../src/bin/experiment-file.js";
+import { LIVE_BROKERS, LIVE_NOTICE, type Live, liveView } from "../src/bin/live.js";
+import { requestHandler } from "../src/bin/site-server.js";
+import { firstPort } from "../src/cluster/arguments.js";
 import { messageOf } from "../src/error-message.js";
 import { progressPage } from "./progress.js";
 import { buildSite, siteDirectory } from "./site.js";
 import { serveSite } from "./static-server.js";
 
-function portFrom(variable: string, fallback: number): number {
+const BROKER_PORT_ADVICE = "BROKER_PORT=… npm start picks other ports, and BROKER_PORT=0 free ones.";
+
+function portFrom(variable: string, fallback: number, count = 1): number {
   const text = process.env[variable] ?? String(fallback);
   if (!/^\d+$/.test(text) || Number(text) > 65535) throw new Error(`${variable}=${text}: expected a port, 0 to 65535`);
-  return Number(text);
+  return firstPort(variable, Number(text), count);
 }
 
-/** Serves the progress page until `isBuilt`, then www/dist, on the first free port from `port`. Returns the URL. */
-async function serve(port: number, isBuilt: () => boolean): Promise<string> {
+/** Serves the progress page until `live` is set, then www/dist, on the first free port from `port`. Returns the URL. */
+async function serve(port: number, state: { live?: Live }): Promise<string> {
   mkdirSync(siteDirectory, { recursive: true });
-  const server = await serveSite(siteDirectory, port, (_request, response, next) => {
-    if (isBuilt()) return next();
+  const server = await serveSite(siteDirectory, port, (request, response, next) => {
+    if (state.live && request.url?.startsWith("/api/"))
+      return requestHandler(siteDirectory, state.live.routes)(request, response);
+    if (state.live) return next();
     response.writeHead(503, { "Content-Type": "text/html", "Cache-Control": "no-store", "Retry-After": "2" });
     response.end(progressPage());
   });
@@ -30,42 +37,38 @@ async function serve(port: number, isBuilt: () => boolean): Promise<string> {
   return url;
 }
 
-function brokerPortFailed(error: unknown): never {
-  throw new Error(`The broker cannot start: ${messageOf(error)}\nBROKER_PORT=… npm start picks another port.`, {
-    cause: error,
-  });
+async function checkBrokerPorts(first: number): Promise<void> {
+  for (let port = first; port < first + LIVE_BROKERS; port++) {
+    const server = createServer((socket) => socket.destroy()).listen(port, "127.0.0.1");
+    await once(server, "listening").catch((cause: unknown) => {
+      throw new Error(`The broker cannot start: ${messageOf(cause)}\n${BROKER_PORT_ADVICE}`, { cause });
+    });
+    await once(server.close(), "close");
+  }
 }
 
-async function checkBrokerPort(port: number): Promise<void> {
-  const server = createServer((socket) => socket.destroy()).listen(port, "127.0.0.1");
-  await once(server, "listening").catch(brokerPortFailed);
-  await once(server.close(), "close");
-}
-
-/** Returns its address. */
-async function startBroker(port: number): Promise<string> {
+async function startBrokers(port: number): Promise<Live> {
   // This imports the wasm's bindings, which do not exist when this module is loaded.
-  const { createCluster } = await import("../src/cluster/node.js");
-  const cluster = await createCluster();
-  const addresses = await cluster.listen(port === 0 ? {} : { port }).catch(brokerPortFailed);
-  return addresses.join(",");
+  const { listeningCluster } = await import("../src/bin/cluster-options.js");
+  return liveView(await listeningCluster({ brokers: LIVE_BROKERS }, { port, advice: BROKER_PORT_ADVICE, live: true }));
 }
 
 export async function start(files: string[]): Promise<void> {
-  const [port, brokerPort] = [portFrom("PORT", 8080), portFrom("BROKER_PORT", 9092)];
+  const [port, brokerPort] = [portFrom("PORT", 8080), portFrom("BROKER_PORT", 9092, LIVE_BROKERS)];
   // Fails before the build, not after it.
   files.forEach(readExperiment);
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.once(signal, () => process.exit(0));
 
-  let built = false;
-  const url = await serve(port, () => built);
-  await checkBrokerPort(brokerPort);
+  const state: { live?: Live } = {};
+  const url = await serve(port, state);
+  if (brokerPort !== 0) await checkBrokerPorts(brokerPort);
   console.log(`Building, which first takes a few minutes. ${url} shows the progress, and then the page.`);
   await buildSite({ quick: true, files });
-  built = true;
-  const broker = await startBroker(brokerPort);
+  state.live = await startBrokers(brokerPort);
   console.log(`page    ${url} (lessons, playground and book)`);
   for (const file of files) console.log(`${file}  ${url}?experiment=${encodeURIComponent(experimentName(file))}`);
-  console.log(`broker  ${broker} (in memory)`);
-  console.log("Ctrl-C stops both.");
+  console.log(`live    ${url}${state.live.page} (these brokers and their clients)`);
+  console.log(`broker  ${state.live.cluster.addresses.join(",")} (in memory)`);
+  console.log(LIVE_NOTICE);
+  console.log("Ctrl-C stops the page and the brokers.");
 }

@@ -11,6 +11,7 @@ import { prerenderBook } from "./prerender.js";
 import { step } from "./progress.js";
 import { root } from "./root.mjs";
 import { indexBook } from "./search.js";
+import { bundleSingleFileScript } from "./single-file.js";
 import { unlessUpToDate } from "./up-to-date.js";
 import { bindWasm, compileWasm } from "./wasm.js";
 import { compileXtask } from "./xtask.js";
@@ -25,7 +26,7 @@ const SOURCES = [
   "book/search.toml",
   ...["experiments", "oracle/facts", "fixtures/broker/differences.json"].map((path) => `tests/${path}`),
   // The book includes these.
-  ...["junit/src", "node/failover.test.mjs", "pytest/test_failover.py", "rust/tests"].map(
+  ...["junit/src", "node/failover.test.mjs", "node/report.test.mjs", "pytest/test_failover.py", "rust/tests"].map(
     (path) => `tests/examples/${path}`,
   ),
   ...["crate/xtask", "crate/src/native/cli/new", "package.json", "package-lock.json"],
@@ -77,6 +78,7 @@ async function renderContent(files: string[]): Promise<void> {
 async function bundlePage(outDir: string): Promise<void> {
   await build({ root: join(root, "www"), logLevel: "warn", build: { outDir, emptyOutDir: true } });
   appendFileSync(join(outDir, "third-party-licenses.txt"), omggifLicense() + readFileSync(rustLicenses, "utf8"));
+  await bundleSingleFileScript(outDir);
 }
 
 /** Builds only the package, from the wasm and experiments of an earlier build. */

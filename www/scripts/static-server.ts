@@ -43,7 +43,7 @@ function redirectDirectories(directory: string): Connect.NextHandleFunction {
   };
 }
 
-/** `first` sees each request before the files do. */
+/** `first` sees each request before Vite does, so its responses are not readable from other origins. */
 export function serveSite(directory: string, port: number, first?: Connect.NextHandleFunction): Promise<PreviewServer> {
   return preview({
     // vite.config.ts reads files that the build may not have written yet.
@@ -56,7 +56,7 @@ export function serveSite(directory: string, port: number, first?: Connect.NextH
       {
         name: "static-server",
         configurePreviewServer({ middlewares }) {
-          if (first) middlewares.use(first);
+          if (first) middlewares.stack.unshift({ route: "", handle: first });
           middlewares.use(redirectDirectories(directory));
           middlewares.use(gzipBinaries(directory));
         },

@@ -70,11 +70,11 @@ export function oneOf<const T extends string>(option: string, text: string | und
   throw new UsageError(`${option} ${text}: expected ${choices.slice(0, -1).join(", ")} or ${choices.at(-1)}`);
 }
 
-/** The value of `--port`: the first of `count` consecutive ports, or 0. */
-export function portOf(text: string, count = 1): number {
-  if (!/^\d+$/.test(text)) throw new UsageError(`--port ${text}: expected a whole number from 0 to 65535`);
+/** The first of `count` consecutive ports, or 0. */
+export function portOf(text: string, count = 1, option = "--port"): number {
+  if (!/^\d+$/.test(text)) throw new UsageError(`${option} ${text}: expected a whole number from 0 to 65535`);
   try {
-    return firstPort("--port", Number(text), count);
+    return firstPort(option, Number(text), count);
   } catch (error) {
     throw new UsageError(messageOf(error));
   }

@@ -2,17 +2,14 @@
 
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 
 import * as codecs from "../../pkg/codecs.js";
 import * as engine from "../../pkg/steplog.js";
 import { messageOf } from "../error-message.js";
+import { packagedSite } from "../report/packaged-site.js";
 import type { Catalog } from "../site/catalog.js";
 import { UsageError, didYouMean, pairs, seedOf } from "./command.js";
 import { experimentName, readExperiment } from "./experiment-file.js";
-
-/** The bundle is in dist. */
-export const packagedSite = fileURLToPath(new URL("site", import.meta.url));
 
 export const EXPERIMENT_OPTIONS = { knob: { type: "string", multiple: true }, seed: { type: "string" } } as const;
 

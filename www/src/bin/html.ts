@@ -1,16 +1,15 @@
-// `steplog html`: writes the site, or one lab, as a single HTML file. site/single-file-page.ts is its script.
+// `steplog html`: writes the site, or one lab, as a single HTML file.
 
-import { readFileSync } from "node:fs";
-import { extname, join } from "node:path";
-import { gzipSync } from "node:zlib";
+import { extname } from "node:path";
 
-import { escape, escapeAttribute } from "../escape-html.js";
+import { escapeAttribute } from "../escape-html.js";
 import { FILE_CHARACTERS_MAX } from "../lab/file-limit.js";
+import { readPackagedSite } from "../report/packaged-site.js";
+import { embedPage, readText, singleFile } from "../report/single-file.js";
 import { isPlayground } from "../site/location.js";
 import { type Command, UsageError, oneOf, parse } from "./command.js";
-import { EXPERIMENT_HELP, EXPERIMENT_OPTIONS, type Experiment, openExperiment, packagedSite } from "./experiment.js";
+import { EXPERIMENT_HELP, EXPERIMENT_OPTIONS, type Experiment, openExperiment } from "./experiment.js";
 import { writeOutput } from "./output.js";
-import { dataFiles } from "./site-files.js";
 
 export const html: Command = {
   help: `Write a lab as one HTML file that works offline, from file://
@@ -46,16 +45,18 @@ ${EXPERIMENT_HELP}
     const [labOption] = Object.keys(labOptions);
     if (name === undefined && labOption) throw new UsageError(`--${labOption} needs an experiment's name or file`);
 
-    const page = name === undefined ? readSite("index.html") : labPage(openExperiment(name, values), lang, playground);
-    writeOutput(output, inline(page));
+    const page =
+      name === undefined
+        ? readText(readPackagedSite, "index.html")
+        : labPage(openExperiment(name, values), lang, playground);
+    const file = await singleFile(readPackagedSite, await page);
+    writeOutput(output, Buffer.from(await file.arrayBuffer()));
     return 0;
   },
 };
 
-const readSite = (path: string): string => readFileSync(join(packagedSite, path), "utf8");
-
 /** embed.html with the lab in its markup. */
-function labPage({ session, toml }: Experiment, lang: "en" | "zh", playground: boolean): string {
+function labPage({ session, toml }: Experiment, lang: "en" | "zh", playground: boolean): Promise<string> {
   if (toml !== undefined && toml.length > FILE_CHARACTERS_MAX)
     throw new UsageError(`a page takes an experiment file of at most ${FILE_CHARACTERS_MAX} characters`);
   const { name, title, seed, knobs } = session.lesson();
@@ -65,29 +66,5 @@ function labPage({ session, toml }: Experiment, lang: "en" | "zh", playground: b
     knobs: knobs.flatMap((knob) => (knob.value === knob.default ? [] : `${knob.name}=${knob.value}`)).join(","),
     seed,
   }).map(([key, value]) => `${key}="${escapeAttribute(value)}"`);
-  return readSite("embed.html")
-    .replace('<html lang="en">', `<html lang="${lang}">`)
-    .replace(/(?<=<title>).*(?=<\/title>)/, () => escape(title[lang]))
-    .replace("<body>", () => `<body><step-lab ${attributes.join(" ")}></step-lab>`);
-}
-
-/** Replaces a page's scripts, stylesheets and icon, and adds the files that the script fetches. */
-function inline(page: string): string {
-  const icon = `data:image/svg+xml;base64,${Buffer.from(readSite("favicon.svg")).toString("base64")}`;
-  // `<!--` and `</script` would change where the element ends. They occur only in strings and regular expressions.
-  const script = readSite("../single-file.js").replace(/<(?=!--|\/script)/gi, "\\x3C");
-  const files = dataFiles(packagedSite, { storyboards: false }).map((path) => {
-    const base64 = gzipSync(readFileSync(join(packagedSite, decodeURIComponent(path)))).toString("base64");
-    return `<script type="application/gzip" data-path="${path}">${base64}</script>`;
-  });
-  const licenses = `<template id="licenses">${escape(readSite("third-party-licenses.txt"))}</template>`;
-  const end = [...files, licenses, `<script type="module">${script}</script>`, "</body>"].join("\n");
-  return page
-    .replace(/\s*(<script [^>]*><\/script>|<link rel="modulepreload"[^>]*>)/g, "")
-    .replace(
-      /<link rel="stylesheet"[^>]* href="([^"]+)"[^>]*>/g,
-      (_, path: string) => `<style>${readSite(path)}</style>`,
-    )
-    .replaceAll('"./favicon.svg"', `"${icon}"`)
-    .replace("</body>", () => end);
+  return embedPage(readPackagedSite, lang, title[lang], `<body><step-lab ${attributes.join(" ")}></step-lab>`);
 }

@@ -6,12 +6,16 @@ import { basename, join } from "node:path";
 import { messageOf } from "../error-message.js";
 import { toChinese } from "../messages/engine/translate.js";
 import type { Language } from "../messages/language.js";
+import { packagedSite } from "../report/packaged-site.js";
+import { CLUSTER_HELP, CLUSTER_OPTIONS, clusterOptions, listeningCluster } from "./cluster-options.js";
 import { type Command, UsageError, needsNative, oneOf, parse, portOf } from "./command.js";
-import { compileFile, loadEngine, packagedSite } from "./experiment.js";
+import { compileFile, loadEngine } from "./experiment.js";
 import { interrupted } from "./interrupted.js";
+import { LIVE_BROKERS, LIVE_NOTICE, type Live, liveView } from "./live.js";
 import { type Routes, TEXT, read, serve } from "./site-server.js";
 
 const WATCHED = "watched/experiment.toml";
+const BROKER_PORT = 9092;
 const WATCH_INTERVAL_MS = 500;
 
 export const lab: Command = {
@@ -20,12 +24,16 @@ export const lab: Command = {
 Usage: steplog lab [OPTIONS]
 
 Options:
-      --port <PORT>   The port; 0 picks a free one [default: 8080]
-      --watch <FILE>  Show this experiment file, and reload it whenever it changes
-      --lang <en|zh>  The language of the page, and of the errors in the file [default: en]
-      --site <DIR>    Another site, such as your own pages, or a checkout's www/dist, which also has the book
+      --port <PORT>                         The page's port; 0 picks a free one [default: 8080]
+      --watch <FILE>                        Show this experiment file, and reload it whenever it changes
+      --lang <en|zh>                        The language of the page, and of the errors in the file [default: en]
+      --site <DIR>                          Another site, such as your own pages, or a checkout's www/dist with the book
+      --listen [PORT]                       Serve ${LIVE_BROKERS} brokers from this port, and show them with their clients; 0 picks
+                                            free ports [default: ${BROKER_PORT}]
+With --listen:
+${CLUSTER_HELP}
 
-It prints the URL to open. Ctrl-C stops it.`,
+It prints the URL to open, and with --listen then \`ready HOST:PORT,…\`. Ctrl-C stops it.`,
 
   async execute(args) {
     const options = {
@@ -33,9 +41,12 @@ It prints the URL to open. Ctrl-C stops it.`,
       watch: { type: "string" },
       site: { type: "string" },
       lang: { type: "string" },
+      listen: { type: "string" },
+      ...CLUSTER_OPTIONS,
     } as const;
-    const { values, positionals } = parse(args, { options, positionals: 1 });
-    const { port = "8080", watch, site = packagedSite } = values;
+    const { values, positionals } = parse(withListenPort(args), { options, positionals: 1 });
+    const { watch, listen, site = packagedSite } = values;
+    const port = portOf(values.port ?? "8080");
     const lang = oneOf("--lang", values.lang, ["en", "zh"]);
     const [stray] = positionals;
     if (stray !== undefined)
@@ -43,28 +54,53 @@ It prints the URL to open. Ctrl-C stops it.`,
     if (!existsSync(join(site, "index.html"))) throw new UsageError(`--site ${site}: it has no index.html`);
     if (watch !== undefined && !(existsSync(watch) && statSync(watch).isFile()))
       throw new UsageError(`--watch ${watch}: no such file. Give the path of an experiment file.`);
+    const isOurSite = existsSync(join(site, "embed.html"));
+    if (listen === undefined && (values.topic || values.set)) throw new UsageError("--topic and --set need --listen");
+    if (listen !== undefined && watch !== undefined) throw new UsageError("--listen cannot be used with --watch");
+    if (listen !== undefined && !isOurSite) throw new UsageError(`--site ${site}: --listen needs its embed.html`);
 
-    const routes: Routes = (path, { method }) => {
-      if (method === "POST" && path === "api/run") return { status: 501, body: needsNative("A real run").message };
-      const reads = method === "GET" || method === "HEAD";
-      return reads && path === WATCHED && watch !== undefined ? read(watch, TEXT) : undefined;
-    };
-    const server = await serve(site, portOf(port), routes).catch((error: unknown) => {
+    const live = listen === undefined ? undefined : await startBrokers(listen, values);
+    const server = await serve(site, port, routesOf(watch, live)).catch(async (error: unknown) => {
+      await live?.cluster.close();
       throw new Error(`cannot listen on port ${port}: ${messageOf(error)}. Choose another with --port.`);
     });
     const stopped = interrupted();
     const page =
       watch === undefined
-        ? "?experiment=playground"
+        ? (live?.page ?? "?experiment=playground")
         : `embed.html?src=${WATCHED}&watch=${encodeURIComponent(basename(watch))}`;
-    const isOurSite = existsSync(join(site, "embed.html"));
+    if (live) console.error(LIVE_NOTICE);
     console.log(server.url + (isOurSite ? page + (lang === "zh" ? "&lang=zh" : "") : ""));
+    if (live) console.log(`ready ${live.cluster.addresses.join(",")}`);
     if (watch !== undefined) printErrorsOf(watch, lang);
     await stopped;
     server.close();
+    await live?.cluster.close();
     return 0;
   },
 };
+
+/** Node's parser has no optional values. */
+function withListenPort(args: string[]): string[] {
+  const lacksValue = (index: number): boolean => args[index + 1]?.startsWith("--") ?? true;
+  return args.map((arg, index) => (arg === "--listen" && lacksValue(index) ? `--listen=${BROKER_PORT}` : arg));
+}
+
+async function startBrokers(listen: string, values: { topic?: string[]; set?: string[] }): Promise<Live> {
+  const options = { ...clusterOptions(values), brokers: LIVE_BROKERS };
+  const port = portOf(listen, LIVE_BROKERS, "--listen");
+  const advice = "Choose another port with --listen PORT, or free ones with --listen 0.";
+  return liveView(await listeningCluster(options, { port, advice, live: true }));
+}
+
+function routesOf(watch: string | undefined, live: Live | undefined): Routes {
+  return (path, request) => {
+    const { method } = request;
+    if (method === "POST" && path === "api/run") return { status: 501, body: needsNative("A real run").message };
+    const reads = method === "GET" || method === "HEAD";
+    return reads && path === WATCHED && watch !== undefined ? read(watch, TEXT) : live?.routes(path, request);
+  };
+}
 
 /** Now and at each save. */
 function printErrorsOf(file: string, language: Language): void {

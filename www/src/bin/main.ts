@@ -13,9 +13,10 @@ import { lab } from "./lab.js";
 import { list } from "./list.js";
 import { newCommand } from "./new.js";
 import { run } from "./run.js";
+import { sweep } from "./sweep/sweep.js";
 
 const COMMANDS = new Map<string, Command>(
-  Object.entries({ broker, explain, export: exportCommand, html, lab, list, new: newCommand, run }),
+  Object.entries({ broker, explain, export: exportCommand, html, lab, list, new: newCommand, run, sweep }),
 );
 
 const NATIVE_COMMANDS = [
@@ -57,7 +58,8 @@ async function main([name, ...args]: string[]): Promise<number> {
   const command = COMMANDS.get(name);
   if (!command)
     throw new UsageError(`unknown command \`${name}\`${didYouMean(name, [...COMMANDS.keys()])}. See --help.`);
-  return args.some(isHelp) ? print(command.help) : command.execute(args);
+  const own = args.includes("--") ? args.slice(0, args.indexOf("--")) : args;
+  return own.some(isHelp) ? print(command.help) : command.execute(args);
 }
 
 try {

@@ -3,10 +3,12 @@
 import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
-import { createServer, type IncomingMessage } from "node:http";
+import { createServer, type IncomingMessage, type RequestListener } from "node:http";
 import type { AddressInfo } from "node:net";
 import { extname, join } from "node:path";
 import { unescape } from "node:querystring";
+
+import { messageOf } from "../error-message.js";
 
 export const TEXT = "text/plain; charset=utf-8";
 
@@ -24,7 +26,7 @@ const CONTENT_TYPES: Record<string, string> = {
 
 export interface Reply {
   status: number;
-  body: string | Buffer;
+  body: string | Uint8Array;
   type?: string;
   location?: string;
 }
@@ -33,16 +35,22 @@ export interface Reply {
 export type Routes = (path: string, request: IncomingMessage) => Promise<Reply> | Reply | undefined;
 
 export async function serve(site: string, port: number, routes: Routes): Promise<{ url: string; close(): void }> {
-  const server = createServer((request, response) => {
-    void respond(request, site, routes).then(({ status, body, type = TEXT, location }) => {
-      const headers = { "Content-Type": type, "Cache-Control": "no-cache", "X-Content-Type-Options": "nosniff" };
-      response.writeHead(status, { ...headers, ...(location && { Location: location }) }).end(body);
-    });
-  });
+  const server = createServer(requestHandler(site, routes));
   await once(server.listen(port, "127.0.0.1"), "listening");
   return {
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/`,
     close: () => server.close().closeAllConnections(),
+  };
+}
+
+export function requestHandler(site: string, routes: Routes): RequestListener {
+  return (request, response) => {
+    void respond(request, site, routes)
+      .catch((error: unknown): Reply => ({ status: 500, body: messageOf(error) }))
+      .then(({ status, body, type = TEXT, location }) => {
+        const headers = { "Content-Type": type, "Cache-Control": "no-cache", "X-Content-Type-Options": "nosniff" };
+        response.writeHead(status, { ...headers, ...(location && { Location: location }) }).end(body);
+      });
   };
 }
 

@@ -18,7 +18,7 @@ export function wrongType(name: string, expected: string, value: unknown): TypeE
 }
 
 /** By tag rather than `instanceof`, which fails across the realms that some test runners create. */
-const isA = (tag: string, value: unknown) => Object.prototype.toString.call(value) === `[object ${tag}]`;
+export const isA = (tag: string, value: unknown) => Object.prototype.toString.call(value) === `[object ${tag}]`;
 
 export function entries(name: string, value: unknown): [string, unknown][] {
   if (value === undefined) return [];

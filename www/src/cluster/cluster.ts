@@ -1,15 +1,22 @@
 // The implementation of `Cluster`: each method is a few calls of the engine's clients, or a fault.
 
 import { type ClientRequest, loadClusterEngine, type LoadWasm, type NodeCommand } from "../engine/cluster.js";
+import type { Language } from "../messages/language.js";
 import * as check from "./arguments.js";
 import { CLIENT_DEFAULTS } from "./client-defaults.js";
 import { consume } from "./consume.js";
 import { type CreateChannel, EventLoop } from "./event-loop.js";
-import { KafkaError } from "./kafka-error.js";
+import { describeGroup } from "./groups.js";
+import { Interceptor } from "./interceptor.js";
+import { PartitionLeader } from "./leaders.js";
+import { producerConfig, sendRequest, sendRequests } from "./produce.js";
+import { copyRecording, listFindings } from "./recording.js";
 import { SendGuard, type SendRequest } from "./send-guard.js";
 import { explainTimeout } from "./timeouts.js";
+import { partitionsOf } from "./topics.js";
 import type * as api from "./types.js";
 import { WallClock } from "./wall-clock.js";
+import { printWarnings } from "./warnings.js";
 
 /** What differs between a browser and Node. */
 export interface Platform {
@@ -18,6 +25,7 @@ export interface Platform {
   /** Milliseconds since the Unix epoch. */
   systemTime: () => number;
   listen(loop: EventLoop, firstPort: number | undefined): Promise<Listeners>;
+  saveReport(path: string, recording: Uint8Array[], language: Language): Promise<void>;
 }
 
 export interface Listeners {
@@ -26,22 +34,29 @@ export interface Listeners {
   whenBound(broker: number): Promise<void>;
 }
 
-const BROKERS_MAX = 16;
+export const BROKERS_MAX = 16;
 const INTERNAL_TOPICS = ["__consumer_offsets", "__transaction_state"];
 const TOPIC_OPTIONS = ["partitions", "replicationFactor", "config"];
 /** For a start or a shutdown, in addition to the expiry of the broker's previous session. */
 const STATE_CHANGE_TIMEOUT_MS = 60_000;
-const STATE_POLL_MS = 10;
 /** The engine counts microseconds, which must stay exact in a JavaScript number. */
 const ADVANCE_MAX_MS = 1e12;
 
-export async function startCluster(options: api.ClusterOptions | undefined, platform: Platform): Promise<api.Cluster> {
-  check.checkOptions("the options of createCluster", options, ["brokers", "topics", "config", "seed", "startTime"]);
-  const { brokers = 1, topics = [], config, seed = 1, startTime } = options ?? {};
+/** `live` selects the defaults of `steplog lab --listen`. */
+export async function startCluster(
+  options: api.ClusterOptions | undefined,
+  platform: Platform,
+  { live = false } = {},
+): Promise<Cluster> {
+  const known = ["brokers", "topics", "config", "seed", "startTime", "record"];
+  check.checkOptions("the options of createCluster", options, known);
+  const { brokers = 1, topics = [], config, seed = 1, startTime, record = live } = options ?? {};
   const setup = {
     brokers: check.integer("brokers", brokers, 1, BROKERS_MAX),
     config: check.properties(config),
     seed: check.integer("seed", seed, 0, Number.MAX_SAFE_INTEGER),
+    record: check.oneOf("record", record, [true, false]),
+    live,
   };
   check.optionalInteger("startTime", startTime, 0, check.TIME_MAX);
   if (!Array.isArray(topics)) throw check.wrongType("topics", "an array", topics);
@@ -60,7 +75,7 @@ export async function startCluster(options: api.ClusterOptions | undefined, plat
   const { EmbeddedCluster } = await loadClusterEngine(platform.loadWasm);
   const clock = new WallClock(startTime, platform.systemTime);
   const engine = new EmbeddedCluster({ ...setup, startTime: clock.startTime });
-  const cluster = new Cluster(new EventLoop(engine, clock, platform.createChannel), platform);
+  const cluster = new Cluster(new EventLoop(engine, clock, platform.createChannel), platform, record);
   try {
     for (const { id } of cluster.brokers) await cluster.started(id);
     await cluster.metadataPropagated();
@@ -72,18 +87,33 @@ export async function startCluster(options: api.ClusterOptions | undefined, plat
   return cluster;
 }
 
-class Cluster implements api.Cluster {
+/** The members that `api.Cluster` lacks are for this package only. */
+export class Cluster implements api.Cluster {
+  readonly hasRecording: boolean;
   readonly #loop: EventLoop;
   readonly #platform: Platform;
   readonly #sendGuard: SendGuard;
+  readonly #interceptor: Interceptor;
   /** Producers and the admin client, by their settings. */
   readonly #clients = new Map<string, number>();
   #listeners: Promise<Listeners> | undefined;
+  #addresses: string[] = [];
 
-  constructor(loop: EventLoop, platform: Platform) {
+  constructor(loop: EventLoop, platform: Platform, hasRecording: boolean) {
+    this.hasRecording = hasRecording;
     this.#loop = loop;
     this.#platform = platform;
     this.#sendGuard = new SendGuard(loop);
+    this.#interceptor = new Interceptor(loop);
+    printWarnings(loop);
+  }
+
+  get loop(): EventLoop {
+    return this.#loop;
+  }
+
+  get addresses(): string[] {
+    return [...this.#addresses];
   }
 
   get now(): number {
@@ -120,32 +150,35 @@ class Cluster implements api.Cluster {
   }
 
   async describeTopic(name: string): Promise<api.TopicDescription> {
-    const partitions = this.#loop.engine.partitions(check.text("the topic name", name));
-    if (partitions.length === 0) {
-      throw new KafkaError("UnknownTopicOrPartitionException", `Topic '${name}' does not exist.`);
-    }
+    const partitions = partitionsOf(this.#loop, name);
     return { name, partitions: partitions.map((partition) => ({ ...partition, leader: partition.leader ?? null })) };
   }
 
-  async produce(topic: string, value: api.Data, options: api.ProduceOptions = {}): Promise<api.RecordMetadata> {
-    const known = ["key", "headers", "partition", "timestamp", "acks", "config"];
-    check.checkOptions("the options of produce", options, known);
-    const request: SendRequest = {
-      type: "send",
-      topic: check.text("the topic name", topic),
-      partition: check.optionalInteger("partition", options.partition, 0, check.INT32_MAX),
-      timestamp: check.optionalInteger("timestamp", options.timestamp, 0, check.TIME_MAX),
-      key: check.bytes("key", options.key ?? null),
-      value: check.bytes("the value", value),
-      headers: check
-        .entries("headers", options.headers)
-        .map(([name, value]) => ({ name, value: check.bytes(`headers["${name}"]`, value) })),
+  leader(topic: string, partition = 0): Promise<number> {
+    return explainTimeout(this.#loop, new PartitionLeader(this.#loop, topic, partition).find());
+  }
+
+  async moveLeader(topic: string, partition: number, broker: number): Promise<void> {
+    check.integer("the broker id", broker, 1, this.brokers.length);
+    const leader = new PartitionLeader(this.#loop, topic, partition);
+    await explainTimeout(this.#loop, leader.moveTo(broker, this.#client("admin")));
+  }
+
+  produce(topic: string, value: api.Data, options?: api.ProduceOptions): Promise<api.RecordMetadata>;
+  produce(topic: string, records: api.Records, options?: api.ProduceOptions): Promise<api.RecordMetadata[]>;
+  async produce(topic: string, data: api.Data | api.Records, options: api.ProduceOptions = {}) {
+    check.text("the topic name", topic);
+    const producer = this.#client("producer", producerConfig(options));
+    const send = async (request: SendRequest): Promise<api.RecordMetadata> => {
+      const sent = this.#sendGuard.send(producer, request);
+      const { partition, offset, timestamp } = await explainTimeout(this.#loop, sent, topic);
+      return { topic, partition, offset, timestamp };
     };
-    const config = check.properties(options.config);
-    if (options.acks !== undefined) config.acks = String(check.oneOf("acks", options.acks, [0, 1, -1, "all"]));
-    const sent = this.#sendGuard.send(this.#client("producer", config), request);
-    const { partition, offset, timestamp } = await explainTimeout(this.#loop, sent, topic);
-    return { topic, partition, offset, timestamp };
+    if (!Array.isArray(data)) return send(sendRequest(topic, { ...options, value: data as api.Data }));
+    const sends = sendRequests(topic, data, options).map(send);
+    // A failure is reported only when no record is in flight.
+    await Promise.allSettled(sends);
+    return Promise.all(sends);
   }
 
   consume(
@@ -154,12 +187,38 @@ class Cluster implements api.Cluster {
   ): Promise<api.ConsumedRecord<Uint8Array>[]>;
   consume(topic: string, options?: api.ConsumeOptions & { encoding?: "utf8" }): Promise<api.ConsumedRecord[]>;
   async consume(topic: string, options?: api.ConsumeOptions): Promise<api.ConsumedRecord<string | Uint8Array>[]> {
-    return explainTimeout(this.#loop, consume(this.#loop, await this.describeTopic(topic), options), topic);
+    return explainTimeout(this.#loop, consume(this.#loop, check.text("the topic name", topic), options), topic);
   }
 
   async committedOffsets(group: string): Promise<api.CommittedOffset[]> {
     const request: ClientRequest = { type: "groupOffsets", group: check.text("the group", group) };
     return (await explainTimeout(this.#loop, this.#loop.call(this.#client("admin"), request, "offsets"))).offsets;
+  }
+
+  async describeGroup(group: string): Promise<api.GroupDescription> {
+    return describeGroup(this.#loop, check.text("the group", group));
+  }
+
+  async inject(fault: api.RequestFault | string): Promise<api.InjectedFault> {
+    return this.#interceptor.inject(fault);
+  }
+
+  async requests(filter: api.RequestFilter = {}): Promise<api.LoggedRequest[]> {
+    return this.#interceptor.requests(filter);
+  }
+
+  async findings(): Promise<api.Finding[]> {
+    this.#checkRecording("findings");
+    return listFindings(this.#loop.engine);
+  }
+
+  async saveReport(path: string, options: api.ReportOptions = {}): Promise<void> {
+    this.#checkRecording("saveReport");
+    check.checkOptions("the options of saveReport", options, ["lang"]);
+    const language = check.oneOf<Language>("lang", options.lang ?? "en", ["en", "zh"]);
+    if (!/\.html?$/i.test(check.text("the path", path)))
+      throw check.wrongType("the path", "that of an .html file", path);
+    await this.#platform.saveReport(path, copyRecording(this.#loop.engine), language);
   }
 
   kill(broker: number): Promise<void> {
@@ -209,7 +268,8 @@ class Cluster implements api.Cluster {
     if (this.#listeners) throw new Error("the cluster is already listening");
     this.#listeners = this.#createInternalTopics().then(() => this.#platform.listen(this.#loop, port || undefined));
     try {
-      return (await this.#listeners).addresses;
+      this.#addresses = (await this.#listeners).addresses;
+      return this.addresses;
     } catch (error) {
       this.#listeners = undefined;
       throw error;
@@ -217,6 +277,7 @@ class Cluster implements api.Cluster {
   }
 
   async close(): Promise<void> {
+    this.#interceptor.refresh();
     this.#loop.close();
     // A pending listen() releases its ports when it finds the cluster closed.
     await this.#listeners?.catch(() => {});
@@ -248,6 +309,10 @@ class Cluster implements api.Cluster {
     ]);
   }
 
+  #checkRecording(method: string): void {
+    if (!this.hasRecording) throw new Error(`${method}() needs a recording: use createCluster({ record: true })`);
+  }
+
   #client(kind: "admin" | "producer", overrides: Record<string, string> = {}): number {
     const config = { ...CLIENT_DEFAULTS[kind], ...overrides };
     const key = JSON.stringify([kind, Object.entries(config).sort()]);
@@ -271,12 +336,7 @@ class Cluster implements api.Cluster {
   /** Returns the state that follows. */
   async #leaves(broker: number, state: "starting" | "stopping"): Promise<api.Broker["state"]> {
     const timeoutMs = STATE_CHANGE_TIMEOUT_MS + this.#loop.engine.sessionTimeout();
-    const deadline = this.#loop.engine.elapsed() + timeoutMs;
-    while (this.#state(broker) === state) {
-      if (this.#loop.engine.elapsed() > deadline)
-        throw new Error(`broker ${broker} is still ${state} after ${timeoutMs} ms`);
-      await this.#loop.sleep(STATE_POLL_MS);
-    }
-    return this.#state(broker);
+    if (await this.#loop.waitFor(() => this.#state(broker) !== state, timeoutMs)) return this.#state(broker);
+    throw new Error(`broker ${broker} is still ${state} after ${timeoutMs} ms`);
   }
 }

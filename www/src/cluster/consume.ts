@@ -1,68 +1,95 @@
-// `Cluster.consume`: one short-lived consumer that reads up to the end offsets that it finds at its start.
+// `Cluster.consume`: one short-lived consumer that reads up to the end offsets that it finds at its start. With
+// `count`, it repeats that until it has enough records.
 
 import type { FetchedRecord, PartitionOffset } from "../engine/cluster.js";
 import { checkOptions, INT32_MAX, oneOf, optionalInteger, properties, text } from "./arguments.js";
 import { CLIENT_DEFAULTS } from "./client-defaults.js";
 import type { EventLoop } from "./event-loop.js";
 import { KafkaError } from "./kafka-error.js";
-import type { ConsumedRecord, ConsumeOptions, TopicDescription } from "./types.js";
+import { partitionsOf } from "./topics.js";
+import type { ConsumedRecord, ConsumeOptions } from "./types.js";
 
 const POLL_MS = 50;
 const REPLICATION_POLL_MS = 5;
+const COUNT_TIMEOUT_MS = 10_000;
+/** The time for one request, however short `timeout` is. */
+const CALL_TIMEOUT_MS_MIN = 1_000;
 
 const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
 
 export async function consume(
   loop: EventLoop,
-  { name: topic, partitions: all }: TopicDescription,
+  topic: string,
   options: ConsumeOptions = {},
 ): Promise<ConsumedRecord<string | Uint8Array>[]> {
-  checkOptions("the options of consume", options, ["partition", "offset", "group", "limit", "encoding", "config"]);
+  const { offset, limit, waitMs, encoding, config } = settingsOf(options);
+  const deadline = loop.engine.elapsed() + (waitMs ?? 0);
+  // The application under test may have yet to create the topic.
+  if (waitMs !== undefined) await loop.waitFor(() => loop.engine.partitions(topic).length > 0, waitMs);
+  const all = partitionsOf(loop, topic).map(({ partition }) => partition);
   const only = optionalInteger("partition", options.partition, 0, all.length - 1);
-  const offset = optionalInteger("offset", options.offset, 0, Number.MAX_SAFE_INTEGER);
-  const limit = optionalInteger("limit", options.limit, 0, INT32_MAX) ?? Infinity;
-  const encoding = oneOf("encoding", options.encoding ?? "utf8", ["utf8", "bytes"]);
-  const group = options.group === undefined ? {} : { "group.id": text("group", options.group) };
-  const config = {
-    ...CLIENT_DEFAULTS.consumer,
-    ...properties(options.config),
-    ...group,
-    "enable.auto.commit": "false",
-  };
+  const partitions = only === undefined ? all : [only];
 
   const client = loop.input((engine) => engine.addClient({ kind: "consumer", config }));
   try {
     const timeoutMs = Number(config["default.api.timeout.ms"]);
-    const reader = new PartitionReader(loop, client, topic, timeoutMs);
-    const partitions = only === undefined ? all.map(({ partition }) => partition) : [only];
-    const endOffsets = async () =>
-      (await loop.call(client, { type: "endOffsets", topic, partitions }, "offsets")).offsets;
+    const reader = new TopicReader(loop, client, { topic, partitions, offset, limit, timeoutMs });
     // The first request waits for the leaders, and gives a send with acks=0 the time to arrive.
-    await endOffsets();
+    await reader.endOffsets();
     await replicated(loop, topic, partitions, timeoutMs);
-    const ends = await endOffsets();
-    const records: FetchedRecord[] = [];
-    const offsets: PartitionOffset[] = [];
-    for (const { partition, offset: end } of ends) {
-      if (records.length === limit) break;
-      offsets.push({ topic, partition, offset: await reader.read(partition, offset, end, limit, records) });
+    await reader.readToEnd();
+    while (waitMs !== undefined && reader.records.length < limit) {
+      if (loop.engine.elapsed() >= deadline) {
+        const message = `Got ${reader.records.length} of ${limit} records of ${topic} within ${waitMs} ms`;
+        throw new KafkaError("TimeoutException", message);
+      }
+      await loop.sleep(POLL_MS);
+      await reader.readToEnd();
     }
-    if (options.group !== undefined && offsets.length > 0) {
-      await loop.call(client, { type: "commit", offsets }, "offsets");
-    }
-    const decode = (data?: Uint8Array) => (data && encoding === "utf8" ? decoder.decode(data) : (data ?? null));
-    return records.map(({ partition, offset, timestamp, key, value, headers }) => ({
-      topic,
-      partition,
-      offset,
-      timestamp,
-      key: decode(key),
-      value: decode(value),
-      headers: Object.fromEntries(headers.map(({ name, value }) => [name, decode(value)])),
-    }));
+    if (options.group !== undefined) await reader.commit();
+    return reader.records.sort((a, b) => a.partition - b.partition).map((record) => decoded(topic, record, encoding));
   } finally {
     if (!loop.isClosed) loop.input((engine) => engine.removeClient(client));
   }
+}
+
+function settingsOf(options: ConsumeOptions) {
+  const known = ["partition", "offset", "group", "limit", "count", "timeout", "encoding", "config"];
+  checkOptions("the options of consume", options, known);
+  const limit = optionalInteger("limit", options.limit, 0, INT32_MAX);
+  const count = optionalInteger("count", options.count, 0, INT32_MAX);
+  const timeout = optionalInteger("timeout", options.timeout, 0, INT32_MAX);
+  if (count !== undefined && limit !== undefined) throw new TypeError("give either count, which waits, or limit");
+  if (count === undefined && timeout !== undefined)
+    throw new TypeError("timeout needs count, the number of records to wait for");
+  const waitMs = count === undefined ? undefined : (timeout ?? COUNT_TIMEOUT_MS);
+  return {
+    offset: optionalInteger("offset", options.offset, 0, Number.MAX_SAFE_INTEGER),
+    limit: count ?? limit ?? Infinity,
+    waitMs,
+    encoding: oneOf("encoding", options.encoding ?? "utf8", ["utf8", "bytes"]),
+    config: {
+      ...CLIENT_DEFAULTS.consumer,
+      ...(waitMs !== undefined && { "default.api.timeout.ms": String(Math.max(waitMs, CALL_TIMEOUT_MS_MIN)) }),
+      ...properties(options.config),
+      ...(options.group !== undefined && { "group.id": text("group", options.group) }),
+      "enable.auto.commit": "false",
+    },
+  };
+}
+
+function decoded(topic: string, record: FetchedRecord, encoding: string): ConsumedRecord<string | Uint8Array> {
+  const { partition, offset, timestamp, key, value, headers } = record;
+  const decode = (data?: Uint8Array) => (data && encoding === "utf8" ? decoder.decode(data) : (data ?? null));
+  return {
+    topic,
+    partition,
+    offset,
+    timestamp,
+    key: decode(key),
+    value: decode(value),
+    headers: Object.fromEntries(headers.map(({ name, value }) => [name, decode(value)])),
+  };
 }
 
 /**
@@ -80,17 +107,55 @@ async function replicated(loop: EventLoop, topic: string, partitions: number[], 
   while (isBehind() && loop.engine.elapsed() < deadline) await loop.sleep(REPLICATION_POLL_MS);
 }
 
-class PartitionReader {
+interface Selection {
+  topic: string;
+  partitions: number[];
+  /** Where to start in each partition. */
+  offset: number | undefined;
+  limit: number;
+  /** The longest time without progress. */
+  timeoutMs: number;
+}
+
+class TopicReader {
+  readonly records: FetchedRecord[] = [];
+  /** The offset to continue from, by partition. */
+  readonly #positions = new Map<number, number>();
+
   constructor(
     private readonly loop: EventLoop,
     private readonly client: number,
-    private readonly topic: string,
-    private readonly timeoutMs: number,
+    private readonly selection: Selection,
   ) {}
 
-  /** Appends the records before `end` until `records` has `limit` of them. Returns the offset to continue from. */
-  async read(partition: number, from: number | undefined, end: number, limit: number, records: FetchedRecord[]) {
-    const { loop, client, topic } = this;
+  async endOffsets(): Promise<PartitionOffset[]> {
+    const { topic, partitions } = this.selection;
+    return (await this.loop.call(this.client, { type: "endOffsets", topic, partitions }, "offsets")).offsets;
+  }
+
+  /** Stops early at the limit. */
+  async readToEnd(): Promise<void> {
+    for (const { partition, offset: end } of await this.endOffsets()) {
+      if (this.records.length === this.selection.limit) return;
+      const position = this.#positions.get(partition);
+      if (position === undefined || position < end)
+        this.#positions.set(partition, await this.#read(partition, position ?? this.selection.offset, end));
+    }
+  }
+
+  async commit(): Promise<void> {
+    const offsets = [...this.#positions].map(([partition, offset]) => ({
+      topic: this.selection.topic,
+      partition,
+      offset,
+    }));
+    if (offsets.length > 0) await this.loop.call(this.client, { type: "commit", offsets }, "offsets");
+  }
+
+  /** Returns the offset to continue from. */
+  async #read(partition: number, from: number | undefined, end: number): Promise<number> {
+    const { loop, client, records } = this;
+    const { topic, limit, timeoutMs } = this.selection;
     await loop.call(client, { type: "assign", topic, partition }, "done");
     if (from !== undefined) await loop.call(client, { type: "seek", topic, partition, offset: from }, "done");
     const position = async () => (await loop.call(client, { type: "position", topic, partition }, "offset")).offset;
@@ -106,8 +171,8 @@ class PartitionReader {
       const previous = next;
       next = Math.min(await position(), end);
       if (next !== previous) progressAt = loop.engine.elapsed();
-      if (loop.engine.elapsed() - progressAt > this.timeoutMs) {
-        const message = `No records of ${topic}-${partition} at offset ${next} within ${this.timeoutMs} ms`;
+      if (loop.engine.elapsed() - progressAt > timeoutMs) {
+        const message = `No records of ${topic}-${partition} at offset ${next} within ${timeoutMs} ms`;
         throw new KafkaError("TimeoutException", message);
       }
     }

@@ -8,6 +8,7 @@ import type { WallClock } from "./wall-clock.js";
 const EVENTS_PER_SLICE = 2_000;
 /** How far the clock may run ahead of real time. Without it, every hop between brokers would wait for a timer. */
 const LOOKAHEAD_MS = 2;
+const POLL_MS = 10;
 
 /** Node's and the browser's `MessageChannel` both fit. */
 export type CreateChannel = () => Record<"port1" | "port2", Port>;
@@ -55,13 +56,12 @@ function failure(cause: unknown): Error {
 }
 
 export class EventLoop {
-  /** Receives every event other than a reply. */
-  onEvent: (event: ClusterEvent) => void = () => {};
   /** Called once, after `close` or with the failure of the engine. */
   onClose: (failure?: Error) => void = () => {};
 
   readonly #engine: EmbeddedCluster;
   readonly #pending = new Map<number, { resolve(reply: ClientReply): void; reject(error: unknown): void }>();
+  readonly #listeners: ((event: ClusterEvent) => void)[] = [];
   readonly #clock: WallClock;
   readonly #createChannel: CreateChannel;
   #nextCall = 0;
@@ -95,6 +95,11 @@ export class EventLoop {
     return this.#clock.leadOverClients(this.engine.elapsed());
   }
 
+  /** The listener receives every event other than a reply. */
+  onEvent(listener: (event: ClusterEvent) => void): void {
+    this.#listeners.push(listener);
+  }
+
   input<T>(give: (engine: EmbeddedCluster) => T): T {
     try {
       const result = give(this.engine);
@@ -115,6 +120,16 @@ export class EventLoop {
   /** Waits on the cluster's clock. */
   async sleep(ms: number): Promise<void> {
     await this.#reply((engine, call) => engine.wakeAfter(ms, call));
+  }
+
+  /** Polls on the cluster's clock. Returns whether the condition came to hold in time. */
+  async waitFor(holds: () => boolean, timeoutMs: number): Promise<boolean> {
+    const deadline = this.engine.elapsed() + timeoutMs;
+    while (!holds()) {
+      if (this.engine.elapsed() > deadline) return false;
+      await this.sleep(POLL_MS);
+    }
+    return true;
   }
 
   /** Like `sleep`, but takes no real time even when the clock follows it. */
@@ -206,7 +221,7 @@ export class EventLoop {
         this.#pending.get(event.call)?.resolve(event.reply);
         this.#pending.delete(event.call);
       } else {
-        this.onEvent(event);
+        for (const listener of this.#listeners) listener(event);
       }
     }
     const next = this.#engine.nextEventAt();

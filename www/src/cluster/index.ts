@@ -14,5 +14,6 @@ export function createCluster(options?: ClusterOptions): Promise<Cluster> {
     createChannel: () => new MessageChannel(),
     systemTime: () => Date.now(),
     listen: () => Promise.reject(new Error("listen() needs Node: a browser cannot accept TCP connections")),
+    saveReport: () => Promise.reject(new Error("saveReport() needs Node: a browser cannot write files")),
   });
 }

@@ -8,7 +8,7 @@ import type { ClusterEvent, EmbeddedCluster } from "../engine/cluster.js";
 import type { Listeners } from "./cluster.js";
 import type { EventLoop } from "./event-loop.js";
 import { realTime } from "./real-time.js";
-import { Warnings } from "./warnings.js";
+import { warn } from "./warnings.js";
 
 const HOST = "127.0.0.1";
 /** A socket is not read while so many of its bytes wait for the broker, which may be paused. */
@@ -54,7 +54,6 @@ function streamsWork(loop: EventLoop): Promise<boolean> {
 
 class TcpListeners implements Listeners {
   readonly #loop: EventLoop;
-  readonly #warnings: Warnings;
   /** By broker id. */
   readonly #ports = new Map<number, Port>();
   readonly #connections = new Map<number, Connection>();
@@ -63,7 +62,6 @@ class TcpListeners implements Listeners {
 
   constructor(loop: EventLoop) {
     this.#loop = loop;
-    this.#warnings = new Warnings(loop);
   }
 
   get addresses(): string[] {
@@ -77,9 +75,9 @@ class TcpListeners implements Listeners {
       await this.#bind(id, port);
     }
     this.#loop.engine.advertise(HOST, Uint16Array.from([...this.#ports.values()].map(({ number }) => number)));
-    this.#loop.onEvent = (event) => this.#handle(event);
+    this.#loop.onEvent((event) => this.#handle(event));
     this.#loop.onClose = (failure) => {
-      if (failure) this.#warnings.failed(failure);
+      if (failure) warn(`The brokers have stopped: ${failure.message}`);
       this.close();
     };
     this.#loop.followRealTime(realTime);
@@ -162,8 +160,6 @@ class TcpListeners implements Listeners {
 
   #handle(event: ClusterEvent): void {
     if (event.type === "brokersChanged") return this.#followBrokers();
-    if (event.type === "memoryFull") return this.#warnings.memoryFull(event.reason);
-    if (event.type === "oldRecords") return this.#warnings.oldRecords(event);
     const connection = "socket" in event && this.#connections.get(event.socket);
     if (!connection) return;
     const { socket } = connection;

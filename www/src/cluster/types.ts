@@ -18,6 +18,8 @@ export interface ClusterOptions {
   seed?: number;
   /** The initial value of the cluster's clock, in milliseconds since the Unix epoch. Default: `Date.now()`. */
   startTime?: number;
+  /** Records the run, for `findings` and `saveReport`. Default: false. */
+  record?: boolean;
 }
 
 export interface TopicOptions {
@@ -58,6 +60,13 @@ export interface ProduceOptions {
   config?: Config;
 }
 
+/** Its fields override the options of `produce`. */
+export interface ProducerRecord extends Pick<ProduceOptions, "key" | "headers" | "partition" | "timestamp"> {
+  value: Data;
+}
+
+export type Records = readonly (Data | ProducerRecord)[];
+
 export interface RecordMetadata {
   topic: string;
   partition: number;
@@ -75,6 +84,10 @@ export interface ConsumeOptions {
   group?: string;
   /** The most records to return. Default: all. */
   limit?: number;
+  /** Waits for this many records, and returns no more. */
+  count?: number;
+  /** How long to wait for `count` records before a `TimeoutException`, in milliseconds. Default: 10000. */
+  timeout?: number;
   /** How keys, values and headers are returned. Default: `"utf8"`. */
   encoding?: "utf8" | "bytes";
   /** Consumer keys, such as `isolation.level`. */
@@ -92,6 +105,135 @@ export interface CommittedOffset {
   topic: string;
   partition: number;
   offset: number;
+}
+
+export interface GroupDescription {
+  id: string;
+  state: "Empty" | "PreparingRebalance" | "CompletingRebalance" | "Assigning" | "Reconciling" | "Stable" | "Dead";
+  /** `"consumer"` is KIP-848. */
+  protocol: "classic" | "consumer";
+  /** A broker id. */
+  coordinator: number;
+  /** The generation of a classic group, or the epoch of a consumer group. */
+  generation: number;
+  members: GroupMember[];
+  /** Every partition that is assigned or has a committed offset, ordered by topic and partition. */
+  offsets: GroupOffset[];
+}
+
+export interface GroupMember {
+  id: string;
+  clientId: string;
+  /** The `group.instance.id` of a static member. */
+  instanceId: string | null;
+  assignment: { topic: string; partition: number }[];
+}
+
+export interface GroupOffset {
+  topic: string;
+  partition: number;
+  committed: number | null;
+  /** The high watermark minus the committed offset. `null` if either is unknown. */
+  lag: number | null;
+}
+
+/** Selects requests of real clients. Every given field must match. */
+export interface RequestFilter {
+  /** As in Kafka's protocol guide, such as `"Produce"`. */
+  api?: string;
+  topic?: string;
+  group?: string;
+  clientId?: string;
+  broker?: number;
+}
+
+export type RequestFault = RequestFilter & {
+  /** How many matching requests pass first. Default: 0. */
+  skip?: number;
+  /** How many requests it affects, or `Infinity`. Default: 1. */
+  times?: number;
+} & (
+    | {
+        /** Closes the connection, before the broker gets the request or in place of its response. */
+        kind: "cut-before" | "cut-after";
+        /** How long the connection stays silent before it closes. Default: 0. */
+        ms?: number;
+      }
+    | {
+        /** Delays the request. */
+        kind: "hold";
+        ms: number;
+      }
+    | {
+        /** Responds with an error. The request has no effect in the broker. */
+        kind: "error";
+        /** Such as `"NOT_LEADER_OR_FOLLOWER"`. */
+        error: string;
+      }
+  );
+
+export interface InjectedFault {
+  /** The text form, such as `cut-after api=Produce skip=1`. */
+  readonly text: string;
+  /** How many requests it has affected so far. */
+  readonly hits: number;
+  /** Whether it can affect more. */
+  readonly active: boolean;
+  /** Has no effect on a fault that is not active. */
+  cancel(): Promise<void>;
+}
+
+export interface LoggedRequest {
+  /** Milliseconds since the Unix epoch, on the cluster's clock. */
+  time: number;
+  api: string;
+  version: number;
+  clientId: string;
+  broker: number;
+  correlationId: number;
+  topics: string[];
+  group: string | null;
+  /** `"no-response"` is a Produce with `acks=0`. */
+  outcome: "pending" | "responded" | "no-response" | "disconnected";
+  /** The names of the error codes in the response. */
+  errors: string[];
+  /** The injected fault that affected it. */
+  fault: RequestFault["kind"] | null;
+  /** The body, in the format of Kafka's request log. `null` if it is malformed. */
+  request: Record<string, unknown> | null;
+  response: Record<string, unknown> | null;
+}
+
+/** Something that went wrong for a real client. Repeats are counted, and the other fields describe the first. */
+export interface Finding {
+  kind:
+    | "lost"
+    | "duplicate"
+    | "reordered"
+    | "skipped"
+    | "fetched-again"
+    | "member-timed-out"
+    | "repeated-rebalances"
+    | "open-transaction"
+    | "producer-fenced"
+    | "one-record-per-request";
+  title: string;
+  detail: string;
+  /** The name of the lesson that explains it, for `steplog explain`. */
+  lesson: string;
+  count: number;
+  /** Its time on a report's timeline, in milliseconds. */
+  elapsed: number;
+  client: string | null;
+  group: string | null;
+  topic: string | null;
+  partition: number | null;
+  offset: number | null;
+}
+
+export interface ReportOptions {
+  /** Default: `"en"`. */
+  lang?: "en" | "zh";
 }
 
 export interface Broker {
@@ -115,6 +257,8 @@ export interface Cluster extends AsyncDisposable {
   /** The cluster's clock, in milliseconds since the Unix epoch. */
   readonly now: number;
   readonly brokers: Broker[];
+  /** What `listen()` has returned. Empty before that. */
+  readonly addresses: string[];
 
   /** Resolves once every running broker knows the topic. */
   createTopic(name: string, options?: TopicOptions): Promise<TopicDescription>;
@@ -123,14 +267,37 @@ export interface Cluster extends AsyncDisposable {
   listTopics(): Promise<string[]>;
   /** The controller's view, which is available even when every broker is down. */
   describeTopic(name: string): Promise<TopicDescription>;
+  /** The id of the broker that leads a partition, by default partition 0. It waits for a failover. */
+  leader(topic: string, partition?: number): Promise<number>;
+  /** Resolves once every running broker knows the new leader. A broker without a replica takes over the old leader's. */
+  moveLeader(topic: string, partition: number, broker: number): Promise<void>;
 
   /** Sends one record and waits for its acknowledgement, with retries. */
   produce(topic: string, value: Data, options?: ProduceOptions): Promise<RecordMetadata>;
-  /** Reads up to the current end of the topic. Records are ordered by partition, then by offset. */
+  /** Sends records in order, in batches, and waits for all acknowledgements. */
+  produce(topic: string, records: Records, options?: ProduceOptions): Promise<RecordMetadata[]>;
+  /**
+   * Sends one record. This repeats the first overload, which an argument of type `any` selects, because `ReturnType`
+   * and mocks use the last.
+   */
+  // eslint-disable-next-line @typescript-eslint/unified-signatures -- see above
+  produce(topic: string, value: Data, options?: ProduceOptions): Promise<RecordMetadata>;
+  /** Reads up to the current end of the topic, or waits for `count`. Records are ordered by partition and offset. */
   consume(topic: string, options: ConsumeOptions & { encoding: "bytes" }): Promise<ConsumedRecord<Uint8Array>[]>;
   consume(topic: string, options?: ConsumeOptions & { encoding?: "utf8" }): Promise<ConsumedRecord[]>;
   /** A group's committed offsets, ordered by topic and partition. */
   committedOffsets(group: string): Promise<CommittedOffset[]>;
+  /** A group's members and lag, as its coordinator has them. */
+  describeGroup(group: string): Promise<GroupDescription>;
+
+  /** Makes matching requests of real clients fail. A string is the text form, such as `"cut-after api=Produce"`. */
+  inject(fault: RequestFault | string): Promise<InjectedFault>;
+  /** The recent requests of real clients, oldest first. */
+  requests(filter?: RequestFilter): Promise<LoggedRequest[]>;
+  /** Needs `record`. */
+  findings(): Promise<Finding[]>;
+  /** Node only, and needs `record`. Writes the run so far, with its record values, as one HTML file that works offline. */
+  saveReport(path: string, options?: ReportOptions): Promise<void>;
 
   /** SIGKILL: connections are reset, and written data is kept. Leaders move after `broker.session.timeout.ms`. */
   kill(broker: number): Promise<void>;

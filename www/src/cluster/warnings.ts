@@ -1,40 +1,44 @@
-// Warns of what a real client cannot report. Each warning is printed once for a cluster.
+// Warns of what no call and no real client can report.
 
 import type { ClusterEvent } from "../engine/cluster.js";
 import type { EventLoop } from "./event-loop.js";
 import { CLOCK_TOLERANCE_MS } from "./wall-clock.js";
 
-export class Warnings {
-  readonly #loop: EventLoop;
-  readonly #printed = new Set<string>();
+export function warn(message: string): void {
+  console.warn(`steplog: warning: ${message}`);
+}
 
-  constructor(loop: EventLoop) {
-    this.#loop = loop;
-  }
+/** Each warning is printed once for a cluster. */
+export function printWarnings(loop: EventLoop): void {
+  const printed = new Set<string>();
+  loop.onEvent((event) => {
+    const message = warningOf(event, loop);
+    if (message === undefined) return;
+    const subject = event.type === "oldRecords" ? `retention of ${event.topic}` : event.type;
+    if (!printed.has(subject)) warn(message);
+    printed.add(subject);
+  });
+}
 
-  /** Most clients show only the standard text of POLICY_VIOLATION. */
-  memoryFull(reason: string): void {
-    this.#print("memory", `Rejecting records with POLICY_VIOLATION. ${reason}`);
-  }
-
-  /** Prevention would mean changing the client's timestamps or Kafka's retention. */
-  oldRecords({ topic, ageMs, retentionMs }: Extract<ClusterEvent, { type: "oldRecords" }>): void {
-    // Otherwise the producer chose an old timestamp.
-    if (this.#loop.leadOverClients <= Math.max(retentionMs / 2, CLOCK_TOLERANCE_MS)) return;
-    this.#print(
-      `retention of ${topic}`,
-      `A new record of topic "${topic}" is already ${ageMs} ms old by the cluster's clock, so retention.ms=${retentionMs} ` +
+function warningOf(event: ClusterEvent, loop: EventLoop): string | undefined {
+  switch (event.type) {
+    // Most clients show only the standard text of POLICY_VIOLATION.
+    case "memoryFull":
+      return `Rejecting records with POLICY_VIOLATION. ${event.reason}`;
+    case "recordingStopped":
+      return event.reason;
+    // Prevention would mean changing the client's timestamps or Kafka's retention.
+    case "oldRecords": {
+      const { topic, ageMs, retentionMs } = event;
+      // The producer chose an old timestamp.
+      if (loop.leadOverClients <= Math.max(retentionMs / 2, CLOCK_TOLERANCE_MS)) return undefined;
+      return (
+        `A new record of topic "${topic}" is already ${ageMs} ms old by the cluster's clock, so retention.ms=${retentionMs} ` +
         "will delete it early. The cluster's clock is ahead of the client's, because of advance(), startTime or a fake " +
-        "Date. Set message.timestamp.type=LogAppendTime on the topic, or send cluster.now as the record's timestamp.",
-    );
-  }
-
-  failed(error: Error): void {
-    this.#print("failure", `The brokers have stopped: ${error.message}`);
-  }
-
-  #print(subject: string, message: string): void {
-    if (!this.#printed.has(subject)) console.warn(`steplog: warning: ${message}`);
-    this.#printed.add(subject);
+        "Date. Set message.timestamp.type=LogAppendTime on the topic, or send cluster.now as the record's timestamp."
+      );
+    }
+    default:
+      return undefined;
   }
 }

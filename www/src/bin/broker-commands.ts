@@ -1,0 +1,126 @@
+// The commands on the standard input of `steplog broker`. They and their responses are those of `steplog cluster`
+// (crate/src/native/cli/cluster).
+
+import { INT32_MAX } from "../cluster/arguments.js";
+import type { Cluster } from "../cluster/cluster.js";
+import type { Broker } from "../cluster/types.js";
+import { messageOf } from "../error-message.js";
+import { integer } from "./command.js";
+import { inputLines } from "./input-lines.js";
+
+export const COMMANDS_HELP = [
+  "kill N, shutdown N, power-cut N, restart N, pause N, resume N, isolate N, heal N, nodes",
+  "inject KIND [KEY=VALUE…], cancel ID, faults, requests [KEY=VALUE…]",
+  "leader TOPIC PARTITION, move-leader TOPIC PARTITION BROKER",
+  "findings, save-report FILE, help",
+];
+const HELP = `${COMMANDS_HELP.join(", ")}; Ctrl-C stops the cluster`;
+
+/** `rest` is the line after the command's name. Returns the response. */
+type Handler = (cluster: Cluster, rest: string, name: string) => Promise<string> | string;
+
+const onNode =
+  (method: "kill" | "shutdown" | "powerCut" | "pause" | "resume" | "isolate" | "heal", done: string): Handler =>
+  async (cluster, rest, name) => {
+    const { id } = nodeOf(cluster, rest, name);
+    await cluster[method](id);
+    return `${done} ${id}`;
+  };
+
+/** Each name is followed by its aliases. */
+const HANDLERS: [names: string[], Handler][] = [
+  [["kill"], onNode("kill", "killed")],
+  [["shutdown", "stop", "shut-down", "term"], onNode("shutdown", "stopped")],
+  [["power-cut", "cut-power"], onNode("powerCut", "powered-off")],
+  [["restart", "start"], restart],
+  [["pause"], onNode("pause", "paused")],
+  [["resume", "continue", "cont"], onNode("resume", "continued")],
+  [["isolate"], onNode("isolate", "isolated")],
+  [["heal", "reconnect"], onNode("heal", "healed")],
+  [["cut", "cut-link"], () => "error: cut needs the native `steplog cluster --links`. Use `isolate N` and `heal N`"],
+  [["nodes"], (cluster) => cluster.brokers.map((broker) => describeNode(cluster, broker)).join("; ")],
+  [["inject"], ({ loop }, rest) => `injected ${loop.input((engine) => engine.inject(rest))}`],
+  [["cancel"], cancel],
+  [["faults"], ({ loop }) => JSON.stringify(loop.engine.faults())],
+  [["requests"], ({ loop }, rest) => `[${loop.engine.requests(rest).join(",")}]`],
+  [["leader"], leader],
+  [["move-leader"], moveLeader],
+  [["findings"], async (cluster, _, name) => JSON.stringify(await recording(cluster, name).findings())],
+  [["save-report"], saveReport],
+  [["help"], () => HELP],
+];
+
+/** Runs one command at a time, until the end of the input or `signal`. */
+export async function serveCommands(cluster: Cluster, signal: AbortSignal): Promise<void> {
+  for await (const line of inputLines(signal)) {
+    if (line.trim() === "") continue;
+    const response = await execute(cluster, line.trim()).catch((error: unknown) => `error: ${messageOf(error)}`);
+    if (signal.aborted) return;
+    console.log(response.replaceAll("\n", " "));
+  }
+}
+
+async function execute(cluster: Cluster, line: string): Promise<string> {
+  const [name = ""] = line.split(/\s/, 1);
+  const handler = HANDLERS.find(([names]) => names.includes(name))?.[1];
+  if (!handler) throw new Error(`unknown command ${JSON.stringify(line)}. Commands: ${HELP}`);
+  return handler(cluster, line.slice(name.length).trim(), name);
+}
+
+function words(rest: string, count: number, usage: string): string[] {
+  const found = rest.match(/\S+/g) ?? [];
+  if (found.length !== count) throw new Error(usage);
+  return found;
+}
+
+function nodeOf({ brokers }: Cluster, rest: string, name: string): Broker {
+  const [word] = words(rest, 1, `${name} needs one node, e.g. \`${name} 1\``);
+  const broker = brokers.find(({ id }) => String(id) === word);
+  if (!broker) throw new Error(`unknown node ${word}; the nodes are ${brokers.map(({ id }) => id).join(", ")}`);
+  return broker;
+}
+
+function describeNode({ addresses }: Cluster, { id, state, isolated }: Broker): string {
+  if (state !== "running") return `${id} is ${state}`;
+  return isolated ? `${id} is isolated` : `${id} serves at ${addresses[id - 1]}`;
+}
+
+async function restart(cluster: Cluster, rest: string, name: string): Promise<string> {
+  const { id, state } = nodeOf(cluster, rest, name);
+  if (state === "running") throw new Error(`node ${id} is already running`);
+  if (state === "paused") throw new Error(`node ${id} is paused; use \`resume ${id}\``);
+  await cluster.restart(id);
+  return `ready ${id} ${cluster.addresses[id - 1]}`;
+}
+
+function cancel({ loop }: Cluster, rest: string): string {
+  const [word = ""] = words(rest, 1, "cancel needs the id of a fault, e.g. `cancel 1`");
+  const id = integer("cancel", word, 1, INT32_MAX);
+  loop.input((engine) => engine.cancelFault(id));
+  return `cancelled ${id}`;
+}
+
+const partitionOf = (word: string): number => integer("partition", word, 0, INT32_MAX);
+
+async function leader(cluster: Cluster, rest: string): Promise<string> {
+  const [topic = "", partition = ""] = words(rest, 2, "leader needs a topic and a partition, e.g. `leader orders 0`");
+  return `leader ${topic} ${partition} ${await cluster.leader(topic, partitionOf(partition))}`;
+}
+
+async function moveLeader(cluster: Cluster, rest: string, name: string): Promise<string> {
+  const usage = "move-leader needs a topic, a partition and a broker, e.g. `move-leader orders 0 2`";
+  const [topic = "", partition = "", broker = ""] = words(rest, 3, usage);
+  await cluster.moveLeader(topic, partitionOf(partition), nodeOf(cluster, broker, name).id);
+  return `leader ${topic} ${partition} ${broker}`;
+}
+
+function recording(cluster: Cluster, name: string): Cluster {
+  if (!cluster.hasRecording) throw new Error(`${name} needs a broker started with --record`);
+  return cluster;
+}
+
+async function saveReport(cluster: Cluster, file: string, name: string): Promise<string> {
+  if (file === "") throw new Error("save-report needs a file, e.g. `save-report failure.html`");
+  await recording(cluster, name).saveReport(file);
+  return `saved ${file}`;
+}

@@ -1,0 +1,76 @@
+// The endpoints through which the page follows and controls the cluster of `steplog lab --listen` and `npm start`.
+
+import { randomBytes, timingSafeEqual } from "node:crypto";
+import type { IncomingMessage } from "node:http";
+import { buffer } from "node:stream/consumers";
+
+import type { Cluster } from "../cluster/cluster.js";
+import { messageOf } from "../error-message.js";
+import type { Reply, Routes } from "./site-server.js";
+
+export const LIVE_BROKERS = 3;
+export const LIVE_NOTICE = "Data is kept in memory, and by default only the newest 8 MiB of each partition.";
+
+const ACTION_BYTES_MAX = 64 << 10;
+
+export interface Live {
+  cluster: Cluster;
+  /** The URL of the live view, relative to the site. */
+  page: string;
+  routes: Routes;
+}
+
+type Endpoint = (cluster: Cluster, request: IncomingMessage) => Promise<Reply>;
+
+const ENDPOINTS = new Map<string, Endpoint>([
+  ["api/live/recording", recording],
+  ["api/live/action", action],
+]);
+
+/** `cluster` was started with `live`. */
+export function liveView(cluster: Cluster): Live {
+  const token = randomBytes(16).toString("hex");
+  const routes: Routes = (path, request) => {
+    const endpoint = ENDPOINTS.get(path);
+    return endpoint && (refusal(request, token) ?? endpoint(cluster, request));
+  };
+  return { cluster, page: `embed.html?live&token=${token}`, routes };
+}
+
+/** The server has checked the Host header. */
+function refusal({ method, headers }: IncomingMessage, token: string): Reply | undefined {
+  if (method !== "POST") return { status: 405, body: "This path only serves POST." };
+  if (headers.origin !== `http://${headers.host}`)
+    return { status: 403, body: "Only this server's own pages may use its cluster." };
+  const [given, expected] = [Buffer.from(headers.authorization ?? ""), Buffer.from(`Bearer ${token}`)];
+  if (given.length === expected.length && timingSafeEqual(given, expected)) return undefined;
+  return { status: 401, body: "Open the URL that `steplog lab` printed at its start." };
+}
+
+async function recording(cluster: Cluster, { url = "" }: IncomingMessage): Promise<Reply> {
+  const from = /[?&]from=(\d+)(&|$)/.exec(url)?.[1];
+  if (from === undefined || Number(from) >= 2 ** 32)
+    return { status: 400, body: "Expected ?from=N, a position in the recording." };
+  const { engine } = cluster.loop;
+  return unlessRefused(() => ({ status: 200, body: engine.recording(Number(from)), type: "application/octet-stream" }));
+}
+
+async function action(cluster: Cluster, request: IncomingMessage): Promise<Reply> {
+  const length = request.headers["content-length"];
+  if (length === undefined) return { status: 411, body: "An action needs a Content-Length." };
+  if (Number(length) > ACTION_BYTES_MAX)
+    return { status: 413, body: `An action has at most ${ACTION_BYTES_MAX} bytes.` };
+  const json = (await buffer(request)).toString();
+  return unlessRefused(() => {
+    cluster.loop.input((engine) => engine.act(json));
+    return { status: 204, body: "" };
+  });
+}
+
+function unlessRefused(callEngine: () => Reply): Reply {
+  try {
+    return callEngine();
+  } catch (error) {
+    return { status: 400, body: messageOf(error) };
+  }
+}

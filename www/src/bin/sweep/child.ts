@@ -1,0 +1,80 @@
+// Runs the user's command once, and ends every process that it has started.
+
+import { type ChildProcess, spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
+import { setTimeout as sleep } from "node:timers/promises";
+
+import { UsageError } from "../command.js";
+
+const OUTPUT_CHARACTERS_MAX = 1 << 20;
+/** From SIGTERM to SIGKILL. */
+const GRACE_MS = 2_000;
+
+const isWindows = process.platform === "win32";
+
+export interface ChildResult {
+  /** Such as "exited with 1". Undefined for exit code 0. */
+  failure: string | undefined;
+  /** The end of its stdout and stderr. */
+  output: string;
+}
+
+/** Rejects if `signal` ends the command. */
+export async function runChild(
+  [program = "", ...args]: string[],
+  env: Record<string, string>,
+  timeoutMs: number,
+  signal: AbortSignal,
+): Promise<ChildResult> {
+  signal.throwIfAborted();
+  // In its own process group, so that one signal also reaches its children.
+  const child = spawn(program, args, {
+    env: { ...process.env, ...env },
+    stdio: ["ignore", "pipe", "pipe"],
+    detached: !isWindows,
+  });
+  await once(child, "spawn").catch((error: NodeJS.ErrnoException) => {
+    const reason = error.code === "ENOENT" ? "there is no such program" : error.message;
+    throw new UsageError(
+      `cannot run \`${program}\`: ${reason}. For a shell's command, use ${isWindows ? "cmd /c" : "sh -c"}.`,
+    );
+  });
+  const [exited, closed] = [once(child, "exit"), once(child, "close")];
+  let output = "";
+  for (const stream of [child.stdout, child.stderr])
+    stream.setEncoding("utf8").on("data", (text: string) => {
+      output += text;
+      if (output.length > 2 * OUTPUT_CHARACTERS_MAX) output = output.slice(-OUTPUT_CHARACTERS_MAX);
+    });
+
+  const isInTime = await settlesWithin(exited, timeoutMs, signal);
+  signalAll(child, "SIGTERM");
+  // A daemon that has left the group can keep the pipes open.
+  await settlesWithin(closed, GRACE_MS);
+  signalAll(child, "SIGKILL");
+  for (const stream of [child.stdout, child.stderr]) stream.destroy();
+  await exited;
+  signal.throwIfAborted();
+  return { output, failure: isInTime ? failureOf(child) : `did not end within ${timeoutMs / 1000} s` };
+}
+
+function failureOf({ exitCode, signalCode }: ChildProcess): string | undefined {
+  if (signalCode) return `was ended by ${signalCode}`;
+  return exitCode === 0 ? undefined : `exited with ${exitCode}`;
+}
+
+async function settlesWithin(promise: Promise<unknown>, ms: number, ...signals: AbortSignal[]): Promise<boolean> {
+  const settled = new AbortController();
+  const timeout = sleep(ms, false, { signal: AbortSignal.any([settled.signal, ...signals]) }).catch(() => false);
+  return Promise.race([promise.then(() => true), timeout]).finally(() => settled.abort());
+}
+
+function signalAll({ pid, exitCode }: ChildProcess, signal: NodeJS.Signals): void {
+  if (pid === undefined) return;
+  try {
+    if (!isWindows) process.kill(-pid, signal);
+    else if (exitCode === null) spawnSync("taskkill", ["/pid", String(pid), "/t", "/f"]);
+  } catch {
+    // The group has no process left.
+  }
+}

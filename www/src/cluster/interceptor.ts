@@ -1,0 +1,69 @@
+// `Cluster.inject` and `Cluster.requests`. The engine checks the keys and their values.
+
+import type { FaultStatus } from "../engine/cluster.js";
+import { messageOf } from "../error-message.js";
+import { entries, wrongType } from "./arguments.js";
+import type { EventLoop } from "./event-loop.js";
+import type { InjectedFault, LoggedRequest, RequestFault, RequestFilter } from "./types.js";
+
+export class Interceptor {
+  readonly #loop: EventLoop;
+  /** By id. A handle stays readable after the cluster is closed. */
+  readonly #statuses = new Map<number, FaultStatus>();
+
+  constructor(loop: EventLoop) {
+    this.#loop = loop;
+  }
+
+  inject(fault: RequestFault | string): InjectedFault {
+    const loop = this.#loop;
+    const pairs = toPairs("the fault", fault);
+    const id = loop.input((engine) => withTypeError(() => engine.inject(pairs)));
+    const status = (): FaultStatus => {
+      this.refresh();
+      return this.#statuses.get(id) as FaultStatus;
+    };
+    const isActive = (): boolean => !loop.isClosed && status().active;
+    return {
+      text: status().text,
+      get hits() {
+        return status().hits;
+      },
+      get active() {
+        return isActive();
+      },
+      async cancel() {
+        if (isActive()) loop.input((engine) => engine.cancelFault(id));
+      },
+    };
+  }
+
+  requests(filter: RequestFilter): LoggedRequest[] {
+    const { engine } = this.#loop;
+    const pairs = toPairs("the filter", filter);
+    return withTypeError(() => engine.requests(pairs)).map((json) => JSON.parse(json) as LoggedRequest);
+  }
+
+  refresh(): void {
+    if (!this.#loop.isClosed) for (const status of this.#loop.engine.faults()) this.#statuses.set(status.id, status);
+  }
+}
+
+/** A string is the text form, which the engine parses. */
+function toPairs(name: string, given: unknown): Record<string, string> | string {
+  if (typeof given === "string") return given;
+  const pairs = entries(name, given).flatMap(([key, value]) => {
+    if (value === undefined) return [];
+    if (typeof value === "string" || typeof value === "number") return [[key, String(value)] as const];
+    throw wrongType(key, "a string or a number", value);
+  });
+  return Object.fromEntries(pairs);
+}
+
+function withTypeError<T>(call: () => T): T {
+  try {
+    return call();
+  } catch (error) {
+    throw error instanceof WebAssembly.RuntimeError ? error : new TypeError(messageOf(error));
+  }
+}

@@ -1,0 +1,24 @@
+// Saves a report from Node.
+
+import { mkdir, writeFile } from "node:fs/promises";
+import { existsSync } from "node:fs";
+import { dirname } from "node:path";
+
+import type { Language } from "../messages/language.js";
+import { readPackagedSite } from "./packaged-site.js";
+import { reportHtml } from "./write.js";
+
+const SLICE_BYTES = 1 << 20;
+
+export async function saveReport(path: string, recording: Uint8Array[], language: Language): Promise<void> {
+  const html = await reportHtml(readPackagedSite, recording, language);
+  // Windows refuses to create the root of a drive.
+  if (!existsSync(dirname(path))) await mkdir(dirname(path), { recursive: true });
+  await writeFile(path, slices(html));
+}
+
+/** Avoids a second copy of a large report. */
+async function* slices(blob: Blob): AsyncGenerator<Uint8Array> {
+  for (let at = 0; at < blob.size; at += SLICE_BYTES)
+    yield new Uint8Array(await blob.slice(at, at + SLICE_BYTES).arrayBuffer());
+}

@@ -1,0 +1,100 @@
+// Turns a page of the site into one HTML file that works offline, in Node or in a browser. site/single-file-page.ts is
+// its script, and site/single-file-assets.ts reads the files in it.
+
+import { escape } from "../escape-html.js";
+import type { Language } from "../messages/language.js";
+
+/** Files of the site: the script without code splitting, and the paths of the files that it can fetch. */
+export const SINGLE_FILE_SCRIPT = "single-file.js";
+export const SINGLE_FILE_PATHS = "single-file.json";
+
+const STYLESHEET = /<link rel="stylesheet"[^>]* href="(?:\.\/)?([^"]+)"[^>]*>/g;
+/** Below the limit on a call's arguments. */
+const CHARACTERS_PER_CALL = 8_192;
+
+/** `path` is a URL relative to the site. */
+export type ReadSiteFile = (path: string) => Promise<Uint8Array>;
+
+interface Contents {
+  /** Selects among the files that the script can fetch. Default: all. */
+  includes?: (path: string) => boolean;
+  /** Further files, by path. */
+  extra?: Record<string, Iterable<Uint8Array>>;
+}
+
+export async function readText(read: ReadSiteFile, path: string): Promise<string> {
+  return new TextDecoder().decode(await read(path));
+}
+
+/** embed.html, with `bodyStart` in place of `<body>`. */
+export async function embedPage(read: ReadSiteFile, language: Language, title: string, bodyStart: string) {
+  return (await readText(read, "embed.html"))
+    .replace('<html lang="en">', `<html lang="${language}">`)
+    .replace(/(?<=<title>).*(?=<\/title>)/, () => escape(title))
+    .replace("<body>", () => bodyStart);
+}
+
+/** Replaces a page's scripts, stylesheets and icon, and adds the files that the script fetches. */
+export async function singleFile(
+  read: ReadSiteFile,
+  page: string,
+  { includes = () => true, extra = {} }: Contents = {},
+): Promise<Blob> {
+  const icon = `data:image/svg+xml;base64,${btoa(binaryString(await read("favicon.svg")))}`;
+  let markup = page
+    .replace(/\s*(<script [^>]*><\/script>|<link rel="modulepreload"[^>]*>)/g, "")
+    .replaceAll('"./favicon.svg"', `"${icon}"`);
+  for (const [link, path = ""] of page.matchAll(STYLESHEET)) {
+    const css = await readText(read, path);
+    markup = markup.replace(link, () => `<style>${css}</style>`);
+  }
+
+  const paths = JSON.parse(await readText(read, SINGLE_FILE_PATHS)) as string[];
+  const files = await Promise.all([
+    ...paths.filter(includes).map(async (path) => fileElement(path, [await read(path)])),
+    ...Object.entries(extra).map(([path, chunks]) => fileElement(path, chunks)),
+  ]);
+  const licenses = `<template id="licenses">${escape(await readText(read, "third-party-licenses.txt"))}</template>\n`;
+  // `<!--` and `</script` would change where the element ends. They occur only in strings and regular expressions.
+  const script = (await readText(read, SINGLE_FILE_SCRIPT)).replace(/<(?=!--|\/script)/gi, "\\x3C");
+  const end = markup.lastIndexOf("</body>");
+  const parts = [
+    markup.slice(0, end),
+    ...files,
+    licenses,
+    `<script type="module">${script}</script>\n`,
+    markup.slice(end),
+  ];
+  return new Blob(parts, { type: "text/html" });
+}
+
+/** Gzipped and in base64. It works in pieces, because a recording can be large. */
+async function fileElement(path: string, chunks: Iterable<Uint8Array>): Promise<Blob> {
+  const { readable, writable } = new CompressionStream("gzip");
+  const write = async (writer = writable.getWriter()): Promise<void> => {
+    for (const chunk of chunks) await writer.write(chunk as Uint8Array<ArrayBuffer>);
+    await writer.close();
+  };
+  const [pieces] = await Promise.all([toBase64(readable.getReader()), write()]);
+  return new Blob([`<script type="application/gzip" data-path="${path}">`, ...pieces, "</script>\n"]);
+}
+
+async function toBase64(reader: ReadableStreamDefaultReader<Uint8Array>): Promise<BlobPart[]> {
+  const pieces: Blob[] = [];
+  let rest = "";
+  for (let part = await reader.read(); !part.done; part = await reader.read()) {
+    const bytes = rest + binaryString(part.value);
+    // Only the last piece may have padding.
+    const whole = bytes.length - (bytes.length % 3);
+    pieces.push(new Blob([btoa(bytes.slice(0, whole))]));
+    rest = bytes.slice(whole);
+  }
+  return [...pieces, btoa(rest)];
+}
+
+function binaryString(bytes: Uint8Array): string {
+  let text = "";
+  for (let at = 0; at < bytes.length; at += CHARACTERS_PER_CALL)
+    text += Reflect.apply(String.fromCharCode, undefined, bytes.subarray(at, at + CHARACTERS_PER_CALL)) as string;
+  return text;
+}
