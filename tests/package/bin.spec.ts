@@ -112,6 +112,11 @@ test("a bad command line gets an explanation and the native exit code", async ()
     ["lab --port 80800", 2, "--port 80800: ports end at 65535"],
     ["lab --port 0 --watch missing.toml", 2, "no such file"],
     ["lab mine.toml", 2, "use --watch mine.toml"],
+    ["lab --port 0 --listen 65535", 2, "--listen 65535: 3 brokers need the ports"],
+    ["lab --listen --topic orders", 2, "NAME:PARTITIONS"],
+    ["lab --port 0 --topic orders:1", 2, "need --listen"],
+    ["sweep node app.js", 2, "expected -- and then a command"],
+    ["sweep -- ./absent", 2, "there is no such program"],
     ["html hello -o mine.toml", 2, "must end in .html"],
   ];
   for (const [line, status, message] of cases)

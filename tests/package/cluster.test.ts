@@ -1,15 +1,9 @@
 // `createCluster` in virtual time, imported as a user imports it. Needs the built package in dist.
 import assert from "node:assert/strict";
-import { test, type TestContext } from "node:test";
+import { test } from "node:test";
 import { type Cluster, type ClusterOptions, createCluster, KafkaError } from "steplog";
 
-async function start(t: TestContext, options?: ClusterOptions): Promise<Cluster> {
-  const cluster = await createCluster(options);
-  t.after(() => cluster.close());
-  return cluster;
-}
-
-const values = (records: { value: string | null }[]) => records.map(({ value }) => value);
+import { start, values } from "./clusters.ts";
 
 async function firstPartition(cluster: Cluster, topic: string) {
   const [partition] = (await cluster.describeTopic(topic)).partitions;

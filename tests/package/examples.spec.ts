@@ -1,5 +1,5 @@
 // The examples of tests/examples, each installed from the tarball. Sites are served under a sub-path.
-import { appendFileSync, writeFileSync } from "node:fs";
+import { appendFileSync, existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Locator, Page } from "@playwright/test";
 
@@ -14,7 +14,12 @@ const ON_LOOPBACK = ["--host", "127.0.0.1", "--port", "0", "--base", SUB_PATH];
 const INLINE_LABS = `\n${MARKDOWN_LAB}\n${HTML_LAB.replace("three-records", "script")}`;
 
 test("Node", async () => {
-  expect(await npm(await installExample("node"), "test")).toMatch(/pass [1-9].*fail 0/s);
+  const directory = await installExample("node");
+  expect(await npm(directory, "test")).toMatch(/pass [1-9].*fail 0/s);
+  expect(existsSync(join(directory, "failure.html"))).toBe(false);
+  writeFileSync(join(directory, ".env"), "IDEMPOTENT=false");
+  await expect(run(directory, "node", "--env-file=.env", "report.test.mjs")).rejects.toThrow("deep-equal");
+  expect(existsSync(join(directory, "failure.html"))).toBe(true);
 });
 
 test("plain HTML, with an author's file and createCluster", async ({ page, servers }) => {

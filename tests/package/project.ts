@@ -3,6 +3,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { cpSync, mkdtempSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import type { Writable } from "node:stream";
 
 import { root } from "../../www/scripts/root.mjs";
 import { spawnable } from "../../www/scripts/spawnable.mjs";
@@ -20,6 +21,7 @@ export interface Result {
 }
 
 export interface Running {
+  input: Writable;
   output: Omit<Result, "status">;
   ended: Promise<Result>;
   /** Sends Ctrl-C, or another signal. */
@@ -43,7 +45,7 @@ export function start(cwd: string, program: string, ...args: string[]): Running 
   for (const stream of ["stdout", "stderr"] as const)
     child[stream].setEncoding("utf8").on("data", (text: string) => (output[stream] += text));
   const ended = once(child, "close").then(([status]) => ({ status: status as number | null, ...output }));
-  return { output, ended, stop: (signal = "SIGINT") => (child.kill(signal), ended) };
+  return { input: child.stdin, output, ended, stop: (signal = "SIGINT") => (child.kill(signal), ended) };
 }
 
 /** Resolves to its stdout. Rejects if it fails. */

@@ -7,6 +7,12 @@ export const addresses: string[] = await cluster.listen({ port: 9092 });
 export const error: Error = KafkaError.prototype;
 // @ts-expect-error brokers is a number
 await createCluster({ brokers: "3" });
+export const hits: number = (await cluster.inject({ kind: "cut-after", api: "Produce" })).hits;
+// @ts-expect-error a hold needs ms
+await cluster.inject({ kind: "hold" });
+export const sent: { offset: number }[] = await cluster.produce("orders", ["a", { key: "k", value: "b" }]);
+export const ofAny: { offset: number } = await cluster.produce("orders", JSON.parse('"a"'));
+export const offsetOf = (result: Awaited<ReturnType<Cluster["produce"]>>): number => result.offset;
 
 const lab = document.createElement("step-lab");
 lab.experiment = "hello";

@@ -1,7 +1,9 @@
 // What every test setup must be able to do. It uses no global timer, since those may be fake.
 const assert = require("node:assert/strict");
 const { once } = require("node:events");
+const { mkdtempSync, readFileSync } = require("node:fs");
 const { connect } = require("node:net");
+const { join } = require("node:path");
 const { TextEncoder } = require("node:util");
 const { runInNewContext } = require("node:vm");
 
@@ -22,7 +24,7 @@ exports.inVirtualTime = async ({ createCluster, KafkaError }) => {
 
 exports.inRealTime = async ({ createCluster }) => {
   const config = { "broker.session.timeout.ms": 500, "broker.heartbeat.interval.ms": 100 };
-  const cluster = await createCluster({ brokers: 2, topics: ["t"], config });
+  const cluster = await createCluster({ brokers: 2, topics: ["t"], config, record: true });
   try {
     const [address] = await cluster.listen();
     const socket = connect(Number(address.split(":")[1]), "127.0.0.1");
@@ -34,6 +36,9 @@ exports.inRealTime = async ({ createCluster }) => {
     await cluster.kill((await cluster.describeTopic("t")).partitions[0].leader);
     await cluster.produce("t", "after");
     assert.equal((await cluster.consume("t"))[0].value, "after");
+    const report = join(mkdtempSync("report-"), "report.html");
+    await cluster.saveReport(report);
+    assert.ok(readFileSync(report).includes('data-path="recording.bin">H4sI'));
   } finally {
     await cluster.close();
   }
