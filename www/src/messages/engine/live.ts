@@ -20,6 +20,8 @@ export const LIVE_ERRORS: Record<string, string> = {
   "$1 requests have no $2, so none can match; use `clientId` instead of `$3`":
     "$1 请求不含 $2，因此无法匹配；请用 `clientId` 代替 `$3`",
   "there is no broker $1; the brokers are $2": "没有 broker $1，现有的是 $2",
+  // Actions
+  "a cluster with real clients cannot get another broker": "供真实客户端使用的集群不能再添加 broker",
   // Recordings
   "this recording is damaged, or was made by another build of steplog than this page":
     "录制内容已损坏，或者录制它的 steplog 与本页面不是同一次构建",
