@@ -1,4 +1,4 @@
-//! A process of an experiment's simulated cluster: a server with its disk, a client, a tool or a gateway.
+//! A process of an experiment's simulated cluster: a server with its disk, a client, or a tool.
 
 use std::sync::Arc;
 
@@ -32,7 +32,6 @@ pub enum Member {
     Server(Box<Server<MemoryDisk>>),
     Client(Box<ClientProcess>),
     Tool(Box<super::tool_process::ToolProcess>),
-    Gateway(Box<super::host::Gateway>),
 }
 
 /// A client, with the configuration to recreate it after a restart.
@@ -231,7 +230,6 @@ impl Node for Member {
             Member::Server(server) => server.handle(at, input, out),
             Member::Client(process) => process.client.handle(at, input, out),
             Member::Tool(tool) => tool.handle(at, input, out),
-            Member::Gateway(gateway) => gateway.handle(at, input, out),
         }
     }
 
@@ -240,7 +238,6 @@ impl Node for Member {
             Member::Server(server) => server.next_timeout(),
             Member::Client(process) => process.client.next_timeout(),
             Member::Tool(tool) => tool.next_timeout(),
-            Member::Gateway(gateway) => gateway.next_timeout(),
         }
     }
 }
@@ -256,8 +253,6 @@ impl Machine for Member {
             }
             Member::Client(process) => process.client = process.config.make(&process.name, seed),
             Member::Tool(tool) => tool.boot(seed),
-            // It starts only once.
-            Member::Gateway(_) => {}
         }
     }
 

@@ -1,6 +1,7 @@
-//! A command-line tool, or the shell's `sleep`, as a process of the simulated cluster.
+//! The simulated processes that no experiment declares: a command-line tool, the shell's `sleep`, or a host's gateway.
 
 use super::Member;
+use super::host::Gateway;
 use crate::node::{
     At, CallId, Command, ConsoleInput, ConsoleOutput, Duration, Effect, EffectKind, ExitReason, Input, Instant, Node,
     Outbox, Reply,
@@ -14,6 +15,7 @@ pub struct ToolProcess(Program);
 enum Program {
     Tool { kind: ToolKind, args: Vec<String>, environment: Environment, tool: Box<Tool> },
     Pause { duration: Duration, until: Option<Instant> },
+    Gateway(Box<Gateway>),
 }
 
 impl Member {
@@ -24,6 +26,20 @@ impl Member {
 
     pub(super) fn pause(duration: Duration) -> Member {
         Member::Tool(Box::new(ToolProcess(Program::Pause { duration, until: None })))
+    }
+
+    pub(super) fn gateway(gateway: Gateway) -> Member {
+        Member::Tool(Box::new(ToolProcess(Program::Gateway(Box::new(gateway)))))
+    }
+
+    pub(super) fn as_gateway(&self) -> Option<&Gateway> {
+        let Member::Tool(process) = self else { return None };
+        if let Program::Gateway(gateway) = &process.0 { Some(gateway) } else { None }
+    }
+
+    pub(super) fn as_gateway_mut(&mut self) -> Option<&mut Gateway> {
+        let Member::Tool(process) = self else { return None };
+        if let Program::Gateway(gateway) = &mut process.0 { Some(gateway) } else { None }
     }
 }
 
@@ -45,6 +61,7 @@ impl Node for ToolProcess {
     fn handle(&mut self, at: At, input: Input, out: &mut Vec<Effect>) {
         match &mut self.0 {
             Program::Tool { tool, .. } => tool.handle(at, input, out),
+            Program::Gateway(gateway) => gateway.handle(at, input, out),
             Program::Pause { duration, until } => {
                 let is_interrupted = matches!(input, Input::Command(_, Command::Console(ConsoleInput::Interrupt)));
                 if is_interrupted || *until.get_or_insert(at.now.mono + *duration) <= at.now.mono {
@@ -65,6 +82,7 @@ impl Node for ToolProcess {
     fn next_timeout(&self) -> Option<Instant> {
         match &self.0 {
             Program::Tool { tool, .. } => tool.next_timeout(),
+            Program::Gateway(gateway) => gateway.next_timeout(),
             Program::Pause { until, .. } => *until,
         }
     }

@@ -52,7 +52,7 @@ enum Socket {
 }
 
 #[derive(Clone, Default)]
-pub struct Gateway {
+pub(crate) struct Gateway {
     sockets: BTreeMap<SocketId, Socket>,
     socket_of: BTreeMap<ConnId, SocketId>,
     /// Each command or slice handles one, so that every request has an event of its own.

@@ -5,8 +5,8 @@ mod journal;
 
 use serde::{Deserialize, Serialize};
 
-pub(crate) use self::gateway::{GATEWAY_LISTENER, GatewayInput, gateway_address};
-pub use self::gateway::{Gateway, SocketEvent, SocketId};
+pub(crate) use self::gateway::{GATEWAY_LISTENER, Gateway, GatewayInput, gateway_address};
+pub use self::gateway::{SocketEvent, SocketId};
 pub(super) use self::journal::Cursor;
 pub(crate) use self::journal::{Entry, EntryKind, Journal, SharedJournal};
 use super::Client;

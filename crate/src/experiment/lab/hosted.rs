@@ -52,8 +52,7 @@ impl Lab {
 
     /// `None` unless the process stands for the real clients with one `client.id`.
     pub(crate) fn frame_observer(&self, process: ProcessId) -> Option<&FrameObserver> {
-        let Member::Gateway(gateway) = self.world.machine(process)? else { return None };
-        gateway.observer.as_ref()
+        self.world.machine(process)?.as_gateway()?.observer.as_ref()
     }
 
     pub(crate) fn real_client(&self, process: ProcessId, client: usize) -> Option<&RealClient> {
@@ -66,7 +65,7 @@ impl Lab {
     }
 
     pub(crate) fn gateway_mut(&mut self, process: ProcessId) -> Option<&mut Gateway> {
-        if let Member::Gateway(gateway) = self.world.machine_mut(process)? { Some(gateway) } else { None }
+        self.world.machine_mut(process)?.as_gateway_mut()
     }
 
     /// The world's next event. A replay goes no further than its journal.
@@ -115,7 +114,7 @@ impl Lab {
                 self.servers.clone().into_values().for_each(|process| self.advertise_at(process));
             }
             HostInput::AddGateway(client_id) => {
-                let member = Member::Gateway(Box::new(Gateway::new(client_id, hosted.cursor.is_none())));
+                let member = Member::gateway(Gateway::new(client_id, hosted.cursor.is_none()));
                 let spec = ProcessSpec { name: format!("gateway-{}", next_process.0), ..ProcessSpec::named("gateway") };
                 let process = self.add_process(spec, member, None);
                 self.world.fault(at, Fault::Start { process, boot: Duration::ZERO }, None);
