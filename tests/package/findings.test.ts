@@ -140,6 +140,14 @@ describe("producers", () => {
     await expectFindings({ kind: "duplicate", count: 1, lesson: "idempotence-limits" });
   });
 
+  test("a duplicate is found when the retry also repeats an acknowledged record", async (t) => {
+    const { cluster, newProducer, log } = await start(t, { brokers: 3, topics: [{ name: topic, partitions: 3 }] });
+    await cluster.inject({ kind: "cut-after", api: "Produce" });
+    await (await newProducer()).send(records("ab"));
+    assert((await log()).length > 2);
+    assert((await cluster.findings()).some(({ kind }) => kind === "duplicate"));
+  });
+
   test("an idempotent retry, a retry of a lost request, and equal values are no duplicates", async (t) => {
     const { cluster, newProducer, expectFindings, log } = await start(t);
     const lostResponse = await cluster.inject({ kind: "cut-after", api: "Produce" });

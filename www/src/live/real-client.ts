@@ -34,7 +34,7 @@ export function realClientBody(
     ${isProducer ? html`<p class="note" data-count="sent">${text.sent} <b>${sent}</b></p>` : nothing}
     ${isProducer ? list("acknowledged", acks === "0" ? text.withoutAcks : text.acknowledged) : nothing}
     ${inFlight.total > 0 ? list("inFlight", text.unacknowledged) : nothing}
-    ${failed.total > 0 ? list("failed", text.rejected) : nothing}
+    ${failed.total > 0 ? list("failed", text.failed) : nothing}
     ${role === "consumer" || received.total > 0 ? list("received", text.fetched) : nothing}
     ${
       offsets.length > 0

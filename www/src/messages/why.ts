@@ -152,7 +152,9 @@ const en: WhyMessages = {
     rebalanced: ({ who }) => `a rebalance gave the partition to ${who}`,
   },
   realLink: {
-    "send-called": (link) => `${link.who} first put ${recordEn(link)} in a request`,
+    "send-called": (link) => `${link.who} put ${recordEn(link)} in a request`,
+    failed: (link) =>
+      `${link.who} received no acknowledgement for ${recordEn(link)}${link.detail && `: ${link.detail}`}`,
     ok: (link) =>
       link.offset === undefined
         ? `${link.who} sent ${recordEn(link)} with acks=0`
@@ -269,7 +271,8 @@ const zh: WhyMessages = {
     rebalanced: ({ who }) => `再均衡把分区分配给 ${who}`,
   },
   realLink: {
-    "send-called": (link) => `${link.who} 首次把${recordZh(link)}放入请求`,
+    "send-called": (link) => `${link.who} 把${recordZh(link)}放入请求`,
+    failed: (link) => `${link.who} 没有收到${recordZh(link)}的确认${link.detail && `：${link.detail}`}`,
     ok: (link) =>
       link.offset === undefined
         ? `${link.who} 以 acks=0 发出${recordZh(link)}`

@@ -174,7 +174,10 @@ impl Sends {
     }
 
     fn remember(&mut self, content: u64) {
-        self.has_equal_records = self.has_equal_records || self.recent_contents.contains(&content);
+        // After a failure, kafkajs can also repeat records that another broker has acknowledged.
+        if !self.has_equal_records && self.next_expiry.is_none() {
+            self.has_equal_records = self.recent_contents.contains(&content);
+        }
         self.recent_contents.truncate(RECENT_RECORDS - 1);
         self.recent_contents.push_front(content);
     }

@@ -34,8 +34,11 @@ export interface Picture {
 
 export function clusterView(picture: Picture): TemplateResult {
   const { scene, layout, text } = picture;
-  const left = scene.clients.filter(({ role }) => role !== "consumer");
-  const right = scene.clients.filter(({ role }) => role === "consumer");
+  // Real clients that have disconnected would push the active ones out of view.
+  const disconnected = scene.clients.filter(({ real, status }) => real && status === "closed");
+  const clients = [...scene.clients.filter((client) => !disconnected.includes(client)), ...disconnected];
+  const left = clients.filter(({ role }) => role !== "consumer");
+  const right = clients.filter(({ role }) => role === "consumer");
   const hasRight = right.length > 0 || scene.database.length > 0;
   return html`<div
     class="cluster ${layout.density}"
