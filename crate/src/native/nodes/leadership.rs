@@ -23,7 +23,7 @@ pub trait Brokers {
 
     fn admin(&self) -> Result<NativeClient, String>;
 
-    /// The error after waiting in vain for `what`.
+    /// The error when the wait for `what` times out.
     fn timeout_message(&self, what: &str) -> String;
 }
 
