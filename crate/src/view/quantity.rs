@@ -112,7 +112,7 @@ impl WhyLink {
             Kind::Ok => &[Quantity::RecordId, Quantity::Offset],
             Kind::Timeout => &[Quantity::Records, Quantity::Ms],
             Kind::RequestFailed => &[Quantity::ErrorCode],
-            Kind::Appended | Kind::OffsetReset => &[Quantity::Offset],
+            Kind::Appended | Kind::AbortMarker | Kind::OffsetReset => &[Quantity::Offset],
             Kind::Committed => &[Quantity::CommittedOffset],
             Kind::Recovered => &[Quantity::LogEndOffset, Quantity::Bytes],
             Kind::Truncated | Kind::WillTruncate => &[Quantity::LogEndOffset],

@@ -1,6 +1,7 @@
 //! Transactions and database rows in the view model. The figures are the facts recorded from Apache Kafka.
 
-use steplog::view::{MarkKind, RecordMark, RowView, Scene};
+use steplog::view::session::{WhyQuery, WhyReason};
+use steplog::view::{MarkKind, RecordMark, RowView, Scene, WhyKind};
 
 use super::{cells, final_scene, offsets, open, scene, scenes_at_visible, texts};
 
@@ -19,6 +20,19 @@ fn a_log_shows_its_markers_aborted_records_and_last_stable_offset() {
     assert_eq!(last_stable_offset(&end), Some(5));
     let records = session.story().unwrap().records.iter();
     assert_eq!(records.map(|record| record.landing(u64::MAX).unwrap().offset).collect::<Vec<_>>(), [0, 1, 3]);
+}
+
+#[test]
+fn why_names_the_marker_that_aborted_a_record() {
+    let mut session = open("transaction-visibility");
+    let end = final_scene(&mut session);
+    let causes = end.partitions[0].replicas[0].cells.iter().flatten().filter_map(|cell| {
+        let mut query = WhyQuery::default();
+        (query.record, query.partition, query.offset) = (cell.record, cell.partition.clone(), cell.offset);
+        let cause = session.explain(&query).unwrap().cause?;
+        Some((cell.offset, cause.reason, cause.fault.kind, cause.fault.a))
+    });
+    assert_eq!(causes.collect::<Vec<_>>(), [(Some(3), WhyReason::Aborted, WhyKind::AbortMarker, 4)]);
 }
 
 #[test]

@@ -23,6 +23,8 @@ use crate::sim::ProcessState;
 
 /// Keys and values are cut to this many characters.
 const TEXT_CHARS_MAX: usize = 40;
+/// JSON objects often differ only in a later field, which the page selects as their label.
+const JSON_BYTES_MAX: usize = 160;
 
 /// Reads logs and groups on first use.
 pub(super) struct Observer<'a> {
@@ -121,6 +123,18 @@ pub(super) fn display_text(bytes: &[u8]) -> String {
     let text = String::from_utf8_lossy(&bytes[..end.min(4 * (TEXT_CHARS_MAX + 1))]);
     match text.chars().count() > TEXT_CHARS_MAX {
         true => text.chars().take(TEXT_CHARS_MAX - 1).chain(['…']).collect(),
+        false => text.into_owned(),
+    }
+}
+
+/// As [`display_text`] for a record's value in the picture, with more of a JSON object.
+pub(super) fn value_text(bytes: &[u8]) -> String {
+    if !bytes.starts_with(b"{") || bytes.ends_with(b"..") {
+        return display_text(bytes);
+    }
+    let text = String::from_utf8_lossy(&bytes[..bytes.len().min(JSON_BYTES_MAX)]);
+    match bytes.len() > JSON_BYTES_MAX {
+        true => format!("{}…", text.trim_end_matches(char::REPLACEMENT_CHARACTER)),
         false => text.into_owned(),
     }
 }

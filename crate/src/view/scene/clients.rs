@@ -12,7 +12,7 @@ use crate::sim::WriteId;
 use crate::view::observer::consumption::Consumed;
 use crate::view::observer::history::{ClientHistory, OlderRecords, Processed, Received, Send, SendState, Sender, acks};
 use crate::view::observer::logs::Presence;
-use crate::view::observer::{Observer, display_text};
+use crate::view::observer::{Observer, display_text, value_text};
 use crate::view::{FrameKind, FrameRow, state};
 use crate::wire::ApiKey;
 
@@ -103,7 +103,7 @@ impl Card<'_, '_> {
             in_flight: sends(&[SendState::InFlight], |_| 0),
             acknowledged: sends(&[SendState::Acknowledged], |older| older.acknowledged),
             failed: sends(&[SendState::Failed, SendState::Abandoned], |older| older.failed),
-            received: received(observer, polled.collect(), self.limits(|older| older.received)),
+            received: received(observer, sender, polled.collect(), self.limits(|older| older.received)),
             processed: None,
             assignment: Vec::new(),
             uncommitted_rows: Vec::new(),
@@ -166,12 +166,12 @@ fn sends(observer: &Observer<'_>, is_listed: &dyn Fn(&Send) -> bool, limits: Lis
         }
         Presence::Absent | Presence::Deleted => None,
     };
-    let sends = observer.history.sends.recent().iter().filter(|send| is_listed(send));
+    let sends = observer.history.sends.recent().iter().filter(|send| !send.is_extra_attempt && is_listed(send));
     let records: Vec<_> = sends.map(|send| (send, mark(send))).collect();
     list(&records, limits, |send| RecordView {
         record: Some(send.id),
         key: send.key.as_deref().map(display_text),
-        value: send.value.as_deref().map(display_text),
+        value: send.value.as_deref().map(value_text),
         partition: send.partition.clone(),
         offset: send.appends.last().map(|append| append.offset),
         ..RecordView::default()
@@ -196,15 +196,16 @@ fn received_view(observer: &Observer<'_>, record: &Received) -> RecordView {
     RecordView {
         record: observer.history.send_at(&record.partition, record.leader_epoch, record.offset),
         key: record.key.as_deref().map(display_text),
-        value: record.value.as_deref().map(display_text),
+        value: record.value.as_deref().map(value_text),
         partition: Some(record.partition.clone()),
         offset: Some(record.offset),
         ..RecordView::default()
     }
 }
 
-fn received(observer: &Observer<'_>, received: Vec<&Received>, limits: ListLimits) -> RecordList {
+fn received(observer: &Observer<'_>, sender: Sender, received: Vec<&Received>, limits: ListLimits) -> RecordList {
     let marked = received.into_iter().map(|record| match record.is_repeated {
+        true if matches!(sender, Sender::Real(..)) => (record, Some(RecordMark::FetchedAgain)),
         true => (record, Some(RecordMark::Duplicate)),
         false => (record, mark_in_log(observer, &record.partition, record.leader_epoch, record.offset)),
     });
@@ -225,7 +226,7 @@ fn processed(observer: &Observer<'_>, consumed: Vec<Consumed<'_>>, limits: ListL
         Consumed::Processed(Processed { record, leader_epoch, .. }) => RecordView {
             record: leader_epoch.and_then(|epoch| observer.history.send_at(&record.partition, epoch, record.offset)),
             key: record.key.as_deref().map(display_text),
-            value: record.value.as_deref().map(display_text),
+            value: record.value.as_deref().map(value_text),
             partition: leader_epoch.map(|_| record.partition.clone()),
             offset: leader_epoch.map(|_| record.offset),
             ..RecordView::default()

@@ -15,7 +15,7 @@ use crate::record::{Batch, add_to_sequence};
 use crate::view::Snapshot;
 use crate::view::observer::history::PartitionHistory;
 use crate::view::observer::logs::{Decoded, Entry, PartitionLog, ReplicaLog, decode};
-use crate::view::observer::{Observer, display_text};
+use crate::view::observer::{Observer, display_text, value_text};
 use crate::view::state::servers;
 
 /// The decoded records of each batch that has a cell, by leader epoch and base offset. Replicas share them.
@@ -166,7 +166,7 @@ fn cell(name: &TopicPartition, entry: &Entry, batch: &Batch<Bytes>, decoded: &mu
     RecordView {
         record: entry.send,
         key: record.and_then(|(_, key, _)| key.as_deref()).map(display_text),
-        value: record.and_then(|(.., value)| value.as_deref()).map(display_text),
+        value: record.and_then(|(.., value)| value.as_deref()).map(value_text),
         partition: Some(name.clone()),
         offset: Some(entry.offset),
         mark: entry.mark,

@@ -50,6 +50,7 @@ pub(super) fn cards(observer: &Observer<'_>, is_drawn: TopicFilter<'_>, options:
                     producer_id: client.producer_id.map(|id| id.min(SAFE_INTEGER_MAX)),
                     member_id: client.member_id.clone().filter(|id| !id.is_empty()),
                     committed: committed.collect(),
+                    retries: history.retries,
                 }),
                 ..Card { observer, sender, history, is_drawn, options }.records(&client.name, client.kind)
             });

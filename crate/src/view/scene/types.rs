@@ -246,7 +246,7 @@ pub struct RecordView {
     /// The send id.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub record: Option<usize>,
-    /// Without size padding, and cut to 40 characters; likewise `value`.
+    /// Without size padding, and cut to 40 characters; likewise `value`, but a JSON object to 160 bytes.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub key: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -302,6 +302,8 @@ pub enum RecordMark {
     Skipped,
     /// Compaction has removed the record at this offset. Its cell has no key, value or batch.
     Compacted,
+    /// A real client has fetched this offset before.
+    FetchedAgain,
 }
 
 /// A list of records, shortened with gaps.
@@ -402,6 +404,8 @@ pub struct RealClientView {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub member_id: Option<String>,
     pub committed: Vec<CommittedView>,
+    /// How many times it has retried a record.
+    pub(crate) retries: usize,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]

@@ -32,6 +32,18 @@ pub struct RecordingInfo {
     pub stopped: Option<String>,
     pub faults: Vec<FaultStatus>,
     pub findings: Vec<Finding>,
+    /// Oldest first.
+    fault_actions: Vec<FaultAction>,
+}
+
+/// The injection or cancellation of a request fault.
+#[derive(Debug, Clone, PartialEq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct FaultAction {
+    us: i64,
+    text: String,
+    is_cancellation: bool,
 }
 
 pub(super) struct Recorded {
@@ -77,6 +89,15 @@ impl Recorded {
         let info = &mut self.info;
         (info.end_us, info.stopped, self.has_status) = (end_us, stopped, true);
         if let Some(faults) = faults {
+            for fault in &faults {
+                let known = info.faults.iter().find(|known| known.id == fault.id);
+                // A fault that is used up ends with a hit.
+                let is_cancellation =
+                    known.is_some_and(|known| known.active && !fault.active && known.hits == fault.hits);
+                if known.is_none() || is_cancellation {
+                    info.fault_actions.push(FaultAction { us: end_us, text: fault.text.clone(), is_cancellation });
+                }
+            }
             info.faults = faults;
         }
         for (index, finding) in findings {

@@ -3,14 +3,14 @@
 use serde::Serialize;
 
 use super::{Session, SessionError};
-use crate::node::{Command, Input};
+use crate::node::{Command, Input, Note, Observation};
 use crate::sim::{EventKind, Fault, Verb, WriteId};
 use crate::view::fault::{Appearance, fault_at};
 use crate::view::observer::display_text;
 use crate::view::quantity::{Quantities, Quantity};
 use crate::view::run::Run;
 use crate::view::story::{DELIVERED, IN_FLIGHT};
-use crate::view::{FrameKind, FrameRow, FrameSource, MarkKind};
+use crate::view::{FrameKind, FrameRow, FrameSource, Mark, MarkKind};
 use crate::wire::{ApiKey, ErrorCode};
 
 #[derive(Debug, Clone, PartialEq, Serialize)]
@@ -92,6 +92,9 @@ pub struct MarkView {
     /// `orders-0`, for a mark about a log.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub partition: Option<String>,
+    /// The name of a real client's card. Several cards can share a lane.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    client: Option<String>,
     pub background: bool,
 }
 
@@ -129,6 +132,20 @@ fn frame_view(run: &Run, id: usize, frame: &FrameRow) -> FrameView {
     }
 }
 
+/// In a lane of real clients: the one whose request a fault affects, or that sends a batch.
+fn real_client(run: &Run, mark: &Mark) -> Option<String> {
+    let clients = run.lab().frame_observer(run.story().lanes.get(mark.lane)?.process)?.clients();
+    let event = run.event(mark.event)?;
+    let index = match event.what {
+        EventKind::Fault(_) => usize::try_from(mark.b).ok(),
+        _ => event.notes().find_map(|note| match note {
+            Note::Observed(Observation::Batch { client, .. }) => Some(*client),
+            _ => None,
+        }),
+    };
+    Some(clients.get(index?)?.name.clone())
+}
+
 fn mark_view(run: &Run, index: usize) -> MarkView {
     let story = run.story();
     let mark = &story.marks[index];
@@ -147,6 +164,7 @@ fn mark_view(run: &Run, index: usize) -> MarkView {
         detail: detail.unwrap_or_default().to_owned(),
         record: quantities.get(Quantity::RecordId).and_then(|record| record_value(run, record)),
         partition: story.partition_of(index).map(|shown| format!("{}-{}", shown.topic, shown.partition)),
+        client: real_client(run, mark),
         background: mark.background,
     }
 }

@@ -5,6 +5,7 @@ use serde::Serialize;
 use super::{Session, SessionError};
 use crate::sim::{Fault, Verb};
 use crate::view::fault::{Appearance, fault_at};
+use crate::view::observer::history::Sender;
 use crate::view::quantity::Quantities;
 use crate::view::run::Run;
 use crate::view::why::explain;
@@ -16,7 +17,7 @@ use crate::wire::ErrorCode;
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[non_exhaustive]
 pub struct Why {
-    /// Only for a record that is lost, duplicated, reordered or skipped.
+    /// Only for a record that is lost, duplicated, reordered, skipped or aborted.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cause: Option<WhyCause>,
     /// Empty if nothing is known yet.
@@ -56,6 +57,12 @@ pub struct WhyStep {
     pub detail: String,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub frame: Option<usize>,
+    /// `orders-0`, for an append.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    partition: Option<String>,
+    /// The name of a real client's card. Several cards can share a lane.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    client: Option<String>,
 }
 
 fn step(run: &Run, link: WhyLink) -> WhyStep {
@@ -63,7 +70,23 @@ fn step(run: &Run, link: WhyLink) -> WhyStep {
     let detail = quantities.error_code().map(ErrorCode::name).or_else(|| run.story().string(link.text_id()?));
     let WhyLink { event, at, lane, kind, a, b, frame } = link;
     let verb = fault_at(run, event).filter(|fault| Appearance::of(fault).why == Some(kind)).as_ref().map(Fault::verb);
-    WhyStep { event, us: at, lane, kind, a, b, quantities, verb, detail: detail.unwrap_or_default().to_owned(), frame }
+    let partition = run.story().partitions.get(b as usize).filter(|_| kind == WhyKind::Appended);
+    let partition = partition.map(|shown| format!("{}-{}", shown.topic, shown.partition));
+    let detail = detail.unwrap_or_default().to_owned();
+    WhyStep { event, us: at, lane, kind, a, b, quantities, verb, detail, frame, partition, client: None }
+}
+
+/// In a lane of real clients: the one that fetched or sent the record.
+fn real_client(run: &Run, link: &WhyLink, query: &WhyQuery) -> Option<String> {
+    let process = run.story().lanes.get(link.lane?)?.process;
+    let clients = run.lab().frame_observer(process)?.clients();
+    if link.kind == WhyKind::Polled {
+        return query.client.clone();
+    }
+    match run.snapshot().history.sends.get(query.record?)?.sender? {
+        Sender::Real(gateway, client) if gateway == process => Some(clients.get(client)?.name.clone()),
+        _ => None,
+    }
 }
 
 impl Session {
@@ -78,9 +101,10 @@ impl Session {
     pub fn explain(&self, query: &WhyQuery) -> Result<Why, SessionError> {
         let run = self.run()?;
         let finding = explain(run, query);
+        let named = |link| WhyStep { client: real_client(run, &link, query), ..step(run, link) };
         Ok(Why {
-            cause: finding.cause.map(|(fault, reason)| WhyCause { fault: step(run, fault), reason }),
-            steps: finding.links.into_iter().map(|link| step(run, link)).collect(),
+            cause: finding.cause.map(|(fault, reason)| WhyCause { fault: named(fault), reason }),
+            steps: finding.links.into_iter().map(named).collect(),
         })
     }
 }

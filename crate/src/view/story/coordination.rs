@@ -3,6 +3,7 @@
 //! Each carries a text that is the same in every language: a name, a Kafka state or a Java call.
 
 use super::{MarkKind, StoryBuilder};
+use crate::experiment::Lab;
 use crate::node::{
     CallId, Command, EffectKind, Note, RemovalReason, Reply, SeekTo, SubscribeTo, TopicPartition, TransactionCommand,
 };
@@ -34,8 +35,8 @@ struct MarkedReplies {
 /// Makes labels from the commands and effects of a run, given in order.
 #[derive(Clone, Default)]
 pub(super) struct Labeler {
-    /// By member id.
-    client_ids: BTreeMap<String, String>,
+    /// By member id: its client id, or the name of a real client's card.
+    member_names: BTreeMap<String, String>,
     /// By group.
     committed: BTreeMap<String, BTreeMap<TopicPartition, i64>>,
     /// By lane.
@@ -66,27 +67,28 @@ impl Labeler {
         self.calls.get_mut(&(lane, call))?.completion.take()
     }
 
-    pub(super) fn effect(&mut self, lane: usize, effect: &EffectKind) -> Option<Label> {
+    pub(super) fn effect(&mut self, lane: usize, effect: &EffectKind, lab: &Lab) -> Option<Label> {
         match effect {
-            EffectKind::Note(note) => self.note(note),
+            EffectKind::Note(note) => self.note(note, lab),
             EffectKind::Reply(call, reply) => reply_label(*self.calls.get(&(lane, *call))?, reply),
             _ => None,
         }
     }
 
-    fn note(&mut self, note: &Note) -> Option<Label> {
-        let client_id = |member_id: &String| self.client_ids.get(member_id).unwrap_or(member_id).clone();
+    fn note(&mut self, note: &Note, lab: &Lab) -> Option<Label> {
+        let member = |id: &String| real_member(lab, id).or(self.member_names.get(id)).unwrap_or(id).clone();
         Some(match note {
             Note::GroupStateChanged { group, state, generation } => {
                 Label::new(MarkKind::GroupState, *generation, format!("{group}: {state}"))
             }
             Note::MemberJoined { member_id, client_id, .. } => {
-                self.client_ids.insert(member_id.clone(), client_id.clone());
-                Label::new(MarkKind::MemberJoined, -1, client_id)
+                let name = real_member(lab, member_id).unwrap_or(client_id);
+                self.member_names.insert(member_id.clone(), name.clone());
+                Label::new(MarkKind::MemberJoined, -1, name)
             }
-            Note::MemberRemoved { member_id, reason, .. } => Label::new(removal(*reason), -1, client_id(member_id)),
+            Note::MemberRemoved { member_id, reason, .. } => Label::new(removal(*reason), -1, member(member_id)),
             Note::MemberAssigned { member_id, generation, partitions, .. } => {
-                let text = format!("{} ← [{}]", client_id(member_id), names(partitions));
+                let text = format!("{} ← [{}]", member(member_id), names(partitions));
                 Label::new(MarkKind::MemberAssigned, *generation, text)
             }
             Note::OffsetCommitted { partition, offset, producer_id: Some(_), .. } => {
@@ -114,6 +116,14 @@ impl Labeler {
             _ => return None,
         })
     }
+}
+
+/// The name of the real client that uses this member id.
+fn real_member<'a>(lab: &'a Lab, member_id: &str) -> Option<&'a String> {
+    lab.world().process_ids().find_map(|process| {
+        let mut clients = lab.frame_observer(process)?.clients().iter();
+        Some(&clients.find(|client| client.member_id.as_deref() == Some(member_id))?.name)
+    })
 }
 
 fn removal(reason: RemovalReason) -> MarkKind {

@@ -66,7 +66,7 @@ pub enum MarkKind {
     LinkCut = 47,
     LinkMended = 48,
     LogDirFailed = 49,
-    /// a: milliseconds. Likewise `CutBefore` and `CutAfter`.
+    /// a: milliseconds, b: which of the lane's real clients sent the frame, or −1. Likewise `CutBefore` and `CutAfter`.
     Held = 50,
     CutBefore = 51,
     CutAfter = 52,
@@ -143,11 +143,15 @@ pub struct Mark {
 
 impl StoryBuilder {
     pub(super) fn observe_marks(&mut self, event: &Event, lab: &Lab) {
+        let mut real_sender = None;
         let process = match &event.what {
             // A frame fault is shown in the sender's lane.
             EventKind::Fault(Fault::Frame { write, .. }) => {
                 let mut frames = self.frames.all().iter().rev();
-                frames.find(|frame| WriteId::of(frame.write) == Some(*write)).map(|frame| frame.from)
+                let Some(frame) = frames.find(|frame| WriteId::of(frame.write) == Some(*write)) else { return };
+                let clients = lab.frame_observer(frame.from).map_or(&[][..], |observer| observer.clients());
+                real_sender = clients.iter().position(|client| client.connections.contains(&frame.conns.0));
+                Some(frame.from)
             }
             EventKind::Fault(fault) => lane_process(fault),
             _ => event.process(),
@@ -156,7 +160,7 @@ impl StoryBuilder {
         match &event.what {
             // A terminal starts and kills its process for each command, which is not a failure.
             EventKind::Fault(fault) if fault.process().is_some() && self.terminals.contains(&lane) => {}
-            EventKind::Fault(fault) => self.mark_fault(lane, fault),
+            EventKind::Fault(fault) => self.mark_fault(lane, fault, real_sender),
             EventKind::Handled { process, input, effects } => {
                 if let Input::Command(call, command) = input
                     && self.client(lane).is_some()
@@ -164,7 +168,7 @@ impl StoryBuilder {
                     self.mark_command(lane, *call, command, self.sets(*process, "group.id"));
                 }
                 for effect in effects {
-                    if let Some(label) = self.labeler.effect(lane, &effect.kind) {
+                    if let Some(label) = self.labeler.effect(lane, &effect.kind, lab) {
                         self.mark_label(lane, label);
                     }
                     match &effect.kind {
@@ -200,10 +204,11 @@ impl StoryBuilder {
         self.mark(lane, label.kind, label.number, text as i64, label.background);
     }
 
-    fn mark_fault(&mut self, lane: usize, fault: &Fault) {
+    fn mark_fault(&mut self, lane: usize, fault: &Fault, real_sender: Option<usize>) {
         let (kind, a) = (Appearance::of(fault).mark, parameter(fault, |process| self.lane(process)));
+        let b = real_sender.map_or(-1, |client| client as i64);
         // A `restart` after `close` kills a client that is already closed. That is not shown as a crash.
-        self.mark(lane, kind, a, -1, kind == MarkKind::Killed && self.closed[lane]);
+        self.mark(lane, kind, a, b, kind == MarkKind::Killed && self.closed[lane]);
     }
 
     /// The id of the record that a call sent, or −1.

@@ -8,8 +8,8 @@ use super::StepEvents;
 use super::changes::Importance;
 use crate::node::{EffectKind, Note, Reply};
 use crate::sim::{EventKind, WriteId};
-use crate::view::observer::display_text;
 use crate::view::observer::history::Send;
+use crate::view::observer::{display_text, value_text};
 use crate::view::story::{DELIVERED, sent_bytes};
 use crate::view::{FrameKind, FrameRow, FrameSource, Mark, MarkKind, RecordView};
 use crate::wire::frame::without_prefix;
@@ -153,7 +153,7 @@ fn arrival(events: &StepEvents<'_>, frame: &FrameRow) -> Option<Arrival> {
         message.add_record(RecordView {
             record: Some(send.id),
             key: send.key.as_deref().map(display_text),
-            value: send.value.as_deref().map(display_text),
+            value: send.value.as_deref().map(value_text),
             partition: send.partition.clone(),
             ..RecordView::default()
         });

@@ -91,4 +91,9 @@ pub enum WhyReason {
     RetriedElsewhere,
     /// The consumer fetched it twice.
     FetchedAgain,
+    /// The producer retried it with other records, although it had been acknowledged.
+    RetriedAfterAcknowledgement,
+    // --- in a log, but not for `read_committed` ---
+    /// Its transaction was aborted.
+    Aborted,
 }

@@ -7,8 +7,8 @@ use crate::experiment::ProcessedRecord;
 use crate::node::{Command, EffectKind, Input, Note, Observation, RemovalReason, Reply, TopicPartition};
 use crate::sim::{Event, EventKind, Fault, ProcessId};
 use crate::view::observer::consumption::Consumed;
-use crate::view::observer::display_text;
 use crate::view::observer::history::client_of;
+use crate::view::observer::value_text;
 use crate::view::quantity::Quantity;
 
 /// An event in which a client polled or processed the record.
@@ -103,7 +103,7 @@ fn first_stop(past: &Past<'_>, delivery: Delivery<'_>, to: u64) -> Option<WhyLin
 fn processed_again(past: &Past<'_>, client: usize, query: &WhyQuery) -> Option<Finding> {
     let is_queried = |record: &&ProcessedRecord| match query.partition.as_ref().zip(query.offset) {
         Some(position) => position == (&record.partition, record.offset),
-        None => record.value.as_deref().map(display_text) == query.value,
+        None => record.value.as_deref().map(value_text) == query.value,
     };
     let process = *past.lab().clients().get(client)?;
     let mut deliveries = past.events().rev().flat_map(|event| {

@@ -31,6 +31,7 @@ why_kinds! {
     FrameLost = "frame-lost",
     /// The network lost it with its connection.
     FrameCut = "frame-cut",
+    /// a: the record's offset, b: index into the story's partitions.
     Appended = "appended",
     /// A replica without the record became the leader.
     NewLeader = "new-leader",
@@ -74,6 +75,8 @@ why_kinds! {
     LeftGroup = "left-group",
     SessionExpired = "session-expired",
     Rebalanced = "rebalanced",
+    /// a: its offset.
+    AbortMarker = "abort-marker",
 }
 
 /// One link: the effect first, its causes after it.

@@ -12,8 +12,10 @@ pub use cause::{Anomaly, WhyQuery, WhyReason};
 pub use link::{WhyKind, WhyLink};
 
 use self::past::Past;
+use super::RecordMark;
 use super::observer::logs::Presence;
 use super::run::Run;
+use crate::node::Note;
 
 /// What is known about the state of a record.
 #[derive(Default)]
@@ -34,7 +36,11 @@ impl Finding {
 /// Explains a record at the run's position.
 pub(super) fn explain(run: &Run, query: &WhyQuery) -> Finding {
     let past = Past::new(run);
-    let Finding { cause, links: found } = diagnose(&past, query).unwrap_or_default();
+    let Finding { mut cause, links: mut found } = diagnose(&past, query).unwrap_or_default();
+    if let Some(marker) = abort_marker(&past, query) {
+        found.push(marker.clone());
+        cause.get_or_insert((marker, WhyReason::Aborted));
+    }
     let mut links = query.record.map(|record| walk::of_record(&past, record)).unwrap_or_default();
     if let Some((WhyLink { kind: WhyKind::SentByApplication, event, .. }, _)) = cause {
         links.retain(|link| (link.kind, link.event) != (WhyKind::SendCalled, event));
@@ -50,6 +56,23 @@ pub(super) fn explain(run: &Run, query: &WhyQuery) -> Finding {
         links.sort_by_key(|link| std::cmp::Reverse(link.event));
     }
     Finding { cause, links }
+}
+
+/// The leader's append of the marker that aborted the record's transaction.
+fn abort_marker(past: &Past<'_>, query: &WhyQuery) -> Option<WhyLink> {
+    let (queried, offset) = (query.partition.as_ref()?, query.offset?);
+    let log = past.observer.logs().partitions.get(queried)?;
+    log.entry_at(offset).filter(|entry| entry.mark == Some(RecordMark::Aborted) && entry.send == query.record)?;
+    let producer_id = log.reference().batch_at(offset)?.producer_id();
+    let mut later = log.reference().batches.iter().filter(|batch| batch.base_offset() > offset);
+    let marker = later.find(|batch| batch.is_control_batch() && batch.producer_id() == producer_id)?;
+    let position = (queried, marker.base_offset(), marker.partition_leader_epoch());
+    let appends_marker = |note: &Note| {
+        let Note::Appended { partition, base_offset, leader_epoch, .. } = note else { return false };
+        (partition, *base_offset, *leader_epoch) == position
+    };
+    let event = past.events().find(|event| event.notes().any(appends_marker))?;
+    Some(WhyLink { a: marker.base_offset(), ..past.link(event, WhyKind::AbortMarker) })
 }
 
 fn diagnose(past: &Past<'_>, query: &WhyQuery) -> Option<Finding> {

@@ -4,7 +4,7 @@ use super::past::{Past, cuts};
 use super::{Finding, WhyKind, WhyLink, WhyReason};
 use crate::node::{EffectKind, Note};
 use crate::sim::{Event, EventKind, Fault, FrameAction, ProcessId, WriteId};
-use crate::view::observer::history::{Append, Send, Sender};
+use crate::view::observer::history::{Append, Send, SendState, Sender};
 use crate::wire::ErrorCode;
 
 /// A Produce request with the record.
@@ -111,7 +111,7 @@ pub(super) fn duplicate(past: &Past<'_>, send: &Send, offset: i64) -> Option<Fin
     let is_in_log = |append: &&Append| log.entry(append.leader_epoch, append.offset).is_some();
     let copy = send.appends.iter().rfind(|append| append.offset == offset)?;
     let Some(first) = send.appends.iter().find(is_in_log).filter(|first| *first < copy) else {
-        return sent_twice(past, send).or_else(|| retried_elsewhere(past, send, copy));
+        return sent_twice(past, send).or_else(|| retried_separately(past, send, copy));
     };
     let attempts = attempts(past, send)?;
     // A delayed request can be appended after its retry.
@@ -127,9 +127,13 @@ fn is_idempotent(past: &Past<'_>, send: &Send, offset: i64) -> Option<bool> {
     Some(log.reference().batch_at(offset)?.producer_id() >= 0)
 }
 
-/// A record that a real client retried in another partition.
-fn retried_elsewhere(past: &Past<'_>, send: &Send, copy: &Append) -> Option<Finding> {
+/// A record that a real client retried in another partition, or after its acknowledgement.
+fn retried_separately(past: &Past<'_>, send: &Send, copy: &Append) -> Option<Finding> {
     let original = past.observer.history.sends.get(send.original).filter(|original| original.id != send.id)?;
+    if send.observed_id.is_some() && original.state == SendState::Acknowledged {
+        let retry = past.link(past.event(past.story().record(send.id)?.sent)?, WhyKind::SentByApplication);
+        return Some(Finding::new(retry, WhyReason::RetriedAfterAcknowledgement, Vec::new()));
+    }
     let fault = attempts(past, original)?.pop()?.failure(past, copy.event)?;
     Some(Finding::new(fault, WhyReason::RetriedElsewhere, Vec::new()))
 }

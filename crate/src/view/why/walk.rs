@@ -19,8 +19,27 @@ struct Walk<'b, 'a> {
     links: Vec<WhyLink>,
 }
 
-/// The causes of a record's appends and of its callback, or before that of the loss of its last request.
+/// The links of a send, and of the other sends in which a real client tried the same record.
 pub(super) fn of_record(past: &Past<'_>, index: usize) -> Vec<WhyLink> {
+    let sends = &past.observer.history.sends;
+    let Some(own) = sends.get(index).filter(|send| send.observed_id.is_some()) else { return of_send(past, index) };
+    let mut links = Vec::new();
+    for send in sends.recent().iter().rev().filter(|send| send.original == own.original) {
+        for link in of_send(past, send.id) {
+            match link.kind {
+                WhyKind::Failed if send.is_extra_attempt => {}
+                WhyKind::SendCalled if send.id != send.original => {
+                    links.push(WhyLink { kind: WhyKind::SentByApplication, a: -1, ..link })
+                }
+                _ => links.push(link),
+            }
+        }
+    }
+    links
+}
+
+/// The causes of a send's appends and of its callback, or before that of the loss of its last request.
+fn of_send(past: &Past<'_>, index: usize) -> Vec<WhyLink> {
     let story = past.story();
     let Some(record) = story.record(index) else { return Vec::new() };
     let lost = record.lost.filter(|_| record.landings.is_empty());
@@ -65,12 +84,20 @@ impl Walk<'_, '_> {
     fn is_about_record(&self, effect: &EffectKind) -> bool {
         match effect {
             EffectKind::Reply(call, Reply::Acked(_) | Reply::Failed(_) | Reply::Threw(_)) => *call == self.record.call,
-            EffectKind::Note(Note::Appended { base_offset, last_offset, .. }) => {
-                let mut offsets = self.record.landings.iter().map(|landing| landing.offset);
-                offsets.any(|offset| (*base_offset..=*last_offset).contains(&offset))
-            }
-            _ => false,
+            _ => self.appended_at(effect).is_some(),
         }
+    }
+
+    /// If an effect appends the record: its offset, and the index of its partition.
+    fn appended_at(&self, effect: &EffectKind) -> Option<(i64, i64)> {
+        let EffectKind::Note(Note::Appended { partition, base_offset, last_offset, .. }) = effect else { return None };
+        let index = self.record.partition?;
+        self.story
+            .partitions
+            .get(index)
+            .filter(|own| own.topic == partition.topic && own.partition == partition.partition)?;
+        let mut offsets = self.record.landings.iter().map(|landing| landing.offset);
+        Some((offsets.find(|offset| (*base_offset..=*last_offset).contains(offset))?, index as i64))
     }
 
     fn add_links(&mut self, event: &Event) {
@@ -95,10 +122,10 @@ impl Walk<'_, '_> {
             EventKind::Fault(_) => self.links.extend(self.past.fault(event)),
             EventKind::Handled { input, effects, .. } => {
                 for effect in effects {
+                    if let Some(position) = self.appended_at(&effect.kind) {
+                        self.link(event, lane, WhyKind::Appended, position, None);
+                    }
                     match &effect.kind {
-                        note @ EffectKind::Note(Note::Appended { base_offset, .. }) if self.is_about_record(note) => {
-                            self.link(event, lane, WhyKind::Appended, (*base_offset, -1), None);
-                        }
                         EffectKind::Note(Note::BatchExpired { records, age_ms, .. }) if sender => {
                             self.link(event, lane, WhyKind::Timeout, (i64::from(*records), *age_ms), None);
                         }

@@ -11,6 +11,8 @@ use crate::tools::{AbsentTool, ToolKind};
 pub(super) const NO_ZOOKEEPER: &str = "this step is not needed: Kafka 4 has no ZooKeeper";
 pub(super) const INSTALLED: &str = "this step is not needed: Kafka is installed and running";
 pub(super) const NO_LOG_FILES: &str = "nodes write no server log here: the Sequence tab shows what they do";
+const NO_REQUEST_FAULTS: &str =
+    "inject a request fault with “Fail a request…” above the picture: the Faults tab lists and cancels them";
 
 const INSTALLERS: &str = "wget tar unzip apt apt-get yum dnf brew git ln chown chmod source . su \
                           useradd scp xsync ssh helm";
@@ -93,6 +95,9 @@ impl Lab {
             && flag.starts_with("-i")
         {
             return Outcome::refusal("this console has no `sed`").offer(format!("vi {}", sh::quote(file)));
+        }
+        if self.is_hosted() && is_in("inject cancel faults") {
+            return Outcome::refusal(NO_REQUEST_FAULTS);
         }
         if is_in(INTERPRETERS) {
             return Outcome::refusal("this console runs no programs of your own: add a producer or a consumer with the buttons above the picture, or use Kafka's tools").offer("help");

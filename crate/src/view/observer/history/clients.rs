@@ -30,6 +30,8 @@ pub(in crate::view) struct ClientHistory {
     pub is_active: bool,
     pub is_closed: bool,
     pub restarts: u32,
+    /// How many times a real client has retried a record.
+    pub retries: usize,
     /// The program line that crashed it.
     pub crash_line: Option<u32>,
     /// The class of the last exception or the name of the last retried error, until the next success.

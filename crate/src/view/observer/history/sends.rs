@@ -6,7 +6,7 @@ use bytes::Bytes;
 
 use super::partitions::is_user_topic;
 use super::{History, TAIL_OFFSETS, kept};
-use crate::node::{ProducerRecord, TopicPartition};
+use crate::node::{ObservedRecord, ProducerRecord, TopicPartition};
 use crate::ordered::BTreeMap;
 use crate::sim::{ProcessId, WriteId};
 
@@ -19,7 +19,9 @@ pub(in crate::view) struct Sends {
     recent: Vec<Arc<Send>>,
     /// Including those that are only counted.
     count: usize,
-    /// How many of those were acknowledged, and how many failed.
+    /// How many of them have `is_extra_attempt`.
+    extra_attempts: usize,
+    /// How many of those that are only counted were acknowledged, and how many failed.
     older: (usize, usize),
     /// How many acknowledged sends that are only counted never reached a log, and how many of those had acks=all.
     pub never_appended: (usize, usize),
@@ -39,8 +41,12 @@ pub(in crate::view) struct Send {
     pub key: Option<Bytes>,
     pub value: Option<Bytes>,
     /// The first send with the same topic, key and value. It differs if a scripted program sent the record again, or a real
-    /// client retried it in another partition.
+    /// client retried it in another partition or after its acknowledgement.
     pub original: usize,
+    /// A real client's number for the record, which its retries share.
+    pub observed_id: Option<u64>,
+    /// Another send of the same record represents it in lists and totals.
+    pub is_extra_attempt: bool,
     pub acks_all: bool,
     pub state: SendState,
     /// Known once it is in a batch.
@@ -99,12 +105,12 @@ impl Sends {
     }
 
     pub fn count(&self) -> usize {
-        self.count
+        self.count - self.extra_attempts
     }
 
     /// How many were acknowledged, and how many failed.
     pub fn results(&self) -> (usize, usize) {
-        let in_state = |state| self.recent.iter().filter(|send| send.state == state).count();
+        let in_state = |state| self.recent.iter().filter(|send| send.state == state && !send.is_extra_attempt).count();
         (self.older.0 + in_state(SendState::Acknowledged), self.older.1 + in_state(SendState::Failed))
     }
 
@@ -148,6 +154,8 @@ impl Sends {
             key: kept(key),
             value: kept(value),
             original: original.unwrap_or(id),
+            observed_id: None,
+            is_extra_attempt: false,
             acks_all,
             state: SendState::Buffered,
             partition: None,
@@ -156,6 +164,26 @@ impl Sends {
             is_obsolete: false,
         }));
         id
+    }
+
+    /// Completes a real client's send. If a retry is a send of its own, the acknowledged one counts, or else the retry.
+    pub(super) fn observe(&mut self, id: usize, gateway: ProcessId, client: usize, record: &ObservedRecord) {
+        if record.is_retry && self.get(id).is_some_and(|send| send.observed_id.is_none()) {
+            let earlier = self.recent.iter().rfind(|send| {
+                send.observed_id == Some(record.id)
+                    && !send.is_extra_attempt
+                    && matches!(send.sender, Some(Sender::Real(of, _)) if of == gateway)
+            });
+            let original = earlier.map_or(id, |send| send.original);
+            let extra = earlier.filter(|send| send.state != SendState::Acknowledged).map_or(id, |send| send.id);
+            self.update(&[id], |send| send.original = original);
+            self.update(&[extra], |send| send.is_extra_attempt = true);
+            self.extra_attempts += 1;
+        }
+        self.update(&[id], |send| {
+            (send.sender, send.observed_id) = (Some(Sender::Real(gateway, client)), Some(record.id));
+            (send.key, send.value) = (record.key.clone(), record.value.clone());
+        });
     }
 
     pub(super) fn add_to_batch(&mut self, id: usize, batch: &mut ProducerBatch) {
@@ -224,6 +252,9 @@ impl History {
             } else if send.state == SendState::Acknowledged && send.appends.is_empty() && is_user_topic(&send.topic) {
                 self.sends.never_appended.0 += 1;
                 self.sends.never_appended.1 += usize::from(send.acks_all);
+            }
+            if send.is_extra_attempt {
+                return false;
             }
             self.sends.older.0 += usize::from(send.state == SendState::Acknowledged);
             self.sends.older.1 += usize::from(send.state == SendState::Failed);

@@ -59,12 +59,10 @@ impl History {
                 Note::Observed(Observation::Batch { client, batch, records, .. }) => {
                     let ids = terminal.batches.get(batch).map_or(&[][..], |batch| &batch.sends);
                     for (id, record) in ids.iter().zip(records) {
-                        self.sends.update(&[*id], |send| {
-                            send.sender = Some(Sender::Real(process, *client));
-                            (send.key, send.value) = (record.key.clone(), record.value.clone());
-                            send.original = terminal.sends.get(&CallId(record.id)).copied().unwrap_or(send.original);
-                        });
+                        self.sends.observe(*id, process, *client, record);
                     }
+                    let client = self.real_clients.entry(Sender::Real(process, *client)).or_default();
+                    client.retries += records.iter().filter(|record| record.is_retry).count();
                 }
                 Note::Observed(Observation::Fetched { client, partition, records, newest, .. }) if *records > 0 => {
                     self.consumed += u64::from(*records);

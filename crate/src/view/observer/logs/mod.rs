@@ -270,10 +270,12 @@ impl<'a> Logs<'a> {
             for entry in &mut log.entries {
                 let Some(send) = entry.send.and_then(|id| self.history.sends.get(id)) else { continue };
                 let Some(latest) = send.sender.map(|sender| latest.entry(sender).or_insert(0)) else { continue };
-                let reordered = (send.id < *latest).then_some(RecordMark::Reordered);
-                let written = (send.state == SendState::Failed).then_some(RecordMark::Written);
+                let order = send.observed_id.unwrap_or(send.id as u64);
+                let reordered = (order < *latest).then_some(RecordMark::Reordered);
+                let written =
+                    (send.state == SendState::Failed && !send.is_extra_attempt).then_some(RecordMark::Written);
                 entry.mark = entry.mark.or(written).or(reordered);
-                *latest = send.id.max(*latest);
+                *latest = order.max(*latest);
             }
         }
     }
