@@ -140,12 +140,15 @@ describe("producers", () => {
     await expectFindings({ kind: "duplicate", count: 1, lesson: "idempotence-limits" });
   });
 
-  test("a duplicate is found when the retry also repeats an acknowledged record", async (t) => {
+  test("a retry also duplicates a record that another broker has acknowledged", async (t) => {
     const { cluster, newProducer, log } = await start(t, { brokers: 3, topics: [{ name: topic, partitions: 3 }] });
-    await cluster.inject({ kind: "cut-after", api: "Produce" });
-    await (await newProducer()).send(records("ab"));
-    assert((await log()).length > 2);
-    assert((await cluster.findings()).some(({ kind }) => kind === "duplicate"));
+    await cluster.inject({ kind: "cut-after", api: "Produce", broker: await cluster.leader(topic, 0) });
+    // As the default partitioner, but from a fixed partition.
+    let count = 0;
+    await (await newProducer({ createPartitioner: () => () => count++ % 3 })).send(records("ab"));
+    assert.equal([...(await log())].sort().join(""), "aabb");
+    const found = (await cluster.findings()).map(({ kind, count }) => `${kind} ${count}`);
+    assert.deepEqual(found, ["duplicate 1", "duplicate 1"]);
   });
 
   test("an idempotent retry, a retry of a lost request, and equal values are no duplicates", async (t) => {

@@ -2,6 +2,7 @@
 //!
 //! A retry need not repeat the batch: librdkafka batches the records anew, and kafkajs gives them new timestamps and
 //! even partitions. So a record is a retry if it has the topic, key, value and headers of one whose request failed.
+//! When kafkajs partitions a send anew, it also repeats records that were in a request to another broker.
 
 use std::collections::VecDeque;
 
@@ -21,8 +22,29 @@ const RETRY_WINDOW: Duration = Duration::from_ms(120_000);
 /// kafkajs retries after a timeout without closing the connection. No request timeout is assumed to be shorter.
 const REQUEST_TIMEOUT_MIN: Duration = Duration::from_ms(100);
 
-/// How many records are compared to find out whether the application sends equal ones.
-const RECENT_RECORDS: usize = 64;
+/// How many records are remembered, and how many of those are compared to find out whether the application sends equal
+/// ones.
+const RECENT_RECORDS: usize = 1_024;
+const COMPARED_RECORDS: usize = 64;
+
+/// Requests that are further apart do not come from one call of the application.
+const ONE_CALL_MAX: Duration = Duration::from_ms(1_000);
+
+/// The request that a record was in.
+#[derive(Clone, Copy)]
+struct Origin {
+    conn: ConnId,
+    client: usize,
+    sent_at: Instant,
+}
+
+impl Origin {
+    /// Whether one call may have made both requests, to different brokers.
+    fn is_parallel_to(self, other: Origin) -> bool {
+        let distance = self.sent_at.max(other.sent_at).since(self.sent_at.min(other.sent_at));
+        self.client == other.client && self.conn != other.conn && distance <= ONE_CALL_MAX
+    }
+}
 
 #[derive(Clone, Copy)]
 struct SentRecord {
@@ -35,12 +57,10 @@ struct SentRecord {
 /// One batch in one request.
 #[derive(Clone)]
 struct Attempt {
-    conn: ConnId,
+    origin: Origin,
     correlation_id: i32,
     batch: u64,
-    client: usize,
     partition: TopicPartition,
-    sent_at: Instant,
     records: Vec<SentRecord>,
 }
 
@@ -63,7 +83,10 @@ pub(in crate::experiment) struct Sends {
     pub next_expiry: Option<Instant>,
     batch_count: u64,
     call_count: u64,
-    recent_contents: VecDeque<u64>,
+    /// First attempts, newest first.
+    recent: VecDeque<(SentRecord, Origin)>,
+    /// The last request that failed, until a retry shows that the producer keeps the partition.
+    failure: Option<Origin>,
     /// Then equal content is evidence of a retry only after a failure in the same partition.
     has_equal_records: bool,
 }
@@ -87,7 +110,8 @@ impl FrameObserver {
                 self.clients.all[client].acks = Some(acks);
                 let partition = self.topics.partition(&topic.name, topic.topic_id, data.index);
                 let batch = self.sends.create_batch(&partition, out);
-                let attempt = Attempt { conn, correlation_id, batch, client, partition, sent_at, records: Vec::new() };
+                let origin = Origin { conn, client, sent_at };
+                let attempt = Attempt { origin, correlation_id, batch, partition, records: Vec::new() };
                 self.sends.send(attempt, &records, acks, out);
                 ids.push(batch);
             }
@@ -104,7 +128,7 @@ impl FrameObserver {
         for topic in exchange.response::<ProduceResponse>()?.responses {
             for result in topic.partition_responses {
                 let partition = self.topics.partition(&topic.name, topic.topic_id, result.index);
-                let is_it = |of: &Attempt| (of.conn, of.correlation_id) == request && of.partition == partition;
+                let is_it = |of: &Attempt| (of.origin.conn, of.correlation_id) == request && of.partition == partition;
                 let Some(attempt) = self.sends.take_attempt(&is_it) else { continue };
                 let (batch, error) = (attempt.batch, ErrorCode(result.error_code));
                 // An idempotent producer retries these two as well.
@@ -142,7 +166,7 @@ impl Sends {
                 self.detect_timeout(content, &attempt, out);
             }
             let earlier = self.take_unacknowledged(content, &attempt.partition);
-            let (id, is_retry) = (self.call_count, earlier.is_some());
+            let (id, mut is_retry) = (self.call_count, true);
             self.call_count += 1;
             let mut sent = SentRecord { content, id, call: CallId(id) };
             if let Some(earlier) = earlier {
@@ -150,16 +174,25 @@ impl Sends {
                     out.note(Note::BatchRetried { batch: earlier.batch, attempt: 1, error_code: earlier.error.0 });
                 }
                 sent.id = earlier.record.id;
-                if earlier.partition == attempt.partition { sent = earlier.record } else { moved.push(earlier) }
+                if earlier.partition == attempt.partition {
+                    (sent, self.failure) = (earlier.record, None);
+                } else {
+                    moved.push(earlier);
+                }
+            } else if record.key.is_none()
+                && let Some(earlier) = self.sent_beside_failure(content, attempt.origin)
+            {
+                sent.id = earlier.id;
             } else {
-                self.remember(content);
+                is_retry = false;
+                self.remember(sent, attempt.origin);
             }
             out.note(Note::RecordBatched { call: sent.call, batch: attempt.batch });
             attempt.records.push(sent);
             observed.push(ObservedRecord { id: sent.id, is_retry, key: kept(record.key), value: kept(record.value) });
         });
         out.note(Note::Observed(Observation::Batch {
-            client: attempt.client,
+            client: attempt.origin.client,
             batch: attempt.batch,
             partition: attempt.partition.clone(),
             acks,
@@ -173,20 +206,27 @@ impl Sends {
         }
     }
 
-    fn remember(&mut self, content: u64) {
-        // After a failure, kafkajs can also repeat records that another broker has acknowledged.
-        if !self.has_equal_records && self.next_expiry.is_none() {
-            self.has_equal_records = self.recent_contents.contains(&content);
-        }
-        self.recent_contents.truncate(RECENT_RECORDS - 1);
-        self.recent_contents.push_front(content);
+    fn remember(&mut self, record: SentRecord, origin: Origin) {
+        let mut compared = self.recent.iter().take(COMPARED_RECORDS);
+        self.has_equal_records = self.has_equal_records || compared.any(|(old, _)| old.content == record.content);
+        self.recent.truncate(RECENT_RECORDS - 1);
+        self.recent.push_front((record, origin));
+    }
+
+    /// The equal record that went to another broker at the time of the failed request.
+    fn sent_beside_failure(&self, content: u64, new: Origin) -> Option<SentRecord> {
+        let failure = self.failure.filter(|failure| {
+            !self.has_equal_records && failure.client == new.client && new.sent_at < failure.sent_at + RETRY_WINDOW
+        })?;
+        let (record, origin) = self.recent.iter().find(|(record, _)| record.content == content)?;
+        origin.is_parallel_to(failure).then_some(*record)
     }
 
     /// If a batch starts like one that has long been in flight, the producer has given that one up.
     fn detect_timeout(&mut self, content: u64, new: &Attempt, out: &mut Outbox<'_>) {
         let is_it = |old: &Attempt| {
-            old.client == new.client
-                && old.sent_at + REQUEST_TIMEOUT_MIN <= new.sent_at
+            old.origin.client == new.origin.client
+                && old.origin.sent_at + REQUEST_TIMEOUT_MIN <= new.origin.sent_at
                 && old.records.first().is_some_and(|first| first.content == content)
         };
         if !self.has_equal_records
@@ -203,7 +243,8 @@ impl Sends {
     }
 
     fn await_retry(&mut self, attempt: Attempt, error: ErrorCode, out: &Outbox<'_>) {
-        let Attempt { batch, client, partition, records, .. } = attempt;
+        let Attempt { batch, origin: origin @ Origin { client, .. }, partition, records, .. } = attempt;
+        self.failure = Some(origin);
         let expires_at = out.at().now.mono + RETRY_WINDOW;
         self.next_expiry.get_or_insert(expires_at);
         for record in records {
@@ -213,13 +254,14 @@ impl Sends {
     }
 
     pub(super) fn disconnect(&mut self, conn: ConnId, out: &mut Outbox<'_>) {
-        while let Some(attempt) = self.take_attempt(&|attempt| attempt.conn == conn) {
+        while let Some(attempt) = self.take_attempt(&|attempt| attempt.origin.conn == conn) {
             self.await_retry(attempt, ErrorCode::NETWORK_EXCEPTION, out);
         }
     }
 
     /// What the next transaction sends is no retry.
     pub(super) fn end_transaction(&mut self, client: usize, out: &mut Outbox<'_>) {
+        self.failure = None;
         self.fail_all(&|failed| failed.client == client, out);
     }
 
