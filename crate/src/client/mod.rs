@@ -41,6 +41,9 @@ pub use self::plugins::{
 pub use self::producer::{RoundRobinPartitioner, murmur2, partition_for_key};
 pub use config::{AdminConfig, ConfigError, ConsumerConfig, ConsumerSettings, ProducerConfig, ProducerSettings};
 
+/// The reason in the Java consumer's LeaveGroup request after `max.poll.interval.ms`.
+pub(crate) const POLL_TIMEOUT_REASON: &str = "consumer poll timeout has expired.";
+
 /// A Kafka client: a producer, a consumer, an admin client or a raw client.
 #[derive(Debug, Clone)]
 pub struct Client {

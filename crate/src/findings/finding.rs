@@ -69,6 +69,8 @@ pub enum FindingCause {
     SessionTimeout,
     RebalanceTimeout,
     CommitFailed,
+    /// The member left after `max.poll.interval.ms`, and said so.
+    PollTimeout,
 }
 
 impl Finding {

@@ -32,10 +32,15 @@ struct Member {
 }
 
 /// `None` unless the member was removed for a timeout.
-pub(super) fn timeout_of(reason: RemovalReason) -> Option<FindingCause> {
+pub(super) fn timeout_of(cx: &Context<'_>, member_id: &str, reason: RemovalReason) -> Option<FindingCause> {
     match reason {
         RemovalReason::SessionTimeout => Some(FindingCause::SessionTimeout),
         RemovalReason::RebalanceTimeout => Some(FindingCause::RebalanceTimeout),
+        RemovalReason::Left => {
+            let mut clients = cx.lab.frame_observers().flat_map(|frames| frames.clients());
+            let member = clients.find(|client| client.member_id.as_deref() == Some(member_id))?;
+            member.has_poll_timeout.then_some(FindingCause::PollTimeout)
+        }
         _ => None,
     }
 }
@@ -54,7 +59,7 @@ impl Groups {
                 group.vacancies += 1;
                 group.rebalances_with_same_members = 0;
                 let client = Some(group.members.remove(member_id)?.client_id);
-                let (group, cause) = (Some(id.clone()), Some(timeout_of(*reason)?));
+                let (group, cause) = (Some(id.clone()), Some(timeout_of(cx, member_id, *reason)?));
                 cx.report(Finding { client, group, cause, ..cx.finding(FindingKind::MemberTimedOut, None, 1) });
             }
             Note::GroupStateChanged { group, state: GroupState::Dead, .. } => _ = self.0.remove(group),

@@ -67,7 +67,7 @@ impl Reads {
                 }
             }
             Note::MemberRemoved { group, member_id, reason } => {
-                let cause = timeout_of(*reason)?;
+                let cause = timeout_of(cx, member_id, *reason)?;
                 for partition in groups.partitions_of(group, member_id)? {
                     self.partition(partition).groups.entry(group.clone()).or_default().interrupt(cause);
                 }

@@ -7,10 +7,12 @@ import { root } from "../../../www/scripts/root.mjs";
 import { findHeadlessChromium } from "../../support/browsers.mjs";
 import * as install from "../../support/install.mjs";
 import { CLIENTS, type Client, ROUND_TRIPS } from "../harness/clients.ts";
+import { compile, java } from "../harness/java.ts";
 import { type Fault, LiveLab } from "../harness/live.ts";
 import { Program, eventually, killPrograms, run } from "../harness/program.ts";
 import type { Context } from "../harness/suite.ts";
 import { produce, readValues } from "../harness/topics.ts";
+import { javaClientClassPath } from "../installed.mjs";
 
 const NPM_BIN = join(root, "dist/bin.js");
 const JAVA = "kafka-clients 4.3.0";
@@ -79,6 +81,13 @@ class Application {
     assert.deepEqual(await this.lab.findings("one-record-per-request"), []);
   }
 
+  /** Only Java's classic protocol says why a member leaves. */
+  async exceedPollInterval() {
+    const command = java(compile("java", javaClientClassPath("4.3.0")), "SlowMember");
+    await run([...command, this.lab.address, "events", "slow"]);
+    await eventually(async () => assert.match(String(await this.lab.findings()), /left after max.poll.interval.ms/));
+  }
+
   async #pipeline(...commands: string[]) {
     const args = [this.lab.address, "input", "output", "pipeline", "copier", this.client.protocol];
     const responses = await run([...this.client.command("pipeline"), ...args], commands);
@@ -115,6 +124,8 @@ export async function live(context: Context) {
       await context.check(name, "Fetch faults", () => application.consumeWithFaults());
       if (client.protocol === "classic")
         await context.check(name, "Produce faults", () => application.produceWithFaults(library));
+      if (client.protocol === "classic" && library === JAVA)
+        await context.check(name, "poll timeout", () => application.exceedPollInterval());
     } finally {
       killPrograms();
       await browser.close();

@@ -30,7 +30,7 @@ const en: Texts = {
   }),
   duplicate: (facts) => ({
     title: `${counted(facts.count, "record")} duplicated by a retry`,
-    evidence: `${facts.client} retried a batch that was written but not acknowledged. The first duplicate is at offset ${facts.offset} of ${facts.partition}.`,
+    evidence: `${facts.client} retried after a failed request, and repeated records that were already written. The first duplicate is at offset ${facts.offset} of ${facts.partition}.`,
     advice: retryAdviceEn(facts),
   }),
   reordered: (facts) => ({
@@ -56,11 +56,15 @@ const en: Texts = {
   "member-timed-out": ({ count, client, group, cause }) => ({
     title: `${counted(count, "member")} removed for a timeout`,
     evidence: `The coordinator removed ${client} from group ${group}, because ${
-      cause === "session-timeout" ? "no heartbeat arrived in time" : "it did not complete a rebalance in time"
+      cause === "session-timeout"
+        ? "no heartbeat arrived in time"
+        : cause === "poll-timeout"
+          ? "it left after max.poll.interval.ms without a poll"
+          : "it did not complete a rebalance in time"
     }.`,
     advice:
       cause === "session-timeout"
-        ? "Close the consumer before exiting. If it was running, keep processing from blocking heartbeats, or raise the session timeout."
+        ? "Close the consumer before exiting. If it was running, keep processing from blocking heartbeats, or raise the session timeout. A coordinator that is down also delays heartbeats."
         : "Process fewer records between polls, or raise max.poll.interval.ms.",
   }),
   "repeated-rebalances": ({ count, group }) => ({
@@ -106,7 +110,7 @@ const zh: Texts = {
   }),
   duplicate: (facts) => ({
     title: `重试导致 ${facts.count} 条记录重复`,
-    evidence: `批次已写入日志，但 ${facts.client} 没有收到确认，于是重发。重复的批次在 ${facts.partition} 的位移 ${facts.offset}。`,
+    evidence: `${facts.client} 在请求失败后重试，重发了已经写入日志的记录。重复的批次在 ${facts.partition} 的位移 ${facts.offset}。`,
     advice: retryAdviceZh(facts),
   }),
   reordered: (facts) => ({
@@ -130,10 +134,10 @@ const zh: Texts = {
   }),
   "member-timed-out": ({ count, client, group, cause }) => ({
     title: `${count} 个成员因超时被移除`,
-    evidence: `${client} ${cause === "session-timeout" ? "的心跳超时" : "没有按时完成再均衡"}，被协调器移出消费组 ${group}。`,
+    evidence: `${client} ${cause === "session-timeout" ? "的心跳超时" : cause === "poll-timeout" ? "超过 max.poll.interval.ms 没有调用 poll" : "没有按时完成再均衡"}，被协调器移出消费组 ${group}。`,
     advice:
       cause === "session-timeout"
-        ? "退出前请关闭消费者。如果它仍在运行，请避免处理逻辑阻塞心跳，或调大会话超时。"
+        ? "退出前请关闭消费者。如果它仍在运行，请避免处理逻辑阻塞心跳，或调大会话超时。协调器宕机也会使心跳延误。"
         : "请减少两次 poll 之间处理的记录数，或调大 max.poll.interval.ms。",
   }),
   "repeated-rebalances": ({ count, group }) => ({
@@ -190,11 +194,12 @@ export function describeFinding(
 ): { title: string; detail: string; lesson: string } {
   const { texts, unnamed, space } = languages[language];
   const { kind, client, group, partition } = finding;
+  const name = partition ? `${partition.topic}-${partition.partition}` : "";
   const { title, evidence, advice } = texts[kind]({
     ...finding,
     client: client || unnamed,
     group: group ?? "",
-    partition: partition ? `${partition.topic}-${partition.partition}` : "",
+    partition: name,
   });
-  return { title, detail: evidence + space + advice, lesson: lessonOf(finding) };
+  return { title: name ? `${title} (${name})` : title, detail: evidence + space + advice, lesson: lessonOf(finding) };
 }

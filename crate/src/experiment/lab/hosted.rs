@@ -59,9 +59,13 @@ impl Lab {
         self.frame_observer(process)?.clients().get(client)
     }
 
+    pub(crate) fn frame_observers(&self) -> impl Iterator<Item = &FrameObserver> {
+        self.world.process_ids().filter_map(|process| self.frame_observer(process))
+    }
+
     pub(crate) fn has_real_client(&self, client_id: &str) -> bool {
-        let (shown, processes) = (shown_client_id(client_id), self.world.process_ids());
-        processes.filter_map(|process| self.frame_observer(process)).any(|frames| frames.client_id() == shown)
+        let shown = shown_client_id(client_id);
+        self.frame_observers().any(|frames| frames.client_id() == shown)
     }
 
     pub(crate) fn gateway_mut(&mut self, process: ProcessId) -> Option<&mut Gateway> {
@@ -115,7 +119,8 @@ impl Lab {
             }
             HostInput::AddGateway(client_id) => {
                 let member = Member::gateway(Gateway::new(client_id, hosted.cursor.is_none()));
-                let spec = ProcessSpec { name: format!("gateway-{}", next_process.0), ..ProcessSpec::named("gateway") };
+                let spec =
+                    ProcessSpec { name: format!("gateway-{}", next_process.0), ..ProcessSpec::named("127.0.0.1") };
                 let process = self.add_process(spec, member, None);
                 self.world.fault(at, Fault::Start { process, boot: Duration::ZERO }, None);
             }

@@ -1,5 +1,6 @@
 //! Tells apart the producers and consumers that share a `client.id`: by producer id, transactional id and member id.
 
+use crate::client::POLL_TIMEOUT_REASON;
 use crate::experiment::ClientKind;
 use crate::node::{ConnId, TopicPartition};
 use crate::ordered::BTreeMap;
@@ -25,6 +26,8 @@ pub(crate) struct RealClient {
     pub group: Option<String>,
     /// Empty while it is joining. `None` for a consumer that assigns partitions itself.
     pub member_id: Option<String>,
+    /// It has left the group because `max.poll.interval.ms` had passed.
+    pub has_poll_timeout: bool,
     pub is_read_committed: bool,
     pub assignment: Vec<TopicPartition>,
     /// The offsets of its successful commits.
@@ -48,6 +51,7 @@ impl RealClient {
             transactional_id: None,
             group: None,
             member_id: None,
+            has_poll_timeout: false,
             is_read_committed: false,
             assignment: Vec::new(),
             committed: BTreeMap::new(),
@@ -138,6 +142,12 @@ impl Clients {
                 Some(index)
             }
             ApiKey::OFFSET_FETCH => None,
+            ApiKey::JOIN_GROUP | ApiKey::LEAVE_GROUP => {
+                let index = self.member(conn, group, member_id);
+                self.all[index].has_poll_timeout = request.api_key() == ApiKey::LEAVE_GROUP
+                    && text("reason").is_some_and(|reason| reason == POLL_TIMEOUT_REASON);
+                Some(index)
+            }
             _ => Some(self.member(conn, group, member_id)),
         }
     }

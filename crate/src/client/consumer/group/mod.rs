@@ -22,6 +22,7 @@ pub(super) use self::context::Context;
 use self::membership::{LeaveRequest, Membership, Step};
 pub(crate) use self::protocol::decode_assignment;
 use self::subscribed::Subscribed;
+use crate::client::POLL_TIMEOUT_REASON;
 use crate::client::config::{GroupConfig, GroupProtocol};
 use crate::client::exceptions::{exception, illegal_state};
 use crate::client::group_offsets::Offsets;
@@ -241,7 +242,7 @@ impl Group {
     /// Commits go first, so that the coordinator handles them before the member leaves or acknowledges a revocation.
     fn send_requests(&mut self, cx: &mut Context<'_, '_>) {
         if self.member.is_active() && !self.is_leaving() && cx.reached(self.poll_deadline_ms) {
-            self.unsent_leave = self.member.leave("consumer poll timeout has expired.", cx);
+            self.unsent_leave = self.member.leave(POLL_TIMEOUT_REASON, cx);
             self.changed_by = cx.outbox.event();
         }
         self.commits.send(self.subscribed.is_some().then_some(&*self.member), cx);
