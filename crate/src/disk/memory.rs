@@ -404,7 +404,10 @@ impl Content {
             && data.len() < CHUNK_BYTES_MAX
         {
             let (fits, rest) = bytes.split_at(bytes.len().min(CHUNK_BYTES_MAX - data.len()));
-            Arc::make_mut(data).extend_from_slice(fits);
+            let (len, data) = (data.len() + fits.len(), Arc::make_mut(data));
+            // Doubling the capacity could take it beyond the size of a chunk.
+            data.reserve_exact(len.next_power_of_two() - data.len());
+            data.extend_from_slice(fits);
             self.len += fits.len() as u64;
             bytes = rest;
         }

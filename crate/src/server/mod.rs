@@ -43,13 +43,15 @@ pub struct Server<D: Disk> {
     disk: D,
     rng: Rng,
     stage: Stage,
+    /// The end of the metadata when the memory limit was last read.
+    memory_limit_offset: Option<i64>,
 }
 
 impl<D: Disk> Server<D> {
     /// `seed` determines the ids that Kafka generates randomly (cluster, directory, incarnation and topic ids). Each
     /// run of a node needs a different seed.
     pub fn new(config: ServerConfig, disk: D, seed: u64) -> Server<D> {
-        Server { config: Arc::new(config), disk, rng: Rng::new(seed), stage: Stage::New }
+        Server { config: Arc::new(config), disk, rng: Rng::new(seed), stage: Stage::New, memory_limit_offset: None }
     }
 
     /// Drops the server and returns its disk.
@@ -174,6 +176,10 @@ impl<D: Disk> Server<D> {
 impl Server<crate::disk::MemoryDisk> {
     /// Gives the disk the current value of `steplog.memory.max.bytes`.
     pub(crate) fn apply_memory_limit(&mut self) {
+        let offset = self.metadata().map_or(0, |image| image.end_offset);
+        if self.memory_limit_offset.replace(offset) == Some(offset) {
+            return;
+        }
         let limit = self.configs().get(crate::config::broker_key!("steplog.memory.max.bytes" as i64));
         self.disk.set_record_limit(limit.try_into().unwrap_or(u64::MAX));
     }

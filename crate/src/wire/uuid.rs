@@ -1,5 +1,6 @@
 //! Topic, directory and incarnation ids.
 
+use std::cmp::Ordering;
 use std::fmt;
 use std::str::FromStr;
 
@@ -8,8 +9,21 @@ use base64::engine::{DecodePaddingMode, GeneralPurpose, GeneralPurposeConfig};
 use base64::{Engine, alphabet};
 
 /// 16 bytes; as text 22 characters of URL-safe base64 without padding, as `org.apache.kafka.common.Uuid`.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, serde::Serialize, serde::Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Default, serde::Serialize, serde::Deserialize)]
 pub struct Uuid(pub [u8; 16]);
+
+/// The order of the bytes, without a call of `memcmp`, which is slow in wasm.
+impl Ord for Uuid {
+    fn cmp(&self, other: &Uuid) -> Ordering {
+        u128::from_be_bytes(self.0).cmp(&u128::from_be_bytes(other.0))
+    }
+}
+
+impl PartialOrd for Uuid {
+    fn partial_cmp(&self, other: &Uuid) -> Option<Ordering> {
+        Some(self.cmp(other))
+    }
+}
 
 /// Like Java's decoder, this accepts padding and ignores the unused bits of the last character.
 const BASE64: GeneralPurpose = GeneralPurpose::new(
