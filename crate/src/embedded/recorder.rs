@@ -117,7 +117,7 @@ impl Cluster {
         }
     }
 
-    fn record_status(&mut self, stopped: Option<String>) -> Option<()> {
+    pub(super) fn record_status(&mut self, stopped: Option<String>) -> Option<()> {
         let (world, faults, is_last) = (self.lab.world(), self.faults(), stopped.is_some());
         let before_next = world.next_at().map_or(self.clock, |next| Instant(next.0.saturating_sub(1)));
         let at = self.clock.min(before_next).max(world.now());

@@ -51,11 +51,17 @@ fn topic_name(lab: &Lab, id: Uuid) -> Option<String> {
 impl Cluster {
     /// Adds a fault for the requests from the host's sockets, and returns its id.
     pub fn inject(&mut self, fault: RequestFault) -> Result<u32, String> {
-        self.interceptor.inject(fault, &self.broker_processes().map(|(id, _)| id).collect::<Vec<_>>())
+        let id = self.interceptor.inject(fault, &self.broker_processes().map(|(id, _)| id).collect::<Vec<_>>())?;
+        self.record_status(None);
+        Ok(id)
     }
 
     pub fn cancel_fault(&mut self, id: u32) -> Result<(), String> {
-        self.interceptor.cancel(id)
+        // The page tells a cancellation from a last hit by the difference between two statuses.
+        self.record_status(None);
+        self.interceptor.cancel(id)?;
+        self.record_status(None);
+        Ok(())
     }
 
     pub fn faults(&self) -> Vec<FaultStatus> {
