@@ -224,7 +224,8 @@ export class StepSequence extends LitElement {
       </g>
       ${repeat(
         arrows,
-        ({ frame }) => frame.id,
+        // Under load, every redraw has only new frames. Reusing their nodes saves memory.
+        ({ frame }, index) => (this.playing ? index : frame.id),
         (arrow) => this.#arrow(arrow),
       )}
       <g aria-hidden="true">

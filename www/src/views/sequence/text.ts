@@ -3,7 +3,7 @@
 /** A word with the number that follows it, or one CJK character; then any punctuation that must not start a line. */
 const UNBREAKABLE =
   /(?:[\u2e80-\u9fff]{1,2} \d[\d–.]*|[\u2e80-\u9fff]|[^\s\u2e80-\u9fff，：（]+(?: \d[\d–.,]*)?|.)[\s，。、：）]*/gu;
-/** Bounds the cache: labels contain offsets, so a long run keeps producing new ones. */
+/** Bounds the cache: labels contain record values, so a long run keeps producing new ones. */
 const MAX_CACHED_WIDTHS = 4096;
 
 export class Font {
@@ -15,7 +15,9 @@ export class Font {
     if (this.#context) this.#context.font = font;
   }
 
-  width(text: string): number {
+  width(label: string): number {
+    // Chromium keeps every string that it has measured, and digits are about equally wide.
+    const text = label.replace(/\d/g, "0");
     let width = this.#widths.get(text);
     if (width === undefined) {
       if (this.#widths.size >= MAX_CACHED_WIDTHS) this.#widths.clear();
