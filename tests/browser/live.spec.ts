@@ -155,9 +155,14 @@ test("the console and a broker's menu act on the present, and a client's text st
   await button(dialog, "Inject").click();
   await button(page, "Cancel").click();
   await expect(page.locator(".fault")).toContainText("0 hits · ended");
+  await tab(page, "History").click();
+  await expect(page.locator(".journal li")).toContainText(["Inject: cut-after", "Cancel: cut-after"]);
 
   await tab(page, "Console").click();
   const entry = page.locator("step-console .entry textarea");
+  await entry.fill("inject cut-after");
+  await entry.press("Enter");
+  await expect(page.locator("step-console")).toContainText("the Faults tab");
   await entry.fill("kafka-console-producer.sh --bootstrap-server localhost:9092 --topic orders\ntyped");
   await entry.press("Enter");
   const values: string[] = [];
@@ -166,26 +171,66 @@ test("the console and a broker's menu act on the present, and a client's text st
     await consumer.subscribe({ topic: "orders", fromBeginning: true });
     await consumer.run({ eachMessage: ({ message }) => Promise.resolve(void values.push(String(message.value))) });
     await expect(card(page, "reader").locator(".committed")).toContainText("orders-0: 2");
+    await expect(page.locator(".group .card")).toHaveCount(1);
+    consumer.seek({ topic: "orders", partition: 0, offset: "1" });
+    await expect(button(card(page, "reader"), "typed, fetched again")).toBeVisible();
+    await expect.poll(() => values).toEqual([markup, "typed", "typed"]);
   } finally {
     await consumer.disconnect();
   }
-  expect(values).toEqual([markup, "typed"]);
-  await expect(count(page, "reader", "received")).toHaveText("2");
+  await expect(card(page, "reader")).toContainText("not in group billing");
+  await expect(page.locator(".group .card")).toHaveCount(0);
+  await expect(count(page, "reader", "received")).toHaveText("3");
   await expect(page.locator(".group > header")).toContainText("Group billing");
   await expect(page.locator("img")).toHaveCount(0);
 
   await page.getByRole("slider").press("Home");
   await expectStatus(page, "past");
   await button(page, "Actions for Broker 2").click();
+  await dialog.getByRole("button", { name: "Back to now" }).click();
+  await button(page, "Actions for Broker 2").click();
   await dialog.getByRole("button", { name: "Kill" }).click();
   await expect(card(page, "Broker 2")).toContainText("crashed");
-  await expect(count(page, "reader", "received")).toHaveText("2");
+  await expect(count(page, "reader", "received")).toHaveText("3");
   const killed = new kafkajs.Kafka({
     brokers: live.brokers.slice(1, 2),
     retry: { retries: 0 },
     logLevel: kafkajs.logLevel.NOTHING,
   });
   await expect(killed.admin().connect()).rejects.toThrow(/connection/i);
+});
+
+test("six partitions of JSON fit a laptop, and a retry to another partition is one send", async ({ page, live }) => {
+  const dialog = page.getByRole("dialog");
+  const order = (serial: number): { value: string } => ({
+    value: JSON.stringify({ type: "order-created", source: "checkout-service", serial, currency: "EUR" }),
+  });
+  const admin = live.client("shop").admin();
+  await admin.createPartitions({ topicPartitions: [{ topic: "orders", count: 6 }] }).finally(() => admin.disconnect());
+  await page.setViewportSize({ width: 1366, height: 650 });
+  await page.goto(live.url);
+  await expect(page.locator(".strip")).toHaveCount(6);
+  const firstAttempts = [0, 0, 0];
+  const producer = live.client("shop").producer({ createPartitioner: () => () => firstAttempts.pop() ?? 1 });
+  try {
+    await producer.connect();
+    await producer.send({ topic: "orders", messages: [order(10)] });
+    await button(page, "Fail a request…").click();
+    await button(dialog, "Inject").click();
+    await expect(page.locator(".fault")).toBeVisible();
+    await producer.send({ topic: "orders", messages: [order(20), order(30)] });
+  } finally {
+    await producer.disconnect();
+  }
+  await expect(card(page, "shop").locator("[data-count]")).toHaveText(["sent 3", "retries 2", "acknowledged 3"]);
+  await expect(card(page, "Broker 3")).toBeInViewport({ ratio: 1 });
+  await expect(page.locator(".summary")).toHaveText(/orders-0, 1, 2, 3, 4, 5\s+ISR \[1, 2, 3\]/);
+  const copies = page.locator(".brokers .record.duplicate");
+  await expect(copies).toContainText([":20", ":30"]);
+  await copies.last().click();
+  await expect(dialog).toContainText("the retry went to another partition");
+  await expect(dialog).toContainText("to orders-0 at offset 2");
+  await expect(dialog).toContainText("to orders-1 at offset 1");
 });
 
 test("a wrong token and a refused fault are explained, in Chinese on a phone", async ({ page, live, errors }) => {

@@ -22,7 +22,7 @@ export interface MarkFacts extends Omit<Quantities, "lastOffset"> {
   record: string;
   lastRecord: string;
   partition: string;
-  /** The lane's name. */
+  /** The name of the lane, or of a real client's card. */
   who: string;
   /** Of a real client only the frames are known, not its calls. */
   isReal: boolean;
@@ -112,7 +112,7 @@ export function markFacts({ first, last, count }: MarkRun, timeline: TimelineInf
     record: quoted(first.record),
     lastRecord: quoted(last.record),
     partition: first.partition ?? "",
-    who: laneName(timeline, first.lane, language),
+    who: first.client ?? laneName(timeline, first.lane, language),
     isReal: timeline.lanes[first.lane]?.real ?? false,
     peer: peerLane === undefined ? "" : laneName(timeline, peerLane, language),
   };

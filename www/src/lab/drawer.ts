@@ -16,11 +16,17 @@ export interface Drawing {
 }
 
 export class Drawer {
+  readonly #mayTileFollowers: boolean;
   #around: Around | undefined;
   #labelColumns = 1;
   #columns = FIRST_COLUMNS;
   #withoutCells = false;
   #drawn: { inputs: unknown[]; drawing: Drawing } | undefined;
+
+  /** A lesson's text can refer to any replica's records, so it draws them all. */
+  constructor({ mayTileFollowers = false } = {}) {
+    this.#mayTileFollowers = mayTileFollowers;
+  }
 
   get hasOpenGap(): boolean {
     return this.#around !== undefined;
@@ -70,7 +76,7 @@ export class Drawer {
     const scene = sceneOf(first);
     // Cells only grow, so that they do not jump back and forth between steps.
     this.#labelColumns = Math.max(this.#labelColumns, longestLabel(scene, lesson.cells));
-    const layout = layoutOf(scene, space, this.#labelColumns);
+    const layout = layoutOf(scene, space, this.#labelColumns, this.#mayTileFollowers);
     [this.#columns, this.#withoutCells] = [layout.columns, layout.tiles];
     return { layout, scene: JSON.stringify(width()) === JSON.stringify(first) ? scene : sceneOf(width()) };
   }

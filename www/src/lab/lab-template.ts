@@ -18,7 +18,7 @@ import { beforeAndAfter } from "./branches.js";
 import { raises } from "./commands.js";
 import { footer, knobs, tabs, transport } from "./controls.js";
 import { counters } from "./counters.js";
-import { icon } from "./icons.js";
+import { labFrame } from "./lab-frame.js";
 import { frameStyles } from "./lab.css.js";
 import { narration, stepList } from "./narration.js";
 import { isSceneView, type Player } from "./player.js";
@@ -61,23 +61,9 @@ export function labTemplate(player: Player, surroundings: Surroundings): Templat
   const selected = views.includes(player.view) ? player.view : (views[0] ?? "cluster");
   // The cluster stands in for a view that waits for the engine.
   const shown = player.run.session || isSceneView(selected) ? selected : "cluster";
-  return html`<section
-    class="lab ${fullScreen ? "full-screen" : ""}"
-    lang=${language}
-    aria-labelledby="title"
-    tabindex="-1"
-  >
-    <div class="heading">
-      <h2 id="title">${state.lesson.title[language]}</h2>
-      ${tabs(views, selected, text, (view) => raises({ do: "view", view }))}
-      <button
-        class="expand"
-        aria-label=${fullScreen ? text.exitFullScreen : text.fullScreen}
-        @click=${raises({ do: "toggle-full-screen" })}
-      >
-        ${icon(fullScreen ? "collapse" : "expand")}
-      </button>
-    </div>
+  const heading = html`<h2 id="title">${state.lesson.title[language]}</h2>
+    ${tabs(views, selected, text, (view) => raises({ do: "view", view }))}`;
+  const body = html`
     ${knobs(state, language)} ${notice ? html`<p class="notice" role="status">${notice}</p>` : nothing}
     ${player.step?.question ? nothing : beforeAndAfter(state, language)}
     <div class="stage">
@@ -89,7 +75,8 @@ export function labTemplate(player: Player, surroundings: Surroundings): Templat
     </div>
     ${counters(scene, language)} ${narration(player, scene, language, split || shown === "cluster")}
     ${transport(player, text)} ${footer(player, language)} ${stepList(state.timeline, language)} ${popover ?? nothing}
-  </section>`;
+  `;
+  return labFrame(heading, body, language, fullScreen);
 }
 
 export function view(tab: Tab, player: Player, { language, space, frame }: Surroundings): TemplateResult {

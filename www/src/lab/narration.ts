@@ -98,7 +98,7 @@ function whyLink({ run }: Player, scene: Scene, language: Language): TemplateRes
     const record = records.find(({ mark }) => mark === anomaly);
     if (record)
       return html`<button class="link" @click=${opens({ show: "record", record })}>
-        ${why[anomaly](shortLabel(record, run.state.lesson.cells))}
+        ${why[anomaly](shortLabel(record, run.state.lesson.cells, scene))}
       </button>`;
   }
   return nothing;

@@ -6,9 +6,10 @@ import { messageOf } from "../error-message.js";
 import { elapsed } from "../format.js";
 import { raises } from "../lab/commands.js";
 import type { Language } from "../messages/language.js";
-import { liveMessages } from "../messages/live.js";
+import { liveMessages, type LiveMessages } from "../messages/live.js";
 import { clusterControls, timeControls } from "../playground/bars.js";
 import { opensMenu, requests } from "../playground/commands.js";
+import { item, itemList } from "../playground/menus.js";
 import { faultButton } from "./faults.js";
 import type { RecordedRun } from "./recorded-run.js";
 
@@ -51,6 +52,11 @@ export function banner({ hostError, recording, status, state, controls }: Record
     <p><b>${text.noClient}</b> ${text.connect} <code>bootstrap.servers=${address}</code></p>
     <p>${text.tryCommand} <code>echo hello | kcat -P -b ${address} -t ${controls.topics[0]?.name ?? "orders"}</code></p>
   </div>`;
+}
+
+/** Replaces a menu of actions until the reader returns to the present. */
+export function pastMenu(text: LiveMessages): TemplateResult {
+  return itemList(text.pastMenu.heading, [item(text.backToNow, requests({ do: "follow" }), text.pastMenu.hint)]);
 }
 
 export function clockBar(run: RecordedRun, language: Language): TemplateResult {

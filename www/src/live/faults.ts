@@ -109,14 +109,14 @@ export function faultForm(
 }
 
 export function faultsPanel(
-  { recording: { faults }, canAct }: RecordedRun,
+  { recording: { faults }, hasHost }: RecordedRun,
   { faults: text }: LiveMessages,
 ): TemplateResult {
   const row = ({ id, text: definition, hits, active }: FaultStatus): TemplateResult =>
     html`<li class="fault">
       <code>${definition}</code>
       <span class="note">${text.hits(hits)} · ${active ? text.active : text.inactive}</span>
-      ${active && canAct ? html`<button class="link" @click=${requests({ do: "cancel-fault", id })}>${text.cancel}</button>` : nothing}
+      ${active && hasHost ? html`<button class="link" @click=${requests({ do: "cancel-fault", id })}>${text.cancel}</button>` : nothing}
     </li>`;
   return html`<div class="entries" tabindex="0">
     ${

@@ -32,6 +32,7 @@ export function realClientBody(
     ${status === "closed" ? html`<p class="note">${text.disconnected}</p>` : nothing}
     ${transactionalId ? html`<p class="note transactional">${picture.text.transaction(transactionalId)}</p>` : nothing}
     ${isProducer ? html`<p class="note" data-count="sent">${text.sent} <b>${sent}</b></p>` : nothing}
+    ${real.retries > 0 ? html`<p class="note" data-count="retries">${text.retries} <b>${real.retries}</b></p>` : nothing}
     ${isProducer ? list("acknowledged", acks === "0" ? text.withoutAcks : text.acknowledged) : nothing}
     ${inFlight.total > 0 ? list("inFlight", text.unacknowledged) : nothing}
     ${failed.total > 0 ? list("failed", text.failed) : nothing}

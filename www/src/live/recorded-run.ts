@@ -1,7 +1,7 @@
 // The replay of a recording. With a host, the recording grows, and an action goes to the host and returns in it.
 
-import type { RecordingInfo, Session, UserAction } from "../engine/index.js";
-import { LiveRun, type Listener, type TimeRange } from "../playground/live-run.js";
+import type { MarkView, RecordingInfo, Session, UserAction } from "../engine/index.js";
+import { CAPTION_US, LiveRun, type Listener, type TimeRange } from "../playground/live-run.js";
 import { HostError, PART_BYTES, type Host, type HostAction } from "./host.js";
 
 /** The pause between two downloads. The first determines how late a request shows. */
@@ -37,8 +37,22 @@ export class RecordedRun extends LiveRun {
     [this.#host, this.#listener] = [host, listener];
   }
 
+  /** The host and its faults remain after the recording has stopped. */
+  get hasHost(): boolean {
+    return this.#host !== undefined && !this.hostError;
+  }
+
   override get canAct(): boolean {
-    return this.#host !== undefined && !this.hostError && !this.recording.stopped;
+    return this.hasHost && !this.recording.stopped;
+  }
+
+  override get hasCurrentControls(): boolean {
+    return this.canAct && this.status !== "past";
+  }
+
+  /** A caption has no time, so an older one would be taken for the present. */
+  get recentMarks(): MarkView[] {
+    return this.marks.filter(({ us }) => us >= this.state.position.us - CAPTION_US);
   }
 
   /** The session replays from the start to reach an instant whose events it has discarded. */
@@ -94,6 +108,13 @@ export class RecordedRun extends LiveRun {
     this.follow();
     await this.#host?.act(action);
     await this.download();
+  }
+
+  async cancelFault(id: number): Promise<void> {
+    if (!this.recording.stopped) return this.act({ cancel: id });
+    await this.#host?.act({ cancel: id });
+    // No status reports it any more.
+    for (const fault of this.recording.faults) if (fault.id === id) fault.active = false;
   }
 
   /** Downloads for as long as the recording can grow. */

@@ -20,7 +20,7 @@ import { PANEL_MODULES, type Panels } from "../playground/panels.js";
 import type { Content } from "../playground/popovers.js";
 import { Viewer, type Parts } from "../playground/viewer.js";
 import { tokens } from "../theme.js";
-import { banner, clockBar, heading, toolbar } from "./bars.js";
+import { banner, clockBar, heading, pastMenu, toolbar } from "./bars.js";
 import { faultForm, faultsPanel, frameDetails } from "./faults.js";
 import { findingsPanel } from "./findings.js";
 import { Host } from "./host.js";
@@ -92,7 +92,7 @@ class StepLive extends Viewer<RecordedRun> {
         return this.dialog.close();
       case "cancel-fault":
         this.drawer.closeGap();
-        return run.act({ cancel: command.id });
+        return run.cancelFault(command.id);
       case "save-report":
         this.isSaving = true;
         await saveReport(run, this.language).finally(() => (this.isSaving = false));
@@ -103,7 +103,10 @@ class StepLive extends Viewer<RecordedRun> {
   }
 
   protected override async moveInTime(command: Command | PlaygroundCommand, run: RecordedRun): Promise<void> {
-    if (command.do === "follow") return run.follow();
+    if (command.do === "follow") {
+      this.dialog.close();
+      return run.follow();
+    }
     const hasEnded = !run.canAct && run.state.position.us >= run.recording.endUs;
     if (command.do === "play-or-pause" && hasEnded) await run.seek(0);
     return super.moveInTime(command, run);
@@ -127,7 +130,7 @@ class StepLive extends Viewer<RecordedRun> {
     return {
       heading: heading(run, language),
       bars: html`${toolbar(run, this.shownTopic, language)} ${banner(run, language)}`,
-      activity: caption(run.marks, run.state.timeline, language) || text.hint,
+      activity: caption(run.recentMarks, run.state.timeline, language) || text.hint,
       panels: this.#panels(run),
       clock: clockBar(run, language),
       popover: (shown) => this.#ownContent(shown, run, scene),
@@ -139,7 +142,11 @@ class StepLive extends Viewer<RecordedRun> {
     const { language } = this;
     const text = liveMessages[language];
     const { sequence, console, files, charts, history } = playgroundMessages[language].panels;
-    const { findings, faults } = run.recording;
+    const { findings, faults, faultActions } = run.recording;
+    const faultRows = faultActions.map(({ us, text: fault, isCancellation }) => ({
+      us,
+      label: labMessages[language].choice(isCancellation ? text.faults.cancel : text.faults.inject, fault),
+    }));
     const hasActions = this.source === "live" || run.journal.length > 0 || ["console", "history"].includes(this.panel);
     return {
       labels: {
@@ -148,12 +155,13 @@ class StepLive extends Viewer<RecordedRun> {
         sequence,
         files,
         charts,
-        ...(hasActions && { console, history }),
+        ...(hasActions && { console }),
+        ...((hasActions || faultRows.length > 0) && { history }),
       },
       own: {
         findings: () => findingsPanel(run, language),
         faults: () => faultsPanel(run, text),
-        history: () => historyPanel(run, text.historyHint, language),
+        history: () => historyPanel(run, text.historyHint, language, faultRows),
       },
     };
   }
@@ -166,6 +174,8 @@ class StepLive extends Viewer<RecordedRun> {
     if (shown.menu === "report") return reportMenu(this.isSaving, text);
     const name = shown.menu === "card" && "client" in shown.card && shown.card.client;
     const client = scene.clients.find((candidate) => candidate.name === name);
-    return client && realClientMenu(client, text);
+    const menu = client && realClientMenu(client, text);
+    // The other menus depend on the cluster's state, which is known only at the position.
+    return menu ?? (run.status === "past" ? pastMenu(text) : undefined);
   }
 }

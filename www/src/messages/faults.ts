@@ -194,12 +194,16 @@ export const faultMessages: Record<Verb, Record<Language, FaultMessages>> = {
   },
   "cut-after": {
     en: {
-      caption: (m) => `The connection is cut right after a frame from ${m.who} arrives.`,
+      caption: (m) =>
+        m.isReal
+          ? `A request from ${m.who} arrives, but the connection is cut and the response is lost.`
+          : `The connection is cut right after a frame from ${m.who} arrives.`,
       label: () => "connection to be cut after delivery",
       why: () => "the connection was cut",
     },
     zh: {
-      caption: (m) => `${m.who} 发出的一帧送达后，连接随即断开。`,
+      caption: (m) =>
+        m.isReal ? `${m.who} 的请求已送达，但连接随即断开，响应丢失。` : `${m.who} 发出的一帧送达后，连接随即断开。`,
       label: () => "送达后连接将断开",
       why: () => "连接被断开",
     },

@@ -6,7 +6,9 @@ import type { Language } from "./language.js";
 import { durationOf } from "./marks.js";
 
 export interface Link extends Quantities, Pick<WhyStep, "kind" | "detail"> {
-  /** The lane's name. */
+  /** Of an append. */
+  partition: string;
+  /** The name of the lane, or of a real client's card. */
   who: string;
   /** The name of the other end of a cut link. */
   peer: string;
@@ -102,6 +104,10 @@ const en: WhyMessages = {
         : `${becauseEn("was processed twice")(facts)} and read the row again after its restart, and no \`transactional.id\` covers a database.`,
     "retried-elsewhere": (facts) =>
       `${twiceEn(facts)}, and the retry went to another partition, where even \`enable.idempotence=true\` cannot detect it.`,
+    "retried-after-acknowledgement": (facts) =>
+      `${twiceEn(facts)} after its acknowledgement: when one request of a send fails, some clients retry all of its records.`,
+    aborted: (facts) =>
+      `The transaction of ${recordEn(facts)} was aborted: the record stays in the log, and consumers with \`isolation.level=read_committed\` skip it.`,
     "fetched-again": ({ value }) =>
       `${value || "The record"} was fetched more than once. The requests do not show what the application did with each copy.`,
     "committed-early": (facts) =>
@@ -123,7 +129,8 @@ const en: WhyMessages = {
     "frame-delivered": (link) => `${frameEn(link)} reached ${link.who}`,
     "frame-lost": (link) => `${link.who} never read ${frameEn(link)} from its socket`,
     "frame-cut": (link) => `${frameEn(link)} to ${link.who} was lost with its connection`,
-    appended: ({ who, offset }) => `${who} wrote the batch at offset ${offset}`,
+    appended: (link) => `${link.who} wrote ${recordEn(link)} to ${link.partition} at offset ${link.offset}`,
+    "abort-marker": ({ who, offset }) => `${who} wrote the transaction's abort marker at offset ${offset}`,
     "new-leader": (link) => `${link.who} became the leader in epoch ${link.leaderEpoch} without ${recordEn(link)}`,
     timeout: ({ who, ms }) => `the batch expired in ${who} after ${durationOf(ms)}`,
     "waiting-for-metadata": ({ who }) => `${who} was waiting for the topic's metadata`,
@@ -159,7 +166,7 @@ const en: WhyMessages = {
       link.offset === undefined
         ? `${link.who} sent ${recordEn(link)} with acks=0`
         : `${link.who} received the acknowledgement for ${recordEn(link)} at offset ${link.offset}`,
-    "sent-by-application": ({ who }) => `${who} sent the same key and value`,
+    "sent-by-application": ({ who }) => `${who} retried the record`,
     polled: (link) => `${link.who} fetched ${recordEn(link)}`,
   },
 };
@@ -227,6 +234,10 @@ const zh: WhyMessages = {
         : `${becauseZh("被重复处理")(facts)}，重启后又读到了这一行，而 \`transactional.id\` 的事务不包含数据库。`,
     "retried-elsewhere": (facts) =>
       `${twiceZh(facts)}，而重试发往了另一个分区，即使 \`enable.idempotence=true\` 也无法去重。`,
+    "retried-after-acknowledgement": (facts) =>
+      `${twiceZh(facts)}，尽管它已被确认：一次发送中只要有一个请求失败，有些客户端就会重试全部记录。`,
+    aborted: (facts) =>
+      `${recordZh(facts)}所在的事务已中止：记录仍留在日志中，\`isolation.level=read_committed\` 的消费者会跳过它。`,
     "fetched-again": (facts) => `${recordZh(facts)}被拉取了不止一次。仅凭请求无法得知应用每次如何使用它。`,
     "committed-early": (facts) =>
       `${becauseZh("被跳过")(facts)}时还没有处理它，而${facts.isAutomatic ? " `enable.auto.commit=true` 会提交 `poll()` 已返回的所有记录的位移" : `应用（\`enable.auto.commit=${facts.isAutoCommitOn}\`）先提交了它的位移`}。`,
@@ -245,7 +256,8 @@ const zh: WhyMessages = {
     "frame-delivered": (link) => `${link.who} 收到了${frameZh(link)}`,
     "frame-lost": (link) => `${link.who} 没有从 socket 读取${frameZh(link)}`,
     "frame-cut": (link) => `发往 ${link.who} 的${frameZh(link)}随连接断开而丢失`,
-    appended: ({ who, offset }) => `${who} 在位移 ${offset} 处写入了批次`,
+    appended: (link) => `${link.who} 把${recordZh(link)}写入 ${link.partition}，位移 ${link.offset}`,
+    "abort-marker": ({ who, offset }) => `${who} 在位移 ${offset} 处写入了事务的中止标记`,
     "new-leader": (link) => `${link.who} 成为 leader（纪元 ${link.leaderEpoch}），但它没有${recordZh(link)}`,
     timeout: ({ who, ms }) => `${who} 的批次等待 ${durationOf(ms)} 后过期`,
     "waiting-for-metadata": ({ who }) => `${who} 在等待 topic 的元数据`,
@@ -277,7 +289,7 @@ const zh: WhyMessages = {
       link.offset === undefined
         ? `${link.who} 以 acks=0 发出${recordZh(link)}`
         : `${link.who} 收到${recordZh(link)}的确认，位移 ${link.offset}`,
-    "sent-by-application": ({ who }) => `${who} 发送了相同的 key 和 value`,
+    "sent-by-application": ({ who }) => `${who} 重试了这条记录`,
     polled: (link) => `${link.who} 拉取了${recordZh(link)}`,
   },
 };

@@ -60,9 +60,25 @@ export function actionText(action: UserAction, language: Language): string {
   }
 }
 
-export function historyPanel({ journal, state, range }: LiveRun, hint: string, language: Language): TemplateResult {
+interface Row {
+  us: number;
+  label: string;
+  error?: string | undefined;
+}
+
+/** `others` are actions that the journal lacks. */
+export function historyPanel(
+  { journal, state, range }: LiveRun,
+  hint: string,
+  language: Language,
+  others: Row[] = [],
+): TemplateResult {
   const text = playgroundMessages[language];
   const { position, branches } = state;
+  const own = journal
+    .slice(-ROWS_MAX)
+    .map(({ us, action, error }) => ({ us, label: actionText(action, language), error }));
+  const rows = [...own, ...others].sort((one, other) => one.us - other.us).slice(-ROWS_MAX);
   const branch = ({ id, current, actions }: BranchInfo, index: number): TemplateResult => {
     const last = actions.at(-1);
     return html`<li aria-current=${current}>
@@ -75,14 +91,14 @@ export function historyPanel({ journal, state, range }: LiveRun, hint: string, l
     </li>`;
   };
   return html`<div class="journal" tabindex="0">
-    <p class="note">${journal.length > 0 ? hint : text.noHistory}</p>
+    <p class="note">${rows.length > 0 ? hint : text.noHistory}</p>
     <ol>
-      ${journal.slice(-ROWS_MAX).map(
-        ({ us, action, error }) =>
+      ${rows.map(
+        ({ us, label, error }) =>
           html`<li class=${us > position.us ? "future" : ""}>
             <button ?disabled=${us < range.fromUs} @click=${raises({ do: "seek", us })}>
               <time>${elapsed(us)}</time>
-              <span>${actionText(action, language)} ${error ? html`<em>${error}</em>` : nothing}</span>
+              <span>${label} ${error ? html`<em>${error}</em>` : nothing}</span>
             </button>
           </li>`,
       )}

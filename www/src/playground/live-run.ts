@@ -19,7 +19,7 @@ const SLICE_MS = 20;
 /** Time moves on by this much after an action, so that its first effect shows even while paused. */
 const SETTLE_US = 1000;
 /** How far back the caption looks for an event after a rewind. */
-const CAPTION_US = 5_000_000;
+export const CAPTION_US = 5_000_000;
 /** The same after skipping ahead. */
 const SKIPPED_US_MAX = 60_000_000;
 const SLIDER_STEP_US = 100_000;
@@ -73,6 +73,11 @@ export class LiveRun implements OpenRun {
   }
 
   get canAct(): boolean {
+    return true;
+  }
+
+  /** Whether `controls` are those of the instant to which an action applies. */
+  get hasCurrentControls(): boolean {
     return true;
   }
 

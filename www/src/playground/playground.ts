@@ -169,7 +169,7 @@ export class StepPlayground extends Viewer<LiveRun> {
     this.dialog.close();
     this.open?.run.close();
     this.open = { run, scenario };
-    [this.failure, this.shownTopic, this.drawer] = ["", "", new Drawer()];
+    [this.failure, this.shownTopic, this.drawer] = ["", "", new Drawer({ mayTileFollowers: true })];
     this.#blocks.end();
     [this.#challenge, this.#blocks] = [new ChallengeBanner(), new Blocks()];
     this.reportedErrors = run.journal.filter(({ error }) => error).length;

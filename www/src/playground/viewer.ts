@@ -6,11 +6,11 @@ import { property, state } from "lit/decorators.js";
 
 import type { Scene, UserAction } from "../engine/index.js";
 import { messageOf } from "../error-message.js";
-import { COMMAND, raises, type Command, type Details } from "../lab/commands.js";
+import { COMMAND, type Command, type Details } from "../lab/commands.js";
 import { counters } from "../lab/counters.js";
 import { DetailsView } from "../lab/details.js";
 import { Drawer, type Drawing } from "../lab/drawer.js";
-import { icon } from "../lab/icons.js";
+import { labFrame } from "../lab/lab-frame.js";
 import { frameStyles } from "../lab/lab.css.js";
 import { Popover } from "../lab/popover.js";
 import { Room } from "../lab/room.js";
@@ -54,7 +54,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
   @state() private enlarged = false;
   @state() private fold = true;
   protected readonly dialog = new Popover<Content>(this);
-  protected drawer = new Drawer();
+  protected drawer = new Drawer({ mayTileFollowers: true });
   /** How many of the journal's errors the reader has seen. */
   protected reportedErrors = 0;
   readonly #room = new Room(this);
@@ -231,7 +231,6 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
   protected renderRun(run: Run): TemplateResult {
     const { language } = this;
     const lab = labMessages[language];
-    const { fullScreen } = this.#room;
     const drawing = this.#draw(run);
     const { scene } = drawing;
     if (run.playing) this.#rate.sample(scene.totals);
@@ -239,22 +238,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     const [{ panel, enlarged, fold }, isBusy] = [this, this.#rate.isHigh];
     const parts = this.parts(run, scene);
     const notice = messageOf(run.problem || this.notice, language);
-    return html`<section
-      class="lab ${fullScreen ? "full-screen" : ""}"
-      lang=${language}
-      aria-labelledby="title"
-      tabindex="-1"
-    >
-      <div class="heading">
-        ${parts.heading}
-        <button
-          class="expand"
-          aria-label=${fullScreen ? lab.exitFullScreen : lab.fullScreen}
-          @click=${raises({ do: "toggle-full-screen" })}
-        >
-          ${icon(fullScreen ? "collapse" : "expand")}
-        </button>
-      </div>
+    const body = html`
       ${parts.bars}
       <div class="stage ${this.enlarged ? "enlarged" : ""}">
         <div class="pane picture">
@@ -265,7 +249,8 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
               text: clusterMessages[language],
               live: {
                 openMenu: (card) => opensMenu({ menu: "card", card }),
-                clientControls: (client) => (run.canAct ? clientControls(client, run.controls, language) : nothing),
+                clientControls: (client) =>
+                  run.hasCurrentControls ? clientControls(client, run.controls, language) : nothing,
                 clientBody: parts.clientBody,
               },
             })}
@@ -285,7 +270,8 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
       <progress aria-label=${playgroundMessages[language].computing} hidden></progress>
       ${parts.clock}
       ${this.dialog.render(lab, (content) => popoverContent(content, parts.popover, { run, scene, language }))}
-    </section>`;
+    `;
+    return labFrame(parts.heading, body, language, this.#room.fullScreen);
   }
 
   protected override updated(): void {

@@ -60,6 +60,8 @@ export const CONSOLE_HINTS: Record<string, string> = {
   "delete the topic, or start the playground again": "可以删除 topic，或者重新开始实验",
   "nodes write no server log here": "这里的节点不写服务日志",
   "the Sequence tab shows what they do": "“时序”页签可以看到它们在做什么",
+  "inject a request fault with “Fail a request…” above the picture": "请用图上方的“注入请求故障…”按钮",
+  "the Faults tab lists and cancels them": "“故障”页签可以查看和取消请求故障",
   // Nodes
   "this step is not needed": "不需要这一步",
   "Kafka 4 has no ZooKeeper": "Kafka 4 已不再使用 ZooKeeper",

@@ -5,7 +5,8 @@ import { html, nothing, type TemplateResult } from "lit";
 import type { NodeView, PartitionView, ReplicaView, TransactionView } from "../../engine/index.js";
 import { cardHeader, cutPill, memberTone, pill, statusPill, troubleOf, type Tone } from "./card.js";
 import type { Picture } from "./cluster-view.js";
-import { partitionName } from "./labels.js";
+import { partitionName, partitionNames } from "./labels.js";
+import { isTile } from "./layout.js";
 import { logStrip } from "./log-strip.js";
 import { pausedAt, readersOf } from "./readers.js";
 import { shape } from "./shapes.js";
@@ -28,24 +29,36 @@ const TRANSACTION_TONES: Partial<Record<string, Tone>> = {
 };
 
 export function brokers(picture: Picture): TemplateResult {
-  const { nodes, partitions, transactions } = picture.scene;
+  const { nodes, transactions } = picture.scene;
   const hasQuorum = nodes.filter(({ controller }) => controller).length > 1;
   // A healthy dedicated controller is no part of most lessons.
   const controllers = nodes.filter(
     ({ broker, status }) => !broker && (hasQuorum || picture.live || status !== "running"),
   );
   return html`
-    ${partitions.filter(({ replicas }) => replicas.length > 1 && !picture.layout.tiles).map((partition) => summary(partition, picture))}
+    ${picture.layout.tiles ? nothing : summaries(picture)}
     ${nodes.filter(({ broker }) => broker).map((node) => nodeCard(node, hasQuorum, picture))}
     ${controllers.map((node) => nodeCard(node, hasQuorum, picture))}
     ${transactions.map((transaction) => transactionCard(transaction, picture))}
   `;
 }
 
-function summary(partition: PartitionView, { text }: Picture): TemplateResult {
+function summaries(picture: Picture): TemplateResult[] {
+  const lines = new Map<unknown, [PartitionView, ...PartitionView[]]>();
+  for (const partition of picture.scene.partitions.filter(({ replicas }) => replicas.length > 1)) {
+    const { isr, elr, leader, leaderEpoch, minIsr } = partition;
+    const key = picture.layout.followerTiles
+      ? [isr, elr, leader === undefined, leaderEpoch, minIsr].join(";")
+      : partition;
+    lines.set(key, [...(lines.get(key) ?? []), partition]);
+  }
+  return [...lines.values()].map((partitions) => summary(partitionNames(partitions), partitions[0], picture));
+}
+
+function summary(names: string, partition: PartitionView, { text }: Picture): TemplateResult {
   const { isr, elr, leader, leaderEpoch, minIsr } = partition;
   return html`<p class="summary">
-    <b>${partitionName(partition)}</b>
+    <b>${names}</b>
     ${leader === undefined ? html`<span class="bad">${text.leader(leader)}</span>` : nothing}
     <span class=${isr.length < minIsr ? "bad" : ""} title=${text.terms.isr} data-shape=${shape.isr}
       >ISR [${isr.toSorted((a, b) => a - b).join(", ")}]</span
@@ -75,6 +88,7 @@ function nodeCard(node: NodeView, hasQuorum: boolean, picture: Picture): Templat
     const replica = partition.replicas.find((candidate) => candidate.node === node.id);
     return replica ? [{ partition, replica, role: roleOf(partition, node) }] : [];
   });
+  const tiled = logs.filter(({ partition, replica }) => isTile(partition, replica, layout));
   const only = layout.nameWidth === 0 ? logs[0] : undefined;
   const name = node.broker ? text.broker(node.id) : text.controller(node.id);
   const pills = html`
@@ -91,14 +105,13 @@ function nodeCard(node: NodeView, hasQuorum: boolean, picture: Picture): Templat
     data-shape=${shape.card(node.id)}
   >
     ${cardHeader(name, pills, { node: node.id }, picture)} ${expiringSession(node, picture)}
+    ${logs.filter((log) => !tiled.includes(log)).map(({ partition, replica, role }) => (only ? logStrip(partition, replica, picture) : namedLog(partition, replica, role, picture)))}
     ${
-      layout.tiles
-        ? html`<div class="tiles ${onlyTopic(picture) ? "short" : ""}">
-            ${logs.map(({ partition, replica, role }) => tile(partition, replica, role, picture))}
+      tiled.length > 0
+        ? html`<div class="tiles ${layout.followerTiles ? "followers" : onlyTopic(picture) ? "short" : ""}">
+            ${tiled.map(({ partition, replica, role }) => tile(partition, replica, role, picture))}
           </div>`
-        : logs.map(({ partition, replica, role }) =>
-            only ? logStrip(partition, replica, picture) : namedLog(partition, replica, role, picture),
-          )
+        : nothing
     }
   </div>`;
 }
@@ -140,7 +153,9 @@ function tile(
     class="tile ${role ? ROLE_TONES[role] : ""}"
     title=${text.tile(name, role && text.roles[role], logEnd)}
   >
-    <span>${role === "leader" ? "★" : ""}${onlyTopic(picture) ? `p${partition.partition}` : name}</span>
+    <span
+      >${role === "leader" ? "★" : ""}${picture.layout.tiles && onlyTopic(picture) ? `p${partition.partition}` : name}</span
+    >
     <b>${logEnd}</b>
   </span>`;
 }

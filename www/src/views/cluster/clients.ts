@@ -2,12 +2,12 @@
 
 import { html, nothing, type TemplateResult } from "lit";
 
-import type { ClientView, GroupView, RecordList, RecordView, RowView, TopicPartition } from "../../engine/index.js";
+import type { ClientView, GroupView, RecordList, RecordView, RowView } from "../../engine/index.js";
 import { opens } from "../../lab/commands.js";
 import { icon } from "../../lab/icons.js";
 import { cardHeader, cutPeers, cutPill, memberTone, pill, statusPill, troubleOf } from "./card.js";
 import type { Picture } from "./cluster-view.js";
-import { identity, partitionName, recordLabel, shortLabel } from "./labels.js";
+import { identity, partitionNames, recordLabel, shortLabel } from "./labels.js";
 import { Hop } from "./motion.js";
 import { shape } from "./shapes.js";
 
@@ -39,13 +39,26 @@ export function producers(clients: ClientView[], picture: Picture): TemplateResu
   return html`${clients.map((client) => clientCard(client, picture))}`;
 }
 
+/** Whether it has left its group or was removed. A lesson's cards stay in place, because its text refers to them. */
+function isFormerMember({ name, group, status, real }: ClientView, { scene, live }: Picture): boolean {
+  if (!live || group === undefined) return false;
+  const members = scene.groups.find(({ id }) => id === group)?.members;
+  // The members are unknown while the coordinator is down.
+  if (!members) return status === "closed";
+  if (real) return real.memberId !== undefined && !members.some(({ id }) => id === real.memberId);
+  return status !== "running" && status !== "idle" && !members.some(({ clientId }) => clientId === name);
+}
+
 export function consumers(clients: ClientView[], picture: Picture): TemplateResult {
   const { groups, database } = picture.scene;
   const ids = [...new Set(clients.map(({ group }) => group))];
+  const former = clients.filter((client) => isFormerMember(client, picture));
   const uncommitted = picture.scene.clients.flatMap(({ uncommittedRows }) => uncommittedRows);
   return html`
     ${ids.map((id) => {
-      const cards = clients.filter(({ group }) => group === id).map((client) => clientCard(client, picture));
+      const cards = clients
+        .filter((client) => client.group === id && !former.includes(client))
+        .map((client) => clientCard(client, picture));
       const group = groups.find((candidate) => candidate.id === id);
       return id === undefined
         ? cards
@@ -53,6 +66,7 @@ export function consumers(clients: ClientView[], picture: Picture): TemplateResu
             <span class="wire">${icon("arrow")}</span>${groupHeader(id, group, picture)} ${cards}
           </div>`;
     })}
+    ${former.map((client) => clientCard(client, picture))}
     ${database.length + uncommitted.length > 0 ? databaseCard(database, uncommitted, picture) : nothing}
   `;
 }
@@ -83,6 +97,7 @@ function clientCard(client: ClientView, picture: Picture): TemplateResult {
   const hasRecords =
     picture.live || picture.scene.totals.sent > 0 || picture.scene.clients.some(({ role }) => role !== "consumer");
   const lists = hasRecords ? listsOf(client) : [];
+  const formerGroup = isFormerMember(client, picture) ? group : undefined;
   const isOff = status !== "running";
   const pills = html`
     ${statusPill(status, picture)}
@@ -97,10 +112,11 @@ function clientCard(client: ClientView, picture: Picture): TemplateResult {
     </span>
     ${cardHeader(name, pills, { client: name }, picture)}
     ${client.readCommitted ? html`<p class="note mono">read_committed</p>` : nothing}
+    ${formerGroup === undefined ? nothing : html`<p class="note">${text.notMember(formerGroup)}</p>`}
     ${
-      group !== undefined && status === "running"
+      group !== undefined && formerGroup === undefined && status === "running"
         ? html`<p class="assignment ${assignment.length === 0 ? "none" : memberTone(client, picture.scene)}">
-            ${assignmentText(assignment) || text.noPartitions}
+            ${partitionNames(assignment) || text.noPartitions}
           </p>`
         : nothing
     }
@@ -109,14 +125,6 @@ function clientCard(client: ClientView, picture: Picture): TemplateResult {
     ${network ? html`<p class="problem">${text.network(network.api, network.response, network.fault)}</p>` : nothing}
     ${error ? html`<p class="problem mono" title=${error}>${breakable(error.replace(/:.*/s, ""))}</p>` : nothing}
   </div>`;
-}
-
-/** `orders-0, 1, 2` for three partitions of one topic. */
-function assignmentText(assignment: TopicPartition[]): string {
-  const names = assignment.map((partition, index) =>
-    assignment[index - 1]?.topic === partition.topic ? partition.partition : partitionName(partition),
-  );
-  return names.join(", ");
 }
 
 /** Lets `TimeoutException` and `NOT_ENOUGH_REPLICAS` wrap between their words. */
@@ -156,7 +164,7 @@ export function chips(client: ClientView, name: ListName, list: RecordList, pict
   });
 }
 
-function chip(record: RecordView, place: string, hop: Hop, { cells, text }: Picture): TemplateResult {
+function chip(record: RecordView, place: string, hop: Hop, { cells, scene, text }: Picture): TemplateResult {
   const label = recordLabel(record, cells);
   return html`<button
     class="record chip ${record.mark ?? ""}"
@@ -168,7 +176,7 @@ function chip(record: RecordView, place: string, hop: Hop, { cells, text }: Pict
     data-hop=${hop}
     @click=${opens({ show: "record", record })}
   >
-    ${shortLabel(record, cells)}
+    ${shortLabel(record, cells, scene)}
   </button>`;
 }
 

@@ -11,7 +11,7 @@ import type { Card } from "./card.js";
 import { consumers, listsOf, producers } from "./clients.js";
 import { excerpt } from "./excerpt.js";
 import { moveFocus } from "./focus.js";
-import type { Layout } from "./layout.js";
+import { isTile, type Layout } from "./layout.js";
 import { cellState, leaderLogEnd, MARKER_SYMBOLS } from "./log-strip.js";
 
 export interface Picture {
@@ -58,8 +58,11 @@ export function clusterView(picture: Picture): TemplateResult {
 
 /** Explains only what is in the picture now. */
 function legend({ scene, layout, text }: Picture): TemplateResult {
-  const drawn = layout.tiles ? [] : scene.partitions;
-  const logs = drawn.flatMap((partition) => partition.replicas.map((replica) => ({ partition, replica })));
+  const logs = scene.partitions.flatMap((partition) =>
+    partition.replicas
+      .filter((replica) => !isTile(partition, replica, layout))
+      .map((replica) => ({ partition, replica })),
+  );
   const inLogs = logs.flatMap(({ partition, replica }) =>
     replica.cells.map((record) => record && cellState(record, partition, replica, scene)),
   );
@@ -73,6 +76,7 @@ function legend({ scene, layout, text }: Picture): TemplateResult {
   const bars = unlabelled.flatMap(({ partition, replica }) => boundariesOf(partition, replica, scene.groups, text));
   return html`<p class="legend">
     ${layout.tiles ? html`<span>${text.tileLegend}</span>` : nothing}
+    ${layout.followerTiles ? html`<span>${text.followerLegend}</span>` : nothing}
     ${[...states].map(
       (state) =>
         html`<span

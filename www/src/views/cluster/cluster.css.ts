@@ -212,15 +212,26 @@ export const clusterStyles = css`
   .tiles.short {
     grid-template-columns: repeat(auto-fill, minmax(66px, 1fr));
   }
+  .tiles.followers {
+    display: flex;
+    flex-wrap: wrap;
+    padding-block: 1px 0;
+  }
   .tile {
     display: flex;
     justify-content: space-between;
     gap: 4px;
+    min-width: 0;
     padding-inline: 4px;
     border-radius: 4px;
     background: var(--tone-fill, var(--_panel));
     font: 10.5px/17px var(--_mono);
     white-space: nowrap;
+  }
+  /* With a record's fill, it would be taken for one. */
+  .followers .tile.good {
+    background: var(--_panel);
+    color: var(--tone);
   }
   .tile span {
     overflow: hidden;
@@ -336,6 +347,11 @@ export const clusterStyles = css`
     --edge: var(--_warn);
     --text: var(--_warn);
     font-weight: 700;
+  }
+  .cluster .fetched-again {
+    --edge: var(--_warn);
+    --text: var(--_warn);
+    --fill: var(--_bg);
   }
   .cluster .reordered {
     --fill: var(--_ack-fill);

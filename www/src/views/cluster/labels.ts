@@ -1,12 +1,21 @@
 // What records and partitions are called in the picture, and how wide that is.
 
-import type { CellText, RecordView, TopicPartition } from "../../engine/index.js";
+import type { CellText, RecordView, Scene, TopicPartition } from "../../engine/index.js";
+import { distinguishingField, type Field } from "./json-label.js";
 
 /** A longer label loses its middle, because labels usually differ at the end. */
 const LABEL_COLUMNS_MAX = 11;
 
 export function partitionName({ topic, partition }: TopicPartition): string {
   return `${topic}-${partition}`;
+}
+
+/** `orders-0, 1, 2` for three partitions of one topic. */
+export function partitionNames(partitions: TopicPartition[]): string {
+  const names = partitions.map((partition, index) =>
+    partitions[index - 1]?.topic === partition.topic ? partition.partition : partitionName(partition),
+  );
+  return names.join(", ");
 }
 
 export function isMarker({ mark }: RecordView): boolean {
@@ -25,9 +34,28 @@ export function columnsOf(text: string): number {
   return [...text].reduce((sum, character) => sum + (character >= "\u2e80" ? 2 : 1), 0);
 }
 
-export function shortLabel(record: RecordView, cells: CellText, columns = LABEL_COLUMNS_MAX): string {
+function truncate(text: string, columns: number, kept: "start" | "end"): string {
+  if (columnsOf(text) <= columns) return text;
+  const characters = kept === "start" ? [...text].slice(0, columns) : [...text].slice(-columns);
+  while (characters.length > 0 && columnsOf(characters.join("")) >= columns)
+    characters.splice(kept === "start" ? -1 : 0, 1);
+  return kept === "start" ? `${characters.join("")}…` : `…${characters.join("")}`;
+}
+
+/** The name is shortened first, because a part of a number reads as another number. */
+function fieldLabel({ name, value, values }: Field, columns: number): string {
+  const nameColumns = columns - columnsOf(value) - 1;
+  if (nameColumns >= 2) return `${truncate(name, nameColumns, "start")}:${value}`;
+  const starts = new Set([...values].map((other) => truncate(other, columns, "start")));
+  return truncate(value, columns, starts.size === values.size ? "start" : "end");
+}
+
+/** `scene` has the records from which the label should differ. */
+export function shortLabel(record: RecordView, cells: CellText, scene?: Scene, columns = LABEL_COLUMNS_MAX): string {
   const characters = [...recordLabel(record, cells)];
   let label = characters.join("");
+  const field = cells !== "key" && columnsOf(label) > columns && distinguishingField(record.value ?? "", scene);
+  if (field) return fieldLabel(field, columns);
   for (let head = columns - 3; head >= 0 && columnsOf(label) > columns; head--)
     label = `${characters.slice(0, head).join("")}…${characters.slice(-2).join("")}`;
   return label;

@@ -1,6 +1,6 @@
 // Sizes in the cluster view: the largest cells with which all logs fit into the stage.
 
-import type { CellText, Scene } from "../../engine/index.js";
+import type { CellText, PartitionView, ReplicaView, Scene } from "../../engine/index.js";
 import { columnsOf, isMarker, partitionName, shortLabel } from "./labels.js";
 
 /** The room for the column of brokers, in px. */
@@ -25,6 +25,8 @@ export interface Layout {
   columns: number;
   /** Whether there are too many replicas to draw their records. */
   tiles: boolean;
+  /** Whether followers are tiles, and partitions in the same state share a summary, so that the leaders' logs fit. */
+  followerTiles: boolean;
   /** Height that the brokers leave unused. */
   spare: number;
 }
@@ -46,6 +48,7 @@ const CARD_PADDING_X = 22;
 const CARD_HEIGHT = 39;
 const ROW_GAP = 2;
 const SUMMARY_HEIGHT = 19;
+const TILE_HEIGHT = 20;
 const TRANSACTION_HEIGHT = 60;
 const SQUARE_WIDTH_MAX = 40;
 const CELL_PADDING = 9;
@@ -65,6 +68,8 @@ const CHIPS_MIN = 4;
 const CHIPS_MAX = 12;
 /** More replicas are drawn as tiles. */
 const LOGS_MAX = 24;
+/** So many logs are drawn even if the picture has to scroll. */
+const SCROLLED_LOGS_MAX = 9;
 /** On one side. */
 const CLIENTS_WITH_ROOM = 3;
 
@@ -79,12 +84,12 @@ export function chipsPerList(clients: number, labelColumns: number): number {
 export function longestLabel(scene: Scene, cells: CellText): number {
   const records = scene.partitions.flatMap(({ replicas }) => replicas.flatMap((replica) => replica.cells));
   const widths = records.map((record) =>
-    record && !isMarker(record) && record.mark !== "compacted" ? columnsOf(shortLabel(record, cells)) : 0,
+    record && !isMarker(record) && record.mark !== "compacted" ? columnsOf(shortLabel(record, cells, scene)) : 0,
   );
   return Math.max(1, ...widths);
 }
 
-export function layoutOf(scene: Scene, space: Space, labelColumns: number): Layout {
+export function layoutOf(scene: Scene, space: Space, labelColumns: number, mayTileFollowers: boolean): Layout {
   const { partitions, nodes, clients, transactions } = scene;
   const rows = partitions.reduce((sum, { replicas }) => sum + replicas.length, 0);
   const replicated = partitions.filter(({ replicas }) => replicas.length > 1).length;
@@ -94,14 +99,18 @@ export function layoutOf(scene: Scene, space: Space, labelColumns: number): Layo
   const names = partitions.map((partition) => columnsOf(partitionName(partition)) * NAME_CHARACTER + 8);
   const nameWidth = partitions.length > 1 ? Math.min(NAME_WIDTH_MAX, Math.max(hasLabels ? 74 : 0, ...names)) : 0;
   const stripWidth = Math.max(120, space.width - CARD_PADDING_X - nameWidth);
-  const fixed =
-    nodes.filter(({ broker }) => broker).length * CARD_HEIGHT +
-    replicated * SUMMARY_HEIGHT +
-    transactional * TRANSACTION_HEIGHT;
+  const brokers = nodes.filter(({ broker }) => broker).length;
+  const room = space.height - brokers * CARD_HEIGHT - transactional * TRANSACTION_HEIGHT;
 
   const rowHeight = ({ cell, ruler, labels }: Density): number =>
     cell + ruler + (labels && hasLabels ? LABEL_LINE : 0) + ROW_GAP;
-  const spare = (density: Density): number => space.height - fixed - rows * rowHeight(density);
+  const fullHeight = (density: Density): number => replicated * SUMMARY_HEIGHT + rows * rowHeight(density);
+  const tiles = rows > LOGS_MAX;
+  const followerTiles =
+    mayTileFollowers && !tiles && replicated > 0 && rows > SCROLLED_LOGS_MAX && fullHeight(DENSITIES[5]) > room;
+  const tiledHeight = (density: Density): number =>
+    SUMMARY_HEIGHT + brokers * TILE_HEIGHT + partitions.length * rowHeight(density);
+  const spare = (density: Density): number => room - (followerTiles ? tiledHeight : fullHeight)(density);
   const fits = (candidate: Density): boolean => spare(candidate) >= (candidate.name === "huge" ? HUGE_SPARE_MIN : 0);
   const crowded = clients.length > HUGE_CLIENTS_MAX || transactional > 0;
   const density = DENSITIES.slice(crowded ? 1 : 0).find(fits) ?? DENSITIES[5];
@@ -122,8 +131,15 @@ export function layoutOf(scene: Scene, space: Space, labelColumns: number): Layo
     labelLines: density.labels && hasLabels ? 1 : 0,
     nameWidth,
     stripWidth,
-    columns: rows > LOGS_MAX ? COLUMNS_MIN : Math.max(COLUMNS_MIN, columnsOfSize(size)),
-    tiles: rows > LOGS_MAX,
+    columns: tiles ? COLUMNS_MIN : Math.max(COLUMNS_MIN, columnsOfSize(size)),
+    tiles,
+    followerTiles,
     spare: spare(density),
   };
+}
+
+/** A follower keeps its log while that has records which the leader's lacks. */
+export function isTile({ leader }: PartitionView, { node, cells, gapMarks }: ReplicaView, layout: Layout): boolean {
+  if (!layout.followerTiles || leader === undefined || leader === node) return layout.tiles;
+  return ![...cells.map((cell) => cell?.mark), ...gapMarks].some((mark) => mark === "lost" || mark === "diverged");
 }

@@ -102,7 +102,7 @@ function cell(record: RecordView, partition: PartitionView, replica: ReplicaView
   >
     <rect width=${width} height=${height} rx="5" />
     ${CROSSED_OUT.includes(state) ? svg`<line x1="2" y1=${height - 2} x2=${width - 2} y2="2" />` : nothing}
-    <text x=${width / 2} y=${height / 2}>${symbol ?? shortLabel(record, cells, layout.labelColumns)}</text>
+    <text x=${width / 2} y=${height / 2}>${symbol ?? shortLabel(record, cells, picture.scene, layout.labelColumns)}</text>
   </g>`;
 }
 

@@ -7,7 +7,7 @@ import { command } from "../../lab/commands.js";
 import type { RunState } from "../../lab/run-state.js";
 import { clusterMessages } from "../../messages/cluster.js";
 import type { Language } from "../../messages/language.js";
-import { isMarker, partitionName, recordLabel } from "../cluster/labels.js";
+import { isMarker, partitionName, recordLabel, shortLabel } from "../cluster/labels.js";
 import "../why/why-chain.js";
 
 export function recordDetails(
@@ -57,7 +57,7 @@ export function recordDetails(
               .language=${language}
               .why=${why}
               .timeline=${timeline}
-              .label=${label}
+              .label=${label.startsWith("{") ? shortLabel(record, "value", scene) : label}
               .event=${position.event}
             ></step-why>`
         : nothing

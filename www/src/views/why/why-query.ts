@@ -9,6 +9,6 @@ export function whyQuery(view: RecordView, scene: Scene): WhyQuery {
   const { record, partition, offset, value, mark } = view;
   const lists = ({ received, processed }: ClientView): boolean =>
     [...received.items, ...(processed?.items ?? [])].some((item) => "record" in item && item.record === view);
-  const anomaly = ANOMALIES.find((candidate) => candidate === mark);
+  const anomaly = mark === "fetched-again" ? "duplicate" : ANOMALIES.find((candidate) => candidate === mark);
   return { record, partition, offset, value, anomaly, client: scene.clients.find(lists)?.name };
 }

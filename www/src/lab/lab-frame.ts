@@ -1,0 +1,36 @@
+// The outer element and the heading that a lesson, the playground and the live view share.
+
+import { html, type TemplateResult } from "lit";
+
+import { labMessages } from "../messages/lab.js";
+import type { Language } from "../messages/language.js";
+import { raises } from "./commands.js";
+import { icon } from "./icons.js";
+
+/** `heading` has an element whose id is `title`. */
+export function labFrame(
+  heading: TemplateResult,
+  body: TemplateResult,
+  language: Language,
+  fullScreen = false,
+): TemplateResult {
+  const text = labMessages[language];
+  return html`<section
+    class="lab ${fullScreen ? "full-screen" : ""}"
+    lang=${language}
+    aria-labelledby="title"
+    tabindex="-1"
+  >
+    <div class="heading">
+      ${heading}
+      <button
+        class="expand"
+        aria-label=${fullScreen ? text.exitFullScreen : text.fullScreen}
+        @click=${raises({ do: "toggle-full-screen" })}
+      >
+        ${icon(fullScreen ? "collapse" : "expand")}
+      </button>
+    </div>
+    ${body}
+  </section>`;
+}
