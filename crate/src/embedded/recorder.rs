@@ -7,6 +7,7 @@ use crate::experiment::host::{Entry, EntryKind, Journal};
 use crate::findings::{Finding, Findings};
 use crate::intercept::FaultStatus;
 use crate::node::{Duration, Instant};
+use crate::record::Codec;
 
 /// The page keeps the compressed journal, and a report is opened from the uncompressed one.
 const COMPRESSED_BYTES_MAX: usize = 96 << 20;
@@ -32,7 +33,6 @@ pub(crate) struct Status {
     pub stopped: Option<String>,
 }
 
-#[derive(Default)]
 pub(super) struct Recorder {
     journal: Journal,
     pub findings: Findings,
@@ -50,9 +50,17 @@ fn encode(value: &impl Serialize) -> Vec<u8> {
 
 impl Recorder {
     pub fn new(setup: &Setup) -> Recorder {
-        let mut recorder = Recorder::default();
-        recorder.journal.append(&encode(&(VERSION, setup)));
-        recorder
+        // The fastest codec, because clients wait for it.
+        let mut journal = Journal::new(Codec::Snappy);
+        journal.append(&encode(&(VERSION, setup)));
+        Recorder {
+            journal,
+            findings: Findings::default(),
+            reported_at: Instant::ZERO,
+            reported_faults: Vec::new(),
+            reported_findings: Vec::new(),
+            is_stopped: false,
+        }
     }
 
     pub fn is_active(&self) -> bool {

@@ -12,7 +12,7 @@ use crate::sim::{LinkSpec, ProcessSpec, WorldSetup};
 
 /// A cluster that is watched may run for hours, so it keeps only the newest records of each partition.
 const LIVE_RETENTION: [(&str, u32); 5] = [
-    ("log.retention.bytes", 8 << 20),
+    ("log.retention.bytes", 4 << 20),
     ("log.segment.bytes", 2 << 20),
     ("log.retention.check.interval.ms", 5_000),
     ("log.segment.delete.delay.ms", 1_000),

@@ -9,7 +9,7 @@ import { messageOf } from "../error-message.js";
 import type { Reply, Routes } from "./site-server.js";
 
 export const LIVE_BROKERS = 3;
-export const LIVE_NOTICE = "Data is kept in memory, and by default only the newest 8 MiB of each partition.";
+export const LIVE_NOTICE = "Data is kept in memory, and by default only the newest 4 MiB of each partition.";
 
 const ACTION_BYTES_MAX = 64 << 10;
 

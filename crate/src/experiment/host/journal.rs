@@ -15,6 +15,7 @@ use crate::wire::frame::FrameSplitter;
 
 /// Entries are compressed in blocks of about this size. Each keyframe of a replay keeps one uncompressed.
 const BLOCK_BYTES: usize = 64 << 10;
+const FASTEST_LEVEL: i32 = 1;
 
 #[derive(Clone, Serialize, Deserialize)]
 pub(crate) struct Entry {
@@ -34,8 +35,8 @@ pub(crate) enum EntryKind {
     },
 }
 
-#[derive(Default)]
 pub(crate) struct Journal {
+    codec: Codec,
     /// The range of each in the stream, and its compressed bytes.
     blocks: Vec<(std::ops::Range<usize>, Box<[u8]>)>,
     tail: Vec<u8>,
@@ -43,6 +44,10 @@ pub(crate) struct Journal {
 }
 
 impl Journal {
+    pub fn new(codec: Codec) -> Journal {
+        Journal { codec, blocks: Vec::new(), tail: Vec::new(), compressed_bytes: 0 }
+    }
+
     pub fn len(&self) -> usize {
         self.tail_start() + self.tail.len()
     }
@@ -60,7 +65,7 @@ impl Journal {
         self.tail.extend_from_slice(entry);
         if self.tail.len() >= BLOCK_BYTES {
             let range = self.tail_start()..self.len();
-            let block = codecs::compress(Codec::Snappy, 0, &std::mem::take(&mut self.tail));
+            let block = codecs::compress(self.codec, FASTEST_LEVEL, &std::mem::take(&mut self.tail));
             self.compressed_bytes += block.len();
             self.blocks.push((range, block.into()));
         }
@@ -71,14 +76,21 @@ impl Journal {
         let Some((range, block)) = self.blocks.get(self.blocks.partition_point(|(range, _)| range.end <= from)) else {
             return Bytes::copy_from_slice(self.tail.get(from - self.tail_start()..).unwrap_or_default());
         };
-        let bytes = Bytes::from(codecs::decompress(Codec::Snappy, block, range.len()).unwrap_or_default());
+        let bytes = Bytes::from(codecs::decompress(self.codec, block, range.len()).unwrap_or_default());
         bytes.slice(bytes.len().min(from - range.start)..)
     }
 }
 
 /// A journal that grows while every keyframe of its replay refers to it.
-#[derive(Clone, Default)]
+#[derive(Clone)]
 pub(crate) struct SharedJournal(Arc<Mutex<Journal>>);
+
+impl Default for SharedJournal {
+    /// The page has less memory to spare than the host.
+    fn default() -> SharedJournal {
+        SharedJournal(Arc::new(Mutex::new(Journal::new(Codec::Zstd))))
+    }
+}
 
 impl SharedJournal {
     pub fn lock(&self) -> MutexGuard<'_, Journal> {

@@ -20,8 +20,8 @@ const CHECKPOINT_BYTES_MAX: usize = 12 << 20;
 /// What a live run keeps for rewinding.
 const WINDOW_BYTES_MAX: usize = 96 << 20;
 
-/// A host's logs can be larger than a playground's, so up to this much of them counts against the window.
-const HOSTED_DISK_BYTES_MAX: u64 = 64 << 20;
+/// A host's logs and journal can be larger than a playground's, so they take up to this much of the window.
+const HOSTED_BYTES_MAX: u64 = 72 << 20;
 
 /// A live run stops when the files on all its disks are larger.
 const DISK_BYTES_MAX: u64 = 96 << 20;
@@ -125,7 +125,8 @@ impl Run {
     /// Discards the oldest events until the rest fit, but keeps those since the last checkpoint but one.
     fn shrink_window(&mut self) {
         let lab = self.frontier();
-        let mut bytes = if lab.is_hosted() { lab.disk_usage().1.min(HOSTED_DISK_BYTES_MAX) as usize } else { 0 };
+        // Twice the logs, to allow for the journal and for the deleted segments that keyframes keep.
+        let mut bytes = if lab.is_hosted() { (2 * lab.disk_usage().1).min(HOSTED_BYTES_MAX) as usize } else { 0 };
         let newest_first = self.checkpoints.iter().rev();
         let fitting = newest_first.take_while(|checkpoint| {
             bytes += checkpoint.bytes;
