@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Browser, type Page, chromium } from "@playwright/test";
+import puppeteer, { type Browser, type Page } from "puppeteer-core";
 
 import { root } from "../../www/scripts/root.mjs";
 import { shop } from "../package/kafkajs.ts";
@@ -94,15 +94,16 @@ async function delays(page: Page, brokers: string, isDone: (sent: number) => boo
   const producer = shop(brokers.split(",")).producer();
   await producer.connect();
   const send = () => producer.send({ topic: "orders", messages: [{ value: order() }] });
-  const counter = page.locator('.card.real:has(h3:text-is("shop")) [data-count="sent"] b');
   await send();
   const samples: number[] = [];
   while (!isDone(samples.length)) {
     await sleep(1000 + 100 * Math.random());
-    const change = await counter.evaluateHandle((element) => {
-      const before = element.textContent;
+    const title = await page.locator(">>> .card.real h3::-p-text(shop)").waitHandle();
+    const change = await title.evaluateHandle((title) => {
+      const element = title.closest(".card")?.querySelector('[data-count="sent"] b');
+      const before = element?.textContent;
       const at = (async () => {
-        while (element.textContent === before) await new Promise(requestAnimationFrame);
+        while (element?.textContent === before) await new Promise(requestAnimationFrame);
         return Date.now();
       })();
       return { at };
@@ -138,7 +139,7 @@ async function liveViewRows(browser: Browser, seconds: number): Promise<Row[]> {
   const page = await browser.newPage();
   await page.goto(url);
   const idle = await delays(page, brokers, (sent) => sent === 20);
-  const { processInfo } = await (await browser.newBrowserCDPSession()).send("SystemInfo.getProcessInfo");
+  const { processInfo } = await (await browser.target().createCDPSession()).send("SystemInfo.getProcessInfo");
   const renderers = processInfo.filter(({ type }) => type === "renderer").map(({ id }) => id);
   const peak = { host: 0, page: 0 };
   const [end, cpuBefore, stopLoad] = [Date.now() + seconds * 1000, cpuMicros(host.pid), startLoad(brokers)];
@@ -162,6 +163,12 @@ async function liveViewRows(browser: Browser, seconds: number): Promise<Row[]> {
 }
 
 export async function liveRows({ timeScale }: Options): Promise<Row[]> {
-  const browser = await chromium.launch({ executablePath: install.chromium() });
+  const browser = await puppeteer.launch({
+    executablePath: install.chromium(),
+    args: ["--no-sandbox", "--disable-component-update"],
+    defaultViewport: { width: 1366, height: 650 },
+    // With network events, which Playwright cannot turn off, the page's process keeps a copy of every response.
+    networkEnabled: false,
+  });
   return liveViewRows(browser, 600 * timeScale).finally(() => browser.close());
 }
