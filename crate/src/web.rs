@@ -206,10 +206,6 @@ impl Session {
         bytes_to_js(self.0.frame(id)?)
     }
 
-    pub fn segment(&self, partition: usize) -> Result<Ts<Bytes>> {
-        bytes_to_js(self.0.segment(partition)?)
-    }
-
     pub fn why(&self, query: Ts<WhyQuery>) -> Result<Ts<Why>> {
         to_js(self.0.explain(&query.to_rust()?)?)
     }

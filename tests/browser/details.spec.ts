@@ -53,12 +53,12 @@ test("the fields and bytes of a frame select each other", async ({ lab }) => {
   await expect(field).toContainText("acks");
 });
 
-test("a record leads to its segment file", async ({ lab }) => {
+test("a record leads to the bytes of its batch", async ({ lab }) => {
   await lab.open("hello", 'step="last"');
-  await lab.element.locator(".cell").first().click();
+  await lab.element.locator(".cell").nth(1).click();
   await lab.button("Show the bytes").click();
-  await expect(lab.popover.getByRole("heading")).toHaveText("Segment file of hello-0");
-  await expect(lab.popover.getByRole("option", { name: "base_offset" })).toHaveText([/ 0\s*$/, / 1\s*$/, / 2\s*$/]);
+  await expect(lab.popover.getByRole("heading")).toHaveText("The batch at offset 1 of hello-0");
+  await expect(lab.popover.getByRole("option", { name: "base_offset" })).toHaveText([/ 1\s*$/]);
 });
 
 test("the counters, the checks and the book's figures agree on acks-0", async ({ lab }) => {

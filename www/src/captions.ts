@@ -127,7 +127,9 @@ export function markSentence(run: MarkRun, timeline: TimelineInfo, language: Lan
 /** One or two plain sentences about these marks, failures preferred. Empty if there are no marks. */
 export function caption(marks: MarkView[], timeline: TimelineInfo, language: Language): string {
   const runs: MarkRun[] = [];
-  for (const mark of marks) {
+  // One event can take a group through several states.
+  const finalState = marks.findLast(({ kind }) => kind === "group-state");
+  for (const mark of marks.filter((mark) => mark.kind !== "group-state" || mark === finalState)) {
     const previous = runs.at(-1);
     if (!previous || !extendRun(previous, mark)) runs.push({ first: mark, last: mark, count: 1 });
   }

@@ -119,7 +119,8 @@ function recording(cluster: Cluster, name: string): Cluster {
   return cluster;
 }
 
-async function saveReport(cluster: Cluster, file: string, name: string): Promise<string> {
+async function saveReport(cluster: Cluster, rest: string, name: string): Promise<string> {
+  const file = rest.replace(/^"(.*)"$/, "$1");
   if (file === "") throw new Error("save-report needs a file, e.g. `save-report failure.html`");
   await recording(cluster, name).saveReport(file);
   return `saved ${file}`;

@@ -1,12 +1,12 @@
 // What the parts of a lab ask it to do. State flows down as properties; commands bubble up.
 
-import type { FrameView, RecordView, StepKind, Tab, Target, UserAction } from "../engine/index.js";
+import type { BatchView, FrameView, RecordView, StepKind, Tab, Target, UserAction } from "../engine/index.js";
 
 /** The content of the popover. */
 export type Details =
   | { show: "record"; record: RecordView }
   | { show: "frame"; frame: FrameView }
-  | { show: "segment"; partition: number; name: string }
+  | { show: "batch"; partition: string; batch: BatchView }
   | { show: "settings"; target?: Target }
   | { show: "checks" | "history" | "share" };
 

@@ -2,7 +2,7 @@
 
 import { html, type TemplateResult } from "lit";
 
-import type { Bytes, Scene, Why } from "../engine/index.js";
+import type { FilePart, Scene, Why } from "../engine/index.js";
 import "../export/step-share.js";
 import type { Subject } from "../export/subject.js";
 import { clusterMessages } from "../messages/cluster.js";
@@ -11,6 +11,7 @@ import type { Language } from "../messages/language.js";
 import "../views/checks/checks-view.js";
 import "../views/frame/bytes.js";
 import "../views/frame/frame-details.js";
+import { batchBytes } from "../views/record/batch-bytes.js";
 import { recordDetails } from "../views/record/record-details.js";
 import "../views/settings/settings-form.js";
 import { whyQuery } from "../views/why/why-query.js";
@@ -28,13 +29,14 @@ export class DetailsView {
   readonly #shared: Subject | undefined;
   /** Read once: following a link of the chain moves back in time, and must not shorten the chain. */
   #why: Why | undefined;
-  readonly #segment: Bytes | undefined;
+  readonly #batch: FilePart | undefined;
 
   constructor(details: Details, run: ShownRun, shared?: Subject) {
     this.details = details;
     this.#run = run;
     this.#shared = shared;
-    this.#segment = details.show === "segment" ? run.session?.segment(details.partition) : undefined;
+    if (details.show === "batch" && run.session)
+      this.#batch = batchBytes(run.session, details.partition, details.batch);
   }
 
   render(scene: Scene, language: Language): TemplateResult {
@@ -56,11 +58,13 @@ export class DetailsView {
           .frame=${details.frame}
           .us=${position.us}
         ></step-frame>`;
-      case "segment":
+      case "batch":
+        if (!this.#batch) return html`<p>${clusterMessages[language].details.noBatch}</p>`;
         return html`<step-bytes
           .language=${language}
-          .content=${this.#segment}
-          .heading=${clusterMessages[language].details.segmentOf(details.name)}
+          .content=${this.#batch}
+          .start=${this.#batch.start}
+          .heading=${clusterMessages[language].details.batchAt(details.batch.baseOffset, details.partition)}
         ></step-bytes>`;
       case "settings":
         return html`<step-settings

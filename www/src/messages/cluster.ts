@@ -111,8 +111,9 @@ const en = {
     producer: "Producer",
     sequence: (sequence: number): string => `sequence ${sequence}`,
     why: "How it got here",
-    segment: "Show the bytes",
-    segmentOf: (partition: string): string => `Segment file of ${partition}`,
+    bytes: "Show the bytes",
+    batchAt: (offset: number, partition: string): string => `The batch at offset ${offset} of ${partition}`,
+    noBatch: "No broker has this batch at this instant.",
   },
 };
 
@@ -220,9 +221,10 @@ const zh: ClusterMessages = {
     batchSize: (records, bytes) => `${records} 条记录，${bytes} 字节`,
     producer: "生产者",
     sequence: (sequence) => `序列号 ${sequence}`,
-    why: "前因后果",
-    segment: "查看字节",
-    segmentOf: (partition) => `${partition} 的日志段文件`,
+    why: "原因与经过",
+    bytes: "查看字节",
+    batchAt: (offset, partition) => `${partition} 位移 ${offset} 处的批次`,
+    noBatch: "此时没有任何 broker 保存着这个批次。",
   },
 };
 

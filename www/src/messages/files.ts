@@ -3,11 +3,14 @@
 import type { DamageKind } from "../engine/index.js";
 import type { Language } from "./language.js";
 
+/** Controllers have it too. */
+const METADATA_LOG = "__cluster_metadata-0";
+
 const plural = (count: number, one: string, many = `${one}s`): string => `${count} ${count === 1 ? one : many}`;
 
 const en = {
   replica: "Partition directory",
-  onNode: (name: string, id: number): string => `${name} on broker ${id}`,
+  onNode: (name: string, id: number): string => `${name} on ${name === METADATA_LOG ? "node" : "broker"} ${id}`,
   ownFiles: "Your files",
   file: "File",
   allFiles: (count: number): string => plural(count, "file"),
@@ -95,7 +98,7 @@ const en = {
 
 const zh: typeof en = {
   replica: "分区目录",
-  onNode: (name, id) => `broker ${id} 的 ${name}`,
+  onNode: (name, id) => `${name === METADATA_LOG ? "节点" : "broker"} ${id} 的 ${name}`,
   ownFiles: "本地文件",
   file: "文件",
   allFiles: (count) => `${count} 个文件`,

@@ -17,7 +17,7 @@ const counted = (count: number, noun: string): string => `${count} ${noun}${coun
 const retryAdviceEn = ({ cause }: Facts): string =>
   cause === "new-sequence"
     ? "Idempotence did not apply, because the retry had another partition, producer id or epoch. Give records keys, leave retries to the producer, and wait for the first acknowledgement of each partition before sending more."
-    : "Enable idempotence (enable.idempotence=true; in kafkajs, idempotent: true). With kafkajs, also give records keys, or a retry can go to another partition.";
+    : "Enable idempotence (enable.idempotence=true; in kafkajs, idempotent: true).";
 
 const en: Texts = {
   lost: ({ count, client, partition, offset, cause }) => ({
@@ -97,7 +97,7 @@ const en: Texts = {
 const retryAdviceZh = ({ cause }: Facts): string =>
   cause === "new-sequence"
     ? "重发时分区、producer id 或 epoch 已经改变，幂等没有生效。请为记录设置 key，让生产者自己重试，并等每个分区的第一个批次确认后再继续发送。"
-    : "请开启幂等（enable.idempotence=true；kafkajs 中为 idempotent: true）。使用 kafkajs 时还要为记录设置 key，否则重试可能发往另一个分区。";
+    : "请开启幂等（enable.idempotence=true；kafkajs 中为 idempotent: true）。";
 
 const zh: Texts = {
   lost: ({ count, client, partition, offset, cause }) => ({

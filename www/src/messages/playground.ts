@@ -61,7 +61,7 @@ const en = {
     pause: "Like a long garbage collection",
     resume: "",
     "cut-power": "Unflushed data is lost",
-    isolate: "Keeps running, reaches nobody",
+    isolate: "Keeps running without a network",
     reconnect: "",
     start: "",
   },

@@ -34,6 +34,8 @@ interface WhyMessages {
   /** Before a link that is not a cause of the one above it. */
   earlier: string;
   later: string;
+  /** The event of this fault precedes both the arrival and the cut. */
+  cutScheduled: string;
   link: TextsByKind<WhyStep["kind"], Link>;
   /** Replaces `link` for a real client, of which only the frames are known. */
   realLink: Partial<WhyMessages["link"]>;
@@ -79,7 +81,7 @@ const en: WhyMessages = {
     "rule-off": (facts) =>
       `${lostEn(facts)}, and with the protocol rule \`${facts.rule}\` off, broker ${facts.leader} became the leader without the record.`,
     "batch-repeated": (facts) =>
-      `${twiceEn(facts)}${facts.faultKind === "cut" ? " before the response arrived" : ""}, and ${facts.isIdempotent ? "despite `enable.idempotence=true` the broker no longer recognized the second copy" : `with \`enable.idempotence=false\` the broker took ${facts.faultKind === "sent-again" ? "the copy" : "the retry"} for a new batch`}.`,
+      `${twiceEn(facts)}${facts.faultKind === "cut" ? " before the response arrived" : ""}, and ${facts.isIdempotent ? "despite `enable.idempotence=true` the broker no longer recognized the second copy" : `with \`enable.idempotence=false\` the broker cannot detect that ${facts.faultKind === "sent-again" ? "the copy" : "the retry"} is a duplicate`}.`,
     "sent-twice": (facts) => `${resentEn(facts)}, and \`enable.idempotence\` covers only a producer's own retries.`,
     "sent-twice-without-transaction": (facts) =>
       `${resentEn(facts)}, and without a \`transactional.id\` its output and its input offset are not committed together.`,
@@ -117,6 +119,7 @@ const en: WhyMessages = {
   meanwhile: "meanwhile,",
   earlier: "earlier,",
   later: "later,",
+  cutScheduled: "a fault was injected: cut the connection once this frame has arrived",
   link: {
     "send-called": (link) => `${link.who} called send() for ${recordEn(link)}`,
     ok: (link) =>
@@ -246,6 +249,7 @@ const zh: WhyMessages = {
   meanwhile: "另一方面，",
   earlier: "此前，",
   later: "之后，",
+  cutScheduled: "注入故障：这一帧送达后断开连接",
   link: {
     "send-called": (link) => `${link.who} 调用 send() 发送${recordZh(link)}`,
     ok: (link) =>

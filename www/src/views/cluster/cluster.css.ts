@@ -233,6 +233,9 @@ export const clusterStyles = css`
     background: var(--_panel);
     color: var(--tone);
   }
+  .followers .tile span::after {
+    content: ":";
+  }
   .tile span {
     overflow: hidden;
     text-overflow: ellipsis;

@@ -22,10 +22,9 @@ export function recordDetails(
   const { key, partition, offset, mark, batch } = record;
   const label = recordLabel(record, "value");
   const name = partition && partitionName(partition);
-  const index = scene.partitions.find((candidate) => partitionName(candidate) === name)?.index;
-  const showSegment = ({ currentTarget }: Event): void => {
-    if (currentTarget && name && index !== undefined)
-      command(currentTarget, { do: "open", details: { show: "segment", partition: index, name } });
+  const showBytes = ({ currentTarget }: Event): void => {
+    if (currentTarget && name && batch)
+      command(currentTarget, { do: "open", details: { show: "batch", partition: name, batch } });
   };
   const row = (term: string, value: unknown): TemplateResult | typeof nothing =>
     value
@@ -41,7 +40,7 @@ export function recordDetails(
         details.batch,
         batch &&
           html`${[details.batchSize(batch.count, batch.bytes), codec, text.leaderEpoch(batch.leaderEpoch)].filter(Boolean).join(" · ")}
-            <button class="link" @click=${showSegment}>${details.segment}</button>`,
+            <button class="link" @click=${showBytes}>${details.bytes}</button>`,
       )}
       ${row(
         details.producer,

@@ -44,7 +44,11 @@ export function connective(
   return isElectionsFault || (CAUSES[previous.kind]?.includes(step.kind) && !isElsewhere) ? "because" : "earlier";
 }
 
-export function linkText(step: WhyStep, { timeline, label, language }: Context): string {
+export function linkText(step: WhyStep, context: Context): string {
+  return step.verb === "cut-after" ? whyMessages[context.language].cutScheduled : clauseOf(step, context);
+}
+
+function clauseOf(step: WhyStep, { timeline, label, language }: Context): string {
   const { kind, verb, detail, quantities } = step;
   const lane = step.lane ?? -1;
   const link: Link = {
@@ -69,6 +73,6 @@ const escapeMarkup = (text: string): string => text.replace(/[\\*`]/g, "\\$&");
 export function causeSentence({ fault, reason }: WhyCause, context: Context): string {
   // TypeScript cannot relate the kind of a reason to the parameter of its message.
   const sentence = whyMessages[context.language].cause[reason.kind] as (facts: Facts & typeof reason) => string;
-  const [value, clause] = [escapeMarkup(quoted(context.label)), escapeMarkup(linkText(fault, context))];
+  const [value, clause] = [escapeMarkup(quoted(context.label)), escapeMarkup(clauseOf(fault, context))];
   return sentence({ ...reason, value, fault: clause, faultKind: fault.kind });
 }
