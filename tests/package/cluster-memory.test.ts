@@ -56,7 +56,10 @@ test("when WebAssembly's memory is full records are rejected, and the cluster ke
     let sent = 0;
     try { for (;; sent++) await cluster.produce("t", large); } catch (error) { console.log(String(error)); }
     const results = await Promise.allSettled(Array.from({ length: 200 }, () => cluster.produce("t", large)));
-    console.log([...new Set(results.map(({ reason }) => String(reason)))].join(" and "));
+    // Another record may fit once the buffers of the last request are freed.
+    const rejected = results.filter(({ reason }) => reason);
+    sent += results.length - rejected.length;
+    console.log([...new Set(rejected.map(({ reason }) => String(reason)))].join(" and "));
     await cluster.produce("t", new Uint8Array(200 << 20)).catch((error) => console.log(String(error)));
     console.log(sent > 10 && (await cluster.consume("t", { encoding: "bytes" })).length === sent);
     await cluster.deleteTopic("t");
