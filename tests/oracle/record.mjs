@@ -56,6 +56,9 @@ async function recordExperiments(experiments, port) {
 function writeRecording(experiment, observed) {
   const { name, nodes, features, topics, faults } = experiment;
   const clients = experiment.clients.map(({ name, config, lines }) => ({ name, config, lines }));
+  // A record that was too large is in no log, so nothing is matched against its megabytes of padding.
+  for (const send of observed.flatMap(({ sends }) => sends))
+    if (send.error_class === "RecordTooLargeException") send.value &&= send.value.replace(/\.+$/, "");
   // `book` quotes the chapter and is not recorded, so it is kept.
   const { book } = existsSync(path(name)) ? read(name) : {};
   const file = {

@@ -65,7 +65,7 @@ record ConsumerStatements(Program program) {
             case "Assigned" -> !consumer.assignment().isEmpty();
             case "CaughtUp" -> !consumer.assignment().isEmpty() && consumer.endOffsets(consumer.assignment()).entrySet().stream()
                 .allMatch(end -> consumer.position(end.getKey()) >= end.getValue());
-            default -> Expressions.holds(goal.get("Condition"), null);
+            default -> Expressions.holds(goal.get("Condition"), program);
         };
     }
 

@@ -36,9 +36,15 @@ final class ControlFlow {
     int end() throws Exception {
         Block block = open.peek();
         block.iteration++;
-        if (!LOOPS.contains(block.kind) || !runs(block)) return open.pop().end + 1;
+        if (!LOOPS.contains(block.kind) || !runs(block)) return skipElse(open.pop().end + 1);
         Program.sleep(block.arguments.path("every").asLong());
         return block.head + 1;
+    }
+
+    /** After one branch of an `if`, the others do not run. */
+    private int skipElse(int at) {
+        JsonNode next = program.steps.path(at).path("what").path("Else");
+        return next.isMissingNode() ? at : skipElse(next.get("end").asInt() + 1);
     }
 
     /** Enters the innermost `catch`, or throws the exception again. */
@@ -77,8 +83,8 @@ final class ControlFlow {
         return switch (block.kind) {
             case "Repeat" -> block.iteration < block.arguments.get("times").asLong();
             case "ForEachRecord" -> block.iteration < program.records.size();
-            case "RepeatUntil" -> !Expressions.holds(block.arguments.get("condition"), null);
-            case "If" -> Expressions.holds(block.arguments.get("condition"), null);
+            case "RepeatUntil" -> !Expressions.holds(block.arguments.get("condition"), program);
+            case "If", "Else" -> !block.arguments.hasNonNull("condition") || Expressions.holds(block.arguments.get("condition"), program);
             default -> block.kind.equals("Try");
         };
     }

@@ -1,21 +1,18 @@
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.*;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /**
  * Evaluates the expressions that programs and faults wait for (crate/src/experiment/expression.rs), limited to those
  * that are known during a run. A value that has not been measured is null, and so is anything computed from it.
  */
 final class Expressions {
-    /** Runs a cluster query and returns one field of the result. */
-    interface Asked {
-        Object field(JsonNode question, String field) throws Exception;
+    /** `program` runs cluster queries and has the current record. A fault's condition has none. */
+    static boolean holds(JsonNode expr, Program program) throws Exception {
+        return Boolean.TRUE.equals(value(expr, program));
     }
 
-    static boolean holds(JsonNode expr, Asked asked) throws Exception {
-        return Boolean.TRUE.equals(value(expr, asked));
-    }
-
-    static Object value(JsonNode expr, Asked asked) throws Exception {
+    static Object value(JsonNode expr, Program program) throws Exception {
         String kind = expr.fieldNames().next();
         JsonNode of = expr.get(kind);
         switch (kind) {
@@ -36,19 +33,32 @@ final class Expressions {
             case "Kept":
                 return Measured.kept(of.get(0).asText(), snake(of.get(1).asText()));
             case "Asked":
-                return asked.field(of.get(0), snake(of.get(1).asText()));
+                return program.ask(of.get(0), snake(of.get(1).asText()));
+            case "Record":
+                return recordField(program.record(), of.asText());
             case "DeadAt", "ServingAt":
-                if (!(value(of, asked) instanceof Long node)) return null;
+                if (!(value(of, program) instanceof Long node)) return null;
                 return ms(kind.equals("DeadAt") ? Measured.deadAt(node.intValue()) : Measured.servingAt(node.intValue()));
             case "Not":
-                return value(of, asked) instanceof Boolean truth ? !truth : null;
+                return value(of, program) instanceof Boolean truth ? !truth : null;
             case "Binary":
-                return binary(of.get(0).asText(), value(of.get(1), asked), value(of.get(2), asked));
+                return binary(of.get(0).asText(), value(of.get(1), program), value(of.get(2), program));
             case "Call":
-                return call(of.get(0).asText(), value(of.get(1).get(0), asked));
+                return call(of.get(0).asText(), value(of.get(1).get(0), program));
             default:
                 throw new IllegalArgumentException("no condition that is recorded can speak of " + kind);
         }
+    }
+
+    private static Object recordField(ConsumerRecord<String, String> record, String field) {
+        return switch (field) {
+            case "Key" -> record.key();
+            case "Value" -> record.value();
+            case "Topic" -> record.topic();
+            case "Partition" -> (long) record.partition();
+            case "Offset" -> record.offset();
+            default -> throw new IllegalArgumentException("the recorder does not support a header in a condition");
+        };
     }
 
     private static Object literal(JsonNode value) {
@@ -88,6 +98,7 @@ final class Expressions {
     private static Object call(String function, Object argument) {
         if (!(argument instanceof List<?> list)) return null;
         if (function.equals("Count")) return (long) list.size();
+        if (function.equals("Sum")) return ((List<Long>) list).stream().mapToLong(Long::longValue).sum();
         if (list.isEmpty()) return null;
         return switch (function) {
             case "First" -> list.get(0);

@@ -261,7 +261,7 @@ final class Program implements Runnable {
         String kind = variant(what);
         JsonNode of = what.get(kind);
         switch (kind) {
-            case "Repeat", "RepeatUntil", "ForEachRecord", "If", "Try", "Catch" -> {
+            case "Repeat", "RepeatUntil", "ForEachRecord", "If", "Else", "Try", "Catch" -> {
                 return flow.enter(at);
             }
             case "End" -> {
@@ -294,7 +294,7 @@ final class Program implements Runnable {
                 while (Measured.endedAt(of.get("client").asText()) == null) Thread.sleep(2);
             }
             case "WaitUntil" -> {
-                while (!Expressions.holds(of, this::ask)) Thread.sleep(cluster == null ? 2 : AGAIN_AFTER_MS);
+                while (!Expressions.holds(of, this)) Thread.sleep(cluster == null ? 2 : AGAIN_AFTER_MS);
             }
             case "Reach" -> Measured.reached(of.get("label").asText());
             case "ProduceRaw" -> produceRaw(of);

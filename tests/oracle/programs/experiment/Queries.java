@@ -23,7 +23,7 @@ record Queries(Program program) {
         for (;; Thread.sleep(Program.AGAIN_AFTER_MS)) {
             try {
                 Measured.kept(program.resultName(statement), result(statement.get("query")));
-                if (until.isNull() || Expressions.holds(until, null)) return;
+                if (until.isNull() || Expressions.holds(until, program)) return;
             } catch (IOException slow) {
                 // Cluster gives up after a second; unlike Admin, it does not retry.
             } catch (ExecutionException | KafkaException error) {
