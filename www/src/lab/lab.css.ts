@@ -472,7 +472,7 @@ export const frameStyles = css`
     box-shadow: 0 8px 28px #0003;
     font-size: 13px;
   }
-  .popover:is(.frame, .segment, .checks) {
+  .popover:is(.frame, .batch, .checks) {
     width: min(600px, 100% - 16px);
   }
   .popover .content {

@@ -15,7 +15,7 @@ const en = {
   status: {
     live: (): string => "● live",
     "catching-up": (behind: string): string => `catching up, ${behind} behind`,
-    past: (behind: string): string => `${behind} ago · actions apply to the live cluster`,
+    past: (behind: string): string => `${behind} ago`,
     ended: (): string => "not live",
     report: (): string => "read-only",
   },
@@ -101,7 +101,7 @@ const zh: LiveMessages = {
   status: {
     live: () => "● 实时",
     "catching-up": (behind) => `正在同步，落后 ${behind}`,
-    past: (behind) => `${behind} 前 · 操作对当前集群生效`,
+    past: (behind) => `${behind} 前`,
     ended: () => "已停止更新",
     report: () => "只读",
   },
