@@ -49,6 +49,8 @@ async function start(t: TestContext, options: ClusterOptions = {}) {
       maxWaitTimeInMs: 20,
       heartbeatInterval: 20,
       sessionTimeout: SESSION_MS,
+      // A restart can follow `disconnect`, and would then retry the closed cluster for ever.
+      retry: { restartOnFailure: async () => false },
       ...config,
     });
     clients.push(consumer);
@@ -290,7 +292,10 @@ describe("groups", () => {
     await cluster.deleteTopic(topic);
     await cluster.createTopic(topic);
     await producer.send(records("abc"));
-    await (await newMember()).receives("abc");
+    const next = await newMember();
+    await next.receives("abc");
+    await next.leave();
+    // The new leader lacks the deleted topic's records, which are not lost.
     await cluster.restart(1);
     await expectFindings();
   });
