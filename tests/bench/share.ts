@@ -12,9 +12,8 @@ const FAST_JOIN = {
   "group.share.min.heartbeat.interval.ms": 300,
   "group.share.assignment.interval.ms": 0,
 };
-/** The load with more requests per second is first, because it warms Kafka up sooner. */
 const LOADS = [
-  { name: "10 records per fetch", join: "join 10", records: 40_000 },
+  { name: "10 records per fetch", join: "join 10", records: 15_000 },
   { name: "500 records per fetch", join: "join", records: LOG_RECORDS },
 ];
 

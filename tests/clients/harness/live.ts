@@ -48,6 +48,11 @@ export class LiveLab {
     return this.shows(".card.client.real", new RegExp(texts.map((text) => `(?=.*\\b${text}\\b)`).join(""), "i"));
   }
 
+  /** Waits until the picture has a symbol with this accessible name. */
+  showsImage(name: string) {
+    return eventually(async () => assert(await this.page.getByRole("img", { name }).count(), `no image "${name}"`));
+  }
+
   /** Injects the faults in the page, runs `action`, and checks that each has affected a request. */
   async withFaults(faults: Fault[], action: () => Promise<unknown>) {
     const { page } = this;

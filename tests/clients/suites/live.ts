@@ -6,10 +6,10 @@ import { chromium } from "@playwright/test";
 import { root } from "../../../www/scripts/root.mjs";
 import { findHeadlessChromium } from "../../support/browsers.mjs";
 import * as install from "../../support/install.mjs";
-import { CLIENTS, type Client, ROUND_TRIPS } from "../harness/clients.ts";
+import { CLIENTS, type Client, ROUND_TRIPS, SHARE_MEMBERS } from "../harness/clients.ts";
 import { compile, java } from "../harness/java.ts";
 import { type Fault, LiveLab } from "../harness/live.ts";
-import { Program, eventually, killPrograms, run } from "../harness/program.ts";
+import { type Command, Program, eventually, killPrograms, run } from "../harness/program.ts";
 import type { Context } from "../harness/suite.ts";
 import { produce, readValues } from "../harness/topics.ts";
 import { javaClientClassPath } from "../installed.mjs";
@@ -81,6 +81,20 @@ class Application {
     assert.deepEqual(await this.lab.findings("one-record-per-request"), []);
   }
 
+  /** Each value says how the member acknowledges it. */
+  async share(command: Command, steplog: string) {
+    const { lab } = this;
+    const reset = ["--group", "workers", "--alter", "--add-config", "share.auto.offset.reset=earliest"];
+    await run([steplog, "configs", "--bootstrap-server", lab.address, ...reset]);
+    await produce(lab, "jobs", 0, ["ACCEPT-0", "REJECT-1", "RELEASE-2"]);
+    const member = new Program([...command, lab.address, "jobs", "workers"]);
+    const states = ["acknowledged, delivery count 1", "archived, delivery count 1", "archived, delivery count 5"];
+    for (const [offset, state] of states.entries()) await lab.showsImage(`offset ${offset}, ${state}`);
+    await lab.shows(".group:has(.card.client.real) > header h3", /workers/);
+    await lab.showsCard("fetched 7");
+    await member.stop("SIGKILL");
+  }
+
   /** Only Java's classic protocol says why a member leaves. */
   async exceedPollInterval() {
     const command = java(compile("java", javaClientClassPath("4.3.0")), "SlowMember");
@@ -115,7 +129,7 @@ export async function live(context: Context) {
     const browser = await chromium.launch({ executablePath: findHeadlessChromium() ?? installed });
     try {
       const steplog = isNative ? [context.binary] : [process.execPath, NPM_BIN];
-      const lab = await LiveLab.open(browser, steplog, ["input", "output", "events", "bulk"]);
+      const lab = await LiveLab.open(browser, steplog, ["input", "output", "events", "bulk", "jobs"]);
       const application = new Application(lab, client);
       await context.check(name, "transactions", () => application.transact());
       await context.check(name, "group", () => application.consume());
@@ -126,6 +140,9 @@ export async function live(context: Context) {
         await context.check(name, "Produce faults", () => application.produceWithFaults(library));
       if (client.protocol === "classic" && library === JAVA)
         await context.check(name, "poll timeout", () => application.exceedPollInterval());
+      const [, shareMember] = Object.entries(SHARE_MEMBERS).find(([name]) => name.startsWith(library)) ?? [];
+      if (client.protocol === "classic" && shareMember)
+        await context.check(name, "share group", () => application.share(shareMember(), context.binary));
     } finally {
       killPrograms();
       await browser.close();

@@ -63,8 +63,8 @@ class Group {
   }
 
   /** Produces records, and waits until all records so far have been delivered. */
-  async round() {
-    await this.#produce("ACCEPT", ROUND_RECORDS);
+  async round(records = ROUND_RECORDS) {
+    await this.#produce("ACCEPT", records);
     await eventually(() => {
       const delivered = new Set(this.#deliveries().map((line) => line.split(" ")[0]));
       const missing = this.values.filter((value) => !delivered.has(value));
@@ -90,6 +90,8 @@ class Group {
 
   /** kafka-share-groups shows no lag. The stored start offset is one acknowledgement behind, in Kafka too. */
   async described() {
+    // Kafka stores the lag with each acknowledgement, and does not order those of two members. So the last one is alone.
+    await this.round(1);
     const command = java(kafkaClassPath(), "org.apache.kafka.tools.consumer.group.ShareGroupCommand");
     await eventually(async () => {
       const table = await run([
@@ -140,10 +142,12 @@ export function shareGroups(context: Context) {
     await check("shares a partition", (group) => group.addMember());
     // Killing every node in turn also kills each group's two coordinators.
     const leader = await firstPartitionLeader(target, String(topics[0]));
-    for (const node of new Set([leader, ...replicas])) {
+    // A single node is killed twice, so that the target `alternating` moves the directory both ways.
+    const others = target.nodes === 1 ? [leader] : replicas.filter((node) => node !== leader);
+    for (const [index, node] of [leader, ...others].entries()) {
       await allReplicasInSync(target);
       const failover = new AbortController();
-      const name = node === leader ? "leader killed" : `node ${node} killed`;
+      const name = index === 0 ? "leader killed" : `node ${node} killed`;
       const checked = check(name, (group) => group.continueThrough(failover.signal));
       await sleep(1000);
       await withNodeKilled(target, node, () => {

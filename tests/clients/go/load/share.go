@@ -18,6 +18,15 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
+// A member that idles between commands loses its locks and its session, so releasing what it prefetched can fail.
+var isAccepting atomic.Bool
+
+func checkAcks(_ *kgo.Client, results kgo.ShareAckResults) {
+	if isAccepting.Load() {
+		check(results.Error())
+	}
+}
+
 // Mode share reads these commands, and prints one line for each:
 //
 //	fill RECORDS BATCH_BYTES    produces records of 100 bytes
@@ -73,8 +82,7 @@ func joinShareGroup(admin *kgo.Client, count int, options []kgo.Opt) (members []
 	check(kerr.ErrorForCode(altered.Resources[0].ErrorCode))
 	for range count {
 		members = append(members, newClient(append(options, kgo.ShareGroup(group), kgo.ConsumeTopics(topic),
-			kgo.FetchMaxWait(100*time.Millisecond),
-			kgo.ShareAckCallback(func(_ *kgo.Client, results kgo.ShareAckResults) { check(results.Error()) }))...))
+			kgo.FetchMaxWait(100*time.Millisecond), kgo.ShareAckCallback(checkAcks))...))
 	}
 	for assigned := 0; assigned < count; time.Sleep(50 * time.Millisecond) {
 		described, err := kadm.NewClient(admin).DescribeShareGroups(ctx, group)
@@ -91,6 +99,8 @@ func joinShareGroup(admin *kgo.Client, count int, options []kgo.Opt) (members []
 
 // Prints the number of accepted records once the broker has confirmed all of them.
 func accept(members []*kgo.Client, records int64, redeliver bool) {
+	isAccepting.Store(true)
+	defer isAccepting.Store(false)
 	start := time.Now()
 	polling, stop := context.WithCancel(ctx)
 	defer stop()
