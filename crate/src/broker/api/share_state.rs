@@ -12,6 +12,10 @@ type Topics = Vec<(Uuid, Vec<i32>)>;
 /// `None` if the request is malformed or is not for the share coordinator.
 pub(super) fn share_state_call(metadata: &MetadataCache, frame: &RequestFrame) -> Option<Call<ShareShard>> {
     macro_rules! call {
+        // The responses that have only an error for each partition.
+        ($request:ident, $operation:expr, $response:ident, $action:literal) => {
+            call!($request, $operation, $response, TopicResult, partition_result, $action)
+        };
         ($request:ident, $operation:expr, $response:ident, $topic:ident, $partition:expr, $action:literal) => {{
             let body: $request = frame.read()?;
             let (mut topics, mut operations) = (Topics::new(), Vec::new());
@@ -36,8 +40,6 @@ pub(super) fn share_state_call(metadata: &MetadataCache, frame: &RequestFrame) -
             InitializeShareGroupStateRequest,
             |one| StateOperation::Initialize { state_epoch: one.state_epoch, start_offset: one.start_offset },
             InitializeShareGroupStateResponse,
-            TopicResult,
-            partition_result,
             "initialize share group state"
         ),
         ApiKey::READ_SHARE_GROUP_STATE => call!(
@@ -52,16 +54,12 @@ pub(super) fn share_state_call(metadata: &MetadataCache, frame: &RequestFrame) -
             WriteShareGroupStateRequest,
             StateOperation::Write,
             WriteShareGroupStateResponse,
-            TopicResult,
-            partition_result,
             "write share group state"
         ),
         ApiKey::DELETE_SHARE_GROUP_STATE => call!(
             DeleteShareGroupStateRequest,
             |_| StateOperation::Delete,
             DeleteShareGroupStateResponse,
-            TopicResult,
-            partition_result,
             "delete share group state"
         ),
         ApiKey::READ_SHARE_GROUP_STATE_SUMMARY => call!(

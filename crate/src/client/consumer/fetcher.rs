@@ -23,6 +23,18 @@ use crate::wire::messages::fetch::{FetchPartition, FetchRequest, FetchResponse};
 /// The first Fetch version that identifies topics by id only (KIP-516).
 const FETCH_TOPIC_IDS: i16 = 13;
 
+/// After these errors of a partition, a consumer updates its metadata and fetches again.
+pub(super) const STALE_METADATA_ERRORS: [ErrorCode; 8] = [
+    ErrorCode::NOT_LEADER_OR_FOLLOWER,
+    ErrorCode::REPLICA_NOT_AVAILABLE,
+    ErrorCode::KAFKA_STORAGE_ERROR,
+    ErrorCode::FENCED_LEADER_EPOCH,
+    ErrorCode::OFFSET_NOT_AVAILABLE,
+    ErrorCode::UNKNOWN_TOPIC_OR_PARTITION,
+    ErrorCode::UNKNOWN_TOPIC_ID,
+    ErrorCode::INCONSISTENT_TOPIC_ID,
+];
+
 /// The result of one `poll()`.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Collected {
@@ -262,14 +274,7 @@ impl Consumer {
         let partition = &fetch.partition;
         let at = format!("{}-{}", partition.topic, partition.partition);
         match fetch.error {
-            ErrorCode::NOT_LEADER_OR_FOLLOWER
-            | ErrorCode::REPLICA_NOT_AVAILABLE
-            | ErrorCode::KAFKA_STORAGE_ERROR
-            | ErrorCode::FENCED_LEADER_EPOCH
-            | ErrorCode::OFFSET_NOT_AVAILABLE
-            | ErrorCode::UNKNOWN_TOPIC_OR_PARTITION
-            | ErrorCode::UNKNOWN_TOPIC_ID
-            | ErrorCode::INCONSISTENT_TOPIC_ID => {
+            error if STALE_METADATA_ERRORS.contains(&error) => {
                 self.subscription.clear_read_replica(partition);
                 self.network.metadata.request_update();
                 Ok(())

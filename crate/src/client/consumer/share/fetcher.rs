@@ -6,6 +6,7 @@ use super::ShareConsumer;
 use super::acknowledgements::{Outgoing, Pending};
 use super::acquisition::{Acquisition, Source};
 use super::session::session_with;
+use crate::client::consumer::fetcher::STALE_METADATA_ERRORS;
 use crate::client::consumer::group::Group;
 use crate::client::exceptions::{exception, illegal_state, topic_authorization};
 use crate::client::metadata::{NewLeader, node_address};
@@ -160,7 +161,7 @@ impl ShareConsumer {
         outbox: &Outbox<'_>,
     ) {
         let metadata = &mut self.consumer.network.metadata;
-        if error.invalidates_metadata() {
+        if STALE_METADATA_ERRORS.contains(&error) {
             metadata.request_update();
         }
         if matches!(error, ErrorCode::NOT_LEADER_OR_FOLLOWER | ErrorCode::FENCED_LEADER_EPOCH) {
@@ -176,16 +177,8 @@ impl ShareConsumer {
 fn fetch_exception(error: ErrorCode, partition: &TopicPartition) -> Option<Exception> {
     let name = topics::display(partition);
     match error {
-        ErrorCode::NOT_LEADER_OR_FOLLOWER
-        | ErrorCode::REPLICA_NOT_AVAILABLE
-        | ErrorCode::KAFKA_STORAGE_ERROR
-        | ErrorCode::FENCED_LEADER_EPOCH
-        | ErrorCode::OFFSET_NOT_AVAILABLE
-        | ErrorCode::UNKNOWN_TOPIC_OR_PARTITION
-        | ErrorCode::UNKNOWN_TOPIC_ID
-        | ErrorCode::INCONSISTENT_TOPIC_ID
-        | ErrorCode::UNKNOWN_LEADER_EPOCH
-        | ErrorCode::UNKNOWN_SERVER_ERROR => None,
+        _ if STALE_METADATA_ERRORS.contains(&error) => None,
+        ErrorCode::UNKNOWN_LEADER_EPOCH | ErrorCode::UNKNOWN_SERVER_ERROR => None,
         ErrorCode::TOPIC_AUTHORIZATION_FAILED => Some(topic_authorization(&partition.topic)),
         ErrorCode::CORRUPT_MESSAGE => {
             let message = format!("Encountered corrupt message when fetching topic-partition {name}");
