@@ -244,6 +244,13 @@ fn a_share_group_needs_no_broker_keys() -> Result<(), Error> {
         assert!(matches!(consumer.call(Command::CommitSync { offsets: None }, TIMEOUT), Some(Reply::Done)));
         let group = cluster.describe_group("g")?;
         assert_eq!((&*group.protocol, &*group.state, group.members.len()), ("share", "Stable", 1));
+        let lag = group.lag.unwrap();
+        cluster.produce_many("t", 0, ["b", "c"])?;
+        assert_eq!(cluster.describe_group("g")?.lag, Some(lag + 2));
+        wait_until("the group has accepted every record", || {
+            consumer.call(Command::Poll { timeout: Span::from_ms(100) }, TIMEOUT);
+            cluster.describe_group("g").unwrap().lag == Some(0)
+        });
     }
     Ok(())
 }

@@ -6,7 +6,7 @@ import * as check from "./arguments.js";
 import { CLIENT_DEFAULTS } from "./client-defaults.js";
 import { consume } from "./consume.js";
 import { type CreateChannel, EventLoop } from "./event-loop.js";
-import { describeGroup } from "./groups.js";
+import { describeGroup, shareOffsets } from "./groups.js";
 import { Interceptor } from "./interceptor.js";
 import { PartitionLeader } from "./leaders.js";
 import { producerConfig, sendRequest, sendRequests } from "./produce.js";
@@ -196,7 +196,10 @@ export class Cluster implements api.Cluster {
   }
 
   async describeGroup(group: string): Promise<api.GroupDescription> {
-    return describeGroup(this.#loop, check.text("the group", group));
+    const description = describeGroup(this.#loop, check.text("the group", group));
+    if (description.protocol !== "share") return description;
+    const offsets = await explainTimeout(this.#loop, shareOffsets(this.#loop, this.#client("admin"), description));
+    return { ...description, offsets };
   }
 
   async inject(fault: api.RequestFault | string): Promise<api.InjectedFault> {

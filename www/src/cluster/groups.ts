@@ -1,8 +1,8 @@
-// `Cluster.describeGroup`: the coordinator's state, read without a request.
+// `Cluster.describeGroup`: the coordinator's state, read without a request, and a share group's offsets.
 
 import type { EventLoop } from "./event-loop.js";
 import { KafkaError } from "./kafka-error.js";
-import type { GroupDescription } from "./types.js";
+import type { GroupDescription, GroupOffset } from "./types.js";
 
 export function describeGroup({ engine }: EventLoop, id: string): GroupDescription {
   const group = engine.groups().find((group) => group.id === id);
@@ -21,4 +21,21 @@ export function describeGroup({ engine }: EventLoop, id: string): GroupDescripti
     })),
     offsets: group.offsets.map(({ partition, committed = null, lag = null }) => ({ ...partition, committed, lag })),
   };
+}
+
+/** These take a request, because the share coordinators have them. `admin` is the client that sends it. */
+export async function shareOffsets(loop: EventLoop, admin: number, group: GroupDescription): Promise<GroupOffset[]> {
+  const reply = await loop.call(admin, { type: "shareOffsets", group: group.id }, "shareOffsets");
+  const stored = reply.offsets.map(({ offset, lag = null, ...partition }) => ({
+    ...partition,
+    committed: offset,
+    lag,
+  }));
+  const onlyAssigned = group.offsets.filter((one) => stored.every((other) => comparePartitions(one, other) !== 0));
+  return [...stored, ...onlyAssigned].sort(comparePartitions);
+}
+
+function comparePartitions(one: GroupOffset, other: GroupOffset): number {
+  if (one.topic === other.topic) return one.partition - other.partition;
+  return one.topic < other.topic ? -1 : 1;
 }

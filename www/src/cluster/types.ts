@@ -110,11 +110,11 @@ export interface CommittedOffset {
 export interface GroupDescription {
   id: string;
   state: "Empty" | "PreparingRebalance" | "CompletingRebalance" | "Assigning" | "Reconciling" | "Stable" | "Dead";
-  /** `"consumer"` is KIP-848. A share group has no committed offsets. */
+  /** `"consumer"` is KIP-848, and `"share"` is KIP-932. */
   protocol: "classic" | "consumer" | "share";
   /** A broker id. */
   coordinator: number;
-  /** The generation of a classic group, or the epoch of a consumer group. */
+  /** The generation of a classic group, or the epoch of any other. */
   generation: number;
   members: GroupMember[];
   /** Every partition that is assigned or has a committed offset, ordered by topic and partition. */
@@ -132,8 +132,9 @@ export interface GroupMember {
 export interface GroupOffset {
   topic: string;
   partition: number;
+  /** For a share group, its stored start offset, which trails as in Kafka. */
   committed: number | null;
-  /** The high watermark minus the committed offset. `null` if either is unknown. */
+  /** The high watermark minus the committed offset, or a share group's unfinished records. `null` if unknown. */
   lag: number | null;
 }
 

@@ -1,4 +1,4 @@
-//! A consumer group's members and lag, as `kafka-consumer-groups.sh --describe` finds them.
+//! A group's members and lag, as `kafka-consumer-groups.sh` and `kafka-share-groups.sh` describe them.
 
 use std::collections::BTreeMap;
 
@@ -7,13 +7,13 @@ use super::{Cluster, Error, TIMEOUT};
 use crate::client::admin::requests::LATEST;
 use crate::node::{AdminCommand, Command, GroupDescription, MemberDescription, Reply, TopicPartition};
 
-/// A consumer group, from [`Cluster::describe_group`].
+/// A consumer group or share group, from [`Cluster::describe_group`].
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Group {
     /// The id of the broker that coordinates it.
     pub coordinator: i32,
-    /// `classic` or `consumer`.
+    /// `classic`, `consumer` or `share`.
     pub protocol: String,
     /// For example `Stable`, `Empty`, `PreparingRebalance` or `Reconciling`.
     pub state: String,
@@ -30,33 +30,41 @@ pub struct Group {
 #[non_exhaustive]
 pub struct GroupOffset {
     pub partition: TopicPartition,
-    /// `None` before the first commit.
+    /// `None` before the first commit. For a share group, its stored start offset, which trails as in Kafka.
     pub committed: Option<i64>,
     /// The high watermark.
     pub end_offset: i64,
-    /// `end_offset` minus `committed`. Transaction markers count, as in Kafka.
+    /// `end_offset` minus `committed`, and minus the later records that a share group has finished. Transaction markers
+    /// count, as in Kafka.
     pub lag: Option<i64>,
 }
 
 impl Cluster {
-    /// A group of either protocol, with its members and lag. Fails with `GroupIdNotFoundException` until a consumer has
+    /// A group of any protocol, with its members and lag. Fails with `GroupIdNotFoundException` until a consumer has
     /// joined it or committed for it.
     pub fn describe_group(&self, group: &str) -> Result<Group, Error> {
         let mut admin = self.connect_admin(format!("describe group {group:?}"))?;
         let describe = AdminCommand::DescribeGroup { group: group.to_owned() };
-        let GroupDescription { coordinator, protocol, state, members, .. } =
+        let GroupDescription { coordinator, protocol, state, members, share_offsets, .. } =
             call!(admin, Command::Admin(describe), Reply::Group(description) => description);
-        let list = AdminCommand::ListGroupOffsets { group: group.to_owned(), require_stable: false };
-        let commits = call!(admin, Command::Admin(list), Reply::Offsets(offsets) => offsets);
-
         let assigned = members.iter().flat_map(|member| &member.assignment);
-        let mut partitions: BTreeMap<_, _> = assigned.map(|partition| (partition.clone(), None)).collect();
-        partitions.extend(commits.into_iter().map(|(partition, offset)| (partition, (offset >= 0).then_some(offset))));
+        // The offset, and the lag if the broker reports it.
+        let mut partitions: BTreeMap<_, _> = assigned.map(|partition| (partition.clone(), (None, None))).collect();
+        if protocol == "share" {
+            for (partition, offset, lag) in share_offsets {
+                partitions.insert(partition, (Some(offset), (lag >= 0).then_some(lag)));
+            }
+        } else {
+            let list = AdminCommand::ListGroupOffsets { group: group.to_owned(), require_stable: false };
+            for (partition, offset) in call!(admin, Command::Admin(list), Reply::Offsets(offsets) => offsets) {
+                partitions.insert(partition, ((offset >= 0).then_some(offset), None));
+            }
+        }
         let mut offsets = Vec::new();
-        for (partition, committed) in partitions {
+        for (partition, (committed, reported_lag)) in partitions {
             let list = AdminCommand::ListOffset { partition: partition.clone(), timestamp: LATEST, of: None };
             let end_offset = call!(admin, Command::Admin(list), Reply::Offset(offset) => offset);
-            let lag = committed.map(|committed| end_offset - committed);
+            let lag = reported_lag.or(committed.map(|committed| end_offset - committed));
             offsets.push(GroupOffset { partition, committed, end_offset, lag });
         }
         let lag = offsets.iter().map(|offset| offset.lag).reduce(|sum, lag| Some(sum?.saturating_add(lag?))).flatten();

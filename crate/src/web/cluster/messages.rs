@@ -26,6 +26,14 @@ pub struct PartitionOffset {
     offset: f64,
 }
 
+#[derive(Serialize, Tsify)]
+pub struct ShareOffset {
+    topic: String,
+    partition: i32,
+    offset: f64,
+    lag: Option<f64>,
+}
+
 #[derive(Deserialize, Tsify)]
 #[serde(tag = "type", rename_all = "camelCase")]
 pub enum ClientRequest {
@@ -51,6 +59,9 @@ pub enum ClientRequest {
         partition: i32,
     },
     GroupOffsets {
+        group: String,
+    },
+    ShareOffsets {
         group: String,
     },
     DescribeTransaction {
@@ -111,6 +122,7 @@ impl From<ClientRequest> for Command {
             ClientRequest::GroupOffsets { group } => {
                 Command::Admin(AdminCommand::ListGroupOffsets { group, require_stable: false })
             }
+            ClientRequest::ShareOffsets { group } => Command::Admin(AdminCommand::DescribeGroup { group }),
             ClientRequest::DescribeTransaction { id } => {
                 Command::Admin(AdminCommand::DescribeTransaction { transactional_id: id })
             }
@@ -200,6 +212,9 @@ pub enum ClientReply {
     Offset {
         offset: f64,
     },
+    ShareOffsets {
+        offsets: Vec<ShareOffset>,
+    },
     /// Any other success.
     Done,
 }
@@ -224,6 +239,13 @@ impl From<Reply> for ClientReply {
                 ClientReply::Offsets { offsets: offsets.collect() }
             }
             Reply::Offset(offset) => ClientReply::Offset { offset: offset as f64 },
+            Reply::Group(group) => {
+                let offsets =
+                    group.share_offsets.into_iter().map(|(TopicPartition { topic, partition }, offset, lag)| {
+                        ShareOffset { topic, partition, offset: offset as f64, lag: (lag >= 0).then_some(lag as f64) }
+                    });
+                ClientReply::ShareOffsets { offsets: offsets.collect() }
+            }
             _ => ClientReply::Done,
         }
     }
