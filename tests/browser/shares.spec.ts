@@ -73,7 +73,8 @@ test("each group has a row, and a crashed member's record is delivered again", a
   await lab.popover.getByLabel("Milliseconds per record").fill("0");
   await lab.button("Apply").click();
   await choose(lab, "w1", "Restart");
-  await lab.button("+10 s").click();
+  // The crashed member keeps some partitions until its session times out.
+  await lab.button("+60 s").click();
   await expect(states(lab, "archived")).toHaveCount(4);
   await expect(states(lab, "acknowledged")).toHaveCount(4);
   await expect(lab.element.locator(".share")).toHaveCount(4);
@@ -93,3 +94,13 @@ test("joining a group keeps its settings, and a crashed member's card says what 
   await lab.button("+60 s").click();
   await expect(lab.element.getByText("until its session times out")).toHaveCount(0);
 });
+
+for (const viewport of [{ width: 1366, height: 650 }, PHONE])
+  test(`a new member's card scrolls into view, at a width of ${viewport.width}`, async ({ lab, page }) => {
+    await page.setViewportSize(viewport);
+    await lab.open("playground", PLAYGROUND);
+    for (const name of ["w1", "w2", "w3"]) {
+      await addWorker(lab);
+      await expect(lab.button(`Actions for ${name}`)).toBeInViewport();
+    }
+  });

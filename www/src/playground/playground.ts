@@ -353,8 +353,7 @@ export class StepPlayground extends Viewer<LiveRun> {
   protected override updated(): void {
     if (this.run && this.#blocks.isRunning) void this.#updateBlocks(this.run);
     const { target } = this.#slowMotion;
-    if (target !== undefined)
-      this.renderRoot.querySelector(`[data-shape="card ${target}"]`)?.scrollIntoView({ block: "nearest" });
+    if (target !== undefined) this.revealCard(target);
     super.updated();
   }
 }

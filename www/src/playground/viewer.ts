@@ -23,6 +23,7 @@ import { shared } from "../theme.js";
 import { clusterView, type Picture } from "../views/cluster/cluster-view.js";
 import { clusterStyles } from "../views/cluster/cluster.css.js";
 import { Motion } from "../views/cluster/motion.js";
+import { shape, shapesIn } from "../views/cluster/shapes.js";
 import { PLAYGROUND_COMMAND, opensMenu, requests, type Panel, type PlaygroundCommand } from "./commands.js";
 import type { StepConsole } from "./console.js";
 import type { LiveRun } from "./live-run.js";
@@ -191,9 +192,20 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
   async #apply(run: Run, action: UserAction): Promise<void> {
     this.drawer.closeGap();
     this.notice = "";
+    const before = cardsOf(run);
     await run.apply(action);
     this.dialog.close();
     if (!run.problem) run.play();
+    const added = cardsOf(run).find((card) => !before.includes(card));
+    if (added === undefined) return;
+    this.requestUpdate();
+    // One more card can change the layout, which takes a second update.
+    while (!(await this.updateComplete));
+    this.revealCard(added);
+  }
+
+  protected revealCard(card: string | number): void {
+    shapesIn(this.renderRoot, shape.card(card))[0]?.scrollIntoView({ block: "nearest" });
   }
 
   async #openDetails(run: Run, details: Details, anchor: Element | undefined): Promise<void> {
@@ -288,6 +300,10 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     this.#room.measure([...counts, this.shownTopic, ...topics.map((t) => t.partitions)].join());
     this.#motion.follow(this.renderRoot, this.#continuous && run.speed <= 1 && !this.#rate.isHigh);
   }
+}
+
+function cardsOf({ controls: { nodes, clients } }: LiveRun): (string | number)[] {
+  return [...nodes.map(({ id }) => id), ...clients.map(({ name }) => name)];
 }
 
 function stateSentence({ nodes, partitions }: Scene, language: Language): string | undefined {
