@@ -1,6 +1,7 @@
 // Builds the script and the pages. All URLs are relative, so the site works under any path.
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
+import { Features, transform } from "lightningcss";
 import { type Plugin, defineConfig } from "vite";
 
 import { noPreloadHelper } from "./scripts/no-preload-helper.js";
@@ -21,22 +22,19 @@ const noCopyOfGlobals: Plugin = {
   },
 };
 
-/** The minifier leaves template literals alone. This removes the comments and layout of those that are plain CSS. */
+/** The minifier leaves template literals alone. This minifies those that are plain CSS. */
 const minifyStyles: Plugin = {
   name: "minify-styles",
   transform: {
     filter: { id: /\/src\/.*\.ts$/, code: "css`" },
-    handler: (code) =>
-      code.replace(/(?<=\scss`)[^`$]*(?=`)/g, (styles) =>
-        styles
-          .replace(/\/\*.*?\*\//gs, "")
-          .replace(/(?<=\n *[\w-]+:) | (?=\{\n)|(?<=[{};,])\n\s*/g, "")
-          .replaceAll(";}", "}"),
+    handler: (code, filename) =>
+      code.replace(/(?<=\scss`)[^`$\\]*(?=`)/g, (styles) =>
+        String(transform({ filename, code: Buffer.from(styles), minify: true, include: Features.MediaQueries }).code),
       ),
   },
 };
 
-/** Likewise the indentation of the first load's templates, which the book's static pictures also do without. */
+/** Removes the indentation of the first load's templates, which the book's static pictures also do without. */
 const unindentTemplates: Plugin = {
   name: "unindent-templates",
   transform: {
