@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { type Listed, compile, experiments, fixture, generate } from "./programs.js";
+import { isRunnable } from "./recorded.js";
 
 const combinations = (knobs: Listed["knobs"]): string[][] =>
   knobs.reduce<string[][]>(
@@ -23,4 +24,12 @@ test("the programs of every experiment compile, for every combination of knobs",
   assert.ok(distinct.length > experiments.length);
   compile(distinct);
   t.diagnostic(`${programs.length} programs, ${distinct.length} distinct`);
+});
+
+test("no program of a recorded experiment without faults asks on the terminal", () => {
+  const programs = experiments.filter(isRunnable).flatMap(({ name }) => generate(name));
+  assert.deepEqual(
+    programs.flatMap(({ source }) => source.match(/askUser\(".*/g) ?? []),
+    [],
+  );
 });

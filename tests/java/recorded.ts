@@ -45,6 +45,9 @@ export function recordedRuns(name: string): Run[] {
   return recording.experiment === name ? recording.observed : [];
 }
 
+/** Whether the programs need nobody to inject a fault, and their results can be compared. */
+export const isRunnable = ({ name, faults }: Listed): boolean => faults.length === 0 && recordedRuns(name).length > 0;
+
 /** The rest of each line that starts with `[tag] `. */
 export const tagged = (lines: string[], tag: string): string[] =>
   lines.flatMap((line) => (line.startsWith(`[${tag}] `) ? [line.slice(tag.length + 3)] : []));
@@ -59,6 +62,9 @@ const numbers = (text: string, pattern: RegExp): number[] => Array.from(text.mat
 
 const total = (values: number[]): number => values.reduce((sum, value) => sum + value, 0);
 
+/** Whether a new group has committed its starting offsets yet is a matter of timing. */
+const progress = (committed: number[] = []): number[] => (total(committed) > 0 ? committed : []);
+
 function isSubsequence(part: string[], whole: string[]): boolean {
   return whole.reduce((found, line) => found + Number(line === part[found]), 0) === part.length;
 }
@@ -66,8 +72,8 @@ function isSubsequence(part: string[], whole: string[]): boolean {
 /** For each kind of query: what its printed result says, and the same from a recording. */
 const RESULTS: Record<string, [(text: string) => unknown, (kept: Kept) => unknown]> = {
   Group: [
-    (text) => [/state=(\w+), members=\[(.*?)\]/.exec(text)?.slice(1), numbers(text, /@(\d+)/g)],
-    (kept) => [[kept.state, kept.members?.join(", ")], kept.committed],
+    (text) => [/state=(\w+), members=\[(.*?)\]/.exec(text)?.slice(1), progress(numbers(text, /@(\d+)/g))],
+    (kept) => [[kept.state, kept.members?.join(", ")], progress(kept.committed)],
   ],
   Transaction: [
     (text) => [/state=(\w+)/.exec(text)?.[1], ...numbers(text, /producerEpoch=(\d+)/g)],

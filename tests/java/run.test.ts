@@ -4,7 +4,7 @@ import { before, describe, test } from "node:test";
 
 import { launch } from "./launch.js";
 import { type Program, compile, experiments, fixture, generate } from "./programs.js";
-import { compare, printed, recordedRuns, tagged } from "./recorded.js";
+import { compare, isRunnable, printed, recordedRuns, tagged } from "./recorded.js";
 
 const QUICK = ["interceptors", "every-statement", "hostile-text", "decisions", "share-statements"];
 
@@ -46,7 +46,7 @@ const EXPECTED: Record<string, (lines: string[]) => void> = {
 };
 
 const runnable = experiments
-  .filter(({ name, faults }) => faults.length === 0 && recordedRuns(name).length > 0)
+  .filter(isRunnable)
   .map(({ name }) => name)
   .concat(Object.keys(EXPECTED));
 const args = process.argv.slice(2);

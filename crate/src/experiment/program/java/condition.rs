@@ -267,6 +267,7 @@ fn field_of(result: &str, asks: QueryKind, field: Field) -> Option<(String, bool
         (QueryKind::Group, Field::State) => ("@.state()", true),
         (QueryKind::Group, Field::Members) => ("@.members()", true),
         (QueryKind::Group, Field::PartitionCounts) => ("@.partitionCounts()", true),
+        (QueryKind::Group, Field::Committed) => ("@.committedOffsets()", true),
         (QueryKind::Group, Field::Lag) => ("@.lag()", true),
         (QueryKind::Transaction, Field::State) => ("@.state().toString()", true),
         (QueryKind::Transaction, Field::ProducerId) => ("@.producerId()", false),
