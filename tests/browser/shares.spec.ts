@@ -101,6 +101,9 @@ for (const viewport of [{ width: 1366, height: 650 }, PHONE])
     await lab.open("playground", PLAYGROUND);
     for (const name of ["w1", "w2", "w3"]) {
       await addWorker(lab);
-      await expect(lab.button(`Actions for ${name}`)).toBeInViewport();
+      const menu = lab.button(`Actions for ${name}`);
+      await expect(menu).toBeInViewport();
+      const top = (locator: Locator) => locator.evaluate((element) => element.getBoundingClientRect().top);
+      await expect.poll(async () => (await top(menu)) < (await top(lab.element.locator(".clock")))).toBe(true);
     }
   });

@@ -417,6 +417,10 @@ export const playgroundStyles = css`
       border-bottom: 1px solid var(--_line);
       border-radius: 0;
     }
+    /* A card that scrolls into view must clear the clock. */
+    .card {
+      scroll-margin-bottom: 140px;
+    }
     .pane.picture {
       flex: 1.9;
       border-right: 0;
