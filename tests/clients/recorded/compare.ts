@@ -44,6 +44,8 @@ function flatten(value: unknown, path: string): [string, string][] {
     const byMember = value.map(String).sort((a, b) => a.charCodeAt(0) - b.charCodeAt(0));
     return [[path, byMember.join("; ").replace(/\[0, 1]|\[2, 3]/g, "<half>")]];
   }
+  // It reads two partitions, whose leaders in a cluster can respond in either order.
+  if (path.endsWith("/console_consumer_timeout")) return [[path, String(value).split("\n").sort().join("\n")]];
   // Listed by producer id, whose order in a cluster depends on which brokers allocated them.
   if (Array.isArray(value) && /\/producers\w*$/.test(path))
     return [[path, value.map((item) => `\n${JSON.stringify(item)}`).join("")]];

@@ -100,7 +100,8 @@ public class TxnTimeout {
         }));
         o.add(run("hanging transaction: a read_committed reader waits behind it, then moves on", (t, id, p, m) -> {
             TopicPartition tp = new TopicPartition(t, 0);
-            try (KafkaProducer<String, String> q = Lab.producer(); KafkaConsumer<String, String> c = Lab.consumer("isolation.level", "read_committed"); KafkaConsumer<String, String> u = Lab.consumer()) {
+            // endOffsets() waits behind the reader's fetch, which must end well before the transaction does.
+            try (KafkaProducer<String, String> q = Lab.producer(); KafkaConsumer<String, String> c = Lab.consumer("isolation.level", "read_committed", "fetch.max.wait.ms", "50"); KafkaConsumer<String, String> u = Lab.consumer()) {
                 m.put("plain_before", send(q, t, "p0"));
                 p.beginTransaction();
                 long t0 = System.currentTimeMillis();
