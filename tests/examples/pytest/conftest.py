@@ -1,6 +1,6 @@
 """The `kafka` fixture: three brokers on free ports. A test that fails saves a report in reports/.
 
-Needs `npm install PATH/steplog-0.2.0.tgz` in this directory. To use the native binary instead, which saves no
+Needs `npm install PATH/steplog-0.3.0.tgz` in this directory. To use the native binary instead, which saves no
 reports, put its path in $STEPLOG.
 """
 

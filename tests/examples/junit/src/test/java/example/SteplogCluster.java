@@ -10,7 +10,7 @@ import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Starts a cluster on free ports for each test. Needs {@code npm install PATH/steplog-0.2.0.tgz} in the project's directory.
+ * Starts a cluster on free ports for each test. Needs {@code npm install PATH/steplog-0.3.0.tgz} in the project's directory.
  * To use the native binary instead, put its path in $STEPLOG.
  */
 public final class SteplogCluster implements BeforeEachCallback, AfterEachCallback {
