@@ -137,6 +137,32 @@ fn a_wildcard_listener_serves_ipv4_and_ipv6() {
 }
 
 #[test]
+fn a_loopback_listener_serves_ipv4_and_ipv6() {
+    let assert_serves_both = |address: &str| {
+        let port: u16 = address.rsplit_once(':').unwrap().1.parse().unwrap();
+        for host in ["127.0.0.1"].into_iter().chain(has_ipv6().then_some("[::1]")) {
+            assert_eq!(advertised(&format!("{host}:{port}")).port, port, "{address} through {host}");
+        }
+    };
+    for host in ["localhost", "127.0.0.1"].into_iter().chain(has_ipv6().then_some("[::1]")) {
+        assert_serves_both(&Broker::spawn(command(&["--set", &format!("listeners=PLAINTEXT://{host}:0")])).address);
+    }
+    assert_serves_both(&steplog::testing::Cluster::builder().start().unwrap().bootstrap_servers());
+}
+
+#[test]
+fn another_process_or_listener_may_have_the_port_in_the_other_family() {
+    let Ok(other) = TcpListener::bind("[::1]:0") else { return };
+    let port = other.local_addr().unwrap().port();
+    let ipv4 = format!("listeners=PLAINTEXT://127.0.0.1:{port}");
+    assert_eq!(advertised(&Broker::spawn(command(&["--set", &ipv4])).address).port, port);
+    drop(other);
+    let protocols = "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,SIX:PLAINTEXT";
+    let _broker = Broker::spawn(command(&["--set", &format!("{ipv4},SIX://[::1]:{port}"), "--set", protocols]));
+    assert_eq!(["127.0.0.1", "[::1]"].map(|host| advertised(&format!("{host}:{port}")).host), ["127.0.0.1", "::1"]);
+}
+
+#[test]
 fn an_ipv6_address_is_printed_in_brackets() {
     let arguments = ["--set", "listeners=PLAINTEXT://[::1]:0", "--topic", "orders:1"];
     if has_ipv6() {

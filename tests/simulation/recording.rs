@@ -2,6 +2,7 @@
 
 use steplog::embedded::{Event, Setup, SocketEvent, SocketInput};
 use steplog::experiment::{Control, NodeCommand};
+use steplog::findings::{FindingCause, FindingKind};
 use steplog::node::CloseReason;
 use steplog::view::session::Session;
 use steplog::view::{Scene, SceneOptions, UserAction};
@@ -12,13 +13,13 @@ use steplog::wire::messages::share::heartbeat::{ShareGroupHeartbeatRequest, Shar
 use crate::embedded::advance;
 use crate::request_faults::Client;
 
-fn recording_client() -> Client {
+pub fn recording_client() -> Client {
     let mut setup = Setup::default();
     setup.record = true;
     Client::with_setup(setup)
 }
 
-fn open(client: &mut Client) -> Session {
+pub fn open(client: &mut Client) -> Session {
     Session::of_recording(&client.cluster.recording(0).unwrap()).unwrap()
 }
 
@@ -32,7 +33,7 @@ fn download(session: &mut Session, client: &mut Client, chunk_bytes: usize) {
     }
 }
 
-fn scene_at(session: &mut Session, us: i64) -> Scene {
+pub fn scene_at(session: &mut Session, us: i64) -> Scene {
     session.run_until(us);
     assert!(session.work(&mut || false).unwrap().ready);
     session.seek(us).unwrap();
@@ -43,7 +44,8 @@ fn scene_at(session: &mut Session, us: i64) -> Scene {
 fn a_replay_has_the_hosts_trace_after_every_kind_of_input() {
     let mut client = recording_client();
     let mut session = open(&mut client);
-    let inputs: [fn(&mut Client); 6] = [
+    let inputs: [fn(&mut Client); 7] = [
+        |client| _ = client.inject("error api=Produce error=7 topic=audit partition=0"),
         |client| _ = client.inject("cut-after api=Produce"),
         |client| client.cluster.set_start_time(1_000_000),
         |client| client.cluster.command_broker(2, NodeCommand::Isolate).unwrap(),
@@ -92,6 +94,8 @@ fn at_its_limit_a_recording_stops_and_stays_viewable_while_the_cluster_serves() 
     });
     assert_eq!(stops.filter(|event| matches!(event, Event::RecordingStopped(_))).count(), 1);
     assert_eq!(client.produce(&["orders"]), [Ok(281)]);
+    let last = client.cluster.findings().last().unwrap();
+    assert_eq!((last.kind, last.cause), (FindingKind::Incomplete, Some(FindingCause::RecordingStopped)));
     download(&mut session, &mut client, usize::MAX);
     assert!(session.recording().unwrap().stopped.as_ref().unwrap().contains("the brokers' logs exceed 256 MiB"));
 
@@ -121,11 +125,15 @@ fn a_socket_without_a_request_is_reset_when_its_broker_crashes() {
     assert!(advance(&mut cluster, 1).contains(&Event::Socket(9, SocketEvent::Closed(CloseReason::Reset))));
 }
 
-/// On a new connection to the coordinator. Epoch 0 joins, and −1 leaves.
-fn share_heartbeat(client: &mut Client, member: &str, member_epoch: i32) {
+pub fn connect_to_coordinator(client: &mut Client) {
     let find = FindCoordinatorRequest { key: "g".into(), ..Default::default() };
     let found = (0..10).map(|_| client.call::<FindCoordinatorResponse>(3, &find)).find(|found| found.error_code == 0);
     client.connect_to(found.unwrap().node_id);
+}
+
+/// On a new connection to the coordinator. Epoch 0 joins, and −1 leaves.
+pub fn share_heartbeat(client: &mut Client, member: &str, member_epoch: i32) {
+    connect_to_coordinator(client);
     let request = ShareGroupHeartbeatRequest {
         group_id: "g".into(),
         member_id: member.into(),
@@ -173,4 +181,15 @@ fn real_share_consumers_have_cards_and_locks_and_may_come_and_go_without_finding
         share_heartbeat(&mut client, "m3", member_epoch);
     }
     assert!(client.cluster.findings().is_empty());
+}
+
+#[test]
+fn a_topic_filter_does_not_change_a_clients_counts() {
+    let mut client = recording_client();
+    client.produce(&["orders"; 2]);
+    let (mut session, mut options) = (open(&mut client), SceneOptions::new(12, 6));
+    scene_at(&mut session, i64::MAX);
+    options.topics = vec!["audit".into()];
+    let scene = session.scene(&options).unwrap();
+    assert_eq!((scene.partitions.len(), scene.clients[0].acknowledged.total), (1, 2));
 }

@@ -280,6 +280,20 @@ impl ServerConfig {
         self.given.iter().map(|(key, value)| (*key, value.as_str()))
     }
 
+    /// `queued.max.request.bytes`, or `None` for no limit. Kafka has none by default.
+    pub(crate) fn queued_request_bytes_max(&self) -> Option<u64> {
+        const DEFAULT: i64 = 256 << 20;
+        let bytes = match self.given("queued.max.request.bytes") {
+            Some(_) => self.get(broker_key!("queued.max.request.bytes" as i64)),
+            None => DEFAULT.max(2 * i64::from(self.socket_request_max_bytes)),
+        };
+        u64::try_from(bytes).ok().filter(|bytes| *bytes > 0)
+    }
+
+    pub(crate) fn unread_response_bytes_max(&self) -> u64 {
+        u64::try_from(self.get(broker_key!("steplog.queued.max.response.bytes" as i64))).unwrap_or(u64::MAX)
+    }
+
     /// The value of a key, if it was set explicitly.
     pub fn given(&self, name: &str) -> Option<&str> {
         self.given.get(name).map(String::as_str)

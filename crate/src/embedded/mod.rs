@@ -4,6 +4,7 @@
 //! and time. Out: [`Event`]s. It keeps no trace, but can record its inputs for a replay.
 
 mod appends;
+mod limits;
 mod recorder;
 mod setup;
 mod sockets;
@@ -21,6 +22,7 @@ use crate::server::Server;
 use crate::sim::{self, Change, Fault, NoTrace, ProcessId, ProcessState, Stepped, Trace};
 
 use self::appends::Appends;
+use self::limits::Limits;
 use self::recorder::Recorder;
 use self::sockets::Socket;
 
@@ -51,6 +53,8 @@ pub enum Event {
     },
     /// The recording has reached a limit.
     RecordingStopped(String),
+    /// The host's sockets have reached a limit for the first time.
+    LimitReached(&'static str),
 }
 
 /// What the page of `steplog lab --listen` can request.
@@ -96,6 +100,9 @@ pub struct Cluster {
     powered_off: BTreeSet<ProcessId>,
     is_listening: bool,
     sockets: BTreeMap<SocketId, Socket>,
+    /// Those whose gateways the next [`Cluster::run`] resumes, unless the host pauses them first.
+    resumable: Vec<SocketId>,
+    limits: Limits,
     /// Each with the `client.id` that it observes.
     gateways: Vec<(Option<String>, ProcessId)>,
     interceptor: Interceptor,
@@ -122,6 +129,8 @@ impl Cluster {
             powered_off: BTreeSet::new(),
             is_listening: false,
             sockets: BTreeMap::new(),
+            resumable: Vec::new(),
+            limits: Limits::default(),
             gateways: Vec::new(),
             interceptor: Interceptor::default(),
             recorder,
@@ -177,7 +186,7 @@ impl Cluster {
     }
 
     pub fn next_event_at(&self) -> Option<Instant> {
-        self.lab.world().next_at()
+        if self.resumable.is_empty() { self.lab.world().next_at() } else { Some(self.lab.world().now()) }
     }
 
     pub fn wake_after(&mut self, delay: Duration, call: CallId) {
@@ -185,11 +194,12 @@ impl Cluster {
     }
 
     /// Runs at most `steps_max` events up to `limit`. Stops at the first reply, so that the caller can continue at that
-    /// instant.
+    /// instant, and when a socket has enough to write.
     pub fn run(&mut self, limit: Instant, steps_max: u32) -> Vec<Event> {
         let (mut appends, mut last) = (Appends::default(), Vec::<sim::Event>::new());
         // Only real clients need warnings and findings, and a trace slows the world down.
-        let needs_trace = self.is_listening || self.is_recording();
+        let needs_trace = self.is_listening || self.is_recording() || !self.sockets.is_empty();
+        self.resume_sockets();
         for _ in 0..steps_max {
             let trace: &mut dyn Trace = if needs_trace { &mut last } else { &mut NoTrace };
             let Some(stepped) = self.lab.next_event(limit, trace) else { break };
@@ -197,16 +207,18 @@ impl Cluster {
                 if let Some(recorder) = self.recorder.as_mut().filter(|recorder| recorder.is_active()) {
                     recorder.findings.observe(&event, &self.lab);
                 }
+                self.limit_unread_responses(&event);
+                self.collect_socket_events(event.process());
                 if self.is_listening {
                     appends.observe(event);
                 }
             }
             self.follow(stepped);
-            if matches!(self.events.last(), Some(Event::Reply(..))) {
+            if matches!(self.events.last(), Some(Event::Reply(..))) || !self.resumable.is_empty() {
                 break;
             }
         }
-        self.collect_socket_events();
+        self.close_silent_sockets();
         self.update_recording();
         let mut events = std::mem::take(&mut self.events);
         let reasons =

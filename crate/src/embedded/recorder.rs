@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{Cluster, Event, Setup};
 use crate::experiment::host::{Entry, EntryKind, Journal};
-use crate::findings::{Finding, Findings};
+use crate::findings::{Finding, FindingCause, Findings};
 use crate::intercept::FaultStatus;
 use crate::node::{Duration, Instant};
 use crate::record::Codec;
@@ -86,9 +86,15 @@ impl Cluster {
         self.recorder.as_ref().is_some_and(Recorder::is_active)
     }
 
-    /// What went wrong for the real clients while the cluster was recording.
+    /// What went wrong for the real clients while the cluster was recording. Past a limit, one has the kind `Incomplete`.
     pub fn findings(&self) -> &[Finding] {
         self.recorder.as_ref().map_or(&[], |recorder| recorder.findings.all())
+    }
+
+    pub(super) fn mark_findings_incomplete(&mut self, cause: FindingCause) {
+        if let Some(recorder) = self.recorder.as_mut().filter(|recorder| recorder.is_active()) {
+            recorder.findings.mark_incomplete(cause);
+        }
     }
 
     /// About 1 MiB of the journal, from this byte. Less than that reaches the present.
@@ -120,7 +126,10 @@ impl Cluster {
         let Some(recorder) = self.recorder.as_ref().filter(|recorder| recorder.is_active()) else { return };
         let stopped = recorder.exceeded_limit(self.lab.disk_usage().1);
         if stopped.is_some() || self.lab.world().now() >= recorder.reported_at + STATUS_INTERVAL {
-            self.events.extend(stopped.clone().map(Event::RecordingStopped));
+            if let Some(reason) = &stopped {
+                self.events.push(Event::RecordingStopped(reason.clone()));
+                self.mark_findings_incomplete(FindingCause::RecordingStopped);
+            }
             self.record_status(stopped);
         }
     }

@@ -4,10 +4,11 @@ use bytes::Bytes;
 
 use super::{BrokerState, CONTROLLER, Cluster, Event, SocketEvent, SocketId};
 use crate::experiment::Lab;
-use crate::experiment::host::{Gateway, GatewayInput, HostInput};
+use crate::experiment::host::{Gateway, GatewayInput, HostInput, UNREAD_BYTES_MAX};
 use crate::experiment::real_client::shown_client_id;
+use crate::findings::FindingCause;
 use crate::intercept::{FaultStatus, LoggedRequest, RequestFault, RequestFilter};
-use crate::node::CloseReason;
+use crate::node::{CloseReason, Instant};
 use crate::sim::ProcessId;
 use crate::wire::frame::{FRAME_BYTES_MAX, FrameSplitter, without_prefix};
 use crate::wire::{RequestFrame, Uuid};
@@ -30,17 +31,25 @@ pub enum SocketInput {
 
 pub(super) struct Socket {
     broker: i32,
-    frames: FrameSplitter,
+    pub frames: FrameSplitter,
     /// Chosen by the `client.id` of its first request.
-    gateway: Option<ProcessId>,
+    pub gateway: Option<ProcessId>,
     /// How many bytes the connection's send buffer has taken.
     written: u64,
+    /// When the client last sent bytes.
+    pub active_at: Instant,
+    /// For its partly received request.
+    pub has_reservation: bool,
+    /// Of the responses since its gateway last resumed.
+    unread_bytes: u64,
+    /// While the host's send buffer is full.
+    pub full_since: Option<Instant>,
 }
 
 impl Socket {
-    /// It includes an incomplete frame, or the host would stop reading in the middle of a large one.
-    fn forwarded(&self) -> SocketEvent {
-        SocketEvent::Forwarded(self.written + self.frames.buffered() as u64)
+    /// It includes an incomplete frame, unless the host must stop reading in the middle of it.
+    pub fn forwarded(&self) -> SocketEvent {
+        SocketEvent::Forwarded(self.written + if self.awaits_reservation() { 0 } else { self.frames.buffered() as u64 })
     }
 }
 
@@ -73,11 +82,17 @@ impl Cluster {
         self.interceptor.requests(filter, &|id| topic_name(&self.lab, id))
     }
 
+    /// Of all requests from the host's sockets, in the order of each API's first.
+    #[cfg(target_arch = "wasm32")]
+    pub(crate) fn request_counts(&self) -> &[(crate::wire::ApiKey, u64)] {
+        &self.interceptor.counts_by_api
+    }
+
     pub fn socket_input(&mut self, socket: SocketId, input: SocketInput) {
         match input {
             SocketInput::Open { broker } => self.open(socket, broker),
             SocketInput::Data(bytes) => _ = self.receive(socket, bytes),
-            SocketInput::Paused(is_paused) => self.forward(socket, GatewayInput::Paused(is_paused)),
+            SocketInput::Paused(is_paused) => self.set_full(socket, is_paused),
             SocketInput::Close => self.close(socket),
         }
     }
@@ -86,24 +101,64 @@ impl Cluster {
         if !self.broker_processes().any(|(known, _)| known == broker) {
             return self.reject(id, CloseReason::Unreachable);
         }
+        if !self.make_room_for_socket() {
+            return self.reject(id, CloseReason::Finished);
+        }
+        let active_at = self.now();
         let max = self.server(CONTROLLER).map_or(FRAME_BYTES_MAX, |server| server.config().socket_request_max_bytes);
-        self.sockets.entry(id).or_insert(Socket { broker, frames: FrameSplitter::new(max), gateway: None, written: 0 });
+        self.sockets.entry(id).or_insert(Socket {
+            broker,
+            frames: FrameSplitter::new(max),
+            gateway: None,
+            written: 0,
+            active_at,
+            has_reservation: false,
+            unread_bytes: 0,
+            full_since: None,
+        });
         self.close_unused_sockets(CloseReason::Refused);
     }
 
-    fn receive(&mut self, id: SocketId, bytes: Bytes) -> Option<()> {
-        self.sockets.get_mut(&id)?.frames.push(bytes);
-        loop {
-            let socket = self.sockets.get_mut(&id)?;
-            match socket.frames.next_with_prefix() {
-                Ok(Some(frame)) => self.request(id, frame)?,
-                Ok(None) => {
-                    self.events.extend((socket.frames.buffered() > 0).then(|| Event::Socket(id, socket.forwarded())));
-                    return Some(());
-                }
-                Err(_) => self.reject(id, CloseReason::Finished),
+    fn set_full(&mut self, id: SocketId, is_full: bool) {
+        let now = self.now();
+        let Some(socket) = self.sockets.get_mut(&id) else { return };
+        socket.full_since = is_full.then(|| socket.full_since.unwrap_or(now));
+        self.resumable.push(id);
+    }
+
+    pub(super) fn resume_sockets(&mut self) {
+        for id in std::mem::take(&mut self.resumable) {
+            if let Some(socket) = self.sockets.get_mut(&id)
+                && socket.full_since.is_none()
+                && socket.unread_bytes > UNREAD_BYTES_MAX
+            {
+                socket.unread_bytes = 0;
+                self.forward(id, GatewayInput::Resume);
             }
         }
+    }
+
+    fn receive(&mut self, id: SocketId, bytes: Bytes) -> Option<()> {
+        let (now, socket) = (self.now(), self.sockets.get_mut(&id)?);
+        socket.frames.push(bytes);
+        socket.active_at = now;
+        let had_reservation = socket.has_reservation;
+        let socket = loop {
+            let socket = self.sockets.get_mut(&id)?;
+            match socket.frames.next_with_prefix() {
+                Ok(Some(frame)) => {
+                    socket.has_reservation = false;
+                    self.request(id, frame)?;
+                }
+                Ok(None) => break socket,
+                Err(_) => self.reject(id, CloseReason::Finished),
+            }
+        };
+        self.events.extend((socket.frames.buffered() > 0).then(|| Event::Socket(id, socket.forwarded())));
+        if socket.awaits_reservation() || had_reservation != socket.has_reservation {
+            self.reserve_requests();
+        }
+        Some(())
     }
 
     fn request(&mut self, id: SocketId, frame: Bytes) -> Option<()> {
@@ -126,6 +181,7 @@ impl Cluster {
             self.is_recording().then(|| shown_client_id(request.as_ref().map_or("", RequestFrame::client_id)));
         if self.gateways.len() >= CLIENT_IDS_MAX && !self.gateways.iter().any(|(known, _)| *known == client_id) {
             client_id = client_id.map(|_| "(other clients)".to_owned());
+            self.mark_findings_incomplete(FindingCause::TooManyClients);
         }
         if let Some((_, process)) = self.gateways.iter().find(|(known, _)| *known == client_id) {
             return *process;
@@ -148,7 +204,7 @@ impl Cluster {
         self.interceptor.on_close(id);
     }
 
-    fn reject(&mut self, id: SocketId, why: CloseReason) {
+    pub(super) fn reject(&mut self, id: SocketId, why: CloseReason) {
         self.close(id);
         self.events.push(Event::Socket(id, SocketEvent::Closed(why)));
     }
@@ -156,31 +212,37 @@ impl Cluster {
     /// Closes the sockets to brokers that are down, if they have sent no request and so have no simulated connection.
     pub(super) fn close_unused_sockets(&mut self, why: CloseReason) {
         for broker in self.brokers().iter().filter(|broker| broker.state == BrokerState::Down) {
-            let unused =
-                self.sockets.iter().filter(|(_, socket)| socket.broker == broker.id && socket.gateway.is_none());
-            for id in unused.map(|(id, _)| *id).collect::<Vec<_>>() {
-                self.reject(id, why);
-            }
+            self.reject_all(why, &|socket| socket.broker == broker.id && socket.gateway.is_none());
         }
     }
 
-    pub(super) fn collect_socket_events(&mut self) {
-        for (_, process) in &self.gateways {
-            for (id, mut event) in self.lab.gateway_mut(*process).map(Gateway::take_events).unwrap_or_default() {
-                let Some(socket) = self.sockets.get_mut(&id) else { continue };
-                match &event {
-                    SocketEvent::Data(frame) => self.interceptor.on_response(id, &without_prefix(frame)),
-                    SocketEvent::Forwarded(written) => {
-                        socket.written = *written;
-                        event = socket.forwarded();
-                    }
-                    SocketEvent::Closed(_) => {
-                        self.sockets.remove(&id);
-                        self.interceptor.on_close(id);
-                    }
+    pub(super) fn reject_all(&mut self, why: CloseReason, matches: &dyn Fn(&Socket) -> bool) {
+        for id in self.sockets.iter().filter(|(_, socket)| matches(socket)).map(|(id, _)| *id).collect::<Vec<_>>() {
+            self.reject(id, why);
+        }
+    }
+
+    /// Call this after each event, with its process.
+    pub(super) fn collect_socket_events(&mut self, process: Option<ProcessId>) {
+        let gateway = process.and_then(|process| self.lab.gateway_mut(process));
+        for (id, mut event) in gateway.map(Gateway::take_events).unwrap_or_default() {
+            let Some(socket) = self.sockets.get_mut(&id) else { continue };
+            match &event {
+                SocketEvent::Data(frame) => {
+                    self.interceptor.on_response(id, &without_prefix(frame));
+                    socket.unread_bytes += frame.len() as u64;
+                    self.resumable.extend((socket.unread_bytes > UNREAD_BYTES_MAX).then_some(id));
                 }
-                self.events.push(Event::Socket(id, event));
+                SocketEvent::Forwarded(written) => {
+                    socket.written = *written;
+                    event = socket.forwarded();
+                }
+                SocketEvent::Closed(_) => {
+                    self.sockets.remove(&id);
+                    self.interceptor.on_close(id);
+                }
             }
+            self.events.push(Event::Socket(id, event));
         }
     }
 }

@@ -284,8 +284,10 @@ impl Machine for Member {
     }
 
     fn inject_error(&mut self, conn: ConnId, correlation_id: i32, error_code: i16) {
-        if let Member::Server(server) = self {
-            server.inject_error(conn, correlation_id, error_code);
+        if let Member::Server(server) = self
+            && let Some(connections) = server.broker_connections()
+        {
+            connections.inject_error(conn, correlation_id, crate::wire::ErrorCode(error_code));
         }
     }
 

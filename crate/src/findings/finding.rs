@@ -54,6 +54,8 @@ pub enum FindingKind {
     ProducerFenced,
     /// Produce requests in quick succession with one record each.
     OneRecordPerRequest,
+    /// A limit was exceeded, so findings may be missing. The cause says which, and the count is 1.
+    Incomplete,
 }
 
 /// Distinguishes findings of one kind that need different fixes.
@@ -71,9 +73,31 @@ pub enum FindingCause {
     CommitFailed,
     /// The member left after `max.poll.interval.ms`, and said so.
     PollTimeout,
+    RecordingStopped,
+    TooManyFindings,
+    TooManyClients,
+    /// A retry or an election concerns records that are no longer tracked.
+    TooManyRecords,
+    BatchTooLarge,
 }
 
 impl Finding {
+    /// One occurrence, without a subject.
+    pub(super) fn new(kind: FindingKind, us: i64, event: u64, cause: Option<FindingCause>) -> Finding {
+        Finding {
+            kind,
+            us,
+            event,
+            count: 1,
+            client: None,
+            transactional_id: None,
+            group: None,
+            partition: None,
+            offset: None,
+            cause,
+        }
+    }
+
     /// Adds its count to the finding with the same subject, or appends it. A count of 0 is no finding.
     pub(super) fn merge_into(self, list: &mut Vec<Finding>) {
         if self.count == 0 {
@@ -84,13 +108,18 @@ impl Finding {
             if (&known.client, &known.group, &known.partition, known.cause)
                 == (&self.client, &self.group, &self.partition, self.cause)
             {
-                known.count = known.count.saturating_add(self.count);
+                if self.kind != FindingKind::Incomplete {
+                    known.count = known.count.saturating_add(self.count);
+                }
                 return;
             }
             of_kind += 1;
         }
         if of_kind < FINDINGS_PER_KIND_MAX {
             list.push(self);
+        } else {
+            Finding::new(FindingKind::Incomplete, self.us, self.event, Some(FindingCause::TooManyFindings))
+                .merge_into(list);
         }
     }
 }

@@ -32,16 +32,15 @@ struct Member {
     partitions: Vec<TopicPartition>,
 }
 
-/// `None` unless the member was removed for a timeout.
+/// `None` unless the member was removed for a timeout that it did not intend.
 pub(super) fn timeout_of(cx: &Context<'_>, member_id: &str, reason: RemovalReason) -> Option<FindingCause> {
+    let mut clients = cx.lab.frame_observers().flat_map(|frames| frames.clients());
+    let member = clients.find(|client| client.member_id.as_deref() == Some(member_id));
     match reason {
+        _ if member.is_some_and(|member| member.has_closed_without_leaving()) => None,
         RemovalReason::SessionTimeout => Some(FindingCause::SessionTimeout),
         RemovalReason::RebalanceTimeout => Some(FindingCause::RebalanceTimeout),
-        RemovalReason::Left => {
-            let mut clients = cx.lab.frame_observers().flat_map(|frames| frames.clients());
-            let member = clients.find(|client| client.member_id.as_deref() == Some(member_id))?;
-            member.has_poll_timeout.then_some(FindingCause::PollTimeout)
-        }
+        RemovalReason::Left => member?.has_poll_timeout.then_some(FindingCause::PollTimeout),
         _ => None,
     }
 }

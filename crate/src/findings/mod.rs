@@ -1,4 +1,4 @@
-//! What went wrong for the real clients of a cluster: a fold over its events, in bounded memory.
+//! What went wrong for the real clients of a cluster: a fold over its events.
 //!
 //! docs/findings.md states each rule and its threshold.
 
@@ -20,6 +20,7 @@ use self::transactions::Transactions;
 use self::writes::Writes;
 use crate::broker::replica::Partition;
 use crate::experiment::Lab;
+use crate::experiment::real_client::ObserverLimit;
 use crate::node::{Note, Observation, TopicPartition};
 use crate::ordered::BTreeMap;
 use crate::sim::{Event, ProcessId};
@@ -29,6 +30,9 @@ use crate::wire::Uuid;
 #[derive(Default)]
 pub(crate) struct Findings {
     list: Vec<Finding>,
+    /// Of the last event: microseconds since the cluster was ready, and its ordinal.
+    us: i64,
+    ordinal: u64,
     topic_ids: BTreeMap<String, Uuid>,
     writes: Writes,
     batching: Batching,
@@ -42,7 +46,15 @@ impl Findings {
     pub fn observe(&mut self, event: &Event, lab: &Lab) {
         let Some(process) = event.process() else { return };
         event.notes().for_each(|note| self.forget_recreated_topic(note, lab));
-        let cx = &mut Context { event, process, lab, list: &mut self.list };
+        (self.us, self.ordinal) = (event.at.since(lab.begun().unwrap_or_default()).0 as i64, event.id.ordinal);
+        if let Some(limit) = lab.frame_observer(process).and_then(|frames| frames.exceeded_limit()) {
+            self.mark_incomplete(match limit {
+                ObserverLimit::Clients => FindingCause::TooManyClients,
+                ObserverLimit::Records => FindingCause::TooManyRecords,
+                ObserverLimit::BatchSize => FindingCause::BatchTooLarge,
+            });
+        }
+        let cx = &mut Context { event, us: self.us, process, lab, list: &mut self.list };
         self.writes.observe(cx);
         self.batching.observe(cx);
         for note in event.notes() {
@@ -51,6 +63,10 @@ impl Findings {
             self.transactions.observe(cx, note);
         }
         self.transactions.check_blocked_readers(cx, &self.writes);
+    }
+
+    pub fn mark_incomplete(&mut self, cause: FindingCause) {
+        Finding::new(FindingKind::Incomplete, self.us, self.ordinal, Some(cause)).merge_into(&mut self.list);
     }
 
     /// In the order of their first occurrences.
@@ -82,6 +98,7 @@ type ClientKey = (ProcessId, usize);
 /// The event that a rule looks at, and where it reports.
 struct Context<'a> {
     event: &'a Event,
+    us: i64,
     process: ProcessId,
     lab: &'a Lab,
     list: &'a mut Vec<Finding>,
@@ -92,16 +109,10 @@ impl<'a> Context<'a> {
     fn finding(&self, kind: FindingKind, client: Option<ClientKey>, count: i64) -> Finding {
         let client = client.and_then(|(process, client)| self.lab.real_client(process, client));
         Finding {
-            kind,
-            us: self.event.at.since(self.lab.begun().unwrap_or_default()).0 as i64,
-            event: self.event.id.ordinal,
             count: u32::try_from(count).unwrap_or(u32::MAX),
             client: client.map(|client| client.name.clone()),
             transactional_id: client.and_then(|client| client.transactional_id.clone()),
-            group: None,
-            partition: None,
-            offset: None,
-            cause: None,
+            ..Finding::new(kind, self.us, self.event.id.ordinal, None)
         }
     }
 

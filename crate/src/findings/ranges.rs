@@ -2,10 +2,7 @@
 
 use std::ops::Range;
 
-/// Beyond this, the lowest gap is filled.
-const RANGES_MAX: usize = 1_024;
-
-/// Ascending, and neither empty nor adjacent.
+/// Ascending, and neither empty nor adjacent. Each range takes a request, so the recording's limit bounds them.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Ranges(Vec<Range<i64>>);
 
@@ -26,9 +23,6 @@ impl Ranges {
             range = range.start.min(known.start)..range.end.max(known.end);
         }
         self.0.insert(first, range);
-        if self.0.len() > RANGES_MAX {
-            self.0[0].start = self.0.remove(0).start;
-        }
     }
 
     pub fn remove(&mut self, range: Range<i64>) {
@@ -43,9 +37,15 @@ impl Ranges {
     }
 
     pub fn subtract(&mut self, other: &Ranges) {
-        if !self.0.is_empty() {
-            other.0.iter().for_each(|range| self.remove(range.clone()));
+        if let Some((first, last)) = self.first().zip(self.last()) {
+            other.within(first..last + 1).for_each(|range| self.remove(range));
         }
+    }
+
+    /// The parts that are in `range`.
+    pub fn within(&self, Range { start, end }: Range<i64>) -> impl Iterator<Item = Range<i64>> {
+        let rest = &self.0[self.0.partition_point(|known| known.end <= start)..];
+        rest.iter().map(move |known| known.start.max(start)..known.end.min(end)).take_while(|part| !part.is_empty())
     }
 
     pub fn overlaps(&self, other: &Ranges) -> bool {
@@ -57,7 +57,7 @@ impl Ranges {
     }
 
     pub fn count_in(&self, range: Range<i64>) -> i64 {
-        self.0.iter().map(|known| (known.end.min(range.end) - known.start.max(range.start)).max(0)).sum()
+        self.within(range).map(|part| part.end - part.start).sum()
     }
 
     pub fn first(&self) -> Option<i64> {
@@ -85,9 +85,10 @@ mod tests {
     }
 
     #[test]
-    fn a_full_set_fills_its_lowest_gaps() {
-        let mut ranges = Ranges::default();
-        (0..RANGES_MAX as i64 + 2).for_each(|index| ranges.insert(2 * index..2 * index + 1));
-        assert_eq!((ranges.0.len(), &ranges.0[..2]), (RANGES_MAX, &[0..5, 6..7][..]));
+    fn no_gap_is_forgotten() {
+        let (mut even, mut all) = (Ranges::default(), Ranges::of(0..5));
+        (0..5_000).for_each(|index| even.insert(2 * index..2 * index + 1));
+        all.subtract(&even);
+        assert_eq!((even.count(), all.0), (5_000, vec![1..2, 3..4]));
     }
 }

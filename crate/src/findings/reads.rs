@@ -36,6 +36,8 @@ struct Progress {
     checked: i64,
     /// Why fetched records were left uncommitted. Without a cause, they may only have been prefetched.
     interruption: Option<FindingCause>,
+    /// The previous reader, and the uncommitted offsets that its successor has fetched again without a known cause.
+    handover: Option<(ClientKey, Ranges)>,
 }
 
 impl Reads {
@@ -60,11 +62,23 @@ impl Reads {
                 progress.fetch((cx.process, *client), offsets);
                 progress.check_skip(cx, groups, group, partition, &reads.exempt);
             }
-            Note::Observed(Observation::Error { client, api_key, .. }) if ApiKey(*api_key) == ApiKey::OFFSET_COMMIT => {
-                let all = self.0.values_mut().flat_map(|reads| reads.groups.values_mut());
-                for progress in all.filter(|progress| progress.reader == Some((cx.process, *client))) {
+            Note::Observed(Observation::CommitFailed { client, group, partition, offset }) => {
+                let (client, reads) = ((cx.process, *client), self.0.get_mut(partition)?);
+                let progress = reads.groups.get_mut(group)?;
+                if progress.reader == Some(client) {
                     progress.interrupt(FindingCause::CommitFailed);
                 }
+                // The commit of a slow member arrives after another one has taken over.
+                let (_, mut repeated) = progress.handover.take_if(|(previous, _)| *previous == client)?;
+                repeated.remove(*offset..i64::MAX);
+                repeated.subtract(&reads.exempt);
+                cx.report(Finding {
+                    group: Some(group.clone()),
+                    partition: Some(partition.clone()),
+                    offset: repeated.first(),
+                    cause: Some(FindingCause::CommitFailed),
+                    ..cx.finding(FindingKind::FetchedAgain, progress.reader, repeated.count())
+                });
             }
             Note::MemberRemoved { group, member_id, reason } => {
                 let cause = timeout_of(cx, member_id, *reason)?;
@@ -119,7 +133,7 @@ impl Reads {
     }
 }
 
-fn is_produce(note: &Note) -> bool {
+pub(super) fn is_produce(note: &Note) -> bool {
     matches!(note, Note::RequestReceived { api_key, .. } if ApiKey(*api_key) == ApiKey::PRODUCE)
 }
 
@@ -138,10 +152,18 @@ impl PartitionReads {
 
 impl Progress {
     fn fetch(&mut self, client: ClientKey, offsets: Range<i64>) {
-        // A group without a commit may start anywhere, as with auto.offset.reset=latest.
-        if self.reader.replace(client).is_none() {
-            self.committed = self.committed.min(Some(offsets.start));
-            self.checked = self.committed.unwrap_or(offsets.start);
+        match self.reader.replace(client) {
+            // A group without a commit may start anywhere, as with auto.offset.reset=latest.
+            None => {
+                self.committed = self.committed.min(Some(offsets.start));
+                self.checked = self.committed.unwrap_or(offsets.start);
+            }
+            Some(previous) if previous != client => self.handover = Some((previous, Ranges::default())),
+            Some(_) => {}
+        }
+        if let Some((_, repeated)) = self.handover.as_mut().filter(|_| self.interruption.is_none()) {
+            let uncommitted = offsets.start.max(self.committed.unwrap_or(0))..offsets.end;
+            self.fetched.within(uncommitted).for_each(|range| repeated.insert(range));
         }
         self.position = self.position.max(offsets.end);
         self.fetched.insert(offsets);

@@ -3,6 +3,7 @@
 use std::collections::VecDeque;
 
 use super::ranges::Ranges;
+use super::reads::is_produce;
 use super::{ClientKey, Context, Finding, FindingCause, FindingKind};
 use crate::node::{Effect, EffectKind, Input, Note, Observation, TopicPartition};
 use crate::ordered::BTreeMap;
@@ -17,6 +18,9 @@ pub(super) struct Writes {
     batches: VecDeque<Batch>,
     /// How many batches were forgotten. A batch's position is this plus its index.
     forgotten: usize,
+    /// The event that sent the last of them, and the highest of their record numbers for each `client.id`.
+    forgotten_sent: u64,
+    forgotten_records: BTreeMap<ProcessId, i64>,
     partitions: BTreeMap<TopicPartition, PartitionWrites>,
 }
 
@@ -64,6 +68,8 @@ struct PartitionWrites {
     uncommitted: VecDeque<usize>,
     /// The highest record number of each client below the high watermark.
     newest: BTreeMap<ClientKey, i64>,
+    /// The base offset and leader epoch of the last forgotten batch in the log.
+    forgotten: Option<(i64, i32)>,
 }
 
 impl Batch {
@@ -81,9 +87,17 @@ impl Batch {
     }
 }
 
+/// The event concerns a batch that was forgotten.
+fn report_incomplete(cx: &mut Context<'_>) {
+    cx.report(Finding { cause: Some(FindingCause::TooManyRecords), ..cx.finding(FindingKind::Incomplete, None, 1) });
+}
+
 impl Writes {
     pub fn observe(&mut self, cx: &mut Context<'_>) {
         if let (EventKind::Handled { input: Input::Bytes { .. }, .. }, Some(cause)) = (&cx.event.what, cx.event.cause) {
+            if cause.event.ordinal <= self.forgotten_sent && cx.event.notes().any(is_produce) {
+                report_incomplete(cx);
+            }
             let first = self.batches.partition_point(|batch| batch.sent < cause.event.ordinal);
             let request = self.batches.range_mut(first..).take_while(|batch| batch.sent == cause.event.ordinal);
             for batch in request.filter(|batch| matches!(batch.state, State::Sent | State::Read(_))) {
@@ -124,7 +138,7 @@ impl Writes {
         }
     }
 
-    fn send(&mut self, cx: &Context<'_>, observation: &Observation) {
+    fn send(&mut self, cx: &mut Context<'_>, observation: &Observation) {
         let Observation::Batch { client, batch, partition, acks, producer_id, is_transactional, records } = observation
         else {
             return;
@@ -149,13 +163,27 @@ impl Writes {
             self.batches.iter_mut().for_each(|earlier| earlier.is_repeated |= earlier.shares_records_with(&batch));
         }
         if self.batches.len() == BATCHES_MAX {
-            self.batches.pop_front();
-            self.forgotten += 1;
+            self.forget_oldest(cx);
         }
         let unappended = &mut self.partitions.entry(partition.clone()).or_default().unappended;
         while unappended.pop_front_if(|position| *position < self.forgotten).is_some() {}
         unappended.push_back(self.forgotten + self.batches.len());
         self.batches.push_back(batch);
+    }
+
+    fn forget_oldest(&mut self, cx: &mut Context<'_>) -> Option<()> {
+        let batch = self.batches.pop_front()?;
+        (self.forgotten, self.forgotten_sent) = (self.forgotten + 1, batch.sent);
+        if batch.is_repeated && batch.state == State::Appended {
+            report_incomplete(cx);
+        }
+        if batch.is_in_log() {
+            let forgotten = &mut self.partitions.get_mut(&batch.partition)?.forgotten;
+            *forgotten = Some((batch.base_offset, batch.leader_epoch)).max(*forgotten);
+        }
+        let highest = self.forgotten_records.entry(batch.client.0).or_default();
+        *highest = batch.records.last()?.max(*highest);
+        Some(())
     }
 
     fn append(
@@ -208,6 +236,9 @@ impl Writes {
         let newest = std::mem::replace(newest, batch.records.last()?.max(*newest));
         // An application sends the records of an aborted transaction again on purpose.
         if batch.is_repeated && !batch.is_transactional {
+            if batch.records.first() <= self.forgotten_records.get(&batch.client.0).copied() {
+                report_incomplete(cx);
+            }
             let new = self.records_only_in(batch, |other| other.state == State::Committed);
             let cause = batch.is_idempotent.then_some(FindingCause::NewSequence);
             batch.report(cx, FindingKind::Duplicate, batch.records.count() - new.count(), cause);
@@ -218,7 +249,10 @@ impl Writes {
 
     fn acknowledge(&mut self, cx: &mut Context<'_>, id: u64, base_offset: i64) -> Option<()> {
         cx.lab.real_client(cx.process, 0)?;
-        let attempt = self.batches.iter().rfind(|batch| (batch.client.0, batch.id) == (cx.process, id))?;
+        let Some(attempt) = self.batches.iter().rfind(|batch| (batch.client.0, batch.id) == (cx.process, id)) else {
+            report_incomplete(cx);
+            return None;
+        };
         // The response to an idempotent retry acknowledges the batch that an earlier attempt appended.
         let index = self.batches.iter().rposition(|batch| {
             batch.base_offset == base_offset
@@ -238,13 +272,16 @@ impl Writes {
             return None;
         }
         (partition.leader, partition.leader_epoch) = (Some(cx.process), leader_epoch);
+        let is_truncated = |(offset, epoch)| {
+            offset >= leader.log.log_start_offset()
+                && leader.log.leader_epochs().epoch_for_offset(offset) != Some(epoch)
+        };
+        if partition.forgotten.is_some_and(is_truncated) {
+            report_incomplete(cx);
+        }
         let mut truncated = Vec::new();
         for (index, batch) in self.batches.iter_mut().enumerate() {
-            if batch.is_in_log()
-                && batch.partition == *name
-                && batch.base_offset >= leader.log.log_start_offset()
-                && leader.log.leader_epochs().epoch_for_offset(batch.base_offset) != Some(batch.leader_epoch)
-            {
+            if batch.is_in_log() && batch.partition == *name && is_truncated((batch.base_offset, batch.leader_epoch)) {
                 batch.state = State::Truncated;
                 truncated.push(index);
             }

@@ -4,11 +4,13 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::str::FromStr;
 
+use super::error_names::error_code;
 use super::filter::{self, RequestFilter};
 use super::pairs::{self, Pairs};
+use crate::network::error_injection::error_response_apis;
 use crate::node::Duration;
 use crate::sim::{FrameAction, Verb};
-use crate::wire::{ApiKey, ErrorCode, error_response_apis};
+use crate::wire::{ApiKey, ErrorCode};
 
 const KINDS: [&str; 4] = [Verb::CutBefore.name(), Verb::CutAfter.name(), Verb::Hold.name(), Verb::Error.name()];
 const KEYS: [&str; 5] = ["kind", "ms", "error", "skip", "times"];
@@ -51,7 +53,8 @@ impl RequestFault {
         Self::new(FrameAction::Hold(Duration::from_ms(ms.into())))
     }
 
-    /// Responds with `error`. The request has no effect in the broker. Needs [`api`](Self::api).
+    /// Responds with `error` where a broker reports it: for the selected topics or partitions, or for the whole request.
+    /// What fails has no effect in the broker. Needs [`api`](Self::api).
     pub fn error(error: ErrorCode) -> Self {
         Self::new(FrameAction::Error(error.0))
     }
@@ -64,6 +67,11 @@ impl RequestFault {
     /// See [`RequestFilter::topic`].
     pub fn topic(self, topic: &str) -> Self {
         Self { filter: self.filter.topic(topic), ..self }
+    }
+
+    /// See [`RequestFilter::partition`].
+    pub fn partition(self, partition: i32) -> Self {
+        Self { filter: self.filter.partition(partition), ..self }
     }
 
     /// See [`RequestFilter::group`].
@@ -97,7 +105,7 @@ impl RequestFault {
     }
 
     pub(crate) fn from_pairs(pairs: &BTreeMap<String, String>) -> Result<Self, String> {
-        pairs::check_keys(pairs, [KEYS, filter::KEYS].as_flattened())?;
+        pairs::check_keys(pairs, &[&KEYS[..], &filter::KEYS].concat())?;
         let times = match pairs.get("times") {
             Some(times) if times == UNLIMITED => None,
             _ => pairs::number(pairs, "times").map_err(|_| invalid_times())?.or(Some(1)),
@@ -148,14 +156,6 @@ fn read_action(pairs: &Pairs) -> Result<FrameAction, String> {
     }
 }
 
-/// Reads a name or a number.
-fn error_code(text: &str) -> Result<i16, String> {
-    ErrorCode::errors().find(|error| error.name() == text).map(|error| error.0).or(text.parse().ok()).ok_or_else(|| {
-        let names: Vec<&str> = ErrorCode::errors().map(ErrorCode::name).collect();
-        format!("{}; use Kafka's name or code, such as REQUEST_TIMED_OUT or 7", pairs::unknown("error", text, &names))
-    })
-}
-
 impl FromStr for RequestFault {
     type Err = String;
 
@@ -169,7 +169,7 @@ impl FromStr for RequestFault {
 
 impl fmt::Display for RequestFault {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let RequestFilter { api, topic, group, client_id, broker } = self.filter.clone();
+        let RequestFilter { api, topic, partition, group, client_id, broker } = self.filter.clone();
         let unless = |default: u64, number: u64| (number != default).then(|| number.to_string());
         let parameter = match self.action {
             FrameAction::Error(code) => ("error", Some(ErrorCode(code).name().to_owned())),
@@ -179,6 +179,7 @@ impl fmt::Display for RequestFault {
             ("api", api.map(|api| api.name().to_owned())),
             parameter,
             ("topic", topic),
+            ("partition", partition.map(|partition| partition.to_string())),
             ("group", group),
             ("clientId", client_id),
             ("broker", broker.map(|broker| broker.to_string())),

@@ -1,9 +1,10 @@
 //! Tracks the partitions of fetch sessions (KIP-227) and share sessions, whose requests list only those that changed.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::log::Entry;
+use crate::network::error_injection::Partitions;
 use crate::wire::messages::fetch::{FetchRequest, FetchResponse};
 use crate::wire::messages::share::fetch::{ShareFetchRequest, ShareFetchResponse};
 use crate::wire::{ApiKey, Uuid};
@@ -13,8 +14,8 @@ const INITIAL_EPOCH: i32 = 0;
 /// A client need not close its session. This is the default `max.incremental.fetch.session.cache.slots` of 3 brokers.
 const SESSIONS_MAX: usize = 3_000;
 
-/// By topic id and name, of which a version has only one. Log entries share it until it changes.
-pub(super) type SessionPartitions = Arc<BTreeMap<(Uuid, String), BTreeSet<i32>>>;
+/// Log entries share it until it changes.
+pub(super) type SessionPartitions = Arc<Partitions>;
 
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 enum SessionId {
@@ -102,16 +103,11 @@ fn accepted_session(entry: &Entry) -> Option<SessionId> {
 }
 
 fn add(partitions: &mut SessionPartitions, topic: &(Uuid, String), index: i32) {
-    if !partitions.get(topic).is_some_and(|known| known.contains(&index)) {
-        Arc::make_mut(partitions).entry(topic.clone()).or_default().insert(index);
+    if !partitions.0.get(topic).is_some_and(|known| known.contains(&index)) {
+        Arc::make_mut(partitions).insert(topic, index);
     }
 }
 
 fn forget(partitions: &mut SessionPartitions, topic: &(Uuid, String), indexes: &[i32]) {
-    let partitions = Arc::make_mut(partitions);
-    let Some(known) = partitions.get_mut(topic) else { return };
-    indexes.iter().for_each(|index| _ = known.remove(index));
-    if known.is_empty() {
-        partitions.remove(topic);
-    }
+    indexes.iter().for_each(|index| Arc::make_mut(partitions).remove(topic, *index));
 }

@@ -3,14 +3,16 @@
 use std::collections::BTreeMap;
 use std::str::FromStr;
 
+use super::TopicNames;
 use super::log::Entry;
 use super::pairs::{self, Pairs};
-use super::resources::{ResourceType, Resources};
+use super::resources::{ResourceType, Resources, topic_name};
+use crate::network::error_injection::Partitions;
 use crate::spelling::excerpt;
 use crate::wire::ApiKey;
 use crate::wire::api::{self, ListenerKind};
 
-pub(super) const KEYS: [&str; 5] = ["api", "topic", "group", "clientId", "broker"];
+pub(super) const KEYS: [&str; 6] = ["api", "topic", "partition", "group", "clientId", "broker"];
 
 /// Conditions that a request must all meet. The default matches every request.
 ///
@@ -20,6 +22,7 @@ pub(super) const KEYS: [&str; 5] = ["api", "topic", "group", "clientId", "broker
 pub struct RequestFilter {
     pub(super) api: Option<ApiKey>,
     pub(super) topic: Option<String>,
+    pub(super) partition: Option<i32>,
     pub(super) group: Option<String>,
     pub(super) client_id: Option<String>,
     pub(super) broker: Option<i32>,
@@ -34,6 +37,11 @@ impl RequestFilter {
     /// Only requests that refer to this topic: by name, by id or through their fetch or share session.
     pub fn topic(self, topic: &str) -> Self {
         Self { topic: Some(topic.to_owned()), ..self }
+    }
+
+    /// Only requests that refer to the partition with this index: of [`topic`](Self::topic), or else of any topic.
+    pub fn partition(self, partition: i32) -> Self {
+        Self { partition: Some(partition), ..self }
     }
 
     /// Only requests that contain this group id. A Fetch request has none.
@@ -63,6 +71,7 @@ impl RequestFilter {
         Ok(Self {
             api: pairs.get("api").map(|name| api_named(name)).transpose()?,
             topic: pairs.get("topic").cloned(),
+            partition: pairs::number(pairs, "partition")?.map(u32::cast_signed),
             group: pairs.get("group").cloned(),
             client_id: pairs.get("clientId").cloned(),
             broker: pairs::number(pairs, "broker")?.map(u32::cast_signed),
@@ -76,15 +85,20 @@ impl RequestFilter {
             let topic = excerpt(topic);
             return Err(format!("`topic` must be one name of ASCII letters, digits, `.`, `_` and `-`, not `{topic}`"));
         }
+        if let Some(partition @ ..0) = self.partition {
+            return Err(pairs::invalid_number("partition", &partition.to_string()));
+        }
         let Some(api) = self.api else { return Ok(()) };
         let name = api.name();
         if api.api().and_then(|api| api.served(ListenerKind::Broker)).is_none() {
             return Err(format!("brokers do not serve {name} requests, so none can match"));
         }
-        for (key, value, resource) in
-            [("topic", &self.topic, ResourceType::Topic), ("group", &self.group, ResourceType::Group)]
-        {
-            if value.is_some() && !resource.occurs_in(api) {
+        for (key, is_given, resource) in [
+            ("topic", self.topic.is_some(), ResourceType::Topic),
+            ("partition", self.partition.is_some() && api != ApiKey::METADATA, ResourceType::Partition),
+            ("group", self.group.is_some(), ResourceType::Group),
+        ] {
+            if is_given && !resource.occurs_in(api) {
                 return Err(format!(
                     "{name} requests have no {key}, so none can match; use `clientId` instead of `{key}`"
                 ));
@@ -100,9 +114,22 @@ impl RequestFilter {
             && self.client_id.as_ref().is_none_or(|client_id| client_id == entry.request.client_id())
     }
 
-    pub(super) fn matches_resources(&self, resources: &Resources) -> bool {
-        self.topic.as_ref().is_none_or(|topic| resources.topics.contains(topic))
-            && self.group.as_ref().is_none_or(|group| resources.groups.contains(group))
+    /// The request's topics and partitions that match. `None` if the request does not match.
+    pub(super) fn select(&self, resources: &Resources, topic_names: TopicNames<'_>) -> Option<Partitions> {
+        let mut selected = Partitions::default();
+        for (topic, indexes) in &resources.topics.0 {
+            match self.partition {
+                _ if self.topic.as_ref().is_some_and(|name| *name != topic_name(topic, topic_names)) => {}
+                None => _ = selected.0.insert(topic.clone(), indexes.clone()),
+                // Only the response to Metadata lists the partitions.
+                Some(index) if indexes.contains(&index) || self.api == Some(ApiKey::METADATA) => {
+                    selected.insert(topic, index)
+                }
+                Some(_) => {}
+            }
+        }
+        let has_topic = !selected.is_empty() || (self.topic.is_none() && self.partition.is_none());
+        (has_topic && self.group.as_ref().is_none_or(|group| resources.groups.contains(group))).then_some(selected)
     }
 }
 

@@ -3,6 +3,7 @@
 //! In: the frames of the clients' connections, without their size prefix. Out: the action that the host must apply to
 //! a request, and the logged requests. The embedded cluster and the native proxy are the hosts.
 
+mod error_names;
 mod fault;
 mod fetch_sessions;
 mod filter;
@@ -16,8 +17,9 @@ use std::collections::{BTreeMap, VecDeque};
 
 use bytes::Bytes;
 
+use crate::network::error_injection::{Partitions, Scope};
 use crate::sim::FrameAction;
-use crate::wire::{RequestFrame, Uuid};
+use crate::wire::{ApiKey, ErrorCode, RequestFrame, Uuid};
 
 use self::fetch_sessions::FetchSessions;
 use self::log::{Entry, RequestLog, unshared};
@@ -45,6 +47,20 @@ pub struct FaultStatus {
     pub active: bool,
 }
 
+/// What a host must do to a frame.
+#[derive(Clone, serde::Serialize, serde::Deserialize)]
+pub(crate) struct Action {
+    pub kind: FrameAction,
+    /// What an error affects. Empty for the whole request.
+    pub failing: Partitions,
+}
+
+impl From<FrameAction> for Action {
+    fn from(kind: FrameAction) -> Action {
+        Action { kind, failing: Partitions::default() }
+    }
+}
+
 struct InjectedFault {
     fault: RequestFault,
     skipped: u32,
@@ -66,6 +82,8 @@ pub(crate) struct Interceptor {
     fetch_sessions: FetchSessions,
     log: RequestLog,
     request_count: u64,
+    /// In the order of each API's first request. Unlike the log, it forgets none.
+    pub counts_by_api: Vec<(ApiKey, u64)>,
 }
 
 impl Interceptor {
@@ -101,21 +119,26 @@ impl Interceptor {
         time_ms: i64,
         frame: &Bytes,
         topic_names: TopicNames<'_>,
-    ) -> Option<FrameAction> {
+    ) -> Option<Action> {
         let request = RequestFrame::new(unshared(frame)).ok()?;
         let expects_response = request.expects_response();
         self.request_count += 1;
+        match self.counts_by_api.iter_mut().find(|(api, _)| *api == request.api_key()) {
+            Some((_, count)) => *count += 1,
+            None => self.counts_by_api.push((request.api_key(), 1)),
+        }
         let mut entry = Entry::new(self.request_count, time_ms, broker, request);
         let connection = self.connections.entry(conn).or_default();
         entry.session_partitions = self.fetch_sessions.on_request(&entry);
         let action = if connection.is_cut { None } else { apply_faults(&mut self.faults, &entry, topic_names) };
-        entry.fault = action.map(FrameAction::verb);
-        let is_dropped = match action {
+        let kind = action.as_ref().map(|action| action.kind);
+        entry.fault = kind.map(FrameAction::verb);
+        let is_dropped = match kind {
             Some(FrameAction::CutBefore(_)) => true,
             Some(FrameAction::Error(_)) => !expects_response,
             _ => connection.is_cut,
         };
-        connection.is_cut = is_dropped || matches!(action, Some(FrameAction::CutAfter(_)));
+        connection.is_cut = is_dropped || matches!(kind, Some(FrameAction::CutAfter(_)));
         if is_dropped {
             self.log.push(entry, RequestOutcome::Disconnected);
         } else if expects_response {
@@ -136,6 +159,10 @@ impl Interceptor {
         self.log.push(entry, RequestOutcome::Responded);
     }
 
+    pub fn has_pending_request(&self, conn: u64) -> bool {
+        self.connections.get(&conn).is_some_and(|connection| !connection.pending.is_empty())
+    }
+
     pub fn on_close(&mut self, conn: u64) {
         for entry in self.connections.remove(&conn).unwrap_or_default().pending {
             self.log.push(entry, RequestOutcome::Disconnected);
@@ -149,25 +176,33 @@ impl Interceptor {
             self.log.entries().chain(pending).filter(|entry| filter.matches_header(entry)).collect();
         entries.sort_unstable_by_key(|entry| entry.ordinal);
         let decode = |entry| {
-            let resources = Resources::of(entry, topic_names);
-            filter.matches_resources(&resources).then(|| LoggedRequest::of(entry, resources))
+            let resources = Resources::of(entry);
+            filter.select(&resources, topic_names).map(|_| LoggedRequest::of(entry, resources, topic_names))
         };
         entries.into_iter().filter_map(decode).collect()
     }
 }
 
 /// Every matching fault counts the request towards its `skip`. Of those that are due, only the oldest affects it.
-fn apply_faults(faults: &mut [InjectedFault], entry: &Entry, topic_names: TopicNames<'_>) -> Option<FrameAction> {
-    let resources = LazyCell::new(|| Resources::of(entry, topic_names));
+/// An error waits for a request whose response has a place for it.
+fn apply_faults(faults: &mut [InjectedFault], entry: &Entry, topic_names: TopicNames<'_>) -> Option<Action> {
+    let resources = LazyCell::new(|| Resources::of(entry));
     let mut action = None;
     for InjectedFault { fault, skipped, status } in faults {
-        if !(status.active && fault.filter.matches_header(entry) && fault.filter.matches_resources(&resources)) {
+        if !(status.active && fault.filter.matches_header(entry)) {
             continue;
         }
+        let Some(selected) = fault.filter.select(&resources, topic_names) else { continue };
+        let scope = match fault.action {
+            FrameAction::Error(code) => Scope::of(entry.request.api_key(), ErrorCode(code)),
+            _ => Scope::Request,
+        };
         if *skipped < fault.skip {
             *skipped += 1;
-        } else if action.is_none() {
-            action = Some(fault.action);
+        } else if action.is_none()
+            && let Some(failing) = scope.failing(&entry.request, selected)
+        {
+            action = Some(Action { kind: fault.action, failing });
             status.hits = status.hits.saturating_add(1);
             status.active = fault.times != Some(status.hits);
         }

@@ -74,6 +74,10 @@ pub(super) fn number(pairs: &Pairs, key: &str) -> Result<Option<u32>, String> {
     let Some(text) = pairs.get(key) else { return Ok(None) };
     match text.parse::<i32>().map(u32::try_from) {
         Ok(Ok(number)) => Ok(Some(number)),
-        _ => Err(format!("`{key}` must be a whole number from 0 to {}, not `{}`", i32::MAX, excerpt(text))),
+        _ => Err(invalid_number(key, text)),
     }
+}
+
+pub(super) fn invalid_number(key: &str, text: &str) -> String {
+    format!("`{key}` must be a whole number from 0 to {}, not `{}`", i32::MAX, excerpt(text))
 }

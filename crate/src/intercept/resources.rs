@@ -1,9 +1,11 @@
-//! The topics and groups that a request refers to. They are found by field name, so no API needs code of its own.
+//! The topics, partitions and groups that a request refers to. They are found by field name, so no API needs code of
+//! its own.
 
 use std::collections::BTreeSet;
 
 use super::TopicNames;
 use super::log::Entry;
+use crate::network::error_injection::Partitions;
 use crate::wire::schema::{Kind, Type};
 use crate::wire::tree::{self, Label, Leaf};
 use crate::wire::{ApiKey, Uuid, messages};
@@ -17,6 +19,7 @@ const GROUP_KEY: i64 = 0;
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum ResourceType {
     Topic,
+    Partition,
     Group,
 }
 
@@ -29,6 +32,10 @@ impl ResourceType {
             (_, "topic" | "topic_id" | "topic_name" | "topic_names" | "subscribed_topic_names", _)
             | ("topics" | "topic_data" | "v3_and_below_topics", "name", _)
             | ("resources", "resource_name", TOPIC_CONFIG) => Some(ResourceType::Topic),
+            ("assignments" | "cursor", ..) => None,
+            (_, "index" | "partition" | "partition_index" | "partition_indexes" | "partitions", _) => {
+                Some(ResourceType::Partition)
+            }
             (_, "group_id" | "group_ids" | "groups" | "groups_names", _)
             | ("", "key" | "coordinator_keys", _)
             | ("resources", "resource_name", GROUP_CONFIG) => Some(ResourceType::Group),
@@ -51,17 +58,22 @@ impl ResourceType {
     }
 }
 
-#[derive(Default)]
 pub(super) struct Resources {
-    /// A topic id that has no name is listed as text.
-    pub topics: BTreeSet<String>,
+    pub topics: Partitions,
     pub groups: BTreeSet<String>,
 }
 
+/// An id that has no name is returned as text.
+pub(super) fn topic_name((id, name): &(Uuid, String), topic_names: TopicNames<'_>) -> String {
+    if id.is_zero() { name.clone() } else { topic_names(*id).unwrap_or_else(|| id.to_string()) }
+}
+
 impl Resources {
-    pub fn of(entry: &Entry, topic_names: TopicNames<'_>) -> Resources {
-        let name_of = |id: Uuid| topic_names(id).unwrap_or_else(|| id.to_string());
-        let mut resources = Resources::default();
+    pub fn of(entry: &Entry) -> Resources {
+        let topics = entry.session_partitions.as_deref().cloned().unwrap_or_default();
+        let mut resources = Resources { topics, groups: BTreeSet::new() };
+        // The partitions of the last topic.
+        let mut partitions = None;
         // The enclosing fields, with their depths.
         let mut path: Vec<(u8, &str)> = Vec::new();
         let (mut config_type, mut key_type) = (0, GROUP_KEY);
@@ -76,18 +88,20 @@ impl Resources {
                 (Leaf::Int(value), _) if field == "resource_type" => config_type = value,
                 (Leaf::Int(value), _) if field == "key_type" => key_type = value,
                 (Leaf::Text(name), Some(ResourceType::Group)) => _ = resources.groups.insert(name),
-                (Leaf::Text(name), Some(ResourceType::Topic)) if !name.is_empty() => _ = resources.topics.insert(name),
+                (Leaf::Text(name), Some(ResourceType::Topic)) if !name.is_empty() => {
+                    partitions = Some(resources.topics.0.entry((Uuid::ZERO, name)).or_default());
+                }
                 (Leaf::Uuid(id), Some(ResourceType::Topic)) if !id.is_zero() => {
-                    _ = resources.topics.insert(name_of(id))
+                    partitions = Some(resources.topics.0.entry((id, String::new())).or_default());
+                }
+                (Leaf::Int(index), Some(ResourceType::Partition)) => {
+                    partitions.iter_mut().for_each(|partitions| _ = partitions.insert(index as i32));
                 }
                 _ => {}
             }
         }
         if key_type != GROUP_KEY {
             resources.groups.clear();
-        }
-        for (id, name) in entry.session_partitions.iter().flat_map(|partitions| partitions.keys()) {
-            resources.topics.insert(if id.is_zero() { name.clone() } else { name_of(*id) });
         }
         resources
     }

@@ -19,6 +19,7 @@ pub mod experiment;
 #[doc(hidden)]
 pub mod file_disk;
 mod lab;
+mod listener;
 mod logging;
 mod nodes;
 mod os;

@@ -16,9 +16,10 @@ use crate::node::{ConnId, Duration, EffectKind, EventId, Instant, ListenerId, No
 use crate::ordered::BTreeMap;
 use crate::wire::frame::FrameSplitter;
 use crate::wire::schema::Message;
-use crate::wire::{ErrorCode, RequestFrame, encode_response, error_response};
+use crate::wire::{ErrorCode, RequestFrame, encode_response, without_size};
 
 use super::Context;
+use super::error_injection::{ErrorInjector, Partitions, SUBSTITUTE_CORRELATION_ID};
 
 /// The maximum number of requests served from one connection before yielding to others. A single read can contain
 /// thousands.
@@ -53,11 +54,22 @@ struct Connection {
     served: u32,
     /// The correlation ids of the requests that must fail, in the order of the requests.
     injected_errors: VecDeque<(i32, ErrorCode)>,
+    /// Of those that must fail only in part.
+    failing_partitions: VecDeque<(i32, Partitions)>,
+    injector: ErrorInjector,
 }
 
 impl Connection {
     fn is_muted(&self) -> bool {
         self.in_flight || self.written < self.sent || self.served >= REQUESTS_PER_SLICE
+    }
+
+    /// The request to handle in place of one that was received.
+    fn apply_injected_error(&mut self, request: RequestFrame) -> Option<RequestFrame> {
+        let error = self.injected_errors.pop_front_if(|(id, _)| *id == request.correlation_id()).map(|(id, error)| {
+            (error, self.failing_partitions.pop_front_if(|(of, _)| *of == id).unwrap_or_default().1)
+        });
+        self.injector.on_request(request, error)
     }
 }
 
@@ -104,6 +116,8 @@ impl Connections {
             written: 0,
             served: 0,
             injected_errors: VecDeque::new(),
+            failing_partitions: VecDeque::new(),
+            injector: ErrorInjector::default(),
         };
         self.open.insert(conn, connection);
         self.idle_check.get_or_insert(now + self.idle_max);
@@ -121,10 +135,17 @@ impl Connections {
         self.ready.push_back(conn);
     }
 
-    /// The request with this correlation id gets an error response in its turn, and never reaches a handler.
+    /// The request with this correlation id fails in its turn.
     pub fn inject_error(&mut self, conn: ConnId, correlation_id: i32, error: ErrorCode) {
         if let Some(connection) = self.open.get_mut(&conn) {
             connection.injected_errors.push_back((correlation_id, error));
+        }
+    }
+
+    /// Limits the error that will be injected for this request to some of its partitions.
+    pub fn limit_injected_error(&mut self, conn: ConnId, correlation_id: i32, failing: Partitions) {
+        if let Some(connection) = self.open.get_mut(&conn) {
+            connection.failing_partitions.push_back((correlation_id, failing));
         }
     }
 
@@ -244,12 +265,12 @@ impl Connections {
         };
         let (api_key, api_version, correlation_id) = (request.api_key().0, request.version(), request.correlation_id());
         cx.out.note(Note::RequestReceived { conn, api_key, api_version, correlation_id });
-        let id = RequestId { conn, listener, api_version, correlation_id, cause };
-        if let Some((_, error)) = connection.injected_errors.pop_front_if(|(failing, _)| *failing == correlation_id) {
-            self.respond_frame(&mut cx, id, error_response(&request, error));
+        let Some(request) = connection.apply_injected_error(request) else {
+            self.refuse(&mut cx, conn);
             return None;
-        }
-        Some((id, request))
+        };
+        let (api_version, correlation_id) = (request.version(), request.correlation_id());
+        Some((RequestId { conn, listener, api_version, correlation_id, cause }, request))
     }
 
     /// Sends a response in the request's version and completes the request.
@@ -269,18 +290,21 @@ impl Connections {
 
     /// Sends an encoded response, adding the size prefix. `None` means that encoding failed, and closes the connection.
     pub fn respond_frame(&mut self, cx: &mut Context<'_>, request: RequestId, frame: Option<Bytes>) {
-        let size = frame.as_ref().and_then(|frame| i32::try_from(frame.len()).ok());
-        match frame.zip(size) {
-            Some((frame, size)) => {
-                let size = Bytes::copy_from_slice(&size.to_be_bytes());
-                self.send(cx, request, vec![Slice::Bytes(size), Slice::Bytes(frame)]);
-            }
+        match frame.and_then(with_size) {
+            Some(chunks) => self.send(cx, request, chunks),
             None => self.refuse(cx, request.conn),
         }
     }
 
-    fn send(&mut self, cx: &mut Context<'_>, request: RequestId, chunks: Vec<Slice>) {
+    fn send(&mut self, cx: &mut Context<'_>, request: RequestId, mut chunks: Vec<Slice>) {
         if let Some(connection) = self.open.get_mut(&request.conn) {
+            if request.correlation_id == SUBSTITUTE_CORRELATION_ID {
+                match without_size(chunks).and_then(|frame| connection.injector.on_response(frame)).and_then(with_size)
+                {
+                    Some(response) => chunks = response,
+                    None => return self.refuse(cx, request.conn),
+                }
+            }
             connection.sent += chunks.iter().map(Slice::size_in_bytes).sum::<u64>();
             cx.because([request.cause]).out.emit(EffectKind::Send { conn: request.conn, chunks });
         }
@@ -317,4 +341,9 @@ impl Connections {
             cx.out.emit(EffectKind::Close(conn));
         }
     }
+}
+
+fn with_size(frame: Bytes) -> Option<Vec<Slice>> {
+    let size = Bytes::copy_from_slice(&i32::try_from(frame.len()).ok()?.to_be_bytes());
+    Some(vec![Slice::Bytes(size), Slice::Bytes(frame)])
 }

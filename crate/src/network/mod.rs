@@ -2,6 +2,7 @@
 
 pub(crate) mod connections;
 pub(crate) mod controller_channel;
+pub(crate) mod error_injection;
 pub(crate) mod peers;
 
 use crate::disk::Disk;

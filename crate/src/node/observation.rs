@@ -41,6 +41,9 @@ pub enum Observation {
     Error { client: usize, api_key: i16, error_code: i16 },
     /// The acquired records of one partition in a ShareFetch response. The fields are those of `Fetched`.
     Acquired { client: usize, partition: TopicPartition, records: u32, newest: Vec<ConsumerRecord> },
+    /// One partition of an OffsetCommit response, with an error.
+    #[non_exhaustive]
+    CommitFailed { client: usize, group: String, partition: TopicPartition, offset: i64 },
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -50,6 +53,7 @@ pub struct ObservedRecord {
     /// it goes to another partition.
     pub id: u64,
     pub is_retry: bool,
+    pub(crate) timestamp: i64,
     /// The first bytes; likewise of the value.
     pub key: Option<Bytes>,
     pub value: Option<Bytes>,

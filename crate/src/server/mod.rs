@@ -14,8 +14,7 @@ use crate::config::ServerConfig;
 use crate::disk::Disk;
 use crate::metadata::MetadataImage;
 use crate::network::Context;
-use crate::node::{At, ConnId, Effect, EffectKind, ExitReason, Input, Instant, Node, Outbox, Rng};
-use crate::wire::ErrorCode;
+use crate::node::{At, Effect, EffectKind, ExitReason, Input, Instant, Node, Outbox, Rng};
 
 use self::router::Router;
 
@@ -136,13 +135,10 @@ impl<D: Disk> Server<D> {
         }
     }
 
-    /// Makes the broker respond to a request that is about to arrive with this error, instead of handling it.
-    pub(crate) fn inject_error(&mut self, conn: ConnId, correlation_id: i32, error_code: i16) {
-        if let Stage::Running(router) = &mut self.stage
-            && let Some(broker) = &mut router.broker
-        {
-            broker.connections.inject_error(conn, correlation_id, ErrorCode(error_code));
-        }
+    /// For injecting errors. `None` unless this node runs a broker.
+    pub(crate) fn broker_connections(&mut self) -> Option<&mut crate::network::connections::Connections> {
+        let Stage::Running(router) = &mut self.stage else { return None };
+        Some(&mut router.broker.as_mut()?.connections)
     }
 
     /// `None` unless this node runs and leads the partition.

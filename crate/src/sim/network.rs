@@ -3,7 +3,7 @@
 use std::mem;
 
 use super::Machine;
-use super::link::{Connection, End, conn_of, split};
+use super::link::{Connection, End, Write, conn_of, split};
 use super::process::{ProcessId, ProcessState, link_rng};
 use super::queue::Item;
 use super::trace::{Cause, EventKind, LostIn, LostWhy, Trace};
@@ -210,7 +210,31 @@ impl<M: Machine> World<M> {
         Some(self.feed(process, Input::Closed { conn, why }, Some(write.cause), Vec::new(), trace))
     }
 
+    /// The other end of a connection, and its process.
+    pub(crate) fn peer(&self, conn: ConnId) -> Option<(ProcessId, ConnId)> {
+        let (connection, side) = split(conn);
+        Some((self.end(connection, 1 - side)?.process, conn_of(connection, 1 - side)))
+    }
+
+    /// What the peer has written, and this end has not read.
+    pub(crate) fn undelivered_bytes(&self, conn: ConnId) -> Option<u64> {
+        let (connection, side) = split(conn);
+        let pipe = &self.connections.get(&connection)?.pipes[1 - side];
+        Some(pipe.in_transit().chain(&pipe.unread).map(Write::len).sum())
+    }
+
     // --- teardown ---
+
+    /// Resets both ends, and frees at once what this one has not read.
+    pub(crate) fn reset_connection(&mut self, conn: ConnId) {
+        let (connection, side) = split(conn);
+        let Some(link) = self.connections.get_mut(&connection) else { return };
+        let pipe = mem::take(&mut link.pipes[1 - side]);
+        for write in pipe.unread.iter().chain(pipe.in_transit()).filter(|write| !write.fin) {
+            self.lose(conn, write.cause, write.len(), LostIn::Flight, LostWhy::Closed(CloseReason::Reset), write.cause);
+        }
+        (0..2).for_each(|side| self.queue.push(self.now, None, Item::Reset { connection, side }));
+    }
 
     /// Handles an RST that arrives at the end `side`.
     pub(super) fn reset(

@@ -51,6 +51,12 @@ pub struct OffsetRange {
     end: f64,
 }
 
+#[derive(Serialize, Tsify)]
+pub struct RequestCount {
+    api: &'static str,
+    count: u64,
+}
+
 /// A fault or a filter: its keys, or its text form.
 #[derive(Deserialize, Tsify)]
 #[serde(untagged)]
@@ -171,6 +177,13 @@ impl EmbeddedCluster {
         Ok(self.0.requests(&filter.map_err(thrown)?).iter().map(LoggedRequest::to_json).collect())
     }
 
+    #[wasm_bindgen(js_name = requestCounts)]
+    pub fn request_counts(&self) -> Result<Vec<Ts<RequestCount>>> {
+        list_to_js(
+            self.0.request_counts().iter().map(|&(api, count)| RequestCount { api: api.name(), count }).collect(),
+        )
+    }
+
     pub fn findings(&self) -> Result<Vec<Ts<Finding>>> {
         list_to_js(self.0.findings().to_vec())
     }
@@ -231,6 +244,11 @@ impl EmbeddedCluster {
     /// `ports` is ordered by broker id.
     pub fn advertise(&mut self, host: &str, ports: &[u16]) {
         self.0.advertise((1..).zip(ports.iter().map(|port| Address { host: host.to_owned(), port: *port })).collect());
+    }
+
+    #[wasm_bindgen(js_name = limitSockets)]
+    pub fn limit_sockets(&mut self, count: usize) {
+        self.0.limit_sockets(count);
     }
 
     #[wasm_bindgen(js_name = openSocket)]

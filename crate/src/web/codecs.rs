@@ -46,13 +46,15 @@ fn call(
 
 /// As the native `codecs::compress`.
 pub fn compress(codec: Codec, level: i32, bytes: &[u8]) -> Vec<u8> {
-    call(|(compress, _)| compress, codec, bytes, level.into()).unwrap_or_default()
+    // Only a lack of memory makes it fail, which ends a native process too.
+    call(|(compress, _)| compress, codec, bytes, level.into()).unwrap_or_else(|thrown| wasm_bindgen::throw_val(thrown))
 }
 
 /// As the native `codecs::decompress`.
 pub fn decompress(codec: Codec, bytes: &[u8], limit: usize) -> Result<Vec<u8>, Refused> {
     call(|(_, decompress)| decompress, codec, bytes, limit as f64).map_err(|thrown| {
-        let number = thrown.as_f64().unwrap_or_default();
+        // Anything else is a failure of the codec wasm, and says nothing about the batch.
+        let number = thrown.as_f64().unwrap_or_else(|| wasm_bindgen::throw_val(thrown));
         let known =
             [Refused::Truncated, Refused::TooLarge].into_iter().find(|refused| f64::from(*refused as u8) == number);
         known.unwrap_or(Refused::Corrupt)

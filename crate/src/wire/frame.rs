@@ -56,6 +56,15 @@ impl FrameSplitter {
         self.chunk.len() + self.partial.len()
     }
 
+    /// The size of the next frame, if a valid prefix has arrived.
+    pub(crate) fn announced_size(&self) -> Option<usize> {
+        usize::try_from(i32::from_be_bytes(*self.waiting().first_chunk()?)).ok()
+    }
+
+    fn waiting(&self) -> &[u8] {
+        if self.partial.is_empty() { &self.chunk } else { &self.partial }
+    }
+
     /// The next frame, or `None` if it is incomplete. An error is permanent: later calls return it again.
     pub fn next_frame(&mut self) -> Result<Option<Bytes>, InvalidFrameSize> {
         Ok(self.next_with_prefix()?.as_ref().map(without_prefix))
@@ -63,7 +72,7 @@ impl FrameSplitter {
 
     /// As [`FrameSplitter::next_frame`], with the size prefix.
     pub(crate) fn next_with_prefix(&mut self) -> Result<Option<Bytes>, InvalidFrameSize> {
-        let waiting: &[u8] = if self.partial.is_empty() { &self.chunk } else { &self.partial };
+        let waiting = self.waiting();
         let Some(size) = waiting.first_chunk::<SIZE_BYTES>() else {
             return Ok(None);
         };

@@ -232,6 +232,7 @@ impl<'a> Walk<'a> {
             Type::Records => Leaf::Records { length: self.reader.take(length)?.len() as u32 },
             Type::Array(item) => {
                 self.set(index, Some(Leaf::Array(length as u32)));
+                self.reader.take_elements(length)?;
                 for number in 0..length {
                     self.value(Label::Item(number as u32), &ITEM, item)?;
                 }
@@ -249,6 +250,7 @@ impl<'a> Walk<'a> {
             let (tag, size) = self.reader.tag()?;
             let known = table.fields.iter().find(|field| field.tag == Some(tag) && field.is_in(self.reader.version));
             let Some(field) = known else {
+                self.reader.take_elements(1)?;
                 let value = Leaf::Bytes { length: size as u32 };
                 self.node(Label::UnknownTag(tag), value, |walk| walk.reader.take(size).map(|_| ()))?;
                 continue;

@@ -7,15 +7,21 @@ use serde::{Deserialize, Serialize};
 
 use crate::disk::Slice;
 use crate::experiment::real_client::FrameObserver;
+use crate::intercept::Action;
 use crate::node::{
     Address, At, CallId, CloseReason, ConnId, ConnectToken, Effect, EffectKind, Input, Instant, ListenerId, Node,
     OpenedBy, Outbox, Reply, SliceToken,
 };
 use crate::ordered::BTreeMap;
-use crate::sim::{Fault, FrameAction, WriteId};
+use crate::sim::WriteId;
+use crate::wire::RequestFrame;
+use crate::wire::frame::without_prefix;
 
 /// A broker's second listener, which only gateways connect to.
 pub(crate) const GATEWAY_LISTENER: ListenerId = ListenerId(1);
+
+/// Once it has given the host more than this, a gateway reads no further response until [`GatewayInput::Resume`].
+pub(crate) const UNREAD_BYTES_MAX: u64 = 64 << 10;
 
 pub(crate) fn gateway_address(broker: i32) -> Address {
     Address { host: format!("broker-{broker}"), port: 9094 }
@@ -30,8 +36,9 @@ pub(crate) enum GatewayInput {
         broker: i32,
     },
     /// One frame with its size prefix, and the fault that it has matched.
-    Request(Bytes, Option<FrameAction>),
-    Paused(bool),
+    Request(Bytes, Option<Action>),
+    /// The host has written the responses to its socket.
+    Resume,
     Close,
 }
 
@@ -48,7 +55,19 @@ pub enum SocketEvent {
 enum Socket {
     /// Holds the inputs that arrive during the handshake.
     Connecting(Vec<GatewayInput>),
-    Open(ConnId),
+    Open {
+        conn: ConnId,
+        unread_bytes: u64,
+    },
+}
+
+/// A request that was just sent, and its fault.
+#[derive(Clone)]
+pub(crate) struct FaultedRequest {
+    pub conn: ConnId,
+    pub write: WriteId,
+    pub correlation_id: i32,
+    pub action: Action,
 }
 
 #[derive(Clone, Default)]
@@ -59,8 +78,8 @@ pub(crate) struct Gateway {
     inputs: VecDeque<(SocketId, GatewayInput)>,
     /// `None` in a replay, which has no sockets.
     events: Option<Vec<(SocketId, SocketEvent)>>,
-    /// Of the frames that were just sent. A reply tells the lab to inject them.
-    faults: Vec<Fault>,
+    /// A reply tells the lab to inject them.
+    faults: Vec<FaultedRequest>,
     pub(crate) observer: Option<FrameObserver>,
 }
 
@@ -78,8 +97,14 @@ impl Gateway {
         self.events.as_mut().map(std::mem::take).unwrap_or_default()
     }
 
-    pub(crate) fn take_faults(&mut self) -> Vec<Fault> {
+    pub(crate) fn take_faults(&mut self) -> Vec<FaultedRequest> {
         std::mem::take(&mut self.faults)
+    }
+
+    /// A socket's connection, and the bytes given to the host since it last resumed.
+    pub(crate) fn connection(&self, socket: SocketId) -> Option<(ConnId, u64)> {
+        let &Socket::Open { conn, unread_bytes } = self.sockets.get(&socket)? else { return None };
+        Some((conn, unread_bytes))
     }
 
     fn forward(&mut self, socket: SocketId, input: GatewayInput, out: &mut Outbox<'_>) {
@@ -90,27 +115,45 @@ impl Gateway {
             }
             (None, _) | (Some(_), GatewayInput::Open { .. }) => {}
             (Some(Socket::Connecting(held)), input) => held.push(input),
-            (Some(&mut Socket::Open(conn)), GatewayInput::Request(frame, action)) => {
+            (Some(&mut Socket::Open { conn, .. }), GatewayInput::Request(frame, action)) => {
                 self.send(conn, frame, action, out)
             }
-            (Some(&mut Socket::Open(conn)), GatewayInput::Paused(true)) => out.emit(EffectKind::PauseReads(conn)),
-            (Some(&mut Socket::Open(conn)), GatewayInput::Paused(false)) => out.emit(EffectKind::ResumeReads(conn)),
-            (Some(&mut Socket::Open(conn)), GatewayInput::Close) => {
+            (Some(Socket::Open { conn, unread_bytes }), GatewayInput::Resume) => {
+                *unread_bytes = 0;
+                out.emit(EffectKind::ResumeReads(*conn));
+            }
+            (Some(&mut Socket::Open { conn, .. }), GatewayInput::Close) => {
                 self.remove(conn, true, out);
                 out.emit(EffectKind::Close(conn));
             }
         }
     }
 
-    fn send(&mut self, conn: ConnId, frame: Bytes, action: Option<FrameAction>, out: &mut Outbox<'_>) {
+    fn send(&mut self, conn: ConnId, frame: Bytes, action: Option<Action>, out: &mut Outbox<'_>) {
         let after_send = self.observer.as_mut().and_then(|observer| observer.on_request(conn, &frame, out));
         let write = WriteId { ordinal: out.at().event.ordinal, effect: out.next_index() };
-        out.emit(EffectKind::Send { conn, chunks: vec![Slice::Bytes(frame)] });
+        out.emit(EffectKind::Send { conn, chunks: vec![Slice::Bytes(frame.clone())] });
         after_send.into_iter().flatten().for_each(|note| out.note(note));
-        if let Some(action) = action {
-            self.faults.push(Fault::Frame { write, action });
+        if let Some(action) = action
+            && let Ok(request) = RequestFrame::new(without_prefix(&frame))
+        {
+            self.faults.push(FaultedRequest { conn, write, correlation_id: request.correlation_id(), action });
             out.emit(EffectKind::Reply(CallId::NONE, Reply::Returned));
         }
+    }
+
+    fn receive(&mut self, conn: ConnId, frame: Bytes, out: &mut Outbox<'_>) {
+        if let Some(observer) = &mut self.observer {
+            observer.on_response(conn, &frame, out);
+        }
+        let socket = self.socket_of.get(&conn).copied();
+        if let Some(Socket::Open { unread_bytes, .. }) = socket.and_then(|socket| self.sockets.get_mut(&socket)) {
+            *unread_bytes += frame.len() as u64;
+            if *unread_bytes > UNREAD_BYTES_MAX {
+                out.emit(EffectKind::PauseReads(conn));
+            }
+        }
+        self.report(socket, SocketEvent::Data(frame));
     }
 
     fn report(&mut self, socket: Option<SocketId>, event: SocketEvent) {
@@ -141,7 +184,9 @@ impl Node for Gateway {
                 if let Some(observer) = &mut self.observer {
                     observer.on_open(conn, peer.host);
                 }
-                if let Some(Socket::Connecting(held)) = self.sockets.insert(socket, Socket::Open(conn)) {
+                if let Some(Socket::Connecting(held)) =
+                    self.sockets.insert(socket, Socket::Open { conn, unread_bytes: 0 })
+                {
                     for input in held.into_iter().rev() {
                         self.inputs.push_front((socket, input));
                         out.emit(EffectKind::Slice(SliceToken(socket)));
@@ -152,12 +197,7 @@ impl Node for Gateway {
                 self.sockets.remove(&socket);
                 self.report(Some(socket), SocketEvent::Closed(why));
             }
-            Input::Bytes { conn, bytes } => {
-                if let Some(observer) = &mut self.observer {
-                    observer.on_response(conn, &bytes, out);
-                }
-                self.report(self.socket_of.get(&conn).copied(), SocketEvent::Data(bytes));
-            }
+            Input::Bytes { conn, bytes } => self.receive(conn, bytes, out),
             Input::Written { conn, up_to } => {
                 self.report(self.socket_of.get(&conn).copied(), SocketEvent::Forwarded(up_to));
             }
@@ -171,6 +211,6 @@ impl Node for Gateway {
     }
 
     fn next_timeout(&self) -> Option<Instant> {
-        self.observer.as_ref()?.sends.next_expiry
+        self.observer.as_ref()?.sends.next_expiry()
     }
 }

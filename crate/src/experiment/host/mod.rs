@@ -5,7 +5,7 @@ mod journal;
 
 use serde::{Deserialize, Serialize};
 
-pub(crate) use self::gateway::{GATEWAY_LISTENER, Gateway, GatewayInput, gateway_address};
+pub(crate) use self::gateway::{GATEWAY_LISTENER, Gateway, GatewayInput, UNREAD_BYTES_MAX, gateway_address};
 pub use self::gateway::{SocketEvent, SocketId};
 pub(super) use self::journal::Cursor;
 pub(crate) use self::journal::{Entry, EntryKind, Journal, SharedJournal};
@@ -31,4 +31,6 @@ pub(crate) enum HostInput {
     /// Starts a gateway in the next new process. With a `client.id`, it observes the frames.
     AddGateway(Option<String>),
     Socket(ProcessId, SocketId, GatewayInput),
+    /// Resets the connection of a socket, before the next event.
+    Reset(ProcessId, SocketId),
 }

@@ -1,7 +1,7 @@
 //! A lab that a host drives, and its replay: both apply the same inputs at the same positions.
 
 use super::Lab;
-use crate::experiment::host::{Cursor, EntryKind, GATEWAY_LISTENER, Gateway, HostInput, SharedJournal};
+use crate::experiment::host::{Cursor, EntryKind, GATEWAY_LISTENER, Gateway, HostInput, SharedJournal, SocketId};
 use crate::experiment::real_client::{FrameObserver, RealClient, shown_client_id};
 use crate::experiment::{CONTROL_TOKEN, Member};
 use crate::node::{Address, CallId, Command, Duration, Instant};
@@ -72,6 +72,12 @@ impl Lab {
         self.world.machine_mut(process)?.as_gateway_mut()
     }
 
+    /// The bytes of a socket's responses that the host may not have written yet.
+    pub(crate) fn unread_bytes(&self, gateway: ProcessId, socket: SocketId) -> Option<u64> {
+        let (conn, at_host) = self.world.machine(gateway)?.as_gateway()?.connection(socket)?;
+        Some(at_host + self.world.undelivered_bytes(conn)?)
+    }
+
     /// The world's next event. A replay goes no further than its journal.
     pub(super) fn step_world(&mut self, limit: Instant, trace: &mut dyn Trace) -> Option<Stepped> {
         loop {
@@ -124,6 +130,10 @@ impl Lab {
                 let process = self.add_process(spec, member, None);
                 self.world.fault(at, Fault::Start { process, boot: Duration::ZERO }, None);
             }
+            HostInput::Reset(process, socket) => {
+                let (conn, _) = self.gateway_mut(process)?.connection(socket)?;
+                self.world.reset_connection(conn);
+            }
             HostInput::Socket(process, socket, input) => {
                 self.update_topic_names(process);
                 self.gateway_mut(process)?.push(socket, input);
@@ -161,8 +171,15 @@ impl Lab {
             self.advertise_at(process);
         }
         for (process, ..) in &stepped.replies {
-            for fault in self.gateway_mut(*process).map(Gateway::take_faults).unwrap_or_default() {
-                self.inject(fault, stepped.event);
+            for request in self.gateway_mut(*process).map(Gateway::take_faults).unwrap_or_default() {
+                self.inject(Fault::Frame { write: request.write, action: request.action.kind }, stepped.event);
+                if !request.action.failing.is_empty()
+                    && let Some((broker, conn)) = self.world.peer(request.conn)
+                    && let Some(Member::Server(server)) = self.world.machine_mut(broker)
+                    && let Some(connections) = server.broker_connections()
+                {
+                    connections.limit_injected_error(conn, request.correlation_id, request.action.failing);
+                }
             }
         }
     }

@@ -25,10 +25,17 @@ pub(super) struct FetchState {
 impl FrameObserver {
     /// Returns the client.
     pub(super) fn on_fetch(&mut self, conn: ConnId, request: &RequestFrame) -> Option<usize> {
+        let request: FetchRequest = request.read()?;
+        let client = self.fetching_client(conn, &request)?;
+        self.clients.all[client].has_fetch_session = request.session_epoch > 0;
+        Some(client)
+    }
+
+    fn fetching_client(&mut self, conn: ConnId, request: &FetchRequest) -> Option<usize> {
         if let Some(state) = &self.connections.get(&conn)?.fetch {
             return Some(state.client);
         }
-        let topic = request.read::<FetchRequest>()?.topics.into_iter().next()?;
+        let topic = request.topics.first()?;
         let partition = self.topics.partition(&topic.topic, topic.topic_id, topic.partitions.first()?.partition);
         let (client, is_certain) =
             self.fetching_member(conn, &partition).unwrap_or_else(|| (self.clients.standalone_consumer(conn), false));

@@ -1,17 +1,54 @@
-//! A real client's assignment and commits, from the successful responses of the coordinators.
+//! A real client's assignment and commits, from the responses of the coordinators.
 
 use super::{Exchange, FrameObserver, TopicNames};
 use crate::client::decode_assignment;
-use crate::node::TopicPartition;
+use crate::node::{Note, Observation, Outbox, TopicPartition};
+use crate::ordered::BTreeMap;
 use crate::wire::ApiKey;
 use crate::wire::messages::consumer_group_heartbeat::{Assignment, ConsumerGroupHeartbeatResponse};
 use crate::wire::messages::end_txn::EndTxnRequest;
-use crate::wire::messages::offset_commit::OffsetCommitRequest;
+use crate::wire::messages::offset_commit::{OffsetCommitRequest, OffsetCommitResponse};
 use crate::wire::messages::share::heartbeat::ShareGroupHeartbeatResponse;
 use crate::wire::messages::sync_group::SyncGroupResponse;
 use crate::wire::messages::txn_offset_commit::TxnOffsetCommitRequest;
 
 impl FrameObserver {
+    pub(super) fn on_commit_response(
+        &mut self,
+        client: usize,
+        exchange: &Exchange,
+        out: &mut Outbox<'_>,
+    ) -> Option<()> {
+        let OffsetCommitRequest { group_id, topics, .. } = exchange.request.read()?;
+        let mut offsets = BTreeMap::new();
+        for topic in topics {
+            for commit in topic.partitions {
+                offsets.insert(
+                    self.topics.partition(&topic.name, topic.topic_id, commit.partition_index),
+                    commit.committed_offset,
+                );
+            }
+        }
+        for topic in exchange.response::<OffsetCommitResponse>()?.topics {
+            for result in topic.partitions {
+                let partition = self.topics.partition(&topic.name, topic.topic_id, result.partition_index);
+                let Some(&offset) = offsets.get(&partition) else { continue };
+                if result.error_code == 0 {
+                    self.clients.all.get_mut(client)?.committed.insert(partition, offset);
+                } else {
+                    out.note(Note::Observed(Observation::CommitFailed {
+                        client,
+                        group: group_id.clone(),
+                        partition,
+                        offset,
+                    }));
+                }
+            }
+        }
+        Some(())
+    }
+
+    /// For a response without an error.
     pub(super) fn on_group_response(&mut self, index: usize, exchange: &Exchange) -> Option<()> {
         let (client, request) = (self.clients.all.get_mut(index)?, &exchange.request);
         match request.api_key() {
@@ -31,14 +68,6 @@ impl FrameObserver {
                 let response: ShareGroupHeartbeatResponse = exchange.response()?;
                 client.assignment =
                     if response.member_epoch < 0 { Vec::new() } else { partitions(&self.topics, response.assignment?) };
-            }
-            ApiKey::OFFSET_COMMIT => {
-                for topic in request.read::<OffsetCommitRequest>()?.topics {
-                    for commit in topic.partitions {
-                        let partition = self.topics.partition(&topic.name, topic.topic_id, commit.partition_index);
-                        client.committed.insert(partition, commit.committed_offset);
-                    }
-                }
             }
             ApiKey::TXN_OFFSET_COMMIT => {
                 for topic in request.read::<TxnOffsetCommitRequest>()?.topics {

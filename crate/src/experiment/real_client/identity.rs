@@ -4,12 +4,15 @@ use crate::client::POLL_TIMEOUT_REASON;
 use crate::experiment::ClientKind;
 use crate::node::{ConnId, TopicPartition};
 use crate::ordered::BTreeMap;
+use crate::wire::messages::offset_commit::OffsetCommitRequest;
 use crate::wire::tree::{self, Label, Leaf};
 use crate::wire::{ApiKey, ErrorCode, RequestFrame};
 
 /// For each kind. Further ones are shown as an earlier one, if possible one that has disconnected.
 const CLIENTS_MAX: usize = 32;
 const CLIENT_ID_CHARS_MAX: usize = 200;
+/// The name of its assignor in JoinGroup.
+const KAFKA_STREAMS: &str = "stream";
 
 pub(crate) fn shown_client_id(client_id: &str) -> String {
     if client_id.is_empty() { "(no client.id)" } else { client_id }.chars().take(CLIENT_ID_CHARS_MAX).collect()
@@ -39,6 +42,10 @@ pub(crate) struct RealClient {
     pub connections: Vec<ConnId>,
     /// It has closed its last connection itself.
     pub(super) has_exited: bool,
+    /// A static member and Kafka Streams send no LeaveGroup when they close.
+    stays_in_group: bool,
+    /// Its last Fetch continued a session. The Java consumer ends its sessions when it closes.
+    pub(super) has_fetch_session: bool,
 }
 
 impl RealClient {
@@ -59,7 +66,14 @@ impl RealClient {
             error: None,
             connections: Vec::new(),
             has_exited: false,
+            stays_in_group: false,
+            has_fetch_session: false,
         }
+    }
+
+    /// Then the expiry of its session is the normal way to leave.
+    pub fn has_closed_without_leaving(&self) -> bool {
+        self.stays_in_group && self.has_exited && !self.has_fetch_session
     }
 
     pub(super) fn connect(&mut self, conn: ConnId) {
@@ -74,6 +88,8 @@ impl RealClient {
 pub(super) struct Clients {
     pub client_id: String,
     pub all: Vec<RealClient>,
+    /// Two connected clients are shown as one.
+    pub has_merged: bool,
 }
 
 impl Clients {
@@ -86,6 +102,8 @@ impl Clients {
         if index == self.all.len() {
             let name = if index == 0 { self.client_id.clone() } else { format!("{} #{}", self.client_id, index + 1) };
             self.all.push(RealClient::new(name, kind));
+        } else {
+            self.has_merged |= !is_it(&self.all[index]) && !self.all[index].connections.is_empty();
         }
         self.all[index].connect(conn);
         index
@@ -121,6 +139,22 @@ impl Clients {
         index
     }
 
+    /// The sender of a commit without a member id: a consumer that assigns partitions itself, or librdkafka after it has
+    /// left its group.
+    fn committer(&mut self, conn: ConnId, group: String, has_generation: bool) -> usize {
+        let members = self
+            .all
+            .iter()
+            .enumerate()
+            .filter(|(_, known)| known.member_id.is_some() && known.group.as_ref() == Some(&group));
+        let on_connection = members.clone().find(|(_, member)| member.connections.contains(&conn));
+        let former = || members.clone().rfind(|(_, member)| has_generation && member.assignment.is_empty());
+        let index =
+            on_connection.or_else(former).map(|(index, _)| index).unwrap_or_else(|| self.standalone_consumer(conn));
+        self.all[index].group = Some(group);
+        index
+    }
+
     /// The client that sends a request of a group or a transaction. `None` for any other.
     pub fn sender_of(&mut self, conn: ConnId, request: &RequestFrame) -> Option<usize> {
         let (fields, _) = tree::request(request.bytes());
@@ -136,22 +170,26 @@ impl Clients {
         }
         let (group, member_id) = (text("group_id")?, text("member_id")?);
         match request.api_key() {
-            ApiKey::OFFSET_COMMIT if member_id.is_empty() => {
-                let index = self.standalone_consumer(conn);
-                self.all[index].group = Some(group);
-                Some(index)
-            }
+            ApiKey::OFFSET_COMMIT if member_id.is_empty() => Some(self.committer(
+                conn,
+                group,
+                request.read::<OffsetCommitRequest>()?.generation_id_or_member_epoch >= 0,
+            )),
             ApiKey::OFFSET_FETCH => None,
             ApiKey::SHARE_GROUP_HEARTBEAT | ApiKey::SHARE_FETCH | ApiKey::SHARE_ACKNOWLEDGE => {
                 Some(self.member(conn, ClientKind::ShareConsumer, group, member_id))
             }
-            ApiKey::JOIN_GROUP | ApiKey::LEAVE_GROUP => {
+            api => {
                 let index = self.member(conn, ClientKind::Consumer, group, member_id);
-                self.all[index].has_poll_timeout = request.api_key() == ApiKey::LEAVE_GROUP
-                    && text("reason").is_some_and(|reason| reason == POLL_TIMEOUT_REASON);
+                let member = &mut self.all[index];
+                member.stays_in_group |= text("instance_id").is_some()
+                    || (api == ApiKey::JOIN_GROUP && text("name").is_some_and(|name| name == KAFKA_STREAMS));
+                if matches!(api, ApiKey::JOIN_GROUP | ApiKey::LEAVE_GROUP) {
+                    member.has_poll_timeout = api == ApiKey::LEAVE_GROUP
+                        && text("reason").is_some_and(|reason| reason == POLL_TIMEOUT_REASON);
+                }
                 Some(index)
             }
-            _ => Some(self.member(conn, ClientKind::Consumer, group, member_id)),
         }
     }
 

@@ -6,6 +6,7 @@
 mod fetches;
 mod groups;
 mod identity;
+mod retries;
 mod sends;
 
 use std::collections::VecDeque;
@@ -16,16 +17,25 @@ use self::fetches::FetchState;
 use self::identity::Clients;
 pub(crate) use self::identity::{RealClient, shown_client_id};
 use self::sends::Sends;
+use crate::codecs::Refused;
 use crate::metadata::MetadataImage;
 use crate::node::{ConnId, Note, Observation, Outbox, TopicPartition};
 use crate::ordered::BTreeMap;
-use crate::record::{Batch, Batches, Record};
+use crate::record::{Batch, Batches, Record, RecordError};
 use crate::wire::frame::without_prefix;
 use crate::wire::{ApiKey, ErrorCode, Message, Records, RequestFrame, Uuid, decode_response, tree};
 
 /// More than a view shows of a key or value.
 const KEPT_BYTES_MAX: usize = 168;
 const DECOMPRESSED_BYTES_MAX: usize = 64 << 20;
+
+/// Beyond one of these, the observations are incomplete.
+#[derive(Clone, Copy)]
+pub(crate) enum ObserverLimit {
+    Clients,
+    Records,
+    BatchSize,
+}
 
 #[derive(Clone)]
 pub(crate) struct FrameObserver {
@@ -81,7 +91,7 @@ impl Exchange {
 impl FrameObserver {
     pub(super) fn new(client_id: String) -> FrameObserver {
         FrameObserver {
-            clients: Clients { client_id, all: Vec::new() },
+            clients: Clients { client_id, all: Vec::new(), has_merged: false },
             connections: BTreeMap::new(),
             topics: TopicNames::default(),
             sends: Sends::default(),
@@ -95,6 +105,10 @@ impl FrameObserver {
     /// Empty until one produces, fetches, or joins a group.
     pub fn clients(&self) -> &[RealClient] {
         &self.clients.all
+    }
+
+    pub fn exceeded_limit(&self) -> Option<ObserverLimit> {
+        self.clients.has_merged.then_some(ObserverLimit::Clients).or(self.sends.exceeded_limit())
     }
 
     pub fn is_connected(&self) -> bool {
@@ -139,6 +153,9 @@ impl FrameObserver {
         let correlation_id = i32::from_be_bytes(*response.first_chunk()?);
         let (request, client) = requests.pop_front_if(|(request, _)| request.correlation_id() == correlation_id)?;
         let (api, exchange) = (request.api_key(), Exchange { conn, request, response });
+        if api == ApiKey::INIT_PRODUCER_ID {
+            self.sends.on_producer_id(&exchange, out);
+        }
         let client = client?;
         let (fields, _) = tree::response(&exchange.response, api, exchange.request.version());
         // Every new member of a classic group gets this one.
@@ -152,6 +169,7 @@ impl FrameObserver {
             ApiKey::PRODUCE => self.on_produce_response(&exchange, out),
             ApiKey::FETCH => self.on_fetch_response(&exchange, out),
             ApiKey::SHARE_FETCH => self.on_share_fetch_response(client, &exchange, out),
+            ApiKey::OFFSET_COMMIT => self.on_commit_response(client, &exchange, out),
             _ if error.is_none() => self.on_group_response(client, &exchange),
             _ => None,
         }
@@ -163,10 +181,13 @@ fn batches(records: Option<&Records>) -> impl Iterator<Item = Batch<Bytes>> + us
     Batches::new(records.and_then(|records| records.to_bytes().ok()).unwrap_or_default()).map_while(Result::ok)
 }
 
-fn for_each_record(batch: &Batch<Bytes>, visit: &mut dyn FnMut(Record<'_>)) {
-    if let Ok(bytes) = batch.decompressed_records(DECOMPRESSED_BYTES_MAX) {
-        batch.records_in(&bytes).map_while(Result::ok).for_each(visit);
+/// False if the batch is too large to look into.
+fn for_each_record(batch: &Batch<Bytes>, visit: &mut dyn FnMut(Record<'_>)) -> bool {
+    let decompressed = batch.decompressed_records(DECOMPRESSED_BYTES_MAX);
+    if let Ok(bytes) = &decompressed {
+        batch.records_in(bytes).map_while(Result::ok).for_each(visit);
     }
+    !matches!(decompressed, Err(RecordError::Packed { refused: Refused::TooLarge, .. }))
 }
 
 fn kept(bytes: Option<&[u8]>) -> Option<Bytes> {

@@ -54,13 +54,14 @@ pub fn execute(Arguments { port, watch, site, listen, topics, set }: Arguments) 
     if listen.is_some() && !site.join("embed.html").is_file() {
         return Err(Outcome::Wrong(format!("--listen needs embed.html in {}. {HOW_TO_GET_THE_SITE}", site.display())));
     }
+    crate::native::logging::Options::WARNINGS.install();
     let runtime = super::runtime().map_err(|error| Outcome::failed("cannot start the runtime", error))?;
     runtime.block_on(async {
         let host = listen.map(|port| start_brokers(port, &set, topics)).transpose()?;
         let endpoints = host.as_ref().map(Host::endpoints);
         let signals =
             StopSignals::install().map_err(|error| Outcome::failed("cannot install signal handlers", error))?;
-        let (server, listener) = LabServer::bind(port, site, watch, endpoints).await.map_err(|error| {
+        let (server, listener) = LabServer::bind(port, site, watch, endpoints).map_err(|error| {
             Outcome::Failed(format!("cannot listen on port {port}: {error}. Choose another with --port."))
         })?;
         print(&format!("{}\n", server.url()));

@@ -10,7 +10,6 @@ mod runs;
 
 use std::convert::Infallible;
 use std::io;
-use std::net::Ipv4Addr;
 use std::path::PathBuf;
 use std::sync::Arc;
 
@@ -23,10 +22,11 @@ use hyper::server::conn::http1;
 use hyper::service::service_fn;
 use hyper::{Method, Request, StatusCode};
 use hyper_util::rt::{TokioIo, TokioTimer};
-use tokio::net::TcpListener;
 use tokio::sync::Semaphore;
 
 use self::runs::Runs;
+use super::listener::Listener;
+use super::nodes;
 use super::os::StopSignals;
 use super::server_settings::sockets_max;
 
@@ -48,16 +48,16 @@ pub(super) struct LabServer {
 }
 
 impl LabServer {
-    pub async fn bind(
+    pub fn bind(
         port: u16,
         site: PathBuf,
         watched: Option<PathBuf>,
         live: Option<live::Endpoints>,
-    ) -> io::Result<(LabServer, TcpListener)> {
-        let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, port)).await?;
+    ) -> io::Result<(LabServer, Listener)> {
+        let listener = Listener::bind(nodes::HOST, port)?;
         let mut token = [0; 18];
         getrandom::fill(&mut token).map_err(|error| io::Error::other(error.to_string()))?;
-        let (port, token) = (listener.local_addr()?.port(), BASE64_URL_SAFE_NO_PAD.encode(token));
+        let (port, token) = (listener.port, BASE64_URL_SAFE_NO_PAD.encode(token));
         Ok((LabServer { site, watched, port, token, runs: Runs::default(), live }, listener))
     }
 
@@ -72,7 +72,7 @@ impl LabServer {
     }
 
     /// Serves until a signal or a failure of the listener. Then it stops a run in progress, which removes its files.
-    pub async fn serve(self, listener: TcpListener, mut signals: StopSignals) -> io::Result<()> {
+    pub async fn serve(self, listener: Listener, mut signals: StopSignals) -> io::Result<()> {
         let server = Arc::new(self);
         let result = tokio::select! {
             error = server.accept(listener) => Err(error),
@@ -82,7 +82,7 @@ impl LabServer {
         result
     }
 
-    async fn accept(self: &Arc<Self>, listener: TcpListener) -> io::Error {
+    async fn accept(self: &Arc<Self>, listener: Listener) -> io::Error {
         let connections = Arc::new(Semaphore::new(CONNECTIONS_MAX.min(sockets_max())));
         loop {
             let permit = Arc::clone(&connections).acquire_owned().await;

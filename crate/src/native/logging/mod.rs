@@ -72,6 +72,9 @@ impl Options {
     /// For the nodes of an experiment, whose report is the only expected output.
     pub const ERRORS_ONLY: Options = Options { log_level: Some(Level::Error), log_format: Format::Text };
 
+    /// For `steplog lab`, whose listeners may warn.
+    pub const WARNINGS: Options = Options { log_level: Some(Level::Warn), log_format: Format::Text };
+
     /// Starts logging for this process.
     pub fn install(self) {
         let directives = match self.log_level {

@@ -2,13 +2,10 @@
 
 use std::collections::BTreeMap;
 use std::io;
-use std::net::{Ipv4Addr, SocketAddr, ToSocketAddrs};
-
-use tokio::net::TcpSocket;
 
 use crate::experiment::Role;
-use crate::native::os;
-use crate::native::shell::{Routes, socket_for};
+use crate::native::listener::BoundPort;
+use crate::native::shell::Routes;
 use crate::node::Address;
 
 pub const HOST: &str = "127.0.0.1";
@@ -22,7 +19,7 @@ pub struct Ports {
     numbers: BTreeMap<(i32, Role), u16>,
     /// Where the brokers listen if a proxy has their advertised ports.
     behind_proxy: Option<Box<Ports>>,
-    _held: Vec<TcpSocket>,
+    _held: Vec<BoundPort>,
 }
 
 impl Ports {
@@ -45,10 +42,9 @@ impl Ports {
                 None => 0,
                 Some(first) => first.checked_add(offset).ok_or((u16::MAX, io::ErrorKind::InvalidInput.into()))?,
             };
-            let wanted_at = SocketAddr::from((Ipv4Addr::LOCALHOST, wanted));
-            let (socket, number) = bind(wanted_at).map_err(|error| (wanted, error))?;
-            numbers.insert(*listener, number);
-            held.push(socket);
+            let bound = BoundPort::bind(HOST, wanted).map_err(|error| (wanted, error))?;
+            numbers.insert(*listener, bound.port);
+            held.push(bound);
         }
         let brokers: Vec<_> = listeners.iter().copied().filter(|(_, role)| *role == Role::Broker).collect();
         let behind_proxy = has_proxy.then(|| Ports::reserve(&brokers, None).map(Box::new)).transpose()?;
@@ -76,24 +72,10 @@ impl Ports {
 
 /// Replaces port 0 with a free port, reserved as in [`Ports`] until the result is dropped. An address that cannot be
 /// bound is left unchanged, so that its listener reports the error.
-pub fn choose_port(address: &mut Address) -> Option<TcpSocket> {
-    let wanted = (address.host.as_str(), address.port).to_socket_addrs().ok()?.next().filter(|at| at.port() == 0)?;
-    let (socket, port) = bind(wanted).ok()?;
-    address.port = port;
-    Some(socket).filter(|_| cfg!(target_os = "linux"))
-}
-
-fn bind(address: SocketAddr) -> io::Result<(TcpSocket, u16)> {
-    let (socket, address) = socket_for(address)?;
-    // With SO_REUSEADDR, Linux lets sockets share a port until one listens. An ephemeral port must not be shared, so
-    // the option is set after binding. A fixed port needs it before, since old connections may be in TIME_WAIT.
-    if address.port() != 0 {
-        os::allow_rebinding(&socket)?;
-    }
-    socket.bind(address)?;
-    os::allow_rebinding(&socket)?;
-    let port = socket.local_addr()?.port();
-    Ok((socket, port))
+pub fn choose_port(address: &mut Address) -> Option<BoundPort> {
+    let bound = (address.port == 0).then(|| BoundPort::bind(&address.host, 0))?.ok()?;
+    address.port = bound.port;
+    Some(bound).filter(|_| cfg!(target_os = "linux"))
 }
 
 #[cfg(test)]

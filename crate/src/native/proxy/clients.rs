@@ -14,8 +14,9 @@ use super::Interception;
 use super::connection::{self, Target};
 use crate::config::ServerConfig;
 use crate::experiment::Role;
+use crate::native::listener::Listener;
 use crate::native::nodes::Ports;
-use crate::native::{runtime, shell};
+use crate::native::runtime;
 use crate::node::Address;
 
 /// Dropping it closes its ports and connections.
@@ -104,7 +105,7 @@ async fn execute(mut orders: mpsc::UnboundedReceiver<Order>, interception: Inter
             Some(Order::Listen(BrokerPort { address, broker, target, .. }, result)) => {
                 let interception = interception.clone();
                 let new_hooks = move || interception.connection(broker);
-                let _ = result.send(shell::bind(&address).map(|(listener, _)| {
+                let _ = result.send(Listener::bind(&address.host, address.port).map(|listener| {
                     tokio::task::spawn_local(connection::serve(listener, target, Arc::clone(&permits), new_hooks))
                 }));
             }

@@ -1,25 +1,28 @@
 //! Accepts connections, forwards their frames whole, and executes the [`FrameAction`]s that their [`Hooks`] return.
 
 use std::cell::{Cell, RefCell};
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::BTreeMap;
 use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::{Buf, Bytes};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::net::TcpStream;
 use tokio::net::tcp::{OwnedReadHalf, OwnedWriteHalf};
-use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::{Notify, Semaphore};
 
 use crate::experiment::Direction;
+use crate::intercept::Action;
+use crate::native::listener::Listener;
 use crate::native::logging::{NETWORK, Throttle};
 use crate::native::os;
 use crate::native::server_settings::sockets_max;
 use crate::native::shell::Clock;
+use crate::network::error_injection::{ErrorInjector, SUBSTITUTE_CORRELATION_ID};
 use crate::node::Address;
 use crate::sim::FrameAction;
-use crate::wire::{ErrorCode, RequestFrame, error_response};
+use crate::wire::{ErrorCode, RequestFrame};
 
 /// The buffer of a larger frame grows as its bytes arrive, so that a false size costs no memory.
 const PREALLOCATED_BYTES_MAX: u32 = 2 * 1024 * 1024;
@@ -30,18 +33,9 @@ const LINGER: Duration = Duration::from_secs(5);
 /// How long to wait when accepting fails, as it does while the process has no file descriptor left.
 const ACCEPT_RETRY: Duration = Duration::from_millis(100);
 
-/// An ApiVersions v0 request, which the server gets instead of a request with an injected error. The error then replaces
-/// its response. This keeps responses in request order, and a paused server silent.
-const PLACEHOLDER: [u8; 10] = {
-    let [a, b, c, d] = PLACEHOLDER_CORRELATION_ID.to_be_bytes();
-    [0, 18, 0, 0, a, b, c, d, 0, 0]
-};
-/// Clients count up from 0.
-const PLACEHOLDER_CORRELATION_ID: i32 = -2;
-
 /// Decides what happens to the frames of one connection. Frames are without their size prefix.
 pub(super) trait Hooks: 'static {
-    fn on_frame(&self, direction: Direction, frame: &Bytes) -> Option<FrameAction>;
+    fn on_frame(&self, direction: Direction, frame: &Bytes) -> Option<Action>;
 
     /// Waits while the link is cut in this direction.
     async fn wait_for_link(&self, _direction: Direction) {}
@@ -64,8 +58,7 @@ struct Connection<H> {
     target: Target,
     /// For each duplicated request, whether its first response has been forwarded.
     duplicated: RefCell<BTreeMap<i32, bool>>,
-    /// The responses that replace those to [`PLACEHOLDER`], oldest first.
-    injected_errors: RefCell<VecDeque<Bytes>>,
+    injector: RefCell<ErrorInjector>,
     stop: StopFlag,
 }
 
@@ -112,7 +105,7 @@ pub(super) fn permits() -> Arc<Semaphore> {
 
 /// Proxies each connection in a local task of its own. Never returns.
 pub(super) async fn serve<H: Hooks>(
-    listener: TcpListener,
+    listener: Listener,
     target: Target,
     permits: Arc<Semaphore>,
     new_hooks: impl Fn() -> H,
@@ -133,7 +126,7 @@ pub(super) async fn serve<H: Hooks>(
             hooks: new_hooks(),
             target: target.clone(),
             duplicated: RefCell::default(),
-            injected_errors: RefCell::default(),
+            injector: RefCell::default(),
             stop: StopFlag::default(),
         };
         tokio::task::spawn_local(async move {
@@ -217,10 +210,17 @@ impl<H: Hooks> Connection<H> {
     async fn forward_frame(&self, direction: Direction, mut frame: Bytes, to: &mut OwnedWriteHalf) -> Result<(), End> {
         let is_response = direction == Direction::Response;
         let correlation_id = correlation_id(direction, &frame);
-        if is_response && correlation_id == Some(PLACEHOLDER_CORRELATION_ID) {
-            frame = self.injected_errors.borrow_mut().pop_front().unwrap_or(frame);
+        if is_response && correlation_id == Some(SUBSTITUTE_CORRELATION_ID) {
+            frame = self.injector.borrow_mut().on_response(frame).ok_or(End::Cut(Duration::ZERO))?;
         }
-        match self.hooks.on_frame(direction, &frame) {
+        let (action, failing) =
+            self.hooks.on_frame(direction, &frame).map(|action| (action.kind, action.failing)).unzip();
+        if !is_response && let Ok(request) = RequestFrame::new(frame.clone()) {
+            let error = if let Some(FrameAction::Error(code)) = action { Some(ErrorCode(code)) } else { None };
+            let handled = self.injector.borrow_mut().on_request(request, error.zip(failing));
+            frame = handled.ok_or(End::Cut(Duration::ZERO))?.bytes().clone();
+        }
+        match action {
             Some(FrameAction::CutBefore(delay)) => return Err(End::Cut(std_duration(delay))),
             Some(FrameAction::CutAfter(delay)) => {
                 // Stop first, so that the response cannot be forwarded during the write.
@@ -238,15 +238,8 @@ impl<H: Hooks> Connection<H> {
                 self.duplicated.borrow_mut().extend(correlation_id.map(|id| (id, false)));
                 write_frame(to, &frame).await?;
             }
-            Some(FrameAction::Error(code)) => {
-                let response =
-                    RequestFrame::new(frame).ok().and_then(|request| error_response(&request, ErrorCode(code)));
-                // Kafka closes the connection when a request without a response fails, as with acks=0.
-                self.injected_errors.borrow_mut().push_back(response.ok_or(End::Cut(Duration::ZERO))?);
-                return write_frame(to, &PLACEHOLDER).await;
-            }
             None if is_response && correlation_id.is_some_and(|id| self.is_duplicate_response(id)) => return Ok(()),
-            None => {}
+            None | Some(FrameAction::Error(_)) => {}
         }
         write_frame(to, &frame).await
     }

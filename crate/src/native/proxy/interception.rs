@@ -9,9 +9,8 @@ use bytes::Bytes;
 
 use super::connection::{Hooks, correlation_id};
 use crate::experiment::Direction;
-use crate::intercept::{FaultStatus, Interceptor, LoggedRequest, RequestFault, RequestFilter};
+use crate::intercept::{Action, FaultStatus, Interceptor, LoggedRequest, RequestFault, RequestFilter};
 use crate::native::shell::Clock;
-use crate::sim::FrameAction;
 use crate::wire::messages::metadata::MetadataResponse;
 use crate::wire::{ApiKey, RequestFrame, Uuid, decode_response};
 
@@ -92,7 +91,7 @@ impl ClientHooks {
 }
 
 impl Hooks for ClientHooks {
-    fn on_frame(&self, direction: Direction, frame: &Bytes) -> Option<FrameAction> {
+    fn on_frame(&self, direction: Direction, frame: &Bytes) -> Option<Action> {
         let State { interceptor, topic_names, .. } = &mut *self.interception.lock();
         if direction == Direction::Response {
             let topics = self.metadata_response(frame).into_iter().flat_map(|response| response.topics);

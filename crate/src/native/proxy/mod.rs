@@ -18,7 +18,6 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use bytes::Bytes;
-use tokio::net::TcpListener;
 use tokio::sync::mpsc;
 
 pub use self::clients::{BrokerPort, ClientProxy, Listening};
@@ -27,10 +26,11 @@ pub use self::cut_links::CutLinks;
 use self::in_flight::InFlight;
 pub use self::interception::Interception;
 use crate::experiment::{Direction, Experiment, FaultKind, FrameFault, Party, Role};
+use crate::intercept::Action;
+use crate::native::listener::Listener;
 use crate::native::nodes::HOST;
 use crate::native::shell::{Clock, Routes};
 use crate::node::{Address, Instant};
-use crate::sim::FrameAction;
 
 /// Kafka's default `socket.request.max.bytes`. A larger size means that the peer does not speak Kafka's protocol.
 const REQUEST_BYTES_MAX: u32 = 100 * 1024 * 1024;
@@ -107,9 +107,8 @@ impl Proxies {
         let mut routes: BTreeMap<Party, Routes> = BTreeMap::new();
         for (client, node, listener) in links {
             let Some(target) = address(node, listener) else { continue };
-            let socket = TcpListener::bind((HOST, 0)).await?;
-            let port = socket.local_addr()?.port();
-            let proxy = Address { host: HOST.to_owned(), port };
+            let socket = Listener::bind(HOST, 0)?;
+            let proxy = Address { host: HOST.to_owned(), port: socket.port };
             routes.entry(client.clone()).or_default().insert(target.clone(), proxy);
             let (injector, cut_links) = (Rc::clone(&injector), Rc::clone(&cut_links));
             let target = Target { address: target, request_bytes_max: REQUEST_BYTES_MAX };
@@ -170,7 +169,7 @@ struct LinkHooks {
 }
 
 impl Hooks for LinkHooks {
-    fn on_frame(&self, direction: Direction, frame: &Bytes) -> Option<FrameAction> {
+    fn on_frame(&self, direction: Direction, frame: &Bytes) -> Option<Action> {
         let correlation_id = connection::correlation_id(direction, frame)?;
         let key = match direction {
             Direction::Request => {
@@ -199,13 +198,13 @@ impl Hooks for LinkHooks {
 
 impl FaultInjector {
     /// Counts a frame for every armed fault that matches it. Returns the action of one whose `nth` frame it is.
-    fn count(&self, is_match: impl Fn(&FrameFault) -> bool) -> Option<FrameAction> {
+    fn count(&self, is_match: impl Fn(&FrameFault) -> bool) -> Option<Action> {
         let mut faults = self.faults.borrow_mut();
         let mut action = None;
         for state in faults.iter_mut().filter(|state| state.armed && is_match(&state.fault)) {
             state.seen += 1;
             if state.seen == state.fault.nth {
-                action = Some(state.fault.action);
+                action = Some(state.fault.action.into());
                 // It fails only after the run has ended.
                 let _ = self.triggered.send(FaultTriggered { at: self.clock.now().mono, index: state.index });
             }

@@ -13,9 +13,6 @@ use crate::native::shell::{ConnectionLimits, Limits, ListenerLimits, Refresh, Re
 /// Fewer sockets would not even serve one client and a quorum.
 const SOCKETS_MIN: usize = 8;
 
-/// Unless `queued.max.request.bytes` is set, or two of the largest requests need more.
-const QUEUED_REQUEST_BYTES: usize = 256 << 20;
-
 const OVERRIDES: &str = "max.connections.per.ip.overrides";
 
 /// How many sockets this process may open.
@@ -63,11 +60,7 @@ fn entries(overrides: &str) -> impl Iterator<Item = Result<(&str, usize), &str>>
 /// The limits for a server's shell. `refresh` must keep those on connections up to date, with [`DynamicLimits`].
 pub(in crate::native) fn shell_limits<N>(config: &ServerConfig, refresh: Refresh<N>) -> Limits<N> {
     let request_bytes_max = config.socket_request_max_bytes.unsigned_abs();
-    let queued_bytes_max = match config.given("queued.max.request.bytes") {
-        Some(_) => usize::try_from(config.get(broker_key!("queued.max.request.bytes" as i64))).unwrap_or(0),
-        None => QUEUED_REQUEST_BYTES.max(2 * request_bytes_max as usize),
-    };
-    let unread_bytes_max = config.get(broker_key!("steplog.queued.max.response.bytes" as i64));
+    let queued_bytes_max = config.queued_request_bytes_max().and_then(|bytes| usize::try_from(bytes).ok());
     let listener = |Listener { name, .. }: &Listener, is_controller| ListenerLimits {
         key: format!("listener.name.{}.max.connections", name.to_lowercase()),
         total: usize::MAX,
@@ -80,8 +73,14 @@ pub(in crate::native) fn shell_limits<N>(config: &ServerConfig, refresh: Refresh
         write_buffer: None,
         sockets_max: sockets_max(),
         connections: ConnectionLimits { listeners: of_broker.chain(of_controller).collect(), ..Default::default() },
-        requests: (queued_bytes_max > 0).then_some(RequestLimits { queued_bytes_max, request_bytes_max }),
-        unread_bytes_max: u64::try_from(unread_bytes_max).unwrap_or(u64::MAX),
+        listener_ports: config
+            .listeners
+            .iter()
+            .chain(&config.controller_listeners)
+            .map(|each| each.address.port)
+            .collect(),
+        requests: queued_bytes_max.map(|queued_bytes_max| RequestLimits { queued_bytes_max, request_bytes_max }),
+        unread_bytes_max: config.unread_response_bytes_max(),
         uses_sendfile: config.get(broker_key!("steplog.sendfile.enable" as bool)),
         refresh,
     }

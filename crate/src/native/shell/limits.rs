@@ -13,6 +13,8 @@ pub(crate) struct Limits<N> {
     /// For all sockets of the shell, outbound ones included.
     pub sockets_max: usize,
     pub connections: ConnectionLimits,
+    /// Of every listener. Two may have the same port, each in one address family.
+    pub listener_ports: Vec<u16>,
     pub requests: Option<RequestLimits>,
     /// `steplog.queued.max.response.bytes`
     pub unread_bytes_max: u64,

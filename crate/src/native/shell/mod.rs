@@ -39,7 +39,6 @@ pub(super) use self::handle::spawn_within;
 pub(super) use self::limits::{ConnectionLimits, Limits, ListenerLimits, Refresh, RequestLimits};
 use self::outbox::SendScratch;
 use self::request_pool::RequestPool;
-pub(super) use self::sockets::{bind, socket_for};
 use super::file_disk::WriteBuffer;
 use super::logging::Throttle;
 use crate::disk::{DiskError, FileId};
@@ -126,6 +125,7 @@ struct Core<N> {
     read_buffer: BytesMut,
     scratch: SendScratch,
     uses_sendfile: bool,
+    listener_ports: Vec<u16>,
     end: Option<End>,
     /// The time of the latest event or check of the limits.
     now: Instant,
@@ -173,6 +173,7 @@ pub(super) async fn drive_within<N: Node + 'static>(
             read_buffer: BytesMut::new(),
             scratch: SendScratch::default(),
             uses_sendfile: limits.as_ref().is_none_or(|limits| limits.uses_sendfile),
+            listener_ports: limits.as_ref().map(|limits| limits.listener_ports.clone()).unwrap_or_default(),
             end: None,
             now: clock.now().mono,
             usage: Rc::default(),

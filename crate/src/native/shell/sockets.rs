@@ -1,14 +1,14 @@
 //! Listening, connecting, reading and writing.
 
 use std::io;
-use std::net::{Ipv6Addr, SocketAddr, ToSocketAddrs};
+use std::net::SocketAddr;
 use std::pin::pin;
 use std::rc::Rc;
 
 use bytes::Bytes;
 use tokio::io::AsyncReadExt;
+use tokio::net::TcpStream;
 use tokio::net::tcp::OwnedReadHalf;
-use tokio::net::{TcpListener, TcpSocket, TcpStream};
 
 use super::admission::Slot;
 use super::connection::{Activity, Connection, Gate, LINGER, Writer};
@@ -17,10 +17,8 @@ use super::request_pool::{Receiver, RequestPool};
 use super::unread::bytes_in_memory;
 use super::{Core, End, Report, Shell};
 use crate::disk::Slice;
+use crate::native::listener::BoundPort;
 use crate::node::{Address, CloseReason, ConnId, ConnectToken, Input, ListenerId, Node, OpenedBy};
-
-/// Connections that the kernel holds for us until they are accepted.
-const LISTEN_BACKLOG: u32 = 1024;
 
 /// How long to wait when accepting fails, as it does while the process has no file descriptor left.
 const ACCEPT_RETRY: std::time::Duration = std::time::Duration::from_millis(100);
@@ -31,11 +29,14 @@ const READ_BYTES_MAX: usize = 1024 * 1024;
 
 impl<N: Node + 'static> Shell<N> {
     pub(super) fn listen(self: &Rc<Self>, core: &mut Core<N>, listener: ListenerId, address: Address) {
-        let (socket, bound) = match bind(&address) {
-            Ok(bound) => bound,
+        let is_shared = core.listener_ports.iter().filter(|port| **port == address.port).count() > 1;
+        let bound = BoundPort::bind(&address.host, address.port)
+            .map(|bound| if is_shared { bound.in_one_family() } else { bound });
+        let socket = match bound.and_then(BoundPort::listen) {
+            Ok(socket) => socket,
             Err(error) => return core.finish(End::ListenFailed { address, error }),
         };
-        let address = Address { host: address.host, port: bound.port() };
+        let address = Address { host: address.host, port: socket.port };
         (core.report)(Report::Listening { listener, address: address.clone() });
         core.inputs.push_back(Input::Listening { listener, address });
         let shell = Rc::clone(self);
@@ -234,39 +235,6 @@ impl Writer {
         let written = self.outbox.borrow_mut().write_to(&mut core.scratch, &mut &self.half);
         written.map_err(|_| CloseReason::Reset)
     }
-}
-
-pub(crate) fn bind(address: &Address) -> io::Result<(TcpListener, SocketAddr)> {
-    let mut last = io::Error::new(io::ErrorKind::NotFound, "the host name does not resolve");
-    for candidate in (address.host.as_str(), address.port).to_socket_addrs()? {
-        match bind_one(candidate) {
-            Ok(listener) => {
-                let bound = listener.local_addr()?;
-                return Ok((listener, bound));
-            }
-            Err(error) => last = error,
-        }
-    }
-    Err(last)
-}
-
-/// An unbound socket for `address`, and the address to bind it to. As in Java, a wildcard address serves both IPv4 and IPv6
-/// if the machine has IPv6.
-pub(crate) fn socket_for(address: SocketAddr) -> io::Result<(TcpSocket, SocketAddr)> {
-    if address.ip().is_unspecified()
-        && let Ok(socket) = TcpSocket::new_v6()
-        && socket2::SockRef::from(&socket).set_only_v6(false).is_ok()
-    {
-        return Ok((socket, (Ipv6Addr::UNSPECIFIED, address.port()).into()));
-    }
-    Ok((if address.is_ipv4() { TcpSocket::new_v4()? } else { TcpSocket::new_v6()? }, address))
-}
-
-fn bind_one(address: SocketAddr) -> io::Result<TcpListener> {
-    let (socket, address) = socket_for(address)?;
-    crate::native::os::allow_rebinding(&socket)?;
-    socket.bind(address)?;
-    socket.listen(LISTEN_BACKLOG)
 }
 
 fn next_read_size(read_size: usize, read: usize) -> usize {

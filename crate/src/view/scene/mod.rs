@@ -35,6 +35,8 @@ impl Snapshot<'_> {
         observer.opened = options.around.and_then(|around| Some((names.get(around.partition)?.clone(), around.offset)));
         let topics = if options.topics.is_empty() && !self.is_live() { &presentation.topics } else { &options.topics };
         let is_drawn = |topic: &str| topics.is_empty() || topics.iter().any(|drawn| drawn == topic);
+        // In a live run the topics are the reader's filter, which must not change what a client has sent or received.
+        let is_on_cards = |topic: &str| self.is_live() || is_drawn(topic);
         let clients = observer.drawn_clients(presentation);
         let Outcome { counters, totals } = observer.outcome(presentation);
         let output = self.lab.programs().output();
@@ -44,8 +46,8 @@ impl Snapshot<'_> {
             partitions: partitions::partitions(&observer, &names, &is_drawn, options),
             clients: clients
                 .into_iter()
-                .filter_map(|client| clients::client(&observer, client, &is_drawn, options))
-                .chain(real_clients::cards(&observer, &is_drawn, options))
+                .filter_map(|client| clients::client(&observer, client, &is_on_cards, options))
+                .chain(real_clients::cards(&observer, options))
                 .chain(shares::tool_cards(&observer, options))
                 .collect(),
             cut_links: observer.cut_links(),

@@ -1,6 +1,5 @@
 //! The cards of real clients. They have only what the frames prove.
 
-use super::TopicFilter;
 use super::clients::{Card, network};
 use super::types::{ClientView, CommittedView, RealClientView, SceneOptions, Status};
 use crate::experiment::ClientKind;
@@ -14,7 +13,7 @@ const DISCONNECTED_MAX: usize = 8;
 /// A client can send any number, and a larger one cannot be passed to JavaScript.
 const SAFE_INTEGER_MAX: i64 = (1 << 53) - 1;
 
-pub(super) fn cards(observer: &Observer<'_>, is_drawn: TopicFilter<'_>, options: &SceneOptions) -> Vec<ClientView> {
+pub(super) fn cards(observer: &Observer<'_>, options: &SceneOptions) -> Vec<ClientView> {
     let (lab, empty) = (observer.snapshot.lab, ClientHistory::default());
     let (mut cards, mut disconnected) = (Vec::new(), 0);
     for (lane, process) in observer.snapshot.story.lanes.iter().map(|lane| lane.process).enumerate().rev() {
@@ -30,8 +29,7 @@ pub(super) fn cards(observer: &Observer<'_>, is_drawn: TopicFilter<'_>, options:
             }
             let sender = Sender::Real(process, index);
             let history = observer.history.real_clients.get(&sender).unwrap_or(&empty);
-            let committed = client.committed.iter().filter(|(partition, _)| is_drawn(&partition.topic));
-            let committed = committed.map(|(partition, offset)| CommittedView {
+            let committed = client.committed.iter().map(|(partition, offset)| CommittedView {
                 partition: partition.clone(),
                 offset: (*offset).clamp(-1, SAFE_INTEGER_MAX),
             });
@@ -52,7 +50,7 @@ pub(super) fn cards(observer: &Observer<'_>, is_drawn: TopicFilter<'_>, options:
                     committed: committed.collect(),
                     retries: history.retries,
                 }),
-                ..Card { observer, sender, history, is_drawn, options }.records(&client.name, client.kind)
+                ..Card { observer, sender, history, is_drawn: &|_| true, options }.records(&client.name, client.kind)
             });
         }
     }

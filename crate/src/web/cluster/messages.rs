@@ -272,7 +272,7 @@ pub enum ClusterEvent {
         socket: u64,
         reset: bool,
     },
-    RecordingStopped {
+    Warning {
         reason: String,
     },
     MemoryFull {
@@ -291,7 +291,8 @@ impl From<Event> for ClusterEvent {
         match event {
             Event::Reply(call, reply) => ClusterEvent::Reply { call: call.0, reply: reply.into() },
             Event::BrokersChanged => ClusterEvent::BrokersChanged,
-            Event::RecordingStopped(reason) => ClusterEvent::RecordingStopped { reason },
+            Event::RecordingStopped(reason) => ClusterEvent::Warning { reason },
+            Event::LimitReached(reason) => ClusterEvent::Warning { reason: reason.to_owned() },
             Event::MemoryFull(reason) => ClusterEvent::MemoryFull { reason },
             Event::OldRecords { topic, age_ms, retention_ms } => {
                 ClusterEvent::OldRecords { topic, age_ms: age_ms as f64, retention_ms: retention_ms as f64 }

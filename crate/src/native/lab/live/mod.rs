@@ -17,9 +17,10 @@ use tokio::task::JoinHandle;
 
 use crate::embedded::{BrokerState, BrokerStatus, Cluster, Event, SocketEvent, SocketId, SocketInput};
 use crate::experiment::Role;
+use crate::native::listener::Listener;
 use crate::native::nodes::Ports;
 use crate::native::server_settings::sockets_max;
-use crate::native::shell::{Clock, bind};
+use crate::native::shell::Clock;
 use crate::node::{Address, Duration, Instant};
 
 pub use self::endpoints::Endpoints;
@@ -72,12 +73,16 @@ impl Host {
             ports: Ports::reserve(&brokers, first_port)?,
             listeners: BTreeMap::new(),
             sockets: BTreeMap::new(),
-            socket_permits: Arc::new(Semaphore::new(sockets_max().min(Semaphore::MAX_PERMITS))),
+            // Each listener holds one while it waits.
+            socket_permits: Arc::new(Semaphore::new(
+                sockets_max().saturating_add(brokers.len()).min(Semaphore::MAX_PERMITS),
+            )),
             next_socket: 0,
             sender,
             messages,
             has_warned_of_memory: false,
         };
+        host.cluster.limit_sockets(sockets_max());
         host.follow_clocks();
         host.cluster.advertise(host.addresses());
         host.cluster.brokers().into_iter().try_for_each(|broker| host.update_listener(broker))?;
@@ -166,6 +171,7 @@ impl Host {
                     warn(&format!("Rejecting records with POLICY_VIOLATION. {reason}"));
                 }
             }
+            Event::LimitReached(reason) => warn(reason),
             Event::RecordingStopped(reason) => warn(&reason),
             // The cluster's clock is the system's, so an old timestamp is the producer's choice.
             Event::OldRecords { .. } | Event::Reply(..) => {}
@@ -180,7 +186,7 @@ impl Host {
             }
         } else if !self.listeners.contains_key(&id) {
             let address = self.ports.address(id, Role::Broker);
-            let (listener, _) = bind(&address).map_err(|error| (address.port, error))?;
+            let listener = Listener::bind(&address.host, address.port).map_err(|error| (address.port, error))?;
             let accept = socket::accept(id, listener, Arc::clone(&self.socket_permits), self.sender.clone());
             self.listeners.insert(id, tokio::spawn(accept));
         }

@@ -6,11 +6,12 @@ use std::time::Duration;
 
 use bytes::{Buf, Bytes, BytesMut};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
-use tokio::net::{TcpListener, TcpStream};
+use tokio::net::TcpStream;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc};
 
 use super::{Message, Sender};
 use crate::embedded::{SocketEvent, SocketId, SocketInput};
+use crate::native::listener::Listener;
 use crate::node::CloseReason;
 
 /// The sender is not read while so many of its bytes wait for the receiver, which may be paused.
@@ -21,7 +22,7 @@ const ACCEPT_BACKOFF: Duration = Duration::from_millis(100);
 
 type Events = mpsc::UnboundedReceiver<SocketEvent>;
 
-pub(super) async fn accept(broker: i32, listener: TcpListener, permits: Arc<Semaphore>, host: Sender) {
+pub(super) async fn accept(broker: i32, listener: Listener, permits: Arc<Semaphore>, host: Sender) {
     while let Ok(permit) = Arc::clone(&permits).acquire_owned().await {
         match listener.accept().await {
             Ok((stream, _)) => _ = host.send(Message::Accepted { broker, stream, permit }),
@@ -53,7 +54,13 @@ async fn copy(mut stream: TcpStream, mut events: Events, input: impl Fn(SocketIn
         tokio::select! {
             // A response is written before a reset that follows it.
             biased;
-            written = writer.write(&unsent), if !unsent.is_empty() => unsent.advance(written?),
+            written = writer.write(&unsent), if !unsent.is_empty() => {
+                unsent.advance(written?);
+                // An idle connection must not keep the buffer of its largest response.
+                if unsent.is_empty() {
+                    unsent = BytesMut::new();
+                }
+            }
             event = events.recv() => match event {
                 Some(SocketEvent::Data(bytes)) => unsent.extend_from_slice(&bytes),
                 Some(SocketEvent::Forwarded(total)) => forwarded = total,

@@ -169,11 +169,7 @@ impl Sends {
     /// Completes a real client's send. If a retry is a send of its own, the acknowledged one counts, or else the retry.
     pub(super) fn observe(&mut self, id: usize, gateway: ProcessId, client: usize, record: &ObservedRecord) {
         if record.is_retry && self.get(id).is_some_and(|send| send.observed_id.is_none()) {
-            let earlier = self.recent.iter().rfind(|send| {
-                send.observed_id == Some(record.id)
-                    && !send.is_extra_attempt
-                    && matches!(send.sender, Some(Sender::Real(of, _)) if of == gateway)
-            });
+            let earlier = self.observed(gateway, record.id);
             let original = earlier.map_or(id, |send| send.original);
             let extra = earlier.filter(|send| send.state != SendState::Acknowledged).map_or(id, |send| send.id);
             self.update(&[id], |send| send.original = original);
@@ -184,6 +180,15 @@ impl Sends {
             (send.sender, send.observed_id) = (Some(Sender::Real(gateway, client)), Some(record.id));
             (send.key, send.value) = (record.key.clone(), record.value.clone());
         });
+    }
+
+    /// The send that stands for a real producer's record.
+    pub(super) fn observed(&self, gateway: ProcessId, record: u64) -> Option<&Send> {
+        self.recent.iter().map(Arc::as_ref).rfind(|send| {
+            send.observed_id == Some(record)
+                && !send.is_extra_attempt
+                && matches!(send.sender, Some(Sender::Real(of, _)) if of == gateway)
+        })
     }
 
     pub(super) fn add_to_batch(&mut self, id: usize, batch: &mut ProducerBatch) {

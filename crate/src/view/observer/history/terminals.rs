@@ -15,6 +15,7 @@ use crate::wire::messages::produce::ProduceRequest;
 pub(super) struct TerminalHistory {
     received: usize,
     sends: BTreeMap<CallId, usize>,
+    last_call: Option<CallId>,
     pub(super) batches: BTreeMap<u64, ProducerBatch>,
 }
 
@@ -38,8 +39,15 @@ impl History {
                 Note::RecordBatched { call, batch } => {
                     let Some(batch) = terminal.batches.get_mut(batch) else { continue };
                     let record = ProducerRecord { topic: batch.partition.topic.clone(), ..ProducerRecord::default() };
-                    let id =
-                        *terminal.sends.entry(*call).or_insert_with(|| self.sends.add(None, &record, false, false));
+                    let id = *terminal.sends.entry(*call).or_insert_with(|| {
+                        // A real producer may retry a send that seemed complete.
+                        let earlier = (Some(*call) <= terminal.last_call).then(|| self.sends.observed(process, call.0));
+                        earlier
+                            .flatten()
+                            .map(|send| send.id)
+                            .unwrap_or_else(|| self.sends.add(None, &record, false, false))
+                    });
+                    terminal.last_call = terminal.last_call.max(Some(*call));
                     self.sends.add_to_batch(id, batch);
                 }
                 Note::RequestSent { batches, .. } if !batches.is_empty() => {

@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 
-use super::messages::{
+use crate::wire::messages::{
     add_offsets_to_txn::*,
     add_partitions_to_txn::*,
     consumer_group_heartbeat::*,
@@ -26,14 +26,7 @@ use super::messages::{
     sync_group::*,
     txn_offset_commit::*,
 };
-use super::{ApiKey, ErrorCode, Records, RequestFrame};
-
-/// A struct whose other fields have their defaults.
-macro_rules! new {
-    ($name:ident { $($field:ident $(: $value:expr)?),* $(,)? }) => {
-        $name { $($field $(: $value)?,)* ..Default::default() }
-    };
-}
+use crate::wire::{ApiKey, ErrorCode, Records, RequestFrame};
 
 type Responder = fn(&RequestFrame, i16) -> Option<Bytes>;
 
@@ -76,10 +69,9 @@ pub(crate) fn error_response_apis() -> impl Iterator<Item = ApiKey> {
     RESPONDERS.iter().map(|(api, _)| *api)
 }
 
-/// The frame has no size prefix. `None` means that the connection must be closed: the request has acks=0, is
-/// malformed, or is of another API.
-pub(crate) fn error_response(frame: &RequestFrame, error: ErrorCode) -> Option<Bytes> {
-    let (_, respond) = RESPONDERS.iter().find(|(api, _)| *api == frame.api_key() && frame.expects_response())?;
+/// The frame has no size prefix. `None` if the request is malformed, or of another API.
+pub(super) fn error_response(frame: &RequestFrame, error: ErrorCode) -> Option<Bytes> {
+    let (_, respond) = RESPONDERS.iter().find(|(api, _)| *api == frame.api_key())?;
     respond(frame, error.0)
 }
 
@@ -102,13 +94,14 @@ fn fetch(frame: &RequestFrame, error_code: i16) -> Option<Bytes> {
     // From version 13, Kafka relies on the top-level error code alone.
     let topics = if frame.version() < 13 { &request.topics[..] } else { &[] };
     let responses = map(topics, |topic| {
-        let partitions = map(&topic.partitions, |partition| {
-            let records = Some(Records::default());
-            new!(PartitionData { partition_index: partition.partition, error_code, high_watermark: -1, records })
-        });
+        let partitions = map(&topic.partitions, |partition| failed_fetch(partition.partition, error_code));
         new!(FetchableTopicResponse { topic: topic.topic.clone(), partitions })
     });
     frame.response(&new!(FetchResponse { error_code, session_id: request.session_id, responses }))
+}
+
+pub(super) fn failed_fetch(partition_index: i32, error_code: i16) -> PartitionData {
+    new!(PartitionData { partition_index, error_code, high_watermark: -1, records: Some(Records::default()) })
 }
 
 fn list_offsets(frame: &RequestFrame, error_code: i16) -> Option<Bytes> {

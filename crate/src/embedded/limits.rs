@@ -1,0 +1,150 @@
+//! Bounds the number of the host's sockets, and the memory of their requests and responses. docs/limits.md has the rules.
+
+use super::sockets::Socket;
+use super::{CONTROLLER, Cluster, Event, SocketId};
+use crate::disk::Slice;
+use crate::experiment::host::{HostInput, UNREAD_BYTES_MAX};
+use crate::node::{CloseReason, Duration, EffectKind, Instant};
+use crate::sim;
+
+/// Requests up to this size need no reservation. That includes every Produce with default settings.
+const ORDINARY_BYTES_MAX: usize = 2 << 20;
+
+/// How long a client must be silent before its connection makes room: for a socket, a request and a response.
+const IDLE_AFTER: Duration = Duration::from_ms(5_000);
+const REQUEST_STALLED_AFTER: Duration = Duration::from_ms(3_000);
+const RESPONSE_STALLED_AFTER: Duration = Duration::from_ms(1_000);
+
+const CHECK_INTERVAL: Duration = Duration::from_ms(500);
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Limit {
+    Sockets,
+    Requests,
+    Responses,
+}
+
+#[derive(Default)]
+pub(super) struct Limits {
+    sockets_max: Option<usize>,
+    next_check: Instant,
+    /// Each is reported once.
+    reached: Vec<Limit>,
+}
+
+impl Socket {
+    /// The size of the partly received request, if it needs a reservation.
+    pub(super) fn large_request(&self) -> Option<usize> {
+        self.frames.announced_size().filter(|size| *size > ORDINARY_BYTES_MAX)
+    }
+
+    pub(super) fn awaits_reservation(&self) -> bool {
+        !self.has_reservation && self.large_request().is_some()
+    }
+}
+
+impl Cluster {
+    /// How many sockets the host can afford.
+    pub(crate) fn limit_sockets(&mut self, count: usize) {
+        self.limits.sockets_max = Some(count);
+    }
+
+    fn report(&mut self, limit: Limit) {
+        if !self.limits.reached.contains(&limit) {
+            self.limits.reached.push(limit);
+            self.events.push(Event::LimitReached(match limit {
+                Limit::Sockets => "Closed a connection: there are too many. Raise the limit on open files with ulimit -n.",
+                Limit::Requests => {
+                    "Partly received requests have reached queued.max.request.bytes: large requests wait, and connections \
+                     that stall in one are closed. Raise the key to receive more at once."
+                }
+                Limit::Responses => {
+                    "Closed a connection: unread responses exceed steplog.queued.max.response.bytes. Raise the key, or \
+                     lower the consumers' fetch.max.bytes."
+                }
+            }));
+        }
+    }
+
+    /// At the limit, closes an idle socket. False if there is none.
+    pub(super) fn make_room_for_socket(&mut self) -> bool {
+        if self.limits.sockets_max.is_none_or(|max| self.sockets.len() < max) {
+            return true;
+        }
+        self.report(Limit::Sockets);
+        let idle = self.sockets.iter().filter(|(id, socket)| {
+            let is_silent = self.now().since(socket.active_at) >= IDLE_AFTER;
+            (socket.gateway.is_none() && socket.frames.buffered() == 0)
+                || (is_silent && !self.interceptor.has_pending_request(**id))
+        });
+        let Some((&id, _)) = idle.min_by_key(|(_, socket)| socket.active_at) else { return false };
+        self.reject(id, CloseReason::Finished);
+        true
+    }
+
+    /// Lets the hosts read the large requests that fit. One always does.
+    pub(super) fn reserve_requests(&mut self) {
+        let limit = self.server(CONTROLLER).and_then(|server| server.config().queued_request_bytes_max());
+        let holders = self.sockets.values().filter(|socket| socket.has_reservation);
+        let (mut reserved, now) =
+            (holders.filter_map(Socket::large_request).map(|size| size as u64).sum::<u64>(), self.now());
+        for (id, socket) in self.sockets.iter_mut().filter(|(_, socket)| !socket.has_reservation) {
+            if let Some(size) = socket.large_request().map(|size| size as u64)
+                && (reserved == 0 || limit.is_none_or(|limit| reserved + size <= limit))
+            {
+                (socket.has_reservation, socket.active_at, reserved) = (true, now, reserved + size);
+                self.events.push(Event::Socket(*id, socket.forwarded()));
+            }
+        }
+        if self.sockets.values().any(Socket::awaits_reservation) {
+            self.report(Limit::Requests);
+        }
+    }
+
+    /// A broker cannot do this for a socket without a complete request, which has no simulated connection.
+    pub(super) fn close_silent_sockets(&mut self) {
+        let now = self.now();
+        let Some(server) = self.server(CONTROLLER).filter(|_| now >= self.limits.next_check) else { return };
+        let (idle_max, is_full) =
+            (server.config().connections_max_idle, self.sockets.values().any(Socket::awaits_reservation));
+        self.limits.next_check = now + CHECK_INTERVAL;
+        self.reject_all(CloseReason::Finished, &|socket| {
+            let silence = now.since(socket.active_at);
+            (socket.gateway.is_none() && silence >= idle_max)
+                || (is_full && socket.has_reservation && silence >= REQUEST_STALLED_AFTER)
+        });
+        self.reserve_requests();
+    }
+
+    /// Acts between two events, because every other connection may get a large response at the same instant.
+    pub(super) fn limit_unread_responses(&mut self, event: &sim::Event) {
+        let is_large = |chunks: &[Slice]| chunks.iter().map(Slice::size_in_bytes).sum::<u64>() > UNREAD_BYTES_MAX;
+        if !event
+            .effects()
+            .iter()
+            .any(|effect| matches!(&effect.kind, EffectKind::Send { chunks, .. } if is_large(chunks)))
+        {
+            return;
+        }
+        while let Some((gateway, id)) = self.excess_reader() {
+            self.report(Limit::Responses);
+            self.input(HostInput::Reset(gateway, id));
+            self.reject(id, CloseReason::Reset);
+        }
+    }
+
+    /// Above the limit: a socket that has stopped reading, or else the one with the newest request. One always fits.
+    fn excess_reader(&self) -> Option<(sim::ProcessId, SocketId)> {
+        let unread = self.sockets.iter().filter_map(|(id, socket)| {
+            Some((*id, socket, self.lab.unread_bytes(socket.gateway?, *id).filter(|bytes| *bytes > UNREAD_BYTES_MAX)?))
+        });
+        let limit = self.server(CONTROLLER)?.config().unread_response_bytes_max();
+        if unread.clone().map(|(.., bytes)| bytes).sum::<u64>() <= limit || unread.clone().count() == 1 {
+            return None;
+        }
+        let is_stalled =
+            |socket: &Socket| socket.full_since.is_some_and(|at| self.now().since(at) >= RESPONSE_STALLED_AFTER);
+        let (id, socket, _) = unread.max_by_key(|(_, socket, _)| (is_stalled(socket), socket.active_at))?;
+        Some((socket.gateway?, id))
+    }
+}

@@ -1,0 +1,270 @@
+//! Recognizes a real producer's retry of a record.
+//!
+//! A record with the producer id, epoch, partition and sequence number of a failed one is its retry. Otherwise only equal
+//! content suggests one: librdkafka batches the records anew, and kafkajs gives them new timestamps and even partitions.
+//! When kafkajs partitions a send anew, it also repeats records that were in a request to another broker.
+
+use std::collections::VecDeque;
+
+use bytes::Bytes;
+
+use crate::node::{CallId, ConnId, Duration, Instant, TopicPartition};
+use crate::ordered::BTreeMap;
+use crate::record::{Batch, Record, add_to_sequence};
+use crate::sim::TraceHash;
+use crate::wire::ErrorCode;
+
+/// A record that is not retried within the Java producer's default `delivery.timeout.ms` is shown as failed.
+const RETRY_WINDOW: Duration = Duration::from_ms(120_000);
+
+/// Of the records that are shown as failed. A later retry is still recognized.
+const FAILED_RECORDS_MAX: usize = 32_768;
+
+/// kafkajs retries after a timeout without closing the connection. No request timeout is assumed to be shorter.
+const REQUEST_TIMEOUT_MIN: Duration = Duration::from_ms(100);
+
+/// How many records are remembered, and how many of those are compared to find out whether the application sends equal
+/// ones.
+const RECENT_RECORDS: usize = 1_024;
+const COMPARED_RECORDS: usize = 64;
+
+/// Requests that are further apart do not come from one call of the application.
+const ONE_CALL_MAX: Duration = Duration::from_ms(1_000);
+
+/// The request that a record was in.
+#[derive(Clone, Copy)]
+pub(super) struct Origin {
+    pub conn: ConnId,
+    pub client: usize,
+    pub sent_at: Instant,
+}
+
+impl Origin {
+    /// Whether one call may have made both requests, to different brokers.
+    fn is_parallel_to(self, other: Origin) -> bool {
+        let distance = self.sent_at.max(other.sent_at).since(self.sent_at.min(other.sent_at));
+        self.client == other.client && self.conn != other.conn && distance <= ONE_CALL_MAX
+    }
+}
+
+/// Identifies a record of an idempotent producer within its partition.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) struct Sequence {
+    producer_id: i64,
+    epoch: i16,
+    number: i32,
+}
+
+impl Sequence {
+    pub fn of(batch: &Batch<Bytes>) -> Option<Sequence> {
+        let (producer_id, epoch, number) = (batch.producer_id(), batch.producer_epoch(), batch.base_sequence());
+        (batch.has_producer_id() && number >= 0).then_some(Sequence { producer_id, epoch, number })
+    }
+}
+
+#[derive(Clone, Copy)]
+pub(super) struct SentRecord {
+    pub content: u64,
+    pub id: u64,
+    /// To the views, a retry to another partition is another send.
+    pub call: CallId,
+}
+
+/// One batch in one request.
+#[derive(Clone)]
+pub(super) struct Attempt {
+    pub origin: Origin,
+    pub correlation_id: i32,
+    pub batch: u64,
+    pub partition: TopicPartition,
+    /// Of its first record.
+    pub sequence: Option<Sequence>,
+    pub records: Vec<SentRecord>,
+}
+
+impl Attempt {
+    pub fn starts_with(&self, content: u64) -> bool {
+        self.records.first().is_some_and(|first| first.content == content)
+    }
+
+    pub fn has_sequence_of(&self, other: &Attempt) -> bool {
+        self.sequence.is_some() && (self.sequence, &self.partition) == (other.sequence, &other.partition)
+    }
+
+    fn sequence_at(&self, index: usize) -> Option<Sequence> {
+        self.sequence.map(|first| Sequence { number: add_to_sequence(first.number, index as i32), ..first })
+    }
+}
+
+/// A record whose last attempt failed.
+#[derive(Clone)]
+pub(super) struct Unacknowledged {
+    pub record: SentRecord,
+    pub batch: u64,
+    pub partition: TopicPartition,
+    pub error: ErrorCode,
+    /// The views still await its result.
+    pub is_pending: bool,
+    client: usize,
+    sequence: Option<Sequence>,
+    failed_at: Instant,
+    /// An equal record was taken for its retry. One with its sequence number may still follow.
+    is_resent: bool,
+}
+
+#[derive(Clone, Default)]
+pub(super) struct Retries {
+    /// By content and id.
+    unacknowledged: BTreeMap<(u64, u64), Unacknowledged>,
+    pub next_expiry: Option<Instant>,
+    /// When each producer id was assigned, if a record was unacknowledged then.
+    successors: BTreeMap<i64, Instant>,
+    /// First attempts, newest first.
+    recent: VecDeque<(SentRecord, Origin)>,
+    /// Of the last record that left `recent`, and of the last before it on another connection.
+    forgotten: [Option<Origin>; 2],
+    /// The last request that failed, until a retry shows that the producer keeps the partition.
+    failure: Option<Origin>,
+    /// Then equal content is evidence of a retry only after a failure in the same partition.
+    has_equal_records: bool,
+    /// A retry may have gone unrecognized.
+    pub has_forgotten: bool,
+}
+
+impl Retries {
+    pub fn add_producer(&mut self, producer_id: i64, now: Instant) {
+        if !self.unacknowledged.is_empty() {
+            self.successors.insert(producer_id, now);
+        }
+    }
+
+    pub fn remember(&mut self, record: SentRecord, origin: Origin) {
+        let mut compared = self.recent.iter().take(COMPARED_RECORDS);
+        self.has_equal_records = self.has_equal_records || compared.any(|(old, _)| old.content == record.content);
+        if self.recent.len() == RECENT_RECORDS
+            && let Some((_, oldest)) = self.recent.pop_back()
+        {
+            self.forgotten =
+                [Some(oldest), self.forgotten.into_iter().flatten().find(|other| other.conn != oldest.conn)];
+        }
+        self.recent.push_front((record, origin));
+    }
+
+    /// The equal record that went to another broker at the time of the failed request.
+    pub fn sent_beside_failure(&self, content: u64, new: Origin) -> Option<SentRecord> {
+        let failure = self.failure.filter(|failure| {
+            !self.has_equal_records && failure.client == new.client && new.sent_at < failure.sent_at + RETRY_WINDOW
+        })?;
+        let (record, origin) = self.recent.iter().find(|(record, _)| record.content == content)?;
+        origin.is_parallel_to(failure).then_some(*record)
+    }
+
+    /// Whether `new`, whose first record has this content, repeats a batch that is in flight.
+    pub fn repeats(&self, old: &Attempt, new: &Attempt, content: u64) -> bool {
+        let has_timed_out =
+            old.origin.client == new.origin.client && old.origin.sent_at + REQUEST_TIMEOUT_MIN <= new.origin.sent_at;
+        let is_next_batch = old.sequence.is_some() && old.partition == new.partition;
+        old.starts_with(content)
+            && (old.has_sequence_of(new) || (has_timed_out && !self.has_equal_records && !is_next_batch))
+    }
+
+    /// The record that the next one of `attempt` retries.
+    pub fn take(&mut self, content: u64, attempt: &Attempt) -> Option<Unacknowledged> {
+        let sequence = attempt.sequence_at(attempt.records.len());
+        let is_exact = |earlier: &Unacknowledged| {
+            sequence.is_some() && (earlier.sequence, &earlier.partition) == (sequence, &attempt.partition)
+        };
+        let equal = || self.unacknowledged.range((content, 0)..=(content, u64::MAX));
+        let exact = sequence.and_then(|_| equal().find(|(_, earlier)| is_exact(earlier)));
+        let key = *exact.or_else(|| equal().find(|(_, earlier)| self.may_resend(attempt, earlier)))?.0;
+        let earlier = self.unacknowledged.remove(&key)?;
+        if earlier.sequence.is_some() && !is_exact(&earlier) {
+            self.unacknowledged.insert(key, Unacknowledged { is_resent: true, is_pending: false, ..earlier.clone() });
+        }
+        self.failure = self.failure.filter(|_| earlier.partition != attempt.partition);
+        if let Some(failure) = self.failure {
+            let since_failure = |origin: Origin| Origin { sent_at: origin.sent_at.min(failure.sent_at), ..origin };
+            self.has_forgotten |=
+                self.forgotten.into_iter().flatten().any(|origin| since_failure(origin).is_parallel_to(failure));
+        }
+        Some(earlier)
+    }
+
+    /// Whether an equal record of `attempt` suggests a retry, although no sequence number proves it.
+    fn may_resend(&self, attempt: &Attempt, earlier: &Unacknowledged) -> bool {
+        let is_distinctive = !self.has_equal_records || (earlier.is_pending && earlier.partition == attempt.partition);
+        match (earlier.sequence, attempt.sequence) {
+            _ if earlier.is_resent => false,
+            (None, None) => is_distinctive,
+            // Only a producer that started after the failure can have replaced the other.
+            (Some(old), Some(new)) if old.producer_id != new.producer_id => {
+                !self.has_equal_records
+                    && self.successors.get(&new.producer_id).is_some_and(|at| *at >= earlier.failed_at)
+            }
+            (Some(old), Some(new)) if old.epoch != new.epoch => is_distinctive,
+            (Some(_), Some(_)) => !self.has_equal_records,
+            _ => false,
+        }
+    }
+
+    pub fn await_retry(&mut self, attempt: Attempt, error: ErrorCode, now: Instant) {
+        self.failure = Some(attempt.origin);
+        self.next_expiry.get_or_insert(now + RETRY_WINDOW);
+        for (index, &record) in attempt.records.iter().enumerate() {
+            let failed = Unacknowledged {
+                record,
+                batch: attempt.batch,
+                partition: attempt.partition.clone(),
+                error,
+                is_pending: true,
+                client: attempt.origin.client,
+                sequence: attempt.sequence_at(index),
+                failed_at: now,
+                is_resent: false,
+            };
+            self.unacknowledged.insert((record.content, record.id), failed);
+        }
+    }
+
+    /// Returns its pending records.
+    pub fn forget_client(&mut self, client: usize) -> Vec<Unacknowledged> {
+        self.failure = None;
+        let pending = self.give_up(&|failed| failed.client == client);
+        self.remove_all(&|failed| failed.client == client);
+        pending
+    }
+
+    /// Returns the records that are no longer pending.
+    pub fn expire(&mut self, now: Instant) -> Vec<Unacknowledged> {
+        let expired = self.give_up(&|failed| failed.failed_at + RETRY_WINDOW <= now);
+        if self.unacknowledged.values().filter(|failed| !failed.is_pending).count() > FAILED_RECORDS_MAX {
+            self.remove_all(&|failed| !failed.is_pending);
+            self.has_forgotten = true;
+        }
+        expired
+    }
+
+    fn give_up(&mut self, matches: &dyn Fn(&Unacknowledged) -> bool) -> Vec<Unacknowledged> {
+        let mut given_up = Vec::new();
+        for failed in self.unacknowledged.values_mut().filter(|failed| failed.is_pending && matches(failed)) {
+            failed.is_pending = false;
+            given_up.push(failed.clone());
+        }
+        let pending = self.unacknowledged.values().filter(|failed| failed.is_pending);
+        self.next_expiry = pending.map(|failed| failed.failed_at + RETRY_WINDOW).min();
+        given_up
+    }
+
+    fn remove_all(&mut self, matches: &dyn Fn(&Unacknowledged) -> bool) {
+        self.unacknowledged.retain(|_, failed| !matches(failed));
+    }
+}
+
+pub(super) fn content_hash(topic: &str, record: &Record<'_>) -> u64 {
+    let mut hash = TraceHash::default();
+    let headers = record.headers().flat_map(|(name, value)| [Some(name), value]);
+    for part in [Some(topic.as_bytes()), record.key, record.value].into_iter().chain(headers) {
+        hash.bytes(part.unwrap_or_default());
+    }
+    hash.value()
+}

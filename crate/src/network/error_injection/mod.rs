@@ -1,0 +1,113 @@
+//! Injected errors on one connection, for the simulated broker and for the native proxy.
+//!
+//! The broker handles a substitute for the request, without the parts that fail, and the error is added to its response.
+//! So responses stay in order, sessions stay valid, and a paused broker stays silent.
+
+/// A struct whose other fields have their defaults.
+macro_rules! new {
+    ($name:ident { $($field:ident $(: $value:expr)?),* $(,)? }) => {
+        $name { $($field $(: $value)?,)* ..Default::default() }
+    };
+}
+
+mod partial;
+mod scope;
+mod share;
+mod whole;
+
+use std::collections::VecDeque;
+
+use bytes::Bytes;
+
+use crate::wire::messages::api_versions::ApiVersionsRequest;
+use crate::wire::{
+    ApiKey, ErrorCode, Message, RequestFrame, RequestHeader, decode_response, encode_request, without_size,
+};
+
+pub(crate) use self::scope::{Partitions, Scope};
+pub(crate) use self::whole::error_response_apis;
+
+/// Of every substitute. Clients count up from 0.
+pub(crate) const SUBSTITUTE_CORRELATION_ID: i32 = -2;
+
+/// A request and its injected error.
+#[derive(Debug, Clone)]
+struct Failure {
+    request: RequestFrame,
+    error: ErrorCode,
+    /// Empty if the whole request fails.
+    failing: Partitions,
+}
+
+impl Failure {
+    fn substitute<M: Message>(&self, body: &M) -> Option<RequestFrame> {
+        with_body(&self.request, self.request.version(), SUBSTITUTE_CORRELATION_ID, body)
+    }
+
+    /// A substitute that has no effect.
+    fn placeholder(&self) -> Option<RequestFrame> {
+        with_body(&self.request, 0, SUBSTITUTE_CORRELATION_ID, &ApiVersionsRequest::default())
+    }
+
+    fn decode<M: Message>(&self, response: &Bytes) -> Option<M> {
+        Some(decode_response(response, self.request.version()).ok()?.1)
+    }
+}
+
+fn with_body<M: Message>(request: &RequestFrame, version: i16, correlation_id: i32, body: &M) -> Option<RequestFrame> {
+    let header = new!(RequestHeader {
+        request_api_key: M::SCHEMA.kind.key(),
+        request_api_version: version,
+        correlation_id,
+        client_id: Some(request.client_id().to_owned()),
+    });
+    RequestFrame::new(without_size(encode_request(&header, body).ok()?)?).ok()
+}
+
+/// Makes the client's response from the broker's response to the substitute.
+type Respond = fn(&Failure, &Bytes) -> Option<Bytes>;
+
+/// A substitute, and what to do with its response.
+type Plan = Option<(RequestFrame, Respond)>;
+
+const FAIL_WHOLE: Respond = |failure, _| whole::error_response(&failure.request, failure.error);
+
+/// Frames have no size prefix. `None` means that the connection must be closed, as Kafka does for a malformed request
+/// and for a failed one with acks=0.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct ErrorInjector {
+    /// Oldest first.
+    pending: VecDeque<(Failure, Respond)>,
+    /// Removed from the connection's share session by a substitute, until the next ShareFetch.
+    suspended: Partitions,
+}
+
+impl ErrorInjector {
+    /// The request that the broker must handle. An error affects its partitions, or the whole request if it has none.
+    pub fn on_request(
+        &mut self,
+        mut request: RequestFrame,
+        error: Option<(ErrorCode, Partitions)>,
+    ) -> Option<RequestFrame> {
+        if !self.suspended.is_empty() && request.api_key() == ApiKey::SHARE_FETCH {
+            request = share::resume(&request, std::mem::take(&mut self.suspended))?;
+        }
+        let Some((error, failing)) = error else { return Some(request) };
+        let failure = Failure { request, error, failing };
+        let (substitute, respond) = match failure.request.api_key() {
+            _ if !failure.request.expects_response() => return None,
+            ApiKey::SHARE_FETCH if !share::is_session_error(error) => share::fetch(&failure, &mut self.suspended)?,
+            ApiKey::SHARE_ACKNOWLEDGE if !share::is_session_error(error) => share::acknowledge(&failure)?,
+            _ if failure.failing.is_empty() => (failure.placeholder()?, FAIL_WHOLE),
+            _ => partial::plan(&failure)?,
+        };
+        self.pending.push_back((failure, respond));
+        Some(substitute)
+    }
+
+    /// The response that the client gets for one with [`SUBSTITUTE_CORRELATION_ID`].
+    pub fn on_response(&mut self, response: Bytes) -> Option<Bytes> {
+        let Some((failure, respond)) = self.pending.pop_front() else { return Some(response) };
+        respond(&failure, &response)
+    }
+}

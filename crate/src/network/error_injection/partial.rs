@@ -1,0 +1,232 @@
+//! An error of some topics or partitions of a request, whose others are handled as usual.
+
+use bytes::Bytes;
+
+use super::whole::{error_response, failed_fetch};
+use super::{Failure, Plan};
+use crate::wire::messages::{
+    add_partitions_to_txn::*, create_topics::*, delete_topics::*, fetch::*, list_offsets::*, metadata::*,
+    offset_commit::*, offset_fetch::*, offset_for_leader_epoch::*, produce::*, txn_offset_commit::*,
+};
+use crate::wire::{ApiKey, ErrorCode, Message, Uuid};
+
+/// Splits a request by partition. The broker handles one part, the other fails as a whole, and the responses are merged.
+macro_rules! split {
+    (
+        $failure:ident, |$topic:ident| $key:expr,
+        $request:ident.$topics:ident.$partitions:ident.$index:ident,
+        $response:ident.$results:ident.$partition_results:ident
+    ) => {{
+        fn part(failure: &Failure, fails: bool) -> Option<$request> {
+            let mut request: $request = failure.request.read()?;
+            request.$topics.retain_mut(|$topic| {
+                let (id, name) = $key;
+                $topic.$partitions.retain(|partition| failure.failing.contains(id, name, partition.$index) == fails);
+                !$topic.$partitions.is_empty()
+            });
+            Some(request)
+        }
+        let rest = part($failure, false)?;
+        if rest.$topics.is_empty() {
+            return Some(($failure.placeholder()?, super::FAIL_WHOLE));
+        }
+        Some(($failure.substitute(&rest)?, |failure, response| {
+            let mut response: $response = failure.decode(response)?;
+            for $topic in failure.response_to::<$response>(&part(failure, true)?)?.$results {
+                let key = $key;
+                match response.$results.iter_mut().find(|$topic| $key == key) {
+                    Some(handled) => handled.$partition_results.extend($topic.$partition_results),
+                    None => response.$results.push($topic),
+                }
+            }
+            failure.request.response(&response)
+        }))
+    }};
+}
+
+pub(super) fn plan(failure: &Failure) -> Plan {
+    match failure.request.api_key() {
+        ApiKey::PRODUCE => split!(
+            failure,
+            |topic| (topic.topic_id, &topic.name),
+            ProduceRequest.topic_data.partition_data.index,
+            ProduceResponse.responses.partition_responses
+        ),
+        ApiKey::LIST_OFFSETS => split!(
+            failure,
+            |topic| (Uuid::ZERO, &topic.name),
+            ListOffsetsRequest.topics.partitions.partition_index,
+            ListOffsetsResponse.topics.partitions
+        ),
+        ApiKey::OFFSET_FOR_LEADER_EPOCH => split!(
+            failure,
+            |topic| (Uuid::ZERO, &topic.topic),
+            OffsetForLeaderEpochRequest.topics.partitions.partition,
+            OffsetForLeaderEpochResponse.topics.partitions
+        ),
+        ApiKey::OFFSET_COMMIT => split!(
+            failure,
+            |topic| (topic.topic_id, &topic.name),
+            OffsetCommitRequest.topics.partitions.partition_index,
+            OffsetCommitResponse.topics.partitions
+        ),
+        ApiKey::TXN_OFFSET_COMMIT => split!(
+            failure,
+            |topic| (Uuid::ZERO, &topic.name),
+            TxnOffsetCommitRequest.topics.partitions.partition_index,
+            TxnOffsetCommitResponse.topics.partitions
+        ),
+        // An error ends the wait for records.
+        ApiKey::FETCH => {
+            Some((failure.substitute(&FetchRequest { max_wait_ms: 0, ..failure.request.read()? })?, fetch))
+        }
+        ApiKey::OFFSET_FETCH => {
+            Some((failure.substitute::<OffsetFetchRequest>(&failure.request.read()?)?, offset_fetch))
+        }
+        ApiKey::ADD_PARTITIONS_TO_TXN => Some((failure.placeholder()?, add_partitions_to_txn)),
+        ApiKey::METADATA => metadata(failure),
+        ApiKey::CREATE_TOPICS => create_topics(failure),
+        ApiKey::DELETE_TOPICS => delete_topics(failure),
+        _ => None,
+    }
+}
+
+impl Failure {
+    /// The response that fails all of `part`.
+    fn response_to<R: Message>(&self, part: &impl Message) -> Option<R> {
+        self.decode(&error_response(&self.substitute(part)?, self.error)?)
+    }
+
+    fn has_topic(&self, id: Uuid, name: Option<&str>) -> bool {
+        self.failing.of_topic(id, name.unwrap_or_default()).is_some()
+    }
+}
+
+/// A read has no effect, so its result is replaced. The response of a session may not list the partition.
+fn fetch(failure: &Failure, response: &Bytes) -> Option<Bytes> {
+    let mut response: FetchResponse = failure.decode(response)?;
+    response.responses.retain_mut(|FetchableTopicResponse { topic, topic_id, partitions, .. }| {
+        partitions.retain(|data| !failure.failing.contains(*topic_id, topic, data.partition_index));
+        !partitions.is_empty()
+    });
+    for ((topic_id, topic), indexes) in failure.failing.0.iter().filter(|_| response.error_code == 0) {
+        let partitions = indexes.iter().map(|index| failed_fetch(*index, failure.error.0)).collect();
+        match response.responses.iter_mut().find(|read| (&read.topic_id, &read.topic) == (topic_id, topic)) {
+            Some(read) => read.partitions.extend(partitions),
+            None => response.responses.push(new!(FetchableTopicResponse {
+                topic: topic.clone(),
+                topic_id: *topic_id,
+                partitions
+            })),
+        }
+    }
+    failure.request.response(&response)
+}
+
+fn offset_fetch(failure: &Failure, response: &Bytes) -> Option<Bytes> {
+    let (mut response, error_code) = (failure.decode::<OffsetFetchResponse>(response)?, failure.error.0);
+    for OffsetFetchResponseTopic { name, partitions, .. } in &mut response.topics {
+        for found in
+            partitions.iter_mut().filter(|found| failure.failing.contains(Uuid::ZERO, name, found.partition_index))
+        {
+            *found = new!(OffsetFetchResponsePartition {
+                partition_index: found.partition_index,
+                committed_offset: -1,
+                error_code
+            });
+        }
+    }
+    for OffsetFetchResponseTopics { name, topic_id, partitions, .. } in
+        response.groups.iter_mut().flat_map(|group| &mut group.topics)
+    {
+        for found in
+            partitions.iter_mut().filter(|found| failure.failing.contains(*topic_id, name, found.partition_index))
+        {
+            *found = new!(OffsetFetchResponsePartitions {
+                partition_index: found.partition_index,
+                committed_offset: -1,
+                error_code
+            });
+        }
+    }
+    failure.request.response(&response)
+}
+
+/// Kafka adds all partitions or none.
+fn add_partitions_to_txn(failure: &Failure, _: &Bytes) -> Option<Bytes> {
+    let mut response: AddPartitionsToTxnResponse = failure.decode(&error_response(&failure.request, failure.error)?)?;
+    for topic in &mut response.results_by_topic_v3_and_below {
+        for result in &mut topic.results_by_partition {
+            if !failure.failing.contains(Uuid::ZERO, &topic.name, result.partition_index) {
+                result.partition_error_code = ErrorCode::OPERATION_NOT_ATTEMPTED.0;
+            }
+        }
+    }
+    failure.request.response(&response)
+}
+
+/// The response keeps its brokers. A topic that fails is not created automatically.
+fn metadata(failure: &Failure) -> Plan {
+    fn part(failure: &Failure, fails: bool) -> Option<MetadataRequest> {
+        let mut request: MetadataRequest = failure.request.read()?;
+        request.topics.as_mut()?.retain(|topic| failure.has_topic(topic.topic_id, topic.name.as_deref()) == fails);
+        Some(request)
+    }
+    if matches!(failure.error, ErrorCode::REPLICA_NOT_AVAILABLE | ErrorCode::LISTENER_NOT_FOUND)
+        || failure.failing.0.values().any(|indexes| !indexes.is_empty())
+    {
+        return Some((failure.substitute::<MetadataRequest>(&failure.request.read()?)?, metadata_of_partitions));
+    }
+    Some((failure.substitute(&part(failure, false)?)?, |failure, response| {
+        let mut response: MetadataResponse = failure.decode(response)?;
+        // In version 0, a request for no topics is one for all.
+        if part(failure, false)?.topics?.is_empty() {
+            response.topics.clear();
+        }
+        response.topics.extend(failure.response_to::<MetadataResponse>(&part(failure, true)?)?.topics);
+        failure.request.response(&response)
+    }))
+}
+
+fn metadata_of_partitions(failure: &Failure, response: &Bytes) -> Option<Bytes> {
+    let mut response: MetadataResponse = failure.decode(response)?;
+    for MetadataResponseTopic { topic_id, name, partitions, .. } in &mut response.topics {
+        let Some(indexes) = failure.failing.of_topic(*topic_id, name.as_deref().unwrap_or_default()) else { continue };
+        for partition in
+            partitions.iter_mut().filter(|one| indexes.is_empty() || indexes.contains(&one.partition_index))
+        {
+            partition.error_code = failure.error.0;
+            if failure.error != ErrorCode::REPLICA_NOT_AVAILABLE {
+                partition.leader_id = -1;
+            }
+        }
+    }
+    failure.request.response(&response)
+}
+
+fn create_topics(failure: &Failure) -> Plan {
+    fn part(failure: &Failure, fails: bool) -> Option<CreateTopicsRequest> {
+        let mut request: CreateTopicsRequest = failure.request.read()?;
+        request.topics.retain(|topic| failure.has_topic(Uuid::ZERO, Some(&topic.name)) == fails);
+        Some(request)
+    }
+    Some((failure.substitute(&part(failure, false)?)?, |failure, response| {
+        let mut response: CreateTopicsResponse = failure.decode(response)?;
+        response.topics.extend(failure.response_to::<CreateTopicsResponse>(&part(failure, true)?)?.topics);
+        failure.request.response(&response)
+    }))
+}
+
+fn delete_topics(failure: &Failure) -> Plan {
+    fn part(failure: &Failure, fails: bool) -> Option<DeleteTopicsRequest> {
+        let mut request: DeleteTopicsRequest = failure.request.read()?;
+        request.topics.retain(|topic| failure.has_topic(topic.topic_id, topic.name.as_deref()) == fails);
+        request.topic_names.retain(|name| failure.has_topic(Uuid::ZERO, Some(name)) == fails);
+        Some(request)
+    }
+    Some((failure.substitute(&part(failure, false)?)?, |failure, response| {
+        let mut response: DeleteTopicsResponse = failure.decode(response)?;
+        response.responses.extend(failure.response_to::<DeleteTopicsResponse>(&part(failure, true)?)?.responses);
+        failure.request.response(&response)
+    }))
+}

@@ -1,0 +1,83 @@
+//! What an error affects in a real broker: the whole request, or some of its topics or partitions.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::share;
+use crate::wire::{ApiKey, ErrorCode, RequestFrame, Uuid};
+
+/// Partitions by topic. A key has the topic's id or its name, as the request has. A topic may have no partitions listed.
+#[derive(Debug, Clone, Default, serde::Serialize, serde::Deserialize)]
+pub(crate) struct Partitions(pub BTreeMap<(Uuid, String), BTreeSet<i32>>);
+
+impl Partitions {
+    pub fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    pub fn of_topic(&self, id: Uuid, name: &str) -> Option<&BTreeSet<i32>> {
+        self.0.get(&(id, String::new())).or_else(|| self.0.get(&(Uuid::ZERO, name.to_owned())))
+    }
+
+    pub fn contains(&self, id: Uuid, name: &str, index: i32) -> bool {
+        self.of_topic(id, name).is_some_and(|indexes| indexes.contains(&index))
+    }
+
+    pub fn insert(&mut self, topic: &(Uuid, String), index: i32) {
+        self.0.entry(topic.clone()).or_default().insert(index);
+    }
+
+    /// Also removes the topic with its last partition.
+    pub fn remove(&mut self, topic: &(Uuid, String), index: i32) {
+        if self.0.get_mut(topic).is_some_and(|indexes| indexes.remove(&index) && indexes.is_empty()) {
+            self.0.remove(topic);
+        }
+    }
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Scope {
+    Request,
+    /// Topics, for an API without partitions.
+    Partitions,
+    /// The acknowledgements of some partitions in a ShareFetch, but not their fetch.
+    Acknowledgements,
+}
+
+impl Scope {
+    /// From `KafkaApis` and the response classes of Kafka 4.3.0.
+    pub fn of(api: ApiKey, error: ErrorCode) -> Scope {
+        use ErrorCode as E;
+        let is_of_topic =
+            matches!(error, E::TOPIC_AUTHORIZATION_FAILED | E::UNKNOWN_TOPIC_OR_PARTITION | E::UNKNOWN_TOPIC_ID);
+        let is_partial = match api {
+            ApiKey::PRODUCE => !matches!(error, E::TRANSACTIONAL_ID_AUTHORIZATION_FAILED | E::INVALID_REQUIRED_ACKS),
+            ApiKey::FETCH => !matches!(
+                error,
+                E::FETCH_SESSION_ID_NOT_FOUND | E::INVALID_FETCH_SESSION_EPOCH | E::FETCH_SESSION_TOPIC_ID_ERROR
+            ),
+            ApiKey::SHARE_FETCH if error == E::INVALID_RECORD_STATE => return Scope::Acknowledgements,
+            ApiKey::SHARE_FETCH | ApiKey::SHARE_ACKNOWLEDGE => {
+                !share::is_session_error(error)
+                    && !matches!(error, E::GROUP_AUTHORIZATION_FAILED | E::UNSUPPORTED_VERSION)
+            }
+            ApiKey::METADATA => error != E::REBOOTSTRAP_REQUIRED,
+            ApiKey::LIST_OFFSETS | ApiKey::OFFSET_FOR_LEADER_EPOCH => true,
+            ApiKey::OFFSET_COMMIT | ApiKey::TXN_OFFSET_COMMIT => is_of_topic || error == E::OFFSET_METADATA_TOO_LARGE,
+            ApiKey::OFFSET_FETCH => is_of_topic || error == E::UNSTABLE_OFFSET_COMMIT,
+            ApiKey::ADD_PARTITIONS_TO_TXN => is_of_topic,
+            ApiKey::CREATE_TOPICS | ApiKey::DELETE_TOPICS => !matches!(error, E::NOT_CONTROLLER | E::REQUEST_TIMED_OUT),
+            _ => false,
+        };
+        if is_partial { Scope::Partitions } else { Scope::Request }
+    }
+
+    /// Those of the `selected` partitions that fail. `None` if the response would have no place for the error.
+    pub fn failing(self, request: &RequestFrame, selected: Partitions) -> Option<Partitions> {
+        let failing = match self {
+            Scope::Request => return Some(Partitions::default()),
+            Scope::Partitions => selected,
+            Scope::Acknowledgements => share::acknowledged(&request.read()?, &selected),
+        };
+        (!failing.is_empty()).then_some(failing)
+    }
+}

@@ -1,0 +1,130 @@
+//! An error of ShareFetch or ShareAcknowledge. The broker still gets a request, because the client advances the session's
+//! epoch. A failing partition has no records acquired or acknowledged.
+
+use bytes::Bytes;
+
+use super::{FAIL_WHOLE, Failure, Partitions, Plan, Scope, with_body};
+use crate::wire::messages::share::fetch::*;
+use crate::wire::{ApiKey, ErrorCode, RequestFrame};
+
+/// The client opens a new session after these.
+pub(super) fn is_session_error(error: ErrorCode) -> bool {
+    matches!(
+        error,
+        ErrorCode::SHARE_SESSION_NOT_FOUND
+            | ErrorCode::INVALID_SHARE_SESSION_EPOCH
+            | ErrorCode::SHARE_SESSION_LIMIT_REACHED
+    )
+}
+
+/// Those of the partitions for which the request has acknowledgements.
+pub(super) fn acknowledged(request: &ShareFetchRequest, partitions: &Partitions) -> Partitions {
+    let mut found = Partitions::default();
+    for topic in &request.topics {
+        for partition in topic.partitions.iter().filter(|partition| !partition.acknowledgement_batches.is_empty()) {
+            if partitions.contains(topic.topic_id, "", partition.partition_index) {
+                found.insert(&(topic.topic_id, String::new()), partition.partition_index);
+            }
+        }
+    }
+    found
+}
+
+/// Adds the partitions to the session again, unless the request forgets them.
+pub(super) fn resume(frame: &RequestFrame, mut suspended: Partitions) -> Option<RequestFrame> {
+    let mut request: ShareFetchRequest = frame.read()?;
+    for topic in &request.topics {
+        topic.partitions.iter().for_each(|one| suspended.remove(&(topic.topic_id, String::new()), one.partition_index));
+    }
+    remove_forgotten(&mut suspended, &request);
+    for (&(topic_id, _), indexes) in suspended.0.iter().filter(|_| request.share_session_epoch > 0) {
+        let partitions = indexes.iter().map(|&partition_index| new!(FetchPartition { partition_index })).collect();
+        request.topics.push(new!(FetchTopic { topic_id, partitions }));
+    }
+    with_body(frame, frame.version(), frame.correlation_id(), &request)
+}
+
+fn remove_forgotten(partitions: &mut Partitions, request: &ShareFetchRequest) {
+    for topic in &request.forgotten_topics_data {
+        topic.partitions.iter().for_each(|index| partitions.remove(&(topic.topic_id, String::new()), *index));
+    }
+}
+
+fn remove_failing(topics: &mut [FetchTopic], failing: &Partitions) {
+    for FetchTopic { topic_id, partitions, .. } in topics {
+        partitions.retain(|partition| !failing.contains(*topic_id, "", partition.partition_index));
+    }
+}
+
+/// Not a hint: the client must refresh its metadata.
+fn unknown_leader() -> LeaderIdAndEpoch {
+    new!(LeaderIdAndEpoch { leader_id: -1, leader_epoch: -1 })
+}
+
+pub(super) fn fetch(failure: &Failure, suspended: &mut Partitions) -> Plan {
+    let mut request: ShareFetchRequest = failure.request.read()?;
+    if failure.failing.is_empty() {
+        let partitions = request.topics.iter_mut().flat_map(|topic| &mut topic.partitions);
+        partitions.for_each(|partition| partition.acknowledgement_batches.clear());
+        return Some((failure.substitute(&ShareFetchRequest { max_records: 0, ..request })?, FAIL_WHOLE));
+    }
+    remove_failing(&mut request.topics, &failure.failing);
+    suspended.clone_from(&failure.failing);
+    remove_forgotten(suspended, &request);
+    for (&(topic_id, _), indexes) in &suspended.0 {
+        let partitions = indexes.iter().copied().collect();
+        request.forgotten_topics_data.push(new!(ForgottenTopic { topic_id, partitions }));
+    }
+    Some((failure.substitute(&request)?, fetch_response))
+}
+
+fn fetch_response(failure @ Failure { request, error, failing }: &Failure, response: &Bytes) -> Option<Bytes> {
+    let mut response: ShareFetchResponse = failure.decode(response)?;
+    let acknowledged = acknowledged(&request.read()?, failing);
+    let code_if = |fails: bool| if fails { error.0 } else { ErrorCode::NONE.0 };
+    for (&(topic_id, _), indexes) in failing.0.iter().filter(|_| response.error_code == 0) {
+        let failed = indexes.iter().map(|&partition_index| PartitionData {
+            partition_index,
+            error_code: code_if(Scope::of(ApiKey::SHARE_FETCH, *error) == Scope::Partitions),
+            acknowledge_error_code: code_if(acknowledged.contains(topic_id, "", partition_index)),
+            current_leader: unknown_leader(),
+            ..Default::default()
+        });
+        match response.responses.iter_mut().find(|topic| topic.topic_id == topic_id) {
+            Some(topic) => topic.partitions.extend(failed),
+            None => {
+                response.responses.push(new!(ShareFetchableTopicResponse { topic_id, partitions: failed.collect() }))
+            }
+        }
+    }
+    request.response(&response)
+}
+
+pub(super) fn acknowledge(failure: &Failure) -> Plan {
+    let mut request: ShareAcknowledgeRequest = failure.request.read()?;
+    if failure.failing.is_empty() {
+        return Some((failure.substitute(&ShareAcknowledgeRequest { topics: Vec::new(), ..request })?, FAIL_WHOLE));
+    }
+    remove_failing(&mut request.topics, &failure.failing);
+    Some((failure.substitute(&request)?, acknowledge_response))
+}
+
+fn acknowledge_response(failure: &Failure, response: &Bytes) -> Option<Bytes> {
+    let mut response: ShareAcknowledgeResponse = failure.decode(response)?;
+    for (&(topic_id, _), indexes) in failure.failing.0.iter().filter(|_| response.error_code == 0) {
+        let failed = indexes.iter().map(|&partition_index| {
+            new!(AcknowledgedPartition {
+                partition_index,
+                error_code: failure.error.0,
+                current_leader: unknown_leader()
+            })
+        });
+        match response.responses.iter_mut().find(|topic| topic.topic_id == topic_id) {
+            Some(topic) => topic.partitions.extend(failed),
+            None => {
+                response.responses.push(new!(ShareAcknowledgeTopicResponse { topic_id, partitions: failed.collect() }))
+            }
+        }
+    }
+    failure.request.response(&response)
+}
