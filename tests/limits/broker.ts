@@ -7,10 +7,11 @@ import type { Case, Harness, Process } from "./harness.ts";
 
 const MIB = 2 ** 20;
 const [FETCH, METADATA, API_VERSIONS] = [1, 3, 18];
+const CREATE_TOPIC = "topics --create --topic t --replica-assignment 1";
 
-/** Sockets that read nothing unless they get a `data` listener. */
+/** Sockets to the first broker, which read nothing unless they get a `data` listener. */
 async function open(address: string, count: number): Promise<Socket[]> {
-  const [host, port] = address.split(":");
+  const [host, port] = address.split(/[:,]/);
   const sockets = [];
   while (sockets.length < count) {
     const socket = connect(Number(port), host ?? "");
@@ -56,6 +57,13 @@ async function tool(harness: Harness, broker: Process, line: string, input?: str
   return output.stdout + output.stderr;
 }
 
+/** Its first broker has the only replica of the topic t. */
+async function withTopic(harness: Harness, memoryMiB: number): Promise<Process> {
+  const broker = await harness.broker({ memoryMiB });
+  await tool(harness, broker, CREATE_TOPIC);
+  return broker;
+}
+
 /** Produces records of half a MiB to the topic t, and returns the errors. */
 function produce(harness: Harness, broker: Process, mebibytes: number): Promise<string> {
   return tool(harness, broker, "console-producer --topic t", `${"x".repeat(MIB / 2 - 1)}\n`.repeat(2 * mebibytes));
@@ -68,6 +76,7 @@ async function assertEndOffset(harness: Harness, broker: Process, offset: number
 function idleSockets(count: number, nodes: number): Case {
   return {
     name: `${count} idle sockets on ${nodes === 1 ? "one node" : `each of ${nodes} nodes`} with ulimit -n 256`,
+    isPortable: nodes === 1,
     async run(harness) {
       const options = { directory: harness.directory(), openFiles: 256 };
       const broker = await (nodes === 1 ? harness.broker(options) : harness.cluster(nodes, options));
@@ -85,8 +94,9 @@ function idleSockets(count: number, nodes: number): Case {
 
 const unfinishedFrames: Case = {
   name: "100 unfinished frames of 20 MB",
+  isPortable: true,
   async run(harness) {
-    const broker = await harness.broker({ args: ["--topic", "t:1"], memoryMiB: 1024 });
+    const broker = await withTopic(harness, 1024);
     const frame = request(API_VERSIONS, 0, Buffer.alloc(20_000_000));
     const sockets = await open(broker.address, 100);
     sockets.forEach((socket) => socket.write(frame.subarray(0, -1)));
@@ -101,6 +111,7 @@ const unfinishedFrames: Case = {
 
 const largestFrames: Case = {
   name: "20 requests of 100 MiB at once",
+  isPortable: true,
   async run(harness) {
     const broker = await harness.broker({ memoryMiB: 1024 });
     const frame = request(API_VERSIONS, 0, Buffer.alloc(100 * MIB - 10));
@@ -114,8 +125,9 @@ const largestFrames: Case = {
 
 const unreadResponses: Case = {
   name: "100 unread fetch responses of 50 MiB",
+  isPortable: true,
   async run(harness) {
-    const broker = await harness.broker({ args: ["--topic", "t:1"], memoryMiB: 1024 });
+    const broker = await withTopic(harness, 1024);
     await produce(harness, broker, 50);
     const sockets = await open(broker.address, 100);
     sockets.forEach((socket) => socket.write(largeFetch()));
@@ -127,29 +139,49 @@ const unreadResponses: Case = {
   },
 };
 
+const pipelinedFetches: Case = {
+  name: "1,000 unread fetches of 2 MiB on one connection",
+  isPortable: true,
+  async run(harness) {
+    const broker = await withTopic(harness, 256);
+    await produce(harness, broker, 2);
+    const sockets = await open(broker.address, 1);
+    sockets.forEach((socket) => socket.write(Buffer.concat(Array<Buffer>(1000).fill(largeFetch()))));
+    await sleep(3000);
+    await assertEndOffset(harness, broker, 4);
+    let received = 0;
+    for await (const chunk of sockets[0] ?? []) if ((received += (chunk as Buffer).length) >= 2000 * MIB) break;
+    assert.ok(received >= 2000 * MIB, `the connection ended after ${received} bytes`);
+    return "every response came once the client read";
+  },
+};
+
 const manyElements: Case = {
   name: "a request with 50 million topics",
+  isPortable: true,
   async run(harness) {
     const broker = await harness.broker({ memoryMiB: 1024 });
     const frame = request(METADATA, 1, int(4, 50_000_000), Buffer.alloc(100_000_000));
     for (const socket of await open(broker.address, 1)) assert.equal(await getsResponse(socket, frame), false);
     await tool(harness, broker, "topics --list");
-    assert.match(broker.log(), /array elements/);
+    // An embedded broker has no log.
+    if (harness.host === "broker") assert.match(broker.log(), /array elements/);
     return "the connection was closed";
   },
 };
 
 const fullMemory: Case = {
   name: "1.5 GiB of records with --memory",
+  isPortable: true,
   async run(harness) {
-    const broker = await harness.broker({ args: ["--topic", "t:1"], memoryMiB: 1400 });
+    const broker = await withTopic(harness, 1400);
     let errors = "";
     for (let round = 0; round < 24 && errors === ""; round += 1) errors = await produce(harness, broker, 64);
     assert.match(errors, /steplog\.memory\.max\.bytes/);
     await tool(harness, broker, "console-consumer --topic t --group g --from-beginning --max-messages 1");
     assert.match(await tool(harness, broker, "consumer-groups --describe --group g"), /g +t +0 +1 /);
     await tool(harness, broker, "topics --delete --topic t");
-    await tool(harness, broker, "topics --create --topic t");
+    await tool(harness, broker, CREATE_TOPIC);
     assert.equal(await produce(harness, broker, 64), "");
     return "rejected at 1 GiB; a group committed; accepted again after the topic was deleted";
   },
@@ -162,6 +194,7 @@ export const cases: Case[] = [
   unfinishedFrames,
   largestFrames,
   unreadResponses,
+  pipelinedFetches,
   manyElements,
   fullMemory,
 ];

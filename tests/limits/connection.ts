@@ -60,15 +60,18 @@ class Reader {
 export class Connection {
   readonly #chunks: AsyncIterator<Buffer>;
 
-  private constructor(readonly socket: Socket) {
+  private constructor(
+    readonly socket: Socket,
+    readonly hasPeers: boolean,
+  ) {
     this.#chunks = socket[Symbol.asyncIterator]();
   }
 
   static async open(address: string) {
-    const [host, port] = address.split(":");
+    const [host, port] = address.split(/[:,]/);
     const socket = connect({ port: Number(port), host, noDelay: true });
     await once(socket, "connect");
-    return new Connection(socket);
+    return new Connection(socket, address.includes(","));
   }
 
   async #call(key: number, version: number, ...body: Buffer[]) {
@@ -89,8 +92,12 @@ export class Connection {
     await this.#call(18, 0);
   }
 
+  /** Of several brokers, the first gets every partition that has one replica. */
   async createTopics(topics: Topic[], replicas: number) {
-    const encode = ({ name, partitions }: Topic) => [text(name), int32(partitions.length), int16(replicas), int64(0)];
+    const encode = ({ name, partitions }: Topic) =>
+      replicas === 1 && this.hasPeers
+        ? [text(name), int32(-1), int16(-1), array(partitions, (index) => [int32(index), int32(1), int32(1)]), int32(0)]
+        : [text(name), int32(partitions.length), int16(replicas), int64(0)];
     const response = (await this.#call(19, 2, array(topics, encode), int32(60_000), Buffer.from([0]))).skip(4);
     return response.array(() => (response.text(), { error: response.int16(), message: response.text() }));
   }

@@ -86,6 +86,7 @@ async function costsInMemory(harness: Harness, topics: Topic[], topicsPerRequest
 function growsLinearly(name: string, shape: (partitions: number) => Topic[], topicsPerRequest: number): Case {
   return {
     name: `partitions in memory, ${name}`,
+    isPortable: true,
     async run(harness) {
       const small = await costsInMemory(harness, shape(2500), topicsPerRequest);
       const large = await costsInMemory(harness, shape(10_000), topicsPerRequest);
@@ -214,7 +215,7 @@ export const cases: Case[] = [
   growsLinearly("one topic", (partitions) => topicsOf(1, partitions), Infinity),
   growsLinearly("1,000 topics per request", (partitions) => topicsOf(partitions, 1), 1000),
   growsLinearly("one topic per request", (partitions) => topicsOf(partitions, 1), 1),
-  { name: "partitions beyond the limits of a request and of a broker", run: refusals },
+  { name: "partitions beyond the limits of a request and of a broker", isPortable: true, run: refusals },
   doesNotStall(500),
   doesNotStall(10_000),
   fitsInto(1024, 400),

@@ -9,11 +9,17 @@ import { requireLinux } from "../support/platform.mjs";
 import { cases as broker } from "./broker.ts";
 import { cases as experiments } from "./experiments.ts";
 import { cases as fsyncs } from "./fsyncs.ts";
-import { type Case, Harness } from "./harness.ts";
+import { type Case, HOSTS, Harness } from "./harness.ts";
 import { cases as partitions } from "./partitions.ts";
 import { cases as share } from "./share.ts";
 
-const CASES: Case[] = [...broker, ...partitions, ...share, ...fsyncs, ...experiments];
+const CASES = [...broker, ...partitions, ...share, ...fsyncs, ...experiments].flatMap((each: Case) =>
+  HOSTS.filter((host) => host === "broker" || each.isPortable).map((host) => ({
+    ...each,
+    host,
+    name: each.isPortable ? `${each.name}, on ${host}` : each.name,
+  })),
+);
 const CASE_SECONDS_MAX = 600;
 
 const { values, positionals } = parseArgs({ options: { binary: { type: "string" } }, allowPositionals: true });
@@ -37,7 +43,7 @@ async function timeOut(): Promise<never> {
 
 let failed = 0;
 for (const each of chosen) {
-  const harness = new Harness(values.binary ?? steplog);
+  const harness = new Harness(values.binary ?? steplog, each.host);
   const killAll = () => harness.processes.forEach(({ child }) => child.kill("SIGKILL"));
   process.on("exit", killAll);
   const [verdict, text] = await Promise.race([each.run(harness), harness.aborted, timeOut()]).then(

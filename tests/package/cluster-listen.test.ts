@@ -8,6 +8,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import kafkajs from "kafkajs";
 import { type ClusterOptions, createCluster } from "steplog";
+import { loopbackHosts } from "../support/platform.mjs";
 
 const run = promisify(execFile);
 
@@ -17,8 +18,8 @@ async function listening(t: TestContext, options?: ClusterOptions) {
   return { cluster, brokers: await cluster.listen() };
 }
 
-async function open(address = ""): Promise<Socket> {
-  const socket = connect(Number(address.split(":")[1]), "127.0.0.1");
+async function open(address = "", host = "127.0.0.1"): Promise<Socket> {
+  const socket = connect(Number(address.split(":")[1]), host);
   await once(socket, "connect");
   return socket;
 }
@@ -30,20 +31,21 @@ async function apiVersions(socket: Socket): Promise<number> {
   return response.readInt32BE(4);
 }
 
-test("a killed broker resets and refuses connections, and gets its port back", async (t) => {
-  const { cluster, brokers } = await listening(t, { brokers: 2 });
-  const socket = await open(brokers[1]);
-  assert.equal(await apiVersions(socket), 42);
-  const failure = once(socket, "error");
-  await cluster.kill(2);
-  assert.equal((await failure)[0].code, "ECONNRESET");
-  await assert.rejects(open(brokers[1]), { code: "ECONNREFUSED" });
-  await cluster.advance(3_000);
-  await cluster.restart(2);
-  assert.equal(await apiVersions(await open(brokers[1])), 42);
-  await cluster.close();
-  await assert.rejects(open(brokers[0]), { code: "ECONNREFUSED" });
-});
+for (const host of loopbackHosts)
+  test(`a killed broker resets and refuses connections to ${host}, and gets its port back`, async (t) => {
+    const { cluster, brokers } = await listening(t, { brokers: 2 });
+    const socket = await open(brokers[1], host);
+    assert.equal(await apiVersions(socket), 42);
+    const failure = once(socket, "error");
+    await cluster.kill(2);
+    assert.equal((await failure)[0].code, "ECONNRESET");
+    await assert.rejects(open(brokers[1], host), { code: "ECONNREFUSED" });
+    await cluster.advance(3_000);
+    await cluster.restart(2);
+    assert.equal(await apiVersions(await open(brokers[1], host)), 42);
+    await cluster.close();
+    await assert.rejects(open(brokers[0], host), { code: "ECONNREFUSED" });
+  });
 
 test("a paused broker accepts a request and responds when it resumes", async (t) => {
   const { cluster, brokers } = await listening(t);

@@ -191,6 +191,17 @@ describe("producers", () => {
     await expectFindings({ kind: "reordered", count: 2, offset: 3 });
   });
 
+  test("past a limit, findings() rejects, with those that it has", async (t) => {
+    const { cluster, newProducer } = await start(t, { topics: [{ name: topic, partitions: 51 }] });
+    await cluster.inject({ kind: "cut-after", api: "Produce" });
+    const messages = Array.from({ length: 51 }, (_, partition) => ({ partition, value: String(partition) }));
+    await (await newProducer()).send({ topic, messages });
+    await assert.rejects(cluster.findings(), (error: Error & { findings: Finding[] }) => {
+      assert.match(error.message, /incomplete.*more than 50/);
+      return error.findings.length === 50;
+    });
+  });
+
   test("100 consecutive requests with one record each are reported, and 99 are not", async (t) => {
     const { cluster, newProducer, expectFindings } = await start(t);
     const producer = await newProducer();

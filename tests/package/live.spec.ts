@@ -5,6 +5,7 @@ import { pathToFileURL } from "node:url";
 
 import { root } from "../../www/scripts/root.mjs";
 import { serveSite } from "../../www/scripts/static-server.ts";
+import { loopbackHosts } from "../support/platform.mjs";
 import { expect, expectLessonRuns, printedUrl, test } from "./fixtures.ts";
 import { sendOrders } from "./kafkajs.ts";
 import { type Running, bin, newDirectory, steplog } from "./project.ts";
@@ -27,7 +28,7 @@ test("lab --listen shows a real client", async ({ page, servers }) => {
   const lab = await servers.start(root, bin, ...LISTEN);
   const brokers = await brokersOf(lab);
   expect(brokers).toHaveLength(3);
-  await page.goto(printedUrl(lab));
+  await page.goto(loopbackHosts.includes("::1") ? printedUrl(lab).replace("127.0.0.1", "[::1]") : printedUrl(lab));
   await sendOrders(brokers, ["a", "b"]);
   await expect(page.locator(".card.client.real h3")).toContainText("shop");
   await expect(page.locator('.card.client.real [data-count="acknowledged"] b')).toHaveText("2");
@@ -113,7 +114,12 @@ test("broker responds to each command with one line, and outlives its input", as
   await sendOrders(brokers, ["after the end of the input"]);
 });
 
-test("a report has the whole run, its finding and the lesson, offline", async ({ page, context, servers }) => {
+test("a report has the whole run, its finding and the lesson: offline, and under a CI server's policy", async ({
+  page,
+  context,
+  browser,
+  servers,
+}) => {
   const directory = newDirectory();
   const broker = await servers.start(directory, bin, ..."broker --port 0 --topic orders:1 --record".split(" "));
   expect(await responseTo(broker, "inject cut-after api=Produce skip=3")).toBe("injected 1");
@@ -124,6 +130,21 @@ test("a report has the whole run, its finding and the lesson, offline", async ({
   expect(JSON.parse(await responseTo(broker, "findings"))).toMatchObject([{ kind: "duplicate", offset: 4 }]);
   expect(await responseTo(broker, "save-report new/my report.html")).toBe("saved new/my report.html");
   await broker.stop();
+
+  const scripts = "default-src 'self'; style-src 'unsafe-inline'; img-src data:; script-src 'unsafe-inline'";
+  for (const [policy, selector] of [
+    // Jenkins' default.
+    ["sandbox; default-src 'none'; img-src 'self'; style-src 'self'", "#summary li"],
+    [scripts, "body:has(.failure) #summary li"],
+    [`${scripts} 'wasm-unsafe-eval'`, "body:not(:has(#summary)) li.finding"],
+  ] as const) {
+    const hosted = await browser.newPage();
+    const file = { path: join(directory, "new/my report.html"), headers: { "Content-Security-Policy": policy } };
+    await hosted.route("**/*", (route) => route.fulfill(file));
+    await hosted.goto("http://127.0.0.1/report.html");
+    await expect(hosted.locator(selector), policy).toContainText("1 record possibly duplicated");
+    await hosted.close();
+  }
 
   await context.setOffline(true);
   await page.goto(pathToFileURL(join(directory, "new/my report.html")).href);

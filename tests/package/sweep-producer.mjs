@@ -1,14 +1,28 @@
 // The application that sweep.spec.ts sweeps. Its arguments select its behaviour.
+import { existsSync, writeFileSync } from "node:fs";
 import kafkajs from "kafkajs";
 
 const has = (flag) => process.argv.includes(flag);
+const brokers = process.env.KAFKA_BOOTSTRAP_SERVERS.split(",");
 const kafka = new kafkajs.Kafka({
-  brokers: process.env.KAFKA_BOOTSTRAP_SERVERS.split(","),
+  brokers,
   logLevel: kafkajs.logLevel.NOTHING,
   retry: { initialRetryTime: 10, retries: has("no-retries") ? 0 : 10 },
 });
 const producer = kafka.producer({ idempotent: has("idempotent") });
 await producer.connect();
+// As a build tool that caches a passed test.
+if (has("cached")) {
+  if (existsSync("passed")) process.exit();
+  writeFileSync("passed", "");
+}
+for (let count = has("large") ? 12 : 0; count > 0; count--)
+  await producer.send({ topic: "orders", messages: [{ value: Buffer.alloc(1_000_000, count) }] });
+for (let count = has("many-clients") ? 100 : 0; count > 0; count--) {
+  const admin = new kafkajs.Kafka({ brokers, clientId: `admin-${count}` }).admin();
+  await admin.connect();
+  await admin.disconnect();
+}
 for (const value of ["a", "b", "c"]) await producer.send({ topic: "orders", messages: [{ value }] });
 await producer.disconnect();
 

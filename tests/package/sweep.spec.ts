@@ -28,7 +28,7 @@ test("a sweep finds the duplicates of kafkajs without idempotence", async () => 
 
 test("the same faults cause nothing with idempotence", async () => {
   const { status, stdout, directory } = await sweep("--runs 4", PRODUCER, "idempotent", "--help");
-  expect(stdout).toMatch(/^0 of 4 faults caused a finding or a failure\.\nLeft out/);
+  expect(stdout).toMatch(/^0 of 4 faults caused a finding or a failure\.\nLeft out.*\nNo findings.*cannot see/);
   expect(status).toBe(0);
   expect(readdirSync(directory)).toEqual([]);
 });
@@ -46,6 +46,23 @@ test("a finding that needs no fault is shown once, and no fault is blamed for it
   expect(status).toBe(0);
 });
 
+test("a sweep that could not look is incomplete, and fails", async () => {
+  for (const [runs, flag, reason] of [
+    [1, "cached", "no fault matched"],
+    [8, "cached", "no fault on Produce matched"],
+    [1, "many-clients", "it tried no fault"],
+  ] as const)
+    expect(await sweep(`--runs ${runs}`, PRODUCER, flag)).toMatchObject({
+      status: 1,
+      stdout: expect.stringContaining(`The sweep is incomplete: ${reason}`),
+    });
+});
+
+test("a sweep counts the requests that the request log has discarded", async () => {
+  const { stderr } = await sweep("--runs 1 --api Produce", PRODUCER, "idempotent", "large");
+  expect(stderr).toContain("Trying 1 of 45 faults on 15 requests");
+});
+
 test("a command that cannot be swept gives exit code 2", async () => {
   const cases: [options: string, nodeArgs: string[], message: string][] = [
     ["--runs 1", ["-e", "console.log('why'); process.exitCode = 7"], "but it exited with 7\nwhy"],
@@ -55,33 +72,41 @@ test("a command that cannot be swept gives exit code 2", async () => {
   ];
   for (const [options, nodeArgs, message] of cases)
     expect(await sweep(options, ...nodeArgs)).toMatchObject({ status: 2, stderr: expect.stringContaining(message) });
+  for (const program of ["absent", PRODUCER, join(PRODUCER, "below-a-file"), "x".repeat(5_000)])
+    expect(await steplog(newDirectory(), "sweep", "--", program)).toMatchObject({
+      status: 2,
+      stderr: expect.stringContaining("could not start"),
+    });
 });
 
-test("Ctrl-C also ends a child of the command that ignores SIGTERM", async () => {
-  test.skip(isWindows, "Windows has no way to send Ctrl-C to a child");
-  const server = createServer();
-  await once(server.listen(0, "127.0.0.1"), "listening");
-  const script = `process.on("SIGTERM", () => {}); net.connect(${(server.address() as AddressInfo).port}, "127.0.0.1")`;
-  const running = start(
-    newDirectory(),
-    "node",
-    bin,
-    "sweep",
-    "--",
-    "sh",
-    "-c",
-    '"$0" -e "$1" & wait',
-    process.execPath,
-    script,
-  );
-  const [socket] = (await once(server, "connection")) as [Socket];
-  server.close();
-  const [result] = await Promise.all([running.stop(), once(socket.resume(), "close")]);
-  expect(result).toMatchObject({ status: 130, stdout: "" });
-});
+for (const signal of ["SIGINT", "SIGQUIT"] as const)
+  test(`${signal} also ends a child of the command that ignores SIGTERM`, async () => {
+    test.skip(isWindows, "Windows has no way to send Ctrl-C to a child");
+    const server = createServer();
+    await once(server.listen(0, "127.0.0.1"), "listening");
+    const script = `process.on("SIGTERM", () => {}); net.connect(${(server.address() as AddressInfo).port}, "127.0.0.1")`;
+    const running = start(
+      newDirectory(),
+      "node",
+      bin,
+      "sweep",
+      "--",
+      "sh",
+      "-c",
+      '"$0" -e "$1" & wait',
+      process.execPath,
+      script,
+    );
+    const [socket] = (await once(server, "connection")) as [Socket];
+    server.close();
+    const [result] = await Promise.all([running.stop(signal), once(socket.resume(), "close")]);
+    expect(result).toMatchObject({ status: 130, stdout: "" });
+  });
 
 test("the plan has each fault once, and a frequent API does not use up the budget", () => {
-  const plan = planFaults(["Metadata", ...Array<string>(1_001).fill("Produce"), "JoinGroup", "OffsetCommit"]);
+  const plan = planFaults(new Map(Object.entries({ Metadata: 1, Produce: 1_001, JoinGroup: 1, OffsetCommit: 1 }))).map(
+    ({ text }) => text,
+  );
   expect([plan.length, new Set(plan).size]).toEqual([3_010, 3_010]);
   const points = ["Produce", "Produce skip=500", "Produce skip=1000", "OffsetCommit", "JoinGroup", "Metadata"];
   expect(plan.slice(0, 12)).toEqual(expect.arrayContaining(points.map((point) => `cut-after api=${point}`)));

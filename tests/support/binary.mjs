@@ -1,5 +1,6 @@
 // The native binary that the suites test: the `quick` build, unless STEPLOG_BINARY names another.
 import { spawnSync } from "node:child_process";
+import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { root } from "../../www/scripts/root.mjs";
 import { rust } from "../../www/scripts/toolchain.mjs";
@@ -22,4 +23,11 @@ export const buildQuick = () => cargoBuild("--profile", "quick", "--bins", "--ex
 /** Makes sure that `steplog` exists and is current. */
 export function buildSteplog() {
   if (!process.env.STEPLOG_BINARY) buildQuick();
+}
+
+/** The command line of the npm package's `steplog`. */
+export function npmSteplog() {
+  const bin = join(root, "dist/bin.js");
+  if (!existsSync(bin)) throw new Error("dist/bin.js is missing. Run `npm run build` first.");
+  return [process.execPath, bin];
 }

@@ -1,5 +1,6 @@
 // Detects the operating system, finds programs, and exits when a suite is not supported.
 import { accessSync, constants, statSync } from "node:fs";
+import { networkInterfaces } from "node:os";
 import { delimiter, join } from "node:path";
 
 export const isWindows = process.platform === "win32";
@@ -46,3 +47,8 @@ export function requireLinux(what, uses) {
   if (!isLinux)
     exitUnsupported(`${what} needs Linux: it uses ${uses}. Run it in WSL, a container or a virtual machine.`);
 }
+
+/** The addresses that `localhost` may have on this machine. */
+export const loopbackHosts = Object.values(networkInterfaces())
+  .flatMap((addresses) => addresses.map(({ address }) => address))
+  .filter((address) => ["127.0.0.1", "::1"].includes(address));

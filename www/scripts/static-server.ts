@@ -6,6 +6,8 @@ import { promisify } from "node:util";
 import { gzip } from "node:zlib";
 import { type Connect, type PreviewServer, preview } from "vite";
 
+import { LOOPBACK, listenOnIpv6Too } from "../src/cluster/loopback.js";
+
 /** Vite compresses only text. */
 const BINARY_FILE = /^\/(assets\/[\w-]+\.wasm|experiments\/[\w-]+\.bin)$/;
 
@@ -44,14 +46,18 @@ function redirectDirectories(directory: string): Connect.NextHandleFunction {
 }
 
 /** `first` sees each request before Vite does, so its responses are not readable from other origins. */
-export function serveSite(directory: string, port: number, first?: Connect.NextHandleFunction): Promise<PreviewServer> {
-  return preview({
+export async function serveSite(
+  directory: string,
+  port: number,
+  first?: Connect.NextHandleFunction,
+): Promise<PreviewServer> {
+  const server = await preview({
     // vite.config.ts reads files that the build may not have written yet.
     configFile: false,
     appType: "mpa",
     logLevel: "warn",
     build: { outDir: directory },
-    preview: { host: "127.0.0.1", port, cors: true },
+    preview: { host: LOOPBACK, port, cors: true },
     plugins: [
       {
         name: "static-server",
@@ -63,4 +69,8 @@ export function serveSite(directory: string, port: number, first?: Connect.NextH
       },
     ],
   });
+  const ipv6 = listenOnIpv6Too(server.httpServer);
+  server.httpServer.once("close", ipv6.close);
+  await ipv6.settled;
+  return server;
 }

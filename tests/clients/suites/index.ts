@@ -8,6 +8,8 @@ import { MEMBERS, groups } from "./groups.ts";
 import { LIVE_RUNS, live } from "./live.ts";
 import { quickstart } from "./quickstart.ts";
 import { RECORDINGS, recorded } from "./recorded.ts";
+import { APPLICATIONS, injectedErrors } from "./injected-errors.ts";
+import { findings } from "./findings.ts";
 import { restarts } from "./restarts.ts";
 import { shareGroups } from "./share-groups.ts";
 import { streams } from "./streams.ts";
@@ -25,6 +27,8 @@ export const SUITES = {
   recorded: { run: recorded, names: Object.keys(RECORDINGS) },
   streams: { run: streams, names: ["streams"] },
   connect: { run: connect, names: ["connect"] },
+  "injected-errors": { run: injectedErrors, names: Object.keys(APPLICATIONS), targets: ["broker"] },
+  findings: { run: findings, names: ["findings"], targets: ["broker"] },
   live: { run: live, names: LIVE_RUNS.map(({ name }) => name), targets: ["cluster"] },
 };
 

@@ -1,9 +1,7 @@
 // Real clients in the page of `steplog lab --listen`: their cards, their findings, and faults injected in the page.
 import assert from "node:assert/strict";
-import { existsSync } from "node:fs";
-import { join } from "node:path";
 import { chromium } from "@playwright/test";
-import { root } from "../../../www/scripts/root.mjs";
+import { npmSteplog } from "../../support/binary.mjs";
 import { findHeadlessChromium } from "../../support/browsers.mjs";
 import * as install from "../../support/install.mjs";
 import { CLIENTS, type Client, ROUND_TRIPS, SHARE_MEMBERS } from "../harness/clients.ts";
@@ -14,7 +12,6 @@ import type { Context } from "../harness/suite.ts";
 import { produce, readValues } from "../harness/topics.ts";
 import { javaClientClassPath } from "../installed.mjs";
 
-const NPM_BIN = join(root, "dist/bin.js");
 const JAVA = "kafka-clients 4.3.0";
 const LIBRARIES = [JAVA, "confluent-kafka", "franz-go", "kafkajs"];
 const PRODUCE_FAULTS: Fault[] = [
@@ -123,12 +120,11 @@ class Application {
 }
 
 export async function live(context: Context) {
-  assert(existsSync(NPM_BIN), "dist/bin.js is missing. Run `npm run build` first.");
   const installed = install.chromium();
   for (const { name, library, client, isNative } of LIVE_RUNS.filter(({ name }) => context.selects(name))) {
     const browser = await chromium.launch({ executablePath: findHeadlessChromium() ?? installed });
     try {
-      const steplog = isNative ? [context.binary] : [process.execPath, NPM_BIN];
+      const steplog = isNative ? [context.binary] : npmSteplog();
       const lab = await LiveLab.open(browser, steplog, ["input", "output", "events", "bulk", "jobs"]);
       const application = new Application(lab, client);
       await context.check(name, "transactions", () => application.transact());

@@ -8,6 +8,7 @@ import type { AddressInfo } from "node:net";
 import { extname, join } from "node:path";
 import { unescape } from "node:querystring";
 
+import { LOOPBACK, listenOnIpv6Too } from "../cluster/loopback.js";
 import { messageOf } from "../error-message.js";
 
 export const TEXT = "text/plain; charset=utf-8";
@@ -36,10 +37,15 @@ export type Routes = (path: string, request: IncomingMessage) => Promise<Reply> 
 
 export async function serve(site: string, port: number, routes: Routes): Promise<{ url: string; close(): void }> {
   const server = createServer(requestHandler(site, routes));
-  await once(server.listen(port, "127.0.0.1"), "listening");
+  await once(server.listen(port, LOOPBACK), "listening");
+  const ipv6 = listenOnIpv6Too(server);
+  await ipv6.settled;
   return {
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/`,
-    close: () => server.close().closeAllConnections(),
+    close() {
+      ipv6.close();
+      server.close().closeAllConnections();
+    },
   };
 }
 

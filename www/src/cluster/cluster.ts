@@ -2,6 +2,7 @@
 
 import { type ClientRequest, loadClusterEngine, type LoadWasm, type NodeCommand } from "../engine/cluster.js";
 import type { Language } from "../messages/language.js";
+import type { Recording } from "../report/write.js";
 import * as check from "./arguments.js";
 import { CLIENT_DEFAULTS } from "./client-defaults.js";
 import { consume } from "./consume.js";
@@ -10,7 +11,7 @@ import { describeGroup, shareOffsets } from "./groups.js";
 import { Interceptor } from "./interceptor.js";
 import { PartitionLeader } from "./leaders.js";
 import { producerConfig, sendRequest, sendRequests } from "./produce.js";
-import { copyRecording, listFindings } from "./recording.js";
+import { copyRecording, examine } from "./recording.js";
 import { SendGuard, type SendRequest } from "./send-guard.js";
 import { explainTimeout } from "./timeouts.js";
 import { partitionsOf } from "./topics.js";
@@ -25,7 +26,7 @@ export interface Platform {
   /** Milliseconds since the Unix epoch. */
   systemTime: () => number;
   listen(loop: EventLoop, firstPort: number | undefined): Promise<Listeners>;
-  saveReport(path: string, recording: Uint8Array[], language: Language): Promise<void>;
+  saveReport(path: string, recording: Recording, language: Language): Promise<void>;
 }
 
 export interface Listeners {
@@ -212,7 +213,9 @@ export class Cluster implements api.Cluster {
 
   async findings(): Promise<api.Finding[]> {
     this.#checkRecording("findings");
-    return listFindings(this.#loop.engine);
+    const { findings, incomplete } = examine(this.#loop.engine);
+    if (incomplete) throw Object.assign(new Error(incomplete), { findings });
+    return findings;
   }
 
   async saveReport(path: string, options: api.ReportOptions = {}): Promise<void> {

@@ -2,32 +2,46 @@
 
 import type { EmbeddedCluster } from "../engine/cluster.js";
 import { describeFinding } from "../messages/findings.js";
+import type { Recording } from "../report/write.js";
 import type { Finding } from "./types.js";
 
 /** A shorter chunk is the last. */
 const CHUNK_BYTES = 1 << 20;
 
 /** A copy, so the cluster may run on or close while it is written. */
-export function copyRecording(engine: EmbeddedCluster): Uint8Array[] {
+export function copyRecording(engine: EmbeddedCluster): Recording {
   const chunks: Uint8Array[] = [];
   for (let from = 0; ;) {
     const chunk = engine.recording(from);
     chunks.push(chunk);
-    if (chunk.length < CHUNK_BYTES) return chunks;
+    if (chunk.length < CHUNK_BYTES) return { bytes: chunks, findings: engine.findings() };
     from += chunk.length;
   }
 }
 
-export function listFindings(engine: EmbeddedCluster): Finding[] {
-  return engine.findings().map((finding) => ({
-    kind: finding.kind,
-    ...describeFinding(finding, "en"),
-    count: finding.count,
-    elapsed: finding.us / 1000,
-    client: finding.client ?? null,
-    group: finding.group ?? null,
-    topic: finding.partition?.topic ?? null,
-    partition: finding.partition?.partition ?? null,
-    offset: finding.offset ?? null,
-  }));
+export interface Examination {
+  findings: Finding[];
+  /** Says which limits hide further findings, if any do. */
+  incomplete: string | undefined;
+}
+
+export function examine(engine: EmbeddedCluster): Examination {
+  const result: Examination = { findings: [], incomplete: undefined };
+  for (const finding of engine.findings()) {
+    const text = describeFinding(finding, "en");
+    if (finding.kind === "incomplete") result.incomplete = `${result.incomplete ?? `${text.title}.`} ${text.detail}`;
+    else
+      result.findings.push({
+        kind: finding.kind,
+        ...text,
+        count: finding.count,
+        elapsed: finding.us / 1000,
+        client: finding.client ?? null,
+        group: finding.group ?? null,
+        topic: finding.partition?.topic ?? null,
+        partition: finding.partition?.partition ?? null,
+        offset: finding.offset ?? null,
+      });
+  }
+  return result;
 }

@@ -1,23 +1,27 @@
 // Serves the brokers on loopback TCP. Each socket is mirrored by a connection of the engine's gateway.
 
 import { once } from "node:events";
+import { readFileSync } from "node:fs";
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import { PassThrough } from "node:stream";
 
 import type { ClusterEvent, EmbeddedCluster } from "../engine/cluster.js";
+import { INT32_MAX } from "./arguments.js";
 import type { Listeners } from "./cluster.js";
 import type { EventLoop } from "./event-loop.js";
+import { type Ipv6Listener, LOOPBACK, listenOnIpv6Too } from "./loopback.js";
 import { realTime } from "./real-time.js";
 import { warn } from "./warnings.js";
 
-const HOST = "127.0.0.1";
 /** A socket is not read while so many of its bytes wait for the broker, which may be paused. */
 const BACKLOG_BYTES_MAX = 1 << 20;
+const RESERVED_FILES = 32;
 
 interface Port {
   number: number;
   /** Absent while the broker refuses connections. */
   server?: Server | undefined;
+  ipv6?: Ipv6Listener;
   bound?: Promise<void>;
 }
 
@@ -52,6 +56,22 @@ function streamsWork(loop: EventLoop): Promise<boolean> {
   });
 }
 
+/** Half of the process's open files, as for a native broker. Only Linux reports that limit. */
+function socketsMax(): number {
+  try {
+    const openFiles = /^Max open files +(\d+)/m.exec(readFileSync("/proc/self/limits", "utf8"))?.[1];
+    return openFiles ? (Number(openFiles) - RESERVED_FILES) / 2 : INT32_MAX;
+  } catch {
+    return INT32_MAX;
+  }
+}
+
+function closePort(port: Port): void {
+  port.server?.close();
+  port.ipv6?.close();
+  port.server = undefined;
+}
+
 class TcpListeners implements Listeners {
   readonly #loop: EventLoop;
   /** By broker id. */
@@ -65,7 +85,7 @@ class TcpListeners implements Listeners {
   }
 
   get addresses(): string[] {
-    return [...this.#ports.values()].map(({ number }) => `${HOST}:${number}`);
+    return [...this.#ports.values()].map(({ number }) => `${LOOPBACK}:${number}`);
   }
 
   async start(firstPort: number | undefined): Promise<void> {
@@ -74,7 +94,8 @@ class TcpListeners implements Listeners {
       this.#ports.set(id, port);
       await this.#bind(id, port);
     }
-    this.#loop.engine.advertise(HOST, Uint16Array.from([...this.#ports.values()].map(({ number }) => number)));
+    this.#loop.engine.advertise(LOOPBACK, Uint16Array.from([...this.#ports.values()].map(({ number }) => number)));
+    this.#loop.engine.limitSockets(socketsMax());
     this.#loop.onEvent((event) => this.#handle(event));
     this.#loop.onClose = (failure) => {
       if (failure) warn(`The brokers have stopped: ${failure.message}`);
@@ -91,7 +112,7 @@ class TcpListeners implements Listeners {
 
   close(): void {
     this.#isServing = false;
-    for (const { server } of this.#ports.values()) server?.close();
+    this.#ports.forEach(closePort);
     for (const { socket } of this.#connections.values()) socket.destroy();
     this.#connections.clear();
   }
@@ -102,7 +123,7 @@ class TcpListeners implements Listeners {
     // Node emits only "close" for a server that is closed before it listens.
     const closed = new Promise((resolve) => server.once("close", resolve));
     try {
-      await Promise.race([once(server.listen(port.number, HOST), "listening"), closed]);
+      await Promise.race([once(server.listen(port.number, LOOPBACK), "listening"), closed]);
     } catch (cause) {
       port.server = undefined;
       const { message, code } = cause as NodeJS.ErrnoException;
@@ -110,7 +131,10 @@ class TcpListeners implements Listeners {
     }
     // A failed accept, for example without free file descriptors, affects only that client.
     server.on("error", () => {});
+    if (!server.listening) return;
     port.number ||= (server.address() as AddressInfo).port;
+    port.ipv6 = listenOnIpv6Too(server);
+    await port.ipv6.settled;
   }
 
   /** Opens and closes ports as brokers start and exit. A host without power does not refuse connections. */
@@ -118,8 +142,7 @@ class TcpListeners implements Listeners {
     for (const { id, state } of this.#loop.engine.brokers()) {
       const port = this.#ports.get(id) as Port;
       if (state === "down" || state === "starting") {
-        port.server?.close();
-        port.server = undefined;
+        closePort(port);
       } else if (!port.server) {
         port.bound = this.#bind(id, port);
         // restart() reports the failure.

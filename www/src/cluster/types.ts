@@ -143,6 +143,8 @@ export interface RequestFilter {
   /** As in Kafka's protocol guide, such as `"Produce"`. */
   api?: string;
   topic?: string;
+  /** Of `topic`, or else of any topic. */
+  partition?: number;
   group?: string;
   clientId?: string;
   broker?: number;
@@ -166,7 +168,7 @@ export type RequestFault = RequestFilter & {
         ms: number;
       }
     | {
-        /** Responds with an error. The request has no effect in the broker. */
+        /** Responds with an error, for the selected partitions or the whole request. What fails has no effect. */
         kind: "error";
         /** Such as `"NOT_LEADER_OR_FOLLOWER"`. */
         error: string;
@@ -295,7 +297,7 @@ export interface Cluster extends AsyncDisposable {
   inject(fault: RequestFault | string): Promise<InjectedFault>;
   /** The recent requests of real clients, oldest first. */
   requests(filter?: RequestFilter): Promise<LoggedRequest[]>;
-  /** Needs `record`. */
+  /** Needs `record`. Rejects if a limit makes them incomplete; the error's `findings` has those that were found. */
   findings(): Promise<Finding[]>;
   /** Node only, and needs `record`. Writes the run so far, with its record values, as one HTML file that works offline. */
   saveReport(path: string, options?: ReportOptions): Promise<void>;
@@ -321,7 +323,7 @@ export interface Cluster extends AsyncDisposable {
   advance(ms: number): Promise<void>;
 
   /**
-   * Node only. Serves the brokers on 127.0.0.1 and returns `host:port` for each, ordered by id. From then on the clock
+   * Node only. Serves the brokers on loopback and returns `host:port` for each, ordered by id. From then on the clock
    * follows real time, and the process stays alive until `close()`.
    */
   listen(options?: ListenOptions): Promise<string[]>;

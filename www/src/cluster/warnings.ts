@@ -14,7 +14,8 @@ export function printWarnings(loop: EventLoop): void {
   loop.onEvent((event) => {
     const message = warningOf(event, loop);
     if (message === undefined) return;
-    const subject = event.type === "oldRecords" ? `retention of ${event.topic}` : event.type;
+    const subject =
+      event.type === "oldRecords" ? `retention of ${event.topic}` : event.type === "warning" ? message : event.type;
     if (!printed.has(subject)) warn(message);
     printed.add(subject);
   });
@@ -25,7 +26,7 @@ function warningOf(event: ClusterEvent, loop: EventLoop): string | undefined {
     // Most clients show only the standard text of POLICY_VIOLATION.
     case "memoryFull":
       return `Rejecting records with POLICY_VIOLATION. ${event.reason}`;
-    case "recordingStopped":
+    case "warning":
       return event.reason;
     // Prevention would mean changing the client's timestamps or Kafka's retention.
     case "oldRecords": {

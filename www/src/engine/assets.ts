@@ -4,7 +4,14 @@ import { fetchFile } from "./load.js";
 
 declare global {
   /** Set before the script runs where the files are not beside it: in a bundler's output, and in a single HTML file. */
-  var steplogFiles: { locate(path: string): Promise<URL>; landingPage?: string } | undefined;
+  var steplogFiles: SiteFiles | undefined;
+}
+
+interface SiteFiles {
+  locate(path: string): Promise<URL>;
+  /** Replaces fetching. A file's URL then only names it in errors. */
+  read?(path: string): Response;
+  landingPage?: string;
 }
 
 /** Defined in vite.config.ts. */
@@ -37,7 +44,7 @@ export async function locate(path: string): Promise<URL> {
 }
 
 export async function fetchSiteFile(path: string): Promise<Response> {
-  return fetchFile(await locate(path));
+  return files?.read?.(path) ?? fetchFile(await locate(path));
 }
 
 export async function compiledExperiment(name: string): Promise<Uint8Array> {

@@ -5,9 +5,9 @@ import type { Directory, Session } from "../../pkg/steplog.js";
 import engineFile from "../../pkg/steplog_bg.wasm?url";
 import { translateWith } from "../error-message.js";
 import { loadShares } from "../views/cluster/load-shares.js";
-import { locate } from "./assets.js";
+import { fetchSiteFile, locate } from "./assets.js";
 import { engineDownload } from "./download.js";
-import { fetchFile, initWasm, loadChunk, type InitWasm } from "./load.js";
+import { initWasm, loadChunk, type InitWasm } from "./load.js";
 import { once } from "./once.js";
 
 export type * from "../../pkg/steplog.js";
@@ -22,8 +22,7 @@ async function loadWasm<Bindings extends { default: InitWasm }>(
     await (await importing).default({ module_or_path: file });
     return importing;
   }
-  const fetching = locate(file).then(async (url) => ({ url, response: await fetchFile(url) }));
-  const [bindings, { url, response }] = await Promise.all([importing, fetching]);
+  const [bindings, url, response] = await Promise.all([importing, locate(file), fetchSiteFile(file)]);
   started?.(response);
   await initWasm(bindings.default, url, response);
   return bindings;

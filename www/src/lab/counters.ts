@@ -2,10 +2,9 @@
 
 import { html, type TemplateResult } from "lit";
 
-import type { Outcome } from "../engine/index.js";
 import { grouped } from "../format.js";
 import type { Language } from "../messages/language.js";
-import { readingsOf } from "./readings.js";
+import { type Outcome, readingsOf } from "./readings.js";
 
 export interface Counter {
   label: string;

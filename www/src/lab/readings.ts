@@ -1,6 +1,6 @@
 // Selects a run's counters: the lesson's own, or the most telling totals of an experiment that has none.
 
-import type { Outcome, Reading, Totals } from "../engine/index.js";
+import type { Outcome as EngineOutcome, Reading, Totals } from "../engine/index.js";
 import { labMessages, type LabMessages } from "../messages/lab.js";
 import type { Language } from "../messages/language.js";
 
@@ -10,6 +10,11 @@ interface LabeledReading {
   label: string;
   value: Reading["value"];
   alarm: boolean;
+}
+
+export interface Outcome extends EngineOutcome {
+  /** Only equal content suggests their duplicates. */
+  hasRealClients?: boolean;
 }
 
 type Total = keyof LabMessages["totals"];
@@ -26,15 +31,20 @@ function totalsShown(totals: Totals): Total[] {
 }
 
 /** `also` names an outcome whose totals are listed too, so that two outcomes can be compared. */
-export function readingsOf({ counters, totals }: Outcome, language: Language, also?: Outcome): LabeledReading[] {
+export function readingsOf(
+  { counters, totals, hasRealClients }: Outcome,
+  language: Language,
+  also?: Outcome,
+): LabeledReading[] {
   if (counters.length > 0)
     return counters.map(({ label, value, labeled, alarm }) => ({
       label: label[language],
       value: labeled?.[language] ?? value,
       alarm: alarm && typeof value === "number" && value > 0,
     }));
+  const text = labMessages[language];
   return [...new Set([...totalsShown(totals), ...(also ? totalsShown(also.totals) : [])])].map((name) => ({
-    label: labMessages[language].totals[name],
+    label: hasRealClients && name === "duplicates" ? text.possiblyDuplicated : text.totals[name],
     value: totals[name],
     alarm: ALARMS.includes(name) && (totals[name] ?? 0) > 0,
   }));

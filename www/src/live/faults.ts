@@ -102,8 +102,8 @@ export function faultForm(
     <details class="wide">
       <summary>${text.more}</summary>
       <div class="fields">
-        ${field("topic", topics)} ${field("group", groupIds)} ${field("broker", brokers)} ${field("skip", [], "", "0")}
-        ${field("times", ["Infinity"], "", "1")}
+        ${field("topic", topics)} ${field("partition", [])} ${field("group", groupIds)} ${field("broker", brokers)}
+        ${field("skip", [], "", "0")} ${field("times", ["Infinity"], "", "1")}
       </div>
     </details>
     <button class="primary">${text.inject}</button>

@@ -1,11 +1,11 @@
 // The list of what went wrong in a recording.
 
-import { html, type TemplateResult } from "lit";
+import { html, nothing, type TemplateResult } from "lit";
 
 import type { Finding } from "../engine/index.js";
 import { seconds } from "../format.js";
 import { raises } from "../lab/commands.js";
-import { describeFinding } from "../messages/findings.js";
+import { describeFinding, inReadingOrder, noFindings } from "../messages/findings.js";
 import type { Language } from "../messages/language.js";
 import { liveMessages } from "../messages/live.js";
 import { experimentUrl } from "../site/location.js";
@@ -21,16 +21,16 @@ export function findingsPanel({ recording: { findings }, state }: RecordedRun, l
         <b>${title}</b> <time>${seconds(us)}</time>
       </button>
       <p>${detail}</p>
-      <a href=${experimentUrl(lesson, language)} target="_blank">${text.lesson}</a>
+      ${lesson ? html`<a href=${experimentUrl(lesson, language)} target="_blank">${text.lesson}</a>` : nothing}
     </li>`;
   };
   return html`<div class="entries findings" tabindex="0">
     ${
       findings.length > 0
         ? html`<ol>
-            ${findings.toSorted((a, b) => a.us - b.us).map(row)}
+            ${inReadingOrder(findings).map(row)}
           </ol>`
-        : html`<p class="note none">${text.none}</p>`
+        : html`<p class="note none">${noFindings[language]}</p>`
     }
   </div>`;
 }

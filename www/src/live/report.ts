@@ -29,13 +29,14 @@ async function readSiteFile(path: string): Promise<Uint8Array> {
 
 /** Fetches the files of a report now, so that one can be saved after the host has exited. */
 export async function prepareReport(language: Language): Promise<void> {
-  await reportHtml(readSiteFile, [], language);
+  await reportHtml(readSiteFile, { bytes: [], findings: [] }, language);
 }
 
 export async function saveReport(run: RecordedRun, language: Language): Promise<void> {
   if (run.canAct) await run.download();
+  const recording = { bytes: run.bytes(), findings: run.recording.findings };
   download(
-    new File([await reportHtml(readSiteFile, run.bytes(), language)], "steplog-report.html", { type: "text/html" }),
+    new File([await reportHtml(readSiteFile, recording, language)], "steplog-report.html", { type: "text/html" }),
   );
 }
 

@@ -32,10 +32,10 @@ import { inlinedRecording, prepareReport, reportMenu, saveReport } from "./repor
 type Source = "live" | "report";
 
 /** Makes the view the content of the page. */
-export function showRecording(source: Source): void {
+export function showRecording(source: Source, onFailure?: () => void): void {
   const language = languageOf(document.body);
   document.title = `${liveMessages[language].title[source]} · steplog`;
-  document.body.append(Object.assign(new StepLive(), { source, language }));
+  document.body.append(Object.assign(new StepLive(), { source, language, onFailure }));
 }
 
 /** The host serves the scripts, and the recording stays viewable after it has exited. */
@@ -47,6 +47,7 @@ function loadViews(): Promise<unknown> {
 @customElement("step-live")
 class StepLive extends Viewer<RecordedRun> {
   source: Source = "live";
+  onFailure: (() => void) | undefined;
   @state() protected override run: RecordedRun | undefined;
   @state() private failure = "";
   @state() private isSaving = false;
@@ -54,7 +55,10 @@ class StepLive extends Viewer<RecordedRun> {
   static override styles = [tokens, Viewer.styles, liveStyles];
 
   protected override firstUpdated(): void {
-    this.#open().catch((error: unknown) => (this.failure = messageOf(error, this.language)));
+    this.#open().catch((error: unknown) => {
+      this.failure = messageOf(error, this.language);
+      this.onFailure?.();
+    });
   }
 
   async #open(): Promise<void> {

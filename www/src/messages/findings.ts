@@ -14,6 +14,52 @@ type Texts = Record<Finding["kind"], (facts: Facts) => { title: string; evidence
 
 const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`;
 
+/** The limit that made the findings incomplete. */
+function limitOf(cause: Facts["cause"]): Record<Language, { evidence: string; advice: string }> {
+  switch (cause) {
+    case "too-many-findings":
+      return {
+        en: { evidence: "There are more than 50 of one kind.", advice: "Fix those that are listed first." },
+        zh: { evidence: "同一类问题超过了 50 个。", advice: "请先修复已列出的问题。" },
+      };
+    case "too-many-clients":
+      return {
+        en: {
+          evidence: "There are more than 100 client ids, or one has more than 32 connected producers or consumers.",
+          advice: "Reuse clients, or give each test its own cluster.",
+        },
+        zh: {
+          evidence: "client.id 超过了 100 个，或同一个 client.id 下已连接的生产者或消费者超过了 32 个。",
+          advice: "请复用客户端，或让每个测试使用自己的集群。",
+        },
+      };
+    case "too-many-records":
+      return {
+        en: {
+          evidence: "A retry or an election concerns records that are no longer tracked.",
+          advice: "Send fewer records.",
+        },
+        zh: { evidence: "一次重试或选举涉及已不再跟踪的消息。", advice: "请减少消息数量。" },
+      };
+    case "batch-too-large":
+      return {
+        en: {
+          evidence: "A batch of more than 64 MiB, decompressed, was not examined.",
+          advice: "Send smaller batches.",
+        },
+        zh: { evidence: "一个批次解压后超过 64 MiB，没有被检查。", advice: "请减小批次。" },
+      };
+    default:
+      return {
+        en: {
+          evidence: "The recording stopped at its size limit, and nothing after that was checked.",
+          advice: "Send less data, or use fewer replicas.",
+        },
+        zh: { evidence: "录制达到大小上限后停止，此后的内容没有被检查。", advice: "请减少数据量或副本数。" },
+      };
+  }
+}
+
 const retryAdviceEn = ({ cause }: Facts): string =>
   cause === "new-sequence"
     ? "Idempotence did not apply, because the retry had another partition, producer id or epoch. Give records keys, leave retries to the producer, and wait for the first acknowledgement of each partition before sending more."
@@ -29,13 +75,13 @@ const en: Texts = {
         : "acks=all needs an in-sync replica that keeps its data. Use three replicas, min.insync.replicas=2 and unclean.leader.election.enable=false.",
   }),
   duplicate: (facts) => ({
-    title: `${counted(facts.count, "record")} duplicated by a retry`,
-    evidence: `${facts.client} retried after a failed request, and repeated records that were already written. The first duplicate is at offset ${facts.offset} of ${facts.partition}.`,
+    title: `${counted(facts.count, "record")} possibly duplicated by a retry`,
+    evidence: `${facts.client} sent records after a failed request, with the key, value and headers of ones that were already written. The first extra copy is at offset ${facts.offset} of ${facts.partition}.`,
     advice: retryAdviceEn(facts),
   }),
   reordered: (facts) => ({
-    title: `${counted(facts.count, "record")} reordered by a retry`,
-    evidence: `A batch that ${facts.client} retried is at offset ${facts.offset} of ${facts.partition}, after records that were sent later.`,
+    title: `${counted(facts.count, "record")} possibly reordered by a retry`,
+    evidence: `A batch with the content of a failed request of ${facts.client} is at offset ${facts.offset} of ${facts.partition}, after records that were sent later.`,
     advice: retryAdviceEn(facts),
   }),
   skipped: ({ count, group, partition, offset }) => ({
@@ -88,10 +134,10 @@ const en: Texts = {
   }),
   "one-record-per-request": ({ count, client }) => ({
     title: "One record per request",
-    evidence: `${client} sent ${count} Produce requests in quick succession, each with one record.`,
-    advice:
-      "Do not wait for each record before sending the next. Raise linger.ms, or send several records in one call.",
+    evidence: `${client} sent ${count} Produce requests back to back, each with one record.`,
+    advice: "Send several records in one call, or send asynchronously with a higher linger.ms.",
   }),
+  incomplete: ({ cause }) => ({ title: "The findings are incomplete", ...limitOf(cause).en }),
 };
 
 const retryAdviceZh = ({ cause }: Facts): string =>
@@ -109,13 +155,13 @@ const zh: Texts = {
         : "acks=all 要求至少一个同步副本保住数据。请使用三个副本、min.insync.replicas=2 和 unclean.leader.election.enable=false。",
   }),
   duplicate: (facts) => ({
-    title: `重试导致 ${facts.count} 条消息重复`,
-    evidence: `${facts.client} 在请求失败后重试，重发了已经写入日志的消息。重复的批次在 ${facts.partition} 的位移 ${facts.offset}。`,
+    title: `重试可能导致 ${facts.count} 条消息重复`,
+    evidence: `${facts.client} 在请求失败后发送的消息，与已写入日志的消息有相同的 key、value 和 header。第一个这样的批次在 ${facts.partition} 的位移 ${facts.offset}。`,
     advice: retryAdviceZh(facts),
   }),
   reordered: (facts) => ({
-    title: `重试导致 ${facts.count} 条消息乱序`,
-    evidence: `${facts.client} 重试的批次写在 ${facts.partition} 的位移 ${facts.offset}，排在更晚发送的消息之后。`,
+    title: `重试可能导致 ${facts.count} 条消息乱序`,
+    evidence: `${facts.client} 的一个批次与此前失败的请求内容相同，它写在 ${facts.partition} 的位移 ${facts.offset}，排在更晚发送的消息之后。`,
     advice: retryAdviceZh(facts),
   }),
   skipped: ({ count, group, partition, offset }) => ({
@@ -161,9 +207,10 @@ const zh: Texts = {
   }),
   "one-record-per-request": ({ count, client }) => ({
     title: "每个请求只有一条消息",
-    evidence: `${client} 在短时间内发送了 ${count} 个 Produce 请求，每个只有一条消息。`,
-    advice: "不要逐条等待发送结果。请调大 linger.ms，或在一次调用中发送多条消息。",
+    evidence: `${client} 不间断地发送了 ${count} 个 Produce 请求，每个只有一条消息。`,
+    advice: "请在一次调用中发送多条消息，或者异步发送并调大 linger.ms。",
   }),
+  incomplete: ({ cause }) => ({ title: "检查不完整", ...limitOf(cause).zh }),
 };
 
 const languages = {
@@ -184,10 +231,11 @@ function lessonOf({ kind, cause }: Finding): string {
     "open-transaction": "transaction-timeout",
     "producer-fenced": "zombie-fencing",
     "one-record-per-request": "async-and-sync-sends",
+    incomplete: "",
   }[kind];
 }
 
-/** `detail` says what the frames show and what to change. `lesson` is the name of an experiment. */
+/** `detail` says what the frames show and what to change. `lesson` is the name of an experiment, or empty. */
 export function describeFinding(
   finding: Finding,
   language: Language,
@@ -203,3 +251,13 @@ export function describeFinding(
   });
   return { title: name ? `${title} (${name})` : title, detail: evidence + space + advice, lesson: lessonOf(finding) };
 }
+
+/** By time, after any that says that the list is incomplete. */
+export function inReadingOrder(findings: Finding[]): Finding[] {
+  return findings.toSorted((a, b) => Number(b.kind === "incomplete") - Number(a.kind === "incomplete") || a.us - b.us);
+}
+
+export const noFindings: Record<Language, string> = {
+  en: "No findings. Findings come from requests and responses alone. They cannot see whether the application processed what it fetched or handled a rejected send, records lost with acks=0, or effects outside Kafka.",
+  zh: "未发现问题。检查只依据请求和响应，看不到应用是否处理了拉取到的消息、是否处理了发送失败，也看不到 acks=0 丢失的消息和 Kafka 之外的操作。",
+};

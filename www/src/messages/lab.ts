@@ -100,6 +100,7 @@ const en = {
   },
   midRun: "mid-run",
   allBrokers: "brokers",
+  possiblyDuplicated: "possibly duplicated",
   totals: {
     acknowledged: "acknowledged",
     inLog: "in the log",
@@ -200,6 +201,7 @@ const zh: LabMessages = {
   },
   midRun: "运行中修改",
   allBrokers: "所有 broker",
+  possiblyDuplicated: "可能重复",
   totals: {
     acknowledged: "已确认",
     inLog: "在日志中",

@@ -271,7 +271,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
               },
             })}
           </div>
-          ${counters({ counters: parts.counters ?? [], totals: scene.totals }, language)}
+          ${counters({ counters: parts.counters ?? [], totals: scene.totals, hasRealClients: scene.clients.some(({ real }) => real) }, language)}
           <p class="activity">${stateSentence(scene, language) ?? parts.activity}</p>
         </div>
         ${panelPane({ panel, enlarged, fold, isBusy }, parts.panels, run, language)}

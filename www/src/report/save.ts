@@ -6,11 +6,11 @@ import { dirname } from "node:path";
 
 import type { Language } from "../messages/language.js";
 import { readPackagedSite } from "./packaged-site.js";
-import { reportHtml } from "./write.js";
+import { type Recording, reportHtml } from "./write.js";
 
 const SLICE_BYTES = 1 << 20;
 
-export async function saveReport(path: string, recording: Uint8Array[], language: Language): Promise<void> {
+export async function saveReport(path: string, recording: Recording, language: Language): Promise<void> {
   const html = await reportHtml(readPackagedSite, recording, language);
   // Windows refuses to create the root of a drive.
   if (!existsSync(dirname(path))) await mkdir(dirname(path), { recursive: true });

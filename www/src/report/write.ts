@@ -1,20 +1,28 @@
 // A report: a recording, the engine that replays it, and the lessons that its findings link to, in one HTML file.
 
+import type { Finding } from "../engine/index.js";
 import type { Language } from "../messages/language.js";
 import { type ReadSiteFile, embedPage, singleFile } from "./single-file.js";
+import { summaryHtml } from "./summary.js";
 
 const TITLES = { en: "steplog report", zh: "steplog 报告" };
 /** A report has no search, and no share link of an earlier release points to it. */
 const UNUSED = /^(links-v1\/|experiments\/search-\w+\.json$)/;
 
+export interface Recording {
+  bytes: Iterable<Uint8Array>;
+  findings: Finding[];
+}
+
 export async function reportHtml(
   readSiteFile: ReadSiteFile,
-  recording: Iterable<Uint8Array>,
+  { bytes, findings }: Recording,
   language: Language,
 ): Promise<Blob> {
-  const page = await embedPage(readSiteFile, language, TITLES[language], "<body data-report>");
+  const summary = summaryHtml(TITLES[language], findings, language);
+  const page = await embedPage(readSiteFile, language, TITLES[language], `<body data-report>${summary}`);
   return singleFile(readSiteFile, page, {
     includes: (path) => !UNUSED.test(path),
-    extra: { "recording.bin": recording },
+    extra: { "recording.bin": bytes },
   });
 }

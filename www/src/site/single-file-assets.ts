@@ -1,21 +1,26 @@
-// Reads the site's files from the page itself, where each is gzipped and in base64. A page on file:// cannot fetch others.
+// Reads the site's files from the page itself, where each is gzipped and in base64. It fetches nothing, not even a
+// data: or blob: URL, which `connect-src 'self'` forbids.
 
-const urls = new Map<string, Promise<URL>>();
+const CHARACTERS_PER_PIECE = 4 << 20;
 
-async function extract(path: string): Promise<URL> {
-  const base64 = document.querySelector(`script[data-path="${CSS.escape(path)}"]`)?.textContent;
-  if (!base64) throw new Error(`This page does not contain ${path}. It may be truncated.`);
-  const { body } = await fetch(`data:;base64,${base64}`);
-  const headers = { "Content-Type": path.endsWith(".wasm") ? "application/wasm" : "application/octet-stream" };
-  const file = new Response(body?.pipeThrough(new DecompressionStream("gzip")), { headers });
-  return new URL(URL.createObjectURL(await file.blob()));
+function decode(base64: string): Blob {
+  const pieces = [];
+  for (let at = 0; at < base64.length; at += CHARACTERS_PER_PIECE) {
+    const text = atob(base64.slice(at, at + CHARACTERS_PER_PIECE));
+    const bytes = new Uint8Array(text.length);
+    for (let index = 0; index < text.length; index++) bytes[index] = text.charCodeAt(index);
+    pieces.push(bytes);
+  }
+  return new Blob(pieces);
 }
 
 globalThis.steplogFiles = {
-  locate(path) {
-    const url = urls.get(path) ?? extract(path);
-    urls.set(path, url);
-    return url;
+  locate: async (path) => new URL(`#${path}`, document.baseURI),
+  read(path) {
+    const base64 = document.querySelector(`script[data-path="${CSS.escape(path)}"]`)?.textContent;
+    if (!base64) throw new Error(`This page does not contain ${path}. It may be truncated.`);
+    const headers = { "Content-Type": path.endsWith(".wasm") ? "application/wasm" : "application/octet-stream" };
+    return new Response(decode(base64).stream().pipeThrough(new DecompressionStream("gzip")), { headers });
   },
   ...(document.querySelector("step-index") && { landingPage: new URL("?", location.href).href.slice(0, -1) }),
 };

@@ -15,6 +15,12 @@ if (document.body.hasAttribute("data-report")) {
   page.lang = new URLSearchParams(location.search).get("lang") || page.lang;
   // A finding links to its lesson in the same file.
   const experiment = requestedExperiment();
-  if (experiment) document.body.append(Object.assign(document.createElement("step-lab"), { experiment }));
-  else void import("../live/step-live.js").then(({ showRecording }) => showRecording("report"));
+  const summary = document.querySelector("#summary");
+  if (experiment) summary?.replaceWith(Object.assign(document.createElement("step-lab"), { experiment }));
+  else {
+    summary?.remove();
+    // A policy may allow scripts and still forbid WebAssembly.
+    const restore = (): void => document.body.prepend(summary ?? "");
+    void import("../live/step-live.js").then(({ showRecording }) => showRecording("report", restore));
+  }
 }

@@ -4,15 +4,21 @@ import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 
-import { UsageError } from "../command.js";
-
 const OUTPUT_CHARACTERS_MAX = 1 << 20;
 /** From SIGTERM to SIGKILL. */
 const GRACE_MS = 2_000;
 
 const isWindows = process.platform === "win32";
 
+const START_ERRORS: Record<string, string> = {
+  ENOENT: `there is no such program. For a shell's command, use ${isWindows ? "cmd /c" : "sh -c"}`,
+  ENOTDIR: "a part of its path is not a directory",
+  EACCES: "it is not an executable file",
+  EINVAL: "it is not a program. For a batch file, use cmd /c",
+};
+
 export interface ChildResult {
+  hasStarted: boolean;
   /** Such as "exited with 1". Undefined for exit code 0. */
   failure: string | undefined;
   /** The end of its stdout and stderr. */
@@ -21,24 +27,22 @@ export interface ChildResult {
 
 /** Rejects if `signal` ends the command. */
 export async function runChild(
-  [program = "", ...args]: string[],
+  command: string[],
   env: Record<string, string>,
   timeoutMs: number,
   signal: AbortSignal,
 ): Promise<ChildResult> {
   signal.throwIfAborted();
-  // In its own process group, so that one signal also reaches its children.
-  const child = spawn(program, args, {
-    env: { ...process.env, ...env },
-    stdio: ["ignore", "pipe", "pipe"],
-    detached: !isWindows,
-  });
-  await once(child, "spawn").catch((error: NodeJS.ErrnoException) => {
-    const reason = error.code === "ENOENT" ? "there is no such program" : error.message;
-    throw new UsageError(
-      `cannot run \`${program}\`: ${reason}. For a shell's command, use ${isWindows ? "cmd /c" : "sh -c"}.`,
-    );
-  });
+  let child;
+  try {
+    child = await start(command, env);
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    return { hasStarted: false, failure: `could not start: ${START_ERRORS[code ?? ""] ?? message}`, output: "" };
+  }
+  // Also if the sweep itself fails.
+  const kill = (): void => signalAll(child, "SIGKILL");
+  process.once("exit", kill);
   const [exited, closed] = [once(child, "exit"), once(child, "close")];
   let output = "";
   for (const stream of [child.stdout, child.stderr])
@@ -51,11 +55,28 @@ export async function runChild(
   signalAll(child, "SIGTERM");
   // A daemon that has left the group can keep the pipes open.
   await settlesWithin(closed, GRACE_MS);
-  signalAll(child, "SIGKILL");
+  kill();
+  process.off("exit", kill);
   for (const stream of [child.stdout, child.stderr]) stream.destroy();
   await exited;
   signal.throwIfAborted();
-  return { output, failure: isInTime ? failureOf(child) : `did not end within ${timeoutMs / 1000} s` };
+  return {
+    hasStarted: true,
+    output,
+    failure: isInTime ? failureOf(child) : `did not end within ${timeoutMs / 1000} s`,
+  };
+}
+
+/** `spawn` throws some errors, and emits others. */
+async function start([program = "", ...args]: string[], env: Record<string, string>) {
+  // In its own process group, so that one signal also reaches its children.
+  const child = spawn(program, args, {
+    env: { ...process.env, ...env },
+    stdio: ["ignore", "pipe", "pipe"],
+    detached: !isWindows,
+  });
+  await once(child, "spawn");
+  return child;
 }
 
 function failureOf({ exitCode, signalCode }: ChildProcess): string | undefined {

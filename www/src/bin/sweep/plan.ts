@@ -1,7 +1,7 @@
 // Lists the faults for the requests of a run, in an order whose every prefix is a useful sample.
 
 /** APIs whose retry can write twice or lose progress, the most likely first. */
-const WRITES = ["Produce", "OffsetCommit", "EndTxn", "TxnOffsetCommit"];
+export const WRITES = ["Produce", "OffsetCommit", "EndTxn", "TxnOffsetCommit"];
 /** Each kind of fault on a write gets this many runs for one on another API. */
 const WRITE_WEIGHT = 3;
 
@@ -28,24 +28,27 @@ const ERRORS: [error: string, apis: string[]][] = [
 /** These change nothing in a broker, so `cut-before` would repeat `cut-after`. */
 const READS = /^(ApiVersions|Metadata|FindCoordinator|OffsetForLeaderEpoch|OffsetFetch|Get|List)|Describe/;
 
-/**
- * `apis` has the API of each request. The faults are in the text form. They name no topic, group or client, because
- * tests often choose random names.
- */
-export function planFaults(apis: string[]): string[] {
-  const counts = new Map(WRITES.map((api) => [api, 0]));
-  for (const api of apis) counts.set(api, (counts.get(api) ?? 0) + 1);
+export interface PlannedFault {
+  api: string;
+  /** It names no topic, group or client, because tests often choose random names. */
+  text: string;
+}
+
+/** `requests` has the number of each API's. */
+export function planFaults(requests: Map<string, number>): PlannedFault[] {
+  const counts = new Map([...WRITES.map((api) => [api, 0] as const), ...requests]);
   const planned = [...counts].flatMap(([api, count]) => {
     const weight = WRITES.includes(api) ? WRITE_WEIGHT : 1;
     return faultsOn(api).flatMap((fault, kind) =>
       spread(count).map((skip, index) => ({
+        api,
         text: skip === 0 ? fault : `${fault} skip=${skip}`,
         round: (index + 1) / weight,
         kind,
       })),
     );
   });
-  return planned.sort((a, b) => a.round - b.round || a.kind - b.kind).map(({ text }) => text);
+  return planned.sort((a, b) => a.round - b.round || a.kind - b.kind);
 }
 
 function faultsOn(api: string): string[] {

@@ -1,6 +1,6 @@
 // `steplog sweep`: its options, signals and exit code.
 
-import { statSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 
 import { BROKERS_HELP, CLUSTER_HELP, CLUSTER_OPTIONS, clusterOptions } from "../cluster-options.js";
 import { type Command, UsageError, integer, parse } from "../command.js";
@@ -12,6 +12,8 @@ const RUNS_MAX = 1_000_000;
 const TIMEOUT_SECONDS_MAX = 86_400;
 /** As a shell reports Ctrl-C. */
 const INTERRUPTED = 130;
+/** Those that end a process, and that Node can catch safely. A system ignores the names that it lacks. */
+const SIGNALS = "INT TERM HUP QUIT BREAK ABRT ALRM VTALRM PROF USR1 USR2 XCPU XFSZ TRAP SYS IO PWR STKFLT".split(" ");
 
 export const sweep: Command = {
   help: `Run a command many times, and make one of its requests fail each time
@@ -28,14 +30,14 @@ Options:
 ${BROKERS_HELP}
 ${CLUSTER_HELP}
 
-It prints each fault that causes a finding or makes the command fail, and then exits with 1.`,
+It prints each fault that causes a finding or makes the command fail, and then exits with 1. So does an incomplete sweep.`,
 
   async execute(args) {
     const options = optionsOf(args);
     const stop = new AbortController();
     void interrupted().then(() => stop.abort());
     // The command does not get the terminal's signals, so even a second Ctrl-C must wait until it has been ended.
-    for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => stop.abort());
+    for (const signal of SIGNALS) process.on(`SIG${signal}`, () => stop.abort());
     try {
       return (await runSweep({ ...options, signal: stop.signal })) ? 0 : 1;
     } catch (error) {
@@ -61,7 +63,7 @@ function optionsOf(args: string[]): Omit<Sweep, "signal"> {
     },
   });
   const { runs, timeout, reports, api = [] } = { ...DEFAULTS, ...values };
-  if (statSync(reports, { throwIfNoEntry: false })?.isDirectory() === false)
+  if (existsSync(reports) && !statSync(reports).isDirectory())
     throw new UsageError(`--reports ${reports}: it is not a directory`);
   return {
     command: args.slice(end + 1),

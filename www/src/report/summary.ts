@@ -1,0 +1,23 @@
+// A report's findings as plain HTML, for a viewer that runs no scripts. The replay replaces it.
+
+import type { Finding } from "../engine/index.js";
+import { escape } from "../escape-html.js";
+import { seconds } from "../format.js";
+import { describeFinding, inReadingOrder, noFindings } from "../messages/findings.js";
+import type { Language } from "../messages/language.js";
+import { liveMessages } from "../messages/live.js";
+
+export function summaryHtml(title: string, findings: Finding[], language: Language): string {
+  const text = liveMessages[language];
+  const items = inReadingOrder(findings).map((finding) => {
+    const { title, detail } = describeFinding(finding, language);
+    return `<li><b>${escape(title)}</b> <time>${seconds(finding.us)}</time><p>${escape(detail)}</p></li>`;
+  });
+  return `<main id="summary">
+<h1>${title}</h1>
+<h2>${text.findings.tab(findings.length)}</h2>
+${items.length > 0 ? `<ol>${items.join("\n")}</ol>` : `<p>${noFindings[language]}</p>`}
+<p>${text.report.needsScripts}</p>
+<p>${text.report.hasValues}</p>
+</main>`;
+}
