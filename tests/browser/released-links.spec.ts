@@ -17,18 +17,17 @@ interface Released {
 interface SavedWork {
   localStorage: Record<string, string>;
   pages: (Released & { url: string; draft?: string })[];
+  /** How many lessons the reader has finished. */
+  finished?: number;
 }
 
 const inRepository = (path: string): URL => new URL(`../../${path}`, import.meta.url);
 const read = (path: string): Buffer => readFileSync(inRepository(path));
-const fixture = (name: string): string => read(`tests/fixtures/release-0.2.0/page/${name}`).toString();
+const fixture = (release: string, name: string): string =>
+  read(`tests/fixtures/release-${release}/page/${name}`).toString();
 const builtIn = (name: string): Buffer => read(`www/dist/experiments/${name}.bin`);
 
-const LINKS = fixture("links.jsonl")
-  .trim()
-  .split("\n")
-  .map((line) => JSON.parse(line) as Released);
-const SAVED = JSON.parse(fixture("saved-work.json")) as SavedWork;
+const RELEASES = ["0.2.0", "0.2.0-be55118"];
 const TERMINALS = [0, 1, 2, 3];
 const SLICE_MS = 10;
 
@@ -81,43 +80,54 @@ async function expectOpened(lab: Lab, text: string): Promise<void> {
   await expect(lab.element.locator(".notice")).toHaveCount(0);
 }
 
-test("the links and saved work of release 0.2.0 give the released results", async () => {
-  test.slow();
-  loadEngine();
-  for (const { about, link, outcome } of [...LINKS, ...SAVED.pages])
-    await test.step(about, () => expect(outcomeOf(new URLSearchParams(link))).toMatchObject(outcome));
-});
+for (const release of RELEASES) {
+  const links = fixture(release, "links.jsonl")
+    .trim()
+    .split("\n")
+    .map((line) => JSON.parse(line) as Released);
+  const saved = JSON.parse(fixture(release, "saved-work.json")) as SavedWork;
 
-test("the page opens the links of release 0.2.0 whole", async ({ page, lab, host, events }) => {
-  test.slow();
-  // One page serves all, so that it compiles the wasm once.
-  await host.open("");
-  for (const { about, link } of LINKS)
-    await test.step(about, async () => {
-      events.length = 0;
-      await page.evaluate((link) => {
-        const experiment = new URLSearchParams(link).get("lab") ?? "";
-        history.replaceState(null, "", `#${link}`);
-        document.body.replaceChildren(Object.assign(document.createElement("step-lab"), { experiment }));
-      }, link);
-      await expectOpened(lab, link);
-    });
-});
+  test(`the links and saved work of release ${release} give the released results`, async () => {
+    test.slow();
+    loadEngine();
+    for (const { about, link, outcome } of [...links, ...saved.pages])
+      await test.step(about, () => expect(outcomeOf(new URLSearchParams(link))).toMatchObject(outcome));
+  });
 
-test("the page reopens the saved work of release 0.2.0", async ({ page, lab }) => {
-  test.slow();
-  await page.goto("/embed.html?experiment=hello");
-  await page.evaluate((items) => void Object.assign(localStorage, items), SAVED.localStorage);
-  for (const { about, url, link, draft } of SAVED.pages)
-    await test.step(about, async () => {
-      await page.goto("about:blank");
-      await page.goto(url);
-      await expectOpened(lab, link);
-      if (!draft) return;
-      await lab.button("Edit as file").click();
-      await expect(lab.element.getByRole("textbox", { name: "experiment.toml" })).toHaveText(draft);
-    });
-});
+  test(`the page opens the links of release ${release} whole`, async ({ page, lab, host, events }) => {
+    test.slow();
+    // One page serves all, so that it compiles the wasm once.
+    await host.open("");
+    for (const { about, link } of links)
+      await test.step(about, async () => {
+        events.length = 0;
+        await page.evaluate((link) => {
+          const experiment = new URLSearchParams(link).get("lab") ?? "";
+          history.replaceState(null, "", `#${link}`);
+          document.body.replaceChildren(Object.assign(document.createElement("step-lab"), { experiment }));
+        }, link);
+        await expectOpened(lab, link);
+      });
+  });
+
+  test(`the page reopens the saved work of release ${release}`, async ({ page, lab }) => {
+    test.slow();
+    await page.goto("/embed.html?experiment=hello");
+    await page.evaluate((items) => void Object.assign(localStorage, items), saved.localStorage);
+    for (const { about, url, link, draft } of saved.pages)
+      await test.step(about, async () => {
+        await page.goto("about:blank");
+        await page.goto(url);
+        await expectOpened(lab, link);
+        if (!draft) return;
+        await lab.button("Edit as file").click();
+        await expect(lab.element.getByRole("textbox", { name: "experiment.toml" })).toHaveText(draft);
+      });
+    if (!saved.finished) return;
+    await page.goto("/");
+    await expect(page.locator(".topic a:has(.finished)")).toHaveCount(saved.finished);
+  });
+}
 
 // Otherwise the engine could place only the first action of a version 1 link: see crate/src/view/link/version_1.rs.
 test("every experiment of release 0.1.0 still has the event numbers that its links use", () => {

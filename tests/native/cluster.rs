@@ -14,7 +14,7 @@ use super::clients::{Producer, leader, read};
 use crate::support::binary;
 
 /// Killed on drop, which also stops its nodes.
-struct Cluster {
+pub struct Cluster {
     child: Child,
     stdin: ChildStdin,
     lines: Receiver<String>,
@@ -23,7 +23,7 @@ struct Cluster {
 }
 
 impl Cluster {
-    fn start(arguments: &[&str]) -> Cluster {
+    pub fn start(arguments: &[&str]) -> Cluster {
         let mut command = Command::new(binary());
         command.arg("cluster").env("RUST_LOG", "warn").args(arguments).stdin(Stdio::piped()).stdout(Stdio::piped());
         let mut child = command.spawn().expect("the binary can be started");
@@ -43,7 +43,7 @@ impl Cluster {
         self.lines.recv_timeout(TIMEOUT).expect("a line")
     }
 
-    fn execute(&mut self, command: &str) -> String {
+    pub fn execute(&mut self, command: &str) -> String {
         writeln!(self.stdin, "{command}").expect("stdin is open");
         self.next_line()
     }

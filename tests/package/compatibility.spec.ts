@@ -1,5 +1,5 @@
-// Programs and command lines that were written for release 0.2.0.
-import { cpSync, mkdtempSync, readFileSync } from "node:fs";
+// Programs and command lines that were written for earlier releases.
+import { cpSync, existsSync, mkdtempSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
 import { root } from "../../www/scripts/root.mjs";
@@ -8,52 +8,64 @@ import { expect, test } from "./fixtures.ts";
 import { jsonFields } from "./json-fields.ts";
 import { bin, project, run, steplog, tsc } from "./project.ts";
 
-const FIXTURES = join(root, "tests/fixtures/release-0.2.0/javascript");
+const RELEASES = ["0.2.0", "0.2.0-be55118"];
 
 interface Released {
   /** By command. */
   flags: Record<string, string[]>;
-  commands: { arguments: string; exit: number; fields: string[] }[];
-  /** They run until Ctrl-C. `stdout` is a regular expression. */
-  servers: { arguments: string; stdout: string }[];
+  /** They run in order, in one directory. `files` exist afterwards. */
+  commands: { arguments: string; exit: number; fields: string[]; files?: string[] }[];
+  /** They run until Ctrl-C. `stdout` is a regular expression, and `input` has commands with their responses. */
+  servers: { arguments: string; stdout: string; input?: [string, string][] }[];
 }
-
-const released = JSON.parse(readFileSync(join(FIXTURES, "command-lines.json"), "utf8")) as Released;
 
 const words = (line: string): string[] => line.match(/\S+/g) ?? [];
 
-function copyOfFixtures(): string {
+function copyOf(fixtures: string): string {
   const directory = mkdtempSync(join(project, "release-"));
-  cpSync(FIXTURES, directory, { recursive: true });
+  cpSync(fixtures, directory, { recursive: true });
+  cpSync(join(root, "node_modules/kafkajs"), join(directory, "node_modules/kafkajs"), { recursive: true });
   return directory;
 }
 
-test("a program for release 0.2.0 compiles and runs", async () => {
-  const directory = copyOfFixtures();
-  expect(await tsc(directory)).toBe("");
-  for (const program of ["out/api.js", "paths.mjs"]) expect(await run(directory, "node", program)).toBe("done\n");
-});
+for (const release of RELEASES) {
+  const fixtures = join(root, `tests/fixtures/release-${release}/javascript`);
+  const released = JSON.parse(readFileSync(join(fixtures, "command-lines.json"), "utf8")) as Released;
 
-test("the command lines of release 0.2.0 keep their flags, exit codes and JSON fields", async () => {
-  test.slow();
-  const directory = copyOfFixtures();
-  for (const [command, flags] of Object.entries(released.flags)) {
-    const { stdout } = await steplog(directory, command, "--help");
-    expect(stdout.match(/--[\w-]+/g), command).toEqual(expect.arrayContaining(flags));
-  }
-  for (const { arguments: line, exit, fields } of released.commands) {
-    const { status, stdout, stderr } = await steplog(directory, ...words(line));
-    expect(status, `${line}\n${stderr}`).toBe(exit);
-    if (fields.length > 0) expect(jsonFields(JSON.parse(stdout)), line).toEqual(expect.arrayContaining(fields));
-  }
-});
+  test(`a program for release ${release} compiles and runs`, async () => {
+    const directory = copyOf(fixtures);
+    expect(await tsc(directory)).toBe("");
+    for (const program of ["out/api.js", "paths.mjs"]) expect(await run(directory, "node", program)).toBe("done\n");
+  });
 
-test("the servers of release 0.2.0 print their address, and end at Ctrl-C", async ({ servers }) => {
-  const directory = copyOfFixtures();
-  for (const { arguments: line, stdout } of released.servers) {
-    const server = await servers.start(directory, bin, ...words(line));
-    // Windows has no way to send Ctrl-C to a child.
-    const ended = { status: isWindows ? null : 0, stdout: expect.stringMatching(stdout) };
-    expect(await server.stop(), line).toMatchObject(ended);
-  }
-});
+  test(`the command lines of release ${release} keep their flags, exit codes, JSON fields and files`, async () => {
+    test.slow();
+    const directory = copyOf(fixtures);
+    for (const [command, flags] of Object.entries(released.flags)) {
+      const { stdout } = await steplog(directory, command, "--help");
+      expect(stdout.match(/--[\w-]+/g), command).toEqual(expect.arrayContaining(flags));
+    }
+    for (const { arguments: line, exit, fields, files = [] } of released.commands) {
+      const { status, stdout, stderr } = await steplog(directory, ...words(line));
+      expect(status, `${line}\n${stderr}`).toBe(exit);
+      if (fields.length > 0) expect(jsonFields(JSON.parse(stdout)), line).toEqual(expect.arrayContaining(fields));
+      for (const file of files) expect(existsSync(join(directory, file)), `${line}: ${file}`).toBe(true);
+    }
+  });
+
+  test(`the servers of release ${release} print their address, respond, and end at Ctrl-C`, async ({ servers }) => {
+    const directory = copyOf(fixtures);
+    for (const { arguments: line, stdout, input = [] } of released.servers) {
+      const server = await servers.start(directory, bin, ...words(line));
+      for (const [command, response] of input) {
+        server.input.write(`${command}\n`);
+        await expect
+          .poll(() => server.output.stdout.split("\n").at(-2), { message: command, intervals: [10] })
+          .toBe(response);
+      }
+      // Windows has no way to send Ctrl-C to a child.
+      const ended = { status: isWindows ? null : 0, stdout: expect.stringMatching(stdout) };
+      expect(await server.stop(), line).toMatchObject(ended);
+    }
+  });
+}

@@ -1,17 +1,12 @@
 //! Data directories written by release 0.1.0 open with every record and setting.
 
 use steplog::node::{AdminCommand, ConfigResource, Reply};
-use tempfile::TempDir;
 
-use super::{consume, extract, produce_in_transaction};
+use super::{consume, extract, produce_in_transaction, start};
 use crate::broker_process::Broker;
 use crate::clients::{Producer, administer};
 
 const DIRECTORIES: [&str; 2] = ["data-clean-shutdown", "data-killed-with-internal-topics"];
-
-fn start(directory: &TempDir) -> Broker {
-    Broker::start(&["--set", &format!("log.dirs={}", directory.path().display())])
-}
 
 fn written_records() -> Vec<String> {
     let records = (0..10).map(|offset| {
@@ -32,7 +27,7 @@ fn setting(broker: &Broker, resource: ConfigResource, key: &str) -> String {
 fn a_released_directory_keeps_its_records_and_settings_and_accepts_writes() {
     for name in DIRECTORIES {
         let directory = extract("0.1.0", name);
-        let broker = start(&directory);
+        let broker = start(&directory, &[]);
         assert_eq!(consume(&broker, &["-C", "-t", "orders"]), written_records(), "{name}");
         let orders = || ConfigResource::Topic("orders".to_owned());
         assert_eq!(setting(&broker, orders(), "retention.ms"), "-1");
@@ -47,9 +42,9 @@ fn a_released_directory_keeps_its_records_and_settings_and_accepts_writes() {
 fn the_internal_topics_that_the_release_created_serve_groups_and_transactions() {
     let directory = extract("0.1.0", "data-killed-with-internal-topics");
     let group = ["-G", "billing", "-X", "auto.offset.reset=earliest", "orders"];
-    assert_eq!(consume(&start(&directory), &group), written_records());
+    assert_eq!(consume(&start(&directory, &[]), &group), written_records());
 
-    let broker = start(&directory);
+    let broker = start(&directory, &[]);
     produce_in_transaction(&broker, "orders", "1", "new");
     assert_eq!(consume(&broker, &group), ["1 1   new"], "the group resumes at its committed offsets");
 }

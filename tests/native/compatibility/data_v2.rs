@@ -1,7 +1,7 @@
 //! Data directories written by release 0.2.0 open with their groups, transactions, compacted logs and retention marker.
 
-use super::{consume, extract, produce_in_transaction};
-use crate::broker_process::{Broker, steplog, wait_until};
+use super::{consume, extract, produce_in_transaction, start, tool};
+use crate::broker_process::{Broker, wait_until};
 
 /// The fixtures age, so nothing in the internal topics may expire.
 const SETTINGS: [&str; 4] = [
@@ -12,8 +12,7 @@ const SETTINGS: [&str; 4] = [
 ];
 
 fn committed_offset(broker: &Broker, group: &str) -> String {
-    let output = steplog(&["consumer-groups", "--bootstrap-server", &broker.address, "--describe", "--group", group]);
-    let table = String::from_utf8(output.stdout).unwrap();
+    let table = tool(broker, &format!("consumer-groups --describe --group {group}"));
     let row = table.lines().find(|row| row.starts_with(group)).unwrap_or_else(|| panic!("{group}: {table}"));
     row.split_whitespace().nth(3).unwrap().to_owned()
 }
@@ -22,9 +21,7 @@ fn committed_offset(broker: &Broker, group: &str) -> String {
 fn a_released_directory_keeps_its_groups_transactions_and_compacted_records() {
     for name in ["data-clean-shutdown", "data-killed"] {
         let directory = extract("0.2.0", name);
-        let log_dirs = format!("log.dirs={}", directory.path().display());
-        let settings = SETTINGS.into_iter().chain([log_dirs.as_str()]);
-        let broker = Broker::start(&settings.flat_map(|setting| ["--set", setting]).collect::<Vec<_>>());
+        let broker = start(&directory, &SETTINGS);
         let read = |topic, level| consume(&broker, &["-C", "-t", topic, "-X", &format!("isolation.level={level}")]);
 
         let orders: Vec<_> = (0..6).map(|offset| format!("0 {offset} k{offset}  order-{offset}")).collect();

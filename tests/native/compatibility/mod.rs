@@ -3,6 +3,7 @@
 
 mod data_v1;
 mod data_v2;
+mod data_v3;
 mod programs;
 
 /// A downstream program. Compiling it is the test.
@@ -16,20 +17,31 @@ mod api_v2 {
     include!("../../fixtures/release-0.2.0/api.rs");
 }
 
+#[allow(unused, clippy::all)]
+mod api_v3 {
+    include!("../../fixtures/release-0.2.0-be55118/api.rs");
+}
+
 #[allow(clippy::all)]
 mod testing {
     include!("../../fixtures/release-0.2.0/testing.rs");
+}
+
+#[allow(clippy::all)]
+mod testing_v3 {
+    include!("../../fixtures/release-0.2.0-be55118/testing.rs");
 }
 
 use std::process::Command;
 
 use tempfile::TempDir;
 
-use crate::broker_process::Broker;
+use crate::broker_process::{Broker, steplog};
 
 #[test]
-fn a_released_program_on_the_testing_module_runs() {
+fn the_released_programs_on_the_testing_module_run() {
     testing::main().unwrap();
+    testing_v3::main().unwrap();
 }
 
 fn fixture(release: &str, name: &str) -> String {
@@ -41,6 +53,19 @@ fn extract(release: &str, archive: &str) -> TempDir {
     let archive = fixture(release, &format!("{archive}.tar.gz"));
     assert!(Command::new("tar").args(["-xzf", &archive, "-C"]).arg(directory.path()).status().unwrap().success());
     directory
+}
+
+fn start(directory: &TempDir, settings: &[&str]) -> Broker {
+    let log_dirs = format!("log.dirs={}", directory.path().display());
+    let settings = settings.iter().copied().chain([log_dirs.as_str()]);
+    Broker::start(&settings.flat_map(|setting| ["--set", setting]).collect::<Vec<_>>())
+}
+
+/// What one of Kafka's tools prints.
+fn tool(broker: &Broker, command: &str) -> String {
+    let output = steplog(&command.split(' ').chain(["--bootstrap-server", &broker.address]).collect::<Vec<_>>());
+    assert!(output.status.success(), "{command}: {output:?}");
+    String::from_utf8(output.stdout).unwrap()
 }
 
 /// What kcat consumes with these arguments: partition, offset, key, headers and value, sorted.

@@ -1,4 +1,4 @@
-//! Released command lines, JSON fields, experiment files, and experiment and fact names.
+//! Released command lines, JSON fields, experiment files, and the names of experiments, facts and knobs.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,6 +10,7 @@ use steplog::node::Duration;
 
 use super::{extract, fixture};
 use crate::broker_process::{stderr, steplog};
+use crate::cluster::Cluster;
 
 #[derive(Deserialize)]
 struct Released {
@@ -27,7 +28,7 @@ struct CommandLine {
 }
 
 /// Each release, with the number of its experiments.
-const RELEASES: [(&str, usize); 2] = [("0.1.0", 58), ("0.2.0", 134)];
+const RELEASES: [(&str, usize); 3] = [("0.1.0", 58), ("0.2.0", 134), ("0.2.0-be55118", 157)];
 
 fn released() -> impl Iterator<Item = Released> {
     let files = RELEASES.into_iter().map(|(release, _)| std::fs::read(fixture(release, "command-lines.json")).unwrap());
@@ -69,6 +70,15 @@ fn released_command_lines_keep_their_exit_codes_and_json_fields() {
     }
 }
 
+#[test]
+fn released_commands_on_standard_input_keep_their_responses() {
+    let file = std::fs::read(fixture("0.2.0-be55118", "standard-input.json")).unwrap();
+    let mut cluster = Cluster::start(&["1", "--intercept", "--fast-failover", "--topic", "orders:1"]);
+    for (command, response) in serde_json::from_slice::<Vec<(String, String)>>(&file).unwrap() {
+        assert_eq!(cluster.execute(&command), response, "{command}");
+    }
+}
+
 /// The experiment without what only readers see.
 fn without_text(mut experiment: Experiment) -> Experiment {
     let empty = Text { en: String::new(), zh: String::new() };
@@ -85,6 +95,12 @@ fn released_experiment_files_run_and_their_names_still_exist() {
     }
 }
 
+/// As `acks=all`.
+fn knob_values(name_or_path: &str) -> BTreeSet<String> {
+    let knobs = experiment::find_lesson(name_or_path).unwrap().knobs;
+    knobs.iter().flat_map(|knob| knob.values.iter().map(|one| format!("{}={}", knob.name, one.value))).collect()
+}
+
 fn check_experiments(release: &str, count: usize) {
     let directory = extract(release, "experiments");
     let folders: Vec<_> = directory.path().read_dir().unwrap().map(|entry| entry.unwrap().path()).collect();
@@ -97,6 +113,8 @@ fn check_experiments(release: &str, count: usize) {
             assert!(today.fact(&fact.name).is_some(), "{} lost its fact {}", today.name, fact.name);
         }
         assert!(released.places.iter().all(|mode| today.places.contains(mode)), "{} lost a run mode", today.name);
+        let lost: Vec<_> = knob_values(path).difference(&knob_values(&today.name)).cloned().collect();
+        assert!(lost.is_empty(), "{} lost {lost:?}", today.name);
         // A file that differs only in its text is run by the tests of today's experiments.
         if without_text(released.clone()) != without_text(today) {
             let output = steplog(&["run", path]);
