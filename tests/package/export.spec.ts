@@ -27,11 +27,30 @@ test("export writes Markdown with its images and a link", async () => {
   );
 });
 
+test("export replaces an image of its Markdown only with --output", async () => {
+  const directory = newDirectory();
+  await steplog(directory, "new", "mine");
+  const image = join(directory, "mine-step-4.png");
+  writeFileSync(image, "edited");
+  expect(await steplog(directory, "export", "mine.toml", "--format", "markdown")).toMatchObject({
+    status: 2,
+    stderr: expect.stringContaining("mine-step-4.png already exists. To replace it, add -o mine.md"),
+  });
+  expect(readdirSync(directory).sort()).toEqual(["mine-step-4.png", "mine.toml"]);
+  expect(readFileSync(image, "utf8")).toBe("edited");
+  expect(await steplog(directory, "export", "mine.toml", "-o", "mine.md")).toMatchObject({ status: 0 });
+  expect(readFileSync(image).toString("ascii", 1, 4)).toBe("PNG");
+});
+
 test("export and new refuse what they cannot do, and replace no file by surprise", async () => {
   const directory = newDirectory();
-  for (const file of ["hello.gif", "mine.toml"]) writeFileSync(join(directory, file), "mine");
+  const files = ["hello.gif", "hello.png", "hello-steps.png", "hello.svg", "hello.md", "hello.storyboard", "mine.toml"];
+  for (const file of files) writeFileSync(join(directory, file), "mine");
   for (const [args, message] of [
     ["export hello", "hello.gif already exists. To replace it, add -o hello.gif"],
+    ...["png", "strip", "svg", "markdown", "storyboard"].map(
+      (format) => [`export hello --format ${format}`, "already exists"] as const,
+    ),
     ["export hello -o mine.toml", "the name must end in .gif, .png, .svg, .md, .storyboard"],
     ["export hello --format strip -o a.gif", "the name must end in .png"],
     ["export hello --format jpg", "expected gif, png, strip, svg, markdown or storyboard"],
@@ -45,7 +64,9 @@ test("export and new refuse what they cannot do, and replace no file by surprise
       status: 2,
       stderr: expect.stringContaining(message),
     });
-  expect(readdirSync(directory).map((file) => readFileSync(join(directory, file), "utf8"))).toEqual(["mine", "mine"]);
+  expect(readdirSync(directory).map((file) => readFileSync(join(directory, file), "utf8"))).toEqual(
+    files.map(() => "mine"),
+  );
 });
 
 test("export says how to get a browser", async () => {

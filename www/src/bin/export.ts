@@ -1,7 +1,7 @@
 // `steplog export`: writes a lesson as pictures, an animation or Markdown, or writes its storyboard.
 
 import { randomUUID } from "node:crypto";
-import { existsSync, readFileSync } from "node:fs";
+import { lstatSync, readFileSync } from "node:fs";
 import { basename, dirname, extname, join } from "node:path";
 import { json } from "node:stream/consumers";
 
@@ -42,7 +42,8 @@ Arguments:
   <NAME|FILE>  A built-in experiment, or the path of an experiment file
 
 Options:
-  -o, --output <FILE>      The file to write, or to replace [default: NAME.gif]
+  -o, --output <FILE>      The file to write or replace, for Markdown with its images. Without this option,
+                           no file is replaced [default: NAME.gif]
       --format <FORMAT>    [default: from the extension of --output]
                              gif         all steps as an animation, under 2 MB
                              png, svg    one step
@@ -83,19 +84,25 @@ All formats except storyboard need Chrome, Chromium or Edge. CHROME_BIN selects 
     const isChinese = /\p{sc=Han}/u.test(lesson.title.en);
     const language = oneOf("--lang", values.lang ?? (isChinese ? "zh" : "en"), ["en", "zh"]);
     const output = values.output ?? `${lesson.name}${format === "strip" ? "-steps" : ""}${EXTENSIONS[format]}`;
-    if (values.output === undefined && existsSync(output))
-      throw new UsageError(`${output} already exists. To replace it, add -o ${output}`);
+    const checkReplacing = (paths: string[]): void => {
+      // Unlike `existsSync`, this also finds a link to a missing file, which a write would follow.
+      const existing = values.output === undefined && paths.find((path) => lstatSync(path, { throwIfNoEntry: false }));
+      if (existing) throw new UsageError(`${existing} already exists. To replace it, add -o ${output}`);
+    };
+    checkReplacing([output]);
     if (format === "storyboard") {
       writeOutput(output, storyboardOf(experiment, lesson));
       return 0;
     }
     const [link, page] = [linkOf(lesson, experiment, values.step), values.link];
     const job = { format, name: basename(output, extname(output)), language, theme, toml: experiment.toml, link, page };
-    for (const [index, file] of (await inBrowser(job)).entries())
-      writeOutput(
-        index === 0 ? output : join(dirname(output), basename(file.name)),
-        Buffer.from(file.base64, "base64"),
-      );
+    const files = (await inBrowser(job)).map(({ name, base64 }, index) => ({
+      path: index === 0 ? output : join(dirname(output), basename(name)),
+      content: Buffer.from(base64, "base64"),
+    }));
+    // Only the browser knows how many images there are. All are checked first, so that a refusal writes nothing.
+    checkReplacing(files.map(({ path }) => path));
+    for (const { path, content } of files) writeOutput(path, content);
     if (format === "markdown" && !page) console.error("It has no link to the live lab. --link URL adds one.");
     return 0;
   },
