@@ -103,6 +103,13 @@ test("a fact can be of an author's file, or of an inline lab", async ({ host, pa
   await expect(page.locator("step-fact span")).toHaveText(["3", "4", "4"]);
 });
 
+test("a run that stopped early gives no figure", async ({ host, page }) => {
+  host.files.set("/blog/mine.toml", OWN.replace("x{i})", "x{i})\\nawait send(t, x of 2000000 bytes)"));
+  await host.open('<step-fact src="mine.toml" name="sent"></step-fact>');
+  await expect(page.locator("step-fact span")).toHaveText("(not available)");
+  await expect(page.locator("step-fact span")).toHaveAttribute("title", /^P: .*RecordTooLargeException/);
+});
+
 const linksOf = (language: string, chapter: string) =>
   readFileSync(`book/${language}/src/${chapter}`, "utf8").match(/<step-link for="[\w-]+" .*?>/g) ?? [];
 

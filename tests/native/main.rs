@@ -38,3 +38,4 @@ mod support;
 mod testing;
 mod tools;
 mod trace_command;
+mod verdicts;

@@ -331,13 +331,19 @@ impl Lab {
         self.servers.iter().find(|(_, server)| **server == process).map(|(node, _)| *node)
     }
 
+    /// Facts are evaluated when the programs end, and need whole lists. After a reader's control they are not checked.
+    fn may_forget_records(&self) -> bool {
+        let has_open_facts = || !self.experiment().facts.is_empty() && !self.programs.ended();
+        self.controls_run > 0 || (self.programs.has_endless_loop() && !has_open_facts())
+    }
+
     /// Passes an event's results to the programs, and their commands to the world.
     fn handle_step(&mut self, stepped: &Stepped) {
         let Stepped { event, at, ref replies, change } = *stepped;
         self.follow_tools(event, replies, change);
         self.follow_gateways(stepped);
         let mut orders = Vec::new();
-        if !replies.is_empty() && (self.controls_run > 0 || self.programs.has_endless_loop()) {
+        if !replies.is_empty() && self.may_forget_records() {
             self.programs.forget_old_records();
         }
         for (process, call, reply) in replies {

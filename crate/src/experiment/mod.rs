@@ -42,9 +42,10 @@ mod writer;
 
 pub(crate) use control::CONTROL_TOKEN;
 pub(crate) use export::Export;
-pub(crate) use lab::{FIXED_NODE_KEYS, check_partition_count};
+pub(crate) use lab::RUN_MAX;
 #[cfg(not(target_arch = "wasm32"))]
-pub(crate) use lab::{RUN_MAX, WARM_UP_MAX};
+pub(crate) use lab::WARM_UP_MAX;
+pub(crate) use lab::{FIXED_NODE_KEYS, check_partition_count};
 pub(crate) use member::simulated_address;
 pub(crate) use runner::unfinished::Unfinished;
 pub(crate) use runner::{FaultStep, FaultStepKind, ProcessIds};

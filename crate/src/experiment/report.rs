@@ -1,7 +1,8 @@
 //! The result of a run: each fact's value, its expected value, and whether it holds.
 
-use super::expression::Value;
-use super::{Expected, Experiment, FactKind, Measures, RunMode};
+use super::expression::{Ids, Value};
+use super::program::StatementKind;
+use super::{Expected, Experiment, Fact, FactKind, Measures, RunMode};
 use crate::node::Duration;
 
 /// What `steplog run --json` prints, and what the page shows beside the book's figures.
@@ -45,8 +46,9 @@ pub struct Ran {
 
 impl Report {
     pub fn of(experiment: &Experiment, measures: &Measures, ran: Ran) -> Report {
-        let judge = |fact: &super::Fact| {
-            let value = fact.is.value(measures);
+        let judge = |fact: &Fact| {
+            let is_unmeasured = measures.sends.is_empty() && fact.omits_sends(experiment);
+            let value = fact.is.value(measures).filter(|_| !is_unmeasured);
             let judged = ran.judged && fact.kind == FactKind::Structural;
             let holds = judged.then(|| value.as_ref().is_some_and(|value| fact.expected.holds(value)));
             Judged {
@@ -68,6 +70,20 @@ impl Report {
             elapsed: ran.elapsed,
             facts,
         }
+    }
+}
+
+impl Fact {
+    /// Whether it checks a list of sends, while a program has sends that are in no list: those of `repeat forever`.
+    pub(crate) fn omits_sends(&self, experiment: &Experiment) -> bool {
+        self.kind == FactKind::Structural
+            && self.is.uses(&Ids::ALL.map(|(_, ids)| ids))
+            && experiment.programs.iter().any(|program| {
+                program.steps.iter().enumerate().any(|(index, step)| {
+                    matches!(step.what, StatementKind::Send(_))
+                        && program.blocks_around(index).any(|(_, head)| head.is_endless())
+                })
+            })
     }
 }
 

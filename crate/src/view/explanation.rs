@@ -56,7 +56,7 @@ impl Explanation {
                 false => narrator.finish(&run.frontier_snapshot()),
             }
         }
-        let failures = run.frontier().programs().measures().failures.iter();
+        let failures = run.failures().into_iter();
         let failures = failures.map(|failure| format!("the program of {} failed: {}", failure.client, failure.what));
         Ok(Explanation {
             steps,

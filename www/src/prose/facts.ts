@@ -29,7 +29,10 @@ export class Facts {
     const session = await openSession(source.load(), undefined, {});
     try {
       await workUntil(session, () => false);
-      return session.checks().facts;
+      const { facts, failures } = session.checks();
+      // The figures of a run that stopped early are not its results.
+      if (failures.length > 0) throw new Error(failures.join("\n"));
+      return facts;
     } finally {
       session.free();
     }

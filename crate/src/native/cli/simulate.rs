@@ -1,6 +1,6 @@
 //! `steplog simulate`: runs random workloads under random faults for a range of seeds, on all cores.
 
-use std::ops::Range;
+use std::ops::RangeInclusive;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 
@@ -56,9 +56,10 @@ pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
     let (passed, failed) = if rules.is_empty() || trace.is_some() {
         let given = experiment.as_deref().map(experiment::find).transpose().map_err(Outcome::wrong)?.map(Arc::new);
         let (from, seeds) = trace.map_or((from, seeds.unwrap_or(200)), |seed| (seed, 1));
+        let range = seed_range(from, seeds)?;
         let log = trace.map(|_| print as EventLog);
         let progress = if trace.is_some() { ProgressBar::hidden() } else { progress_bar(seeds, String::new()) };
-        let failed = on_all_cores(from..from.saturating_add(seeds), |seed| {
+        let failed = on_all_cores(range, |seed| {
             let experiment = given.clone().map_or_else(|| read(seed, &write(seed, without)), Ok);
             let outcome = experiment.and_then(|experiment| watch_and_log(experiment, Some(seed), log));
             progress.inc(1);
@@ -68,9 +69,9 @@ pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
         progress.finish_and_clear();
         (seeds.saturating_sub(failed), failed)
     } else {
+        let seeds = seed_range(from, seeds.unwrap_or(SEEDS_PER_RULE))?;
         let detected = rules.iter().filter(|rule| {
-            let seeds = from..from.saturating_add(seeds.unwrap_or(SEEDS_PER_RULE));
-            let violation = first_violation(rule, seeds);
+            let violation = first_violation(rule, seeds.clone());
             let RuleText { name, source, meaning, breaks, .. } = rule;
             print(&format!("without {name} ({source})\n  rule:      {}\n  guarantee: {breaks}\n", meaning.trim()));
             print(&match &violation {
@@ -86,6 +87,12 @@ pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
     };
     print(&format!("{passed} passed, {failed} failed\n"));
     if failed == 0 { Ok(()) } else { Err(Outcome::Failed(String::new())) }
+}
+
+fn seed_range(from: u64, count: u64) -> Result<RangeInclusive<u64>, Outcome> {
+    let more = count.checked_sub(1).ok_or_else(|| Outcome::wrong("--seeds 0 checks nothing: give 1 or more"))?;
+    let too_high = || Outcome::Wrong(format!("the highest seed is {}: lower --from or --seeds", u64::MAX));
+    Ok(from..=from.checked_add(more).ok_or_else(too_high)?)
 }
 
 /// Draws on stderr, and only if that is a terminal.
@@ -106,13 +113,13 @@ fn open_command(arguments: &str) -> String {
 }
 
 /// The lowest seed that violates the rule's invariant when the rule is disabled.
-fn first_violation(rule: &RuleText, seeds: Range<u64>) -> Option<(u64, Failure)> {
+fn first_violation(rule: &RuleText, seeds: RangeInclusive<u64>) -> Option<(u64, Failure)> {
     let first: Mutex<Option<(u64, Failure)>> = Mutex::new(None);
-    let end = AtomicU64::new(seeds.end);
-    let progress = progress_bar(seeds.end - seeds.start, format!("without {}", rule.name));
+    let end = AtomicU64::new(*seeds.end());
+    let progress = progress_bar(seeds.end() - seeds.start() + 1, format!("without {}", rule.name));
     on_all_cores(seeds, |seed| {
         // Lower seeds that are still running may yet replace the first violation.
-        if seed < end.load(Ordering::Relaxed)
+        if seed <= end.load(Ordering::Relaxed)
             && let Err(failure) = run(seed, Some(rule.rule)).inspect(|_| progress.inc(1))
             && failure.breaks() == Some(rule.breaks)
         {
@@ -129,10 +136,11 @@ fn first_violation(rule: &RuleText, seeds: Range<u64>) -> Option<(u64, Failure)>
 }
 
 /// Counts the seeds for which the predicate holds.
-fn on_all_cores(seeds: Range<u64>, predicate: impl Fn(u64) -> bool + Sync) -> u64 {
-    let (next, count) = (AtomicU64::new(seeds.start), AtomicU64::new(0));
+fn on_all_cores(seeds: RangeInclusive<u64>, predicate: impl Fn(u64) -> bool + Sync) -> u64 {
+    let (seeds, count) = (Mutex::new(seeds), AtomicU64::new(0));
+    let next = || seeds.lock().unwrap_or_else(std::sync::PoisonError::into_inner).next();
     let work = || {
-        while let Some(seed) = Some(next.fetch_add(1, Ordering::Relaxed)).filter(|seed| *seed < seeds.end) {
+        while let Some(seed) = next() {
             count.fetch_add(u64::from(predicate(seed)), Ordering::Relaxed);
         }
     };

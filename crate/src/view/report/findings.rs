@@ -76,8 +76,19 @@ impl<'a> Run<'a> {
                 warnings.extend(missing_flush(program, measures));
                 warnings.extend(early_drain(program, measures));
             }
-            let facts = experiment.facts.iter().zip(&report.facts).filter(|(_, judged)| judged.value.is_none());
-            for (fact, _) in facts.filter(|(fact, _)| !variant.unjudged.contains(&fact.name)) {
+            let facts = experiment.facts.iter().zip(&report.facts);
+            for (fact, judged) in facts.filter(|(fact, _)| !variant.unjudged.contains(&fact.name)) {
+                let omits_sends = fact.omits_sends(experiment);
+                if omits_sends {
+                    warnings.push(format!(
+                        "fact `{}` leaves out the sends of `repeat forever`; to measure them, give the loop a count \
+                         or an `until`",
+                        fact.name
+                    ));
+                }
+                if judged.value.is_some() {
+                    continue;
+                }
                 let why = match measures.ambiguous_send(&fact.is) {
                     Some(sent) => format!(
                         "several sends to {} have the value {:?}, and their records cannot be told apart; use distinct \
@@ -88,6 +99,7 @@ impl<'a> Run<'a> {
                     None if measures.drained.is_none() && fact.is.needs_drain() => {
                         "it needs the log's records; add a consumer whose program calls drain(TOPIC)".to_string()
                     }
+                    None if omits_sends && measures.sends.is_empty() => "no send was measured".to_string(),
                     None => "it uses something that did not happen, such as the first of an empty list".to_string(),
                 };
                 warnings.push(format!("fact `{}` has no value: {why}", fact.name));

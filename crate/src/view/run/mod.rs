@@ -25,7 +25,7 @@ use super::action::TimePosition;
 use super::observer::history::History;
 use super::story::{StepKind, Story, StoryBuilder, since};
 use super::{Snapshot, Unplayable};
-use crate::experiment::{Experiment, Lab};
+use crate::experiment::{Experiment, Failure, Lab, RUN_MAX, Unfinished};
 use crate::node::Instant;
 use crate::ordered::BTreeMap;
 use crate::sim::{Event, ReplayDiverged, Replayable};
@@ -176,6 +176,17 @@ impl Run {
     /// Never true of a live run.
     pub fn has_ended(&self) -> bool {
         self.is_computed && !self.is_live()
+    }
+
+    /// The programs that have failed so far, or that the time limit has cut off.
+    pub(in crate::view) fn failures(&self) -> Vec<Failure> {
+        let programs = self.frontier().programs();
+        if programs.ended() || !self.has_ended() {
+            return programs.measures().failures.clone();
+        }
+        let what = format!("it did not finish within the time limit of {} s", RUN_MAX.as_ms() / 1000);
+        let cut_off = |Unfinished { client, line }| Failure { client, line: Some(line), what: what.clone() };
+        programs.unfinished().into_iter().map(cut_off).collect()
     }
 
     /// Why a live run has stopped before its horizon.

@@ -17,7 +17,7 @@ pub struct Checks {
     pub facts: Vec<FactView>,
     /// In the events computed so far; likewise `failures`.
     pub violations: Vec<Violation>,
-    /// The programs that could not continue.
+    /// The programs that could not continue, or did not finish in time.
     pub failures: Vec<String>,
 }
 
@@ -38,7 +38,7 @@ pub struct FactView {
     /// A published figure.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub book: Option<FactValue>,
-    /// Only at the end of a scripted run, for a structural fact that applies to its knob values.
+    /// Only at the end of a scripted run without failures, for a structural fact that applies to its knob values.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub holds: Option<bool>,
     /// Where the expected value was recorded: `FILE#POINTER`.
@@ -112,14 +112,14 @@ impl Session {
     pub fn checks(&self) -> Result<Checks, SessionError> {
         let run = self.run()?;
         let (lab, has_ended) = (run.frontier(), run.has_ended());
-        let measures = lab.programs().measures();
-        let report =
-            self.variant().report(lab.report(RunMode::Page, has_ended && self.journal().is_scripted()), measures);
+        let (measures, failures) = (lab.programs().measures(), run.failures());
+        let is_judged = has_ended && failures.is_empty() && self.journal().is_scripted();
+        let report = self.variant().report(lab.report(RunMode::Page, is_judged), measures);
         let facts = lab.experiment().facts.iter().zip(report.facts);
         Ok(Checks {
             facts: facts.map(|(fact, judged)| fact_view(fact, judged, has_ended)).collect(),
             violations: run.story().violations().map(|(us, broken)| violation(run, us, broken)).collect(),
-            failures: measures.failures.iter().map(|failure| format!("{}: {}", failure.client, failure.what)).collect(),
+            failures: failures.iter().map(|failure| format!("{}: {}", failure.client, failure.what)).collect(),
         })
     }
 }
