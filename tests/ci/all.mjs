@@ -95,6 +95,7 @@ const parts = {
   },
   book: () => [
     nodeTests("the book's build", "tests/book/experiments.test.ts tests/book/generated-pages.test.ts", page),
+    nodeTests("the Chinese terms", "tests/book/terms.test.ts", page),
   ],
   scripts: () => [nodeTests("portability of the scripts", "tests/platforms/scripts.test.mjs")],
 

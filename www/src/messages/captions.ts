@@ -216,14 +216,14 @@ const zh: CaptionMessages = {
       if (name === m.detail) return `${m.who} 调用 ${name}。`;
       return `${m.who} 执行回调 ${name}()，${partitions ? `分区为 ${partitions.replaceAll(", ", "、")}` : "分区列表为空"}。`;
     },
-    acquired: sharedZh((member, records, count) => `${member} 获取了 ${records}（第 ${count} 次交付）。`),
+    acquired: sharedZh((member, records, count) => `${member} 获取了 ${records}（第 ${count} 次投递）。`),
     accepted: sharedZh((member, records) => `${member} 接受了 ${records}。`),
     released: sharedZh((member, records) => `${member} 释放了 ${records}。`),
-    rejected: sharedZh((member, records) => `${member} 拒绝了 ${records}，共享组不会再交付。`),
+    rejected: sharedZh((member, records) => `${member} 拒绝了 ${records}，共享组不会再投递。`),
     "lock-renewed": sharedZh((member, records) => `${member} 为 ${records}续期。`),
-    "lock-expired": sharedZh((member, records) => `${member} 对 ${records}的获取锁过期。`),
+    "lock-expired": sharedZh((member, records) => `${member} 对 ${records}的消息锁过期。`),
     "share-session-closed": sharedZh((member, records) => `${member} 的共享会话结束，${records}被释放。`),
-    archived: sharedZh((_, records, count) => `${records}交付 ${count} 次后被归档。`),
+    archived: sharedZh((_, records, count) => `${records}投递 ${count} 次后被归档。`),
     "start-offset": (m) => {
       const { id, state: partition } = parseState(m.detail);
       return `共享组 ${id} 在 ${partition} 的起始位移变为 ${m.offset}。`;

@@ -195,14 +195,14 @@ const zh: SequenceMessages = {
       const { partition, first, last } = parseProcessed(m.detail);
       return `${partition}：已处理${offsets.zh(first, last)}`;
     },
-    acquired: sharedZh((member, records, count) => `${records} 由 ${member} 获取，第 ${count} 次交付`),
+    acquired: sharedZh((member, records, count) => `${records} 由 ${member} 获取，第 ${count} 次投递`),
     accepted: sharedZh((_, records) => `${records} 被接受`),
     released: sharedZh((_, records) => `${records} 被释放`),
     rejected: sharedZh((_, records) => `${records} 被拒绝`),
     "lock-renewed": sharedZh((_, records) => `${records} 的锁续期`),
     "lock-expired": sharedZh((_, records) => `${records} 的锁过期`),
     "share-session-closed": sharedZh((_, records) => `${records} 随会话结束而释放`),
-    archived: sharedZh((_, records, count) => `${records} 交付 ${count} 次后归档`),
+    archived: sharedZh((_, records, count) => `${records} 投递 ${count} 次后归档`),
     "start-offset": (m) => {
       const { id, state: partition } = parseState(m.detail);
       return `${partition}：${id} 的起始位移 ${m.offset}`;

@@ -34,8 +34,8 @@ const zh: ShareMessages = {
   notMember: (id) => `不在共享组 ${id} 中`,
   lag: "尚未确认或归档的消息数",
   startOffset: (group, offset) => `${group}：起始位移 ${offset}`,
-  deliveries: "交付次数",
-  deliveryCount: (count) => `交付次数 ${count}`,
+  deliveries: "投递次数",
+  deliveryCount: (count) => `投递次数 ${count}`,
   seconds: (seconds) => `${seconds} 秒`,
   lockLegend: "已获取：持有者、剩余时间",
   lock: (holder, seconds) => `已被 ${holder} 获取，锁还剩 ${seconds} 秒`,
@@ -43,7 +43,7 @@ const zh: ShareMessages = {
   stillAssigned: (partitions) => `会话超时前仍占有 ${partitions}`,
   separator: "，",
   whyArchived: (label) => `${label} 为什么被归档？`,
-  whyRedelivered: (label) => `${label} 为什么被再次交付？`,
+  whyRedelivered: (label) => `${label} 为什么被再次投递？`,
 };
 
 export const shareMessages: Record<Language, ShareMessages> = { en, zh };

@@ -53,7 +53,7 @@ const zh: TrafficMessages = {
     "auto-commit": (client) => `等待 ${client} 的下一次自动提交：`,
     transaction: (id) => `协调器等待事务 ${id} 结束：`,
     retention: (topic) => `${topic} 最早的日志段仍在保留期内：`,
-    "acquisition-lock": (client) => `等待 ${client} 的获取锁过期：`,
+    "acquisition-lock": (client) => `等待 ${client} 的消息锁过期：`,
     idle: () => "经过",
   },
 };

@@ -203,7 +203,7 @@ const becauseZh =
   (facts: Facts): string =>
     `${recordZh(facts)}${outcome}，是因为${/^[A-Za-z]/.test(facts.fault) ? " " : ""}${facts.fault}`;
 const [lostZh, twiceZh, repeatedZh] = [becauseZh("丢失"), becauseZh("在日志中重复"), becauseZh("被重复消费")];
-const [redeliveredZh, archivedZh] = [becauseZh("被再次交付"), becauseZh("被归档")];
+const [redeliveredZh, archivedZh] = [becauseZh("被再次投递"), becauseZh("被归档")];
 const unflushedZh = ({ faultKind }: Facts): string =>
   faultKind === "power-cut" ? "时还没有达到 `flush.messages` 的刷盘条件" : "";
 const resentZh = (facts: Facts): string =>
@@ -272,11 +272,11 @@ const zh: WhyMessages = {
       `${redeliveredZh(facts)}：在 \`share.record.lock.duration.ms\` 之内没有确认的消息会重新变为可获取。`,
     "share-session-closed": (facts) =>
       `${redeliveredZh(facts)}时消息还没有确认：共享会话一结束，leader 就释放它持有的消息，不等 \`share.record.lock.duration.ms\` 到期。`,
-    "lock-not-stored": (facts) => `${redeliveredZh(facts)}，而 \`__share_group_state\` 只保存确认结果，不保存获取锁。`,
+    "lock-not-stored": (facts) => `${redeliveredZh(facts)}，而 \`__share_group_state\` 只保存确认结果，不保存消息锁。`,
     "start-offset-reset": (facts) => `${redeliveredZh(facts)}，这个 \`group.id\` 此前的确认结果随之作废。`,
-    rejected: (facts) => `${archivedZh(facts)}：\`REJECT\` 之后消息仍在日志中，但共享组不会再交付它。`,
+    rejected: (facts) => `${archivedZh(facts)}：\`REJECT\` 之后消息仍在日志中，但共享组不会再投递它。`,
     "delivery-limit": (facts) =>
-      `${archivedZh(facts)}，而交付次数已达到 \`share.delivery.count.limit\` 允许的 ${facts.deliveries} 次。`,
+      `${archivedZh(facts)}，而投递次数已达到 \`share.delivery.count.limit\` 允许的 ${facts.deliveries} 次。`,
   },
   because: "因为",
   meanwhile: "另一方面，",
@@ -318,11 +318,11 @@ const zh: WhyMessages = {
     "left-group": ({ who }) => `${who} 离开消费组`,
     "session-expired": ({ who }) => `${who} 的会话超时`,
     rebalanced: ({ who }) => `再均衡把分区分配给 ${who}`,
-    acquired: (link) => `${link.who} 获取了${recordZh(link)}（第 ${link.deliveryCount} 次交付）`,
+    acquired: (link) => `${link.who} 获取了${recordZh(link)}（第 ${link.deliveryCount} 次投递）`,
     accepted: ({ who }) => `${who} 接受了它`,
     released: ({ who }) => `${who} 释放了它`,
     rejected: ({ who }) => `${who} 拒绝了它`,
-    "lock-expired": ({ who }) => `${who} 的获取锁过期`,
+    "lock-expired": ({ who }) => `${who} 的消息锁过期`,
     "share-session-closed": ({ who }) => `${who} 的共享会话结束`,
     "share-state-loaded": ({ who }) => `${who} 作为分区的 leader 重新加载了共享组的状态`,
     "start-offset-reset": ({ offset }) => `共享组的起始位移被重置为 ${offset}`,
