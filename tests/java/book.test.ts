@@ -122,6 +122,8 @@ const CHECKS: Record<string, (sample: Sample) => Promise<void>> = {
     const lines = await runShell("kafka-get-offsets.sh --bootstrap-server localhost:9092", server.address);
     assert.match(lines.join("\n"), /^hello\S*:0:3$/m);
   },
+  RecordDeserializationException: async (sample) =>
+    assert.deepEqual(await java(sample, "deserialize"), ["committed 1", "committed 2", "committed 3"]),
   "kafka-share-groups.sh": async (sample) =>
     assert.match((await shell(sample)).join("\n"), /^a\nb\nc$.*^packers +parcels +0 +0 +0 *$/ms),
 };

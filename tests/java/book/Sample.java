@@ -54,6 +54,7 @@ abstract class Sample {
                 case "process" -> sample.processGoodAndBad();
                 case "transfer" -> sample.transfer();
                 case "transform" -> sample.transform();
+                case "deserialize" -> sample.deserializeGoodAndBad();
                 default -> throw new IllegalArgumentException(args[1]);
             }
         }
@@ -118,6 +119,22 @@ abstract class Sample {
                 System.out.println("threw");
             }
             System.out.println("committed " + committed(name).get(new TopicPartition(name, 0)));
+        }
+        consumer.close();
+    }
+
+    /** A consumer with default settings polls three times. Its deserializer throws for the second of three records. */
+    private void deserializeGoodAndBad() throws Exception {
+        createTopic(name);
+        writeBatch(List.of("1", "bad", "3"));
+        TopicPartition partition = new TopicPartition(name, 0);
+        admin.alterConsumerGroupOffsets(name, Map.of(partition, new OffsetAndMetadata(0))).all().get();
+        Deserializer<String> numbers = (topic, bytes) -> Integer.valueOf(new String(bytes)).toString();
+        consumer = new KafkaConsumer<>(Map.of("bootstrap.servers", address, "group.id", name), numbers, numbers);
+        consumer.subscribe(List.of(name));
+        for (int poll = 0; poll < 3; poll++) {
+            run();
+            System.out.println("committed " + committed(name).get(partition));
         }
         consumer.close();
     }
