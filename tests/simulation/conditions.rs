@@ -42,12 +42,47 @@ fn a_condition_reads_the_current_record_with_or_without_braces() {
         ("value == null", &["1@0"], "record.value() == null"),
         (r#"value == """#, &["0@2"], r#""".equals(record.value())"#),
         ("not key == null", &["0@0", "0@1", "1@0"], "record.key() != null"),
+        (
+            r#""{key}@{offset}" == "@2""#,
+            &["0@2"],
+            r#"(Objects.toString(record.key(), "") + "@" + String.valueOf(record.offset())).equals("@2")"#,
+        ),
+        (r#"value == "{key}""#, &["0@2"], r#"Objects.toString(record.key(), "").equals(record.value())"#),
+        (r"key == `\\{key}`", &[], r#""{key}".equals(record.key())"#),
+        (r#"value == '{"key": {n}}'"#, &[], r#""{\"key\": {n}}".equals(record.value())"#),
         ("key == header(retry)", &["0@2"], r#"Objects.equals(headerOf(record, "retry"), record.key())"#),
     ] {
         let body = format!("if {condition} :\n  print \"{{partition}}@{{offset}}\"");
         assert_eq!(printed(&body), matching, "{condition}");
-        assert!(java(&body).contains(&format!("if ({in_java}) {{")), "{condition}: {}", java(&body));
+        let unwrapped = java(&body).split_whitespace().collect::<Vec<_>>().join(" ");
+        assert!(unwrapped.contains(&format!("if ({in_java}) {{")), "{condition}: {}", java(&body));
     }
+}
+
+#[test]
+fn a_string_can_have_a_header_and_other_braces_stay() {
+    let body = r#"print '{key}{header(retry)}{header("retry")}'"#;
+    assert_eq!(printed(body), ["", "a", "b22", "d"]);
+    assert!(java(body).contains(r#"Objects.toString(headerOf(record, "retry"), "")"#), "{}", java(body));
+    let data = r#"{"key": {}} ${user.name} {key: 1} {value.a=1}"#;
+    assert_eq!(printed(&format!("if printed == []:\n  print '{data}'")), [data]);
+}
+
+/// The causes are those that kafka-clients 4.3.0 gives.
+#[test]
+fn a_failed_send_has_its_cause() {
+    let program = r#"init_transactions
+begin_transaction
+try:
+  await send(t, big of 2000 bytes)
+catch:
+  print "{class} {cause}"
+send(t, small)
+  on throw: print "{class} {cause}""#;
+    let config = "config = { transactional.id = \"x\", max.request.size = 1000 }\n";
+    let printed = measured(&(client("P", "producer", program) + config)).printed;
+    let classes: Vec<_> = printed.iter().filter_map(|line| line.split(':').next()).collect();
+    assert_eq!(classes, ["ExecutionException RecordTooLargeException", "KafkaException RecordTooLargeException"]);
 }
 
 #[test]
@@ -86,6 +121,18 @@ fn mistakes_in_a_decision_say_how_to_fix_them() {
         ("for each record:\n  if vlaue == \"x\":\n    close", "(did you mean `value`?)"),
         ("for each record:\n  if headers.retry == \"1\":\n    close", "`topic` or `header(NAME)`"),
         ("for each record:\n  if value == 1:\n    close", "this is a number, but right of `==` must be a string"),
+        ("if last(printed) == \"{key}\":\n  close", "the placeholder `{key}` cannot be used here"),
+        ("for each record:\n  if value == \"v{i}\":\n    close", "the placeholder `{i}` cannot be used here"),
+        ("for each record:\n  if printed == [\"{key}\"]:\n    close", "the placeholder `{key}` cannot be used here"),
+        ("repeat 2:\n  restart(group.id=\"g{i}\")", "the placeholder `{i}` cannot be used here"),
+        ("print \"{header(n)}\"", "`{header(n)}` can only be used below `for each record:`"),
+        ("print \"{count(ok)}\"", "unknown placeholder `{count(ok)}`"),
+        ("for each record:\n  print \"{headers.n}\"", "`{topic}`, `{header(NAME)}`, or"),
+        ("for each record:\n  handle\nprint \"{handled.count}\"", "unknown placeholder `{handled.count}`"),
+        ("if sorted(printed):\n  close", "a list of strings, but argument 1 of `sorted` must be a list of numbers"),
+        ("if printed == ok:\n  close", "a list of numbers, but right of `==` must be a list of strings"),
+        ("if 1 < count(ok) < 3:\n  close", "comparisons cannot be chained"),
+        ("for each record:\n  if offset == null:\n    close", "only `key`, `value` and `header(NAME)` can be `null`"),
         ("普通 += 1", "to count records, write `handle as 普通` and read `普通.count`"),
         ("else:\n  close", "`else` must follow an `if` or `else if` block"),
         ("if true:\n  close\nelse:\n  close\nelse:\n  close", "`else` must follow an `if` or `else if` block"),

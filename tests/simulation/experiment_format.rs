@@ -160,7 +160,10 @@ fn an_input_that_is_too_large_or_cannot_work_is_rejected() {
         (format!("{TOPIC}partitions = 10001"), "the limit is 10000"),
         (TOPIC.repeat(2), "there is already a topic `t`"),
         (format!("{TOPIC}assignment = [[1, 1]]"), "different brokers"),
-        (fact("ok") + "\nexpected = { min = 1 }", "`expected` is a range, but `is` gives a list: use count(…)"),
+        (
+            fact("ok") + "\nexpected = { min = 1 }",
+            "`expected` is a range, but `is` gives a list of numbers: use count(…)",
+        ),
         (fact("count(ok)"), "[[fact]] needs `expected`"),
         (file("send(t, \"{\"id\": 1}\")", ""), "this quote ends the string"),
         (file("send(t, v。)", ""), "(found `。`, U+3002)"),

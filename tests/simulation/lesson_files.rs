@@ -184,7 +184,7 @@ fn a_mistake_in_the_presentation_is_reported_with_its_position_and_its_fix() {
         (
             r#"is = "count(ok)""#,
             "alarm = true\nis = §'ok'",
-            "this is a list, but a counter with `alarm` must be a number: use count(…)",
+            "this is a list of numbers, but a counter with `alarm` must be a number: use count(…)",
         ),
         ("[0, 3]", "[0, §'three']", "this choice is a string, but `answer` is a number: they must be comparable"),
         (answer, "question.answer = 'count(ok)'\n§veiw = 'code'", "[[step]] has no key `veiw` (did you mean `view`?)"),

@@ -12,6 +12,7 @@ use crate::node::{ConsumerRecord, FetchedBatch};
 mod function;
 mod observation;
 mod parse;
+pub(super) mod placeholder;
 mod record;
 mod satisfiable;
 
@@ -21,7 +22,7 @@ pub use observation::{
     Argument, ClientObservation, FileObservation, GroupObservation, LogObservation, Observation, SendObservation,
     ShareObservation, TotalObservation, TransactionObservation,
 };
-pub(super) use parse::{challenge, record_condition_in};
+pub(super) use parse::{challenge, program_condition_in};
 pub use parse::{condition, condition_in, is_measured, node, observation, parse};
 pub(crate) use parse::{typed, vocabulary};
 pub use record::RecordField;
@@ -81,6 +82,8 @@ pub enum Expr {
     Record(RecordField),
     /// What a record's key, value or header can be compared with.
     Null,
+    /// A string with placeholders, as its texts and the fields of the current record. A null field is empty.
+    Joined(Vec<Expr>),
 }
 
 /// Lists of send ids.
@@ -320,6 +323,9 @@ impl Expr {
             Expr::Observed(observation, arguments) => context.observe(*observation, arguments),
             Expr::Record(field) => field.of(context.record()?, context.delivery_count()),
             Expr::Null => None,
+            Expr::Joined(parts) => {
+                Some(Value::Text(parts.iter().filter_map(|part| Some(part.evaluate(context)?.to_string())).collect()))
+            }
             Expr::Binary(operator @ (Operator::Equal | Operator::NotEqual), a, b)
                 if a.is_nullable() || b.is_nullable() =>
             {

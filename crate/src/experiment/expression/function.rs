@@ -21,7 +21,7 @@ impl std::fmt::Display for Type {
         f.write_str(match self {
             Type::Number => "a number",
             Type::Truth => "true or false",
-            Type::List => "a list",
+            Type::List => "a list of numbers",
             Type::Text => "a string",
             Type::Texts => "a list of strings",
         })

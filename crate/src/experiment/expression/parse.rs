@@ -19,6 +19,8 @@ type Typed = (Expr, Type);
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Scope {
     Measures,
+    /// The same in a program, where a string can look as if it had placeholders.
+    Program,
     /// Also the current record of `for each record`.
     Record {
         has_delivery_count: bool,
@@ -71,6 +73,8 @@ const LEVELS: [&[(&str, Operator)]; 5] = [
 ];
 
 const CONDITION: (Type, &str) = (Type::Truth, "a condition");
+
+const NOT_NULLABLE: &str = "only `key`, `value` and `header(NAME)` can be `null`: compare them with `==` or `!=`";
 
 /// The one field of a batch that is a string.
 const CODEC: &str = "codec";
@@ -127,13 +131,15 @@ pub fn condition_in(cursor: &mut Cursor<'_>, names: &Names<'_>) -> Result<Expr, 
     whole(cursor, names, Scope::Measures, Some(CONDITION))
 }
 
-/// As [`condition_in`], below `for each record:`.
-pub(in crate::experiment) fn record_condition_in(
+/// As [`condition_in`], in a program.
+pub(in crate::experiment) fn program_condition_in(
     cursor: &mut Cursor<'_>,
     names: &Names<'_>,
+    has_record: bool,
     has_delivery_count: bool,
 ) -> Result<Expr, SyntaxError> {
-    whole(cursor, names, Scope::Record { has_delivery_count }, Some(CONDITION))
+    let scope = if has_record { Scope::Record { has_delivery_count } } else { Scope::Program };
+    whole(cursor, names, scope, Some(CONDITION))
 }
 
 /// Reads an expression of a lesson's narration, counters or bars, which may also read the simulator directly.
@@ -160,6 +166,13 @@ fn whole(
     }
     *cursor = parser.cursor;
     Ok(expr)
+}
+
+/// `[]` is read as a list of numbers, but can be compared with a list of strings too.
+fn adapt_empty_list(operand: &mut Typed, other: Type) {
+    if other == Type::Texts && operand.0 == Expr::Value(Value::List(Vec::new())) {
+        *operand = (Expr::Value(Value::Texts(Vec::new())), Type::Texts);
+    }
 }
 
 struct Parser<'t, 'n> {
@@ -196,14 +209,18 @@ impl<'t, 'n> Parser<'t, 'n> {
         if level == COMPARISON && self.cursor.take_word("not") {
             return self.not();
         }
-        let mut left = self.level(level + 1)?;
+        let (mut left, mut is_chained) = (self.level(level + 1)?, false);
         while let Some((spelt, operator)) = self.operator(operators) {
             let place = self.cursor.place();
             self.operators += 1;
             if self.operators > OPERATORS_MAX {
                 return Err(self.cursor.error(format!("an expression can have at most {OPERATORS_MAX} operators")));
             }
-            let right = self.level(level + 1)?;
+            let mut right = self.level(level + 1)?;
+            if matches!(operator, Operator::Equal | Operator::NotEqual) {
+                adapt_empty_list(&mut left, right.1);
+                adapt_empty_list(&mut right, left.1);
+            }
             let (operands, result) = match operator {
                 Operator::And | Operator::Or => (Type::Truth, Type::Truth),
                 Operator::Equal | Operator::NotEqual => (left.1, Type::Truth),
@@ -212,6 +229,15 @@ impl<'t, 'n> Parser<'t, 'n> {
                 }
                 _ => (Type::Number, Type::Truth),
             };
+            if left.1 != operands || right.1 != operands {
+                if left.0 == Expr::Null || right.0 == Expr::Null {
+                    return Err(self.cursor.error_at(start, NOT_NULLABLE));
+                }
+                if level == COMPARISON && is_chained {
+                    return Err(self.cursor.error_at(start, "comparisons cannot be chained: join them with `and`"));
+                }
+            }
+            is_chained = true;
             self.expect(start, left.1, operands, &format!("left of `{spelt}`"))?;
             self.expect(place, right.1, operands, &format!("right of `{spelt}`"))?;
             left = (Expr::Binary(operator, Box::new(left.0), Box::new(right.0)), result);
@@ -288,8 +314,8 @@ impl<'t, 'n> Parser<'t, 'n> {
         if self.cursor.take("{") {
             return self.placeholder(place);
         }
-        if let Some(text) = self.cursor.string()? {
-            return Ok((Expr::Value(Value::Text(text)), Type::Text));
+        if let Some(text) = self.string()? {
+            return Ok((text, Type::Text));
         }
         if self.cursor.rest().starts_with(|c: char| c.is_ascii_digit()) {
             return Ok((Expr::Value(Value::Int(self.number()?)), Type::Number));
@@ -326,7 +352,7 @@ impl<'t, 'n> Parser<'t, 'n> {
                 return Err(self.cursor.error("expected `,` or `]`"));
             }
             let place = self.cursor.place();
-            match self.cursor.string()? {
+            match self.constant()? {
                 Some(text) if list.is_empty() => texts.push(text),
                 None if texts.is_empty() => list.push(if self.cursor.take("-") { -1 } else { 1 } * self.number()?),
                 _ => return Err(self.cursor.error_at(place, "a list has either numbers or strings in quotes")),
@@ -402,7 +428,14 @@ impl<'t, 'n> Parser<'t, 'n> {
                     let place = self.cursor.place();
                     let (argument, found) = self.level(0)?;
                     if arguments.is_empty() {
-                        function = named.find(|(_, _, of, _)| of.first() == Some(&found)).unwrap_or(function);
+                        function = match named.clone().find(|(_, _, of, _)| of.first() == Some(&found)) {
+                            Some(overload) => overload,
+                            None if named.clone().count() == 1 => function,
+                            None => {
+                                let message = format!("this is {found}, but argument 1 of `{name}` must be a list");
+                                return Err(self.cursor.error_at(place, message));
+                            }
+                        };
                     }
                     let Some(wanted) = function.2.get(arguments.len()) else { break };
                     self.expect(place, found, *wanted, &format!("argument {} of `{name}`", arguments.len() + 1))?;
@@ -481,7 +514,7 @@ impl<'t, 'n> Parser<'t, 'n> {
     }
 
     fn text(&mut self) -> Result<String, SyntaxError> {
-        self.cursor.string()?.ok_or_else(|| self.cursor.error("expected a string in quotes"))
+        self.constant()?.ok_or_else(|| self.cursor.error("expected a string in quotes"))
     }
 
     /// A field of all fetched batches, or of one topic's.
@@ -577,8 +610,8 @@ mod tests {
         let cases = [
             ("count(okk)", "line 1, column 7: there is no measure or counter `okk` (did you mean `ok`?)"),
             ("cuont(ok)", "line 1, column 1: there is no function `cuont` (did you mean `count`?)"),
-            ("count(ok) + failed", "line 1, column 13: this is a list, but right of `+` must be a number"),
-            ("ok == 3", "line 1, column 7: this is a number, but right of `==` must be a list"),
+            ("count(ok) + failed", "line 1, column 13: this is a list of numbers, but right of `+` must be a number"),
+            ("ok == 3", "line 1, column 7: this is a number, but right of `==` must be a list of numbers"),
             ("count(3)", "line 1, column 7: this is a number, but argument 1 of `count` must be a list"),
             ("count(ok", "line 1, column 9: expected `)`"),
             ("dead_at(2)", "line 1, column 9: there is no node `2`"),
@@ -608,7 +641,10 @@ mod tests {
                 "line 1, column 11: unexpected `count(failed)`: expected an operator or the end",
             ),
             ("first(printed) == 3", "line 1, column 19: this is a number, but right of `==` must be a string"),
-            ("at(printed, ok)", "line 1, column 13: this is a list, but argument 2 of `at` must be a number"),
+            (
+                "at(printed, ok)",
+                "line 1, column 13: this is a list of numbers, but argument 2 of `at` must be a number",
+            ),
             ("printed == [\"a\", 3]", "line 1, column 18: a list has either numbers or strings in quotes"),
             ("said(ok, \"x)", "line 1, column 10: this string has no closing quote"),
             ("", "line 1, column 1: expected a number, a list, a measure or a function"),

@@ -37,7 +37,7 @@ pub(super) const RECORD_FIELDS: [(&str, RecordField, Type); 6] = [
 
 impl RecordField {
     /// `None` for a null, and for a header that the record lacks.
-    pub(super) fn of(&self, record: &ConsumerRecord, delivery_count: i16) -> Option<Value> {
+    pub(in crate::experiment) fn of(&self, record: &ConsumerRecord, delivery_count: i16) -> Option<Value> {
         let text = |bytes: &Option<Bytes>| Some(Value::Text(String::from_utf8_lossy(bytes.as_ref()?).into_owned()));
         match self {
             RecordField::Key => text(&record.key),

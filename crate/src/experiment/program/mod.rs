@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use crate::client::{ConsumerInterceptor, ConsumerPlugins, Partitioner, ProducerInterceptor, ProducerPlugins};
 use crate::experiment::ClientKind;
 use crate::experiment::expression::Expr;
+use crate::experiment::expression::placeholder::record_field;
 use crate::experiment::question::{QueryKind, Question};
 use crate::node::{AdminCommand, ConsumerRecord, Duration, RawField};
 use crate::ordered::BTreeMap;
@@ -317,20 +318,21 @@ pub struct Template(pub String);
 const BRACE: &str = "{";
 
 /// The placeholders for a record's fields.
-pub(super) const RECORD: [&str; 5] = ["key", "value", "offset", "partition", "topic"];
-
-/// The value of each word of [`RECORD`]; a null key or value is empty.
-pub(super) fn record_words(record: &ConsumerRecord) -> Vec<(&'static str, String)> {
-    let text =
-        |bytes: &Option<bytes::Bytes>| String::from_utf8_lossy(bytes.as_deref().unwrap_or_default()).into_owned();
-    let ConsumerRecord { key, value, offset, partition, .. } = record;
-    let values = [text(key), text(value), offset.to_string(), partition.partition.to_string(), partition.topic.clone()];
-    RECORD.into_iter().zip(values).collect()
-}
+const RECORD: [&str; 5] = ["key", "value", "offset", "partition", "topic"];
 
 impl Template {
     /// Replaces the placeholders. Their values are not expanded again.
     pub fn fill(&self, iteration: u64, words: &[(&str, String)]) -> String {
+        self.fill_with(iteration, words, None)
+    }
+
+    /// As [`Template::fill`], also with the fields of a record and its delivery count.
+    pub(super) fn fill_with(
+        &self,
+        iteration: u64,
+        words: &[(&str, String)],
+        record: Option<(&ConsumerRecord, i16)>,
+    ) -> String {
         let mut filled = String::new();
         let mut rest = self.0.as_str();
         while let Some((before, word, after)) = next_word(rest) {
@@ -338,6 +340,11 @@ impl Template {
             match words.iter().find(|(name, _)| *name == word) {
                 Some((_, value)) => filled += value,
                 None if word == BRACE => filled += BRACE,
+                None if let Some((record, delivery_count)) = record
+                    && let Some(field) = record_field(word) =>
+                {
+                    filled.extend(field.of(record, delivery_count).map(|value| value.to_string()));
+                }
                 None => filled += &modulus(word).map_or(iteration, |modulus| iteration % modulus).to_string(),
             }
             rest = after;
@@ -345,9 +352,9 @@ impl Template {
         filled + rest
     }
 
-    /// As [`Template::fill`], with a record's fields. A null key or value is empty.
+    /// As [`Template::fill`], with a record's fields. A null key, value or header is empty.
     pub fn fill_for(&self, iteration: u64, record: &ConsumerRecord) -> String {
-        self.fill(iteration, &record_words(record))
+        self.fill_with(iteration, &[], Some((record, 0)))
     }
 }
 

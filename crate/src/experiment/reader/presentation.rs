@@ -273,7 +273,10 @@ impl Reader<'_> {
         let At { value: nodes, byte } = section.list("choices", "a list of at least two choices")?;
         let mut choices: Vec<Choice> = Vec::new();
         for node in nodes {
-            let choice = self.choice(node)?;
+            let mut choice = self.choice(node)?;
+            if answer_type == Type::Texts && choice.value == Value::List(Vec::new()) {
+                choice.value = Value::Texts(Vec::new());
+            }
             let error = |message: String| self.source.error_at(node.span().start, message);
             let found = type_of(&choice.value);
             if found != answer_type {

@@ -19,8 +19,8 @@ impl Programs {
                 let (partition, offset) = (metadata.partition.partition, metadata.offset);
                 (On::Ok, Ok(Acked { partition, offset, timestamp: metadata.timestamp }))
             }
-            Reply::Failed(exception) => (On::Error, Err(self.thrown(exception))),
-            Reply::Threw(exception) => (On::Throw, Err(self.thrown(exception))),
+            Reply::Failed(exception) => (On::Error, Err(exception)),
+            Reply::Threw(exception) => (On::Throw, Err(exception)),
             _ => return,
         };
         let Some(sent) = self.clients.get_mut(client).and_then(|running| running.sends.remove(&call)) else { return };
@@ -33,12 +33,9 @@ impl Programs {
                 ("offset", offset.to_string()),
                 ("timestamp", timestamp.to_string()),
             ],
-            Err(thrown) => {
-                let (class, message) = (thrown.class.clone(), thrown.message.clone());
-                vec![("class", class), ("message", message), ("cause", String::new())]
-            }
+            Err(exception) => self.exception_words(exception),
         };
-        let at = self.since_begin(now);
+        let (at, result) = (self.since_begin(now), result.map_err(|exception| self.thrown(exception)));
         if let Some(sent) = self.measures.sends.get_mut(sent.id) {
             sent.threw = on == On::Throw;
             sent.outcome = Some(Outcome { at, result });
@@ -88,8 +85,8 @@ impl Programs {
         let thrown = self.measures.sends.get(sent.id).and_then(|sent| sent.thrown());
         match thrown {
             Some(thrown) if !self.handles(client, sent.step, On::Error) => {
-                let message = format!("{}: {}", thrown.class, thrown.message);
-                self.throw(client, Exception::new("ExecutionException", message))
+                let cause = format!("{}: {}", thrown.class, thrown.message);
+                self.throw_with_cause(client, &Exception::new("ExecutionException", cause.clone()), cause)
             }
             _ => State::Ready,
         }

@@ -20,8 +20,7 @@ impl Running {
 impl Programs {
     /// Whether a condition of a client's program holds.
     pub(super) fn holds(&self, client: usize, condition: &Expr) -> bool {
-        let record = self.current_record(client).map(|record| (record, self.delivery_count(client)));
-        self.tally.holds(condition, &self.measures, record)
+        self.tally.holds(condition, &self.measures, self.current_delivery(client))
     }
 
     /// Runs the first line of a block: enters the block or skips it.
@@ -80,7 +79,12 @@ impl Programs {
 
     /// Throws from the current statement: continues in the innermost `catch`, or fails the run.
     pub(super) fn throw(&mut self, client: usize, exception: Exception) -> State {
-        let words = self.exception_words(&exception);
+        self.throw_with_cause(client, &exception, self.cause_of(&exception))
+    }
+
+    /// As [`Programs::throw`], with the text of `{cause}`.
+    pub(super) fn throw_with_cause(&mut self, client: usize, exception: &Exception, cause: String) -> State {
+        let words = self.words_with_cause(exception, cause);
         if let Some(running) = self.clients.get_mut(client)
             && let Some(program) = running.program.and_then(|program| self.experiment.programs.get(program))
             && let Some(body) = program.catch_body(running.current_step())
@@ -89,13 +93,20 @@ impl Programs {
             running.caught = words;
             return State::Ready;
         }
-        self.fail(client, format!("{}: {}", exception.class, self.text_of(&exception)));
+        self.fail(client, format!("{}: {}", exception.class, self.text_of(exception)));
         State::Ended
     }
 
     /// The values of `{class}`, `{message}` and `{cause}`.
     pub(super) fn exception_words(&self, exception: &Exception) -> Vec<(&'static str, String)> {
-        let cause = exception.cause.as_ref().map_or_else(String::new, |cause| self.plain(cause.to_string()));
+        self.words_with_cause(exception, self.cause_of(exception))
+    }
+
+    fn cause_of(&self, exception: &Exception) -> String {
+        exception.cause.as_ref().map_or_else(String::new, |cause| self.plain(cause.to_string()))
+    }
+
+    fn words_with_cause(&self, exception: &Exception, cause: String) -> Vec<(&'static str, String)> {
         vec![("class", exception.class.to_string()), ("message", self.text_of(exception)), ("cause", cause)]
     }
 }

@@ -6,8 +6,8 @@ use bytes::Bytes;
 
 use super::Programs;
 use super::running::State;
-use crate::experiment::expression::{DELIVERY_COUNT, Value};
-use crate::experiment::program::{Template, record_words};
+use crate::experiment::expression::Value;
+use crate::experiment::program::Template;
 use crate::experiment::{ClientKind, Experiment, Field, QueryKind, QueryResult};
 use crate::node::{ConsumerRecord, Duration, Instant, TopicPartition};
 
@@ -112,6 +112,11 @@ impl Programs {
         count.copied().unwrap_or(0)
     }
 
+    /// The current record and its delivery count.
+    pub(super) fn current_delivery(&self, client: usize) -> Option<(&ConsumerRecord, i16)> {
+        self.current_record(client).map(|record| (record, self.delivery_count(client)))
+    }
+
     pub(super) fn set_records(&mut self, client: usize, records: Vec<ConsumerRecord>) {
         if let Some(running) = self.clients.get_mut(client) {
             running.clear_records();
@@ -169,11 +174,7 @@ impl Programs {
 
     /// Fills a template with the current iteration, record and exception.
     pub(super) fn fill(&self, client: usize, template: &Template) -> String {
-        let mut words = self.clients.get(client).map(|running| running.caught.clone()).unwrap_or_default();
-        if let Some(record) = self.current_record(client) {
-            words.extend(record_words(record));
-            words.push((DELIVERY_COUNT, self.delivery_count(client).to_string()));
-        }
-        template.fill(self.turn_of(client).unwrap_or(0), &words)
+        let caught = self.clients.get(client).map_or(&[][..], |running| &running.caught);
+        template.fill_with(self.turn_of(client).unwrap_or(0), caught, self.current_delivery(client))
     }
 }

@@ -112,6 +112,6 @@ pub(super) fn expression(expr: &Expr) -> String {
             let (spelling, precedence) = operator(*of);
             format!("{} {spelling} {}", operand(left, precedence), operand(right, precedence + 1))
         }
-        Expr::Asked(..) | Expr::Observed(..) | Expr::Record(_) | Expr::Null => String::new(),
+        Expr::Asked(..) | Expr::Observed(..) | Expr::Record(_) | Expr::Null | Expr::Joined(_) => String::new(),
     }
 }

@@ -99,7 +99,7 @@ mod tests {
             ("status(3)", "column 8: there is no node `3`"),
             ("committed(billing)", "column 18: expected `,`"),
             ("leader(t-0, 1)", "column 11: expected `)`: `leader` takes no further argument"),
-            ("values(1)", "column 8: this is a number, but argument 1 of `values` must be a list"),
+            ("values(1)", "column 8: this is a number, but argument 1 of `values` must be a list of numbers"),
         ] {
             assert_eq!(observation(text, &names()).expect_err(text).to_string(), format!("line 1, {expected}"));
         }

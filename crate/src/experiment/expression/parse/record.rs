@@ -1,9 +1,9 @@
-//! Reads the fields of the current record: `value`, `{value}` and `header(retry)`.
+//! Reads the fields of the current record: `value`, `{value}`, `header(retry)` and `"id-{key}"`.
 
 use super::{Parser, Scope, Typed};
 use crate::experiment::expression::record::{DELIVERY_COUNT, NO_DELIVERY_COUNT, RECORD_FIELDS};
-use crate::experiment::expression::{Expr, RecordField, Type};
-use crate::experiment::syntax::{SyntaxError, excerpt, is_bare, is_identifier};
+use crate::experiment::expression::{Expr, RecordField, Type, Value, placeholder};
+use crate::experiment::syntax::{SyntaxError, excerpt, is_identifier};
 
 pub(super) const HEADER: &str = "header";
 
@@ -24,6 +24,30 @@ impl Parser<'_, '_> {
         (is_field || is_header || name == "null")
             && !self.names.counters.contains(&name)
             && !name.split_once('.').is_some_and(|(first, _)| is_result(first))
+    }
+
+    /// Takes a string if a quote comes next, with the record's fields in it.
+    pub(super) fn string(&mut self) -> Result<Option<Expr>, SyntaxError> {
+        let Scope::Record { has_delivery_count } = self.scope else {
+            return Ok(self.constant()?.map(|text| Expr::Value(Value::Text(text))));
+        };
+        let place = self.cursor.place();
+        let Some(quoted) = self.cursor.raw_string()? else { return Ok(None) };
+        let field = |word: &str| match placeholder::record_field(word) {
+            Some(RecordField::DeliveryCount) if !has_delivery_count => Err(NO_DELIVERY_COUNT.to_owned()),
+            field => field.map(Expr::Record).ok_or_else(|| placeholder::not_replaced(word)),
+        };
+        let parts = placeholder::parts(quoted, &field).map_err(|message| self.cursor.error_at(place, message))?;
+        Ok(Some(match &parts[..] {
+            [] => Expr::Value(Value::Text(String::new())),
+            [text @ Expr::Value(_)] => text.clone(),
+            _ => Expr::Joined(parts),
+        }))
+    }
+
+    /// Takes a string in which nothing is replaced. Outside programs, all braces are literal.
+    pub(super) fn constant(&mut self) -> Result<Option<String>, SyntaxError> {
+        if self.scope == Scope::Program || self.has_record() { self.cursor.constant() } else { self.cursor.string() }
     }
 
     /// What follows the `{` at `brace`.
@@ -54,7 +78,7 @@ impl Parser<'_, '_> {
         if name != HEADER || !self.cursor.take("(") {
             return Err(self.cursor.error_at(place, format!("a record has no field `{}`: {FIELDS}", excerpt(name))));
         }
-        let header = self.cursor.string_or_run(is_bare)?;
+        let header = self.cursor.constant_or_word()?;
         if header.is_empty() {
             return Err(self.cursor.error("expected a header's name"));
         }

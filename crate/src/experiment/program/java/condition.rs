@@ -62,6 +62,16 @@ impl<'a> Writer<'a> {
             }
             Expr::Null => ("null".to_string(), true),
             Expr::Record(field) => field_of_record(&self.scope().subject, field),
+            Expr::Joined(parts) => {
+                let record = self.scope().subject;
+                let part = |part: &Expr| match part {
+                    Expr::Record(field) => Some(field_as_text(&record, field)),
+                    Expr::Value(Value::Text(text)) => Some(string(text)),
+                    _ => None,
+                };
+                let parts: Vec<String> = parts.iter().map(part).collect::<Option<_>>()?;
+                (if let [only] = &parts[..] { only.clone() } else { format!("({})", parts.join(" + ")) }, true)
+            }
             Expr::Reached(label) => (format!("reached({})", self.read(&signal_name(label), label)?), false),
             Expr::Fate(fate, client, index) => {
                 let (fate, _) = SendState::ALL.iter().find(|(_, known)| known == fate)?;
@@ -249,6 +259,14 @@ fn field_of_record(record: &str, field: &RecordField) -> (String, bool) {
         RecordField::Topic => (format!("{record}.topic()"), true),
         RecordField::Header(name) => (format!("headerOf({record}, {})", string(name)), true),
         RecordField::DeliveryCount => (delivery_count(record), false),
+    }
+}
+
+/// The same as a `String`, which is empty for a null.
+pub(super) fn field_as_text(record: &str, field: &RecordField) -> String {
+    match field_of_record(record, field) {
+        (object, true) => format!("Objects.toString({object}, \"\")"),
+        (number, false) => format!("String.valueOf({number})"),
     }
 }
 

@@ -1,8 +1,10 @@
 //! The state of one program's translation, and the dispatch of its statements.
 
 use super::JavaLine;
+use super::condition::field_as_text;
 use super::source::{Line, comment, layout, nested, number, partition, string};
-use crate::experiment::expression::DELIVERY_COUNT;
+use crate::experiment::expression::placeholder::header_name;
+use crate::experiment::expression::{DELIVERY_COUNT, RecordField};
 use crate::experiment::program::{Action, BRACE, On, Program, StatementKind, Step, Template, modulus, next_word};
 use crate::experiment::{Client, ClientKind, Experiment};
 use crate::node::Duration;
@@ -277,7 +279,8 @@ pub(super) fn text(template: &Template, scope: &Scope) -> String {
             continue;
         }
         let before = std::mem::take(&mut literal);
-        let is_string = ["key", "value", "topic", "class", "message", "cause"].contains(&word);
+        let header = header_name(word).map(|name| RecordField::Header(name.to_owned()));
+        let is_string = header.is_some() || ["key", "value", "topic", "class", "message", "cause"].contains(&word);
         if !before.is_empty() || (parts.is_empty() && !is_string) {
             parts.push(string(&before));
         }
@@ -291,6 +294,7 @@ pub(super) fn text(template: &Template, scope: &Scope) -> String {
             ("class", _) => format!("{exception}.getClass().getSimpleName()"),
             ("message", _) => format!("{exception}.getMessage()"),
             ("cause", _) => format!("causeOf({exception})"),
+            _ if let Some(header) = &header => field_as_text(subject, header),
             _ => format!("{subject}.{word}()"),
         });
     }

@@ -68,7 +68,7 @@ impl Parser<'_> {
 /// `t, partitions 2, replication_factor 3, min.insync.replicas=2`.
 fn new_topic(cursor: &mut Cursor<'_>) -> Read<NewTopic> {
     let place = cursor.place();
-    let name = cursor.string_or_run(is_bare)?;
+    let name = cursor.constant_or_word()?;
     if name.is_empty() {
         return Err(cursor.error_at(place, "expected the new topic's name"));
     }
@@ -113,7 +113,7 @@ pub(super) fn change(cursor: &mut Cursor<'_>) -> Read<Change> {
         return Err(cursor.error_at(place, "expected a key and its value, e.g. `acks=1`"));
     }
     let value = cursor
-        .string()?
+        .constant()?
         .or_else(|| Some(cursor.run(|c| is_bare(c) || c == ':').to_string()).filter(|value| value != "null"));
     Ok((key, value))
 }

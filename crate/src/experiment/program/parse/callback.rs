@@ -1,12 +1,12 @@
 //! Parses the `on` lines below a statement: its callbacks, exception handlers and rebalance listener.
 
 use super::{Parser, expect, expect_end, index_of, share};
+use crate::experiment::expression::placeholder::EXCEPTION;
 use crate::experiment::program::{Action, Callback, On, StatementKind};
 use crate::experiment::syntax::{Cursor, SyntaxError, is_identifier, is_word};
 
-/// The placeholders of a successful send, and of an exception.
+/// The placeholders of a successful send.
 const METADATA: [&str; 5] = ["topic", "partition", "offset", "timestamp", "metadata"];
-pub(super) const EXCEPTION: [&str; 3] = ["class", "message", "cause"];
 
 impl Parser<'_> {
     pub(super) fn callback(&mut self, cursor: &mut Cursor<'_>, line: u32, depth: usize) -> Result<(), SyntaxError> {

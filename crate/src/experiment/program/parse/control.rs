@@ -57,10 +57,12 @@ impl Parser<'_> {
         let own = self.program.kept.iter().map(|(name, asks)| (name.as_str(), *asks));
         let kept = own.chain(self.names.kept.iter().copied()).collect();
         let names = Names { asks: queries_cluster, kept, ..self.names.clone() };
-        match self.is_for_each_record() {
-            true => expression::record_condition_in(cursor, &names, self.kind == ClientKind::ShareConsumer),
-            false => expression::condition_in(cursor, &names),
-        }
+        expression::program_condition_in(
+            cursor,
+            &names,
+            self.is_for_each_record(),
+            self.kind == ClientKind::ShareConsumer,
+        )
     }
 
     /// Checks that `catch:` follows every `try:` block and nothing else, and that `else` follows a conditional block.

@@ -115,7 +115,7 @@ impl Parser<'_> {
             ("header", When::Send) => {
                 let name = cursor.run(is_bare).to_string();
                 expect(cursor, "=")?;
-                Does::Header(name, cursor.string_or_run(is_bare)?)
+                Does::Header(name, cursor.constant_or_word()?)
             }
             _ => {
                 let message = "expected `print \"…\"`, `throw \"…\"`, or on send `prefix \"…\"` or `header name=value`";

@@ -4,7 +4,7 @@ use super::{Parser, Read, expect};
 use crate::experiment::program::statement::QUERIES;
 use crate::experiment::program::{Query, StatementKind};
 use crate::experiment::suffix::INTERNAL_TOPICS;
-use crate::experiment::syntax::{Cursor, did_you_mean, is_bare, is_name, is_word};
+use crate::experiment::syntax::{Cursor, did_you_mean, is_name, is_word};
 use crate::experiment::{ClientKind, QueryKind, Question};
 
 /// The result type of the keyword after `name =`.
@@ -96,6 +96,6 @@ fn check_result_name(cursor: &Cursor<'_>, place: usize, name: &str) -> Read<()> 
 
 /// A group id or transactional id, with or without quotes.
 pub(super) fn id(cursor: &mut Cursor<'_>) -> Read<String> {
-    let id = cursor.string_or_run(is_bare)?;
+    let id = cursor.constant_or_word()?;
     if id.is_empty() { Err(cursor.error("expected a group id or transactional id")) } else { Ok(id) }
 }

@@ -1,11 +1,14 @@
 //! Parses keys, values and printed strings, and checks their placeholders.
 
 use super::Parser;
-use super::callback::EXCEPTION;
 use crate::experiment::ClientKind;
-use crate::experiment::expression::{DELIVERY_COUNT, NO_DELIVERY_COUNT};
+use crate::experiment::expression::placeholder::{EXCEPTION, braced, header_name, is_known, placeholder, record_field};
+use crate::experiment::expression::{DELIVERY_COUNT, FUNCTIONS, NO_DELIVERY_COUNT};
 use crate::experiment::program::{BRACE, RECORD, StatementKind, Template, modulus};
-use crate::experiment::syntax::{Cursor, Quoted, SyntaxError, excerpt, is_bare, is_word};
+use crate::experiment::syntax::{Cursor, Quoted, SyntaxError, excerpt, is_bare, is_identifier};
+
+/// Among the placeholders of a line, it stands for every header.
+const HEADER: &str = "header(NAME)";
 
 impl Parser<'_> {
     /// A word, a string or a JSON value.
@@ -37,7 +40,8 @@ impl Parser<'_> {
         let exception: &[&str] =
             if self.is_inside(|head| matches!(head, StatementKind::Catch { .. })) { &EXCEPTION } else { &[] };
         let delivery = (self.is_for_each_record() && self.kind == ClientKind::ShareConsumer).then_some(DELIVERY_COUNT);
-        [record, delivery.as_slice(), exception].concat()
+        let header = self.is_for_each_record().then_some(HEADER);
+        [record, header.as_slice(), delivery.as_slice(), exception].concat()
     }
 
     /// A string in quotes.
@@ -56,7 +60,9 @@ impl Parser<'_> {
         let mut template = String::new();
         let mut rest = quoted.text;
         while let Some((c, after)) = quoted.next_character(rest) {
-            rest = match (placeholder(rest), c) {
+            let mistaken =
+                || braced(rest).filter(|(word, _)| self.is_expression(word)).map(|(word, after)| (word, Some(after)));
+            rest = match (placeholder(rest).or_else(mistaken), c) {
                 (Some((word, after)), _) => {
                     let after = after.ok_or_else(|| format!("the placeholder `{{{}` has no `}}`", excerpt(word)))?;
                     template += &format!("{{{}}}", self.known_placeholder(word, words)?);
@@ -75,8 +81,26 @@ impl Parser<'_> {
         Ok(Template(template))
     }
 
+    /// Whether the text in braces is meant to be replaced, as `{handled.count}` is, and is not data, as `{user.name}` is.
+    fn is_expression(&self, text: &str) -> bool {
+        let (name, rest) = text.split_at(text.find(|c| !is_identifier(c)).unwrap_or(text.len()));
+        match rest.trim_start().chars().next() {
+            None => self.names.counters.contains(&name),
+            Some('(') => is_known(name) || FUNCTIONS.iter().any(|(function, ..)| *function == name),
+            Some('.' | '[' | '/') if !rest.contains([':', '=', ',']) => {
+                let is_of_record =
+                    self.is_for_each_record() && ["record", "header", "headers", "key", "value"].contains(&name);
+                name == "i" || is_of_record || self.names.kept.iter().any(|(result, _)| *result == name)
+            }
+            _ => false,
+        }
+    }
+
     /// A placeholder in its stored spelling, if it has a value on this line.
     fn known_placeholder(&self, word: &str, words: &[&str]) -> Result<String, String> {
+        if let Some(name) = header_name(word).filter(|_| words.contains(&HEADER)) {
+            return Ok(format!("header({name})"));
+        }
         let spelling = match word.split_once('%') {
             Some((left, right)) => format!("{} % {}", left.trim_end(), right.trim()),
             None => word.to_string(),
@@ -90,12 +114,14 @@ impl Parser<'_> {
         if word == DELIVERY_COUNT && self.kind != ClientKind::ShareConsumer {
             return Err(NO_DELIVERY_COUNT.to_string());
         }
-        if (RECORD.contains(&word) || word == DELIVERY_COUNT) && words.is_empty() {
+        if record_field(word).is_some() && words.is_empty() {
             return Err(format!("`{{{word}}}` can only be used below `for each record:`"));
         }
         let others: String = words.iter().map(|word| format!(", `{{{word}}}`")).collect();
         let word = excerpt(word);
-        Err(format!("unknown placeholder `{{{word}}}`: use `{{i}}`{others}, or `\\{{` for a literal brace"))
+        Err(format!(
+            "unknown placeholder `{{{word}}}`: use `{{i}}`{others}, or `\\{{` in backquotes for a literal brace"
+        ))
     }
 }
 
@@ -111,14 +137,4 @@ fn leading_word(text: &str) -> &str {
         rest = after;
     }
     &text[..text.len() - rest.len()]
-}
-
-/// If `text` starts like a placeholder: its name, and the text after its `}` if it has one. Any other brace, as in
-/// `{"id": 1}` or `{}`, is literal.
-fn placeholder(text: &str) -> Option<(&str, Option<&str>)> {
-    let inside = text.strip_prefix('{')?;
-    let after = inside.trim_start_matches(|c| is_word(c) || " %+-*".contains(c));
-    let word = &inside[..inside.len() - after.len()];
-    let is_name = word.trim_start().starts_with(|c: char| c.is_ascii_alphabetic());
-    (is_name && (after.is_empty() || after.starts_with('}'))).then(|| (word, after.strip_prefix('}')))
 }

@@ -93,7 +93,7 @@ fn errors_have_a_position_and_a_fix() {
         ("send(a2.acks0, \"v)", "line 1, column 16: this string has no closing quote".into()),
         (
             "print \"{class}\"",
-            "line 1, column 7: unknown placeholder `{class}`: use `{i}`, or `\\{` for a literal brace".into(),
+            "line 1, column 7: unknown placeholder `{class}`: use `{i}`, or `\\{` in backquotes for a literal brace".into(),
         ),
         (
             "construct produser(acks=1)",
