@@ -7,6 +7,11 @@ use std::fmt;
 const ENTITIES: [(&str, &str); 7] =
     [("&quot;", "\""), ("&#39;", "'"), ("&#x27;", "'"), ("&amp;", "&"), ("&lt;", "<"), ("&gt;", ">"), ("&nbsp;", " ")];
 
+/// The text with LF for each CRLF and CR, which also end a line for Java's readers.
+pub(crate) fn with_line_feeds(text: &str) -> String {
+    text.replace("\r\n", "\n").replace('\r', "\n")
+}
+
 /// Displayed as the object of "has", with the remedy.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Pasted {

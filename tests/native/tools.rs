@@ -48,6 +48,15 @@ fn records_pass_through_pipes_and_a_closed_pipe_ends_the_consumer() {
     assert!(stderr(&output).contains("Unable to write to standard out, closing consumer."), "{}", stderr(&output));
 }
 
+/// The records are those that Kafka 4.3.0's producer sends for this input.
+#[test]
+fn a_line_ends_in_lf_crlf_or_cr() {
+    let broker = broker();
+    run(&broker, "console-producer --topic t --request-timeout-ms 30000", "a\rb\r\nc\n\rd\r\r\ne");
+    assert_eq!(run(&broker, "get-offsets --topic t", ""), "t:0:7\n");
+    assert_eq!(run(&broker, "console-consumer --topic t --from-beginning --max-messages 7", ""), "a\nb\nc\n\nd\n\ne\n");
+}
+
 #[test]
 fn ctrl_c_acknowledges_and_leaves_the_share_group() {
     let broker = Broker::start(&["--memory"]);

@@ -23,7 +23,10 @@ test("a message is translated clause by clause, and names stay as they are", () 
       "a.toml:3:8: there is no client `a list` (did you mean `client`?) (with acks=all)",
       "a.toml:3:8: 没有名为 `a list` 的客户端（是不是 `client`？）（当 acks=all 时）",
     ],
-    ["this is a list, but a bar must be a number: use count(…)", "这里是列表，但柱形必须是数字：请使用 count(…)"],
+    [
+      "this is a list of numbers, but a bar must be a number: use count(…)",
+      "这里是数字列表，但柱形必须是数字：请使用 count(…)",
+    ],
     ["`goal` must be a string", "`goal` 必须是字符串"],
     ["Invalid value x for configuration acks: String must be one of: all, -1, 0, 1"],
   ])
@@ -92,6 +95,8 @@ test("the console's help and hints have a translation", () => {
     docker exec kafka2 sh; exit; kafka-server-stop; kafka-server-start a; rm /tmp/kafka-logs; echo > server.properties; x
     kafka-dump-log --files a.log; kafka-topics --create --topic <t> --replication-factor 9; kafka-topics --alter --topic u --config a=b
     kafka-producer-perf-test --bootstrap-server a:1 --topic p --num-records 9999 --record-size 1 --throughput -1 --print-metrics &
+    kafka-consumer-groups --describe --group biling; kafka-share-groups --describe --group billing; zkCli.sh
+    echo linger.sm=1 > c; kafka-topics --bootstrap-server a:1 --list --command-config c; kafka-console-producer --property parse.key=1
     while true
     echo $((1))
     echo && ;

@@ -26,7 +26,7 @@ impl std::fmt::Display for MalformedEscape {
 }
 
 pub fn parse(text: &str) -> Result<Vec<Property>, MalformedEscape> {
-    let text = text.replace("\r\n", "\n").replace('\r', "\n");
+    let text = crate::pasted::with_line_feeds(text);
     logical_lines(&text).map(|(line, text)| parse_entry(line, &text)).collect()
 }
 

@@ -169,10 +169,7 @@ impl Member {
 
     /// What a terminal shows in front of a line of input for this process.
     pub(super) fn prompt(&self) -> &'static str {
-        if let Member::Tool(tool) = self {
-            return tool.prompt();
-        }
-        ""
+        self.as_tool().map_or("", |tool| tool.prompt())
     }
 }
 

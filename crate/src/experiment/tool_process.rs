@@ -32,6 +32,11 @@ impl Member {
         Member::Tool(Box::new(ToolProcess(Program::Gateway(Box::new(gateway)))))
     }
 
+    pub(super) fn as_tool(&self) -> Option<&Tool> {
+        let Member::Tool(process) = self else { return None };
+        if let Program::Tool { tool, .. } = &process.0 { Some(tool) } else { None }
+    }
+
     pub(super) fn as_gateway(&self) -> Option<&Gateway> {
         let Member::Tool(process) = self else { return None };
         if let Program::Gateway(gateway) = &process.0 { Some(gateway) } else { None }
@@ -49,10 +54,6 @@ impl ToolProcess {
             environment.seed = seed;
             **tool = Tool::new(*kind, args, environment.clone());
         }
-    }
-
-    pub(super) fn prompt(&self) -> &'static str {
-        if let Program::Tool { tool, .. } = &self.0 { tool.prompt() } else { "" }
     }
 }
 

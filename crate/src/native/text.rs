@@ -1,5 +1,7 @@
 //! Text from files and pipes whose encoding nobody declared.
 
+use std::io::{self, BufReader, Read};
+
 /// Decodes UTF-16 if a byte order mark says so, as PowerShell writes it. Otherwise each line is UTF-8 if it is valid, and
 /// ISO 8859-1 if not, which is how Java reads properties. Never fails.
 pub(super) fn decode(bytes: &[u8]) -> String {
@@ -20,4 +22,21 @@ pub(super) fn decode(bytes: &[u8]) -> String {
             text
         }
     }
+}
+
+/// Lines that end in LF, CRLF or CR, as `BufferedReader.readLine` reads them. It does not wait for the byte after a CR.
+pub(super) fn lines(reader: impl Read) -> impl Iterator<Item = io::Result<Vec<u8>>> {
+    let (mut bytes, mut previous) = (BufReader::new(reader).bytes().fuse(), 0);
+    std::iter::from_fn(move || {
+        let mut line = Vec::new();
+        for byte in &mut bytes {
+            match byte.map(|byte| (std::mem::replace(&mut previous, byte), byte)) {
+                Ok((b'\r', b'\n')) => {}
+                Ok((_, b'\r' | b'\n')) => return Some(Ok(line)),
+                Ok((_, byte)) => line.push(byte),
+                Err(error) => return Some(Err(error)),
+            }
+        }
+        (!line.is_empty()).then_some(Ok(line))
+    })
 }

@@ -1,4 +1,4 @@
-//! The scripts in Kafka's `bin/` that steplog lacks: what each is for, and what to use instead.
+//! The scripts in Kafka's and ZooKeeper's `bin/` that steplog lacks: what each is for, and what to use instead.
 
 use super::command_line::base_name;
 
@@ -64,6 +64,8 @@ static TOOLS: &[(&str, &str, &str, Instead)] = &[
     ("zookeeper-security-migration", "changed ZooKeeper's access control before Kafka 4", KRAFT, Instead::Advice(NO_ZOOKEEPER)),
     ("zookeeper-server-start", "started ZooKeeper before Kafka 4", KRAFT, Instead::Advice(NO_ZOOKEEPER)),
     ("zookeeper-server-stop", "stopped ZooKeeper before Kafka 4", KRAFT, Instead::Advice(NO_ZOOKEEPER)),
+    ("zkCli", "browsed ZooKeeper before Kafka 4", KRAFT, Instead::Advice(NO_ZOOKEEPER)),
+    ("zookeeper-client", "browsed ZooKeeper before Kafka 4", KRAFT, Instead::Advice(NO_ZOOKEEPER)),
     ("zookeeper-shell", "browsed ZooKeeper before Kafka 4", KRAFT, Instead::Advice(NO_ZOOKEEPER)),
 ];
 

@@ -123,6 +123,17 @@ impl Invocation {
         Ok(config)
     }
 
+    /// Kafka's readers and formatters take any other value than `true` for false, also `"true"` in quotes.
+    pub fn warn_of_invalid_booleans(&self, console: &mut Console) {
+        let pair_flags = ["reader-property", "formatter-property", "property"];
+        for (key, value) in self.properties(&["reader-config", "formatter-config"], &pair_flags).unwrap_or_default() {
+            let is_boolean = ["print.", "parse.", "ignore."].iter().any(|prefix| key.starts_with(prefix));
+            if is_boolean && !is_true(&value) && !value.trim().eq_ignore_ascii_case("false") {
+                console.hint(format!("`{key}={value}` counts as false: write `{key}=true` to turn it on"));
+            }
+        }
+    }
+
     /// Fails if a flag is given in both spellings. Returns whether the deprecated one is used.
     pub fn uses_deprecated(&self, deprecated: &str, current: &str) -> Step<bool> {
         if self.options.has(deprecated) && self.options.has(current) {
@@ -144,11 +155,13 @@ pub struct Console {
     pub output: Vec<ConsoleOutput>,
     /// Drops output, while a script repeats steps that have already printed theirs.
     pub muted: bool,
+    /// Set with an error that does not change the exit code.
+    pub has_failed: bool,
 }
 
 impl Console {
     pub fn new(wall_ms: i64) -> Console {
-        Console { wall_ms, output: Vec::new(), muted: false }
+        Console { wall_ms, output: Vec::new(), muted: false, has_failed: false }
     }
 
     fn push(&mut self, output: ConsoleOutput) {

@@ -46,6 +46,7 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     })?;
     admin.console.println("Records delete operation completed:");
     for (partition, result) in results {
+        admin.console.has_failed |= result.is_err();
         let result = result.map_or_else(
             |exception| format!("error: {}", java::to_string(&exception)),
             |offset| format!("low_watermark: {offset}"),

@@ -6,6 +6,7 @@
 
 mod absent;
 mod admin;
+mod client_properties;
 mod cluster;
 pub mod command_line;
 mod configs;

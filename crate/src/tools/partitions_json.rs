@@ -5,6 +5,7 @@ use serde_json::Value;
 use crate::client::topics::display;
 use crate::node::TopicPartition;
 use crate::ordered::BTreeMap;
+use crate::pasted::with_line_feeds;
 
 /// Each partition with its JSON object.
 pub fn parse(text: &str) -> Result<BTreeMap<TopicPartition, Value>, String> {
@@ -21,11 +22,20 @@ pub fn parse(text: &str) -> Result<BTreeMap<TopicPartition, Value>, String> {
 
 /// Checks the syntax and the version.
 pub fn document(text: &str) -> Result<Value, String> {
-    let json: Value = serde_json::from_str(text).map_err(|_| "The input string is not a valid JSON")?;
+    let text = with_line_feeds(text);
+    let json: Value = serde_json::from_str(&text).map_err(|error| syntax_error(&text, &error))?;
     match json.get("version").filter(|version| **version != 1) {
         Some(version) => Err(format!("Not supported version field value {version}")),
         None => Ok(json),
     }
+}
+
+/// Kafka's message, and the position as an editor shows it: serde_json counts columns in bytes.
+fn syntax_error(text: &str, error: &serde_json::Error) -> String {
+    let line = text.lines().nth(error.line().saturating_sub(1)).unwrap_or_default();
+    let column = line.char_indices().take_while(|(byte, _)| *byte < error.column()).count().max(1);
+    let cause = error.to_string().replace(&format!(" column {}", error.column()), &format!(", column {column}"));
+    format!("The input string is not a valid JSON\nCaused by: {cause}")
 }
 
 pub fn topic(entry: &Value) -> Result<String, String> {

@@ -38,6 +38,7 @@ pub struct Tool {
     kind: ToolKind,
     state: State,
     interrupted: bool,
+    has_failed: bool,
     /// Printed if the tool fails: pasted characters in its arguments or files.
     note: Option<String>,
     connecting: BTreeMap<ConnectToken, Address>,
@@ -49,7 +50,15 @@ impl Tool {
     pub fn new(kind: ToolKind, args: &[String], environment: Environment) -> Tool {
         let note = note_on_arguments(args).or_else(|| note_on_files(&environment));
         let state = State::New { args: args.to_vec(), environment };
-        Tool { kind, state, interrupted: false, note, connecting: BTreeMap::new(), connections: BTreeSet::new() }
+        Tool {
+            kind,
+            state,
+            interrupted: false,
+            has_failed: false,
+            note,
+            connecting: BTreeMap::new(),
+            connections: BTreeSet::new(),
+        }
     }
 
     /// What a terminal shows in front of a line of input.
@@ -59,6 +68,11 @@ impl Tool {
             State::KcatProducer(producer) if producer.reads_input() => ">",
             _ => "",
         }
+    }
+
+    /// Whether it has printed one of the errors after which Kafka's tool exits with 0.
+    pub(crate) fn has_failed(&self) -> bool {
+        self.has_failed
     }
 
     fn start(
@@ -131,7 +145,10 @@ impl Tool {
             console.exit(0);
             return Err(Stop::Pending);
         }
-        Ok(Invocation { args: args.to_vec(), options, environment: environment.clone() })
+        let invocation = Invocation { args: args.to_vec(), options, environment: environment.clone() };
+        invocation.warn_of_unknown_keys(console);
+        invocation.warn_of_invalid_booleans(console);
+        Ok(invocation)
     }
 
     /// Returns the address if the input is a failed connection attempt.
@@ -215,6 +232,7 @@ impl Node for Tool {
             }
         }
         self.interrupted |= interrupt;
+        self.has_failed |= console.has_failed;
         for effect in &out[first_effect..] {
             self.track_effect(&effect.kind, unreachable.as_ref(), &mut console);
         }

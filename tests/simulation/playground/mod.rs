@@ -4,10 +4,12 @@ mod actions;
 mod console;
 mod export;
 mod journal;
+mod offers;
 mod own_file;
 mod random;
 mod shares;
 mod shell;
+mod tool_files;
 mod tutorials;
 
 use std::collections::BTreeMap;

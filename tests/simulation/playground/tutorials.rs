@@ -63,7 +63,7 @@ fn a_failed_command_is_offered_in_a_form_that_works() {
         ),
         (
             "kafka-topics BOOTSTRAP --describe --topic new",
-            "kafka-topics.sh BOOTSTRAP --create --topic new && kafka-topics BOOTSTRAP --describe --topic new",
+            "kafka-topics.sh BOOTSTRAP --create --if-not-exists --topic new && kafka-topics BOOTSTRAP --describe --topic new",
         ),
         (
             "kafka-consumer-offset-checker.sh --zookeeper zk:2181 --group billing",

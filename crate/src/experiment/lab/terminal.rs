@@ -7,7 +7,7 @@ use serde::Serialize;
 
 use super::Lab;
 use super::checks::{Check, check_text};
-use super::console::Job;
+use super::console::{Job, Trial};
 use crate::node::ConsoleInput;
 use crate::sim::ProcessId;
 
@@ -82,6 +82,8 @@ pub(super) struct Terminal {
     pub editing: Option<EditedFile>,
     /// The node of `docker exec -it NAME bash`.
     pub container: Option<i32>,
+    /// Only in the copy of a lab in which a correction is tried.
+    pub trial: Option<Trial>,
     /// Shared between keyframes.
     lines: Arc<VecDeque<Arc<TerminalLine>>>,
     /// Whether the last line has no line break yet.

@@ -2,7 +2,7 @@
 //!
 //! The tool runs on the main thread. Standard input and output block, so each has a thread of its own.
 
-use std::io::{self, BufRead, IsTerminal, Write};
+use std::io::{self, IsTerminal, Write};
 use std::process::ExitCode;
 use std::sync::mpsc::{Receiver, Sender, SyncSender, channel, sync_channel};
 
@@ -179,16 +179,13 @@ fn write_output(output: &Receiver<ConsoleOutput>, input: &ToolInput) -> i32 {
 /// `reserve_line` blocks while too many lines wait for the producer.
 fn read_input(input: &ToolInput, reserve_line: &SyncSender<()>, output: &Sender<ConsoleOutput>) {
     let is_interactive = io::stdin().is_terminal() && io::stdout().is_terminal();
-    let mut lines = io::stdin().lock().split(b'\n');
+    let mut lines = text::lines(io::stdin());
     while reserve_line.send(()).is_ok() {
         if is_interactive {
             let _ = output.send(ConsoleOutput::Stdout(">".into()));
         }
         match lines.next() {
-            Some(Ok(mut line)) => {
-                line.pop_if(|last| *last == b'\r');
-                input.send(ConsoleInput::Line(line.into()));
-            }
+            Some(Ok(line)) => input.send(ConsoleInput::Line(line.into())),
             Some(Err(error)) => {
                 let _ = output
                     .send(ConsoleOutput::Stderr(format!("steplog: cannot read standard input: {error}\n").into()));

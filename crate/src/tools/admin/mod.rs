@@ -76,7 +76,7 @@ impl Admin<'_> {
         match &mut self.progress.client {
             Some(client) => Ok(client),
             none => {
-                let config = self.invocation.properties(&["command-config", "admin.config"], &[])?;
+                let config = self.invocation.client_properties(&AdminConfig::known_keys(), &[])?;
                 let config = AdminConfig::parse(&self.invocation.client_config(config, "adminclient-1")?)?;
                 let rng = Rng::new(self.invocation.environment.seed);
                 Ok(none.insert(AdminClient::new(config.connection.client_id.clone(), &config, &rng)))

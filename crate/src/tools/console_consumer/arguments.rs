@@ -1,5 +1,6 @@
 //! The flags of kafka-console-consumer (ConsoleConsumerOptions), some of which the share consumer has too.
 
+use crate::client::ConsumerSettings;
 use crate::node::{Command, Rng, SeekTo, SubscribeTo, TopicPartition};
 use crate::tools::console::{Console, Invocation, Properties, Step, Stop};
 use crate::tools::java::hash_order;
@@ -108,7 +109,7 @@ pub fn warn_if_deprecated(invocation: &Invocation, console: &mut Console) -> Ste
 /// The client's properties, with `--group` as `group.id`. `old_file_flag` is the former name of `--command-config`.
 pub fn given_config(invocation: &Invocation, old_file_flag: &str) -> Step<Properties> {
     let mut config =
-        invocation.properties(&["command-config", old_file_flag], &["command-property", "consumer-property"])?;
+        invocation.client_properties(&ConsumerSettings::known_keys(), &["command-property", "consumer-property"])?;
     if let Some(flag) = invocation.options.value("group")
         && let Some(property) = config.insert("group.id".into(), flag.into()).filter(|property| property != flag)
     {

@@ -265,6 +265,8 @@ impl ConsoleConsumer {
     /// A poll failed. Kafka's tool exits with 0 all the same.
     fn terminate(&mut self, exception: &Exception, console: &mut Console) {
         self.log_error("Error processing message, terminating consumer process: ", exception, console);
+        // `--timeout-ms` is a normal end.
+        console.has_failed |= exception.class != "TimeoutException";
         self.exit_code.get_or_insert(0);
     }
 

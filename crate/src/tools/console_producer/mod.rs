@@ -176,6 +176,7 @@ impl ConsoleProducer {
                 let topic = &self.reader.topic;
                 let message =
                     format!("Error when sending message to topic {topic} with key: {key}, value: {value} with error:");
+                console.has_failed = true;
                 console.log("ERROR", "clients.producer.internals.ErrorLoggingCallback", message);
                 console.eprintln(java::stack_trace(&exception));
             }
@@ -198,7 +199,7 @@ impl ConsoleProducer {
 fn config(invocation: &Invocation) -> Step<Properties> {
     let options = &invocation.options;
     let mut config =
-        invocation.properties(&["command-config", "producer.config"], &["command-property", "producer-property"])?;
+        invocation.client_properties(&ProducerSettings::known_keys(), &["command-property", "producer-property"])?;
     if options.has("compression-codec") {
         config.insert("compression.type".into(), options.value("compression-codec").unwrap_or("gzip").into());
     }

@@ -1,6 +1,7 @@
 //! kafka-consumer-groups (ConsumerGroupCommand), and the parts of it that kafka-share-groups uses too.
 
 mod calls;
+mod csv;
 pub mod delete;
 pub mod describe;
 pub mod reset;
@@ -162,6 +163,7 @@ pub fn check_flags(action: &str, options: &Options) -> Step<()> {
 }
 
 pub fn print_error(console: &mut Console, message: &str) {
+    console.has_failed = true;
     console.println(format!("\nError: {message}"));
 }
 

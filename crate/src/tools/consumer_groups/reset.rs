@@ -1,7 +1,7 @@
 //! `kafka-consumer-groups --reset-offsets` (OffsetsUtils).
 
-use super::calls;
 use super::{GroupKind, print_error, selected_groups, unchecked};
+use super::{calls, csv};
 use crate::client::config::consumer::duration_ms;
 use crate::client::topics::display;
 use crate::node::{Exception, TopicPartition};
@@ -46,7 +46,7 @@ pub fn reset(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let first_exported = usize::from(options.values("group").len() == 1);
     admin.console.println(match (options.has("export"), ids.is_empty()) {
         (false, false) => plan_table(&rows),
-        _ => join(rows.iter().map(|row| row[first_exported..].join(",") + "\n"), ""),
+        _ => join(rows.iter().map(|row| csv::line(&row[first_exported..])), ""),
     });
     Ok(())
 }
@@ -94,7 +94,8 @@ fn validate(options: &Options, admin: &mut Admin<'_>) -> Step<&'static str> {
 fn plan(invocation: &Invocation, scenario: &str, group: &str, admin: &mut Admin<'_>) -> Step<Plan> {
     let options = &invocation.options;
     if scenario == "from-file" {
-        let plan = parse_plan(invocation.text_file("from-file")?, group)?;
+        let is_only_group = options.values("group").len() == 1;
+        let plan = csv::plan(invocation.text_file("from-file")?, group, is_only_group).map_err(Stop::Error)?;
         if plan.is_empty() {
             print_error(admin.console, &format!("No reset plan for group {group} found"));
         }
@@ -240,25 +241,6 @@ fn clamp(mut plan: Plan, admin: &mut Admin<'_>) -> Step<Plan> {
         );
         admin.console.log("WARN", "tools.OffsetsUtils", message);
         *offset = limit;
-    }
-    Ok(plan)
-}
-
-/// Reads lines of `[GROUP,]TOPIC,PARTITION,OFFSET`. Only a group's name can contain a comma.
-fn parse_plan(csv: &str, group: &str) -> Step<Plan> {
-    let mut plan = Plan::new();
-    for (number, line) in (1..).zip(csv.lines()).filter(|(_, line)| !line.trim().is_empty()) {
-        let mut fields = line.rsplitn(4, ',').map(|field| field.trim().trim_matches('"'));
-        let offset = fields.next().and_then(|offset| offset.parse().ok());
-        let partition = fields.next().and_then(|partition| partition.parse().ok());
-        let (Some(offset), Some(partition), Some(topic)) = (offset, partition, fields.next()) else {
-            return Err(Stop::Error(format!(
-                "Line {number} of --from-file is not [GROUP,]TOPIC,PARTITION,OFFSET: {line}"
-            )));
-        };
-        if fields.next().is_none_or(|named| named == group) {
-            plan.insert(TopicPartition { topic: topic.to_owned(), partition }, offset);
-        }
     }
     Ok(plan)
 }

@@ -235,7 +235,7 @@ fn one_of(options: &Options, flags: [&'static str; 2]) -> Step<&'static str> {
 
 fn config(invocation: &Invocation) -> Step<Properties> {
     let options = &invocation.options;
-    let mut config = invocation.properties(&["command-config", "consumer.config"], &["command-property"])?;
+    let mut config = invocation.client_properties(&ConsumerSettings::known_keys(), &["command-property"])?;
     let group = format!("perf-consumer-{}", Rng::new(invocation.environment.seed).fork("group").below(100_000));
     for (key, value) in [
         ("group.id", options.value("group").unwrap_or(&group)),

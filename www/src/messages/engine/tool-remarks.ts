@@ -15,6 +15,13 @@ export const TOOL_REMARKS: [english: RegExp, chinese: string][] = [
   [/^steplog: kcat needs a value after (\S*); see kcat -h$/, "$1 后面缺少值，请看 kcat -h。"],
   [/^steplog: kcat takes only common properties here.*$/, "这里的 kcat 只支持常用的配置项。"],
   [/^Cannot read (.*): this console has no such file\..*$/, "无法读取 $1：终端里没有这个文件。"],
+  [/^Line (\d+) of --from-file is not (\S+): /, "--from-file 的第 $1 行不符合 $2 格式："],
+  [/^Its group is empty\.$/, "这一行的消费组为空。"],
+  [/^A quote is not closed\.$/, "引号没有闭合。"],
+  [/^Write three or four fields, separated by commas\.$/, "每行应有三个或四个字段，用逗号分隔。"],
+  [/^It has (\d) fields, but line (\d+) has (\d)\.$/, "这一行有 $1 个字段，而第 $2 行有 $3 个。"],
+  [/^Write the partition and the offset as plain digits.*$/, "分区和位移只能写成纯数字，文件不能有表头。"],
+  [/^Caused by: (.*) at line (\d+), column (\d+)$/, "第 $2 行第 $3 列有语法错误：$1"],
 ];
 
 export function toolRemark(line: string, language: Language): string {

@@ -13,7 +13,10 @@ pub(super) const INSTALLED: &str = "this step is not needed: Kafka is installed 
 pub(super) const NO_LOG_FILES: &str = "nodes write no server log here: the Sequence tab shows what they do";
 const NO_REQUEST_FAULTS: &str =
     "inject a request fault with “Fail a request…” above the picture: the Faults tab lists and cancels them";
+const METADATA_TOOLS: &str =
+    "the controllers store the metadata: read it with `kafka-metadata-quorum`, `kafka-cluster` and `kafka-topics`";
 
+const ZOOKEEPER_SHELLS: &str = "zookeeper-shell zookeeper-client zkCli";
 const INSTALLERS: &str = "wget tar unzip apt apt-get yum dnf brew git ln chown chmod source . su \
                           useradd scp xsync ssh helm";
 const INTERPRETERS: &str = "python python3 node go dotnet java scala php ruby mvn gradle gradlew npm pip pip3";
@@ -33,7 +36,7 @@ pub(super) fn commented_command(line: &str) -> Outcome {
     };
     match sh::parse(command) {
         Ok(script) if script.iter().any(is_kafka) => {
-            Outcome::remark("`#` begins a comment: if it is root's prompt, run the command without it").offer(command)
+            Outcome::remark("`#` begins a comment: if it is root's prompt, run the command without it").instead(command)
         }
         _ => Outcome::default(),
     }
@@ -61,7 +64,8 @@ impl Lab {
             return Outcome::remark(NO_ZOOKEEPER);
         }
         if let Some(AbsentTool { name, purpose, why, .. }) = AbsentTool::from_name(name) {
-            let outcome = Outcome::refusal(format!("`{name}` {purpose}: {why}"));
+            let mut outcome = Outcome::refusal(format!("`{name}` {purpose}: {why}"));
+            outcome.hints.extend(is_in(ZOOKEEPER_SHELLS).then(|| METADATA_TOOLS.to_owned()));
             let (kind, flags): (_, &[&str]) = match name {
                 "kafka-preferred-replica-election" if arguments.has("path-to-json-file") => {
                     (ToolKind::LeaderElection, &["--election-type", "preferred"])
@@ -76,8 +80,13 @@ impl Lab {
                 "kafka-simple-consumer-shell" => (ToolKind::ConsoleConsumer, &[]),
                 "kafka-list-topic" => (ToolKind::Topics, &["--describe"]),
                 "kafka-delete-topic" => (ToolKind::Topics, &["--delete"]),
-                "kafka-create-topic" => (ToolKind::Topics, &["--create"]),
-                "kafka-broker-api-versions" | "zookeeper-shell" | "kafka-metadata-shell" => {
+                "kafka-create-topic" => {
+                    arguments.rename("replica", "--replication-factor");
+                    (ToolKind::Topics, &["--create"])
+                }
+                _ if is_in(ZOOKEEPER_SHELLS)
+                    || ["kafka-broker-api-versions", "kafka-metadata-shell"].contains(&name) =>
+                {
                     arguments.0.clear();
                     (ToolKind::MetadataQuorum, &["describe", "--status"])
                 }

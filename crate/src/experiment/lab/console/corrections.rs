@@ -11,7 +11,7 @@ use crate::controller::check_topic_name;
 use crate::experiment::Lab;
 use crate::server::{GroupSnapshot, Server};
 use crate::sh::{Field, quote};
-use crate::tools::{FileKind, INTERRUPTED, ToolKind};
+use crate::tools::{FileKind, ToolKind};
 
 const SECURITY_KEYS: [&str; 3] = ["security.protocol", "sasl.", "ssl."];
 
@@ -34,13 +34,13 @@ fn configure_share_group(arguments: &mut Arguments) -> String {
 }
 
 impl Lab {
-    /// Some tools exit with 0 after an error, so a placeholder or a group in use counts as a failure too.
-    pub(super) fn correct(&self, call: &Call<'_>, kind: ToolKind, status: i32) -> Outcome {
+    /// A placeholder counts as a failure too, and so does a reset that finds no group to take its topics from.
+    pub(super) fn correct(&self, call: &Call<'_>, kind: ToolKind, has_failed: bool) -> Outcome {
         let (program, given) = call.split_program();
         let has_placeholder = ["topic", "group"].iter().any(|flag| given.value(flag).is_some_and(is_placeholder));
         let changes = ["reset-offsets", "delete", "delete-offsets"].iter().any(|flag| given.has(flag));
         let mut outcome = Outcome::default();
-        if status == 1 || has_placeholder && status != INTERRUPTED {
+        if has_failed || has_placeholder || given.has("all-topics") && self.missing_group(kind, &given).is_some() {
             outcome = self.correct_arguments(&program, kind, given.clone(), Some(&given));
         }
         let named = given.value("group").and_then(|id| self.groups().into_iter().find(|group| group.group_id == id));
@@ -81,6 +81,7 @@ impl Lab {
             Some(configure_share_group(&mut arguments))
         } else {
             self.provide_topic(kind, &mut arguments, &mut outcome)
+                .or_else(|| self.provide_group(kind, &arguments, &mut outcome))
         };
         if kind == ToolKind::Topics && arguments.has("alter") && topic_configs_as_configs_tool(&mut arguments) {
             "kafka-configs.sh".clone_into(&mut program);
@@ -130,12 +131,43 @@ impl Lab {
         let (topic, _) = needed.iter().find(is_missing).filter(|_| kind != ToolKind::ConsoleProducer)?;
         let last = needed.iter().filter(|(other, _)| other == topic).map(|(_, partition)| *partition).max()?;
         let (action, hint) = match self.partition_count(topic) {
-            None => ("create", format!("the topic `{topic}` does not exist yet")),
+            // An earlier offer of a pasted block may create it first.
+            None => ("create --if-not-exists", format!("the topic `{topic}` does not exist yet")),
             Some(_) => ("alter", format!("the topic `{topic}` has no partition {last} yet")),
         };
         outcome.hints.push(hint);
         let partitions = if last > 0 { format!(" --partitions {}", last.saturating_add(1)) } else { String::new() };
         Some(format!("kafka-topics.sh {} --{action} --topic {topic}{partitions}", BOOTSTRAP.join(" ")))
+    }
+
+    fn missing_group<'a>(&self, kind: ToolKind, arguments: &'a Arguments) -> Option<&'a str> {
+        // The groups of a coordinator that is down are not listed, and no offer may reset their offsets.
+        let offsets = self.metadata()?.topic("__consumer_offsets");
+        let mut coordinators =
+            offsets.iter().flat_map(|topic| topic.partitions.values()).map(|partition| partition.leader);
+        if !matches!(kind, ToolKind::ConsumerGroups | ToolKind::ShareGroups)
+            || coordinators.any(|node| node < 0 || self.is_stopped(node))
+        {
+            return None;
+        }
+        let known = self.group_ids(None);
+        arguments.values("group").into_iter().find(|id| !is_placeholder(id) && !known.iter().any(|known| known == id))
+    }
+
+    /// The command that creates a group which the arguments need, by giving it offsets.
+    fn provide_group(&self, kind: ToolKind, arguments: &Arguments, outcome: &mut Outcome) -> Option<String> {
+        let needs_group =
+            ["describe", "delete", "delete-offsets", "all-topics", "shift-by"].iter().any(|flag| arguments.has(flag));
+        let id = self.missing_group(kind, arguments).filter(|_| needs_group)?;
+        outcome.hints.push(format!("the group `{id}` does not exist yet: a consumer or a reset of offsets creates it"));
+        if let Some(similar) = nearest(id, self.group_ids(Some(kind)).iter().map(String::as_str), 2) {
+            outcome.hints.push(format!("there is a group `{similar}`"));
+        }
+        let tool = format!("{}.sh {}", kind.script(), BOOTSTRAP.join(" "));
+        outcome.offers.push(Offer::Command(format!("{tool} --list")));
+        let (id, topic) = (quote(id), arguments.value("topic").map_or_else(|| self.example_topic(), quote));
+        let create = format!("{tool} --group {id} --topic {topic} --reset-offsets --to-earliest --execute");
+        (!arguments.has("delete")).then_some(create)
     }
 
     /// In the arguments, and in the JSON file of a reassignment, an election or a deletion.

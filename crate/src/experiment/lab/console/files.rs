@@ -89,7 +89,7 @@ impl Lab {
             let text = self.text_of(path, &mut outcome);
             if text.is_none() && file_name(path).starts_with("0000") {
                 let dump = format!("kafka-dump-log.sh --print-data-log --files {}", quote(path));
-                return Ok(Outcome::refusal("the files of a segment are binary").offer(dump));
+                return Ok(Outcome::refusal("the files of a segment are binary").instead(dump));
             }
             let text = text.or_else(|| self.read_from_node(self.node_of_call(terminal, container), path, &mut outcome));
             let missing = || Outcome::error(format!("{program}: {path}: No such file or directory"));

@@ -3,6 +3,7 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
+use super::outcome::Outcome;
 use super::pipeline::Pipeline;
 use crate::experiment::Lab;
 use crate::experiment::lab::checks::Check;
@@ -32,6 +33,8 @@ pub(in crate::experiment::lab) struct Job {
     pub reads_terminal: bool,
     /// A loop prints each hint and offer once.
     said: BTreeSet<String>,
+    /// The lines that have been tried as corrections.
+    pub(super) tried: BTreeSet<String>,
     commands: usize,
     bytes: usize,
 }
@@ -73,6 +76,7 @@ impl Runner<'_> {
     /// Runs on, unless there was an error, and returns the job to its terminal if it has not ended.
     pub fn proceed(mut self, result: Check) {
         if let Err(message) = result.and_then(|()| self.run()) {
+            self.fail_trial(&Outcome::refusal(&message));
             self.say(TerminalLineKind::Hint, message);
             self.job.abandon();
             self.job.pipeline = Pipeline::default();

@@ -16,19 +16,22 @@ mod reassignment;
 mod servers;
 mod spelling;
 mod stage;
+mod trial;
 
 use std::sync::Arc;
 
 pub(in crate::experiment) use self::arguments::Arguments;
 pub(super) use self::job::Job;
+pub(super) use self::trial::Trial;
 
 use self::job::Runner;
+use self::outcome::Outcome;
 use super::Lab;
 use super::terminal::{TERMINALS, TerminalLineKind};
 use crate::experiment::{Control, Signal};
 use crate::node::{CallId, ConsoleInput, ConsoleOutput, Duration, EventId, Reply};
 use crate::ordered::{BTreeMap, BTreeSet};
-use crate::pasted::Pasted;
+use crate::pasted::{Pasted, with_line_feeds};
 use crate::sh::{self, SyntaxError};
 use crate::sim::{Change, ProcessId};
 use crate::tools::ToolKind;
@@ -85,6 +88,7 @@ impl Lab {
 
     pub(super) fn enter_line(&mut self, id: usize, line: String, event: EventId) {
         let Some(terminal) = self.terminals.get_mut(id) else { return };
+        let line = with_line_feeds(line.strip_suffix('\r').unwrap_or(&line));
         match &terminal.job {
             Some(job) if job.reads_terminal => {
                 line.split('\n').for_each(|line| terminal.push(TerminalLineKind::Input, line.to_owned()));
@@ -116,10 +120,13 @@ impl Lab {
                     terminal.print(TerminalLineKind::Hint, &message);
                     terminal.print(TerminalLineKind::Hint, &pasted_characters(&text).unwrap_or_default());
                 }
-                Ok(script) if script.is_empty() => absent::commented_command(&text).report(terminal),
                 Ok(script) => {
+                    let remarks = if script.is_empty() { absent::commented_command(&text) } else { Outcome::default() };
                     terminal.job = Some(Job::new(script, terminal.status));
-                    self.with_job(id, event, |_| Ok(()));
+                    self.with_job(id, event, |runner| {
+                        runner.hinted(remarks);
+                        Ok(())
+                    });
                 }
             }
         }

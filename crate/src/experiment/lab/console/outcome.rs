@@ -1,6 +1,5 @@
 //! The result of a command that the shell runs by itself.
 
-use crate::experiment::lab::terminal::{Terminal, TerminalLineKind};
 use crate::node::Duration;
 
 /// The error is an outcome too, so that a check can end a command.
@@ -21,12 +20,12 @@ pub(super) struct Outcome {
 /// A command line that the reader can run with a click.
 #[derive(Debug)]
 pub(super) enum Offer {
+    /// A next step, such as `help`. The other kinds are corrections, which are tried before they are shown.
     Command(String),
+    /// In place of the whole statement.
+    Statement(String),
     /// The statement again, with this program and these arguments, and after `first` if that is not empty.
-    Corrected {
-        first: String,
-        program: String,
-    },
+    Corrected { first: String, program: String },
 }
 
 impl Outcome {
@@ -64,12 +63,9 @@ impl Outcome {
         self
     }
 
-    /// Prints the hints and offers of a line that has no statement.
-    pub fn report(self, terminal: &mut Terminal) {
-        self.hints.iter().for_each(|hint| terminal.print(TerminalLineKind::Hint, hint));
-        for Offer::Command(line) | Offer::Corrected { program: line, .. } in self.offers {
-            terminal.push(TerminalLineKind::Offer, line);
-        }
+    pub fn instead(mut self, statement: impl Into<String>) -> Outcome {
+        self.offers.push(Offer::Statement(statement.into()));
+        self
     }
 }
 

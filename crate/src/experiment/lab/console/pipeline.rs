@@ -12,7 +12,7 @@ use crate::experiment::lab::terminal::TerminalLineKind;
 use crate::node::ConsoleOutput;
 use crate::sh::{Command, FILTERS, check_length};
 use crate::tools::command_line::Launch;
-use crate::tools::{HINT_PREFIX, ToolKind};
+use crate::tools::{HINT_PREFIX, INTERRUPTED, Tool, ToolKind};
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct Pipeline {
@@ -67,7 +67,7 @@ impl Runner<'_> {
         let kept =
             statement.split_once(&stages[index].source).map(|(kept, _)| kept.trim_end_matches([' ', '\\', '\n', '|']));
         match kept.zip(stages.back().and_then(|last| statement.rsplit_once(&last.source))) {
-            Some((kept, (_, rest))) if !has_tool => outcome.offer(format!("{kept}{rest}")),
+            Some((kept, (_, rest))) if !has_tool => outcome.instead(format!("{kept}{rest}")),
             _ => outcome,
         }
     }
@@ -164,7 +164,14 @@ impl Runner<'_> {
         let mut outcome = Outcome::default();
         if let Some(kind) = ToolKind::from_name(&launch.name) {
             self.lab.record(self.terminal, ConsoleEventKind::Exited(status));
-            outcome = self.lab.correct(&self.call(&stage, &launch), kind, status);
+            let member = self.lab.terminals[self.terminal].process.and_then(|process| self.lab.world.machine(process));
+            let has_failed = status == 1 || member.and_then(Member::as_tool).is_some_and(Tool::has_failed);
+            if status != INTERRUPTED {
+                outcome = self.lab.correct(&self.call(&stage, &launch), kind, has_failed);
+            }
+            if has_failed {
+                self.fail_trial(&outcome);
+            }
         }
         self.end_stage(Outcome { status, ..outcome })
     }
@@ -175,6 +182,9 @@ impl Runner<'_> {
         self.write(&stdout, &outcome.stdout)?;
         self.write(&stderr, &outcome.stderr)?;
         self.job.status = outcome.status;
+        if ![0, INTERRUPTED].contains(&outcome.status) {
+            self.fail_trial(&outcome);
+        }
         while !self.job.pipeline.filters.is_empty() {
             let (filter, copies) = self.job.pipeline.filters.remove(0);
             let (text, status) = filter.finish();
@@ -197,12 +207,10 @@ impl Runner<'_> {
     pub fn hinted(&mut self, mut outcome: Outcome) -> Outcome {
         outcome.hints.drain(..).for_each(|hint| self.say(TerminalLineKind::Hint, hint));
         for offer in outcome.offers.drain(..) {
-            let line = match offer {
-                Offer::Command(line) => line,
-                Offer::Corrected { first, program } if first.is_empty() => self.statement_with(&program),
-                Offer::Corrected { first, program } => format!("{first} && {}", self.statement_with(&program)),
-            };
-            self.say(TerminalLineKind::Offer, line);
+            match offer {
+                Offer::Command(line) => self.say(TerminalLineKind::Offer, line),
+                correction => self.offer_if_it_works(&correction),
+            }
         }
         outcome
     }

@@ -8,6 +8,7 @@ use super::{Arguments, ConsoleEventKind};
 use crate::experiment::lab::checks::Check;
 use crate::experiment::{Lab, Member};
 use crate::node::{CallId, Command, ConsoleInput, Duration, EventId};
+use crate::pasted::with_line_feeds;
 use crate::sim::{Fault, ProcessSpec, ProcessState};
 use crate::tools::{Environment, STDIN, ToolKind};
 
@@ -34,6 +35,8 @@ impl Lab {
             ConsoleEventKind::Started { kind, args: call.args.to_vec(), source: source.to_owned() },
         );
         if let Some(text) = call.input {
+            // For kcat, a CR is part of the record.
+            let text = if kind == ToolKind::ConsoleProducer { &with_line_feeds(text) } else { text };
             self.give_lines(call.terminal, text, call.event);
             self.give_input(call.terminal, ConsoleInput::EndOfInput, call.event);
         }

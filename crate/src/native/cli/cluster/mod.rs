@@ -9,7 +9,6 @@ mod leaders;
 mod network;
 mod requests;
 
-use std::io::BufRead;
 use std::path::PathBuf;
 
 use tokio::sync::mpsc;
@@ -20,7 +19,7 @@ use super::{Outcome, memory_limit, print, topics};
 use crate::disk::DiskError;
 use crate::native::nodes::{TemporaryDirectory, topology};
 use crate::native::os::{Signal, StopSignals};
-use crate::native::{file_disk, logging};
+use crate::native::{file_disk, logging, text};
 use crate::node::NewTopic;
 
 /// Nodes that have not ended by then are killed.
@@ -177,7 +176,7 @@ async fn end(nodes: &mut Nodes, events: &mut mpsc::UnboundedReceiver<Event>, sig
 fn lines_of_stdin() -> mpsc::UnboundedReceiver<String> {
     let (sender, receiver) = mpsc::unbounded_channel();
     std::thread::spawn(move || {
-        let mut lines = std::io::stdin().lock().split(b'\n');
+        let mut lines = text::lines(std::io::stdin());
         while let Some(Ok(line)) = lines.next()
             && sender.send(String::from_utf8_lossy(&line).into_owned()).is_ok()
         {}

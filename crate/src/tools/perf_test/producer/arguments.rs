@@ -1,6 +1,7 @@
 //! The flags of kafka-producer-perf-test, and the limits of a simulated test.
 
 use crate::broker::log_manager::random_uuid;
+use crate::client::ProducerSettings;
 use crate::client::exceptions::illegal_argument;
 use crate::node::{Duration, Rng};
 use crate::tools::console::{Console, Invocation, Properties, Step};
@@ -116,7 +117,7 @@ fn config(invocation: &Invocation, console: &mut Console) -> Step<Properties> {
     if let Some(pair) = pair_flags.iter().flat_map(|flag| options.values(flag)).find(|pair| !pair.contains('=')) {
         return Err(illegal_argument(format!("Invalid property: {pair}")).into());
     }
-    let mut config = invocation.properties(&file_flags, &pair_flags)?;
+    let mut config = invocation.client_properties(&ProducerSettings::known_keys(), &pair_flags)?;
     if let Some(bootstrap) = environment.bootstrap.as_deref().or(options.value("bootstrap-server")) {
         config.insert("bootstrap.servers".into(), bootstrap.into());
     }

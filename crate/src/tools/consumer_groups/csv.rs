@@ -1,0 +1,65 @@
+//! The CSV that `--export` prints and `--from-file` reads: rows of `[GROUP,]TOPIC,PARTITION,OFFSET` (CsvUtils).
+
+use super::reset::Plan;
+use crate::node::TopicPartition;
+use crate::pasted::with_line_feeds;
+use crate::tools::table::join;
+
+/// Jackson quotes every longer field, whatever it contains.
+const UNQUOTED_LENGTH_MAX: usize = 24;
+
+pub fn line(fields: &[String]) -> String {
+    let quoted = |field: &String| {
+        let needs_quotes = field.encode_utf16().count() > UNQUOTED_LENGTH_MAX || field.contains(|c| c <= ',');
+        if needs_quotes { format!("\"{}\"", field.replace('"', "\"\"")) } else { field.clone() }
+    };
+    join(fields.iter().map(quoted), ",") + "\n"
+}
+
+/// The offsets of one group. Rows without a group apply only if the command names no other.
+///
+/// Every row must have the columns of the first: `t,1,1,200` would otherwise pass as a row of the group `t`.
+pub fn plan(csv: &str, group: &str, is_only_group: bool) -> Result<Plan, String> {
+    let (mut plan, mut first) = (Plan::new(), None);
+    for (number, line) in (1..).zip(with_line_feeds(csv).lines()) {
+        let invalid =
+            |why: &str| format!("Line {number} of --from-file is not [GROUP,]TOPIC,PARTITION,OFFSET: {line}\n{why}");
+        let fields = fields(line).ok_or_else(|| invalid("A quote is not closed."))?;
+        let (applies, topic, partition, offset) = match &fields[..] {
+            [] => continue,
+            [topic, partition, offset] => (is_only_group, topic, partition, offset),
+            [named, _, _, _] if named.is_empty() && named != group => return Err(invalid("Its group is empty.")),
+            [named, topic, partition, offset] => (named == group, topic, partition, offset),
+            _ => return Err(invalid("Write three or four fields, separated by commas.")),
+        };
+        let (first_number, columns) = *first.get_or_insert((number, fields.len()));
+        if fields.len() != columns {
+            return Err(invalid(&format!("It has {} fields, but line {first_number} has {columns}.", fields.len())));
+        }
+        let (Ok(partition), Ok(offset)) = (partition.parse(), offset.parse()) else {
+            return Err(invalid("Write the partition and the offset as plain digits, and no header row."));
+        };
+        if applies {
+            plan.insert(TopicPartition { topic: topic.clone(), partition }, offset);
+        }
+    }
+    Ok(plan)
+}
+
+/// Without the empty ones at the end, which spreadsheets add. `None` if a quote is not closed.
+fn fields(line: &str) -> Option<Vec<String>> {
+    // Joined files have a byte order mark in the middle.
+    let line = line.trim_start_matches('\u{feff}');
+    let mut is_quoted = false;
+    let is_separator = |c| {
+        is_quoted ^= c == '"';
+        c == ',' && !is_quoted
+    };
+    let unquoted = |field: &str| match field.strip_prefix('"').and_then(|field| field.strip_suffix('"')) {
+        Some(inside) => inside.replace("\"\"", "\""),
+        None => field.to_owned(),
+    };
+    let mut fields: Vec<String> = line.split(is_separator).map(str::trim).map(unquoted).collect();
+    while fields.pop_if(|last| last.is_empty()).is_some() {}
+    (!is_quoted).then_some(fields)
+}

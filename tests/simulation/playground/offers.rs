@@ -1,0 +1,75 @@
+//! Every command that the console offers succeeds when it is taken.
+
+use steplog::experiment::TerminalLineKind::{Hint, Offer};
+
+use super::*;
+
+/// Each line is `+` if the console must offer something, or `-` if it must not, and a command as a tutorial prints it.
+const COMMANDS: &str = include_str!("../../fixtures/shell/offers.txt");
+
+fn after(experiment: &str, command: &str) -> Playground {
+    let mut playground = Playground::open(experiment);
+    playground.wait(1_000).run(&command.replace("BOOTSTRAP", "--bootstrap-server localhost:9092"));
+    playground
+}
+
+/// What an offer prints, if it fails. Some tools exit with 0 after an error.
+fn failure(playground: &mut Playground, offer: &str) -> Option<String> {
+    playground.run(offer);
+    let terminal = playground.wait(3_000).0.terminal(0).unwrap();
+    let output = terminal.lines.into_iter().map(|line| line.text).collect::<Vec<_>>().join("\n");
+    let has_error = ["error:", "exception"].iter().any(|word| output.to_lowercase().contains(word));
+    (has_error || !terminal.running && playground.type_in(0, "echo $?") != ["0"]).then_some(output)
+}
+
+#[test]
+fn every_offer_for_a_tutorials_command_succeeds() {
+    let mut problems = Vec::new();
+    for (sign, command) in COMMANDS.lines().map(|line| line.split_once(' ').unwrap()) {
+        let mut playground = after("playground", command);
+        let (offers, offered_at) = (playground.lines(0, Offer), playground.us());
+        if offers.is_empty() == (sign == "+") {
+            problems.push(format!("{sign} {command}: {:?}", playground.0.terminal(0).unwrap().lines));
+        }
+        for offer in offers {
+            playground.go_to(offered_at);
+            problems.extend(failure(&mut playground, &offer).map(|output| format!("{command}:\n{output}")));
+        }
+    }
+    assert!(problems.is_empty(), "{}", problems.join("\n\n"));
+}
+
+#[test]
+fn a_missing_group_is_created_with_its_topic_and_only_after_a_click() {
+    for tool in ["kafka-consumer-groups.sh", "kafka-share-groups.sh"] {
+        let mut playground = after("playground-single", &format!("{tool} BOOTSTRAP --describe --group absent"));
+        assert!(playground.lines(0, Hint)[0].starts_with("the group `absent` does not exist yet"));
+        let [create, list] = &playground.lines(0, Offer)[..] else { panic!("{:?}", playground.0.terminal(0)) };
+        assert_eq!(playground.run(list), [""; 0]);
+        assert_eq!(failure(&mut playground, create), None);
+        assert_eq!(playground.run(list), ["absent"]);
+        playground.assert_link_replays("playground-single");
+    }
+}
+
+#[test]
+fn a_group_whose_coordinator_is_down_is_not_reset() {
+    let describe = "kafka-consumer-groups --describe --group billing";
+    for node in 1..=3 {
+        let offers = after("playground", &format!("docker kill kafka{node}; {describe}")).lines(0, Offer);
+        assert_eq!(offers, ["kafka-consumer-groups --bootstrap-server localhost:9092 --describe --group billing"]);
+    }
+}
+
+#[test]
+fn a_correction_that_would_fail_is_only_named() {
+    let playground = after("playground", "kafka-topics --zookeeper zk:2181 --alter --topic orders --partitions 1");
+    let corrected = "kafka-topics --bootstrap-server localhost:9092 --alter --topic orders --partitions 1";
+    assert_eq!(playground.lines(0, Hint), [format!("the corrected command `{corrected}` would fail too")]);
+}
+
+#[test]
+fn zookeepers_client_is_explained() {
+    let hints = after("playground-single", "bin/zkCli.sh -server localhost:2181").lines(0, Hint);
+    assert_eq!(hints[0], "`zkCli` browsed ZooKeeper before Kafka 4: Kafka 4 has no ZooKeeper.");
+}
