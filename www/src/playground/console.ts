@@ -38,6 +38,7 @@ export class StepConsole extends LitElement {
   @state() private selected = 0;
   @state() private count = 1;
   @state() private candidates: string[] = [];
+  @state() private skipped = 0;
   @query(".entry textarea") private field!: HTMLTextAreaElement;
   @query(".screen") private screen!: HTMLElement | null;
   #views: TerminalView[] = [];
@@ -120,6 +121,7 @@ export class StepConsole extends LitElement {
   override render(): TemplateResult {
     const text = playgroundMessages[this.language].console;
     const { running = false, prompt = "", lines = [], editing } = this.#views[this.selected] ?? {};
+    const status = this.candidates.join("  ") || (this.skipped > 0 ? text.skipped(this.skipped) : "");
     return html`<div class="terminals">
         ${this.#views
           .slice(0, this.count)
@@ -157,7 +159,7 @@ export class StepConsole extends LitElement {
             @input=${this.#edited}
           ></textarea>
         </label>
-        <p class="candidates" role="status">${this.candidates.join("  ")}</p>
+        <p class="candidates" role="status">${status}</p>
       </div>`;
   }
 
@@ -281,6 +283,7 @@ export class StepConsole extends LitElement {
 
   #sendWaiting(): void {
     const action = this.#sent ? undefined : this.#waiting.next(this.#views);
+    this.skipped = this.#waiting.skipped;
     if (!action) return;
     this.#sent = { terminal: action.terminal, actions: this.actions };
     command(this, { do: "apply", action });
