@@ -1,9 +1,10 @@
 // Builds the page's two wasm modules, the engine and the codecs, with their bindings into www/pkg.
-import { rmSync } from "node:fs";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
 
 import { run, targetDirectory } from "./command.js";
+import { namedBySimilarity } from "./function-order.js";
 import { writeRustLicenses } from "./licenses.js";
 import { root } from "./root.mjs";
 import { unlessUpToDate } from "./up-to-date.js";
@@ -49,7 +50,10 @@ export function bindWasm(profile: Profile): Promise<void> {
     await xtask("bind", compiled(crate), name, BINDINGS);
     if (profile === "web-dist") await optimize(join(BINDINGS, `${name}_bg.wasm`));
   };
-  const inputs = [...MODULES.map(({ crate }) => compiled(crate)), "www/scripts/wasm.ts", "www/scripts/licenses.ts"];
+  const inputs = [
+    ...MODULES.map(({ crate }) => compiled(crate)),
+    ...["wasm", "function-order", "licenses"].map((name) => `www/scripts/${name}.ts`),
+  ];
   return unlessUpToDate("bindings", { inputs, outputs: [BINDINGS] }, async () => {
     rmSync(BINDINGS, { recursive: true, force: true });
     await Promise.all(MODULES.map(bind));
@@ -58,9 +62,14 @@ export function bindWasm(profile: Profile): Promise<void> {
 }
 
 /** Drops names and puts similar functions together, which gzips better. `-Oz` takes a minute to save another 0.4%. */
-function optimize(file: string): Promise<void> {
+async function optimize(file: string): Promise<void> {
+  await wasmOpt(file, "--duplicate-function-elimination", "--reorder-functions-by-name");
+  writeFileSync(file, namedBySimilarity(readFileSync(file)));
+  await wasmOpt(file, "--reorder-functions-by-name");
+}
+
+function wasmOpt(file: string, ...passes: string[]): Promise<void> {
   const features = WASM_FEATURES.map((feature) => `--enable-${feature}`);
-  const passes = ["--duplicate-function-elimination", "--reorder-functions-by-name"];
   return run(process.execPath, [
     join(root, "node_modules/binaryen/bin/wasm-opt"),
     ...passes,
