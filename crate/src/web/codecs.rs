@@ -26,7 +26,8 @@ pub fn set_codecs(compress: Function, decompress: Function) {
 #[wasm_bindgen(js_name = textNamesCodec)]
 pub fn text_names_codec(text: &str) -> bool {
     let text = text.to_ascii_lowercase();
-    Codec::ALL.iter().any(|codec| text.contains(codec.name()))
+    // Without a value, the console producer's option means gzip.
+    text.contains("--compression-codec") || Codec::ALL.iter().any(|codec| text.contains(codec.name()))
 }
 
 /// Calls the selected function. The error is the value that it throws.

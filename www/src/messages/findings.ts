@@ -96,7 +96,7 @@ const en: Texts = {
       cause === "commit-failed" ? "a commit failed" : cause ? "a member timed out" : "it had committed a later offset"
     }.`,
     advice: cause
-      ? "Uncommitted records are delivered again. Make processing idempotent, or commit offsets in a transaction."
+      ? "Uncommitted records are delivered again. Make processing idempotent, or commit offsets in a transaction, with enable.auto.commit=false."
       : "Unless you meant to replay them, look for a seek, an offset reset or a commit of an older offset.",
   }),
   "member-timed-out": ({ count, client, group, cause }) => ({
@@ -175,7 +175,7 @@ const zh: Texts = {
       cause === "commit-failed" ? "位移提交失败" : cause ? "成员超时" : "提交了更大的位移"
     }之后，消费组 ${group} 从位移 ${offset} 重新拉取了 ${partition}。`,
     advice: cause
-      ? "未提交位移的消息会再次投递。请保证处理逻辑幂等，或在事务中提交位移。"
+      ? "未提交位移的消息会再次投递。请保证处理逻辑幂等，或设置 enable.auto.commit=false 并在事务中提交位移。"
       : "如果不是有意重放，请检查是否调用了 seek、重置了位移，或提交了旧的位移。",
   }),
   "member-timed-out": ({ count, client, group, cause }) => ({
