@@ -2,18 +2,31 @@
 
 import sys
 import time
-from contextlib import closing
+from contextlib import contextmanager
 
-from confluent_kafka import Consumer, KafkaException, Producer, ShareConsumer, TopicPartition
+from confluent_kafka import Consumer, KafkaError, KafkaException, Producer, ShareConsumer, TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic
+
+# After a fatal error, closing a consumer blocks.
+abandoned = []
 
 
 def config(**more):
     return {"bootstrap.servers": sys.argv[1], "client.id": name} | {key.replace("_", "."): value for key, value in more.items()}
 
 
+@contextmanager
 def new_consumer(**more):
-    return closing(Consumer(config(group_id=name, auto_offset_reset="earliest", enable_auto_commit=False, **more)))
+    consumer = Consumer(config(group_id=name, auto_offset_reset="earliest", enable_auto_commit=False, **more))
+    try:
+        yield consumer
+    except KafkaException as error:
+        if error.args[0].code() == KafkaError._FATAL:
+            abandoned.append(consumer)
+        raise
+    finally:
+        if consumer not in abandoned:
+            consumer.close()
 
 
 def check(error, *_):
@@ -59,14 +72,6 @@ def stay():
         consumer.subscribe([name])
         while True:
             receive(consumer)
-
-
-def validate():
-    with new_consumer() as consumer:
-        consumer.assign([TopicPartition(name, 0, 0)])
-        receive(consumer)
-        consumer.seek(TopicPartition(name, 0, 0, leader_epoch=0))
-        receive(consumer)
 
 
 def share():

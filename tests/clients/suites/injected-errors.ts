@@ -41,8 +41,9 @@ const CASES: [api: string, action: string, ...Expected, times?: number][] = [
   ["OffsetFetch", "consume", ...GROUP],
   ["FindCoordinator", "consume", ...GROUP],
   ["JoinGroup", "consume", ...GROUP],
-  ["SyncGroup", "consume", ...FENCED],
-  ["Heartbeat", "stay", ...FENCED],
+  // librdkafka keeps rejoining while this error lasts.
+  ["SyncGroup", "consume", ...FENCED, 1],
+  ["Heartbeat", "stay", ...FENCED, 1],
   // Both clients only log it.
   ["LeaveGroup", "consume", "UNKNOWN_MEMBER_ID", /^ok$/],
   ["ConsumerGroupHeartbeat", "consume-848", ...GROUP],
@@ -101,13 +102,15 @@ export async function injectedErrors(context: Context) {
       ]);
       let application = new Program([...command(), address]);
       for (const [index, [api, action, error]] of CASES.entries())
-        await context.check(`${api} ${error} in ${action}`, `${client}, ${hostName}`, () =>
-          check(host, application, context.binary, index).catch(async (failure: unknown) => {
-            await application.stop("SIGKILL");
-            application = new Program([...command(), address]);
-            throw failure;
-          }),
-        );
+        // librdkafka does not validate a position on a broker whose leader epoch never changes.
+        if (action !== "validate" || client !== "confluent-kafka")
+          await context.check(`${api} ${error} in ${action}`, `${client}, ${hostName}`, () =>
+            check(host, application, context.binary, index).catch(async (failure: unknown) => {
+              await application.stop("SIGKILL");
+              application = new Program([...command(), address]);
+              throw failure;
+            }),
+          );
       await host.stop();
       killPrograms();
     }

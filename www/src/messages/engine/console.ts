@@ -122,6 +122,7 @@ export const CONSOLE_HINTS: Record<string, string> = {
   "Reduced the record size from $1 to $2 bytes.": "消息大小已从 $1 字节减为 $2 字节。",
   "Reduced --warmup-records to $1.": "--warmup-records 已减为 $1。",
   "Stopped at the time limit of a simulated test.": "已达到模拟压测的时间上限。",
+  "it did not finish within the time limit of $1 s": "未能在 $1 秒的时间上限内结束",
   "--print-metrics has no effect": "--print-metrics 不起作用",
   "this client collects no metrics.": "这个客户端不收集指标。",
   // Kafka's other scripts
