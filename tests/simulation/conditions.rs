@@ -121,14 +121,6 @@ fn mistakes_in_a_decision_say_how_to_fix_them() {
         ("for each record:\n  if vlaue == \"x\":\n    close", "(did you mean `value`?)"),
         ("for each record:\n  if headers.retry == \"1\":\n    close", "`topic` or `header(NAME)`"),
         ("for each record:\n  if value == 1:\n    close", "this is a number, but right of `==` must be a string"),
-        ("if last(printed) == \"{key}\":\n  close", "the placeholder `{key}` cannot be used here"),
-        ("for each record:\n  if value == \"v{i}\":\n    close", "the placeholder `{i}` cannot be used here"),
-        ("for each record:\n  if printed == [\"{key}\"]:\n    close", "the placeholder `{key}` cannot be used here"),
-        ("repeat 2:\n  restart(group.id=\"g{i}\")", "the placeholder `{i}` cannot be used here"),
-        ("print \"{header(n)}\"", "`{header(n)}` can only be used below `for each record:`"),
-        ("print \"{count(ok)}\"", "unknown placeholder `{count(ok)}`"),
-        ("for each record:\n  print \"{headers.n}\"", "`{topic}`, `{header(NAME)}`, or"),
-        ("for each record:\n  handle\nprint \"{handled.count}\"", "unknown placeholder `{handled.count}`"),
         ("if sorted(printed):\n  close", "a list of strings, but argument 1 of `sorted` must be a list of numbers"),
         ("if printed == ok:\n  close", "a list of numbers, but right of `==` must be a list of strings"),
         ("if 1 < count(ok) < 3:\n  close", "comparisons cannot be chained"),
@@ -196,6 +188,30 @@ fn warnings(rest: &str) -> Vec<String> {
 
 fn goal(condition: &str) -> Vec<String> {
     warnings(&format!("[challenge]\ntask = \"t\"\ngoal = '{condition}'"))
+}
+
+/// Release be55118 ran these programs.
+#[test]
+fn braces_that_are_not_replaced_stay_literal_with_a_warning() {
+    for (program, word) in [
+        ("if last(printed) == \"{key}\":\n  close", "key"),
+        ("for each record:\n  if value == \"v{i}\":\n    close", "i"),
+        ("for each record:\n  if value == \"{kye}\":\n    close", "kye"),
+        ("for each record:\n  if value == \"{delivery_count}\":\n    close", "delivery_count"),
+        ("for each record:\n  if printed == [\"{key}\"]:\n    close", "key"),
+        ("repeat 2:\n  restart(group.id=\"g{i}\")", "i"),
+        ("print \"{header(n)}\"", "header(n)"),
+        ("print \"{count(ok)}\"", "count(ok)"),
+        ("for each record:\n  print \"{headers.n}\"", "headers.n"),
+        ("for each record:\n  handle\nprint \"{handled.count}\"", "handled.count"),
+    ] {
+        let (found, expected) =
+            (warnings(&client("C", "consumer", program)), format!("`{{{word}}}` is not a placeholder"));
+        assert!(matches!(&found[..], [one] if one.contains(&expected)), "{program}: {found:?}");
+    }
+    let intended = "print `\\\\{count(ok)}`\nif count(matching(printed, \"{n}\")) > 0:\n  close";
+    assert_eq!(warnings(&client("C", "consumer", intended)), [""; 0]);
+    assert_eq!(printed("if printed == []:\n  print \"{count(ok)}\""), ["{count(ok)}"]);
 }
 
 #[test]

@@ -145,11 +145,13 @@ pub struct Cursor<'a> {
     pub line: u32,
     text: &'a str,
     at: usize,
+    /// About what has been taken so far.
+    pub(crate) warnings: Vec<SyntaxError>,
 }
 
 impl<'a> Cursor<'a> {
     pub fn new(line: u32, text: &'a str) -> Cursor<'a> {
-        Cursor { line, text, at: 0 }
+        Cursor { line, text, at: 0, warnings: Vec::new() }
     }
 
     pub fn rest(&self) -> &'a str {

@@ -1,8 +1,8 @@
-//! Finds the placeholders in a program's strings, for values, conditions, and the strings that can have none.
+//! Finds the placeholders in a program's strings, and warns of those that are not replaced.
 
 use super::record::RECORD_FIELDS;
 use super::{Expr, RecordField, Value};
-use crate::experiment::syntax::{Cursor, Quoted, SyntaxError, is_bare, is_word};
+use crate::experiment::syntax::{Cursor, SyntaxError, excerpt, is_bare, is_word};
 
 /// The placeholders of an exception.
 pub const EXCEPTION: [&str; 3] = ["class", "message", "cause"];
@@ -44,37 +44,55 @@ pub fn is_known(word: &str) -> bool {
     record_field(word).is_some() || EXCEPTION.contains(&word) || word.split('%').next().map(str::trim_end) == Some("i")
 }
 
-/// A string's text, and what `resolve` gives for each known placeholder. Other braces are text, as the `{n}` of a pattern.
-pub fn parts(quoted: Quoted<'_>, resolve: &dyn Fn(&str) -> Result<Expr, String>) -> Result<Vec<Expr>, String> {
-    let (mut parts, mut rest) = (Vec::new(), quoted.text);
-    while let Some((c, after)) = quoted.next_character(rest) {
-        let found = braced(rest).filter(|(word, _)| is_known(word));
-        match (found, parts.last_mut()) {
-            (Some((word, _)), _) => parts.push(resolve(word)?),
-            (None, Some(Expr::Value(Value::Text(text)))) => text.push(c),
-            (None, _) => parts.push(Expr::Value(Value::Text(c.to_string()))),
-        }
-        rest = found.map_or(after, |(_, after)| after);
-    }
-    Ok(parts)
-}
-
-pub fn not_replaced(word: &str) -> String {
-    format!("the placeholder `{{{word}}}` cannot be used here: write `\\{{` in backquotes for a literal brace")
-}
+/// In a pattern, `{n}` is any number.
+const ANY_NUMBER: &str = "n";
 
 impl Cursor<'_> {
-    /// Takes a string if a quote comes next. It must have no placeholder, because none would be replaced.
-    pub(in crate::experiment) fn constant(&mut self) -> Result<Option<String>, SyntaxError> {
+    /// Takes a string if a quote comes next: its texts, and the field that `resolve` gives for each placeholder.
+    pub(super) fn string_parts(
+        &mut self,
+        resolve: &dyn Fn(&str) -> Option<RecordField>,
+    ) -> Result<Option<Vec<Expr>>, SyntaxError> {
         let place = self.place();
-        if let Some(quoted) = self.clone().raw_string()? {
-            parts(quoted, &|word| Err(not_replaced(word))).map_err(|message| self.error_at(place, message))?;
+        let Some(quoted) = self.raw_string()? else { return Ok(None) };
+        let (mut parts, mut rest) = (Vec::new(), quoted.text);
+        while let Some((c, after)) = quoted.next_character(rest) {
+            if let Some((word, Some(after))) = placeholder(rest).filter(|(word, _)| *word != ANY_NUMBER) {
+                if let Some(field) = resolve(word) {
+                    parts.push(Expr::Record(field));
+                    rest = after;
+                    continue;
+                }
+                self.warn_of_literal(place, word);
+            }
+            match parts.last_mut() {
+                Some(Expr::Value(Value::Text(text))) => text.push(c),
+                _ => parts.push(Expr::Value(Value::Text(c.to_string()))),
+            }
+            rest = after;
         }
-        self.string()
+        Ok(Some(parts))
+    }
+
+    /// Takes a string in which nothing is replaced, if a quote comes next.
+    pub(in crate::experiment) fn constant(&mut self) -> Result<Option<String>, SyntaxError> {
+        Ok(self.string_parts(&|_| None)?.map(|mut parts| match parts.pop() {
+            Some(Expr::Value(Value::Text(text))) => text,
+            _ => String::new(),
+        }))
     }
 
     /// As [`Cursor::constant`], or else a word.
     pub(in crate::experiment) fn constant_or_word(&mut self) -> Result<String, SyntaxError> {
         Ok(self.constant()?.unwrap_or_else(|| self.run(is_bare).to_string()))
+    }
+
+    /// It is no error, because released files may rely on the literal text.
+    pub(in crate::experiment) fn warn_of_literal(&mut self, place: usize, word: &str) {
+        let message = format!(
+            "`{{{}}}` is not a placeholder here, and stays as written: if you mean that, write `\\{{` in backquotes",
+            excerpt(word)
+        );
+        self.warnings.push(self.error_at(place, message));
     }
 }

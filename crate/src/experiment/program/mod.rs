@@ -20,7 +20,7 @@ mod statement;
 
 pub use java::{JavaLine, JavaListing};
 pub use parse::{Announced, parse};
-pub(crate) use parse::{STATEMENTS, parse_all};
+pub(crate) use parse::{Parsed, STATEMENTS, parse_all};
 use plugins::{Interceptor, PartitionerRules};
 pub use statement::{ConsumerCall, DatabaseCall, Offsets, PollGoal, Query, TransactionCall, WorkersCall};
 pub(crate) use statement::{POLL_UNTIL_TIMEOUT, QUERY_INTERVAL};

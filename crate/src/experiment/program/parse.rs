@@ -90,12 +90,19 @@ const DEPTH_MAX: usize = 32;
 
 /// Parses the program of `client`, and returns its first error.
 pub fn parse(client: &str, kind: ClientKind, text: &str, names: &Names<'_>) -> Result<Program, SyntaxError> {
-    let (program, errors) = parse_all(client, kind, text, names);
+    let Parsed { program, errors, .. } = parse_all(client, kind, text, names);
     errors.into_iter().next().map_or(Ok(program), Err)
 }
 
-/// As [`parse`], with all errors. If there are any, the program must not be run, but it still declares its names.
-pub(crate) fn parse_all(client: &str, kind: ClientKind, text: &str, names: &Names<'_>) -> (Program, Vec<SyntaxError>) {
+pub(crate) struct Parsed {
+    /// If there are errors, it must not be run, but it still declares its names.
+    pub program: Program,
+    pub errors: Vec<SyntaxError>,
+    pub warnings: Vec<SyntaxError>,
+}
+
+/// As [`parse`], with all errors.
+pub(crate) fn parse_all(client: &str, kind: ClientKind, text: &str, names: &Names<'_>) -> Parsed {
     let mut parser = Parser {
         names,
         kind,
@@ -107,12 +114,15 @@ pub(crate) fn parse_all(client: &str, kind: ClientKind, text: &str, names: &Name
         invalid_at: None,
         errors: Vec::new(),
     };
-    for (number, line) in (1..).zip(text.lines()) {
-        if let Err(error) = parser.line(number, line.trim_end()) {
-            parser.errors.push(error);
+    let mut warnings = Vec::new();
+    for (number, line) in (1..).zip(text.lines().map(str::trim_end)) {
+        let mut cursor = Cursor::new(number, without_comment(line));
+        match parser.line(line, &mut cursor) {
+            Ok(()) => warnings.append(&mut cursor.warnings),
+            Err(error) => parser.errors.push(error),
         }
         if parser.errors.len() >= ERRORS_MAX {
-            return (parser.program, parser.errors);
+            break;
         }
     }
     // An invalid line may be the one that these checks miss.
@@ -125,7 +135,7 @@ pub(crate) fn parse_all(client: &str, kind: ClientKind, text: &str, names: &Name
         let message = "a program needs at least one statement".to_string();
         parser.errors.push(SyntaxError { line: 1, column: 1, message });
     }
-    (parser.program, parser.errors)
+    Parsed { program: parser.program, errors: parser.errors, warnings }
 }
 
 struct Parser<'a> {
@@ -146,23 +156,22 @@ struct Parser<'a> {
 }
 
 impl Parser<'_> {
-    fn line(&mut self, number: u32, text: &str) -> Result<(), SyntaxError> {
-        let index = self.program.lines.len() as u32;
+    /// The cursor is at the start of `text`, and ends before its comment.
+    fn line(&mut self, text: &str, cursor: &mut Cursor<'_>) -> Result<(), SyntaxError> {
+        let (index, code) = (self.program.lines.len() as u32, cursor.rest());
         self.program.lines.push(text.to_string());
-        let code = without_comment(text);
-        let mut cursor = Cursor::new(number, code);
         if cursor.is_at_end() {
             return Ok(());
         }
         let Some(depth) = self.depth_of(&code[..cursor.place()]) else {
             return Err(cursor.error("this indentation matches no enclosing line: use the same spaces or tabs"));
         };
-        if self.plugin(&mut cursor, index, depth)? {
-            return expect_end(&mut cursor);
+        if self.plugin(cursor, index, depth)? {
+            return expect_end(cursor);
         }
         if cursor.clone().take_word("on") && cursor.rest()[2..].starts_with(char::is_whitespace) {
             let is_skipped = self.invalid_at.is_some_and(|statement| depth > statement);
-            return if is_skipped { Ok(()) } else { self.callback(&mut cursor, index, depth) };
+            return if is_skipped { Ok(()) } else { self.callback(cursor, index, depth) };
         }
         if depth > self.open.len() {
             return Err(cursor.error("unexpected indentation: a block starts with a line that ends in `:`"));
@@ -171,7 +180,7 @@ impl Parser<'_> {
         let step = self.program.steps.len() as u32;
         let parsed = match depth > DEPTH_MAX {
             true => Err(cursor.error(format!("blocks can be nested at most {DEPTH_MAX} levels deep"))),
-            false => self.statement(&mut cursor).and_then(|what| expect_end(&mut cursor).map(|()| what)),
+            false => self.statement(cursor).and_then(|what| expect_end(cursor).map(|()| what)),
         };
         self.invalid_at = parsed.is_err().then_some(depth);
         let (what, result) = match parsed {

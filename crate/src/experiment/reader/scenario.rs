@@ -196,12 +196,14 @@ impl<'a> Reader<'a> {
         let read = |&(client, text): &(Option<(&str, ClientKind)>, At<&'a str>)| {
             let Some((client, kind)) = client else {
                 // Without a valid client, the kind that fits the program best is assumed.
-                let errors = KINDS.map(|(_, kind)| program::parse_all("", kind, text.value.trim_end(), names).1);
+                let errors = KINDS.map(|(_, kind)| program::parse_all("", kind, text.value.trim_end(), names).errors);
                 let fewest = errors.into_iter().min_by_key(Vec::len)?;
                 fewest.iter().for_each(|error| self.source.report(self.source.inside(text, error)));
                 return None;
             };
-            let (program, errors) = program::parse_all(client, kind, text.value.trim_end(), names);
+            let program::Parsed { program, errors, warnings } =
+                program::parse_all(client, kind, text.value.trim_end(), names);
+            warnings.iter().for_each(|warning| self.source.warn(self.source.inside(text, warning)));
             errors.iter().for_each(|error| self.source.report(self.source.inside(text, error)));
             Some((program, text))
         };

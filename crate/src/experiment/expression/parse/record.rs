@@ -31,13 +31,10 @@ impl Parser<'_, '_> {
         let Scope::Record { has_delivery_count } = self.scope else {
             return Ok(self.constant()?.map(|text| Expr::Value(Value::Text(text))));
         };
-        let place = self.cursor.place();
-        let Some(quoted) = self.cursor.raw_string()? else { return Ok(None) };
-        let field = |word: &str| match placeholder::record_field(word) {
-            Some(RecordField::DeliveryCount) if !has_delivery_count => Err(NO_DELIVERY_COUNT.to_owned()),
-            field => field.map(Expr::Record).ok_or_else(|| placeholder::not_replaced(word)),
+        let field = |word: &str| {
+            placeholder::record_field(word).filter(|field| has_delivery_count || *field != RecordField::DeliveryCount)
         };
-        let parts = placeholder::parts(quoted, &field).map_err(|message| self.cursor.error_at(place, message))?;
+        let Some(parts) = self.cursor.string_parts(&field)? else { return Ok(None) };
         Ok(Some(match &parts[..] {
             [] => Expr::Value(Value::Text(String::new())),
             [text @ Expr::Value(_)] => text.clone(),

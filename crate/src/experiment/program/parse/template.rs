@@ -1,6 +1,6 @@
 //! Parses keys, values and printed strings, and checks their placeholders.
 
-use super::Parser;
+use super::{Parser, Read};
 use crate::experiment::ClientKind;
 use crate::experiment::expression::placeholder::{EXCEPTION, braced, header_name, is_known, placeholder, record_field};
 use crate::experiment::expression::{DELIVERY_COUNT, FUNCTIONS, NO_DELIVERY_COUNT};
@@ -19,15 +19,14 @@ impl Parser<'_> {
             None => cursor.raw_string()?,
         };
         if let Some(quoted) = quoted {
-            return self.checked(quoted, &self.words()).map_err(|message| cursor.error_at(place, message));
+            return self.checked(cursor, place, quoted, &self.words());
         }
         let text = leading_word(cursor.rest());
         cursor.take(text);
         if text.is_empty() {
             return Err(cursor.error("expected a value, e.g. `v{i}`, `\"two words\"` or `null`"));
         }
-        let template = self.checked(Quoted { text, has_escapes: false }, &self.words());
-        let template = template.map_err(|message| cursor.error_at(place, message))?;
+        let template = self.checked(cursor, place, Quoted { text, has_escapes: false }, &self.words())?;
         if template.0.contains("{{}") || text.matches('{').count() != text.matches('}').count() {
             return Err(cursor.error_at(place, "a value with literal braces needs quotes"));
         }
@@ -53,22 +52,28 @@ impl Parser<'_> {
     pub(super) fn text_with(&self, cursor: &mut Cursor<'_>, words: &[&str]) -> Result<Template, SyntaxError> {
         let place = cursor.place();
         let quoted = cursor.raw_string()?.ok_or_else(|| cursor.error("expected a string in quotes"))?;
-        self.checked(quoted, words).map_err(|message| cursor.error_at(place, message))
+        self.checked(cursor, place, quoted, words)
     }
 
-    fn checked(&self, quoted: Quoted<'_>, words: &[&str]) -> Result<Template, String> {
+    /// `place` is that of `quoted`.
+    fn checked(&self, cursor: &mut Cursor<'_>, place: usize, quoted: Quoted<'_>, words: &[&str]) -> Read<Template> {
         let mut template = String::new();
         let mut rest = quoted.text;
         while let Some((c, after)) = quoted.next_character(rest) {
-            let mistaken =
-                || braced(rest).filter(|(word, _)| self.is_expression(word)).map(|(word, after)| (word, Some(after)));
-            rest = match (placeholder(rest).or_else(mistaken), c) {
+            let found = placeholder(rest).filter(|(word, _)| header_name(word).is_none() || words.contains(&HEADER));
+            rest = match (found, c) {
                 (Some((word, after)), _) => {
-                    let after = after.ok_or_else(|| format!("the placeholder `{{{}` has no `}}`", excerpt(word)))?;
-                    template += &format!("{{{}}}", self.known_placeholder(word, words)?);
+                    let unclosed = || format!("the placeholder `{{{}` has no `}}`", excerpt(word));
+                    let after = after.ok_or_else(|| cursor.error_at(place, unclosed()))?;
+                    let word =
+                        self.known_placeholder(word, words).map_err(|message| cursor.error_at(place, message))?;
+                    template += &format!("{{{word}}}");
                     after
                 }
                 (None, '{') => {
+                    if let Some((word, _)) = braced(rest).filter(|(word, _)| self.is_expression(word)) {
+                        cursor.warn_of_literal(place, word);
+                    }
                     template += &format!("{{{BRACE}}}");
                     after
                 }
@@ -86,7 +91,7 @@ impl Parser<'_> {
         let (name, rest) = text.split_at(text.find(|c| !is_identifier(c)).unwrap_or(text.len()));
         match rest.trim_start().chars().next() {
             None => self.names.counters.contains(&name),
-            Some('(') => is_known(name) || FUNCTIONS.iter().any(|(function, ..)| *function == name),
+            Some('(') => is_known(name) || name == "header" || FUNCTIONS.iter().any(|(function, ..)| *function == name),
             Some('.' | '[' | '/') if !rest.contains([':', '=', ',']) => {
                 let is_of_record =
                     self.is_for_each_record() && ["record", "header", "headers", "key", "value"].contains(&name);
@@ -98,7 +103,7 @@ impl Parser<'_> {
 
     /// A placeholder in its stored spelling, if it has a value on this line.
     fn known_placeholder(&self, word: &str, words: &[&str]) -> Result<String, String> {
-        if let Some(name) = header_name(word).filter(|_| words.contains(&HEADER)) {
+        if let Some(name) = header_name(word) {
             return Ok(format!("header({name})"));
         }
         let spelling = match word.split_once('%') {
