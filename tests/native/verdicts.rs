@@ -72,13 +72,16 @@ fn simulate_runs_exactly_the_seeds_that_it_counts() {
 fn a_challenge_is_not_solved_once_the_records_that_it_needs_are_discarded() {
     const END_US: i64 = 3_000_000;
     let consumer = "[[client]]\nname = 'C'\nkind = 'consumer'\n\
-                    program = '''assign(t-0, earliest)\nrepeat forever:\n  poll 100 ms\n  handle all'''";
+                    program = '''assign(t-0, earliest)\nrepeat forever:\n  poll 100 ms\n  handle all\n  for each record:\n    print \"{offset}\"'''";
     for (goal, failed, state) in [
         ("total_sent() > 2000", "total_failed() > 0", ChallengeState::Solved),
         ("requests(Produce) > 0", "total_failed() > 0", ChallengeState::Solved),
         ("total_sent() > 2000", "count(log) > 3", ChallengeState::Failed),
         ("total_sent() > 2000", "log_bytes(t-0) > 100", ChallengeState::Failed),
         ("total_sent() > 2000", "count(received(C)) > 2000", ChallengeState::Failed),
+        ("handled.count > 2000", "last(handled.offsets) < 0", ChallengeState::Solved),
+        ("handled.count > 2000", "first(handled.offsets) == 0", ChallengeState::Failed),
+        ("count(printed) < 500", "total_failed() > 0", ChallengeState::Failed),
         ("count(processed(C)) < 2000", "total_failed() > 0", ChallengeState::Failed),
     ] {
         let challenge = format!("challenge = {{ task = 't', goal = '{goal}', failed = '{failed}' }}\n{consumer}");

@@ -369,44 +369,37 @@ impl Expr {
         self.uses(&[Ids::Log, Ids::Landed, Ids::LandedTwice, Ids::Lost, Ids::FailedButLanded])
     }
 
+    /// Its operands and arguments.
+    pub(crate) fn children(&self) -> Vec<&Expr> {
+        match self {
+            Expr::Said(inner, _) | Expr::By(inner, _) | Expr::Not(inner) => vec![inner],
+            Expr::DeadAt(inner) | Expr::ServingAt(inner) => vec![inner],
+            Expr::Call(_, parts) | Expr::Joined(parts) => parts.iter().collect(),
+            Expr::Binary(_, a, b) => vec![a, b],
+            Expr::Observed(_, arguments) => arguments
+                .iter()
+                .filter_map(|one| if let Argument::Value(inner) = one { Some(inner) } else { None })
+                .collect(),
+            _ => Vec::new(),
+        }
+    }
+
     /// Whether it uses one of these lists of sends.
     pub(crate) fn uses(&self, lists: &[Ids]) -> bool {
-        match self {
-            Expr::Ids(ids) => lists.contains(ids),
-            Expr::Said(inner, _) | Expr::By(inner, _) | Expr::Not(inner) => inner.uses(lists),
-            Expr::Call(_, arguments) => arguments.iter().any(|argument| argument.uses(lists)),
-            Expr::Binary(_, a, b) => a.uses(lists) || b.uses(lists),
-            _ => false,
-        }
+        matches!(self, Expr::Ids(ids) if lists.contains(ids)) || self.children().iter().any(|child| child.uses(lists))
     }
 
     /// Whether it calls one of these functions of narration.
     pub(crate) fn calls(&self, functions: &[Observation]) -> bool {
-        match self {
-            Expr::Observed(observation, arguments) => {
-                let calls = |argument: &Argument| matches!(argument, Argument::Value(inner) if inner.calls(functions));
-                functions.contains(observation) || arguments.iter().any(calls)
-            }
-            Expr::Said(inner, _) | Expr::By(inner, _) | Expr::Not(inner) => inner.calls(functions),
-            Expr::DeadAt(inner) | Expr::ServingAt(inner) => inner.calls(functions),
-            Expr::Call(_, arguments) => arguments.iter().any(|argument| argument.calls(functions)),
-            Expr::Binary(_, a, b) => a.calls(functions) || b.calls(functions),
-            _ => false,
-        }
+        matches!(self, Expr::Observed(function, _) if functions.contains(function))
+            || self.children().iter().any(|child| child.calls(functions))
     }
 
     /// Collects the queries that evaluating this needs, in order of first use.
     pub fn questions(&self, found: &mut Vec<Question>) {
         match self {
             Expr::Asked(question, _) if !found.contains(question) => found.push(question.clone()),
-            Expr::Said(inner, _) | Expr::By(inner, _) | Expr::Not(inner) => inner.questions(found),
-            Expr::DeadAt(inner) | Expr::ServingAt(inner) => inner.questions(found),
-            Expr::Call(_, arguments) => arguments.iter().for_each(|argument| argument.questions(found)),
-            Expr::Binary(_, a, b) => {
-                a.questions(found);
-                b.questions(found);
-            }
-            _ => {}
+            _ => self.children().iter().for_each(|child| child.questions(found)),
         }
     }
 }

@@ -9,6 +9,7 @@
 
 use std::sync::Arc;
 
+use super::expression::Expr;
 use super::program::{Program, StatementKind};
 use super::suffix::{ID_KEYS, Suffix};
 use super::{ADMIN, Client, ClientKind, Experiment, Failure, Measures, QueryKind, When};
@@ -71,6 +72,8 @@ pub struct Programs {
     measures: Measures,
     /// Parallel to [`Measures::printed`].
     printed_at: Vec<Duration>,
+    /// The lists that have lost their oldest items.
+    shortened: Vec<Expr>,
     send_ids: Arc<SendIds>,
     tally: tally::Tally,
     lines_run: u64,
@@ -111,6 +114,7 @@ impl Programs {
             begun: None,
             warming: None,
             printed_at: Vec::new(),
+            shortened: Vec::new(),
             send_ids: Arc::default(),
             tally: tally::Tally::default(),
             lines_run: 0,

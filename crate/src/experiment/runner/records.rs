@@ -6,7 +6,7 @@ use bytes::Bytes;
 
 use super::Programs;
 use super::running::State;
-use crate::experiment::expression::Value;
+use crate::experiment::expression::{Expr, Function, Texts, Value};
 use crate::experiment::program::Template;
 use crate::experiment::{ClientKind, Experiment, Field, QueryKind, QueryResult};
 use crate::node::{ConsumerRecord, Duration, Instant, TopicPartition};
@@ -82,18 +82,37 @@ impl Programs {
             }
         }
         let results = self.experiment.programs.iter().flat_map(|program| &program.kept);
+        let mut mark_shortened = |list: Expr| {
+            if !self.shortened.contains(&list) {
+                self.shortened.push(list);
+            }
+        };
         for (name, _) in results.filter(|(_, asks)| *asks == QueryKind::Records) {
-            for (_, value) in self.measures.kept.get_mut(name).into_iter().flatten() {
-                match value {
-                    Value::List(items) => drop(items.drain(..surplus(items.len()))),
-                    Value::Texts(items) => drop(items.drain(..surplus(items.len()))),
-                    _ => {}
+            for (field, value) in self.measures.kept.get_mut(name).into_iter().flatten() {
+                let old = match value {
+                    Value::List(items) => items.drain(..surplus(items.len())).len(),
+                    Value::Texts(items) => items.drain(..surplus(items.len())).len(),
+                    _ => 0,
+                };
+                if old > 0 {
+                    mark_shortened(Expr::Kept(name.clone(), *field));
                 }
             }
         }
         let old = surplus(self.printed_at.len());
-        self.printed_at.drain(..old);
-        self.measures.printed.drain(..old);
+        if old > 0 {
+            self.printed_at.drain(..old);
+            self.measures.printed.drain(..old);
+            mark_shortened(Expr::Texts(Texts::Printed));
+        }
+    }
+
+    /// Whether the expression needs items that [`Programs::forget_old_records`] has dropped.
+    pub(crate) fn lacks_items_for(&self, expr: &Expr) -> bool {
+        match expr {
+            Expr::Call(Function::Last, list) if list.iter().all(|list| self.shortened.contains(list)) => false,
+            _ => self.shortened.contains(expr) || expr.children().into_iter().any(|child| self.lacks_items_for(child)),
+        }
     }
 
     /// The records of the last poll, drain or select.

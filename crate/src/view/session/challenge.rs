@@ -67,6 +67,7 @@ impl Session {
             (is_summarized && (condition.uses(&RECORD_LISTS) || condition.calls(&RECORD_FUNCTIONS)))
                 || (lacks_processed && condition.calls(&PROCESSED_FUNCTIONS))
                 || (lacks_events && condition.calls(&EVENT_FUNCTIONS))
+                || observer.snapshot.lab.programs().lacks_items_for(condition)
         };
         let is_reached = challenge.goal.evaluate(&observer) == Some(Value::Bool(true));
         let may_hold = |failed: &Expr| match failed.evaluate(&observer) {
