@@ -30,8 +30,7 @@ pub type Script = Vec<Operation>;
 /// A `usize` is the index of another operation.
 #[derive(Debug, Clone)]
 pub enum Operation {
-    /// The text that runs the next pipeline again, and what `&&` or `||` join to it.
-    Statement(String),
+    Statement(Statement),
     Pipeline(Vec<Command>),
     /// `&&` and `||`.
     SkipIf {
@@ -49,6 +48,15 @@ pub enum Operation {
         variable: String,
         end: usize,
     },
+}
+
+/// The next pipeline, and what `&&` or `||` join to it.
+#[derive(Debug, Clone, Default)]
+pub struct Statement {
+    /// Runs it again.
+    pub text: String,
+    /// In the line without its prompt, up to the end of its here-documents.
+    pub range: std::ops::Range<usize>,
 }
 
 #[derive(Debug, Clone, Default)]

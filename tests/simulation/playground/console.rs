@@ -116,6 +116,23 @@ fn ls_and_dump_log_read_a_brokers_disk() {
 }
 
 #[test]
+fn a_long_dump_reaches_a_pipe_whole_or_fails() {
+    let mut playground = Playground::open("playground-single");
+    playground.wait(1_000);
+    let dump = "kafka-dump-log.sh --print-data-log --files /tmp/kafka-logs/long-0/*.log";
+    let mut run = |line: &str| {
+        playground.run(line);
+        playground.wait(2_000).0.terminal(0).unwrap().lines.pop().unwrap().text
+    };
+    let produce = "kafka-console-producer.sh --bootstrap-server localhost:9092 --topic long";
+    run(&format!("seq 1500 | {produce}"));
+    assert_eq!(run(&format!("n=$({dump} | grep -c payload); echo $n")), "1500");
+    assert_eq!(run(&format!("{dump}; echo $?")), "0");
+    let repeated = vec!["/tmp/kafka-logs/long-0/*.log"; 40].join(",");
+    assert_eq!(run(&format!("{dump},{repeated}; echo $?")), "1");
+}
+
+#[test]
 fn completion_knows_commands_flags_and_the_cluster() {
     let mut playground = Playground::open("playground");
     playground.wait(1_000);

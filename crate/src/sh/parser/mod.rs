@@ -6,7 +6,7 @@ mod words;
 use std::ops::Range;
 
 use super::word::{Part, Word, is_name};
-use super::{Command, Operation, Redirection, Script, base_name, without_prompt};
+use super::{Command, Operation, Redirection, Script, Statement, base_name, without_prompt};
 
 /// Of substitutions, loops and groups.
 const DEPTH_MAX: usize = 8;
@@ -169,9 +169,11 @@ impl Parser {
             self.skip_separators(&['\n'])?;
         }
         let Source { text, at, documents } = &self.source;
+        let end = documents.as_ref().map_or(*at, |documents| documents.end);
         let documents = documents.clone().map_or("", |documents| &text[documents]);
         for (index, start) in starts {
-            self.script[index] = Operation::Statement(text[start..*at].trim_end().to_owned() + documents.trim_end());
+            let text = text[start..*at].trim_end().to_owned() + documents.trim_end();
+            self.script[index] = Operation::Statement(Statement { text, range: start..end });
         }
         if self.eat("&")
             && let Some(Operation::Pipeline(commands)) = self.script.last_mut()

@@ -45,7 +45,10 @@ export const CONSOLE_HINTS: Record<string, string> = {
   "the console is limited to $1 files": "终端最多有 $1 个文件",
   "remove one with `$1`": "请用 `$1` 删除一个",
   "a path is limited to $1 bytes here": "路径最长 $1 字节",
-  "a dump is limited to its first $1 lines here": "这里只显示前 $1 行",
+  "only the first $1 lines are shown": "只显示了前 $1 行",
+  "use `| tail` or `| grep`": "请使用 `| tail` 或 `| grep`",
+  "the dump is incomplete": "输出不完整",
+  "it is limited to $1 MiB here": "这里最多输出 $1 MiB",
   "`sleep` takes from 0 to $1 seconds here": "这里的 `sleep` 只接受 0 到 $1 秒",
   // Files
   "`$1` does not exist, so `$2` was read": "`$1` 不存在，实际读取的是 `$2`",

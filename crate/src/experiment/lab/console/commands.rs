@@ -25,6 +25,7 @@ pub(super) struct Call<'a> {
     pub args: &'a [String],
     /// All of standard input, unless that is the terminal.
     pub input: Option<&'a str>,
+    pub prints_to_terminal: bool,
     /// Whether it ends the command line.
     pub is_last: bool,
 }

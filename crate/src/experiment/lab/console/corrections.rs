@@ -40,8 +40,12 @@ impl Lab {
         let has_placeholder = ["topic", "group"].iter().any(|flag| given.value(flag).is_some_and(is_placeholder));
         let changes = ["reset-offsets", "delete", "delete-offsets"].iter().any(|flag| given.has(flag));
         let mut outcome = Outcome::default();
-        if has_failed || has_placeholder || given.has("all-topics") && self.missing_group(kind, &given).is_some() {
+        if has_failed || has_placeholder {
             outcome = self.correct_arguments(&program, kind, given.clone(), Some(&given));
+        } else if given.has("all-topics")
+            && let Some(first) = self.provide_group(kind, &given, &mut outcome)
+        {
+            outcome.offers.insert(0, Offer::Corrected { first, program: given.after(&program) });
         }
         let named = given.value("group").and_then(|id| self.groups().into_iter().find(|group| group.group_id == id));
         match named {
@@ -158,7 +162,7 @@ impl Lab {
     fn provide_group(&self, kind: ToolKind, arguments: &Arguments, outcome: &mut Outcome) -> Option<String> {
         let needs_group =
             ["describe", "delete", "delete-offsets", "all-topics", "shift-by"].iter().any(|flag| arguments.has(flag));
-        let id = self.missing_group(kind, arguments).filter(|_| needs_group)?;
+        let id = needs_group.then(|| self.missing_group(kind, arguments))??;
         outcome.hints.push(format!("the group `{id}` does not exist yet: a consumer or a reset of offsets creates it"));
         if let Some(similar) = nearest(id, self.group_ids(Some(kind)).iter().map(String::as_str), 2) {
             outcome.hints.push(format!("there is a group `{similar}`"));

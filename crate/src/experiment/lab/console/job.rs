@@ -10,7 +10,7 @@ use crate::experiment::lab::checks::Check;
 use crate::experiment::lab::terminal::TerminalLineKind;
 use crate::node::{ConsoleInput, EventId};
 use crate::ordered::{BTreeMap, BTreeSet};
-use crate::sh::{Field, Operation, Scope, Script, Word};
+use crate::sh::{Field, Operation, Scope, Script, Statement, Word};
 
 const COMMANDS_MAX: usize = 5_000;
 /// Of the arguments, and of what the shell's own commands print.
@@ -22,8 +22,7 @@ pub(in crate::experiment::lab) struct Job {
     next: usize,
     /// The exit code of the last command.
     pub(super) status: i32,
-    /// The text of the current [`Operation::Statement`].
-    pub(super) statement: String,
+    pub(super) statement: Statement,
     /// The output of the open substitutions, innermost last.
     pub(super) captures: Vec<String>,
     outputs: BTreeMap<usize, String>,
@@ -121,7 +120,7 @@ impl Runner<'_> {
     fn execute(&mut self, operation: &Operation) -> Check {
         let job = &mut self.job;
         match operation {
-            Operation::Statement(text) => job.statement.clone_from(text),
+            Operation::Statement(statement) => job.statement.clone_from(statement),
             Operation::Pipeline(commands) => self.begin_pipeline(commands)?,
             Operation::SkipIf { has_failed, .. } if *has_failed != (job.status != 0) => {}
             Operation::SkipIf { to, .. } | Operation::Jump(to) => job.next = *to,

@@ -22,8 +22,10 @@ pub(super) const LOG_DIRS: [&str; 5] = [
     "/var/lib/kafka/data",
 ];
 
-/// A dump ends here, so that its start is still in the terminal.
+/// The terminal shows no more of a dump, so that its start is still there.
 const DUMP_LINES_MAX: usize = LINES_MAX - 10;
+/// A longer dump fails.
+const DUMP_BYTES_MAX: usize = 4 << 20;
 
 /// A node's files as its container shows them.
 #[derive(Clone, Copy)]
@@ -86,6 +88,20 @@ impl<'a> Container<'a> {
     fn describe(self, named: Option<i32>, path: &str) -> Option<String> {
         let own = format!("{}/{}", LOG_DIRS[0], self.resolve(path));
         named.is_none().then(|| format!("read `{}` on broker {}", own.trim_end_matches('/'), self.node))
+    }
+
+    fn dump(self, args: &[String]) -> Outcome {
+        let mut outcome = Outcome::default();
+        let is_too_long = |outcome: &Outcome| outcome.stdout.len() + outcome.stderr.len() > DUMP_BYTES_MAX;
+        outcome.status = dump_log::run(args, &mut self.copy(), &mut |stream, text| {
+            *if stream == Stream::Stdout { &mut outcome.stdout } else { &mut outcome.stderr } += text;
+            if is_too_long(&outcome) { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+        });
+        if !is_too_long(&outcome) {
+            return outcome;
+        }
+        let hint = format!("the dump is incomplete: it is limited to {} MiB here", DUMP_BYTES_MAX >> 20);
+        Outcome { status: 1, ..outcome.hint(hint) }
     }
 
     fn copy(self) -> DiskCopy<'a> {
@@ -215,15 +231,13 @@ impl Lab {
             paths.iter().flat_map(|path| expanded(path).unwrap_or(vec![(*path).to_owned()])).collect();
         let args =
             arguments.0.iter().map(|field| if field.value == given { found.join(",") } else { field.value.clone() });
-        let (mut outcome, mut lines) = (Outcome::default(), 0);
-        outcome.status = dump_log::run(&args.collect::<Vec<_>>(), &mut container.copy(), &mut |stream, text| {
-            let output = if stream == Stream::Stdout { &mut outcome.stdout } else { &mut outcome.stderr };
-            output.extend(text.split_inclusive('\n').take(DUMP_LINES_MAX.saturating_sub(lines)));
-            lines += text.lines().count();
-            if lines > DUMP_LINES_MAX { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
-        });
-        if lines > DUMP_LINES_MAX {
-            outcome.hints.push(format!("a dump is limited to its first {DUMP_LINES_MAX} lines here"));
+        let mut outcome = container.dump(&args.collect::<Vec<_>>());
+        if call.prints_to_terminal
+            && let Some((end, _)) = outcome.stdout.match_indices('\n').nth(DUMP_LINES_MAX - 1)
+            && end + 1 < outcome.stdout.len()
+        {
+            outcome.stdout.truncate(end + 1);
+            outcome.hints.push(format!("only the first {DUMP_LINES_MAX} lines are shown: use `| tail` or `| grep`"));
         }
         let named = self.node_of_call(call.terminal, call.container);
         match paths.iter().find(|path| expanded(path).is_none()) {

@@ -117,6 +117,7 @@ impl Lab {
                 Err(SyntaxError::Incomplete) => terminal.continued = text + "\n",
                 Err(SyntaxError::Invalid(message)) => {
                     terminal.status = 1;
+                    terminal.trial.iter_mut().for_each(|trial| *trial = Trial::INVALID);
                     terminal.print(TerminalLineKind::Hint, &message);
                     terminal.print(TerminalLineKind::Hint, &pasted_characters(&text).unwrap_or_default());
                 }

@@ -59,7 +59,7 @@ impl Runner<'_> {
 
     /// Offers the statement without the rest of its pipeline, unless a tool is part of that.
     fn absent_filter(&self, stages: &VecDeque<Stage>, index: usize) -> Outcome {
-        let (statement, name) = (&self.job.statement, Launch::of(&stages[index].words).name);
+        let (statement, name) = (&self.job.statement.text, Launch::of(&stages[index].words).name);
         let outcome = Outcome::refusal(format!(
             "this console has no filter `{name}`: it has `grep`, `head`, `tail`, `wc`, `sort`, `uniq` and `tee`"
         ));

@@ -110,6 +110,7 @@ impl Runner<'_> {
             program: &stage.fields[launch.first..],
             args: launch.args,
             input: stage.input.as_deref(),
+            prints_to_terminal: stage.stdout == Sink::Stdout && self.job.captures.is_empty(),
             is_last: !self.job.has_more(),
         }
     }
@@ -119,7 +120,7 @@ impl Runner<'_> {
         let Stage { source, fields, words, .. } = &self.job.pipeline.current;
         let mut own = fields[Launch::of(words).first..].iter().rev();
         let start = own.try_fold(source.len(), |end, field| source[..end].rfind(&field.source));
-        match self.job.statement.split_once(source) {
+        match self.job.statement.text.split_once(source) {
             Some((before, after)) => format!("{before}{}{program}{after}", &source[..start.unwrap_or(0)]),
             None => program.to_owned(),
         }

@@ -1,9 +1,12 @@
 //! Tries a correction in a copy of the cluster, so that the console offers none that fails.
 
+use std::ops::Range;
+
 use super::job::Runner;
 use super::outcome::{Offer, Outcome};
 use crate::experiment::lab::terminal::{Terminal, TerminalLineKind};
 use crate::node::Duration;
+use crate::sh::without_prompt;
 use crate::sim::NoTrace;
 
 /// A command that still runs after these has not failed: a consumer, or a producer that waits for input.
@@ -16,7 +19,17 @@ const TRIALS_MAX: usize = 16;
 #[derive(Debug, Clone)]
 pub(in crate::experiment::lab) enum Trial {
     Running,
-    Failed { statement: String, hints: Vec<String>, correction: Option<String> },
+    /// `statement` is a range of the line without its prompt.
+    Failed {
+        statement: Range<usize>,
+        hints: Vec<String>,
+        correction: Option<String>,
+    },
+}
+
+impl Trial {
+    /// Of a line with a syntax error.
+    pub(super) const INVALID: Trial = Trial::Failed { statement: 0..0, hints: Vec::new(), correction: None };
 }
 
 impl Runner<'_> {
@@ -29,18 +42,20 @@ impl Runner<'_> {
                 return self.say(TerminalLineKind::Offer, line);
             };
             hints.into_iter().for_each(|hint| self.say(TerminalLineKind::Hint, hint));
-            let Some((correction, (before, after))) = correction.zip(line.rsplit_once(&statement)) else {
+            let Some(correction) = correction else {
                 let hint = format!("the corrected command `{}` would fail too", line.replace(['\n', '`'], " "));
                 return self.say(TerminalLineKind::Hint, hint);
             };
-            line = format!("{before}{correction}{after}");
+            let text = without_prompt(&line);
+            let (before, after) = (text.get(..statement.start), text.get(statement.end..));
+            line = format!("{}{correction}{}", before.unwrap_or_default(), after.unwrap_or_default());
         }
     }
 
     /// Ends the trial, if this is one, with its first failure.
     pub fn fail_trial(&mut self, outcome: &Outcome) {
         if matches!(self.lab.terminals[self.terminal].trial, Some(Trial::Running)) {
-            let (statement, hints) = (self.job.statement.clone(), outcome.hints.clone());
+            let (statement, hints) = (self.job.statement.range.clone(), outcome.hints.clone());
             // A choice, such as the node to stop, is the reader's.
             let mut corrections = outcome.offers.iter().filter_map(|offer| self.corrected_line(offer));
             let correction = corrections.next().filter(|_| corrections.next().is_none());
