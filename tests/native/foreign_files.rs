@@ -126,11 +126,21 @@ fn commands_that_choose_file_names_do_not_overwrite_other_files() {
 }
 
 #[test]
-fn java_replaces_its_own_files() {
+fn java_replaces_its_own_files_and_keeps_an_edited_one() {
     let directory = tempfile::tempdir().unwrap();
-    for acks in ["0", "all"] {
-        let knob = format!("acks={acks}");
-        let output = steplog(&["java", "acks-1-loss", "--knob", &knob, "--out", directory.path().to_str().unwrap()]);
+    let generate = |knob: &str| {
+        let output = steplog(&["java", "acks-1-loss", "--knob", knob, "--out", directory.path().to_str().unwrap()]);
         assert!(output.status.success(), "{}", stderr(&output));
+        output
+    };
+    let first = generate("acks=0");
+    let path = String::from_utf8_lossy(&first.stdout).lines().next().unwrap().to_owned();
+    assert_eq!(stderr(&generate("acks=all")), "");
+    let generated = std::fs::read_to_string(&path).unwrap();
+    for (number, edited) in [(1, generated.replace("class ", "class  ")), (2, generated.clone() + "// mine\n")] {
+        std::fs::write(&path, &edited).unwrap();
+        let backup = format!("{path}.{number}.bak");
+        assert!(stderr(&generate("acks=all")).contains(&backup));
+        assert_eq!([&path, &backup].map(|path| std::fs::read_to_string(path).unwrap()), [generated.clone(), edited]);
     }
 }

@@ -60,9 +60,7 @@ fn decode(arguments: &Arguments) -> Result<(), String> {
     } else if error.is_none() {
         print(&format!("{}\n", json::frame_to_json(&frame, &tree, kind)));
     }
-    for remark in remarks {
-        eprintln!("steplog: {remark}");
-    }
+    remarks.iter().for_each(|text| super::remark(text));
     error.map_or(Ok(()), |error| Err(explain(&frame, kind, &error)))
 }
 

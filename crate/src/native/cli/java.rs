@@ -3,10 +3,13 @@
 use std::path::{Path, PathBuf};
 
 use super::knobs::Knobs;
-use super::{Outcome, print};
+use super::{Outcome, print, remark};
 use crate::experiment::program::JavaListing;
 use crate::experiment::syntax::did_you_mean;
 use crate::experiment::{ClientKind, Experiment};
+
+/// Begins the last line of a written file.
+const CHECKSUM: &str = "// Checksum, by which steplog detects edits: ";
 
 /// Print an experiment's client programs as complete Java programs for kafka-clients.
 #[derive(Debug, clap::Args)]
@@ -62,10 +65,32 @@ fn write(directory: &Path, listings: &[JavaListing]) -> Result<(), Outcome> {
     }
     for listing in listings {
         let path = path_of(listing);
-        let written = std::fs::create_dir_all(directory).and_then(|()| std::fs::write(&path, &listing.complete));
+        let written = std::fs::create_dir_all(directory)
+            .and_then(|()| keep_if_edited(&path, &listing.complete))
+            .and_then(|()| std::fs::write(&path, with_checksum(&listing.complete)));
         written.map_err(|error| Outcome::failed(&format!("cannot write {}", path.display()), error))?;
         print(&format!("{}\n", path.display()));
     }
+    Ok(())
+}
+
+fn with_checksum(program: &str) -> String {
+    format!("{program}{CHECKSUM}{:08x}\n", crc32c::crc32c(program.as_bytes()))
+}
+
+/// Renames a file that `program` would replace, unless its checksum shows that nobody has edited it.
+fn keep_if_edited(path: &Path, program: &str) -> std::io::Result<()> {
+    if !path.try_exists()? {
+        return Ok(());
+    }
+    let text = String::from_utf8_lossy(&std::fs::read(path)?).into_owned();
+    if text == program || text.rsplit_once(CHECKSUM).is_some_and(|(written, _)| with_checksum(written) == text) {
+        return Ok(());
+    }
+    let mut names = (1..=u32::MAX).map(|number| path.with_added_extension(format!("{number}.bak")));
+    let backup = names.find(|name| name.symlink_metadata().is_err()).ok_or(std::io::ErrorKind::AlreadyExists)?;
+    std::fs::rename(path, &backup)?;
+    remark(&format!("{} may have been edited, so it is kept as {}", path.display(), backup.display()));
     Ok(())
 }
 

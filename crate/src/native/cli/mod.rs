@@ -67,8 +67,7 @@ impl Outcome {
         };
         super::logging::flush();
         if !text.is_empty() {
-            // `eprintln!` would panic if the terminal is gone.
-            let _ = writeln!(std::io::stderr(), "steplog: {text}");
+            remark(&text);
         }
         let arguments: Vec<String> = std::env::args_os().skip(1).map(|word| word.to_string_lossy().into()).collect();
         if let Some(note) = note_on_arguments(&arguments).filter(|_| code != 0) {
@@ -81,6 +80,11 @@ impl Outcome {
 /// Prints a result. The reader may close the pipe early (`steplog list | head -1`).
 fn print(text: &str) {
     let _ = std::io::stdout().write_all(text.as_bytes());
+}
+
+/// Prints a line on stderr. `eprintln!` would panic if the terminal is gone.
+fn remark(text: &str) {
+    let _ = writeln!(std::io::stderr(), "steplog: {text}");
 }
 
 /// Prints the output of a command that the npm package has too.
