@@ -4,38 +4,26 @@ use super::sockets::Socket;
 use super::{CONTROLLER, Cluster, Event, SocketId};
 use crate::disk::Slice;
 use crate::experiment::host::{HostInput, UNREAD_BYTES_MAX};
+use crate::network::socket_limits::{
+    IDLE_AFTER, ORDINARY_BYTES_MAX, REQUEST_STALLED_AFTER, RESPONSE_STALLED_AFTER, SocketLimit,
+};
 use crate::node::{CloseReason, Duration, EffectKind, Instant};
 use crate::sim;
 
-/// Requests up to this size need no reservation. That includes every Produce with default settings.
-const ORDINARY_BYTES_MAX: usize = 2 << 20;
-
-/// How long a client must be silent before its connection makes room: for a socket, a request and a response.
-const IDLE_AFTER: Duration = Duration::from_ms(5_000);
-const REQUEST_STALLED_AFTER: Duration = Duration::from_ms(3_000);
-const RESPONSE_STALLED_AFTER: Duration = Duration::from_ms(1_000);
-
 const CHECK_INTERVAL: Duration = Duration::from_ms(500);
-
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Limit {
-    Sockets,
-    Requests,
-    Responses,
-}
 
 #[derive(Default)]
 pub(super) struct Limits {
     sockets_max: Option<usize>,
     next_check: Instant,
     /// Each is reported once.
-    reached: Vec<Limit>,
+    reached: Vec<SocketLimit>,
 }
 
 impl Socket {
     /// The size of the partly received request, if it needs a reservation.
     pub(super) fn large_request(&self) -> Option<usize> {
-        self.frames.announced_size().filter(|size| *size > ORDINARY_BYTES_MAX)
+        self.frames.announced_size().filter(|size| *size > ORDINARY_BYTES_MAX as usize)
     }
 
     pub(super) fn awaits_reservation(&self) -> bool {
@@ -49,20 +37,10 @@ impl Cluster {
         self.limits.sockets_max = Some(count);
     }
 
-    fn report(&mut self, limit: Limit) {
+    fn report(&mut self, limit: SocketLimit) {
         if !self.limits.reached.contains(&limit) {
             self.limits.reached.push(limit);
-            self.events.push(Event::LimitReached(match limit {
-                Limit::Sockets => "Closed a connection: there are too many. Raise the limit on open files with ulimit -n.",
-                Limit::Requests => {
-                    "Partly received requests have reached queued.max.request.bytes: large requests wait, and connections \
-                     that stall in one are closed. Raise the key to receive more at once."
-                }
-                Limit::Responses => {
-                    "Closed a connection: unread responses exceed steplog.queued.max.response.bytes. Raise the key, or \
-                     lower the consumers' fetch.max.bytes."
-                }
-            }));
+            self.events.push(Event::LimitReached(limit.warning()));
         }
     }
 
@@ -71,7 +49,7 @@ impl Cluster {
         if self.limits.sockets_max.is_none_or(|max| self.sockets.len() < max) {
             return true;
         }
-        self.report(Limit::Sockets);
+        self.report(SocketLimit::Sockets);
         let idle = self.sockets.iter().filter(|(id, socket)| {
             let is_silent = self.now().since(socket.active_at) >= IDLE_AFTER;
             (socket.gateway.is_none() && socket.frames.buffered() == 0)
@@ -97,7 +75,7 @@ impl Cluster {
             }
         }
         if self.sockets.values().any(Socket::awaits_reservation) {
-            self.report(Limit::Requests);
+            self.report(SocketLimit::Requests);
         }
     }
 
@@ -127,7 +105,7 @@ impl Cluster {
             return;
         }
         while let Some((gateway, id)) = self.excess_reader() {
-            self.report(Limit::Responses);
+            self.report(SocketLimit::Responses);
             self.input(HostInput::Reset(gateway, id));
             self.reject(id, CloseReason::Reset);
         }

@@ -4,6 +4,7 @@ pub(crate) mod connections;
 pub(crate) mod controller_channel;
 pub(crate) mod error_injection;
 pub(crate) mod peers;
+pub(crate) mod socket_limits;
 
 use crate::disk::Disk;
 use crate::node::{EventId, Instant, Outbox};

@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use crate::disk::Slice;
 use crate::experiment::real_client::FrameObserver;
 use crate::intercept::Action;
+use crate::network::socket_limits::SMALL_BYTES_MAX;
 use crate::node::{
     Address, At, CallId, CloseReason, ConnId, ConnectToken, Effect, EffectKind, Input, Instant, ListenerId, Node,
     OpenedBy, Outbox, Reply, SliceToken,
@@ -21,7 +22,7 @@ use crate::wire::frame::without_prefix;
 pub(crate) const GATEWAY_LISTENER: ListenerId = ListenerId(1);
 
 /// Once it has given the host more than this, a gateway reads no further response until [`GatewayInput::Resume`].
-pub(crate) const UNREAD_BYTES_MAX: u64 = 64 << 10;
+pub(crate) const UNREAD_BYTES_MAX: u64 = SMALL_BYTES_MAX as u64;
 
 pub(crate) fn gateway_address(broker: i32) -> Address {
     Address { host: format!("broker-{broker}"), port: 9094 }

@@ -15,10 +15,8 @@ use super::connection::Connection;
 use super::limits::{ConnectionLimits, ListenerLimits};
 use super::{Core, Shell};
 use crate::native::logging::{NETWORK, Throttle};
-use crate::node::{CloseReason, ConnId, Duration, Instant, ListenerId, Node};
-
-/// A connection that has been used is idle after this long. One that never sent a byte is idle at once.
-const IDLE_AFTER: Duration = Duration::from_ms(5000);
+use crate::network::socket_limits::{IDLE_AFTER, SocketLimit};
+use crate::node::{CloseReason, ConnId, Instant, ListenerId, Node};
 
 pub(super) struct Admission {
     pub limits: ConnectionLimits,
@@ -184,13 +182,7 @@ impl<N> Core<N> {
             return true;
         }
         self.admission.out_of_sockets.run(self.now, |suppressed| {
-            warn!(
-                target: NETWORK,
-                limit,
-                suppressed,
-                "Too many connections for the limit on open files: closing idle ones, or rejecting new ones if none is \
-                 idle. Raise the hard limit with ulimit -n before starting the broker"
-            );
+            warn!(target: NETWORK, limit, suppressed, "{}", SocketLimit::Sockets.warning());
         });
         let idle = self.oldest(|connection, _| idle_since(connection).filter(|since| *since <= self.now));
         let of_client = || {

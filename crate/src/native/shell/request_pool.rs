@@ -12,16 +12,10 @@ use super::connection::Activity;
 use super::limits::RequestLimits;
 use super::{Core, Shell};
 use crate::native::logging::{NETWORK, Throttle};
-use crate::node::{CloseReason, Duration, Instant, Node};
+use crate::network::socket_limits::{ORDINARY_BYTES_MAX, REQUEST_STALLED_AFTER, SMALL_BYTES_MAX, SocketLimit};
+use crate::node::{CloseReason, Instant, Node};
 
-/// Requests up to this size need no reservation, so heartbeats, commits and fetches never wait.
-const SMALL_BYTES_MAX: u32 = 64 * 1024;
-
-/// Larger requests leave a quarter of the pool to the others, which include every Produce with default settings.
-const ORDINARY_BYTES_MAX: u32 = 2 << 20;
-
-/// A reservation is stalled if fewer than `PROGRESS_BYTES` arrive in this time.
-const STALLED_AFTER: Duration = Duration::from_ms(3000);
+/// A reservation is stalled if less than this arrives within [`REQUEST_STALLED_AFTER`].
 const PROGRESS_BYTES: usize = 64 * 1024;
 
 /// The default `request.timeout.ms`: by then the client has given up.
@@ -31,7 +25,7 @@ pub(super) struct RequestPool {
     limits: RequestLimits,
     /// One permit per byte.
     all: Semaphore,
-    /// Taken in addition by large requests.
+    /// Taken in addition by requests above [`ORDINARY_BYTES_MAX`], which leave a quarter of the pool to the others.
     large: Semaphore,
     /// Each waiting connection holds a clone.
     waiters: Rc<()>,
@@ -139,8 +133,7 @@ impl<N: Node + 'static> Shell<N> {
                     target: NETWORK,
                     limit = pool.limits.queued_bytes_max,
                     suppressed,
-                    "Partly received requests have reached queued.max.request.bytes: large requests wait, and \
-                     connections that stall in one are closed. Raise the key to receive more at once"
+                    "{}", SocketLimit::Requests.warning()
                 );
             });
             // Boxed, since it would otherwise enlarge the task of every connection.
@@ -156,7 +149,7 @@ impl<N> Core<N> {
         if self.request_pool.as_ref().is_none_or(|pool| Rc::strong_count(&pool.waiters) == 1) {
             return;
         }
-        let is_stalled = |progress: Instant| self.now.since(progress) >= STALLED_AFTER;
+        let is_stalled = |progress: Instant| self.now.since(progress) >= REQUEST_STALLED_AFTER;
         let stalled =
             self.connections.iter().filter(|(_, of)| of.activity.request_progress.get().is_some_and(is_stalled));
         for conn in stalled.map(|(conn, _)| *conn).collect::<Vec<_>>() {

@@ -6,13 +6,8 @@ use super::Core;
 use super::connection::Writer;
 use crate::disk::Slice;
 use crate::native::logging::NETWORK;
-use crate::node::{CloseReason, ConnId, Duration};
-
-/// Responses up to this size are not counted, so heartbeats and commits are never dropped.
-const SMALL_BYTES_MAX: u64 = 64 * 1024;
-
-/// A client has stopped reading if its socket took nothing for this long.
-const STALLED_AFTER: Duration = Duration::from_ms(1000);
+use crate::network::socket_limits::{RESPONSE_STALLED_AFTER, SMALL_BYTES_MAX, SocketLimit};
+use crate::node::{CloseReason, ConnId};
 
 /// Ranges of files take no memory.
 pub(super) fn bytes_in_memory(chunks: &[Slice]) -> u64 {
@@ -23,24 +18,18 @@ impl<N> Core<N> {
     /// Counts a response that the socket did not take at once. Above the limit, closes the connections that have stopped
     /// reading, and then this one, so that the responses that are being read can finish. One response always fits.
     pub(super) fn count_unread(&mut self, conn: ConnId, writer: &Writer, bytes: u64) {
-        if bytes <= SMALL_BYTES_MAX || writer.outbox.borrow().is_empty() {
+        if bytes <= SMALL_BYTES_MAX.into() || writer.outbox.borrow().is_empty() {
             return;
         }
         writer.set_unread(writer.unread() + bytes);
         let limit = self.unread_bytes_max;
         while writer.unread() > 0 && self.usage.unread_bytes.get() > limit.max(writer.unread()) {
             self.too_much_unread.run(self.now, |suppressed| {
-                warn!(
-                    target: NETWORK,
-                    limit,
-                    suppressed,
-                    "Closed a connection: unread responses exceed steplog.queued.max.response.bytes. Raise the key, or \
-                     lower the consumers' fetch.max.bytes"
-                );
+                warn!(target: NETWORK, limit, suppressed, "{}", SocketLimit::Responses.warning());
             });
             let stalled = self.oldest(|connection, _| {
                 let last = connection.activity.last.get();
-                (connection.writer.unread() > 0 && self.now.since(last) >= STALLED_AFTER).then_some(last)
+                (connection.writer.unread() > 0 && self.now.since(last) >= RESPONSE_STALLED_AFTER).then_some(last)
             });
             self.disconnect(stalled.unwrap_or(conn), CloseReason::Reset);
         }
