@@ -96,6 +96,11 @@ impl<'a> BrokerConfigs<'a> {
 
     /// The effective value, unparsed. `None` if it is null.
     pub fn value(&self, name: &str) -> Option<&'a str> {
+        self.explicit(name).or_else(|| self.set(ConfigSource::Default, name))
+    }
+
+    /// The same, unless it is the default.
+    fn explicit(&self, name: &str) -> Option<&'a str> {
         let dynamic =
             |name: &str| self.set(ConfigSource::Broker, name).or(self.set(ConfigSource::ClusterDefault, name));
         if let Some(value) = dynamic(name) {
@@ -104,13 +109,12 @@ impl<'a> BrokerConfigs<'a> {
         // A dynamic value overrides the static values of all its synonyms.
         let replaced = UNIT_SYNONYMS.iter().find(|names| names.contains(&name));
         let replaced = replaced.is_some_and(|names| names.iter().any(|other| dynamic(other).is_some()));
-        let file = self.set(ConfigSource::StaticBroker, name).filter(|_| !replaced);
-        file.or(self.set(ConfigSource::Default, name))
+        self.set(ConfigSource::StaticBroker, name).filter(|_| !replaced)
     }
 
     /// The effective value of a key, including dynamic changes.
     pub(crate) fn get<T: Value>(&self, key: BrokerKey<T>) -> T {
-        key.parse(self.value(key.name()))
+        key.parse(self.explicit(key.name()))
     }
 
     pub(super) fn number(&self, name: &str) -> i64 {

@@ -90,31 +90,34 @@ pub struct TopicConfigs<'a> {
 impl TopicConfigs<'_> {
     /// The effective value and where it comes from; `None` if it is null.
     pub fn effective(&self, name: &str) -> Option<(String, ConfigSource)> {
+        self.explicit(name).or_else(|| Some((TOPIC_KEYS.find(name)?.default?.to_string(), ConfigSource::Default)))
+    }
+
+    /// The same, unless it is the default.
+    fn explicit(&self, name: &str) -> Option<(String, ConfigSource)> {
         if let Some(value) = self.topic.and_then(|configs| configs.get(name)) {
             return Some((value.clone(), ConfigSource::Topic));
         }
-        for source in [ConfigSource::Broker, ConfigSource::ClusterDefault, ConfigSource::StaticBroker] {
-            let set = |(key, factor): &(&'static str, i64)| Some((self.broker.set(source, key)?, *factor));
-            if let Some((value, factor)) = synonyms(name).iter().find_map(set) {
-                return Some((scaled(value, factor), source));
-            }
-        }
-        let default = TOPIC_KEYS.find(name)?.default?;
-        Some((default.to_string(), ConfigSource::Default))
+        let synonyms = synonyms(name);
+        [ConfigSource::Broker, ConfigSource::ClusterDefault, ConfigSource::StaticBroker].into_iter().find_map(
+            |source| {
+                synonyms.iter().find_map(|(key, factor)| Some((scaled(self.broker.set(source, key)?, *factor), source)))
+            },
+        )
     }
 
     /// Every topic key sorted by name, as CreateTopics lists them. Internal keys appear only if the topic sets them.
     pub fn all(&self) -> impl Iterator<Item = (&'static str, String, ConfigSource)> + '_ {
         let own = |name: &str| self.topic.is_some_and(|configs| configs.contains_key(name));
-        TOPIC_KEYS
-            .keys()
-            .filter(move |key| !key.is_internal() || own(key.name))
-            .filter_map(|key| self.effective(key.name).map(|(value, source)| (key.name, value, source)))
+        TOPIC_KEYS.keys().filter(move |key| !key.is_internal() || own(key.name)).filter_map(|key| {
+            let default = || Some((key.default?.to_string(), ConfigSource::Default));
+            self.explicit(key.name).or_else(default).map(|(value, source)| (key.name, value, source))
+        })
     }
 
     /// The effective value of a key.
     pub(crate) fn get<T: Value>(&self, key: TypedKey<Topic, T>) -> T {
-        key.parse(self.effective(key.name()).map(|(value, _)| value).as_deref())
+        key.parse(self.explicit(key.name()).map(|(value, _)| value).as_deref())
     }
 
     /// The values that a partition's leader needs, parsed.

@@ -3,6 +3,7 @@
 //! Cloning is cheap, because file contents are copy-on-write. The disk tracks written and flushed data separately:
 //! [`MemoryDisk::process_kill`] keeps all written data, [`MemoryDisk::power_cut`] only flushed data.
 
+use std::ops::Bound;
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -217,12 +218,11 @@ impl MemoryDisk {
     }
 
     /// `path` itself, if it is a file, and all files below it.
-    fn names_under(&self, path: &str) -> Vec<String> {
-        let below = format!("{path}/");
-        let own = self.names.contains_key(path).then(|| path.to_owned());
-        let inside =
-            self.names.range(below.clone()..).map(|(name, _)| name).take_while(|name| name.starts_with(&below));
-        own.into_iter().chain(inside.cloned()).collect()
+    fn names_under<'a>(&'a self, path: &'a str) -> impl Iterator<Item = &'a String> {
+        let from_path = self.names.range::<str, _>((Bound::Included(path), Bound::Unbounded));
+        let next_bytes = from_path.map_while(move |(name, _)| Some((name, name.strip_prefix(path)?.bytes().next())));
+        let candidates = next_bytes.take_while(|(_, next)| *next <= Some(b'/'));
+        candidates.filter(|(_, next)| matches!(next, None | Some(b'/'))).map(|(name, _)| name)
     }
 
     fn inode_at(&mut self, path: &str) -> u32 {
@@ -327,12 +327,12 @@ impl Disk for MemoryDisk {
     }
 
     fn exists(&self, path: &str) -> bool {
-        !self.names_under(path).is_empty()
+        self.names_under(path).next().is_some()
     }
 
     fn remove(&mut self, path: &str) -> Result<(), DiskError> {
         self.check(path)?;
-        for name in self.names_under(path) {
+        for name in self.names_under(path).cloned().collect::<Vec<_>>() {
             let removed = self.names.remove(&name);
             self.release(removed);
         }
@@ -341,7 +341,7 @@ impl Disk for MemoryDisk {
 
     fn rename(&mut self, from: &str, to: &str) -> Result<(), DiskError> {
         self.check(from)?;
-        let names = self.names_under(from);
+        let names: Vec<String> = self.names_under(from).cloned().collect();
         if names.is_empty() {
             return Err(DiskError::NotFound { path: from.to_owned() });
         }

@@ -21,6 +21,8 @@ pub(super) struct Writes {
     /// The event that sent the last of them, and the highest of their record numbers for each `client.id`.
     forgotten_sent: u64,
     forgotten_records: BTreeMap<ProcessId, i64>,
+    /// Of each batch, by its `client.id` and its id.
+    positions: BTreeMap<(ProcessId, u64), usize>,
     partitions: BTreeMap<TopicPartition, PartitionWrites>,
 }
 
@@ -62,6 +64,8 @@ enum State {
 struct PartitionWrites {
     leader: Option<ProcessId>,
     leader_epoch: i32,
+    /// The positions of all its batches, oldest first.
+    all: VecDeque<usize>,
     /// The positions of the batches that are in flight or have failed.
     unappended: VecDeque<usize>,
     /// The positions of the batches above the high watermark, in the order of the log.
@@ -126,9 +130,14 @@ impl Writes {
 
     /// The real client whose batch starts at this offset.
     pub fn writer_at(&self, partition: &TopicPartition, offset: i64) -> Option<ClientKey> {
-        let mut in_log = self.batches.iter().filter(|batch| batch.is_in_log() && batch.partition == *partition);
+        let mut in_log = self.indexes_in(partition).map(|index| &self.batches[index]).filter(|batch| batch.is_in_log());
         let batch = in_log.rfind(|batch| batch.base_offset <= offset)?;
         (batch.base_offset == offset).then_some(batch.client)
+    }
+
+    /// Of the partition's batches, oldest first.
+    fn indexes_in(&self, partition: &TopicPartition) -> impl DoubleEndedIterator<Item = usize> {
+        self.partitions.get(partition).into_iter().flat_map(|of| &of.all).map(|position| position - self.forgotten)
     }
 
     pub fn forget(&mut self, topic: &str) {
@@ -165,9 +174,12 @@ impl Writes {
         if self.batches.len() == BATCHES_MAX {
             self.forget_oldest(cx);
         }
-        let unappended = &mut self.partitions.entry(partition.clone()).or_default().unappended;
+        let position = self.forgotten + self.batches.len();
+        let PartitionWrites { all, unappended, .. } = self.partitions.entry(partition.clone()).or_default();
         while unappended.pop_front_if(|position| *position < self.forgotten).is_some() {}
-        unappended.push_back(self.forgotten + self.batches.len());
+        unappended.push_back(position);
+        all.push_back(position);
+        self.positions.insert((cx.process, batch.id), position);
         self.batches.push_back(batch);
     }
 
@@ -177,9 +189,11 @@ impl Writes {
         if batch.is_repeated && batch.state == State::Appended {
             report_incomplete(cx);
         }
-        if batch.is_in_log() {
-            let forgotten = &mut self.partitions.get_mut(&batch.partition)?.forgotten;
-            *forgotten = Some((batch.base_offset, batch.leader_epoch)).max(*forgotten);
+        self.positions.remove(&(batch.client.0, batch.id));
+        if let Some(partition) = self.partitions.get_mut(&batch.partition) {
+            partition.all.pop_front_if(|position| *position < self.forgotten);
+            let in_log = batch.is_in_log().then_some((batch.base_offset, batch.leader_epoch));
+            partition.forgotten = in_log.max(partition.forgotten);
         }
         let highest = self.forgotten_records.entry(batch.client.0).or_default();
         *highest = batch.records.last()?.max(*highest);
@@ -249,15 +263,15 @@ impl Writes {
 
     fn acknowledge(&mut self, cx: &mut Context<'_>, id: u64, base_offset: i64) -> Option<()> {
         cx.lab.real_client(cx.process, 0)?;
-        let Some(attempt) = self.batches.iter().rfind(|batch| (batch.client.0, batch.id) == (cx.process, id)) else {
+        let Some(attempt) =
+            self.positions.get(&(cx.process, id)).map(|position| &self.batches[position - self.forgotten])
+        else {
             report_incomplete(cx);
             return None;
         };
         // The response to an idempotent retry acknowledges the batch that an earlier attempt appended.
-        let index = self.batches.iter().rposition(|batch| {
-            batch.base_offset == base_offset
-                && batch.partition == attempt.partition
-                && batch.shares_records_with(attempt)
+        let index = self.indexes_in(&attempt.partition).rfind(|index| {
+            self.batches[*index].base_offset == base_offset && self.batches[*index].shares_records_with(attempt)
         })?;
         if !std::mem::replace(&mut self.batches[index].is_acknowledged, true) {
             self.check_loss(cx, index);
@@ -279,13 +293,10 @@ impl Writes {
         if partition.forgotten.is_some_and(is_truncated) {
             report_incomplete(cx);
         }
-        let mut truncated = Vec::new();
-        for (index, batch) in self.batches.iter_mut().enumerate() {
-            if batch.is_in_log() && batch.partition == *name && is_truncated((batch.base_offset, batch.leader_epoch)) {
-                batch.state = State::Truncated;
-                truncated.push(index);
-            }
-        }
+        let was_truncated = |batch: &Batch| batch.is_in_log() && is_truncated((batch.base_offset, batch.leader_epoch));
+        let truncated: Vec<usize> =
+            self.indexes_in(name).filter(|index| was_truncated(&self.batches[*index])).collect();
+        truncated.iter().for_each(|index| self.batches[*index].state = State::Truncated);
         truncated.into_iter().for_each(|index| self.check_loss(cx, index));
         Some(())
     }

@@ -1,5 +1,8 @@
 //! What a real consumer fetches. A Fetch names no member, so its connection is attributed by the partitions' owner.
 
+use std::collections::VecDeque;
+use std::sync::Arc;
+
 use super::{Exchange, FrameObserver, batches, for_each_record, kept};
 use crate::experiment::ClientKind;
 use crate::node::{ConnId, ConsumerRecord, Note, Observation, Outbox, TopicPartition};
@@ -20,6 +23,8 @@ pub(super) struct FetchState {
     is_certain: bool,
     /// An incremental fetch repeats only the offsets that have changed.
     offsets: BTreeMap<TopicPartition, i64>,
+    /// Those that await a response, oldest first.
+    requests: VecDeque<Arc<FetchRequest>>,
 }
 
 impl FrameObserver {
@@ -28,6 +33,7 @@ impl FrameObserver {
         let request: FetchRequest = request.read()?;
         let client = self.fetching_client(conn, &request)?;
         self.clients.all[client].has_fetch_session = request.session_epoch > 0;
+        self.connections.get_mut(&conn)?.fetch.as_mut()?.requests.push_back(Arc::new(request));
         Some(client)
     }
 
@@ -40,7 +46,8 @@ impl FrameObserver {
         let (client, is_certain) =
             self.fetching_member(conn, &partition).unwrap_or_else(|| (self.clients.standalone_consumer(conn), false));
         self.clients.all[client].connect(conn);
-        self.connections.get_mut(&conn)?.fetch = Some(FetchState { client, is_certain, offsets: BTreeMap::new() });
+        self.connections.get_mut(&conn)?.fetch =
+            Some(FetchState { client, is_certain, offsets: BTreeMap::new(), requests: VecDeque::new() });
         Some(client)
     }
 
@@ -68,13 +75,13 @@ impl FrameObserver {
     pub(super) fn on_fetch_response(&mut self, exchange: &Exchange, out: &mut Outbox<'_>) -> Option<()> {
         let state = self.connections.get_mut(&exchange.conn)?.fetch.as_mut()?;
         let client = self.clients.all.get_mut(state.client)?;
-        let request: FetchRequest = exchange.request.read()?;
+        let request = state.requests.pop_front()?;
         client.is_read_committed = request.isolation_level == 1;
         for topic in &request.topics {
             for wanted in &topic.partitions {
                 let partition = self.topics.partition(&topic.topic, topic.topic_id, wanted.partition);
-                if client.member_id.is_none() && !client.assignment.contains(&partition) {
-                    client.assignment.push(partition.clone());
+                if client.member_id.is_none() {
+                    client.assignment.insert(partition.clone());
                 }
                 state.offsets.insert(partition, wanted.fetch_offset);
             }

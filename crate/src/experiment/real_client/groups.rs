@@ -66,8 +66,10 @@ impl FrameObserver {
             }
             ApiKey::SHARE_GROUP_HEARTBEAT => {
                 let response: ShareGroupHeartbeatResponse = exchange.response()?;
-                client.assignment =
+                let assigned =
                     if response.member_epoch < 0 { Vec::new() } else { partitions(&self.topics, response.assignment?) };
+                client.assignment.clear();
+                client.assignment.extend(assigned);
             }
             ApiKey::TXN_OFFSET_COMMIT => {
                 for topic in request.read::<TxnOffsetCommitRequest>()?.topics {
@@ -90,9 +92,10 @@ impl FrameObserver {
     fn assign(&mut self, index: usize, partitions: Vec<TopicPartition>) {
         let group = self.clients.all[index].group.clone();
         for member in self.clients.all.iter_mut().filter(|member| member.group == group) {
-            member.assignment.retain(|partition| !partitions.contains(partition));
+            partitions.iter().for_each(|partition| _ = member.assignment.remove(partition));
         }
-        self.clients.all[index].assignment = partitions;
+        self.clients.all[index].assignment.clear();
+        self.clients.all[index].assignment.extend(partitions);
     }
 }
 

@@ -3,7 +3,7 @@
 use crate::client::POLL_TIMEOUT_REASON;
 use crate::experiment::ClientKind;
 use crate::node::{ConnId, TopicPartition};
-use crate::ordered::BTreeMap;
+use crate::ordered::{BTreeMap, BTreeSet};
 use crate::wire::messages::offset_commit::OffsetCommitRequest;
 use crate::wire::tree::{self, Label, Leaf};
 use crate::wire::{ApiKey, ErrorCode, RequestFrame};
@@ -32,7 +32,7 @@ pub(crate) struct RealClient {
     /// It has left the group because `max.poll.interval.ms` had passed.
     pub has_poll_timeout: bool,
     pub is_read_committed: bool,
-    pub assignment: Vec<TopicPartition>,
+    pub assignment: BTreeSet<TopicPartition>,
     /// The offsets of its successful commits.
     pub committed: BTreeMap<TopicPartition, i64>,
     /// Those that it has sent to its open transaction.
@@ -60,7 +60,7 @@ impl RealClient {
             member_id: None,
             has_poll_timeout: false,
             is_read_committed: false,
-            assignment: Vec::new(),
+            assignment: BTreeSet::new(),
             committed: BTreeMap::new(),
             pending_offsets: BTreeMap::new(),
             error: None,

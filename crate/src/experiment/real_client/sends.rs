@@ -17,7 +17,8 @@ const ACKNOWLEDGED_MAX: usize = 64;
 
 #[derive(Clone, Default)]
 pub(in crate::experiment) struct Sends {
-    in_flight: Vec<Attempt>,
+    /// Oldest first.
+    in_flight: VecDeque<Attempt>,
     /// The last ones with sequence numbers, newest first.
     acknowledged: VecDeque<Attempt>,
     retries: Retries,
@@ -36,7 +37,7 @@ impl FrameObserver {
     ) -> Option<(usize, Vec<Note>)> {
         let ProduceRequest { transactional_id, acks, topic_data, .. } = request.read()?;
         let (correlation_id, sent_at) = (request.correlation_id(), out.at().now.mono);
-        let (mut sender, mut ids) = (None, Vec::new());
+        let (mut sender, mut attempts) = (None, Vec::new());
         for topic in &topic_data {
             for data in &topic.partition_data {
                 let Some(records) = batches(data.records.as_ref()).next() else { continue };
@@ -54,10 +55,12 @@ impl FrameObserver {
                     sequence: Sequence::of(&records),
                     records: Vec::new(),
                 };
-                self.sends.send(attempt, &records, acks, out);
-                ids.push(batch);
+                attempts.push(self.sends.send(attempt, &records, acks, out));
             }
         }
+        let ids: Vec<u64> = attempts.iter().map(|attempt| attempt.batch).collect();
+        // Only now, because no batch repeats another of its own request.
+        self.sends.in_flight.extend(attempts.into_iter().filter(|_| acks != 0));
         let completed = ids.iter().filter(|_| acks == 0);
         let completions = completed.map(|batch| Note::BatchCompleted { batch: *batch, base_offset: -1 }).collect();
         let (api_key, api_version) = (ApiKey::PRODUCE.0, request.version());
@@ -114,10 +117,10 @@ impl Sends {
     }
 
     fn take_attempt(&mut self, is_it: &dyn Fn(&Attempt) -> bool) -> Option<Attempt> {
-        Some(self.in_flight.remove(self.in_flight.iter().position(is_it)?))
+        self.in_flight.remove(self.in_flight.iter().position(is_it)?)
     }
 
-    fn send(&mut self, mut attempt: Attempt, records: &Batch<Bytes>, acks: i16, out: &mut Outbox<'_>) {
+    fn send(&mut self, mut attempt: Attempt, records: &Batch<Bytes>, acks: i16, out: &mut Outbox<'_>) -> Attempt {
         let (mut observed, mut moved, mut retried_batch) = (Vec::new(), Vec::new(), None);
         let is_read = for_each_record(records, &mut |record| {
             let content = content_hash(&attempt.partition.topic, &record);
@@ -165,9 +168,7 @@ impl Sends {
             records: observed,
         }));
         moved.iter().for_each(|earlier| self.fail(earlier, out));
-        if acks != 0 {
-            self.in_flight.push(attempt);
-        }
+        attempt
     }
 
     fn acknowledge(&mut self, attempt: Attempt) {
@@ -180,7 +181,7 @@ impl Sends {
     /// If a batch repeats one that has not failed, the producer has given that one up. `content` is its first record's.
     fn detect_timeout(&mut self, content: u64, new: &Attempt, out: &mut Outbox<'_>) {
         let in_flight = self.in_flight.iter().position(|old| self.retries.repeats(old, new, content));
-        let old = in_flight.map(|index| self.in_flight.remove(index)).or_else(|| {
+        let old = in_flight.and_then(|index| self.in_flight.remove(index)).or_else(|| {
             self.acknowledged
                 .remove(self.acknowledged.iter().position(|old| old.starts_with(content) && old.has_sequence_of(new))?)
         });
