@@ -78,7 +78,7 @@ const parts = {
     install.chromedriver();
     install.wasmPack();
     const files = [
-      ...["memory", "panic", "playground", "reader", "storyboards", "translations", "why"].map(
+      ...["codec-failure", "memory", "panic", "playground", "reader", "storyboards", "translations", "why"].map(
         (name) => `${name}.test.ts`,
       ),
       "size.test.mjs",

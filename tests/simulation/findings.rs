@@ -1,8 +1,10 @@
 //! Findings whose causes need exact frames or timing. tests/package/findings.test.ts causes each kind with a real client.
 
+use bytes::Bytes;
 use steplog::embedded::SocketInput;
+use steplog::experiment::NodeCommand;
 use steplog::findings::{FindingCause, FindingKind};
-use steplog::record::ProducerIdentity;
+use steplog::record::{BatchBuilder, Codec, Compression, CompressionRatio, ProducerIdentity};
 use steplog::wire::messages::init_producer_id::{InitProducerIdRequest, InitProducerIdResponse};
 use steplog::wire::messages::{fetch::*, join_group::*, leave_group::*, offset_commit::*, sync_group::*};
 use steplog::wire::{ErrorCode, Uuid};
@@ -90,19 +92,78 @@ fn single_records_are_reported_back_to_back_but_not_at_a_steady_rate() {
     }
 }
 
-#[test]
-fn a_retry_of_a_forgotten_batch_makes_the_findings_incomplete() {
-    let client = &mut recording_client();
-    client.inject("cut-after");
-    client.produce(&["orders"]);
+/// Sends as many batches as the findings remember.
+fn forget_batches(client: &mut Client) {
     client.connect();
     for number in 0..512 {
         (0..64).for_each(|index| client.send_record("audit", 1, &format!("{number} {index}")));
         advance(&mut client.cluster, 1);
     }
     assert_eq!(exceeded_limits(client), []);
+}
+
+#[test]
+fn a_retry_of_a_forgotten_batch_makes_the_findings_incomplete() {
+    let client = &mut recording_client();
+    client.inject("cut-after");
+    client.produce(&["orders"]);
+    forget_batches(client);
     assert_eq!(client.produce(&["orders"]), [Ok(1)]);
     assert_eq!(exceeded_limits(client), [FindingCause::TooManyRecords]);
+}
+
+#[test]
+fn an_election_that_loses_a_forgotten_batch_makes_the_findings_incomplete() {
+    let client = &mut recording_client();
+    client.produce(&["orders"]);
+    forget_batches(client);
+    for command in [NodeCommand::CutPower, NodeCommand::Start] {
+        client.cluster.command_broker(1, command).unwrap();
+        advance(&mut client.cluster, 30_000);
+    }
+    assert_eq!(exceeded_limits(client), [FindingCause::TooManyRecords]);
+}
+
+/// One record for each number.
+fn numbered(numbers: std::ops::Range<u32>) -> Bytes {
+    let mut batch = BatchBuilder::new();
+    numbers.for_each(|number| _ = batch.append(0, None, Some(&number.to_be_bytes()), std::iter::empty()));
+    batch.build(ProducerIdentity::NONE)
+}
+
+#[test]
+fn too_many_failed_records_make_the_findings_incomplete() {
+    for (count, limits) in [(32_768, 0), (32_769, 1)] {
+        let client = &mut recording_client();
+        client.inject("cut-before");
+        client.send_batch("orders", 0, -1, numbered(0..count));
+        advance(&mut client.cluster, 130_000);
+        assert_eq!(exceeded_limits(client), [FindingCause::TooManyRecords][..limits], "{count}");
+    }
+}
+
+#[test]
+fn a_retry_to_another_partition_needs_the_records_that_were_sent_beside_its_failure() {
+    for (count, limits) in [(1_023, 0), (1_024, 1)] {
+        let client = &mut recording_client();
+        client.inject("cut-before partition=1");
+        for (partition, numbers) in [(0, 1..count + 1), (1, 0..1), (0, 0..1)] {
+            client.connect();
+            client.send_batch("orders", partition, -1, numbered(numbers));
+            client.receive();
+        }
+        assert_eq!(exceeded_limits(client), [FindingCause::TooManyRecords][..limits], "{count}");
+    }
+}
+
+#[test]
+fn a_batch_that_is_too_large_to_examine_makes_the_findings_incomplete() {
+    let client = &mut recording_client();
+    let mut batch = BatchBuilder::new().compressed(Compression::of(Codec::Lz4), CompressionRatio::ONE);
+    batch.append(0, None, Some(&vec![0; 64 << 20]), std::iter::empty());
+    client.send_batch("orders", 0, -1, batch.build(ProducerIdentity::NONE));
+    client.receive();
+    assert_eq!(exceeded_limits(client), [FindingCause::BatchTooLarge]);
 }
 
 #[test]

@@ -126,9 +126,14 @@ impl Client {
     pub fn send_record_as(&mut self, producer: ProducerIdentity, topic: &str, acks: i16, value: &str) {
         let mut batch = BatchBuilder::new();
         batch.append(0, None, Some(value.as_bytes()), std::iter::empty());
+        self.send_batch(topic, 0, acks, batch.build(producer));
+    }
+
+    pub fn send_batch(&mut self, topic: &str, partition: i32, acks: i16, batch: Bytes) {
         let mut request =
             ProduceRequest { transactional_id: None, acks, timeout_ms: 1_000, ..example(13, self.topic_id(topic)) };
-        request.topic_data[0].partition_data[0].records = Some(Records::Bytes(batch.build(producer)));
+        let data = &mut request.topic_data[0].partition_data[0];
+        (data.index, data.records) = (partition, Some(Records::Bytes(batch)));
         self.send(13, &request);
     }
 

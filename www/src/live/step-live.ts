@@ -10,6 +10,7 @@ import { loadCodecs, loadEngine, type Scene } from "../engine/index.js";
 import { loadChunk } from "../engine/load.js";
 import { messageOf } from "../error-message.js";
 import type { Command } from "../lab/commands.js";
+import { findingsHeading } from "../messages/findings.js";
 import { labMessages } from "../messages/lab.js";
 import { languageOf } from "../messages/language.js";
 import { liveMessages } from "../messages/live.js";
@@ -154,7 +155,7 @@ class StepLive extends Viewer<RecordedRun> {
     const hasActions = this.source === "live" || run.journal.length > 0 || ["console", "history"].includes(this.panel);
     return {
       labels: {
-        findings: text.findings.tab(findings.length),
+        findings: findingsHeading(findings, language),
         faults: text.faults.tab(faults.length),
         sequence,
         files,

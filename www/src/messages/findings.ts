@@ -257,6 +257,15 @@ export function inReadingOrder(findings: Finding[]): Finding[] {
   return findings.toSorted((a, b) => Number(b.kind === "incomplete") - Number(a.kind === "incomplete") || a.us - b.us);
 }
 
+/** Counts the findings, and says if more may be missing. */
+export function findingsHeading(findings: Finding[], language: Language): string {
+  const count = findings.filter(({ kind }) => kind !== "incomplete").length;
+  const isComplete = count === findings.length;
+  return language === "zh"
+    ? `问题 (${count}${isComplete ? "" : "，不完整"})`
+    : `Findings (${count}${isComplete ? "" : ", incomplete"})`;
+}
+
 export const noFindings: Record<Language, string> = {
   en: "No findings. Findings come from requests and responses alone. They cannot see whether the application processed what it fetched or handled a rejected send, records lost with acks=0, or effects outside Kafka.",
   zh: "未发现问题。检查只依据请求和响应，看不到应用是否处理了拉取到的消息、是否处理了发送失败，也看不到 acks=0 丢失的消息和 Kafka 之外的操作。",

@@ -39,7 +39,6 @@ const en = {
     committed: "committed",
   },
   findings: {
-    tab: (count: number): string => `Findings (${count})`,
     seek: "Go to this instant",
     lesson: "Open the lesson",
   },
@@ -126,7 +125,6 @@ const zh: LiveMessages = {
     committed: "已提交",
   },
   findings: {
-    tab: (count) => `问题 (${count})`,
     seek: "跳到这个时刻",
     lesson: "查看相关实验",
   },

@@ -3,7 +3,7 @@
 import type { Finding } from "../engine/index.js";
 import { escape } from "../escape-html.js";
 import { seconds } from "../format.js";
-import { describeFinding, inReadingOrder, noFindings } from "../messages/findings.js";
+import { describeFinding, findingsHeading, inReadingOrder, noFindings } from "../messages/findings.js";
 import type { Language } from "../messages/language.js";
 import { liveMessages } from "../messages/live.js";
 
@@ -15,7 +15,7 @@ export function summaryHtml(title: string, findings: Finding[], language: Langua
   });
   return `<main id="summary">
 <h1>${title}</h1>
-<h2>${text.findings.tab(findings.length)}</h2>
+<h2>${findingsHeading(findings, language)}</h2>
 ${items.length > 0 ? `<ol>${items.join("\n")}</ol>` : `<p>${noFindings[language]}</p>`}
 <p>${text.report.needsScripts}</p>
 <p>${text.report.hasValues}</p>
