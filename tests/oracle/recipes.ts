@@ -6,7 +6,7 @@ import { delimiter, join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { isDeepStrictEqual, promisify } from "node:util";
 
-import { kafkaClassPath } from "../clients/harness/java.ts";
+import { mavenClassPath } from "../clients/harness/java.ts";
 import * as install from "../support/install.mjs";
 import { startKafka, temporaryDirectory } from "../support/processes.mjs";
 
@@ -17,12 +17,14 @@ const SETTINGS = {
   "auto.create.topics.enable": false,
   "offsets.retention.minutes": 2,
   "offsets.retention.check.interval.ms": 5000,
+  // Affects only version 1 of the transaction protocol, which only the hanging transaction uses.
+  "transaction.partition.verification.enable": false,
 };
 
 const run = promisify(execFile);
 install.java();
 const classes = temporaryDirectory("recipes");
-const classPath = ["-cp", [classes, kafkaClassPath()].join(delimiter)];
+const classPath = ["-cp", [classes, mavenClassPath("streams")].join(delimiter)];
 const sources = ["-sourcepath", [".", ".."].join(delimiter), "Recipes.java"];
 await run("javac", ["-proc:none", "-d", classes, ...classPath, ...sources], {
   cwd: join(import.meta.dirname, "programs/recipes"),
@@ -32,7 +34,7 @@ const kafka = startKafka({ port: Number(process.env["ORACLE_PORT"] ?? 21892), se
 const observed = await Promise.all(
   RUNS.map(async (number, index) => {
     await setTimeout(index * RUN_INTERVAL_MS);
-    const jvm = ["-XX:TieredStopAtLevel=1", "-Dlog4j2.level=OFF", ...classPath];
+    const jvm = ["-XX:TieredStopAtLevel=1", "-Dlog4j2.level=OFF", `-Djava.io.tmpdir=${classes}`, ...classPath];
     const { stdout } = await run("java", [...jvm, "Recipes", kafka.address, String(number)]);
     return JSON.parse(stdout) as Record<string, unknown>;
   }),

@@ -20,6 +20,10 @@ public class Recipes extends ChapterClaims {
         FailureRecipes.register();
         SettingRecipes.register();
         ShareRecipes.register();
+        ProducerRecipes.register();
+        DatabaseRecipes.register();
+        StreamsRecipes.register();
+        HangingTransactionRecipes.register();
         // Most of the time is spent waiting for Kafka's default timeouts, so the checks run in parallel.
         var pool = Executors.newCachedThreadPool();
         Map<String, Future<Object>> running = new TreeMap<>();
