@@ -1,4 +1,5 @@
 import com.fasterxml.jackson.databind.JsonNode;
+import java.nio.charset.StandardCharsets;
 import java.util.*;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
@@ -13,7 +14,7 @@ final class Expressions {
     }
 
     static Object value(JsonNode expr, Program program) throws Exception {
-        String kind = expr.fieldNames().next();
+        String kind = Program.variant(expr);
         JsonNode of = expr.get(kind);
         switch (kind) {
             case "Value":
@@ -35,14 +36,24 @@ final class Expressions {
             case "Asked":
                 return program.ask(of.get(0), snake(of.get(1).asText()));
             case "Record":
-                return recordField(program.record(), of.asText());
+                return recordField(program.record(), of);
+            case "Null":
+                return null;
+            case "Joined":
+                var text = new StringBuilder();
+                for (JsonNode part : of) text.append(Objects.toString(value(part, program), ""));
+                return text.toString();
             case "DeadAt", "ServingAt":
                 if (!(value(of, program) instanceof Long node)) return null;
                 return ms(kind.equals("DeadAt") ? Measured.deadAt(node.intValue()) : Measured.servingAt(node.intValue()));
             case "Not":
                 return value(of, program) instanceof Boolean truth ? !truth : null;
             case "Binary":
-                return binary(of.get(0).asText(), value(of.get(1), program), value(of.get(2), program));
+                String operator = of.get(0).asText();
+                Object left = value(of.get(1), program), right = value(of.get(2), program);
+                if (List.of("Equal", "NotEqual").contains(operator) && (isNullable(of.get(1)) || isNullable(of.get(2))))
+                    return Objects.equals(left, right) == operator.equals("Equal");
+                return binary(operator, left, right);
             case "Call":
                 return call(of.get(0).asText(), value(of.get(1).get(0), program));
             default:
@@ -50,15 +61,27 @@ final class Expressions {
         }
     }
 
-    private static Object recordField(ConsumerRecord<String, String> record, String field) {
-        return switch (field) {
+    /** Whether null is a value of this expression, and does not mean "not measured". */
+    private static boolean isNullable(JsonNode expr) {
+        return expr.asText().equals("Null") || expr.has("Record") && List.of("Key", "Value", "Header").contains(Program.variant(expr.get("Record")));
+    }
+
+    /** The value of the last header of this name. Null if that is null, or if there is none. */
+    static String header(ConsumerRecord<String, String> record, String name) {
+        var header = record.headers().lastHeader(name);
+        return header == null || header.value() == null ? null : new String(header.value(), StandardCharsets.UTF_8);
+    }
+
+    private static Object recordField(ConsumerRecord<String, String> record, JsonNode field) {
+        return switch (Program.variant(field)) {
             case "Key" -> record.key();
             case "Value" -> record.value();
             case "Topic" -> record.topic();
             case "Partition" -> (long) record.partition();
             case "Offset" -> record.offset();
             case "DeliveryCount" -> (long) record.deliveryCount().orElseThrow();
-            default -> throw new IllegalArgumentException("the recorder does not support a header in a condition");
+            case "Header" -> header(record, field.get("Header").asText());
+            default -> throw new IllegalArgumentException("the recorder does not know the record field " + field);
         };
     }
 

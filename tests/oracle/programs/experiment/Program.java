@@ -446,6 +446,8 @@ final class Program implements Runnable {
             "key", Objects.toString(record.key(), ""), "value", Objects.toString(record.value(), ""),
             "offset", "" + record.offset(), "partition", "" + record.partition(), "topic", record.topic(),
             "delivery_count", "" + record.deliveryCount().orElse((short) 0)));
+        if (record != null) for (var header : record.headers())
+            words.put("header(" + header.key() + ")", Objects.toString(Expressions.header(record, header.key()), ""));
         return fill(template.asText(), turn(), words);
     }
 
@@ -454,10 +456,20 @@ final class Program implements Runnable {
         int at = 0;
         for (int open; (open = text.indexOf('{', at)) >= 0; at = text.indexOf('}', open) + 1) {
             String word = text.substring(open + 1, text.indexOf('}', open));
-            long number = word.startsWith("i % ") ? turn % Long.parseLong(word.substring(4)) : turn;
-            filled.append(text, at, open).append(words.getOrDefault(word, "" + number));
+            filled.append(text, at, open).append(placeholder(word, turn, words));
         }
         return filled.append(text.substring(at)).toString();
+    }
+
+    static String placeholder(String word, long turn, Map<String, String> words) {
+        if (words.containsKey(word)) return words.get(word);
+        // A template stores a literal brace as `{{}`.
+        if (word.equals("{")) return word;
+        if (word.startsWith("header(")) return "";
+        if (word.equals("i")) return "" + turn;
+        if (word.startsWith("i % ")) return "" + turn % Long.parseLong(word.substring(4));
+        // Not an Exception, which a program's `catch` would handle.
+        throw new AssertionError("the recorder has no value for {" + word + "}");
     }
 
     String datum(JsonNode datum) {
