@@ -52,6 +52,8 @@ def transact():
     producer.init_transactions()
     producer.begin_transaction()
     producer.produce(name, "a")
+    # If the send fails during the next call, that call reports only _STATE.
+    producer.flush()
     with new_consumer() as consumer:
         producer.send_offsets_to_transaction([TopicPartition(name, 0, 1)], consumer.consumer_group_metadata())
     producer.commit_transaction()
@@ -72,6 +74,15 @@ def stay():
         consumer.subscribe([name])
         while True:
             receive(consumer)
+
+
+def validate():
+    """librdkafka validates a seek to an offset above 0 that has a leader epoch."""
+    with new_consumer() as consumer:
+        consumer.assign([TopicPartition(name, 0)])
+        receive(consumer)
+        consumer.seek(TopicPartition(name, 0, 1, leader_epoch=0))
+        receive(consumer)
 
 
 def share():

@@ -27,7 +27,9 @@ const TRANSACTION: Expected = [
 ];
 const FENCED: Expected = ["FENCED_INSTANCE_ID", /FencedInstanceIdException|Static consumer fenced/];
 
-const CASES: [api: string, action: string, ...Expected, times?: number][] = [
+type Case = [api: string, action: string, ...Expected, times?: number];
+
+const CASES: Case[] = [
   ["Produce", "produce", ...TOPIC],
   ["Metadata", "produce", ...TOPIC],
   ["Metadata", "consume", ...TOPIC],
@@ -35,7 +37,7 @@ const CASES: [api: string, action: string, ...Expected, times?: number][] = [
   ["Fetch", "consume-848", ...TOPIC],
   ["Fetch", "consume", "NOT_LEADER_OR_FOLLOWER", /^ok$/, 1],
   ["ListOffsets", "consume", ...TOPIC],
-  ["OffsetForLeaderEpoch", "validate", ...TOPIC],
+  ["OffsetForLeaderEpoch", "validate", "UNKNOWN_LEADER_EPOCH", /^ok$/, 1],
   ["OffsetCommit", "consume", ...TOPIC],
   ["OffsetFetch", "consume", ...TOPIC],
   ["OffsetFetch", "consume", ...GROUP],
@@ -60,12 +62,19 @@ const CASES: [api: string, action: string, ...Expected, times?: number][] = [
   ["ShareAcknowledge", "share", "INVALID_RECORD_STATE", /Invalid_?Record_?State.*, then ok$/i, 1],
 ];
 
+/** Where the clients differ. */
+const CASES_BY_CLIENT: Record<string, Case[]> = {
+  "kafka-clients 4.3.0": [["OffsetForLeaderEpoch", "validate", ...TOPIC]],
+  // librdkafka reports no error of a validation, and retries every 500 ms.
+  "confluent-kafka": [["OffsetForLeaderEpoch", "validate", "TOPIC_AUTHORIZATION_FAILED", /^ok$/, 3]],
+};
+
 /** An application that spins sends thousands. */
 const HITS_MAX = 20;
 
-async function check(host: Program, application: Program, steplog: string, index: number) {
-  const [api, action, error, seen, times = Infinity] = CASES[index] ?? assert.fail();
-  const [name, address] = [`case-${index}`, (await host.line(0)).replace("ready ", "")];
+async function check(host: Program, application: Program, steplog: string, name: string, testCase: Case) {
+  const [api, action, error, seen, times = Infinity] = testCase;
+  const address = (await host.line(0)).replace("ready ", "");
   const tool = (tool: string, ...args: string[]) => run([steplog, tool, "--bootstrap-server", address, ...args]);
   await tool("topics", "--create", "--topic", name);
   await tool("configs", "--group", name, "--alter", "--add-config", "share.auto.offset.reset=earliest");
@@ -78,6 +87,7 @@ async function check(host: Program, application: Program, steplog: string, index
   }[];
   const hits = requests.filter(({ fault }) => fault).length;
   assert(hits > 0 && hits <= HITS_MAX, `${hits} requests failed`);
+  if (times !== Infinity) assert.equal(hits, times);
   assert.doesNotMatch(requests.flatMap(({ errors }) => errors).join(), /SESSION/);
 }
 
@@ -101,16 +111,16 @@ export async function injectedErrors(context: Context) {
         "transaction.version=1",
       ]);
       let application = new Program([...command(), address]);
-      for (const [index, [api, action, error]] of CASES.entries())
-        // librdkafka does not validate a position on a broker whose leader epoch never changes.
-        if (action !== "validate" || client !== "confluent-kafka")
-          await context.check(`${api} ${error} in ${action}`, `${client}, ${hostName}`, () =>
-            check(host, application, context.binary, index).catch(async (failure: unknown) => {
-              await application.stop("SIGKILL");
-              application = new Program([...command(), address]);
-              throw failure;
-            }),
-          );
+      for (const [index, testCase] of [...CASES, ...(CASES_BY_CLIENT[client] ?? assert.fail(client))].entries()) {
+        const [api, action, error] = testCase;
+        await context.check(`${api} ${error} in ${action}`, `${client}, ${hostName}`, () =>
+          check(host, application, context.binary, `case-${index}`, testCase).catch(async (failure: unknown) => {
+            await application.stop("SIGKILL");
+            application = new Program([...command(), address]);
+            throw failure;
+          }),
+        );
+      }
       await host.stop();
       killPrograms();
     }
