@@ -14,7 +14,6 @@ def test_orders_survive_the_loss_of_their_leader(kafka):
     producer.produce("orders", b"after")
     assert producer.flush(30) == 0
 
-    # The first group creates __consumer_offsets, which needs all three brokers.
     kafka.command(f"restart {leader}")
     with closing(Consumer({**config, "group.id": "billing", "auto.offset.reset": "earliest"})) as consumer:
         consumer.subscribe(["orders"])
