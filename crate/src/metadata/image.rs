@@ -71,7 +71,9 @@ pub struct MetadataImage {
     pub scram: BTreeMap<(String, i8), i32>,
     pub(crate) acls: AclIds,
     pub next_producer_id: i64,
-    /// The offset of the record that created the newest topic.
+    /// The offset of the record that created each topic, ascending. Up to half may be of deleted topics.
+    creations: Vec<(i64, Uuid)>,
+    /// The offset of the record that created the newest topic, even if that is deleted.
     pub(crate) last_topic_offset: i64,
     /// One past the offset of the last replayed record.
     pub end_offset: i64,
@@ -97,6 +99,12 @@ impl MetadataImage {
 
     pub fn topic_by_id(&self, id: Uuid) -> Option<&TopicImage> {
         self.topics.get(&id).map(Arc::as_ref)
+    }
+
+    /// The topics that were created at this offset or later.
+    pub(crate) fn topics_since(&self, offset: i64) -> impl Iterator<Item = &TopicImage> {
+        let newest_first = self.creations.iter().rev().take_while(move |(created_at, _)| *created_at >= offset);
+        newest_first.filter_map(|(_, id)| self.topic_by_id(*id))
     }
 
     /// The directory to record for a new replica on this broker.
@@ -169,6 +177,7 @@ impl MetadataImage {
             MetadataRecord::BrokerRegistrationChange(record) => self.change_broker(record),
             MetadataRecord::Topic(record) => {
                 self.last_topic_offset = offset;
+                self.creations.push((offset, record.topic_id));
                 let topic = TopicImage { name: record.name.clone(), id: record.topic_id, partitions: BTreeMap::new() };
                 self.topic_ids.insert(record.name.clone(), record.topic_id);
                 if let Some(unified) = unified_name(&record.name) {
@@ -325,6 +334,9 @@ impl MetadataImage {
 
     fn remove_topic(&mut self, topic_id: Uuid) -> Change {
         let topic = self.topics.remove(&topic_id);
+        if self.creations.len() > 2 * self.topics.len() {
+            self.creations.retain(|(_, id)| self.topics.contains_key(id));
+        }
         for partition in topic.iter().flat_map(|topic| topic.partitions.values()) {
             count_replicas(&mut self.replica_counts, partition, -1);
         }

@@ -155,8 +155,8 @@ impl Lab {
     }
 
     fn update_topic_names(&mut self, gateway: ProcessId) -> Option<()> {
-        let names = self.frame_observer(gateway)?.topics.updated(self.metadata()?)?;
-        self.gateway_mut(gateway)?.observer.as_mut()?.topics = names;
+        let names = self.frame_observer(gateway)?.topics.missing(self.metadata()?)?;
+        self.gateway_mut(gateway)?.observer.as_mut()?.topics.merge(names);
         Some(())
     }
 

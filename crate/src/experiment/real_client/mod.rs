@@ -62,11 +62,16 @@ pub(super) struct TopicNames {
 }
 
 impl TopicNames {
-    /// `None` unless the image is newer.
-    pub fn updated(&self, image: &MetadataImage) -> Option<TopicNames> {
-        let names = image.topics_by_name().map(|topic| (topic.id, topic.name.clone()));
+    /// The names that the image has gained since the last merge. `None` unless the image is newer.
+    pub fn missing(&self, image: &MetadataImage) -> Option<TopicNames> {
+        let names = image.topics_since(self.metadata_end).map(|topic| (topic.id, topic.name.clone()));
         (image.end_offset > self.metadata_end)
             .then(|| TopicNames { by_id: names.collect(), metadata_end: image.end_offset })
+    }
+
+    pub fn merge(&mut self, newer: TopicNames) {
+        self.by_id.extend(newer.by_id);
+        self.metadata_end = newer.metadata_end;
     }
 
     fn partition(&self, name: &str, id: Uuid, partition: i32) -> TopicPartition {
