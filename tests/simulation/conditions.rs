@@ -247,3 +247,9 @@ fn a_condition_that_can_become_true_gets_none() {
         assert_eq!(lesson.warnings, [], "{}", lesson.name);
     }
 }
+
+#[test]
+fn a_json_file_is_told_the_format() {
+    let error = read_lesson("mine", "mine.json", "{\n  \"topic\": []\n}").unwrap_err();
+    assert_eq!(error.message, "this looks like JSON, but an experiment file is TOML");
+}

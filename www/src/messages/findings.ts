@@ -88,7 +88,7 @@ const en: Texts = {
     title: `${counted(count, "record")} skipped`,
     evidence: `Group ${group} committed past offset ${offset} of ${partition} without fetching it.`,
     advice:
-      "Commit the last processed offset plus one. Check calls of seek, auto.offset.reset and the topic’s retention.",
+      "Check for a reset by auto.offset.reset (as after retention), a seek, or a commit beyond the last processed offset plus one.",
   }),
   "fetched-again": ({ count, group, partition, offset, cause }) => ({
     title: `${counted(count, "record")} fetched again`,
@@ -167,7 +167,8 @@ const zh: Texts = {
   skipped: ({ count, group, partition, offset }) => ({
     title: `${count} 条消息被跳过`,
     evidence: `消费组 ${group} 没有拉取 ${partition} 的位移 ${offset}，却提交了更大的位移。`,
-    advice: "应提交最后处理的位移加一。请检查 seek 调用、auto.offset.reset 和 topic 的保留策略。",
+    advice:
+      "请检查是否发生了 auto.offset.reset 重置（例如消息因保留策略被删除）、调用了 seek，或者提交的位移超过了最后处理的位移加一。",
   }),
   "fetched-again": ({ count, group, partition, offset, cause }) => ({
     title: `${count} 条消息被重复拉取`,

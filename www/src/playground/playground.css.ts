@@ -72,6 +72,11 @@ export const playgroundStyles = css`
     scrollbar-width: none;
     border-bottom: 1px solid var(--_line);
   }
+  .pane-heading .expand {
+    position: sticky;
+    right: -2px;
+    background: var(--_bg);
+  }
   .pane .tabs {
     flex: 0 0 auto;
     order: 0;
@@ -389,10 +394,7 @@ export const playgroundStyles = css`
       font-size: 12px;
     }
     .pane-heading .expand {
-      position: sticky;
-      right: -2px;
       padding-inline: 3px;
-      background: var(--_bg);
     }
     .pane .tabs button {
       padding-inline: 3px;

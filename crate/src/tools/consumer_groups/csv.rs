@@ -30,6 +30,7 @@ pub fn plan(csv: &str, group: &str, is_only_group: bool) -> Result<Plan, String>
             [topic, partition, offset] => (is_only_group, topic, partition, offset),
             [named, _, _, _] if named.is_empty() && named != group => return Err(invalid("Its group is empty.")),
             [named, topic, partition, offset] => (named == group, topic, partition, offset),
+            [_] | [_, _] => return Err(invalid("A field is missing or empty.")),
             _ => return Err(invalid("Write three or four fields, separated by commas.")),
         };
         let (first_number, columns) = *first.get_or_insert((number, fields.len()));
@@ -37,6 +38,10 @@ pub fn plan(csv: &str, group: &str, is_only_group: bool) -> Result<Plan, String>
             return Err(invalid(&format!("It has {} fields, but line {first_number} has {columns}.", fields.len())));
         }
         let (Ok(partition), Ok(offset)) = (partition.parse(), offset.parse()) else {
+            // Probably GROUP,TOPIC,PARTITION.
+            if columns == 3 && topic == group && partition.parse::<i32>().is_err() {
+                return Err(invalid("A field is missing or empty."));
+            }
             return Err(invalid("Write the partition and the offset as plain digits, and no header row."));
         };
         if applies {

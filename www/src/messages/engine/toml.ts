@@ -5,6 +5,7 @@ export const TOML_ERRORS: Record<string, string> = {
   "invalid unquoted key, expected letters, numbers, `-`, `_`": "不带引号的键只能包含英文字母、数字、`-` 和 `_`",
   "put this key in quotes": "请给这个键加上引号",
   "string values must be quoted, expected literal string": "字符串必须加引号",
+  "this looks like JSON, but an experiment file is TOML": "这看起来是 JSON，但实验文件的格式是 TOML",
   "duplicate key": "键重复了",
   "key with no value": "键没有对应的值",
   "missing value": "缺少值",

@@ -17,6 +17,7 @@ export const TOOL_REMARKS: [english: RegExp, chinese: string][] = [
   [/^Cannot read (.*): this console has no such file\..*$/, "无法读取 $1：终端里没有这个文件。"],
   [/^Line (\d+) of --from-file is not (\S+): /, "--from-file 的第 $1 行不符合 $2 格式："],
   [/^Its group is empty\.$/, "这一行的消费组为空。"],
+  [/^A field is missing or empty\.$/, "这一行缺少字段，或者有字段为空。"],
   [/^A quote is not closed\.$/, "引号没有闭合。"],
   [/^Write three or four fields, separated by commas\.$/, "每行应有三个或四个字段，用逗号分隔。"],
   [/^It has (\d) fields, but line (\d+) has (\d)\.$/, "这一行有 $1 个字段，而第 $2 行有 $3 个。"],

@@ -58,7 +58,9 @@ function isFormerMember({ name, role, group, status, real }: ClientView, { scene
 
 export function consumers(clients: ClientView[], picture: Picture): TemplateResult {
   const { groups, database } = picture.scene;
-  const ids = [...new Set(clients.map(({ group }) => group))];
+  // Below the header of an empty group, a real client without a group would look like its member.
+  const first = clients.filter(({ real, group }) => real && group === undefined);
+  const ids = [...new Set([...first, ...clients].map(({ group }) => group))];
   const former = clients.filter((client) => isFormerMember(client, picture));
   const uncommitted = picture.scene.clients.flatMap(({ uncommittedRows }) => uncommittedRows);
   return html`
