@@ -1,6 +1,6 @@
 // `steplog sweep`.
 import { once } from "node:events";
-import { readFileSync, readdirSync } from "node:fs";
+import { readFileSync, readdirSync, writeFileSync } from "node:fs";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import { join } from "node:path";
 
@@ -68,6 +68,7 @@ test("a command that cannot be swept gives exit code 2", async () => {
     ["--runs 1", ["-e", "console.log('why'); process.exitCode = 7"], "but it exited with 7\nwhy"],
     ["--timeout 1", ["-e", "setInterval(() => {}, 1000)"], "did not end within 1 s"],
     ["--runs 1", ["-e", "0"], "sent no request"],
+    ["--api produce", [PRODUCER], "(did you mean `Produce`?)"],
     ["--api Fetch", [PRODUCER], "the command sent only ApiVersions, Metadata, Produce"],
   ];
   for (const [options, nodeArgs, message] of cases)
@@ -77,6 +78,14 @@ test("a command that cannot be swept gives exit code 2", async () => {
       status: 2,
       stderr: expect.stringContaining("could not start"),
     });
+});
+
+test("a script that exists is not called missing", async () => {
+  test.skip(isWindows, "Windows has no interpreter lines");
+  const directory = newDirectory();
+  writeFileSync(join(directory, "app.sh"), "#!/bin/sh\r\n", { mode: 0o755 });
+  expect((await steplog(directory, "sweep", "--", "app.sh")).stderr).toContain("write ./app.sh");
+  expect((await steplog(directory, "sweep", "--", "./app.sh")).stderr).toContain("its interpreter is missing");
 });
 
 for (const signal of ["SIGINT", "SIGQUIT"] as const)

@@ -2,6 +2,8 @@
 
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
+import { statSync } from "node:fs";
+import { basename } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
 const OUTPUT_CHARACTERS_MAX = 1 << 20;
@@ -37,8 +39,8 @@ export async function runChild(
   try {
     child = await start(command, env);
   } catch (error) {
-    const { code, message } = error as NodeJS.ErrnoException;
-    return { hasStarted: false, failure: `could not start: ${START_ERRORS[code ?? ""] ?? message}`, output: "" };
+    const why = whyNotStarted(command[0] ?? "", error as NodeJS.ErrnoException);
+    return { hasStarted: false, failure: `could not start: ${why}`, output: "" };
   }
   // Also if the sweep itself fails.
   const kill = (): void => signalAll(child, "SIGKILL");
@@ -65,6 +67,14 @@ export async function runChild(
     output,
     failure: isInTime ? failureOf(child) : `did not end within ${timeoutMs / 1000} s`,
   };
+}
+
+function whyNotStarted(program: string, { code = "", message }: NodeJS.ErrnoException): string {
+  if (code !== "ENOENT" || isWindows || !statSync(program, { throwIfNoEntry: false })?.isFile())
+    return START_ERRORS[code] ?? message;
+  return program === basename(program)
+    ? `it is not on PATH. For the file in this directory, write ./${program}`
+    : "its interpreter is missing. Check its first line, and that its lines do not end in CR LF";
 }
 
 /** `spawn` throws some errors, and emits others. */

@@ -9,13 +9,14 @@ import type { ClusterOptions, Finding } from "../../cluster/types.js";
 import { messageOf } from "../../error-message.js";
 import { noFindings } from "../../messages/findings.js";
 import { listeningCluster } from "../cluster-options.js";
-import { UsageError } from "../command.js";
+import { UsageError, didYouMean } from "../command.js";
 import { type ChildResult, runChild } from "./child.js";
 import { WRITES, planFaults } from "./plan.js";
 
 /** For the brokers to handle what the command sent just before its exit. */
 const SETTLE_MS = 50;
 const OUTPUT_LINES_SHOWN = 20;
+const OWN_CHECK = "To catch a send that was given up, make the command read its records back, and fail without them.";
 
 export interface Sweep {
   command: string[];
@@ -77,7 +78,7 @@ export async function runSweep(sweep: Sweep): Promise<boolean> {
   const gap = gapIn(results, sweep);
   if (gap) console.log(`The sweep is incomplete: ${gap}`);
   const hasPassed = !gap && !results.some(({ hasProblem }) => hasProblem);
-  if (hasPassed && first.findings.length === 0) console.log(noFindings.en);
+  if (hasPassed && first.findings.length === 0) console.log(`${noFindings.en}\n${OWN_CHECK}`);
   return hasPassed;
 }
 
@@ -121,7 +122,8 @@ async function checkFirst(sweep: Sweep, run: Run): Promise<Run> {
   if (sent.length === 0)
     throw new UsageError("the command sent no request. It must connect to the brokers in KAFKA_BOOTSTRAP_SERVERS.");
   const absent = sweep.apis.find((api) => !sent.includes(api));
-  if (absent !== undefined) throw new UsageError(`--api ${absent}: the command sent only ${sent.sort().join(", ")}`);
+  if (absent !== undefined)
+    throw new UsageError(`--api ${absent}: the command sent only ${sent.sort().join(", ")}${didYouMean(absent, sent)}`);
   return run;
 }
 
