@@ -15,7 +15,12 @@ fn it_writes_one_file_per_program_with_the_text_that_it_prints() {
     let paths = stdout(&["java", "at-least-once", "--out", out.to_str().unwrap()]);
     let expected = ["ProducerApp.java", "ConsumerApp.java", "OperatorApp.java"].map(|file| out.join(file));
     assert_eq!(paths.lines().collect::<Vec<_>>(), expected.each_ref().map(|path| path.to_str().unwrap()));
-    let files = expected.map(|path| std::fs::read_to_string(path).unwrap());
+    let files = expected.map(|path| {
+        let text = std::fs::read_to_string(path).unwrap();
+        let (program, checksum) = text.split_once("// Checksum, by which steplog detects edits: ").unwrap();
+        assert_eq!(checksum.len(), "01234567\n".len());
+        program.to_owned()
+    });
     assert_eq!(stdout(&["java", "at-least-once", "Consumer"]), files[1]);
     assert_eq!(stdout(&["java", "at-least-once"]), files.join("\n"));
 }
