@@ -19,7 +19,7 @@ function fail(): never {
 
 for (const name of ["compress", "decompress"] as const)
   test(`an exception of ${name} reaches the caller`, () => {
-    const { compress, decompress } = { ...codecs, [name]: fail };
-    setCodecs(compress, decompress);
+    const given = { ...codecs, [name]: fail };
+    setCodecs(given.compress, given.decompress);
     assert.throws(() => new Session(experiment, undefined, {}).work(Infinity), failure);
   });
