@@ -127,7 +127,7 @@ fn an_election_that_loses_a_forgotten_batch_makes_the_findings_incomplete() {
 /// One record for each number.
 fn numbered(numbers: std::ops::Range<u32>) -> Bytes {
     let mut batch = BatchBuilder::new();
-    numbers.for_each(|number| _ = batch.append(0, None, Some(&number.to_be_bytes()), std::iter::empty()));
+    numbers.for_each(|number| batch.append(0, None, Some(&number.to_be_bytes()), std::iter::empty()));
     batch.build(ProducerIdentity::NONE)
 }
 
