@@ -1,4 +1,4 @@
-//! Finds out whether WebAssembly's memory is nearly full, before a failed allocation aborts the module.
+//! Grows WebAssembly's memory, and finds out whether it is nearly full before a failed allocation aborts the module.
 //!
 //! All clusters of a process share that memory, and a module cannot read its maximum, so this tries to allocate.
 
@@ -7,6 +7,7 @@
 pub(crate) const RESERVE_BYTES: usize = 64 << 20;
 /// The size of a file chunk. A deleted topic can leave free blocks this small.
 const BLOCK_BYTES_MIN: usize = 16 << 10;
+const GROWTH_BYTES: usize = 16 << 20;
 const PAGES_PER_MIB: usize = 16;
 
 /// A message for producers, if less than `bytes` are free.
@@ -18,6 +19,15 @@ pub(crate) fn shortage(bytes: usize) -> Option<String> {
              topic, lower its retention, or close another cluster of this process."
         )
     })
+}
+
+/// Grows the memory in one step, if it has no large free block. The allocator grows it by 64 KiB at a time, and above
+/// 64 MiB V8 collects all garbage after each step.
+pub(crate) fn grow_ahead() {
+    let mut block = Vec::<u8>::new();
+    if block.try_reserve_exact(GROWTH_BYTES).is_ok() {
+        std::hint::black_box(block);
+    }
 }
 
 fn can_allocate(mut bytes: usize) -> bool {

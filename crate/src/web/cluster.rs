@@ -118,6 +118,7 @@ impl EmbeddedCluster {
     }
 
     pub fn run(&mut self, limit_ms: f64, steps_max: u32) -> Result<Vec<Ts<ClusterEvent>>> {
+        wasm_memory::grow_ahead();
         list_to_js(self.0.run(Instant(to_us(limit_ms)), steps_max).into_iter().map(ClusterEvent::from).collect())
     }
 
