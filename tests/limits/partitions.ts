@@ -203,7 +203,9 @@ async function refusals(harness: Harness) {
   const createOne = async (name: string, partitions: number) =>
     (await connection.createTopics([{ name, partitions: range(partitions) }], 1))[0];
   assert.equal((await createOne("large", 10_001))?.error, POLICY_VIOLATION);
-  for (const topic of topicsOf(10, 10_000)) {
+  // An embedded cluster starts with its internal topics.
+  const existing = (await connection.metadata()).length;
+  for (const topic of [...topicsOf(9, 10_000), { name: "rest", partitions: range(10_000 - existing) }]) {
     await create(connection, [topic]);
     await served(connection, [topic]);
   }
