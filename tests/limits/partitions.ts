@@ -12,7 +12,6 @@ import type { Case, Harness, Process } from "./harness.ts";
 
 const POLL_MS = 50;
 const STALL_MS_MAX = 100;
-/** The native broker's target. The other hosts miss it, as docs/limits.md says. */
 const CREATION_SECONDS_MAX = 2;
 /** For four times the partitions. Quadratic growth would be 16. */
 const GROWTH_MAX = 8;
@@ -95,7 +94,7 @@ function growsLinearly(name: string, shape: (partitions: number) => Topic[], top
       const text = steps.map((step) => `${step} ${small[step].toFixed(2)} / ${large[step].toFixed(2)} s`).join(", ");
       // CPU time is counted in ticks of 10 ms.
       for (const step of steps) assert.ok(large[step] <= GROWTH_MAX * (small[step] + 0.02), text);
-      if (topicsPerRequest > 1 && harness.host === "broker") assert.ok(large.create <= CREATION_SECONDS_MAX, text);
+      if (topicsPerRequest > 1) assert.ok(large.create <= CREATION_SECONDS_MAX, text);
       return `CPU for 2,500 / 10,000: ${text}`;
     },
   };
