@@ -59,10 +59,20 @@ pub struct Statement {
     pub range: std::ops::Range<usize>,
 }
 
+impl Statement {
+    /// Its text before and after a range of the line.
+    pub fn around(&self, range: std::ops::Range<usize>) -> Option<(&str, &str)> {
+        let (start, end) = (range.start.checked_sub(self.range.start)?, range.end - self.range.start);
+        Some((self.text.get(..start)?, self.text.get(end..)?))
+    }
+}
+
 #[derive(Debug, Clone, Default)]
 pub struct Command {
     /// As it was written.
     pub source: String,
+    /// Of `source` in the line without its prompt. `None` within a quoted script that has escapes.
+    pub range: Option<std::ops::Range<usize>>,
     pub assignments: Vec<(String, Word)>,
     pub words: Vec<Word>,
     pub redirections: Vec<Redirection>,

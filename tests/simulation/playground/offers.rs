@@ -73,3 +73,17 @@ fn zookeepers_client_is_explained() {
     let hints = after("playground-single", "bin/zkCli.sh -server localhost:2181").lines(0, Hint);
     assert_eq!(hints[0], "`zkCli` browsed ZooKeeper before Kafka 4: Kafka 4 has no ZooKeeper.");
 }
+
+#[test]
+fn a_correction_changes_the_failed_command_and_not_an_earlier_copy_of_its_text() {
+    for (command, offer) in [
+        ("echo less | less", "echo less"),
+        ("bash -c 'echo less | less'", "bash -c 'echo less'"),
+        (
+            "(echo kafka-topics --list; kafka-topics --list)",
+            "(echo kafka-topics --list; kafka-topics --bootstrap-server localhost:9092 --list)",
+        ),
+    ] {
+        assert_eq!(after("playground-single", command).lines(0, Offer), [offer]);
+    }
+}

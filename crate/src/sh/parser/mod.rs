@@ -30,6 +30,8 @@ fn unsupported<T>(what: &str, advice: &str) -> Parsed<T> {
 struct Source {
     text: String,
     at: usize,
+    /// The position of `text` in the line, if it is written there without escapes.
+    origin: Option<usize>,
     /// The here-documents that have been read ahead. They begin with the line break of their command.
     documents: Option<Range<usize>>,
 }
@@ -47,7 +49,7 @@ struct Parser {
 
 pub fn parse(line: &str) -> Parsed<Script> {
     let text = without_prompt(line).replace("\r\n", "\n");
-    let mut parser = Parser { source: Source { text, ..Source::default() }, ..Parser::default() };
+    let mut parser = Parser { source: Source { text, origin: Some(0), ..Source::default() }, ..Parser::default() };
     parser.list("")?;
     Ok(parser.script)
 }
@@ -112,7 +114,9 @@ impl Parser {
 
     /// The same for text that was quoted in the line. No further line can complete it.
     fn within<T>(&mut self, text: String, parse: impl FnOnce(&mut Parser) -> Parsed<T>) -> Parsed<T> {
-        let outer = std::mem::replace(&mut self.source, Source { text, ..Source::default() });
+        let origin =
+            self.source.origin.and_then(|outer| Some(outer + self.source.text[..self.source.at].rfind(&text)?));
+        let outer = std::mem::replace(&mut self.source, Source { text, origin, ..Source::default() });
         let parsed = self.nested(false, parse).map_err(|error| match error {
             SyntaxError::Incomplete => {
                 SyntaxError::Invalid("a quote or bracket inside this command is not closed".into())
@@ -168,7 +172,7 @@ impl Parser {
             }
             self.skip_separators(&['\n'])?;
         }
-        let Source { text, at, documents } = &self.source;
+        let Source { text, at, documents, .. } = &self.source;
         let end = documents.as_ref().map_or(*at, |documents| documents.end);
         let documents = documents.clone().map_or("", |documents| &text[documents]);
         for (index, start) in starts {
@@ -308,6 +312,7 @@ impl Parser {
             return self.unexpected();
         }
         command.source = self.source.text[start..end].to_owned();
+        command.range = self.source.origin.map(|origin| origin + start..origin + end);
         if !command.words.is_empty() {
             command.words.splice(..0, self.prefix.iter().cloned());
         }

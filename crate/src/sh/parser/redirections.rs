@@ -44,7 +44,7 @@ impl Parser {
         let strips_tabs = self.eat("-");
         let marker = self.operand()?;
         let end = marker.unexpanded().unwrap_or_default();
-        let Source { text, at, documents } = &mut self.source;
+        let Source { text, at, documents, .. } = &mut self.source;
         let mut breaks = text[*at..].match_indices('\n').map(|(index, _)| *at + index);
         let line_end =
             breaks.find(|index| !text[..*index].trim_end().ends_with('\\')).ok_or(SyntaxError::Incomplete)?;

@@ -59,15 +59,16 @@ impl Runner<'_> {
 
     /// Offers the statement without the rest of its pipeline, unless a tool is part of that.
     fn absent_filter(&self, stages: &VecDeque<Stage>, index: usize) -> Outcome {
-        let (statement, name) = (&self.job.statement.text, Launch::of(&stages[index].words).name);
+        let name = Launch::of(&stages[index].words).name;
         let outcome = Outcome::refusal(format!(
             "this console has no filter `{name}`: it has `grep`, `head`, `tail`, `wc`, `sort`, `uniq` and `tee`"
         ));
         let has_tool = stages.range(index..).any(|stage| ToolKind::from_name(&Launch::of(&stage.words).name).is_some());
-        let kept =
-            statement.split_once(&stages[index].source).map(|(kept, _)| kept.trim_end_matches([' ', '\\', '\n', '|']));
-        match kept.zip(stages.back().and_then(|last| statement.rsplit_once(&last.source))) {
-            Some((kept, (_, rest))) if !has_tool => outcome.instead(format!("{kept}{rest}")),
+        let dropped = stages[index].range.as_ref().zip(stages.back().and_then(|last| last.range.as_ref()));
+        match dropped.and_then(|(first, last)| self.job.statement.around(first.start..last.end)) {
+            Some((kept, rest)) if !has_tool => {
+                outcome.instead(kept.trim_end_matches([' ', '\\', '\n', '|']).to_owned() + rest)
+            }
             _ => outcome,
         }
     }

@@ -1,5 +1,7 @@
 //! Prepares one command of a pipeline: expands its words, and opens its files.
 
+use std::ops::Range;
+
 use super::commands::Call;
 use super::job::Runner;
 use super::outcome::Outcome;
@@ -25,6 +27,7 @@ pub(super) enum Sink {
 #[derive(Debug, Clone, Default)]
 pub(super) struct Stage {
     pub source: String,
+    pub range: Option<Range<usize>>,
     pub fields: Vec<Field>,
     pub words: Vec<String>,
     pub input: Option<String>,
@@ -49,8 +52,9 @@ impl Runner<'_> {
             self.lab.set_variable(name, &value)?;
         }
         let words = fields.iter().map(|field| field.value.clone()).collect();
-        let Command { source, is_background, .. } = command.clone();
-        let mut stage = Stage { source, fields, words, input: None, stdout, stderr: Sink::Stderr, is_background };
+        let Command { source, range, is_background, .. } = command.clone();
+        let mut stage =
+            Stage { source, range, fields, words, input: None, stdout, stderr: Sink::Stderr, is_background };
         for redirection in &command.redirections {
             match redirection {
                 Redirection::Input(path) => {
@@ -117,10 +121,10 @@ impl Runner<'_> {
 
     /// The statement with another program in the current stage.
     pub fn statement_with(&self, program: &str) -> String {
-        let Stage { source, fields, words, .. } = &self.job.pipeline.current;
+        let Stage { source, range, fields, words, .. } = &self.job.pipeline.current;
         let mut own = fields[Launch::of(words).first..].iter().rev();
         let start = own.try_fold(source.len(), |end, field| source[..end].rfind(&field.source));
-        match self.job.statement.text.split_once(source) {
+        match range.clone().and_then(|range| self.job.statement.around(range)) {
             Some((before, after)) => format!("{before}{}{program}{after}", &source[..start.unwrap_or(0)]),
             None => program.to_owned(),
         }
