@@ -30,7 +30,7 @@ fn an_offsets_file_is_read_whole_or_refused() {
         (r#"t,0,1\nt,1,"1,200""#, "as plain digits, and no header row."),
         (r"t,0,1\nt,1,1,200", "It has 4 fields, but line 1 has 3."),
         (r"t,0,1\nt,1,", "A field is missing or empty."),
-        (r"t,0,1\ng,t,1", "A field is missing or empty."),
+        (r"t,0,1\ng,t,1", "`t` stands where the partition belongs. Write it as plain digits, and no header row."),
         (r"g,t,0,1\n,t,1,2", "Its group is empty."),
         (r"t,1,1,200\nt,0,1", "It has 3 fields, but line 1 has 4."),
         (r"g,t,0,1\ng,t,1,1,200", "four fields, separated by commas."),

@@ -37,13 +37,11 @@ pub fn plan(csv: &str, group: &str, is_only_group: bool) -> Result<Plan, String>
         if fields.len() != columns {
             return Err(invalid(&format!("It has {} fields, but line {first_number} has {columns}.", fields.len())));
         }
-        let (Ok(partition), Ok(offset)) = (partition.parse(), offset.parse()) else {
-            // Probably GROUP,TOPIC,PARTITION.
-            if columns == 3 && topic == group && partition.parse::<i32>().is_err() {
-                return Err(invalid("A field is missing or empty."));
-            }
-            return Err(invalid("Write the partition and the offset as plain digits, and no header row."));
+        let not_a_number = |name: &str, field: &str| {
+            invalid(&format!("`{field}` stands where the {name} belongs. Write it as plain digits, and no header row."))
         };
+        let partition = partition.parse().map_err(|_| not_a_number("partition", partition))?;
+        let offset = offset.parse().map_err(|_| not_a_number("offset", offset))?;
         if applies {
             plan.insert(TopicPartition { topic: topic.clone(), partition }, offset);
         }
