@@ -18,6 +18,7 @@ use tsify::{Ts, Tsify};
 use wasm_bindgen::prelude::*;
 use web_sys::Performance;
 
+use crate::disk::wasm_memory;
 use crate::experiment::Lesson;
 use crate::ordered::BTreeMap;
 use crate::view::session::{
@@ -79,6 +80,7 @@ impl Session {
     /// Simulates for about `budget_ms`. If an action keeps the cluster from starting, this throws and returns to the
     /// previous branch, which the next call replays.
     pub fn work(&mut self, budget_ms: f64) -> Result<Ts<Progress>> {
+        wasm_memory::grow_ahead();
         let now = || PERFORMANCE.with(Performance::now);
         let deadline = now() + budget_ms;
         to_js(self.0.work(&mut || deadline.is_nan() || now() >= deadline)?)

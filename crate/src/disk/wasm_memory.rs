@@ -24,10 +24,7 @@ pub(crate) fn shortage(bytes: usize) -> Option<String> {
 /// Grows the memory in one step, if it has no large free block. The allocator grows it by 64 KiB at a time, and above
 /// 64 MiB V8 collects all garbage after each step.
 pub(crate) fn grow_ahead() {
-    let mut block = Vec::<u8>::new();
-    if block.try_reserve_exact(GROWTH_BYTES).is_ok() {
-        std::hint::black_box(block);
-    }
+    can_allocate(GROWTH_BYTES);
 }
 
 fn can_allocate(mut bytes: usize) -> bool {
