@@ -1,7 +1,7 @@
 //! Topic configs, which override their broker-level synonyms (`ServerTopicConfigSynonyms`).
 
 use super::broker::{BrokerConfigs, ConfigSource};
-use super::key::TOPIC_KEYS;
+use super::key::{Key, TOPIC_KEYS};
 use super::typed::{Topic, TypedKey, Value, topic_key};
 use super::value::{self, ConfigError};
 use crate::ordered::BTreeMap;
@@ -90,7 +90,7 @@ pub struct TopicConfigs<'a> {
 impl TopicConfigs<'_> {
     /// The effective value and where it comes from; `None` if it is null.
     pub fn effective(&self, name: &str) -> Option<(String, ConfigSource)> {
-        self.explicit(name).or_else(|| Some((TOPIC_KEYS.find(name)?.default?.to_string(), ConfigSource::Default)))
+        self.explicit(name).or_else(|| default_value(&TOPIC_KEYS.find(name)?))
     }
 
     /// The same, unless it is the default.
@@ -110,8 +110,7 @@ impl TopicConfigs<'_> {
     pub fn all(&self) -> impl Iterator<Item = (&'static str, String, ConfigSource)> + '_ {
         let own = |name: &str| self.topic.is_some_and(|configs| configs.contains_key(name));
         TOPIC_KEYS.keys().filter(move |key| !key.is_internal() || own(key.name)).filter_map(|key| {
-            let default = || Some((key.default?.to_string(), ConfigSource::Default));
-            self.explicit(key.name).or_else(default).map(|(value, source)| (key.name, value, source))
+            self.explicit(key.name).or_else(|| default_value(&key)).map(|(value, source)| (key.name, value, source))
         })
     }
 
@@ -145,6 +144,10 @@ impl TopicConfigs<'_> {
             index_interval_bytes: self.get(topic_key!("index.interval.bytes" as i32)),
         }
     }
+}
+
+fn default_value(key: &Key) -> Option<(String, ConfigSource)> {
+    Some((key.default?.to_string(), ConfigSource::Default))
 }
 
 fn scaled(value: &str, factor: i64) -> String {

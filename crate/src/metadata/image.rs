@@ -71,10 +71,9 @@ pub struct MetadataImage {
     pub scram: BTreeMap<(String, i8), i32>,
     pub(crate) acls: AclIds,
     pub next_producer_id: i64,
-    /// The offset of the record that created each topic, ascending. Up to half may be of deleted topics.
+    /// The offset of the record that created each topic, ascending. The last, and up to half of the others, may be of
+    /// deleted topics.
     creations: Vec<(i64, Uuid)>,
-    /// The offset of the record that created the newest topic, even if that is deleted.
-    pub(crate) last_topic_offset: i64,
     /// One past the offset of the last replayed record.
     pub end_offset: i64,
 }
@@ -99,6 +98,11 @@ impl MetadataImage {
 
     pub fn topic_by_id(&self, id: Uuid) -> Option<&TopicImage> {
         self.topics.get(&id).map(Arc::as_ref)
+    }
+
+    /// The offset of the record that created the newest topic, even if that is deleted.
+    pub(crate) fn last_topic_offset(&self) -> i64 {
+        self.creations.last().map_or(0, |(offset, _)| *offset)
     }
 
     /// The topics that were created at this offset or later.
@@ -176,7 +180,6 @@ impl MetadataImage {
             MetadataRecord::UnfenceBroker(record) => self.set_fenced(record.id, false),
             MetadataRecord::BrokerRegistrationChange(record) => self.change_broker(record),
             MetadataRecord::Topic(record) => {
-                self.last_topic_offset = offset;
                 self.creations.push((offset, record.topic_id));
                 let topic = TopicImage { name: record.name.clone(), id: record.topic_id, partitions: BTreeMap::new() };
                 self.topic_ids.insert(record.name.clone(), record.topic_id);
@@ -335,7 +338,8 @@ impl MetadataImage {
     fn remove_topic(&mut self, topic_id: Uuid) -> Change {
         let topic = self.topics.remove(&topic_id);
         if self.creations.len() > 2 * self.topics.len() {
-            self.creations.retain(|(_, id)| self.topics.contains_key(id));
+            let newest = self.creations.last().map(|(_, id)| *id);
+            self.creations.retain(|(_, id)| Some(*id) == newest || self.topics.contains_key(id));
         }
         for partition in topic.iter().flat_map(|topic| topic.partitions.values()) {
             count_replicas(&mut self.replica_counts, partition, -1);

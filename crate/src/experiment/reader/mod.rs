@@ -151,11 +151,11 @@ type FullSize = Option<At<String>>;
 
 impl<'a> Document<'a> {
     fn parse(name: &'a str, source: Source<'a>, catalog: Option<Catalog<'a>>) -> Option<Document<'a>> {
-        let (table, errors) = DeTable::parse_recoverable(source.text);
         if source.text.trim_start().starts_with('{') {
             source.report_at(0, "this looks like JSON, but an experiment file is TOML");
             return None;
         }
+        let (table, errors) = DeTable::parse_recoverable(source.text);
         let mut lines = Vec::new();
         for error in &errors {
             let mut error = source.error_at(error.span().map_or(0, |span| span.start), error.message());

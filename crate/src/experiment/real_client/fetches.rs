@@ -1,14 +1,10 @@
 //! What a real consumer fetches. A Fetch names no member, so its connection is attributed by the partitions' owner.
 
-use std::collections::VecDeque;
-use std::sync::Arc;
-
 use super::{Exchange, FrameObserver, batches, for_each_record, kept};
 use crate::experiment::ClientKind;
 use crate::node::{ConnId, ConsumerRecord, Note, Observation, Outbox, TopicPartition};
 use crate::ordered::BTreeMap;
 use crate::record::Record;
-use crate::wire::RequestFrame;
 use crate::wire::messages::fetch::{FetchRequest, FetchResponse, PartitionData};
 use crate::wire::messages::share::fetch::{self as share, ShareFetchResponse};
 
@@ -23,17 +19,13 @@ pub(super) struct FetchState {
     is_certain: bool,
     /// An incremental fetch repeats only the offsets that have changed.
     offsets: BTreeMap<TopicPartition, i64>,
-    /// Those that await a response, oldest first.
-    requests: VecDeque<Arc<FetchRequest>>,
 }
 
 impl FrameObserver {
     /// Returns the client.
-    pub(super) fn on_fetch(&mut self, conn: ConnId, request: &RequestFrame) -> Option<usize> {
-        let request: FetchRequest = request.read()?;
-        let client = self.fetching_client(conn, &request)?;
+    pub(super) fn on_fetch(&mut self, conn: ConnId, request: &FetchRequest) -> Option<usize> {
+        let client = self.fetching_client(conn, request)?;
         self.clients.all[client].has_fetch_session = request.session_epoch > 0;
-        self.connections.get_mut(&conn)?.fetch.as_mut()?.requests.push_back(Arc::new(request));
         Some(client)
     }
 
@@ -46,8 +38,7 @@ impl FrameObserver {
         let (client, is_certain) =
             self.fetching_member(conn, &partition).unwrap_or_else(|| (self.clients.standalone_consumer(conn), false));
         self.clients.all[client].connect(conn);
-        self.connections.get_mut(&conn)?.fetch =
-            Some(FetchState { client, is_certain, offsets: BTreeMap::new(), requests: VecDeque::new() });
+        self.connections.get_mut(&conn)?.fetch = Some(FetchState { client, is_certain, offsets: BTreeMap::new() });
         Some(client)
     }
 
@@ -72,10 +63,14 @@ impl FrameObserver {
         Some((index, owners.count() == 1))
     }
 
-    pub(super) fn on_fetch_response(&mut self, exchange: &Exchange, out: &mut Outbox<'_>) -> Option<()> {
+    pub(super) fn on_fetch_response(
+        &mut self,
+        request: &FetchRequest,
+        exchange: &Exchange,
+        out: &mut Outbox<'_>,
+    ) -> Option<()> {
         let state = self.connections.get_mut(&exchange.conn)?.fetch.as_mut()?;
         let client = self.clients.all.get_mut(state.client)?;
-        let request = state.requests.pop_front()?;
         client.is_read_committed = request.isolation_level == 1;
         for topic in &request.topics {
             for wanted in &topic.partitions {

@@ -10,6 +10,7 @@ mod retries;
 mod sends;
 
 use std::collections::VecDeque;
+use std::sync::Arc;
 
 use bytes::Bytes;
 
@@ -23,6 +24,7 @@ use crate::node::{ConnId, Note, Observation, Outbox, TopicPartition};
 use crate::ordered::BTreeMap;
 use crate::record::{Batch, Batches, Record, RecordError};
 use crate::wire::frame::without_prefix;
+use crate::wire::messages::fetch::FetchRequest;
 use crate::wire::{ApiKey, ErrorCode, Message, Records, RequestFrame, Uuid, decode_response, tree};
 
 /// More than a view shows of a key or value.
@@ -49,9 +51,17 @@ pub(crate) struct FrameObserver {
 struct Connection {
     /// Its host name.
     broker: String,
-    /// Those that await a response, oldest first, each with its client.
-    requests: VecDeque<(RequestFrame, Option<usize>)>,
+    /// Oldest first.
+    requests: VecDeque<PendingRequest>,
     fetch: Option<FetchState>,
+}
+
+#[derive(Clone)]
+struct PendingRequest {
+    request: RequestFrame,
+    client: Option<usize>,
+    /// The body of a Fetch, which is needed again for its response.
+    fetch: Option<Arc<FetchRequest>>,
 }
 
 /// Newer versions of the requests have only a topic's id.
@@ -133,6 +143,7 @@ impl FrameObserver {
     /// The frame must be sent as the next effect. Returns the notes that follow it.
     pub(super) fn on_request(&mut self, conn: ConnId, frame: &Bytes, out: &mut Outbox<'_>) -> Option<Vec<Note>> {
         let request = RequestFrame::new(without_prefix(frame)).ok()?;
+        let fetch = if request.api_key() == ApiKey::FETCH { request.read().map(Arc::new) } else { None };
         let client = match request.api_key() {
             ApiKey::PRODUCE => {
                 let (client, completions) = self.on_produce(conn, &request, out)?;
@@ -141,7 +152,7 @@ impl FrameObserver {
                 }
                 Some(client)
             }
-            ApiKey::FETCH => self.on_fetch(conn, &request),
+            ApiKey::FETCH => fetch.as_deref().and_then(|fetch| self.on_fetch(conn, fetch)),
             _ => self.clients.sender_of(conn, &request),
         };
         if let Some(client) =
@@ -149,14 +160,15 @@ impl FrameObserver {
         {
             self.sends.end_transaction(client, out);
         }
-        self.connections.get_mut(&conn)?.requests.push_back((request, client));
+        self.connections.get_mut(&conn)?.requests.push_back(PendingRequest { request, client, fetch });
         None
     }
 
     pub(super) fn on_response(&mut self, conn: ConnId, frame: &Bytes, out: &mut Outbox<'_>) -> Option<()> {
         let (response, requests) = (without_prefix(frame), &mut self.connections.get_mut(&conn)?.requests);
         let correlation_id = i32::from_be_bytes(*response.first_chunk()?);
-        let (request, client) = requests.pop_front_if(|(request, _)| request.correlation_id() == correlation_id)?;
+        let PendingRequest { request, client, fetch } =
+            requests.pop_front_if(|pending| pending.request.correlation_id() == correlation_id)?;
         let (api, exchange) = (request.api_key(), Exchange { conn, request, response });
         if api == ApiKey::INIT_PRODUCER_ID {
             self.sends.on_producer_id(&exchange, out);
@@ -172,7 +184,7 @@ impl FrameObserver {
         }
         match api {
             ApiKey::PRODUCE => self.on_produce_response(&exchange, out),
-            ApiKey::FETCH => self.on_fetch_response(&exchange, out),
+            ApiKey::FETCH => self.on_fetch_response(fetch.as_deref()?, &exchange, out),
             ApiKey::SHARE_FETCH => self.on_share_fetch_response(client, &exchange, out),
             ApiKey::OFFSET_COMMIT => self.on_commit_response(client, &exchange, out),
             _ if error.is_none() => self.on_group_response(client, &exchange),

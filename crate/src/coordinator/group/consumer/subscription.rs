@@ -95,7 +95,7 @@ impl Draft {
         // All of a group's expressions are resolved together, so any of them has the time and version of the last run.
         let is_due = self.regexes.values().next().map_or(self.has_unresolved_regex, |last| {
             let age_ms = cx.now.wall_ms.saturating_sub(last.timestamp);
-            let is_stale = last.version < cx.image.last_topic_offset.max(loaded_at_offset)
+            let is_stale = last.version < cx.image.last_topic_offset().max(loaded_at_offset)
                 || age_ms > cx.shared.settings.regex_refresh_interval_ms;
             !(0..=REGEX_REFRESH_INTERVAL_MIN_MS).contains(&age_ms) && (self.has_unresolved_regex || is_stale)
         });
