@@ -21,7 +21,7 @@ export const TOOL_REMARKS: [english: RegExp, chinese: string][] = [
   [/^A quote is not closed\.$/, "引号没有闭合。"],
   [/^Write three or four fields, separated by commas\.$/, "每行应有三个或四个字段，用逗号分隔。"],
   [/^It has (\d) fields, but line (\d+) has (\d)\.$/, "这一行有 $1 个字段，而第 $2 行有 $3 个。"],
-  [/^Write the partition and the offset as plain digits.*$/, "分区和位移只能写成纯数字，文件不能有表头。"],
+  [/^(`.*`) stands where the \w+ belongs.*$/, "$1 不是数字。分区和位移只能写成纯数字，文件不能有表头。"],
   [/^Caused by: (.*) at line (\d+), column (\d+)$/, "第 $2 行第 $3 列有语法错误：$1"],
 ];
 
